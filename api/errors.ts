@@ -275,3 +275,19 @@ export class TokenNotFoundError extends defineError('TokenNotFoundError', 'TOKEN
 export class AlreadyExistsError extends defineError('AlreadyExistsError', 'ALREADY_EXISTS') {}
 
 export class CatalogFullError extends defineError('CatalogFullError', 'CATALOG_FULL') {}
+
+/** This group does not own the database now (Z-1). */
+export class DatabaseMovingError extends defineError('DatabaseMovingError', 'DATABASE_MOVING') {
+  constructor(message = 'the database is moving to another group; try again') {
+    super(message);
+  }
+}
+
+export class GroupUnavailableError extends defineError(
+  'GroupUnavailableError',
+  'GROUP_UNAVAILABLE',
+) {}
+
+export class GroupNotFoundError extends defineError('GroupNotFoundError', 'GROUP_NOT_FOUND') {}
+
+export class GroupConflictError extends defineError('GroupConflictError', 'GROUP_CONFLICT') {}

@@ -5,6 +5,7 @@
 export type * from './admin.ts';
 export * from './continuous-backup.ts';
 export * from './errors.ts';
+export * from './groups.ts';
 export * from './health.ts';
 export * from './limits.ts';
 export * from './methods.ts';

@@ -129,6 +129,13 @@ const adminPolicies = {
   CreateScopedToken: { ...catalog, audit: 'token.create' },
   RevokeToken: { ...catalog, audit: 'token.revoke' },
   ListTokens: catalog,
+  ListGroups: { ...cluster, retry: 'read' },
+  CreatePlacedDatabase: { ...catalog, audit: 'database.create' },
+  AddGroup: { ...catalog, audit: 'group.add' },
+  RemoveGroup: { ...catalog, audit: 'group.remove' },
+  ReconnectGroups: { ...catalog, audit: 'group.reconnect' },
+  MoveDatabase: { ...catalog, audit: 'database.move' },
+  SetBalancer: { ...catalog, audit: 'balancer.set' },
 } as const;
 
 // A spread in this statement would keep the admin codecs in every bundle.

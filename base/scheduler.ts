@@ -16,6 +16,8 @@ export const taskUnits = {
   indexes: 'indexes',
   usage: 'databases',
   quotas: 'databases',
+  directory: 'databases',
+  moves: 'databases',
   values: 'bytes',
   tables: 'bytes',
   log: 'bytes',

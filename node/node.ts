@@ -17,6 +17,7 @@ import {
   RequestGateway,
   Roster,
   ScanScheduler,
+  type Groups,
 } from '../service/index.ts';
 import type { CompactionPort, ContinuousBackup, ScrubPort } from '../service/index.ts';
 import type { NodeHealth, NodeStatus } from '../api/index.ts';
@@ -49,6 +50,7 @@ import { startReplica, startSnapshotSharing } from './replica/wiring.ts';
 import { statusOf } from './status.ts';
 import { openNodeStores } from './stores.ts';
 import { coreConfigOf, recallPromise } from './timing.ts';
+import { startGroups } from './groups.ts';
 
 /** What front ends need of a running node. */
 export type NodeParts = CoreParts & {
@@ -60,6 +62,7 @@ export type NodeParts = CoreParts & {
   readonly usage: UsageMeter;
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
+  readonly groups: Groups;
   readonly events: RecentEvents;
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
@@ -158,6 +161,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       forward: async (leader, command, database) =>
         await forwardClient.send(leader, command, database),
       isolatesDatabases: settings.limits?.isolatesDatabases ?? true,
+      holdsWrites: (database): boolean => groups.holdsWrites(database),
       crowdsDisk: (database): boolean =>
         room.budget.pressure === 'tight' && usage.isLargestOfSeveral(database),
       state: readsOf(stateMachine, (view) => scanScheduler.wrap(view)),
@@ -207,11 +211,13 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
         observer?.onApplied(entries, applied);
         gateway.onApplied(entries, applied);
         streams.onApplied();
+        groups.onApplied();
         backup.update();
       },
       onSnapshotInstalled: ({ term }) => {
         observer?.onSnapshotInstalled(stateMachine.lastApplied);
         gateway.onSnapshotInstalled(term);
+        groups.onApplied();
         streams.onApplied();
       },
       onEvent: (event) => {
@@ -220,6 +226,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
           churn.update(event);
           connectPeers();
         }
+        if (event.kind === 'roleChanged') groups.context.onRoleChanged();
         jobs.onEvent(event);
         gateway.onEvent(event);
         events.onCoreEvent(event);
@@ -261,6 +268,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     isRemoved: () => isRemoved(nodeId),
   });
   const { scrub, readRecord } = startDamageCare(ports, core);
+  const groups: Groups = startGroups(settings, { ...ports, onFatal }, core, usage);
   jobs.startSweeps();
   const isSilent = settings.isEmbedded === true || dataDir.isSalvaged;
   const reportMs = isSilent ? 0 : (settings.limits?.readReportMs ?? readReportMs);
@@ -294,6 +302,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     offerSnapshot: replica?.offerSnapshot ?? (async (offer) => await node.offerSnapshot(offer)),
     shareSnapshot: (to, minIndex, sink) => sharing.share(to, minIndex, sink),
     readRecord,
+    serveGroupCall: groups.serve,
     reportReplica: async (report) => await replicas.report(report),
     join: async (request) => {
       const joining = replicas.prepareJoin(request).then(async () => await admin.join(request));
@@ -316,6 +325,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     usage,
     streams,
     admin,
+    groups,
     events,
     backup,
     compaction: diskCare.compaction,

@@ -1,5 +1,11 @@
 /** What the caller of `startNode` supplies: settings, and the ports through which the node reaches the outside world. */
-import type { AuditLog, BackupLimits, JoinRequest, RequestGateway } from '../service/index.ts';
+import type {
+  AuditLog,
+  BackupLimits,
+  JoinRequest,
+  RequestGateway,
+  GroupLimits,
+} from '../service/index.ts';
 import type { OpenBackupRepository } from '../storage/backup/continuous/index.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -46,6 +52,10 @@ export type NodeSettings = {
   readonly region?: string | undefined;
   readonly zone?: string | undefined;
   readonly admission: Admission;
+  /** Its cluster asks the first group, at these peer addresses, to become a group of this name. */
+  readonly joinsAsGroup?:
+    | { readonly name: string; readonly peerAddresses: readonly string[] }
+    | undefined;
   /** Election deadlines are drawn from [this, twice this). */
   readonly electionTimeoutMs: number;
   readonly heartbeatMs: number;
@@ -76,6 +86,7 @@ export type NodeSettings = {
     readonly logSkip?: LogSkipLimits | undefined;
     readonly stateMachine?: Partial<typeof stateMachineDefaults>;
     readonly backup?: Partial<BackupLimits>;
+    readonly groups?: Partial<GroupLimits>;
     /** 0 turns the reports of reads off. */
     readonly readReportMs?: number;
     /** See `GatewayDeps`. The default is true. */

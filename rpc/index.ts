@@ -74,3 +74,4 @@ export { RequestMeter } from './request-meter.ts';
 export type { OperationMeter, SlowRequest } from './request-meter.ts';
 export { IndexService } from './grpc/index-service.ts';
 export { ScheduleService } from './grpc/schedule-service.ts';
+export { GroupCaller } from './peer/group-calls.ts';

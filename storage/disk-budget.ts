@@ -7,6 +7,7 @@ export type DiskPressure = 'none' | 'tight' | 'full';
 
 export type DiskBudget = {
   readonly pressure: DiskPressure;
+  readonly totalBytes: number;
   /**
    * The free space below which writes are refused. On a large volume it covers the preallocated next segment (64 MiB),
    * entries in flight (128 MiB), a checkpoint and a LevelDB compaction (about 150 MiB), and the writes of one poll
@@ -40,6 +41,7 @@ export function diskBudget(totalBytes: number, pressure: DiskPressure = 'none'):
   const fileBytes = Math.max(1, Math.round(part(128, 64) / mib)) * mib;
   return {
     pressure,
+    totalBytes,
     reserveBytes: part(4, 512),
     checkpointBytes: part(40, 16),
     fileBytes,

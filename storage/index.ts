@@ -120,7 +120,7 @@ export type {
   InternalCommand,
   SessionRefusal,
 } from './kv/model/command.ts';
-export { isReplicatedKey, textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
+export { bytesOfText, isReplicatedKey, textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
 export { QueueChanges } from './kv/queue/queue-changes.ts';
 export type { QueueChange } from './kv/queue/queue-changes.ts';
 export { queueErrorsClusterVersion } from './kv/model/queue-command.ts';
@@ -195,3 +195,6 @@ export {
 } from './set-aside.ts';
 export { UsageMeter } from './kv/usage/usage-meter.ts';
 export { usageClusterVersion } from './kv/usage/ledger.ts';
+export * from './kv/groups/index.ts';
+export type { Writes } from './kv/effects.ts';
+export type { CatalogResult } from './kv/model/catalog-command.ts';

@@ -239,6 +239,7 @@ async function openClientPorts(
       compaction: parts.compaction,
       scrub: parts.scrub,
       catalog,
+      groups: parts.groups.catalog,
       clock,
       callerClock: parts.callerClock,
       health: parts.health,

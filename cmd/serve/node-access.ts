@@ -15,6 +15,7 @@ import { clientConnectionsWithin, readDescriptorLimit } from './descriptor-limit
 import { findDamage, findFailedIndexes, findOpenPorts, logWarnings } from './node-warnings.ts';
 import { FileTokens } from './file-tokens.ts';
 import { reloadInput } from '../process-io.ts';
+import { asClusterId } from '../../base/brand.ts';
 
 /** How long after its start a node that knows no leader expects to hear from one. Peers redial within 1.5 s. */
 const leaderExpectedMs = 2000;
@@ -49,7 +50,10 @@ export function startAccess(
     gateway,
     clock,
     random,
-    clusterId,
+    get clusterId() {
+      return asClusterId(parts.groups.routing.publicClusterId);
+    },
+    groups: parts.groups.catalog,
     catalog: reads,
     usage: {
       usageOf: (database) => {

@@ -5,6 +5,7 @@ import type {
   ContinuousBackupPort,
   ScrubPort,
   WatchPort,
+  ClusterCatalog,
 } from '../../service/index.ts';
 import { AdminService, type AdminServiceDeps, jobHandler } from './admin/admin-service.ts';
 import { BackupService, type OpenBackup } from './admin/backup-service.ts';
@@ -23,6 +24,7 @@ import { ScheduleService } from './schedule-service.ts';
 import { WatchService } from './watch-service.ts';
 import { CallWrapper, type CallWrapperDeps } from './call-wrapper.ts';
 import { routesOf, type Complete } from './routes.ts';
+import { GroupService } from './admin/group-service.ts';
 
 /** The embedded database omits the optional ports, and does not serve their methods. */
 export type ClientServicesDeps = AdminServiceDeps &
@@ -31,6 +33,7 @@ export type ClientServicesDeps = AdminServiceDeps &
     readonly changes: ChangesPort;
     readonly queues: QueueService;
     readonly catalog?: CatalogService;
+    readonly groups?: ClusterCatalog;
     readonly openBackup?: OpenBackup;
     readonly continuousBackup?: ContinuousBackupPort;
     readonly compaction?: CompactionPort;
@@ -56,6 +59,7 @@ export class ClientServices {
       new IndexService(deps),
       new AdminService(deps),
       deps.catalog,
+      deps.catalog && deps.groups && new GroupService(deps.groups, deps.catalog),
       openBackup && new BackupService({ ...deps, openBackup }),
       continuousBackup && new ContinuousBackupService(continuousBackup),
       compaction && { compact: jobHandler(compaction) },

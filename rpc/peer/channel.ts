@@ -38,6 +38,7 @@ export const peerMethods = {
   fetchSnapshot: '/kvorum.raft.v1.Peer/FetchSnapshot',
   fetchRecord: '/kvorum.raft.v1.Peer/FetchRecord',
   replica: '/kvorum.raft.v1.Peer/Replica',
+  groups: '/kvorum.raft.v1.Peer/Groups',
   lineage: '/kvorum.raft.v1.Peer/Lineage',
   supersede: '/kvorum.raft.v1.Peer/Supersede',
   resetAdmin: '/kvorum.raft.v1.Peer/ResetAdmin',

@@ -16,6 +16,7 @@ import type {
 import type { Propose } from './forward-service.ts';
 import type { Handshake, HandshakeContext } from './handshake.ts';
 import type { OfferSnapshot } from './snapshot-service.ts';
+import type { GroupRequest, IGroupResponse } from '../../protos/gen/groups.ts';
 
 /** The bootstrap node's decision, from which every node derives the same log entry 1. */
 export type ClusterDecision = {
@@ -47,6 +48,7 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   readonly propose: Propose;
   /** See `RaftNode.logEnd`. */
   readonly logEnd: () => Promise<EntryId | undefined>;
+  readonly serveGroupCall?: ServeGroupCall;
   readonly offerSnapshot: OfferSnapshot;
   /** See `SnapshotSharing.share`. If absent, every fetch is rejected. */
   readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
@@ -107,3 +109,6 @@ export type StreamSession = {
   readonly onMessage: (bytes: Uint8Array) => Promise<void> | undefined;
   readonly onClose: () => void;
 };
+
+/** Never rejects. */
+export type ServeGroupCall = (request: GroupRequest) => Promise<IGroupResponse>;

@@ -82,6 +82,7 @@ export class PeerServer {
       [peerMethods.snapshot, stream((sink) => service.snapshot(sink))],
       [peerMethods.fetchSnapshot, stream((sink) => service.fetchSnapshot(sink))],
       [peerMethods.dispatch, stream((sink) => service.dispatch(sink))],
+      [peerMethods.groups, stream((sink) => service.groups(sink))],
       [peerMethods.probe, stream((sink) => service.probe(sink))],
     ]);
     for (const [method, handler] of recovery === undefined ? [] : recoveryMethods(recovery)) {

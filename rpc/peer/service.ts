@@ -7,6 +7,7 @@
  * - FetchSnapshot, Replica: for read replicas (`snapshot-fetch.ts`, `join.ts`).
  * - FetchRecord: a copy of a damaged record (`record-fetch.ts`).
  * - Dispatch: queue consumers (`dispatch-client.ts`).
+ * - Groups: calls between Raft groups (`group-calls.ts`).
  * - Probe: round trips and locations (`round-trips.ts`).
  *
  * Every stream must begin with a valid handshake. Malformed input ends only its own stream, never this node.
@@ -47,6 +48,7 @@ import type {
   StreamSink,
   StreamSession,
 } from './ports.ts';
+import { serveGroupCalls } from './group-calls.ts';
 
 const handshakeTimeoutMs = 5000;
 /**
@@ -230,6 +232,18 @@ export class PeerService {
         isClosed = true;
         link?.close();
       },
+    );
+  }
+
+  /** Opens a stream of calls between groups. */
+  groups(sink: StreamSink): StreamSession {
+    const unready = { redirect: '', errorMessage: 'its nodes are still starting' };
+    return this.#session(
+      sink,
+      serveGroupCalls(
+        sink,
+        async (request) => (await this.#deps.cluster()?.serveGroupCall?.(request)) ?? unready,
+      ),
     );
   }
 

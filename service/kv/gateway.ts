@@ -18,6 +18,7 @@ import {
   OverloadedError,
   StoppingError,
   writesInFlightMax,
+  DatabaseMovingError,
 } from '../../api/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import type { Gateway, HolderPermit, KvReads, ReadPermit, RequestTimes } from '../ports/gateway.ts';
@@ -63,6 +64,8 @@ export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward'
   readonly readObstacle?: () => string | undefined;
   /** Returns true if the database must leave the remaining disk space to the others. */
   readonly crowdsDisk?: (database: number) => boolean;
+  /** Returns true while the database's writes outrun its move. */
+  readonly holdsWrites?: (database: number) => boolean;
   /** Each database has its own batches, and a heavy one makes way for the others. */
   readonly isolatesDatabases?: boolean;
 };
@@ -360,7 +363,12 @@ export class RequestGateway implements Gateway {
     });
   }
 
-  #findRefusal(command: ClientCommand): DiskFullError | OverloadedError | undefined {
+  #findRefusal(command: ClientCommand): KvorumError | undefined {
+    if (
+      (command.kind === 'atomic' || command.kind === 'writeBlob') &&
+      this.#deps.holdsWrites?.(command.database) === true
+    )
+      return new DatabaseMovingError();
     if (deletesRange(command) && this.state.mustAwaitReclaim(databaseOf(command))) {
       return new OverloadedError(
         'too many deleted ranges are still being reclaimed; try again later',

@@ -29,6 +29,7 @@ import {
   RateLimitedError,
   StoppingError,
   electionHoldMs,
+  DatabaseMovingError,
 } from '../../api/index.ts';
 import type { RequestTimes } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
@@ -43,6 +44,7 @@ const sweepIntervalMs = 50;
 const clientRefusals = new Map<string, new (message: string) => KvorumError>([
   ['OVERLOADED', OverloadedError],
   ['RATE_LIMITED', RateLimitedError],
+  ['DATABASE_MOVING', DatabaseMovingError],
   ['DISK_FULL', DiskFullError],
   ['INVALID_REQUEST', InvalidRequestError],
 ]);
@@ -144,7 +146,8 @@ export class PendingWrites {
         deadline,
         holdMs,
         heldUntil: this.#holdUntil({ deadline, holdMs }),
-        resolve,
+        resolve: (result) =>
+          result.kind === 'notOwner' ? reject(new DatabaseMovingError()) : resolve(result),
         reject,
         state: { kind: 'queued' },
       };

@@ -49,20 +49,7 @@ export function tryDecode<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array
 export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError {
   const command = tryDecode(decodeCommand, bytes);
   if (command instanceof KvorumError) return command;
-  const isInternal =
-    command.kind === 'sweepSessions' ||
-    command.kind === 'recordBackup' ||
-    command.kind === 'recordSize' ||
-    command.kind === 'expireEntries' ||
-    command.kind === 'rejectMessages' ||
-    command.kind === 'endQueueTimers' ||
-    command.kind === 'raiseClusterVersion' ||
-    command.kind === 'reclaimRanges' ||
-    command.kind === 'removeBlobs' ||
-    command.kind === 'enqueueTicks' ||
-    command.kind === 'advanceIndex' ||
-    command.kind === 'clearDatabase';
-  return isInternal
+  return 'term' in command
     ? new InvalidRequestError('only the leader may propose internal commands')
     : command;
 }

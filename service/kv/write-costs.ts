@@ -29,6 +29,8 @@ export const writeCosts: Record<TaskName, Cost> = {
   indexes: none,
   usage: none,
   quotas: none,
+  directory: none,
+  moves: none,
 };
 
 export function storedBytes(command: ClientCommand): number {

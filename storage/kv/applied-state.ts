@@ -78,6 +78,7 @@ import type { Span } from './read/range-scan.ts';
 import { LastWrites } from './usage/last-writes.ts';
 import { Ledger } from './usage/ledger.ts';
 import type { CutRecord } from './usage/record-size.ts';
+import type { ChangedKeys } from './groups/changed-keys.ts';
 
 export type AppliedStateOptions = ChangeLogOptions & {
   /** Approximate size limit of each read cache: the row cache, and one list cache per encoding. */
@@ -138,6 +139,8 @@ export class AppliedState {
   readonly executor: Executor;
   readonly changeLog: ChangeLog;
   readonly lastWrites: LastWrites;
+  /** One for each database that this node is sending to another group. */
+  readonly changedKeys = new Set<ChangedKeys>();
   readonly #deps: AppliedStateDeps;
   readonly #journal: ApplyJournal;
   readonly #hash: StateHash;
@@ -310,6 +313,8 @@ export class AppliedState {
     if (this.executor.indexes.set !== indexes) this.#onIndexesChanged(indexes);
     if (unreported !== undefined) for (const [key, record] of unreported) writes.add(key, record);
     if (command !== undefined) this.#trackUsage(command, index);
+    if (this.changedKeys.size > 0)
+      for (const each of this.changedKeys) each.onApplied(writes.keys, effects.writes);
     this.#memtables[0].put(writes, index);
     for (const key of writes.keys) {
       this.#rows.invalidate(key);

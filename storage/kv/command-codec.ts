@@ -175,6 +175,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
     const reason = nameOf(numberByRefusal, sessionRefused.reason);
     if (reason !== undefined) return { kind: 'sessionRefused', reason };
   }
+  if (result.notOwner) return { kind: 'notOwner' };
   if (result.keyReused) return { kind: 'keyReused' };
   if (result.outOfWindow) return { kind: 'outOfWindow', ...result.outOfWindow };
   if (sessionsSwept) return { kind: 'sessionsSwept', ...sessionsSwept };

@@ -1,5 +1,5 @@
 /** The state that commands are applied to: the parts that are mirrored in memory, and what each derives from a write. */
-import type { WallMs } from '../../base/brand.ts';
+import { type WallMs, asLogIndex } from '../../base/brand.ts';
 import type { AtomicOutcome } from './atomic.ts';
 import { databaseNotFound, executeAtomic, refused, rejected } from './atomic.ts';
 import { BackupRecord } from './backup/backup-record.ts';
@@ -59,7 +59,7 @@ export class Executor {
   readonly backup: BackupRecord;
   readonly find: FindRecord;
   readonly findHead: FindRecord;
-  readonly #findUncached: FindRecord;
+  readonly findUncached: FindRecord;
   readonly #separateWrites: EncodedWrites;
 
   /** `find` also returns hidden records. Separate commits go straight into `separateWrites`, before their effects. */
@@ -83,7 +83,7 @@ export class Executor {
     this.backup = new BackupRecord(find);
     this.find = find;
     this.findHead = findHead;
-    this.#findUncached = findUncached;
+    this.findUncached = findUncached;
     this.#separateWrites = separateWrites;
   }
 
@@ -113,6 +113,12 @@ export class Executor {
     );
   }
 
+  /** Returns the position with the index that the database's versionstamps carry (Z-6). */
+  stamped(at: ApplyPosition, database: number): ApplyPosition {
+    const offset = this.catalog.slots.offsetOf(database);
+    return offset === 0 ? at : { index: asLogIndex(at.index + offset), term: at.term, now: at.now };
+  }
+
   /** Returns why a database may store no more, if it is at its limit. */
   findSizeRefusal(database: number): Refusal | undefined {
     return this.usage.findRefusal(database, this.#isShrinking);
@@ -124,7 +130,7 @@ export class Executor {
   };
 
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
-    const outcome = this.#execute(command, at);
+    const outcome = this.#execute(command, this.stamped(at, command.database));
     const { result, writes } = outcome;
     if (result.kind === 'committed' && this.version.current >= usageClusterVersion) {
       const count = command.mutations.length - (result.refusals?.length ?? 0);
@@ -197,7 +203,7 @@ export class Executor {
 
   sourceAt(now: WallMs, deletedRanges?: readonly Span[]): DraftSource {
     // A build reads each entry once, and a pointer is read just before it is written.
-    const [find, findHead] = [this.#findUncached, this.findHead];
+    const [find, findHead] = [this.findUncached, this.findHead];
     return { find, findHead, tombstones: this.deletedRanges.tombstones, now, deletedRanges };
   }
 

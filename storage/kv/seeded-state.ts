@@ -23,6 +23,7 @@ import { forEachRecord } from './read/engine-scan.ts';
 import { noTotals } from './snapshot/snapshot-format.ts';
 import type { SnapshotRecord } from './snapshot/snapshot-format.ts';
 import { putSnapshotMarker } from './snapshot/snapshot-marker.ts';
+import { detachGroup } from './groups/detach.ts';
 
 /** Fills an empty engine with the replicated records of a state. Until it resolves, the engine holds no valid state. */
 export async function writeState(
@@ -54,7 +55,8 @@ export async function detachState(
   const deletes = keys.map((key) => ({ kind: 'delete', key }) as const);
   // The new index may be one at which nodes compare hashes. A node that joins later knows only `compared` for it.
   const hash = { chain: mark.hash.chain, compared: mark.hash.chain };
-  await engine.write([...deletes, ...putMark(engine, { ...mark, index, hash })]);
+  const detached = await detachGroup(engine, mark.index, index);
+  await engine.write([...deletes, ...detached, ...putMark(engine, { ...mark, index, hash })]);
   return index;
 }
 

@@ -48,6 +48,7 @@ const resultNumbers = {
   indexChanged: 240,
   keyReused: 200,
   outOfWindow: 201,
+  notOwner: 280,
 } as const satisfies Record<CommandResult['kind'], number>;
 
 /** As of log index 0. */

@@ -6,11 +6,11 @@ import type { AppliedState } from './applied-state.ts';
 import { laterOf } from './applied-state.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
 import { DatabaseClearing } from './catalog/database-clearing.ts';
-import { deadlineOfExpiryKey, wireOfExpiryKey } from './expiry/expiry-key.ts';
+import { deadlineOfExpiryKey, wireOfExpiryKey, decodeExpiryKey } from './expiry/expiry-key.ts';
 import { isMaintained } from './indexes/index-record.ts';
 import { findIndexStep } from './indexes/index-steps.ts';
 import type { InternalCommand } from './model/command.ts';
-import type { KeyText } from './model/keyspace.ts';
+import { type KeyText, userDataPrefix } from './model/keyspace.ts';
 import { decodeTimerKey, findDueTimers, wireOfTimerKey } from './queue/queue-timers.ts';
 import { findReclaimSteps } from './ranges/reclaim.ts';
 import type { StateView } from './read/reader.ts';
@@ -18,6 +18,9 @@ import { planTicks } from './schedule/due-ticks.ts';
 import { isScheduleKey } from './schedule/schedule-record.ts';
 import { sweptMax } from './session/sessions.ts';
 import type { SweepWork } from './sweeper.ts';
+import { isFrozenKey, isFrozenSlot } from './groups/ownership.ts';
+import { skipping, type RangeScan } from './read/range-scan.ts';
+import { dueTimers, findBlobRecord, idOfTimerKey } from './blobs/blob-record.ts';
 
 /** Each takes a command, and evaluating it blocks the event loop. */
 const schedulesPerStepMax = 16;
@@ -73,7 +76,17 @@ export class SweepSearches {
     // A copy, because the view keeps the keys that settle during the search.
     const options = { pace, proposed: new Set(proposed) };
     const due = await this.#search(
-      async (view) => await expiries.findDue(now, (start) => view.scanExpiries(start), options),
+      async (view) =>
+        await expiries.findDue(
+          now,
+          (start) =>
+            this.#unfrozen(
+              view.scanExpiries(start),
+              (key) => decodeExpiryKey(key).dataKey,
+              (key) => deadlineOfExpiryKey(key) <= now,
+            ),
+          options,
+        ),
     );
     const oldest = due?.batches[0]?.[0];
     if (due === undefined || oldest === undefined) return undefined;
@@ -107,6 +120,7 @@ export class SweepSearches {
         const commands: InternalCommand[] = [];
         const ended: KeyText[] = [];
         for (const timer of due) {
+          if (isFrozenKey(this.#executor.catalog, decodeTimerKey(timer).key)) continue;
           if (!isScheduleKey(decodeTimerKey(timer).key)) ended.push(timer);
           else if (!isDiskFull && commands.length < schedulesPerStepMax) {
             const ticks = planTicks(timer, { now, term }, this.#executor);
@@ -136,9 +150,13 @@ export class SweepSearches {
   /** Finds the next blobs that are due for removal at `wall`. Their count is in bytes. */
   async findBlobRemoval(wall: WallMs, term: Term): Promise<SweepWork | undefined> {
     const now = this.#logTimeAt(wall);
-    const { blobs } = this.#executor;
+    const { blobs, find } = this.#executor;
     if (blobs.count === 0) return undefined;
-    const due = await this.#search(async (view) => await blobs.findDue(now, view));
+    const ownerOf = (timer: KeyText): KeyText =>
+      userDataPrefix(findBlobRecord(idOfTimerKey(timer), find)?.database ?? 0);
+    const due = await this.#search(
+      async (view) => await blobs.findDue(this.#unfrozen(view.scanStored(dueTimers(now)), ownerOf)),
+    );
     if (due?.[0] === undefined) return undefined;
     return {
       commands: [{ kind: 'removeBlobs', term, blobs: due.map(({ id }) => id) }],
@@ -149,7 +167,8 @@ export class SweepSearches {
 
   /** Finds the next records of deleted ranges. */
   async findReclaim(term: Term, pace = 1): Promise<SweepWork | undefined> {
-    const { tombstones } = this.#executor.deletedRanges;
+    const { catalog, deletedRanges } = this.#executor;
+    const tombstones = deletedRanges.tombstones.filter(({ start }) => !isFrozenKey(catalog, start));
     if (tombstones.length === 0) return undefined;
     const turn = { after: this.#lastRange, keysMax: pace * this.#reclaimKeysMax };
     const found = await this.#search(
@@ -165,6 +184,7 @@ export class SweepSearches {
   async findIndexing(term: Term, isDiskFull = false): Promise<SweepWork | undefined> {
     const { indexes, catalog } = this.#executor;
     for (const index of indexes.unfinished.values()) {
+      if (isFrozenSlot(catalog, index.slot)) continue;
       const isBuild = isMaintained(index);
       if (isBuild && (isDiskFull || !catalog.isLive(catalog.slots.ownerOf(index.slot)))) continue;
       const source = this.#executor.sourceAt(this.#deps.state().applied.now);
@@ -219,6 +239,17 @@ export class SweepSearches {
       count: 0,
       isLast: false,
     };
+  }
+
+  /** Leaves out the due timers of frozen databases, which would hold up the others. */
+  #unfrozen(
+    scan: RangeScan,
+    targetOf: (timer: KeyText) => KeyText,
+    isDue = (_: KeyText): boolean => true,
+  ): RangeScan {
+    const { catalog } = this.#executor;
+    if (catalog.directory.holdings.size === 0) return scan;
+    return skipping(scan, (timer) => isDue(timer) && isFrozenKey(catalog, targetOf(timer)));
   }
 
   get #executor(): AppliedState['executor'] {

@@ -8,11 +8,17 @@ import type { ClusterId, MonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { assertNever, InvariantError, invariant } from '../../../base/invariant.ts';
 import type { Random } from '../../../base/random.ts';
-import { defaultDatabaseName, isUuid, usageClusterVersion } from '../../../storage/index.ts';
+import {
+  defaultDatabaseName,
+  isUuid,
+  usageClusterVersion,
+  type CatalogResult,
+  type CommandResult,
+} from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
 import { defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
 import type { Quota, Usage } from '../../../api/model/index.ts';
-import { LocalReads, type Gateway } from '../../../service/index.ts';
+import { LocalReads, type Gateway, type ClusterCatalog } from '../../../service/index.ts';
 import {
   decodeCreateToken,
   decodeLoadDatabase,
@@ -31,17 +37,23 @@ import {
   InvalidRequestError,
   TokenNotFoundError,
   numberByTokenKind,
+  groupNameRule,
+  isGroupName,
 } from '../../../api/index.ts';
 import type { TokenRequest } from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import type { Action } from '../routes.ts';
+import { isRegionName, regionNameRule } from '../../../base/region.ts';
 
 export type CatalogServiceDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
   readonly random: Random;
+  /** Read at every use: it changes when the cluster becomes a group. */
   readonly clusterId: ClusterId;
+  /** Absent: the cluster cannot have groups. */
+  readonly groups?: ClusterCatalog;
   readonly catalog: () => CatalogReads;
   /** Absent: listings have no usage. */
   readonly usage?: DatabaseUsage;
@@ -64,26 +76,55 @@ const measureMsMax = 2000;
 export class CatalogService {
   readonly #deps: CatalogServiceDeps;
   readonly #reads: LocalReads;
-  readonly #defaultId: string;
 
   constructor(deps: CatalogServiceDeps) {
     this.#deps = deps;
     this.#reads = new LocalReads(deps);
-    this.#defaultId = defaultDatabaseId(deps.clusterId, createHash);
   }
 
-  createDatabase({
+  get #defaultId(): string {
+    return defaultDatabaseId(this.#deps.clusterId, createHash);
+  }
+
+  createDatabase(
+    request: wire.CreateDatabaseRequest,
+  ): Action<Promise<wire.ICreateDatabaseResponse>> {
+    requireValid(
+      request.region === '' && request.group === '',
+      'A region or group needs the method CreatePlacedDatabase: in CreateDatabase, an older node would ignore it.',
+    );
+    return this.createPlacedDatabase(request);
+  }
+
+  createPlacedDatabase({
     name,
     databaseId,
+    region,
+    group,
   }: wire.CreateDatabaseRequest): Action<Promise<wire.ICreateDatabaseResponse>> {
     requireDatabaseName(name);
+    requireValid(
+      region === '' || isRegionName(region),
+      `The name of a region must be ${regionNameRule}, in lower case.`,
+    );
+    requireValid(
+      group === '' || isGroupName(group),
+      `The name of a group must be ${groupNameRule}.`,
+    );
     const given = databaseId === '' ? undefined : requireUuid(databaseId);
     return {
-      describe: () => ({ name, id: given }),
+      describe: () => ({ name, id: given, ...(region && { region }), ...(group && { group }) }),
       run: async (deadline) => {
         const id = given ?? randomUuid(this.#deps.random);
         this.#requireNotDefault(id);
-        const stored = await this.#write({ kind: 'createDatabase', id, name }, deadline);
+        const placed =
+          region || group
+            ? await this.#deps.groups?.create({ id, name, region, group }, deadline)
+            : undefined;
+        const stored =
+          placed === undefined
+            ? await this.#write({ kind: 'createDatabase', id, name }, deadline)
+            : catalogResultOf(placed);
         if (stored.outcome === 'done') return { databaseId: id };
         if (stored.outcome === 'limit') throw tooManyDatabases();
         invariant(stored.outcome === 'exists', 'createDatabase returned notFound');
@@ -99,7 +140,7 @@ export class CatalogService {
   dropDatabase(request: wire.DropDatabaseRequest): Action<Promise<wire.IDropDatabaseResponse>> {
     const id = requireUuid(request.databaseId);
     return {
-      describe: () => ({ name: this.#nameOf(id), id }),
+      describe: () => ({ name: this.nameOf(id), id }),
       run: async (deadline) => {
         requireValid(id !== this.#defaultId, 'The default database cannot be dropped.');
         const { outcome } = await this.#write({ kind: 'dropDatabase', id }, deadline);
@@ -115,9 +156,9 @@ export class CatalogService {
     const replacement = decodeReplaceDatabase(request);
     const { copyId, keptId, keptName } = replacement;
     const id = replacement.id === this.#defaultId ? '' : replacement.id;
-    const name = id === '' ? defaultDatabaseName : this.#nameOf(id);
+    const name = id === '' ? defaultDatabaseName : this.nameOf(id);
     return {
-      describe: () => ({ name, copyName: this.#nameOf(copyId), ...replacement }),
+      describe: () => ({ name, copyName: this.nameOf(copyId), ...replacement }),
       run: async (deadline) => {
         if (copyId === this.#defaultId)
           throw new InvalidRequestError(
@@ -172,7 +213,7 @@ export class CatalogService {
     const quota = decodeQuota(request);
     const isDefault = id === this.#defaultId;
     return {
-      describe: () => ({ name: isDefault ? defaultDatabaseName : this.#nameOf(id), id, ...quota }),
+      describe: () => ({ name: this.nameOf(id), id, ...quota }),
       run: async (deadline) => {
         const database = isDefault
           ? 0
@@ -205,7 +246,7 @@ export class CatalogService {
     { after, withUsage }: wire.ListDatabasesRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListDatabasesResponse> {
-    const { gateway } = this.#deps;
+    const { gateway, groups } = this.#deps;
     const own = { number: 0, name: defaultDatabaseName, id: this.#defaultId, createdAt: 0 };
     const found = await this.#read(deadline, (catalog) =>
       catalog.databasesAfter(after, catalogPageMax + 1),
@@ -215,16 +256,23 @@ export class CatalogService {
     const page = all.slice(0, catalogPageMax);
     const hasUsage = withUsage && gateway.state.clusterVersion >= usageClusterVersion;
     const usage = hasUsage ? this.#deps.usage : undefined;
-    await usage?.refresh(
-      page.map(({ number }) => number),
-      this.#measureMs(deadline),
-    );
+    const [numbers, waitMs] = [page.map(({ number }) => number), this.#measureMs(deadline)];
+    const [measured = []] = await Promise.all([
+      usage && groups?.measureElsewhere(numbers, waitMs),
+      usage?.refresh(numbers, waitMs),
+    ]);
+    const usageOf = (database: number): Pick<wire.IDatabase, 'usage' | 'quota'> => {
+      if (usage !== undefined && this.#deps.catalog().directory.serves(database))
+        return { usage: encodeUsage(usage.usageOf(database)), quota: usage.quotaOf(database) };
+      const remote = measured.find((each) => each.database === database);
+      return { usage: remote && encodeUsage(remote), quota: remote?.quota };
+    };
     const databases = page.map(({ number, name, id, createdAt }) => ({
       name,
       databaseId: id,
       createdMs: createdAt,
-      usage: usage && encodeUsage(usage.usageOf(number)),
-      quota: usage?.quotaOf(number),
+      ...usageOf(number),
+      ...groups?.placeOf(number),
     }));
     return { databases, more: all.length > catalogPageMax };
   }
@@ -337,8 +385,16 @@ export class CatalogService {
     if (id === this.#defaultId) throw new AlreadyExistsError('the id belongs to another database');
   }
 
-  #nameOf(id: string): string | undefined {
-    return this.#deps.catalog().findById(id)?.name;
+  nameOf(id: string): string | undefined {
+    return id === this.#defaultId ? defaultDatabaseName : this.#deps.catalog().findById(id)?.name;
+  }
+
+  /** The caller has passed a read barrier. */
+  requireNumber(id: string): number {
+    const number = id === this.#defaultId ? 0 : this.#deps.catalog().findById(id)?.number;
+    if (number === undefined)
+      throw new DatabaseNotFoundError(`there is no database with the id ${id}`);
+    return number;
   }
 
   async #numberOf(name: string | undefined, deadline: MonotonicMs): Promise<number> {
@@ -355,16 +411,17 @@ export class CatalogService {
   }
 
   async #write(command: ClientCommand, deadline: MonotonicMs): Promise<CatalogResult> {
-    const result = await this.#deps.gateway.write(command, { deadline });
-    if (result.kind === 'catalog') return result;
-    throw new InvariantError(`a catalog command returned ${result.kind}`);
+    const { groups, gateway } = this.#deps;
+    return catalogResultOf(
+      await (groups?.write(command, deadline) ?? gateway.write(command, { deadline })),
+    );
   }
 }
 
-type CatalogResult = {
-  readonly outcome: 'done' | 'exists' | 'notFound' | 'limit';
-  readonly id: string;
-};
+function catalogResultOf(result: CommandResult): CatalogResult {
+  if (result.kind === 'catalog') return result;
+  throw new InvariantError(`a catalog command returned ${result.kind}`);
+}
 
 function noDatabase(name: string): DatabaseNotFoundError {
   return new DatabaseNotFoundError(`there is no database "${name.slice(0, 64)}"`);

@@ -8,7 +8,7 @@
  */
 import { CorruptionError } from '../../errors.ts';
 import type { FindRecord } from '../effects.ts';
-import type { KeyText } from '../model/keyspace.ts';
+import { type KeyText, wordAt } from '../model/keyspace.ts';
 import { asBuffer, blobsPrefix, bytesOfText, textOfIndex, textOfWord } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { Span } from '../read/range-scan.ts';
@@ -33,6 +33,15 @@ export function blobKey(id: number): KeyText {
 
 export function chunkKey(id: number, chunk: number): KeyText {
   return `${blobsPrefix}c${textOfIndex(id)}${textOfWord(chunk)}`;
+}
+
+export function isChunkKey(key: KeyText): boolean {
+  return key.startsWith(`${blobsPrefix}c`);
+}
+
+/** For the key of a blob or of a chunk. */
+export function idOfBlobKey(key: KeyText): number {
+  return wordAt(key, 2) * 0x1_0000_0000 + wordAt(key, 6);
 }
 
 export function ownerKey(dataKey: KeyText): KeyText {

@@ -15,13 +15,12 @@ import { uploadedBlob } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey, metaBlobsKey, textOfBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import type { StateView } from '../read/reader.ts';
+import type { RangeScan } from '../read/range-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { BlobRecord } from './blob-record.ts';
 import {
   blobKey,
   chunkKey,
-  dueTimers,
   encodeBlob,
   findBlobRecord,
   findOwnedBlob,
@@ -58,9 +57,14 @@ export class Blobs {
     return this.#releasedBytes;
   }
 
-  execute(command: BlobCommand, at: ApplyPosition, isDatabaseLive: boolean): Effects {
+  execute(
+    command: BlobCommand,
+    at: ApplyPosition,
+    isDatabaseLive: boolean,
+    newId: number = at.index,
+  ): Effects {
     const { database } = command;
-    const id = command.kind === 'beginBlob' ? at.index : command.blob;
+    const id = command.kind === 'beginBlob' ? newId : command.blob;
     const writes: Changes = new Map();
     const done = (outcome: BlobOutcome): Effects => ({
       result: { kind: 'blob', outcome, blob: id },
@@ -123,9 +127,17 @@ export class Blobs {
     return { bytes: size.bytes, writes };
   }
 
-  /** Returns the next blobs that are due for removal at `now`, oldest first. */
-  async findDue(now: WallMs, view: StateView): Promise<readonly BlobRecord[]> {
-    const scan = view.scanStored(dueTimers(now));
+  /** See groups/adopt.ts. */
+  adopt(id: number, record: RecordText | undefined): Writes {
+    const writes: Changes = new Map();
+    const [before, after] = [findBlobRecord(id, this.#find), findBlobRecord(id, () => record)];
+    if (after !== undefined) this.#store(before, after, writes);
+    else if (before !== undefined) this.#remove(before, writes);
+    return writes;
+  }
+
+  /** Returns the next blobs of a scan of `dueTimers`, and closes it. */
+  async findDue(scan: RangeScan): Promise<readonly BlobRecord[]> {
     try {
       const due: BlobRecord[] = [];
       let chunks = 0;

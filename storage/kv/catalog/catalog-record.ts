@@ -6,7 +6,7 @@
  *     token:             "a" | "f" | "r"  database  createdAt  SHA-256 in hex  label in base64url (may be empty)
  *     token with scope:  the same, then  expiresMs  "live" | "revoked"  salt (may be empty)  each prefix in base64url
  *     retired token id:  log time of retirement
- *     slot assignment:   slot  since
+ *     slot assignment:   slot  since  [offset]
  *     counter:           number of the newest database
  */
 import { createHash } from 'node:crypto';
@@ -103,16 +103,23 @@ export function decodeDatabase(key: KeyText, text: RecordText): Database {
   };
 }
 
-export function encodeAssignment({ slot, since }: Assignment): RecordText {
-  return `${slot} ${since}`;
+export function encodeAssignment({ slot, since, offset = 0 }: Assignment): RecordText {
+  return offset === 0 ? `${slot} ${since}` : `${slot} ${since} ${offset}`;
 }
 
 /** Returns the database's number too. */
 export function decodeAssignment(key: KeyText, text: RecordText): readonly [number, Assignment] {
   const bytes = asBuffer(bytesOfText(key.slice(slotsPrefix.length)));
-  const [slot, since, ...rest] = text.split(' ');
+  const [slot, since, offset, ...rest] = text.split(' ');
   if (bytes.length !== 4 || rest.length > 0) throw malformed('slot assignment');
-  return [bytes.readUInt32BE(), { slot: decodeNumber(slot), since: decodeNumber(since) }];
+  return [
+    bytes.readUInt32BE(),
+    {
+      slot: decodeNumber(slot),
+      since: decodeNumber(since),
+      ...(offset !== undefined && { offset: decodeNumber(offset) }),
+    },
+  ];
 }
 
 export function encodeToken(token: Token): RecordText {

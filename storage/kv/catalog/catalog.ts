@@ -34,9 +34,9 @@ import {
   isSameScope,
 } from './catalog-record.ts';
 import type { Database, StagedDatabase, Token } from './catalog-record.ts';
-import type { Effects, Writes } from '../effects.ts';
+import { type Effects, type Writes, joinWrites } from '../effects.ts';
 import { noWrites } from '../effects.ts';
-import type { KeyText } from '../model/keyspace.ts';
+import { type KeyText, wordAt } from '../model/keyspace.ts';
 import {
   databaseKey,
   databasePrefixes,
@@ -55,6 +55,7 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import { pageAfter, partitionPoint } from '../search.ts';
 import { Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
+import { Directory, type DirectoryReads } from '../groups/directory.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
@@ -71,6 +72,11 @@ export interface CatalogReads {
   readonly version: number;
   readonly hasAdminToken: boolean;
   readonly slots: Slots;
+  readonly directory: DirectoryReads;
+  readonly hasHadDatabases: boolean;
+  /** Returns true if the database exists, in whichever group. */
+  isLive(database: number): boolean;
+  findTokenById(id: string): Token | undefined;
   /** Returns up to `countMax` live databases after `name`, sorted by name. Excludes the default database. */
   databasesAfter(name: string, countMax: number): readonly Database[];
   /** Finds a live database other than the default. */
@@ -92,6 +98,7 @@ type Stored = {
 };
 
 export class Catalog implements CatalogReads {
+  readonly directory = new Directory();
   /** By number, including dropped ones. */
   readonly #databases = new Map<number, Database>();
   readonly #byId = new Map<string, number>();
@@ -130,6 +137,7 @@ export class Catalog implements CatalogReads {
       assignments.set(...decodeAssignment(key, text));
     });
     catalog.#slots = new Slots(assignments);
+    await catalog.directory.putStored(engine);
     return catalog;
   }
 
@@ -138,7 +146,11 @@ export class Catalog implements CatalogReads {
   }
 
   get version(): number {
-    return this.#version;
+    return this.#version + this.directory.changeCount;
+  }
+
+  get hasHadDatabases(): boolean {
+    return this.#newest > 0;
   }
 
   get hasAdminToken(): boolean {
@@ -180,11 +192,14 @@ export class Catalog implements CatalogReads {
     return token !== undefined && this.#isInForce(token) ? token : undefined;
   }
 
+  findTokenById(id: string): Token | undefined {
+    return this.#tokens.get(id);
+  }
+
   #isInForce({ database, isRevoked }: Token): boolean {
     return isRevoked !== true && this.isLive(database);
   }
 
-  /** Returns true if the database accepts writes. */
   isLive(database: number): boolean {
     return database === 0 || this.find(database) !== undefined;
   }
@@ -221,7 +236,9 @@ export class Catalog implements CatalogReads {
   findDropped(after: number): number | undefined {
     if (this.#databases.size === this.#live.size) return undefined;
     const dropped = [...this.#databases.values()]
-      .flatMap(({ number, isDropped }) => (isDropped ? [number] : []))
+      .flatMap(({ number, isDropped }) =>
+        isDropped && !this.directory.isFrozen(number) ? [number] : [],
+      )
       .toSorted((a, b) => a - b);
     return dropped.find((number) => number > after) ?? dropped[0];
   }
@@ -262,6 +279,72 @@ export class Catalog implements CatalogReads {
     }
   }
 
+  /** Returns a number that no database or slot has had. */
+  takeNumber(): { readonly number: number; readonly writes: Writes } {
+    this.#newest += 1;
+    return {
+      number: this.#newest,
+      writes: new Map([[metaCatalogKey, encodeCounter(this.#newest)]]),
+    };
+  }
+
+  /** Undefined removes an assignment. */
+  assign(changes: ReadonlyMap<number, Assignment | undefined>): Writes {
+    this.#slots = this.#slots.with(changes);
+    this.#version += 1;
+    return new Map(
+      [...changes].map(([database, moved]) => [
+        slotKey(database),
+        moved && encodeAssignment(moved),
+      ]),
+    );
+  }
+
+  /** The copy takes the slot of `kept`, which is empty, so dropping it deletes only its tokens. */
+  swapSlots(target: number, copy: number, kept: number, { index: since }: ApplyPosition): Writes {
+    const offset = Math.max(this.#slots.offsetOf(target), this.#slots.offsetOf(copy));
+    const from = (database: number): Assignment => ({
+      slot: this.#slots.of(database),
+      since,
+      offset,
+    });
+    return this.assign(
+      new Map([
+        [target, from(copy)],
+        [kept, from(target)],
+        [copy, from(kept)],
+      ]),
+    );
+  }
+
+  /** Takes a record of another group's directory. A database that it lacks is dropped, and then cleared as usual. */
+  mirror(key: KeyText, record: RecordText | undefined): Writes {
+    if (key.startsWith(databasesPrefix)) {
+      const known = this.#databases.get(wordAt(key, databasesPrefix.length));
+      const given = record === undefined ? undefined : decodeDatabase(key, record);
+      if (given?.isDropped !== false || given.load !== undefined)
+        return known === undefined ? noWrites : this.#dropDatabase(known.id).writes;
+      return known?.isDropped === true ? noWrites : this.#store(given);
+    }
+    if (key.startsWith(tokensPrefix)) {
+      const given = record === undefined ? undefined : decodeToken(key, record);
+      const writes = new Map<KeyText, RecordText | undefined>();
+      for (const old of new Set([
+        this.#tokens.get(idOfTokenKey(key)),
+        this.#tokenByHash.get(given?.hash ?? ''),
+      ])) {
+        if (old === undefined) continue;
+        this.#removeToken(old);
+        writes.set(tokenKey(old.id), undefined);
+      }
+      if (given !== undefined) this.#putToken(given);
+      return writes.set(key, record);
+    }
+    if (key !== metaCatalogKey) return this.directory.putRecord(key, record);
+    this.#newest = record === undefined ? 0 : decodeCounter(record);
+    return new Map([[key, record]]);
+  }
+
   #createDatabase(
     { id, name }: Pick<Database, 'id' | 'name'>,
     at: ApplyPosition,
@@ -277,18 +360,17 @@ export class Catalog implements CatalogReads {
     if (sameName !== undefined) return effectsOf('exists', sameName.id);
     if (name === defaultDatabaseName) return effectsOf('exists', '');
     if (this.#databases.size >= this.#limits.databasesMax) return effectsOf('limit', '');
-    const number = this.#newest + 1;
-    this.#newest = number;
+    const { number, writes: counted } = this.takeNumber();
     const database = { number, id, name, createdAt: at.now, isDropped: false };
     const writes = this.#store({ ...database, ...(load && { load }) });
-    return effectsOf('done', id, writes.set(metaCatalogKey, encodeCounter(number)));
+    return effectsOf('done', id, joinWrites(writes, counted));
   }
 
   #dropDatabase(id: string): Effects {
     const database = this.#databases.get(this.#byId.get(id) ?? 0);
     if (database === undefined) return effectsOf('notFound', id);
     if (database.isDropped) return effectsOf('done', id);
-    if (database.load === undefined) this.#live.delete(database.name);
+    if (this.#live.get(database.name) === database) this.#live.delete(database.name);
     return effectsOf('done', id, this.#store({ ...database, isDropped: true, load: undefined }));
   }
 
@@ -306,19 +388,8 @@ export class Catalog implements CatalogReads {
     const created = this.#createDatabase({ id: keptId, name: keptName }, at);
     const kept = this.#byId.get(keptId);
     if (kept === undefined) return created;
-    const from = (database: number): Assignment => ({
-      slot: this.#slots.of(database),
-      since: at.index,
-    });
-    // The copy takes the new database's slot, which is empty, so dropping it deletes only its tokens.
-    const moves = new Map([
-      [target, from(copy)],
-      [kept, from(target)],
-      [copy, from(kept)],
-    ]);
-    this.#slots = this.#slots.with(moves);
-    const writes = new Map([...created.writes, ...this.#dropDatabase(copyId).writes]);
-    for (const [database, moved] of moves) writes.set(slotKey(database), encodeAssignment(moved));
+    const swapped = this.swapSlots(target, copy, kept, at);
+    const writes = new Map([...created.writes, ...this.#dropDatabase(copyId).writes, ...swapped]);
     return effectsOf('done', keptId, writes);
   }
 
@@ -342,6 +413,7 @@ export class Catalog implements CatalogReads {
       this.#databases.delete(database);
       this.#byId.delete(found.id);
       writes.set(databaseKey(database), undefined);
+      for (const key of this.directory.forget(database).keys()) writes.set(key, undefined);
       if (this.#slots.replacedAt(database) > 0) {
         this.#slots = this.#slots.with(new Map([[database, undefined]]));
         writes.set(slotKey(database), undefined);
@@ -440,7 +512,7 @@ export class Catalog implements CatalogReads {
   #putToken(token: Token): void {
     this.#tokens.set(token.id, token);
     this.#tokenByHash.set(token.hash, token);
-    if (token.tokenKind === 'admin') this.#adminCount += 1;
+    if (token.tokenKind === 'admin') this.#countAdmins(1);
     if (expires(token)) this.#expiring.splice(this.#placeOf(token), 0, token);
     else this.#version += 1;
   }
@@ -453,8 +525,13 @@ export class Catalog implements CatalogReads {
   #forgetToken(token: Token): void {
     this.#tokens.delete(token.id);
     this.#tokenByHash.delete(token.hash);
-    if (token.tokenKind === 'admin') this.#adminCount -= 1;
+    if (token.tokenKind === 'admin') this.#countAdmins(-1);
     if (expires(token)) this.#expiring.splice(this.#placeOf(token), 1);
+  }
+
+  #countAdmins(change: number): void {
+    this.#adminCount += change;
+    this.directory.markAdminsChanged();
   }
 
   #placeOf(token: Token): number {

@@ -5,8 +5,12 @@
  * the state that it reads, so neither can reach replaced data.
  */
 
-/** `since` is the log index of the replacement. */
-export type Assignment = { readonly slot: number; readonly since: number };
+/** `since` is the log index of the replacement, or of the arrival from another group. */
+export type Assignment = {
+  readonly slot: number;
+  readonly since: number;
+  readonly offset?: number;
+};
 
 /** Never assigned, as a slot or as a number. */
 const none = 0xff_ff_ff_fe;
@@ -37,6 +41,11 @@ export class Slots {
   /** Returns the log index at which the database last got other data; 0 if it never did. */
   replacedAt(database: number): number {
     return this.#assignments.get(database)?.since ?? 0;
+  }
+
+  /** Returns what is added to a log index to get the index in the database's versionstamps (Z-6). Never negative. */
+  offsetOf(database: number): number {
+    return this.#assignments.size === 0 ? 0 : (this.#assignments.get(database)?.offset ?? 0);
   }
 
   /** Returns a command or range with the slot in place of the database's number. */

@@ -7,6 +7,7 @@ import type { BlobCommand } from '../model/blob.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { nothing } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
+import { withNewId } from '../groups/group-ids.ts';
 
 export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   beginBlob: {
@@ -49,5 +50,7 @@ function apply(command: BlobCommand, at: ApplyPosition, state: Executor): Effect
   const { blobs, catalog } = state;
   const full = command.kind === 'abortBlob' ? undefined : state.findSizeRefusal(command.database);
   if (full !== undefined) return refused(full);
-  return blobs.execute(catalog.slots.resolve(command), at, catalog.isLive(command.database));
+  const execute = (newId?: number): Effects =>
+    blobs.execute(catalog.slots.resolve(command), at, catalog.isLive(command.database), newId);
+  return command.kind === 'beginBlob' ? withNewId(state, at.index, execute) : execute();
 }

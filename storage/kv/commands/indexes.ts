@@ -21,7 +21,9 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
       // A program declares its indexes at every start, which stores nothing.
       const isNew = same === undefined || !isMaintained(same);
       const full = isNew ? state.findSizeRefusal(command.database) : undefined;
-      return full === undefined ? indexes.create(slot, command, at.index) : refused(full);
+      return full === undefined
+        ? indexes.create(slot, command, state.stamped(at, command.database).index)
+        : refused(full);
     },
   },
   dropIndex: {
@@ -53,7 +55,7 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     touches: () => nothing,
     apply(step, at, state) {
       const { catalog, indexes } = state;
-      const index = indexes.unfinished.get(step.id);
+      const index = indexes.findUnfinished(step);
       if (step.term !== at.term || index === undefined)
         return { result: undefined, writes: noWrites };
       const full = state.findSizeRefusal(catalog.slots.ownerOf(index.slot));

@@ -72,7 +72,8 @@ function apply(command: AnyQueueCommand, at: ApplyPosition, state: Executor): Ef
   // The leader's dispatcher knows only slots, so its commands already name one.
   const resolved = 'term' in command ? command : slots.resolve(command);
   const pointers = state.draftPointers(at.now);
-  const { result, writes } = executeQueueCommand(resolved, at, { find, isLive, pointers });
+  const stamped = 'database' in resolved ? state.stamped(at, slots.ownerOf(resolved.database)) : at;
+  const { result, writes } = executeQueueCommand(resolved, stamped, { find, isLive, pointers });
   return { result, writes: joinWrites(state.track(writes, at.now), pointers?.writes) };
 }
 

@@ -1,6 +1,7 @@
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
 import { nothing } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
+import { withNewId } from '../groups/group-ids.ts';
 
 export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'sweepSessions'> = {
   openSession: {
@@ -14,7 +15,10 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
       ...ofDatabase(wire),
     }),
     touches: () => nothing,
-    apply: (command, at, { sessions, version }) => sessions.open(command, at, version.current),
+    apply: (command, at, state) =>
+      withNewId(state, at.index, (id) =>
+        state.sessions.open(command, at, state.version.current, id),
+      ),
   },
   closeSession: {
     since: 1,

@@ -1,5 +1,5 @@
 /** All log commands. The compiler rejects a kind without a complete definition. */
-import type { Effects } from '../effects.ts';
+import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { needsVersion3 } from '../load/load-version.ts';
 import type { ClientCommand, Command } from '../model/command.ts';
@@ -15,6 +15,8 @@ import { queueCommands } from './queues.ts';
 import { scheduleCommands } from './schedules.ts';
 import { sessionCommands } from './sessions.ts';
 import { usageCommands } from './usage.ts';
+import { notOwner, ownedPartOf } from '../groups/ownership.ts';
+import { groupCommands } from './groups.ts';
 
 const commands: Definitions = {
   ...queueCommands,
@@ -26,6 +28,7 @@ const commands: Definitions = {
   ...backupCommands,
   ...catalogCommands,
   ...usageCommands,
+  ...groupCommands,
 };
 
 export const commandKinds = Object.keys(commands).filter(
@@ -39,8 +42,17 @@ export function definitionOf(kind: CommandKind): Behavior<Command, object, objec
 
 /** Commands must come in log order, and the caller must apply the effects of each before the next. */
 export function executeCommand(command: Command, at: ApplyPosition, state: Executor): Effects {
-  if (command.kind === 'atomic') return state.commitOnce(command, at);
-  return definitionOf(command.kind).apply(command, at, state);
+  const { directory } = state.catalog;
+  const owned = directory.identity === undefined ? command : ownedPartOf(command, state);
+  if (owned === undefined) return notOwner;
+  if (owned.kind === 'atomic') return state.commitOnce(owned, at);
+  const effects = definitionOf(owned.kind).apply(owned, at, state);
+  if (directory.identity === undefined) return effects;
+  const { writes, unreported = noWrites } = effects;
+  return {
+    ...effects,
+    unreported: joinWrites(unreported, directory.count(joinWrites(writes, unreported))),
+  };
 }
 
 /** Returns the lowest cluster version at which `command` may be proposed. */

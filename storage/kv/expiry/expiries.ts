@@ -94,6 +94,25 @@ export class Expiries {
     return this.#counted(new Map([[expiryKey(target), indexRecord]]));
   }
 
+  /** See groups/adopt.ts. */
+  adopt(key: KeyText, record: RecordText | undefined): Writes {
+    const count = isUserDataKey(key) ? this.#count : this.#idempotencyCount;
+    const [before, after] = [
+      count === 0 ? undefined : keyOf(key, this.#find(key)),
+      keyOf(key, record),
+    ];
+    if (before === after) return noWrites;
+    const changes = new Map<KeyText, RecordText | undefined>();
+    if (before !== undefined) changes.set(before, undefined);
+    if (after !== undefined) changes.set(after, indexRecord);
+    return this.#counted(changes);
+  }
+
+  /** Call when a database is no longer frozen: searches have passed over its keys. */
+  searchAgain(): void {
+    this.#lowerTo(expiryPrefix);
+  }
+
   /** Deletes each listed record that is unchanged and due by log time (N-3). Does nothing in another term. */
   expire(
     { term, indexKeys }: { readonly term: Term; readonly indexKeys: readonly Uint8Array[] },

@@ -26,7 +26,7 @@ import type { Span } from '../read/range-scan.ts';
 type IndexRecord = IndexStatus & {
   readonly slot: number;
   readonly id: number;
-  /** The log index of the creation. Every later write has maintained the index. */
+  /** The index in the creation's versionstamp. Every later write has maintained the index. */
   readonly createdAt: number;
   /** It exists only until its pointers are removed. */
   readonly isDropped: boolean;

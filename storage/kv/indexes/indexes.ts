@@ -16,6 +16,8 @@ import {
   indexesPrefix,
   metaIndexesKey,
   userDataPrefixBytes,
+  wordAt,
+  type KeyText,
 } from '../model/keyspace.ts';
 import { contains, intersection } from '../ranges/tombstone.ts';
 import { forEachRecord, readCount } from '../read/engine-scan.ts';
@@ -24,14 +26,15 @@ import { decodeIndex, encodeIndex, indexKey, isMaintained, withSpans } from './i
 import { IndexSet } from './index-set.ts';
 import type { DraftSource, Violation } from './pointer-draft.ts';
 import { PointerDraft } from './pointer-draft.ts';
+import type { RecordText } from '../model/record.ts';
 
 /** A database gets no new index while this many of its dropped ones have pointers. Part of the log format (N-6). */
 const droppedMax = 256;
 
 export class Indexes {
   #set = new IndexSet();
-  /** By id. Apply must not depend on the order, which differs after a restart. */
-  readonly #unfinished = new Map<number, StoredIndex>();
+  /** By key: indexes from two groups may share an id. Apply must not depend on the order, which differs after a restart. */
+  readonly #unfinished = new Map<KeyText, StoredIndex>();
   #newestId = 0;
 
   static async read(engine: Engine): Promise<Indexes> {
@@ -42,7 +45,7 @@ export class Indexes {
     await forEachRecord(engine, indexesPrefix, (key, record) => {
       const index = decodeIndex(key, record);
       if (!index.isDropped) bySlot.set(index.slot, [...(bySlot.get(index.slot) ?? []), index]);
-      if (index.next !== '') indexes.#unfinished.set(index.id, index);
+      if (index.next !== '') indexes.#unfinished.set(indexKey(index), index);
     });
     indexes.#set = new IndexSet(bySlot);
     return indexes;
@@ -54,8 +57,22 @@ export class Indexes {
   }
 
   /** The indexes that the leader must fill or clear. The one that has waited longest comes first. */
-  get unfinished(): ReadonlyMap<number, StoredIndex> {
+  get unfinished(): ReadonlyMap<KeyText, StoredIndex> {
     return this.#unfinished;
+  }
+
+  findUnfinished({ id, from }: AdvanceIndexCommand): StoredIndex | undefined {
+    return this.#unfinished.get(indexKey({ slot: wordAt(from, 1), id }));
+  }
+
+  /** See groups/adopt.ts. */
+  adopt(key: KeyText, before: RecordText | undefined, record: RecordText | undefined): Writes {
+    const known = record ?? before;
+    if (known === undefined) return noWrites;
+    const index = decodeIndex(key, known);
+    this.#store(record === undefined ? { ...index, isDropped: true, next: '' } : index);
+    this.#newestId = Math.max(this.#newestId, index.id);
+    return new Map([[metaIndexesKey, String(this.#newestId)]]);
   }
 
   /** Returns true while the pointers of a dropped or failed index of the slot are being removed. */
@@ -108,7 +125,7 @@ export class Indexes {
 
   /** Applies a step of a build or removal, unless the index has changed since the leader's scan. `obstacle` fails a build. */
   advance(step: AdvanceIndexCommand, source: DraftSource, obstacle?: string): Writes {
-    const index = this.#unfinished.get(step.id);
+    const index = this.findUnfinished(step);
     if (index?.next !== step.from) return noWrites;
     if (isMaintained(index) && obstacle !== undefined)
       return this.#fail(index, { reason: obstacle, keys: [] });
@@ -199,8 +216,8 @@ export class Indexes {
 
   #store(index: StoredIndex): Writes {
     this.#set = this.#set.with(index);
-    this.#unfinished.delete(index.id);
-    if (index.next !== '') this.#unfinished.set(index.id, index);
+    this.#unfinished.delete(indexKey(index));
+    if (index.next !== '') this.#unfinished.set(indexKey(index), index);
     const isGone = index.isDropped && index.next === '';
     return new Map([[indexKey(index), isGone ? undefined : encodeIndex(index)]]);
   }

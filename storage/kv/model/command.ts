@@ -97,6 +97,7 @@ export type InternalCommand =
   | EnqueueTicksCommand
   | AdvanceIndexCommand
   | RecordSizeCommand
+  | ChangeGroupsCommand
   | RaiseClusterVersionCommand;
 
 export type Command = ClientCommand | InternalCommand;
@@ -126,6 +127,8 @@ export type CommandResult =
   | { readonly kind: 'backupSet' }
   | { readonly kind: 'sessionRefused'; readonly reason: SessionRefusal }
   | { readonly kind: 'keyReused' }
+  /** Not executed: another group owns what it changes (Z-1). */
+  | { readonly kind: 'notOwner' }
   | { readonly kind: 'outOfWindow'; readonly nowMs: number }
   | { readonly kind: 'sessionsSwept'; readonly count: number }
   | { readonly kind: 'entriesExpired'; readonly count: number }
@@ -162,4 +165,14 @@ export type ReclaimStep = {
   readonly from: KeyText;
   readonly next: KeyText;
   readonly keys: readonly KeyText[];
+};
+
+/** Proposed by the leader of `term`; ignored in an entry of another term (X-7). It has a `catalog` result. */
+type ChangeGroupsCommand = {
+  readonly kind: 'changeGroups';
+  readonly term: Term;
+  /** A `GroupChange` of protos/groups.proto. */
+  readonly change: Uint8Array;
+  /** Never forwarded. */
+  readonly origin?: never;
 };

@@ -120,6 +120,15 @@ export const usagePrefix = `${prefix.meta}u`;
 /** Followed by the 8-byte token id. */
 export const tokensPrefix = `${prefix.meta}t`;
 
+/** See groups/directory.ts. The three prefixes are followed by the number of a group or database. */
+export const metaIdentityKey = `${prefix.meta}self`;
+export const groupsPrefix = `${prefix.meta}g`;
+export const residencesPrefix = `${prefix.meta}p`;
+export const holdingsPrefix = `${prefix.meta}h`;
+
+/** See groups/group-ids.ts. */
+export const metaIdsKey = `${prefix.meta}next`;
+
 export function databaseKey(database: number): KeyText {
   return databasesPrefix + textOfWord(database);
 }

@@ -90,6 +90,14 @@ export class DeletedRanges {
     return changes;
   }
 
+  /** See groups/adopt.ts. */
+  adopt(key: KeyText, record: RecordText | undefined): void {
+    const others = this.#tombstones.filter((each) => tombstoneKey(each) !== key);
+    const position = partitionPoint(others, (each) => tombstoneKey(each) > key);
+    this.#tombstones =
+      record === undefined ? others : others.toSpliced(position, 0, decodeTombstone(key, record));
+  }
+
   /** Must be called with every user key that an entry sets, after `add`. */
   trackSets(keys: Iterable<KeyText>): Writes {
     const widened = new Map<Tombstone, Span>();

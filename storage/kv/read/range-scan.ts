@@ -38,3 +38,17 @@ export function spanOfPrefix(prefix: KeyText): Span {
   const next = String.fromCharCode(stem.charCodeAt(stem.length - 1) + 1);
   return { start: prefix, end: stem.slice(0, -1) + next };
 }
+
+/** Returns `scan` without the keys that `isSkipped`. */
+export function skipping(scan: RangeScan, isSkipped: (key: KeyText) => boolean): RangeScan {
+  return {
+    close: async () => await scan.close(),
+    async next(limit) {
+      for (;;) {
+        const entries = await scan.next(limit);
+        const kept = entries.filter(({ key }) => !isSkipped(key));
+        if (kept.length > 0 || entries.length === 0) return kept;
+      }
+    },
+  };
+}

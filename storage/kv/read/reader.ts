@@ -3,12 +3,12 @@
  * merges that moment's memtables, up to its index, with an engine snapshot.
  */
 import { formatVersionstamp, versionstampAt, type IndexStatus } from '../../../api/model/index.ts';
-import type { LogIndex, WallMs } from '../../../base/brand.ts';
+import { type LogIndex, type WallMs, asLogIndex } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ViewEndedError } from '../../errors.ts';
 import { cutBytesOf, type EngineIterator, type EngineRange } from '../../engine/engine.ts';
 import type { EngineEpoch } from './engine-epoch.ts';
-import type { KeyText } from '../model/keyspace.ts';
+import { type KeyText, wordAt } from '../model/keyspace.ts';
 import {
   changeLogPrefix,
   expiryEnd,
@@ -260,12 +260,13 @@ class OpenView implements StateView {
    * undefined if that may differ. An entry does not if its versionstamp is at most the view's.
    */
   #tryLookup(key: KeyText, detail: Detail): Version | undefined {
-    const { memtables, epoch, findLatest } = this.#requireOpenSource();
+    const { memtables, epoch, findLatest, slots } = this.#requireOpenSource();
     const found = findInMemtables(memtables, key, this.appliedIndex);
     if (found !== undefined) return found;
     const record = findLatest(key, detail);
     if (epoch.isCurrent) return { record };
-    const newest = formatVersionstamp(versionstampAt(this.appliedIndex));
+    const offset = slots?.offsetOf(slots.ownerOf(wordAt(key, 1))) ?? 0;
+    const newest = formatVersionstamp(versionstampAt(asLogIndex(this.appliedIndex + offset)));
     const isUnchanged =
       record !== undefined && isUserDataKey(key) && recordVersionstamp(record) <= newest;
     return isUnchanged ? { record } : undefined;

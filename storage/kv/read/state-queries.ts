@@ -29,6 +29,8 @@ import type { Touches } from '../touches/touches.ts';
 import { touchesOf } from '../touches/entry-touches.ts';
 import type { UsageReads } from '../usage/ledger.ts';
 import { usageClusterVersion } from '../usage/ledger.ts';
+import { ChangedKeys } from '../groups/changed-keys.ts';
+import type { DatabaseRecords } from '../groups/database-records.ts';
 
 /** An uploaded blob, and the entry that owns it. */
 export type StoredBlob = {
@@ -134,6 +136,22 @@ export abstract class StateQueries {
   /** Returns a log index after which the database has not changed. */
   lastWriteOf(database: number): number {
     return this.state.lastWrites.of(database);
+  }
+
+  /** Returns the record under a storage key. Blocks for one lookup. */
+  findStored(key: KeyText): string | undefined {
+    return this.state.findUncached(key);
+  }
+
+  /** Collects the keys that entries change while `use` runs. Only for a leader, which installs no snapshot. */
+  async followChanges(
+    records: DatabaseRecords,
+    use: (changed: ChangedKeys) => Promise<void>,
+  ): Promise<void> {
+    const { changedKeys, findUncached } = this.state;
+    const changed = new ChangedKeys(records, findUncached);
+    changedKeys.add(changed);
+    await use(changed).finally(() => changedKeys.delete(changed));
   }
 
   hasIdempotencyKey(database: number, key: Uint8Array): boolean {

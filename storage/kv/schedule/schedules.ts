@@ -61,9 +61,10 @@ export function deleteSchedule(
 
 export function enqueueTicks(
   command: EnqueueTicksCommand,
-  { index, term, now }: ApplyPosition,
+  at: ApplyPosition,
   state: Executor,
 ): Effects {
+  const { term, now } = at;
   const { catalog, find, usage } = state;
   const { time, key } = decodeTimerKey(timerKeyOfWire(command.timer));
   const slot = slotOfSchedule(key);
@@ -77,6 +78,7 @@ export function enqueueTicks(
   // A timer that stayed due would hold up those of other databases, so ticks that could pile up are skipped.
   if (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
     return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
+  const { index } = state.stamped(at, database);
   const commit = new QueueCommit({ versionstamp: versionstampAt(index), now }, find, writes);
   const { name, payload, topic, backoffMs, skipIfQueued } = old;
   // No text starts with this byte, so the key is not one of the client's.

@@ -27,7 +27,7 @@ export class SessionIndex {
 
   /** Records that the entry at `lastUseIndex` opened or used the session. */
   use(id: number, use: Use): void {
-    invariant(use.lastUseIndex > this.#newestUse, 'sessions must be used in log order');
+    invariant(use.lastUseIndex >= this.#newestUse, 'sessions must be used in log order');
     this.#newestUse = use.lastUseIndex;
     this.#uses.delete(id);
     this.#uses.set(id, use);

@@ -10,7 +10,7 @@ import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { AtomicCommand, SessionRefusal } from '../model/command.ts';
 import type { AtomicResult, SessionRequest } from '../../../api/model/index.ts';
-import type { Effects, FindRecord } from '../effects.ts';
+import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { idOfSessionKey, sessionKey, sessionsPrefix } from '../model/keyspace.ts';
@@ -77,11 +77,12 @@ export class Sessions {
     return this.#index.size;
   }
 
-  /** The session's id is the entry's log index. */
+  /** The session's id is the entry's log index, or as in groups/group-ids.ts. */
   open(
     { ttlMs, database = 0 }: { readonly ttlMs: number; readonly database?: number },
     at: ApplyPosition,
     clusterVersion = 1,
+    id: number = at.index,
   ): Effects {
     const writes = new Map<KeyText, RecordText | undefined>();
     if (this.#index.size >= this.#countMax) {
@@ -90,9 +91,18 @@ export class Sessions {
     }
     const used = { lastUse: at.now, lastUseIndex: at.index, ackedUpTo: 0 };
     const session = { ttlMs, database, ...used, responses: [] };
-    writes.set(sessionKey(at.index), encodeSession(session));
-    this.#index.use(at.index, toUse(session));
-    return { result: { kind: 'sessionOpened', session: at.index }, writes };
+    writes.set(sessionKey(id), encodeSession(session));
+    this.#index.use(id, toUse(session));
+    return { result: { kind: 'sessionOpened', session: id }, writes };
+  }
+
+  /** See groups/adopt.ts. */
+  adopt(id: number, record: RecordText | undefined, at: ApplyPosition): Writes {
+    this.#index.remove(id);
+    if (record === undefined) return noWrites;
+    const session = { ...decodeSession(record), lastUseIndex: at.index };
+    this.#index.use(id, toUse(session));
+    return new Map([[sessionKey(id), encodeSession(session)]]);
   }
 
   /** Idempotent: also succeeds if the database has no such session. */

@@ -6,13 +6,18 @@ import { touchesOfMutations } from '../commands/mutations.ts';
 import { definitionOf } from '../commands/table.ts';
 import { everything, nothing } from './touches.ts';
 import type { Touches } from './touches.ts';
+import { asLogIndex } from '../../../base/brand.ts';
 
 export function touchesOf(entry: Entry, state: EarlierState): Touches {
   try {
     const command = commandOf(entry);
     if (command === undefined) return nothing;
     // Enqueues and acknowledgements write no user key.
-    if (command.kind === 'atomic') return touchesOfMutations(command, entry.index);
+    if (command.kind === 'atomic')
+      return touchesOfMutations(
+        command,
+        asLogIndex(entry.index + state.catalog.slots.offsetOf(command.database)),
+      );
     return definitionOf(command.kind).touches(command, state);
   } catch (error) {
     // An unknown command or a damaged record: applying the entry will report it.

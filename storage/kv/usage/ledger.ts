@@ -38,6 +38,8 @@ export interface UsageReads {
   readonly hasSizeLimits: boolean;
   countsOf(database: number): Readonly<Counts>;
   quotaOf(database: number): Quota;
+  /** Returns the account as it is stored, for a move. */
+  recordOf(database: number): string;
   /** Undefined unless the database has a limit on its size. */
   trackedSizeOf(database: number): Readonly<TrackedSize> | undefined;
   /** Returns the databases whose size the leader must measure. */
@@ -93,7 +95,7 @@ export class Ledger implements UsageReads {
     for (const { database, quota, size } of this.#limited.values()) {
       if (size === undefined || size.measuredAt >= size.blindAt) continue;
       const isDue = size.measuredAt === 0 || size.base + size.added >= measuredFrom * quota.bytes;
-      if (isDue && this.#catalog.isLive(database)) databases.push(database);
+      if (isDue && this.#isServed(database)) databases.push(database);
     }
     return databases;
   }
@@ -105,7 +107,7 @@ export class Ledger implements UsageReads {
     for (const { database, quota, size } of this.#limited.values()) {
       if (size === undefined || size.measuredAt >= Math.min(size.blindAt, oldest.measuredAt))
         continue;
-      if (size.base + size.added >= exactFrom * quota.bytes && this.#catalog.isLive(database))
+      if (size.base + size.added >= exactFrom * quota.bytes && this.#isServed(database))
         oldest = { database, measuredAt: size.measuredAt };
     }
     return oldest.database;
@@ -168,6 +170,18 @@ export class Ledger implements UsageReads {
       if (this.#catalog.slots.replacedAt(database) === index)
         this.#change(database).size = unmeasuredSize(index);
     }
+  }
+
+  recordOf(database: number): string {
+    return encodeAccount(this.#accounts.get(database) ?? newAccount(database));
+  }
+
+  /** Takes the account of a database that arrives with the entry at `index`. Its size holds until it is measured here. */
+  adopt(database: number, record: string, index: number): void {
+    const { size, ...given } = decodeAccount(database, record);
+    const account = Object.assign(this.#change(database), given);
+    account.size = size && { ...unmeasuredSize(index), base: size.base + size.added };
+    this.setQuota(database, given.quota, index);
   }
 
   remove(database: number): void {
@@ -236,6 +250,10 @@ export class Ledger implements UsageReads {
       if (isBlind && !isBlobRecordKey(key)) size.blindAt = index;
       else size.added -= sizeOfRecord(key, findOld(key));
     }
+  }
+
+  #isServed(database: number): boolean {
+    return this.#catalog.isLive(database) && this.#catalog.directory.serves(database);
   }
 
   #change(database: number): Account {

@@ -19,7 +19,7 @@ import { valueBytesOf } from '../model/record.ts';
 /** A record, of which the last `cutBytes` may be missing. */
 export type CutRecord = { readonly record: RecordText; readonly cutBytes?: number | undefined };
 
-const blobRecordsPrefix = blobKey(0).slice(0, -8);
+export const blobRecordsPrefix = blobKey(0).slice(0, -8);
 /** So that empty uploads count too. */
 const blobOverheadBytes = 64;
 

@@ -108,11 +108,12 @@ export class UsageMeter {
 
   get #databases(): readonly number[] {
     const named = this.#machine.catalog.databasesAfter('', Infinity);
-    return [0, ...named.map(({ number }) => number)];
+    return [0, ...named.map(({ number }) => number)].filter((each) => this.#isLive(each));
   }
 
   #isLive(database: number): boolean {
-    return database === 0 || this.#machine.catalog.find(database) !== undefined;
+    const { catalog } = this.#machine;
+    return catalog.isLive(database) && catalog.directory.serves(database);
   }
 
   #isStale(database: number): boolean {

@@ -26,6 +26,7 @@ export function peerPortOf(service: PeerService, deps: PortDeps): PeerPort {
   const streams: Record<string, Parameters<typeof acceptStream>[1]> = {
     [peerMethods.forward]: (sink) => service.forward(sink),
     [peerMethods.dispatch]: (sink) => service.dispatch(sink),
+    [peerMethods.groups]: (sink) => service.groups(sink),
     [peerMethods.probe]: (sink) => service.probe(sink),
     [peerMethods.fetchSnapshot]: (sink) => {
       deps.onSnapshotRequest();

@@ -24,6 +24,7 @@ export function formatResult({ result }: Applied): string {
       return `refused by the session: ${result.reason}`;
     case 'outOfWindow':
       return `out of window at ${result.nowMs}`;
+    case 'notOwner':
     case 'keyReused':
     case 'sessionClosed':
     case 'backupSet':

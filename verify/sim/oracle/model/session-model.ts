@@ -82,6 +82,7 @@ export class SessionModel {
       case 'setQuota':
       case 'addReads':
       case 'recordSize':
+      case 'changeGroups':
         return { kind: 'nothing' };
       case 'atomic':
         return command.session === undefined ? { kind: 'executed' } : this.#request(command);

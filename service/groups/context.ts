@@ -1,0 +1,216 @@
+/** What the parts of this folder share: the node, its applied directory, and the way to change that. */
+import { NoLeaderError, OutcomeUnknownError } from '../../api/index.ts';
+import { asMonotonicMs, type MonotonicMs, type Term } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { regionOf } from '../../base/region.ts';
+import type { Scheduler } from '../../base/scheduler.ts';
+import type { Membership, RaftNode } from '../../raft/index.ts';
+import {
+  encodeCommand,
+  groupWire as wire,
+  type Applied,
+  type CatalogResult,
+  type DirectoryReads,
+  type KvStateMachine,
+  type ReadView,
+  type UsageMeter,
+  CorruptionError,
+  isUnderRepair,
+} from '../../storage/index.ts';
+import { refusals } from '../kv/proposal-outcomes.ts';
+import type { Gateway } from '../ports/gateway.ts';
+import { ignoreFailure } from '../../base/errors.ts';
+
+export const groupsClusterVersion = 3;
+
+export const groupDefaults = {
+  /** The records of one batch of a move. */
+  batchRecords: 2000,
+  /** How long the source keeps its copy at least, so that reads in progress can end. */
+  keptMs: 10_000,
+  /** Between the balancer's surveys. */
+  surveyMs: 5000,
+};
+
+export type GroupLimits = typeof groupDefaults;
+
+export type GroupDeps = {
+  readonly name: string;
+  readonly clusterId: string;
+  readonly limits: GroupLimits;
+  /** If present, the cluster asks to become this group, and serves nothing until it is. */
+  readonly joins: wire.GroupAddress | undefined;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly scheduler: Pick<Scheduler, 'start'>;
+  readonly machine: KvStateMachine;
+  readonly node: Pick<
+    RaftNode<Applied>,
+    'leaderTerm' | 'leadership' | 'proposeInternal' | 'fullDisks'
+  >;
+  readonly gateway: Gateway;
+  readonly usage: Pick<UsageMeter, 'usageOf' | 'refresh'>;
+  readonly membership: () => Membership;
+  readonly disk: () => {
+    readonly totalBytes: number;
+    readonly freeBytes: number;
+    readonly isTight: boolean;
+  };
+  readonly onFatal: (error: unknown) => void;
+};
+
+const noGroup = wire.Group.decode(new Uint8Array());
+
+export class GroupContext {
+  readonly deps: GroupDeps;
+  /** Ends each wait of a leader's job. */
+  readonly #waits = new Set<() => void>();
+  #isStopped = false;
+
+  constructor(deps: GroupDeps) {
+    this.deps = deps;
+  }
+
+  get directory(): DirectoryReads {
+    return this.deps.machine.catalog.directory;
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
+  /** Defined while this node leads, and has applied all that earlier leaders committed. */
+  get term(): Term | undefined {
+    const { node, machine, gateway } = this.deps;
+    const isReady =
+      !this.#isStopped && !gateway.isFenced && machine.lastAppliedTerm === node.leaderTerm;
+    return isReady ? node.leaderTerm : undefined;
+  }
+
+  get isDetached(): boolean {
+    return this.directory.identity?.isDetached === true;
+  }
+
+  get awaitsEnlistment(): boolean {
+    return this.deps.joins !== undefined && this.directory.identity === undefined;
+  }
+
+  /** Those that are not removed, by number. */
+  get groups(): readonly wire.Group[] {
+    const listed = [...this.directory.groups.values()].filter(({ isRemoved }) => !isRemoved);
+    return listed.length === 0 ? [this.own] : listed.toSorted((a, b) => a.number - b.number);
+  }
+
+  /** This group as it is now, which the directory may not know yet. */
+  get own(): wire.Group {
+    const { clusterId, membership, joins } = this.deps;
+    const members = [...membership().members.values()]
+      .map((member) => ({
+        name: member.name,
+        peerAddress: member.peerAddress,
+        grpcAddress: member.grpcAddress,
+        region: regionOf(member),
+      }))
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const listed = this.directory.groups.get(this.directory.ownNumber);
+    return { ...(listed ?? { ...noGroup, name: joins?.name ?? 'g1' }), clusterId, members };
+  }
+
+  nameOfGroup(number: number): string {
+    return this.directory.groups.get(number)?.name ?? 'g1';
+  }
+
+  nameOfDatabase(database: number): string {
+    return database === 0
+      ? 'default'
+      : (this.deps.machine.catalog.find(database)?.name ?? `#${database}`);
+  }
+
+  /** Of all live databases. */
+  get residences(): readonly wire.Residence[] {
+    const named = this.deps.machine.catalog.databasesAfter('', Infinity);
+    return [0, ...named.map(({ number }) => number)].map((each) =>
+      this.directory.residenceOf(each),
+    );
+  }
+
+  deadlineIn(ms: number): MonotonicMs {
+    return asMonotonicMs(this.deps.clock.monotonic() + ms);
+  }
+
+  requireTerm(term: Term): void {
+    if (this.term !== term) throw new NoLeaderError();
+  }
+
+  /** Commits a change in `term` only. Rejects with a `KvorumError`. */
+  async change(term: Term, change: wire.IGroupChange): Promise<CatalogResult> {
+    this.requireTerm(term);
+    const command = encodeCommand({
+      kind: 'changeGroups',
+      term,
+      change: wire.GroupChange.encode(change).finish(),
+    });
+    return await new Promise((resolve, reject) => {
+      const giveUp = (): void => reject(new OutcomeUnknownError('the leader changed'));
+      this.#waits.add(giveUp);
+      this.deps.node.proposeInternal(term, command, (outcome) => {
+        this.#waits.delete(giveUp);
+        const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
+        if (outcome.kind === 'refused') reject(refusals[outcome.reason]());
+        else if (result?.kind === 'catalog' && !this.deps.gateway.isFenced) resolve(result);
+        else giveUp();
+      });
+    });
+  }
+
+  async read<Result>(use: (view: ReadView) => Promise<Result>): Promise<Result> {
+    if (this.#isStopped) throw new NoLeaderError();
+    const view = this.deps.machine.openView();
+    try {
+      return await use(view);
+    } finally {
+      view.close();
+    }
+  }
+
+  /** Ends early if this node's role changes. */
+  async pause(ms: number): Promise<void> {
+    if (this.#isStopped) return;
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        this.#waits.delete(end);
+        resolve();
+      };
+      const timer = this.deps.clock.after(ms, end);
+      this.#waits.add(end);
+    });
+  }
+
+  onRoleChanged(): void {
+    for (const end of this.#waits) end();
+    this.#waits.clear();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.onRoleChanged();
+  }
+}
+
+/** Returns the region of all its members, read replicas included; empty if they differ. */
+export function regionOfGroup({ members }: Pick<wire.Group, 'members'>): string {
+  const region = members[0]?.region ?? '';
+  return members.every((member) => member.region === region) ? region : '';
+}
+
+export function isInRegion(group: Pick<wire.Group, 'members'>, region: string): boolean {
+  return region === '' || regionOfGroup(group) === region;
+}
+
+/** For `catch`: rethrows a bug, and damage that this node must stop for. */
+export function ignoreUnlessDamage(error: unknown): undefined {
+  if (error instanceof CorruptionError && !isUnderRepair(error)) throw error;
+  return ignoreFailure(error);
+}

@@ -1,0 +1,192 @@
+/** Creating and moving databases, and changing tokens, on the first group's leader. */
+import { DatabaseNotFoundError, GroupConflictError, NoLeaderError } from '../../api/index.ts';
+import type { Term } from '../../base/brand.ts';
+import { ignoreFailure } from '../../base/errors.ts';
+import {
+  takesDatabases,
+  type ClientCommand,
+  type CommandResult,
+  type groupWire as wire,
+} from '../../storage/index.ts';
+import { isInRegion, regionOfGroup, type GroupContext } from './context.ts';
+import type { DirectoryWriter } from './directory-writer.ts';
+import type { LeaderCall } from './group-admin.ts';
+import type { GroupLinks } from './links.ts';
+import { chooseGroup, type Survey, type SurveyedGroup } from './plan.ts';
+import { findOwnerless, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
+
+export class DatabaseAdmin {
+  readonly #context: GroupContext;
+  readonly #links: GroupLinks;
+  readonly #writer: DirectoryWriter;
+  #surveyed: readonly SurveyedGroup[] = [];
+  #surveyedAt = -Infinity;
+
+  constructor(context: GroupContext, links: GroupLinks, writer: DirectoryWriter) {
+    this.#context = context;
+    this.#links = links;
+    this.#writer = writer;
+  }
+
+  async survey(): Promise<Survey> {
+    const survey = await takeSurvey(
+      this.#context,
+      this.#links,
+      this.#context.deadlineIn(surveyMsMax),
+    );
+    this.#surveyed = survey.groups.filter(({ isJoining }) => !isJoining);
+    this.#surveyedAt = this.#context.deps.clock.monotonic();
+    return survey;
+  }
+
+  async create(
+    { id, name, group: named, region }: wire.Create,
+    { term }: LeaderCall,
+  ): Promise<CommandResult> {
+    const group = named === '' ? await this.#choose(region) : this.#requireTarget(named, region);
+    await this.#writer.found(term);
+    const result = await this.#context.change(term, {
+      create: { id, name, group: group.number, region },
+    });
+    if (result.outcome === 'notFound')
+      throw new NoLeaderError('the directory was changed at the same time');
+    return result;
+  }
+
+  /** What takes access away is acknowledged only once every group that could grant it has the change (Z-12). */
+  async write(command: ClientCommand, { deadline }: LeaderCall): Promise<CommandResult> {
+    const { gateway, machine } = this.#context.deps;
+    const token =
+      command.kind === 'revokeToken' ? machine.catalog.findTokenById(command.id) : undefined;
+    const dropped =
+      command.kind === 'dropDatabase' ? machine.catalog.findById(command.id) : undefined;
+    const database =
+      token === undefined || token.tokenKind === 'admin' ? dropped?.number : token.database;
+    const before = machine.catalog.directory.residenceOf(database ?? 0);
+    const result = await gateway.write(command, { deadline });
+    if (command.kind === 'loadDatabase' && command.action.kind !== 'publish') return result;
+    const after = machine.catalog.directory.residenceOf(database ?? 0);
+    // A later target takes the directory before the database.
+    const holders = [before.group, before.target, after.group, after.target];
+    const mustConfirm = (number: number): boolean => {
+      if (database === undefined)
+        return command.kind === 'revokeToken' || command.kind === 'dropDatabase';
+      return holders.includes(number);
+    };
+    await this.#writer.publish(deadline, mustConfirm);
+    return result;
+  }
+
+  async move({ database, group: name, force }: wire.Move, { term }: LeaderCall): Promise<void> {
+    const context = this.#context;
+    if (!context.deps.machine.catalog.isLive(database))
+      throw new DatabaseNotFoundError('the database was dropped');
+    const residence = context.directory.residenceOf(database);
+    const { group: from, target, region, epoch, isCancelled } = residence;
+    const { number: to } = this.#writer.requireGroup(name);
+    if (force) return await this.#force(term, residence, this.#requireTarget(name, region).number);
+    if (to === from) {
+      if (target !== undefined)
+        await this.#writer.updateResidence(term, residence, { isCancelled: true });
+      return;
+    }
+    if (target === to && !isCancelled) return;
+    if (target !== undefined)
+      throw new GroupConflictError(
+        `the database is moving to ${context.nameOfGroup(target)}; wait for that, or cancel it with a move to ${context.nameOfGroup(from)}`,
+      );
+    if (context.directory.groups.get(from)?.isRemoved === true)
+      throw new GroupConflictError(
+        'its group was removed, so only a move by force can give it another',
+      );
+    this.#requireTarget(name, region);
+    await this.#writer.updateResidence(term, residence, { target: to, epoch: epoch + 1 });
+  }
+
+  /** An attempt that failed is followed by the next, unless the move is no longer wanted. */
+  async settle({ database, epoch, isMoved }: wire.Settle, term: Term): Promise<void> {
+    const { directory, deps } = this.#context;
+    const residence = directory.residenceOf(database);
+    const { target, isCancelled } = residence;
+    if (target === undefined || residence.epoch !== epoch || !deps.machine.catalog.isLive(database))
+      return;
+    const isOver = isMoved || isCancelled || !takesDatabases(directory, target);
+    const end = {
+      target: undefined,
+      isCancelled: false,
+      group: isMoved ? target : residence.group,
+      movedMs: Math.floor(deps.clock.wall()),
+    };
+    await this.#writer.updateResidence(term, residence, isOver ? end : { epoch: epoch + 1 });
+  }
+
+  /** Ends a move whose source cannot: the target's log has the decision. */
+  async settleWithoutSource(
+    { database, epoch, target = 0 }: wire.Residence,
+    term: Term,
+  ): Promise<void> {
+    const context = this.#context;
+    if (context.directory.groups.get(target)?.isRemoved === true)
+      return await this.settle({ database, epoch, isMoved: false }, term);
+    const response = await this.#links
+      .call(target, { step: { database, epoch, abort: true } }, context.deadlineIn(surveyMsMax))
+      .catch(ignoreFailure);
+    if (response !== undefined)
+      await this.settle({ database, epoch, isMoved: response.outcome === 'exists' }, term);
+  }
+
+  async #force(term: Term, residence: wire.Residence, group: number): Promise<void> {
+    const { database, target, forcedEpoch } = residence;
+    const survey = await this.survey();
+    if (!findOwnerless(survey).includes(database)) {
+      if (residence.group === group && target === undefined && forcedEpoch > 0) return;
+      throw new GroupConflictError(
+        'only a database that no group owns can be moved by force; if its group is lost for good, remove that by force first',
+      );
+    }
+    if (survey.groups.some(({ number }) => number === target))
+      throw new GroupConflictError(
+        'the target of its last move may own it; wait until that move has ended',
+      );
+    const epoch = residence.epoch + 1;
+    await this.#writer.updateResidence(term, residence, {
+      group,
+      epoch,
+      forcedEpoch: epoch,
+      target: undefined,
+      isCancelled: false,
+      movedMs: Math.floor(survey.nowMs),
+    });
+  }
+
+  async #choose(region: string): Promise<wire.Group> {
+    const context = this.#context;
+    const { clock, limits } = context.deps;
+    const isKnown = ({ number, isJoining }: wire.Group): boolean =>
+      isJoining || this.#surveyed.some((each) => each.number === number);
+    const isRecent =
+      clock.monotonic() - this.#surveyedAt < 2 * limits.surveyMs && context.groups.every(isKnown);
+    const survey = isRecent ? withDirectory(context, this.#surveyed) : await this.survey();
+    const group = chooseGroup(survey, region);
+    if (group !== undefined) return group;
+    const regions = survey.groups.map(
+      (each) => `${each.name} is in ${regionOfGroup(each) || 'several regions'}`,
+    );
+    throw new GroupConflictError(
+      `no group that takes databases has all its nodes in region ${region}: ${regions.join(', ')}`,
+    );
+  }
+
+  #requireTarget(name: string, region: string): wire.Group {
+    const group = this.#writer.requireGroup(name);
+    if (!takesDatabases(this.#context.directory, group.number))
+      throw new GroupConflictError(
+        `group ${name} is ${group.isDraining ? 'draining' : 'still joining'}, and takes no databases`,
+      );
+    if (!isInRegion(group, region))
+      throw new GroupConflictError(
+        `the database must stay in region ${region}, and group ${name} has a node outside it`,
+      );
+    return group;
+  }
+}

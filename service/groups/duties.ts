@@ -1,0 +1,52 @@
+/** What a group must do next about a database. It follows from replicated state alone, so any leader can go on (Z-5). */
+import { isServed, type DirectoryReads } from '../../storage/index.ts';
+
+/**
+ *     send       begin an attempt
+ *     resolve    end an attempt that has no sender
+ *     settle     report the end of an attempt to the first group
+ *     release    give up the copy that it has kept, once the owner has no use for it
+ *     missing    nothing: it should own the database and does not, so an operator must decide
+ *
+ * The others are the steps of the same names.
+ */
+export type Duty =
+  | 'send'
+  | 'resolve'
+  | 'settle'
+  | 'release'
+  | 'discard'
+  | 'clear'
+  | 'claim'
+  | 'surrender'
+  | 'missing';
+
+export function findDuty(
+  directory: DirectoryReads,
+  database: number,
+  isLive: boolean,
+): Duty | undefined {
+  const held = directory.holdingOf(database);
+  const { group, epoch, target, forcedEpoch } = directory.residenceOf(database);
+  const { state } = held;
+  const { ownNumber } = directory;
+  if (state === 'stale') return 'clear';
+  if (!isLive) return directory.isFrozen(database) ? 'discard' : undefined;
+  // Its copy of the directory is behind.
+  if (epoch < held.epoch) return undefined;
+  if (group !== ownNumber) {
+    if (state === 'departed') return 'release';
+    if (state === 'absent' || (target === ownNumber && epoch === held.epoch)) return undefined;
+    // Only an operator's decision or a restore leaves it a database that belongs elsewhere.
+    return state === 'arriving' ? 'discard' : 'surrender';
+  }
+  if (forcedEpoch === epoch && epoch > held.epoch)
+    return state === 'arriving' ? 'discard' : 'claim';
+  if (target === undefined || epoch > held.epoch) {
+    if (state === 'leaving') return 'resolve';
+    if (!isServed(held)) return 'missing';
+    return target === undefined ? undefined : 'send';
+  }
+  if (state === 'sealed' && directory.groups.get(target)?.isRemoved === true) return 'missing';
+  return state === 'owned' || state === 'departed' ? 'settle' : 'resolve';
+}

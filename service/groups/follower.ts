@@ -1,0 +1,89 @@
+/** The leader of any group but the first: it joins the cluster, and keeps its copy of the directory current. */
+import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
+import { asLogIndex, type Term } from '../../base/brand.ts';
+import { DatabaseRecords, isCompared, type groupWire as wire } from '../../storage/index.ts';
+import type { GroupContext } from './context.ts';
+import { copyDirectory } from './directory-copy.ts';
+import type { LeaderCall } from './group-admin.ts';
+import { addressOf, type GroupLinks } from './links.ts';
+
+const pullIntervalMs = 1000;
+const joiningMs = 20;
+const registerMsMax = 10_000;
+
+/** For this long after a response, the first group counts as alive. */
+const followsMs = 10_000;
+
+const notEmpty = 'these nodes have data of their own; a new group must be empty';
+
+export class DirectoryFollower {
+  readonly #context: GroupContext;
+  readonly #links: GroupLinks;
+  readonly #wake: () => void;
+  #pulledAt = -Infinity;
+
+  /** `wake` causes a `step`. */
+  constructor(context: GroupContext, links: GroupLinks, wake: () => void) {
+    this.#context = context;
+    this.#links = links;
+    this.#wake = wake;
+  }
+
+  /** Returns the time until the next step. */
+  async step(term: Term): Promise<number> {
+    const context = this.#context;
+    const { joins, clock } = context.deps;
+    if (joins !== undefined && context.awaitsEnlistment) {
+      await this.#links.call(
+        { name: 'g1', peerAddresses: joins.peerAddresses },
+        { register: addressOf(context.own) },
+        context.deadlineIn(registerMsMax),
+      );
+      return joiningMs;
+    }
+    await copyDirectory(context, this.#links, term, 0);
+    this.#pulledAt = clock.monotonic();
+    return context.own.isJoining ? joiningMs : pullIntervalMs;
+  }
+
+  async whenCopied(version: number, { term, deadline }: LeaderCall): Promise<void> {
+    const context = this.#context;
+    const { gateway } = context.deps;
+    if (context.directory.version < version) this.#wake();
+    while (context.directory.version < version) {
+      context.requireTerm(term);
+      if (!(await gateway.whenApplied(asLogIndex(gateway.state.appliedIndex + 1), { deadline })))
+        throw new NoLeaderError('it cannot reach the first group');
+    }
+  }
+
+  async describe(): Promise<wire.IDescription> {
+    const { own, directory, deps } = this.#context;
+    const { identity } = directory;
+    const obstacle = identity !== undefined || (await this.#isEmpty()) ? '' : notEmpty;
+    const follows =
+      deps.clock.monotonic() - this.#pulledAt < followsMs ? directory.groups.get(0)?.clusterId : '';
+    return { clusterId: own.clusterId, identity, members: own.members, obstacle, follows };
+  }
+
+  async enlist(request: wire.Enlist, term: Term): Promise<void> {
+    const context = this.#context;
+    const { writes, messages } = context.deps.machine.usage.countsOf(0);
+    const mayJoin = context.directory.identity !== undefined || (await this.#isEmpty());
+    const result = mayJoin
+      ? await context.change(term, { enlist: { ...request, writeCount: writes + messages } })
+      : undefined;
+    if (result?.outcome !== 'done') throw new GroupConflictError(notEmpty);
+  }
+
+  async #isEmpty(): Promise<boolean> {
+    const request = { after: '', countMax: 1, bytesMax: 1, headsOnly: true };
+    const { records } = await this.#context.read(
+      async (view) => await new DatabaseRecords(0, 0).readPage(view, request),
+    );
+    return (
+      !this.#context.deps.machine.catalog.hasHadDatabases &&
+      ![...records.keys()].some((key) => isCompared(key))
+    );
+  }
+}

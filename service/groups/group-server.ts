@@ -1,0 +1,171 @@
+/** Serves the calls of other groups, and of this group's followers, while this node leads. */
+import {
+  GroupConflictError,
+  InvalidRequestError,
+  NoLeaderError,
+  TooStaleError,
+} from '../../api/index.ts';
+import { KvorumError } from '../../base/errors.ts';
+import { encodeCommandResult, type groupWire as wire } from '../../storage/index.ts';
+import { decodeForwarded } from '../kv/proposal-outcomes.ts';
+import { awaitClusterVersion } from '../kv/version-gate.ts';
+import { groupsClusterVersion, ignoreUnlessDamage, type GroupContext } from './context.ts';
+import type { DatabaseAdmin } from './database-admin.ts';
+import { servePull } from './directory-copy.ts';
+import type { DirectoryWriter } from './directory-writer.ts';
+import type { DirectoryFollower } from './follower.ts';
+import type { GroupAdmin, LeaderCall } from './group-admin.ts';
+import { detachedError, isRequestCode } from './links.ts';
+import type { LoadReporter } from './load-report.ts';
+import { compareCopy, inspect, receiveStep } from './receiver.ts';
+
+export type GroupParts = {
+  readonly context: GroupContext;
+  readonly writer: DirectoryWriter;
+  readonly groups: GroupAdmin;
+  readonly databases: DatabaseAdmin;
+  readonly follower: DirectoryFollower;
+  readonly reporter: LoadReporter;
+};
+
+const callMsMax = 60_000;
+
+/** After these, the caller tries the next node. */
+const leaderLostCodes = new Set(['NO_LEADER', 'STOPPING', 'OUTCOME_UNKNOWN', 'DIVERGED']);
+
+/** Rejects only if the node must stop. */
+export async function serveGroupCall(
+  parts: GroupParts,
+  request: wire.GroupRequest,
+): Promise<wire.IGroupResponse> {
+  const { context } = parts;
+  const { clusterId, node, membership, gateway } = context.deps;
+  if (request.to !== '' && request.to !== clusterId)
+    return {
+      redirect: '',
+      errorMessage:
+        'its address leads to another cluster; if it was restored or recovered, run "kvorum group reconnect"',
+    };
+  const term = node.leaderTerm;
+  if (term === undefined) {
+    const { leader } = node.leadership();
+    return {
+      redirect: (leader && membership().members.get(leader)?.peerAddress) ?? '',
+      errorMessage: 'it has no leader',
+    };
+  }
+  // The response must reach the caller before it gives up.
+  const deadline = context.deadlineIn(0.9 * Math.min(request.timeoutMs, callMsMax));
+  try {
+    await (request.kind === 'report'
+      ? gateway.readBarrier({ deadline })
+      : awaitClusterVersion(groupsClusterVersion, { deadline }, context.deps));
+    context.requireTerm(term);
+    return await serve(parts, request, { term, deadline });
+  } catch (error) {
+    ignoreUnlessDamage(error);
+    if (!(error instanceof KvorumError)) throw error;
+    const failure = { errorCode: error.code, errorMessage: error.message };
+    return leaderLostCodes.has(error.code) || !isRequestCode(error.code)
+      ? { redirect: '', ...failure }
+      : failure;
+  }
+}
+
+async function serve(
+  parts: GroupParts,
+  request: wire.GroupRequest,
+  call: LeaderCall,
+): Promise<wire.IGroupResponse> {
+  const { context, follower, writer } = parts;
+  const { term } = call;
+  const findCaller = (): wire.Group | undefined =>
+    [...context.directory.groups.values()].find(({ clusterId }) => clusterId === request.from);
+  // The directory may not know the callers of these. The peer port has authenticated them.
+  if (request.kind === 'describe') return { description: await follower.describe() };
+  if (request.kind === 'register') return await administer(parts, request, call);
+  if (request.kind === 'enlist') {
+    await follower.enlist(request.enlist, term);
+    return {};
+  }
+  if (request.kind === 'pull') {
+    const caller = context.directory.isAuthority ? findCaller() : undefined;
+    if (caller !== undefined)
+      await writer.onContact(term, caller, request.pull.members, request.version);
+    return { pulled: await servePull(context, request.version, request.pull) };
+  }
+  // These rest on what the caller knows, such as a new database or a revocation.
+  if (request.kind === 'sync' || request.kind === 'swap' || request.step?.action === 'arrive')
+    await follower.whenCopied(request.version, call);
+  if (request.from !== context.deps.clusterId && findCaller()?.isRemoved !== false)
+    throw new NoLeaderError('it does not know the calling group');
+  return await serveMember(parts, request, call);
+}
+
+async function serveMember(
+  parts: GroupParts,
+  request: wire.GroupRequest,
+  call: LeaderCall,
+): Promise<wire.IGroupResponse> {
+  const { context, reporter } = parts;
+  if (request.kind === 'sync') return {};
+  if (request.kind === 'step')
+    return { outcome: await receiveStep(context, call.term, request.step) };
+  if (request.kind === 'compare') return { outcome: await compareCopy(context, request.compare) };
+  if (request.kind === 'inspect') return { inspection: inspect(context, request.inspect) };
+  if (request.kind === 'report') return { report: reporter.report() };
+  if (request.kind === 'measure') return { measured: await reporter.measure(request.measure) };
+  // The caller authorized an administrator by its own copy of the directory.
+  if (
+    request.kind !== 'settle' &&
+    context.directory.isAuthority &&
+    request.version < context.directory.adminsChangedAt
+  )
+    throw new TooStaleError(
+      'this group has not applied the latest change of admin tokens; try again',
+    );
+  if (request.kind === 'swap')
+    return { outcome: (await context.change(call.term, { swap: request.swap })).outcome };
+  if (request.kind !== 'write') return await administer(parts, request, call);
+  const command = decodeForwarded(request.write);
+  if (command instanceof KvorumError) throw new InvalidRequestError(command.message);
+  const isOfDirectory =
+    context.directory.isAuthority && command.kind !== 'setQuota' && command.kind !== 'setBackup';
+  return {
+    result: encodeCommandResult(
+      await (isOfDirectory
+        ? parts.databases.write(command, call)
+        : context.deps.gateway.write(command, call)),
+    ),
+  };
+}
+
+async function administer(
+  { context, groups, databases, writer }: GroupParts,
+  request: wire.GroupRequest,
+  call: LeaderCall,
+): Promise<wire.IGroupResponse> {
+  if (context.directory.ownNumber !== 0 || context.awaitsEnlistment)
+    throw new GroupConflictError(`these nodes are group ${context.own.name}, not the first group`);
+  if (context.isDetached && request.kind !== 'reconnect' && request.kind !== 'remove')
+    throw detachedError();
+  if (request.kind === 'register') {
+    // The caller copies the directory next, so nothing may wait for that.
+    await groups.register(request.register, call);
+    return {};
+  }
+  let result: Uint8Array | undefined;
+  if (request.kind === 'add') await groups.add(request.add, call);
+  else if (request.kind === 'remove') await groups.remove(request.remove, call);
+  else if (request.kind === 'reconnect') await groups.reconnect(request.reconnect, call);
+  else if (request.kind === 'move') await databases.move(request.move, call);
+  else if (request.kind === 'settle') await databases.settle(request.settle, call.term);
+  else if (request.kind === 'create')
+    result = encodeCommandResult(await databases.create(request.create, call));
+  else if (request.kind === 'setBalancer') {
+    await writer.found(call.term);
+    await writer.updateGroup(call.term, context.own, { isBalancerOff: !request.setBalancer });
+  } else throw new InvalidRequestError('this node does not know the call');
+  await writer.publish(call.deadline);
+  return { result };
+}

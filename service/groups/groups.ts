@@ -1,0 +1,134 @@
+/** A node's part in a cluster of several Raft groups. Until there is a second group, it runs no task. */
+import type { Term } from '../../base/brand.ts';
+import { reasonOf } from '../../base/errors.ts';
+import type { RunningTask, TaskName } from '../../base/scheduler.ts';
+import type { DirectoryReads, groupWire as wire } from '../../storage/index.ts';
+import { Balancer } from './balancer.ts';
+import { ClusterCatalog } from './cluster-catalog.ts';
+import { GroupContext, ignoreUnlessDamage, type GroupDeps } from './context.ts';
+import { DatabaseAdmin } from './database-admin.ts';
+import { DirectoryWriter } from './directory-writer.ts';
+import { DirectoryFollower } from './follower.ts';
+import { GroupAdmin } from './group-admin.ts';
+import { serveGroupCall, type GroupParts } from './group-server.ts';
+import { GroupLinks, type CallGroupNode } from './links.ts';
+import { LoadReporter } from './load-report.ts';
+import { Mover } from './mover.ts';
+import { Routing } from './routing.ts';
+
+const idleMs = 500;
+const warningIntervalMs = 60_000;
+
+export class Groups {
+  readonly context: GroupContext;
+  readonly links: GroupLinks;
+  readonly routing: Routing;
+  readonly catalog: ClusterCatalog;
+  readonly #parts: GroupParts;
+  readonly #mover: Mover;
+  readonly #balancer: Balancer;
+  #tasks: Readonly<Record<'directory' | 'moves', RunningTask>> | undefined;
+  #seen:
+    | {
+        readonly directory: DirectoryReads;
+        readonly changeCount: number;
+        readonly term: Term | undefined;
+      }
+    | undefined;
+  #warnedAt = -Infinity;
+
+  constructor(deps: GroupDeps, callNode: CallGroupNode) {
+    const context = (this.context = new GroupContext(deps));
+    const links = (this.links = new GroupLinks(context, callNode, this.serve));
+    const writer = new DirectoryWriter(context, links);
+    const databases = new DatabaseAdmin(context, links, writer);
+    this.routing = new Routing(context);
+    this.catalog = new ClusterCatalog(context, links, this.routing);
+    this.#mover = new Mover(context, links, () => this.#tasks?.moves.wake());
+    this.#balancer = new Balancer(context, writer, databases);
+    this.#parts = {
+      context,
+      writer,
+      databases,
+      groups: new GroupAdmin(context, links, writer),
+      follower: new DirectoryFollower(context, links, () => this.#tasks?.directory.wake()),
+      reporter: new LoadReporter(context, this.#mover),
+    };
+  }
+
+  /** Never rejects. */
+  readonly serve = async (request: wire.GroupRequest): Promise<wire.IGroupResponse> =>
+    await serveGroupCall(this.#parts, request).catch((error: unknown) => {
+      if (!this.context.isStopped) this.context.deps.onFatal(error);
+      return { redirect: '', errorCode: 'OUTCOME_UNKNOWN', errorMessage: 'its leader is stopping' };
+    });
+
+  /** True while the database's writes must wait, because they outrun its move. */
+  holdsWrites(database: number): boolean {
+    return this.#mover.holdsWrites(database);
+  }
+
+  /** Call after the node has applied entries or installed a snapshot. */
+  onApplied(): void {
+    if (!this.routing.isNeeded || this.context.isStopped) return;
+    const { directory, term } = this.context;
+    const { changeCount } = directory;
+    const seen = this.#seen;
+    if (seen?.directory === directory && seen.changeCount === changeCount && seen.term === term)
+      return;
+    this.#seen = { directory, changeCount, term };
+    this.#tasks ??= {
+      directory: this.#start(
+        'directory',
+        () => 0,
+        async (own) => await this.#tendDirectory(own),
+      ),
+      moves: this.#start(
+        'moves',
+        () => this.#mover.workerCount,
+        (own) => this.#mover.startWorkers(own),
+      ),
+    };
+    this.#tasks.moves.wake();
+    if (seen?.term !== term || this.context.groups.some(({ isDraining }) => isDraining))
+      this.#tasks.directory.wake();
+    this.routing.notify();
+  }
+
+  /** The caller must also end the calls in flight. */
+  async stop(): Promise<void> {
+    this.context.stop();
+    await Promise.all(Object.values(this.#tasks ?? {}).map(async (task) => await task.stop()));
+  }
+
+  async #tendDirectory(term: Term): Promise<number> {
+    const isFirst = this.context.directory.isAuthority && !this.context.awaitsEnlistment;
+    return await (isFirst ? this.#balancer : this.#parts.follower).step(term);
+  }
+
+  #start(
+    name: TaskName,
+    amount: () => number,
+    step: (term: Term) => number | Promise<number>,
+  ): RunningTask {
+    const { context } = this;
+    const { scheduler, clock, logger } = context.deps;
+    return scheduler.start({
+      name,
+      backlog: () => ({ amount: amount(), ratio: 0 }),
+      step: async () => {
+        const { term, isDetached } = context;
+        try {
+          return { done: 0, idleMs: term === undefined || isDetached ? idleMs : await step(term) };
+        } catch (error) {
+          ignoreUnlessDamage(error);
+          if (context.term === term && clock.monotonic() >= this.#warnedAt + warningIntervalMs) {
+            this.#warnedAt = clock.monotonic();
+            logger.warn({ problem: reasonOf(error) }, 'could not update the directory of groups');
+          }
+          return { done: 0, idleMs };
+        }
+      },
+    });
+  }
+}

@@ -1,0 +1,114 @@
+/** Calls the leader of a group. Every call is idempotent, so it goes to one node after another until its deadline. */
+import { GroupConflictError, GroupUnavailableError, NoLeaderError } from '../../api/index.ts';
+import type { MonotonicMs } from '../../base/brand.ts';
+import { errorCodes, statusesOf, type ErrorCode } from '../../base/error-codes.ts';
+import { defineError } from '../../base/errors.ts';
+import { groupWire as wire } from '../../storage/index.ts';
+import type { GroupContext } from './context.ts';
+
+/** Never rejects. `wasSent` is false only if the node cannot have received the request. */
+export type CallGroupNode = (
+  address: string,
+  request: wire.IGroupRequest,
+  timeoutMs: number,
+) => Promise<wire.GroupResponse | { readonly wasSent: boolean; readonly reason: string }>;
+
+/** A group by its number, or a cluster that the directory does not know. */
+export type Callee = number | (wire.GroupAddress & { readonly clusterId?: string });
+
+const pauseMsMin = 10;
+const pauseMsMax = 250;
+
+export class GroupLinks {
+  readonly #context: GroupContext;
+  readonly #callNode: CallGroupNode;
+  readonly #serve: (request: wire.GroupRequest) => Promise<wire.IGroupResponse>;
+  /** By group: the address to try first. */
+  readonly #next = new Map<number, string>();
+
+  constructor(
+    context: GroupContext,
+    callNode: CallGroupNode,
+    serve: (request: wire.GroupRequest) => Promise<wire.IGroupResponse>,
+  ) {
+    this.#context = context;
+    this.#callNode = callNode;
+    this.#serve = serve;
+  }
+
+  /** Rejects with a `KvorumError` that a client may see. */
+  async call(
+    callee: Callee,
+    request: wire.IGroupRequest,
+    deadline: MonotonicMs,
+  ): Promise<wire.GroupResponse> {
+    const context = this.#context;
+    const { clock, clusterId: from } = context.deps;
+    const { name, peerAddresses, clusterId: to } = this.#resolve(callee);
+    const { version } = context.directory;
+    let address =
+      (typeof callee === 'number' ? this.#next.get(callee) : undefined) ?? peerAddresses[0] ?? '';
+    let position = peerAddresses.indexOf(address);
+    let [mayHaveRun, reason] = [false, 'no response in time'];
+    for (let attempt = 0; clock.monotonic() < deadline && !context.isStopped; attempt += 1) {
+      const timeoutMs = Math.ceil(deadline - clock.monotonic());
+      const message = { ...request, from, to, version, timeoutMs };
+      const isLocal = to === from && context.term !== undefined;
+      const response = await (isLocal
+        ? this.#callSelf(message)
+        : this.#callNode(address, message, timeoutMs));
+      if ('id' in response && response.redirect === undefined) {
+        if (response.errorCode === '') return response;
+        throw errorOf(response, mayHaveRun);
+      }
+      mayHaveRun ||= 'id' in response ? response.errorCode === 'OUTCOME_UNKNOWN' : response.wasSent;
+      reason = 'id' in response ? response.errorMessage : response.reason;
+      const hint = 'id' in response ? response.redirect : undefined;
+      if (!hint) position = (position + 1) % peerAddresses.length;
+      address = hint || (peerAddresses[position] ?? '');
+      if (typeof callee === 'number') this.#next.set(callee, address);
+      if (attempt > 0 || isLocal) await context.pause(Math.min(pauseMsMin * attempt, pauseMsMax));
+    }
+    const message = `group ${name} is unavailable: ${reason}`;
+    throw mayHaveRun ? new GroupUnavailableError(message) : new NoLeaderError(message);
+  }
+
+  async #callSelf(request: wire.IGroupRequest): Promise<wire.GroupResponse> {
+    const response = await this.#serve(
+      wire.GroupRequest.decode(wire.GroupRequest.encode(request).finish()),
+    );
+    return wire.GroupResponse.decode(wire.GroupResponse.encode(response).finish());
+  }
+
+  #resolve(callee: Callee): Exclude<Callee, number> {
+    if (typeof callee !== 'number') return callee;
+    const context = this.#context;
+    if (callee === context.directory.ownNumber) return addressOf(context.own);
+    if (context.isDetached) throw detachedError();
+    const group = context.directory.groups.get(callee);
+    if (group === undefined) throw new NoLeaderError('this group has no copy of the directory yet');
+    if (group.isRemoved) throw new GroupConflictError(`group ${group.name} was removed`);
+    return addressOf(group);
+  }
+}
+
+export function addressOf({ name, clusterId, members }: wire.Group): Exclude<Callee, number> {
+  return { name, clusterId, peerAddresses: members.map(({ peerAddress }) => peerAddress) };
+}
+
+export function detachedError(): GroupConflictError {
+  return new GroupConflictError(
+    'this group was restored or recovered; run "kvorum group reconnect" on the first group',
+  );
+}
+
+/** A refusal that may pass says nothing about an earlier attempt. */
+function errorOf({ errorCode, errorMessage }: wire.GroupResponse, mayHaveRun: boolean): Error {
+  if (!isRequestCode(errorCode) || (mayHaveRun && errorCodes[errorCode][1] === 'retry'))
+    return new GroupUnavailableError(errorMessage);
+  return new (defineError('GroupError', errorCode))(errorMessage);
+}
+
+export function isRequestCode(code: string): code is ErrorCode {
+  return statusesOf(code).grpc !== undefined;
+}

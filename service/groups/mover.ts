@@ -1,0 +1,252 @@
+/** The leader's work on moves. Each database has its own worker, so one that waits for a group delays no other. */
+import { GroupConflictError } from '../../api/index.ts';
+import type { Term } from '../../base/brand.ts';
+import { ignoreFailure, reasonOf } from '../../base/errors.ts';
+import { DatabaseRecords, toStoredRecords, type groupWire as wire } from '../../storage/index.ts';
+import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
+import { findDuty, type Duty } from './duties.ts';
+import type { GroupLinks } from './links.ts';
+import { batchBytesMax, Sender, stepMsMax } from './sender.ts';
+
+/** The workers of one duty at a time. */
+const workersMax = (duty: Duty): number => (duty === 'send' || duty === 'clear' ? 2 : 16);
+
+/** For a call that is repeated anyway, after another look at the directory. */
+const askMsMax = 5000;
+const retryMs = 250;
+
+/** The pause after a failed copy doubles up to this. */
+const backoffMsMax = 60_000;
+
+type Setback = {
+  readonly duty: Duty;
+  readonly problem: string;
+  readonly copies: number;
+  readonly retryAt: number;
+};
+
+export class Mover {
+  readonly #context: GroupContext;
+  readonly #links: GroupLinks;
+  readonly #onIdle: () => void;
+  /** These three are by database. */
+  readonly #workers = new Map<number, Duty>();
+  readonly #senders = new Map<number, Sender>();
+  readonly #setbacks = new Map<number, Setback>();
+
+  constructor(context: GroupContext, links: GroupLinks, onIdle: () => void) {
+    this.#context = context;
+    this.#links = links;
+    this.#onIdle = onIdle;
+  }
+
+  get workerCount(): number {
+    return this.#workers.size;
+  }
+
+  holdsWrites(database: number): boolean {
+    return this.#senders.get(database)?.holdsWrites === true;
+  }
+
+  progressOf(database: number): wire.IMoveProgress {
+    const { state } = this.#context.directory.holdingOf(database);
+    const idle = {
+      phase: state === 'sealed' || state === 'departed' ? 'switching' : 'waiting',
+      entries: 0,
+    };
+    const { phase, entries } = this.#senders.get(database) ?? idle;
+    return { database, phase, entries, problem: this.#setbacks.get(database)?.problem };
+  }
+
+  findDuties(): ReadonlyMap<number, Duty> {
+    const { catalog } = this.#context.deps.machine;
+    const { directory } = catalog;
+    const duties = new Map<number, Duty>();
+    for (const database of [...directory.residences.keys(), ...directory.holdings.keys()]) {
+      const duty = findDuty(directory, database, catalog.isLive(database));
+      if (duty !== undefined) duties.set(database, duty);
+    }
+    return duties;
+  }
+
+  /** Starts the workers that are due. Returns the time until it should be called again, unless the directory changes. */
+  startWorkers(term: Term): number {
+    const { clock, onFatal } = this.#context.deps;
+    const duties = this.findDuties();
+    for (const database of this.#setbacks.keys())
+      if (!duties.has(database)) this.#setbacks.delete(database);
+    for (const [database, duty] of duties) {
+      const setback = this.#setbacks.get(database);
+      const mustWait =
+        setback?.duty === duty &&
+        clock.monotonic() < setback.retryAt &&
+        !this.#isCalledOff(database, duty);
+      if (duty === 'missing' || mustWait || this.#workers.has(database)) continue;
+      if ([...this.#workers.values()].filter((each) => each === duty).length >= workersMax(duty))
+        continue;
+      this.#workers.set(database, duty);
+      this.#work(term, database, duty).catch(onFatal);
+    }
+    return duties.size > 0 ? retryMs : askMsMax;
+  }
+
+  async #work(term: Term, database: number, duty: Exclude<Duty, 'missing'>): Promise<void> {
+    const context = this.#context;
+    const before = context.directory.changeCount;
+    try {
+      await this.#perform(term, database, duty);
+    } catch (error) {
+      if (context.isStopped) return;
+      ignoreUnlessDamage(error);
+      this.#recordSetback(database, duty, reasonOf(error));
+    } finally {
+      this.#senders.delete(database);
+      this.#workers.delete(database);
+    }
+    if (context.directory.changeCount !== before) this.#onIdle();
+  }
+
+  #recordSetback(database: number, duty: Duty, problem: string): void {
+    const { clock, logger } = this.#context.deps;
+    const last = this.#setbacks.get(database);
+    const hasCopied = this.#senders.has(database);
+    const copies = (last?.copies ?? 0) + Number(hasCopied);
+    const waitMs = hasCopied ? Math.min(retryMs * 2 ** copies, backoffMsMax) : retryMs;
+    this.#setbacks.set(database, { duty, problem, copies, retryAt: clock.monotonic() + waitMs });
+    if (problem !== last?.problem)
+      logger.warn(
+        { database: this.#context.nameOfDatabase(database), step: duty, problem },
+        'a move is delayed',
+      );
+  }
+
+  async #perform(term: Term, database: number, duty: Exclude<Duty, 'missing'>): Promise<void> {
+    const context = this.#context;
+    const held = context.directory.holdingOf(database);
+    const residence = context.directory.residenceOf(database);
+    const { epoch } = held;
+    const commit = async (step: wire.IMoveStep): Promise<void> => {
+      await context.change(term, { step: { database, epoch, ...step } });
+    };
+    switch (duty) {
+      case 'send':
+        return await this.#send(term, residence);
+      case 'resolve': {
+        const asked = this.#links.call(
+          held.peer,
+          { step: { database, epoch, abort: true } },
+          context.deadlineIn(held.state === 'sealed' ? stepMsMax : retryMs),
+        );
+        // Without a seal the target has not activated it, unless this group was restored to an earlier time.
+        const response = held.state === 'sealed' ? await asked : await asked.catch(ignoreFailure);
+        if (response?.outcome === 'exists')
+          await commit(held.state === 'sealed' ? { depart: true } : { surrender: held.peer });
+        else if (response?.outcome === 'done' || held.state === 'leaving')
+          await commit({ stay: true });
+        return;
+      }
+      case 'settle':
+        await this.#links.call(
+          0,
+          { settle: { database, epoch, isMoved: held.state === 'departed' } },
+          context.deadlineIn(stepMsMax),
+        );
+        return;
+      case 'release':
+        if (await this.#mayRelease(residence, held.sealedMs)) await commit({ discard: true });
+        return;
+      case 'discard':
+        return await commit({ discard: true });
+      case 'clear':
+        return await this.#clear(database, commit);
+      case 'claim':
+        return await commit({ epoch: residence.epoch, claim: true });
+      case 'surrender':
+        return await commit({ surrender: residence.group });
+    }
+  }
+
+  #isCalledOff(database: number, duty: Duty): boolean {
+    return duty === 'send' && this.#context.directory.residenceOf(database).isCancelled;
+  }
+
+  async #send(
+    term: Term,
+    { database, epoch, target = 0, isCancelled, region }: wire.Residence,
+  ): Promise<void> {
+    const context = this.#context;
+    const { machine, logger } = context.deps;
+    const records = new DatabaseRecords(database, machine.catalog.slots.of(database));
+    const group = context.directory.groups.get(target);
+    if (!isCancelled && (group === undefined || !isInRegion(group, region)))
+      throw new GroupConflictError(`the target has a node outside region ${region}`);
+    const arrival = isCancelled
+      ? undefined
+      : await this.#links.call(
+          target,
+          { step: { database, epoch, arrive: records.slot } },
+          context.deadlineIn(askMsMax),
+        );
+    if (arrival?.outcome === 'limit')
+      throw new GroupConflictError('the target still has an earlier copy of the database');
+    const left = await context.change(term, { step: { database, epoch, leave: target } });
+    // The next duty ends such an attempt.
+    if (
+      left.outcome !== 'done' ||
+      arrival?.outcome !== 'done' ||
+      machine.catalog.slots.of(database) !== records.slot
+    )
+      return;
+    await machine.followChanges(records, async (changed) => {
+      const sender = new Sender(context, this.#links, { term, epoch, target, records, changed });
+      this.#senders.set(database, sender);
+      await sender.run();
+    });
+    this.#setbacks.delete(database);
+    await context.change(term, { step: { database, epoch, depart: true } });
+    logger.info(
+      { database: context.nameOfDatabase(database), to: group?.name },
+      'a database has moved',
+    );
+  }
+
+  /** Z-11. A database that is coming back needs the place. */
+  async #mayRelease(
+    { database, group, target }: wire.Residence,
+    sealedMs: number,
+  ): Promise<boolean> {
+    const context = this.#context;
+    const { clock, limits, machine } = context.deps;
+    if (target !== context.directory.ownNumber && clock.wall() < sealedMs + limits.keptMs)
+      return false;
+    const { inspection } = await this.#links.call(
+      group,
+      { inspect: database },
+      context.deadlineIn(askMsMax),
+    );
+    return inspection?.isOwner === true && (machine.backup === undefined || inspection.isBackedUp);
+  }
+
+  async #clear(database: number, commit: (step: wire.IMoveStep) => Promise<void>): Promise<void> {
+    const context = this.#context;
+    const { machine, limits, clock } = context.deps;
+    const records = new DatabaseRecords(database, machine.catalog.slots.of(database));
+    let after = '';
+    do {
+      const startedAt = clock.monotonic();
+      const request = {
+        after,
+        countMax: limits.batchRecords,
+        bytesMax: batchBytesMax,
+        headsOnly: true,
+      };
+      const page = await context.read(async (view) => await records.readPage(view, request));
+      const deletions = new Map([...page.records.keys()].map((key) => [key, undefined]));
+      if (deletions.size > 0) await commit({ clear: { records: toStoredRecords(deletions) } });
+      after = page.last;
+      // Like other background work, it rests for as long as it works.
+      await context.pause(Math.min(clock.monotonic() - startedAt, 100));
+    } while (after !== '');
+    await commit({ clear: {} });
+  }
+}

@@ -1,0 +1,72 @@
+/** What the target's leader does for the sender of a database. It keeps nothing in memory, so the next one can go on. */
+import { GroupConflictError } from '../../api/index.ts';
+import type { Term } from '../../base/brand.ts';
+import {
+  DatabaseRecords,
+  isCompared,
+  textOfBytes,
+  type groupWire as wire,
+} from '../../storage/index.ts';
+import type { GroupContext } from './context.ts';
+import { batchBytesMax, digestPage } from './sender.ts';
+
+/** Beyond this, the activation fails, and the source serves the database again. */
+const clockWaitMsMax = 1000;
+
+export async function receiveStep(
+  context: GroupContext,
+  term: Term,
+  step: wire.MoveStep,
+): Promise<string> {
+  const { node, disk } = context.deps;
+  const storesMore = step.action === 'arrive' || step.action === 'copy';
+  // An unknown step would stop every node that applies it.
+  if (!storesMore && step.action !== 'activate' && step.action !== 'abort')
+    throw new GroupConflictError('the target does not know this step of a move');
+  if (storesMore && (node.fullDisks.length > 0 || disk().isTight))
+    throw new GroupConflictError(`group ${context.own.name} is short of disk space`);
+  const earlyMs = (step.activate?.sealedMs ?? 0) - logTimeOf(context);
+  if (earlyMs > 0 && earlyMs <= clockWaitMsMax) await context.pause(earlyMs + 2);
+  return (await context.change(term, { step })).outcome;
+}
+
+export async function compareCopy(context: GroupContext, request: wire.Compare): Promise<string> {
+  const { machine, limits } = context.deps;
+  const records = new DatabaseRecords(request.database, machine.catalog.slots.of(request.database));
+  const skipped = new Set(request.skipped.map(textOfBytes));
+  const found = new Map<string, string>();
+  let [after, bytes] = [textOfBytes(request.after), 0];
+  do {
+    const asked = {
+      after,
+      upTo: textOfBytes(request.last),
+      countMax: 2 * limits.batchRecords,
+      bytesMax: 2 * batchBytesMax,
+    };
+    const page = await context.read(async (view) => await records.readPage(view, asked));
+    for (const [key, record] of page.records) {
+      if (skipped.has(key) || !isCompared(key)) continue;
+      found.set(key, record);
+      bytes += key.length + record.length;
+    }
+    // No page of the sender is this large.
+    if (bytes > 4 * batchBytesMax) return 'differs';
+    after = page.last;
+  } while (after !== '');
+  return digestPage(found, skipped) === request.digest ? 'done' : 'differs';
+}
+
+export function inspect(context: GroupContext, database: number): wire.IInspection {
+  const { catalog, backup } = context.deps.machine;
+  const shipped =
+    backup?.progress?.clusterId === context.deps.clusterId ? backup.progress.shipped : undefined;
+  return {
+    isOwner: catalog.isLive(database) && catalog.directory.serves(database),
+    isBackedUp: shipped !== undefined && shipped.index >= catalog.slots.replacedAt(database),
+    nowMs: Math.floor(logTimeOf(context)),
+  };
+}
+
+function logTimeOf({ deps }: GroupContext): number {
+  return Math.max(deps.clock.wall(), deps.machine.now);
+}

@@ -1,0 +1,35 @@
+/** A restored or recovered group has lost part of its log, so the others must not trust it until an operator says so. */
+import * as wire from '../../../protos/gen/groups.ts';
+import type { Engine, EngineWrite } from '../../engine/engine.ts';
+import { decodeAssignment, encodeAssignment } from '../catalog/catalog-record.ts';
+import { metaIdentityKey, metaIdsKey, slotsPrefix } from '../model/keyspace.ts';
+import { forEachRecord } from '../read/engine-scan.ts';
+import { decodeMessage, encodeMessage } from './group-records.ts';
+
+/** More ids, and more entries, than the lost part of the log has. */
+const lostIdsMax = 2 ** 28;
+export const lostEntriesMax = 2 ** 32;
+
+/** Returns the writes for a state whose log index jumps from `before` to `after`. */
+export async function detachGroup(
+  engine: Engine,
+  before: number,
+  after: number,
+): Promise<readonly EngineWrite[]> {
+  const stored = engine.get(metaIdentityKey);
+  if (stored === undefined) return [];
+  const identity = { ...decodeMessage(wire.GroupIdentity, stored), isDetached: true };
+  // The index depends on the time, so two restores of one backup count from different ids.
+  const ids = Number(engine.get(metaIdsKey) ?? 0) + lostIdsMax + (after % lostIdsMax);
+  const writes: EngineWrite[] = [
+    { kind: 'put', key: metaIdentityKey, value: encodeMessage(wire.GroupIdentity, identity) },
+    { kind: 'put', key: metaIdsKey, value: String(ids) },
+  ];
+  await forEachRecord(engine, slotsPrefix, (key, record) => {
+    const [, { slot, since, offset = 0 }] = decodeAssignment(key, record);
+    // The jump takes the place of the offset, or repeated restores would add up beyond the safe integers.
+    const rest = Math.max(0, before + offset + lostEntriesMax - after);
+    writes.push({ kind: 'put', key, value: encodeAssignment({ slot, since, offset: rest }) });
+  });
+  return writes;
+}

@@ -1,0 +1,106 @@
+/** Applies the changes of the directory. The proposer decides; apply refuses what a concurrent change has outdated. */
+import type * as wire from '../../../protos/gen/groups.ts';
+import { joinWrites, noWrites, type Effects } from '../effects.ts';
+import type { Executor } from '../executor.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import type { Directory } from './directory.ts';
+import { fromStoredRecords, isDirectoryKey } from './group-records.ts';
+import { ended } from './move-steps.ts';
+
+const outdated = ended('notFound');
+
+export function enlist(
+  { number, rootId, groups, writeCount }: wire.Enlist,
+  { catalog, usage }: Executor,
+): Effects {
+  const { directory } = catalog;
+  const { identity } = directory;
+  if (identity !== undefined && (identity.number !== number || identity.rootId !== rootId))
+    return outdated;
+  const { writes, messages } = usage.countsOf(0);
+  const isEmpty = !catalog.hasHadDatabases && writes + messages === writeCount;
+  if (identity === undefined && number !== 0 && !isEmpty) return outdated;
+  // A version that no copy has, so that every group compares the whole directory.
+  const version = directory.version + (number === 0 ? 1 : 0);
+  const newer = groups.filter(
+    (group) => group.revision > (directory.groups.get(group.number)?.revision ?? 0),
+  );
+  const stored = newer.flatMap((group) => [...directory.putGroup(group)]);
+  return ended(
+    'done',
+    new Map([...stored, ...directory.putIdentity({ number, rootId, version, isDetached: false })]),
+  );
+}
+
+export function putGroup(group: wire.Group, { catalog: { directory } }: Executor): Effects {
+  const isNext = group.revision === (directory.groups.get(group.number)?.revision ?? 0) + 1;
+  return isNext && directory.ownNumber === 0 ? ended('done', directory.putGroup(group)) : outdated;
+}
+
+export function putResidence(residence: wire.Residence, { catalog }: Executor): Effects {
+  const { directory } = catalog;
+  const { database, revision, target, group, forcedEpoch } = residence;
+  const before = directory.residenceOf(database);
+  if (!directory.isAuthority || !catalog.isLive(database) || revision !== before.revision + 1)
+    return outdated;
+  if (target !== undefined && target !== before.target && !takesDatabases(directory, target))
+    return outdated;
+  if (forcedEpoch === before.forcedEpoch) return ended('done', directory.putResidence(residence));
+  if (!takesDatabases(directory, group)) return outdated;
+  // Only the lost owner knew the database's slot.
+  const { number: spareSlot, writes } = catalog.takeNumber();
+  return ended('done', joinWrites(writes, directory.putResidence({ ...residence, spareSlot })));
+}
+
+export function createResident(
+  { id, name, group, region }: wire.CreateResident,
+  at: ApplyPosition,
+  { catalog, find, version }: Executor,
+): Effects {
+  const { directory } = catalog;
+  if (!directory.isAuthority || !takesDatabases(directory, group)) return outdated;
+  const created = catalog.execute({ kind: 'createDatabase', id, name }, at, {
+    clusterVersion: version.current,
+    find,
+  });
+  const database = catalog.findById(id)?.number;
+  if (created.writes.size === 0 || database === undefined) return created;
+  const residence = { ...directory.residenceOf(database), revision: 1, group, home: group, region };
+  return {
+    result: created.result,
+    writes: joinWrites(created.writes, directory.putResidence(residence)),
+  };
+}
+
+export function mirror({ records, version }: wire.Mirror, { catalog }: Executor): Effects {
+  const { directory } = catalog;
+  const { identity } = directory;
+  if (identity === undefined || directory.isAuthority) return outdated;
+  const given = [...fromStoredRecords(records)].filter(([key]) => isDirectoryKey(key));
+  const stored = given.flatMap(([key, record]) => [...catalog.mirror(key, record)]);
+  const raised =
+    version > identity.version ? directory.putIdentity({ ...identity, version }) : noWrites;
+  return ended('done', new Map([...stored, ...raised]));
+}
+
+export function swapData(
+  { database, copy, kept }: wire.SwapData,
+  at: ApplyPosition,
+  { catalog, usage }: Executor,
+): Effects {
+  if (catalog.slots.replacedAt(kept) > 0) return ended('done');
+  const isAtRest = (each: number): boolean =>
+    catalog.isLive(each) && catalog.directory.holdingOf(each).state === 'owned';
+  if (![database, copy, kept].every(isAtRest)) return outdated;
+  const writes = catalog.swapSlots(database, copy, kept, at);
+  usage.onReplaced(at.index);
+  return ended('done', writes);
+}
+
+/** The first group always does. */
+export function takesDatabases({ groups }: Pick<Directory, 'groups'>, number: number): boolean {
+  const group = groups.get(number);
+  return group === undefined
+    ? number === 0
+    : !group.isJoining && !group.isDraining && !group.isRemoved;
+}

@@ -1,0 +1,207 @@
+/**
+ * The groups, where each database is, and what this group holds: replicated state in key space `m`, mirrored in memory.
+ * A cluster that has never used groups stores none of it, and owns every database.
+ */
+import * as wire from '../../../protos/gen/groups.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { noWrites, type Writes } from '../effects.ts';
+import {
+  groupsPrefix,
+  holdingsPrefix,
+  metaIdentityKey,
+  residencesPrefix,
+  textOfWord,
+  wordAt,
+  type KeyText,
+} from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { forEachRecord } from '../read/engine-scan.ts';
+import { decodeMessage, encodeMessage, isDirectoryKey } from './group-records.ts';
+import {
+  decodeHolding,
+  encodeHolding,
+  heldFromCreation,
+  isFrozen,
+  isServed,
+  neverHeld,
+  type Holding,
+} from './holding.ts';
+
+/** The changed keys that are remembered. A group that is further behind compares the whole directory. */
+const changedKeysMax = 2048;
+
+const inFirstGroup = wire.Residence.decode(new Uint8Array());
+
+export type DirectoryReads = Omit<
+  Directory,
+  `put${string}` | 'forget' | 'count' | 'markAdminsChanged'
+>;
+
+export class Directory {
+  #identity: wire.GroupIdentity | undefined;
+  readonly #groups = new Map<number, wire.Group>();
+  readonly #residences = new Map<number, wire.Residence>();
+  readonly #holdings = new Map<number, Holding>();
+  #changeCount = 0;
+  /** Not replicated: the version at which each key last changed, oldest first, complete above `#changedSince`. */
+  readonly #changed = new Map<KeyText, number>();
+  #changedSince = 0;
+  #adminsChangedAt = 0;
+
+  /** Apply must not depend on the order of the maps, which differs after a restart. */
+  async putStored(engine: Engine): Promise<void> {
+    const identity = engine.get(metaIdentityKey);
+    if (identity === undefined) return;
+    this.putRecord(metaIdentityKey, identity);
+    for (const prefix of [groupsPrefix, holdingsPrefix, residencesPrefix])
+      await forEachRecord(engine, prefix, (key, record) => void this.putRecord(key, record));
+  }
+
+  /** Undefined unless the cluster has used groups. */
+  get identity(): wire.GroupIdentity | undefined {
+    return this.#identity;
+  }
+
+  get ownNumber(): number {
+    return this.#identity?.number ?? 0;
+  }
+
+  get version(): number {
+    return this.#identity?.version ?? 0;
+  }
+
+  /** True if this group's log may change databases and tokens. */
+  get isAuthority(): boolean {
+    return this.ownNumber === 0 && this.#identity?.isDetached !== true;
+  }
+
+  /** By number, including removed ones. */
+  get groups(): ReadonlyMap<number, wire.Group> {
+    return this.#groups;
+  }
+
+  get residences(): ReadonlyMap<number, wire.Residence> {
+    return this.#residences;
+  }
+
+  get holdings(): ReadonlyMap<number, Holding> {
+    return this.#holdings;
+  }
+
+  /** Not replicated. It increases whenever the way to a database may have changed. */
+  get changeCount(): number {
+    return this.#changeCount;
+  }
+
+  /** A copy below this version may be wrong about who is an administrator. */
+  get adminsChangedAt(): number {
+    return this.#adminsChangedAt;
+  }
+
+  residenceOf(database: number): wire.Residence {
+    return this.#residences.get(database) ?? { ...inFirstGroup, database };
+  }
+
+  holdingOf(database: number): Holding {
+    const home = this.#residences.get(database)?.home ?? 0;
+    return this.#holdings.get(database) ?? (home === this.ownNumber ? heldFromCreation : neverHeld);
+  }
+
+  /** Returns true if this group may read and write the database, provided that it exists (Z-1). */
+  serves(database: number): boolean {
+    if (this.#identity === undefined) return true;
+    return (
+      isServed(this.holdingOf(database)) && this.#groups.get(this.ownNumber)?.isRemoved !== true
+    );
+  }
+
+  isFrozen(database: number): boolean {
+    const holding = this.#holdings.get(database);
+    return holding !== undefined && isFrozen(holding);
+  }
+
+  /** Returns the keys that changed after `version`; undefined if that is too long ago. */
+  changedAfter(version: number): readonly KeyText[] | undefined {
+    if (version < this.#changedSince) return undefined;
+    return [...this.#changed].flatMap(([key, at]) => (at > version ? [key] : []));
+  }
+
+  putIdentity(identity: wire.GroupIdentity): Writes {
+    return this.putRecord(metaIdentityKey, encodeMessage(wire.GroupIdentity, identity));
+  }
+
+  putGroup(group: wire.Group): Writes {
+    return this.putRecord(
+      groupsPrefix + textOfWord(group.number),
+      encodeMessage(wire.Group, group),
+    );
+  }
+
+  putResidence(residence: wire.Residence): Writes {
+    return this.putRecord(
+      residencesPrefix + textOfWord(residence.database),
+      encodeMessage(wire.Residence, residence),
+    );
+  }
+
+  putHolding(database: number, holding: Holding): Writes {
+    if (holding.state !== this.holdingOf(database).state) this.#changeCount += 1;
+    return this.putRecord(holdingsPrefix + textOfWord(database), encodeHolding(holding));
+  }
+
+  /** Removes the records of a dropped database. */
+  forget(database: number): Writes {
+    const [residence, holding] = [
+      residencesPrefix + textOfWord(database),
+      holdingsPrefix + textOfWord(database),
+    ];
+    return new Map([
+      ...(this.#residences.has(database) ? this.putRecord(residence, undefined) : []),
+      ...(this.#holdings.has(database) ? this.putRecord(holding, undefined) : []),
+    ]);
+  }
+
+  putRecord(key: KeyText, record: RecordText | undefined): Writes {
+    const put = <Value>(map: Map<number, Value>, decode: (text: RecordText) => Value): void => {
+      const number = wordAt(key, key.length - 4);
+      if (record === undefined) map.delete(number);
+      else map.set(number, decode(record));
+    };
+    if (key === metaIdentityKey) {
+      this.#identity = record === undefined ? undefined : decodeMessage(wire.GroupIdentity, record);
+      this.#changed.clear();
+      this.#changedSince = this.version;
+      this.#adminsChangedAt = this.version;
+    } else if (key.startsWith(holdingsPrefix)) put(this.#holdings, decodeHolding);
+    else {
+      if (key.startsWith(groupsPrefix))
+        put(this.#groups, (text) => decodeMessage(wire.Group, text));
+      else put(this.#residences, (text) => decodeMessage(wire.Residence, text));
+      this.#changeCount += 1;
+    }
+    return new Map([[key, record]]);
+  }
+
+  /** Call before `count`, in an entry that creates or revokes an admin token. */
+  markAdminsChanged(): void {
+    if (this.#identity !== undefined && this.isAuthority) this.#adminsChangedAt = this.version + 1;
+  }
+
+  /** Raises the version if an entry's `writes` change the directory. Returns the write that stores it. */
+  count(writes: Writes): Writes {
+    if (this.#identity === undefined || !this.isAuthority) return noWrites;
+    const keys = [...writes.keys()].filter((key) => isDirectoryKey(key));
+    if (keys.length === 0) return noWrites;
+    this.#identity = { ...this.#identity, version: this.version + 1 };
+    for (const key of keys) {
+      this.#changed.delete(key);
+      this.#changed.set(key, this.version);
+    }
+    for (const [key, version] of this.#changed) {
+      if (this.#changed.size <= changedKeysMax) break;
+      this.#changed.delete(key);
+      this.#changedSince = version;
+    }
+    return new Map([[metaIdentityKey, encodeMessage(wire.GroupIdentity, this.#identity)]]);
+  }
+}

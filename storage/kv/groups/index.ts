@@ -1,0 +1,16 @@
+/** What the services of groups need of the state machine. */
+export * as groupWire from '../../../protos/gen/groups.ts';
+export type { ChangedKeys } from './changed-keys.ts';
+export { chunkKeysOf, DatabaseRecords, isCompared, readPage } from './database-records.ts';
+export type { RecordPage } from './database-records.ts';
+export { takesDatabases } from './directory-changes.ts';
+export type { DirectoryReads } from './directory.ts';
+export { groupNumbersMax } from './group-ids.ts';
+export {
+  digestWrites,
+  directoryPrefixes,
+  fromStoredRecords,
+  toStoredRecords,
+} from './group-records.ts';
+export { isServed, neverHeld } from './holding.ts';
+export type { Holding } from './holding.ts';

@@ -1,0 +1,206 @@
+/**
+ * Applies the steps of a move (Z-4 to Z-7); holding.ts shows the states. Each step names its attempt, and has one of
+ * these outcomes:
+ *
+ *     done       it took effect, now or before
+ *     exists     for an abort: the database was activated first
+ *     limit      it is too early, and may succeed later
+ *     notFound   the attempt is over
+ */
+import type * as wire from '../../../protos/gen/groups.ts';
+import { unknown } from '../codec-fields.ts';
+import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
+import type { Executor } from '../executor.ts';
+import type { CatalogOutcome } from '../model/catalog-command.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import { adopt } from './adopt.ts';
+import { lostEntriesMax } from './detach.ts';
+import { digestWrites, fromStoredRecords } from './group-records.ts';
+import { isServed, neverHeld, type Holding, type HoldingState } from './holding.ts';
+import { isFrozenSlot } from './ownership.ts';
+
+/** No client can reach a frozen database, so watches and change feeds are not told of these writes. */
+export function ended(outcome: CatalogOutcome, unreported = noWrites): Effects {
+  return { result: { kind: 'catalog', outcome, id: '' }, writes: noWrites, unreported };
+}
+
+const over = ended('notFound');
+
+export function executeMoveStep(step: wire.MoveStep, at: ApplyPosition, state: Executor): Effects {
+  const move = new Move(step, at, state);
+  const isRemoval = step.action === 'discard' || step.action === 'clear';
+  if (!state.catalog.isLive(step.database) && !isRemoval) return over;
+  switch (step.action) {
+    case 'leave':
+      return move.leave(step.leave);
+    case 'seal':
+      return move.seal();
+    case 'stay':
+      return move.stay();
+    case 'depart':
+      return move.depart();
+    case 'arrive':
+      return move.arrive(step.arrive);
+    case 'copy':
+      return move.copy(step.copy);
+    case 'activate':
+      return move.activate(step.activate);
+    case 'abort':
+      return move.abort();
+    case 'claim':
+      return move.claim();
+    case 'surrender':
+      return move.surrender(step.surrender);
+    case 'discard':
+      return move.discard();
+    case 'clear':
+      return move.clear(step.clear);
+    case undefined:
+      throw unknown('an unknown step of a move');
+  }
+}
+
+class Move {
+  readonly #database: number;
+  readonly #epoch: number;
+  readonly #held: Holding;
+  readonly #at: ApplyPosition;
+  readonly #state: Executor;
+
+  constructor({ database, epoch }: wire.MoveStep, at: ApplyPosition, state: Executor) {
+    this.#database = database;
+    this.#epoch = epoch;
+    this.#held = state.catalog.directory.holdingOf(database);
+    this.#at = at;
+    this.#state = state;
+  }
+
+  /** Succeeds once, so an attempt has one sender. */
+  leave(target: number): Effects {
+    if (this.#held.state !== 'owned' || !this.#isNew) return over;
+    return this.#become({ state: 'leaving', peer: target });
+  }
+
+  seal(): Effects {
+    return this.#is('leaving') ? this.#become({ state: 'sealed', ...this.#seal }) : over;
+  }
+
+  /** The proposer must know that the target has aborted, if the database is sealed (Z-5). */
+  stay(): Effects {
+    if (!this.#is('leaving') && !this.#is('sealed')) return over;
+    this.#state.expiries.searchAgain();
+    return this.#become({ state: 'owned' });
+  }
+
+  depart(): Effects {
+    return this.#is('sealed') ? this.#become({ state: 'departed' }) : over;
+  }
+
+  arrive(slot: number): Effects {
+    const { catalog } = this.#state;
+    if (this.#is('arriving')) return ended('done');
+    if (!this.#isNew) return over;
+    // After a replacement, the old copy of another database may still be in the slot.
+    if (this.#held.state !== 'absent' || isFrozenSlot(catalog, slot)) return ended('limit');
+    const other = catalog.slots.ownerOf(slot);
+    if (catalog.isLive(other) && catalog.directory.serves(other)) return ended('limit');
+    const assigned = catalog.assign(new Map([[this.#database, { slot, since: this.#at.index }]]));
+    return this.#become({ ...neverHeld, state: 'arriving' }, assigned);
+  }
+
+  copy({ number, records }: wire.CopiedRecords): Effects {
+    const { batches, digest } = this.#held;
+    if (!this.#is('arriving') || number > batches + 1) return over;
+    if (number <= batches) return ended('done');
+    const given = fromStoredRecords(records);
+    const writes = adopt(this.#database, given, this.#at, this.#state);
+    return this.#become({ batches: number, digest: digestWrites(digest, given) }, writes);
+  }
+
+  activate({ digest, sealedIndex, sealedMs, account }: wire.Activation): Effects {
+    if (this.#is('owned')) return ended('done');
+    if (!this.#is('arriving') || digest !== this.#held.digest) return over;
+    if (this.#at.now < sealedMs) return ended('limit');
+    this.#state.usage.adopt(this.#database, account, this.#at.index);
+    return this.#own(sealedIndex, this.#state.catalog.slots.of(this.#database));
+  }
+
+  abort(): Effects {
+    if (this.#is('owned')) return ended('exists');
+    const { state, epoch } = this.#held;
+    if (epoch > this.#epoch || isServed(this.#held) || state === 'sealed') return over;
+    return this.#become({ state: state === 'arriving' ? 'stale' : state });
+  }
+
+  claim(): Effects {
+    const { catalog } = this.#state;
+    const { state } = this.#held;
+    if (!this.#isNew) return over;
+    if (state === 'arriving' || state === 'stale') return ended('limit');
+    // Like a restore, it passes every versionstamp that the lost group can have given out.
+    const lastIndex = Math.max(this.#seal.sealedIndex + lostEntriesMax, this.#at.now * 1024);
+    if (state !== 'absent') return this.#own(lastIndex, catalog.slots.of(this.#database));
+    return this.#own(lastIndex, catalog.directory.residenceOf(this.#database).spareSlot);
+  }
+
+  surrender(owner: number): Effects {
+    if (!isServed(this.#held) && this.#held.state !== 'sealed') return over;
+    if (this.#epoch < this.#held.epoch) return over;
+    return this.#become({ state: 'departed', peer: owner, ...this.#seal });
+  }
+
+  discard(): Effects {
+    const isDropped = !this.#state.catalog.isLive(this.#database);
+    const isUnwanted =
+      this.#is('departed') || this.#is('arriving') || (isDropped && this.#is('sealed'));
+    if (!isUnwanted) return over;
+    this.#state.usage.remove(this.#database);
+    return this.#become({ state: 'stale' });
+  }
+
+  clear({ records }: wire.CopiedRecords): Effects {
+    if (!this.#is('stale')) return over;
+    if (records.length > 0)
+      return ended(
+        'done',
+        adopt(this.#database, fromStoredRecords(records), this.#at, this.#state),
+      );
+    return this.#become(
+      { state: 'absent' },
+      this.#state.catalog.assign(new Map([[this.#database, undefined]])),
+    );
+  }
+
+  get #isNew(): boolean {
+    return this.#epoch > this.#held.epoch;
+  }
+
+  get #seal(): Pick<Holding, 'sealedIndex' | 'sealedMs'> {
+    const { index, now } = this.#state.stamped(this.#at, this.#database);
+    return { sealedIndex: index, sealedMs: now };
+  }
+
+  #is(state: HoldingState): boolean {
+    return this.#held.state === state && this.#held.epoch === this.#epoch;
+  }
+
+  /** From this entry on, the database's versionstamps are above `lastIndex` (Z-6). */
+  #own(lastIndex: number, slot: number): Effects {
+    const { catalog, expiries } = this.#state;
+    const since = this.#at.index;
+    const offset = Math.max(0, lastIndex + 1 - since);
+    expiries.searchAgain();
+    return this.#become(
+      { state: 'owned' },
+      catalog.assign(new Map([[this.#database, { slot, since, offset }]])),
+    );
+  }
+
+  #become(change: Partial<Holding>, writes: Writes = noWrites): Effects {
+    const holding = { ...this.#held, ...change, epoch: this.#epoch };
+    return ended(
+      'done',
+      joinWrites(writes, this.#state.catalog.directory.putHolding(this.#database, holding)),
+    );
+  }
+}
