@@ -26,9 +26,13 @@ const bytesPerUnit = 1024;
 const unitsPerEntry = 4;
 /** A unit costs about as much as this many reads. */
 const workPerUnit = 8;
+/** What an entry's messages cost later: a consumer is woken, gets them, and settles them in an entry that never waits. */
+const workPerDelivery = 256;
 /** With the quarter that is kept for others, this is below the Raft core's 64 MiB. */
 const unitsInFlightMax = (48 * 1024 * 1024) / bytesPerUnit;
 const windowMin = 32;
+/** A window that no commit has tested for this long starts anew: it may be far too large for the next flood. */
+const windowIdleMsMax = 2000;
 /** A commit is slow if it takes twice the fastest recent one, and this much more. */
 const slackMs = 2;
 /** The fastest commit is remembered for one to two such periods. */
@@ -60,6 +64,7 @@ export class WriteGate {
   /** A write waits for bytes that any database may give back. */
   #lacksRoom = false;
   #window = windowMin;
+  #windowExpiresAt = -Infinity;
   /** When the heavy databases may go on. */
   #restEndsAt = -Infinity;
   readonly #fastest = { currentMs: Infinity, previousMs: Infinity, periodEndsAt: -Infinity };
@@ -79,6 +84,8 @@ export class WriteGate {
     if (!isGated(command)) return undefined;
     const { count, units } = command.kind === 'atomic' ? weighCommit(command) : weighOther(command);
     const { database } = command;
+    if (command.kind === 'atomic' && (command.enqueues?.length ?? 0) > 0)
+      this.#deps.activity.add(database, workPerDelivery);
     const key = command.kind === 'atomic' ? command.idempotency?.key : undefined;
     const isRepeat =
       key !== undefined &&
@@ -151,7 +158,9 @@ export class WriteGate {
     write.isPaced = this.#deps.isHeavy(database);
     if (!this.#inFlight.hasRoom(database, units)) return true;
     const held = write.isPaced ? this.#inFlight.heldBy(database) : 0;
-    return held > 0 && held + units > this.#window;
+    if (held === 0) return false;
+    if (this.#deps.clock.monotonic() >= this.#windowExpiresAt) this.#window = windowMin;
+    return held + units > this.#window;
   }
 
   #enter(write: GatedWrite): void {
@@ -172,13 +181,17 @@ export class WriteGate {
       fastest.periodEndsAt = now + fastestPeriodMs;
     }
     fastest.currentMs = Math.min(fastest.currentMs, tookMs);
-    // Only a database that the window holds back says whether it is right.
-    if (!isPaced || !this.#lines.has(database)) return;
+    if (!isPaced) return;
+    this.#windowExpiresAt = now + windowIdleMsMax;
     const excessMs = tookMs - 2 * Math.min(fastest.currentMs, fastest.previousMs) - slackMs;
+    // Only a full window can prove too small. Any can be too large, since units differ in what they cost.
+    const isFull = this.#lines.has(database);
+    if (excessMs <= 0 && !isFull) return;
     // Over one round trip, the window grows by a quarter or shrinks by half.
     const change = excessMs > 0 ? -units / 2 : units / 4;
     this.#window = Math.min(Math.max(this.#window + change, windowMin), unitsInFlightMax);
-    if (excessMs > 0 && this.#window === windowMin) this.#restEndsAt = now + restMsOf(excessMs);
+    if (isFull && excessMs > 0 && this.#window === windowMin)
+      this.#restEndsAt = now + restMsOf(excessMs);
   }
 }
 

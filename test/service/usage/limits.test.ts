@@ -130,6 +130,53 @@ test.each([
   expect(peak).toBeLessThanOrEqual(peakMax);
 });
 
+/** Returns a function that floods database 2 beside a quiet one, and resolves to its writes in flight at the end. */
+function openFloods() {
+  const { clock, gate, activity } = open(0);
+  const flood = async (callers: number, ms: number, commitMsOf: (queued: number) => number) => {
+    let queued = 0;
+    await countCalls(clock, callers, ms, async () => {
+      activity.add(2, 20_000);
+      activity.add(3, 1);
+      const gated = gate.weigh(sets(2));
+      if (gated === undefined) return;
+      await new Promise((resolve) => gate.wait(gated, Infinity, resolve));
+      await new Promise<void>((resolve) => clock.after(commitMsOf(queued++), resolve));
+      queued -= 1;
+      gate.leave(gated, true);
+    });
+    return queued;
+  };
+  return { clock, flood };
+}
+
+test('slow commits shrink a window that the flood does not fill', async () => {
+  const { clock, flood } = openFloods();
+  expect(await flood(200, 203, () => 5)).toBe(200);
+  await clock.advance(10);
+  expect(await flood(64, 500, (queued) => 5 + queued)).toBeLessThan(16);
+});
+
+test('a flood does not start with the window of one that ended long ago', async () => {
+  const { clock, flood } = openFloods();
+  expect(await flood(200, 203, () => 5)).toBe(200);
+  await clock.advance(10);
+  await clock.advance(2000);
+  expect(await flood(64, 1, () => 5)).toBe(6);
+});
+
+test('an enqueue counts as more work than a set, because its message will be delivered', () => {
+  const { activity, write } = open(0);
+  const payload = Uint8Array.of(1);
+  const enqueues = [{ payload, deadlineMs: 0, delayMs: 0, keysIfUndelivered: [], backoffMs: [] }];
+  activity.add(4, 1);
+  for (let count = 0; count < 64; count += 1) {
+    void write({ ...sets(2, 0), enqueues });
+    void write(sets(3));
+  }
+  expect([activity.isHeavy(2), activity.isHeavy(3)]).toEqual([true, false]);
+});
+
 test('a database is heavy only beside a far lighter one that was active lately', async () => {
   const { clock, activity } = open(0);
   activity.add(1, 30_000);
