@@ -192,17 +192,29 @@ export class ListenSession {
   }
 
   async #settle(settlement: Settlement): Promise<void> {
-    const { clock, settle } = this.#deps;
     const pending: PendingResponse = { response: undefined };
     this.#pending.push(pending);
-    const deadline = asMonotonicMs(clock.monotonic() + settleMsMax);
     try {
-      const { database } = this.#call;
-      pending.response = { settled: await settle({ database, ...settlement }, deadline) };
+      pending.response = { settled: await this.#write(settlement) };
       this.#wake?.();
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  async #write(settlement: Settlement): Promise<wire.ISettled> {
+    const { clock, hub, settle } = this.#deps;
+    const { database } = this.#call;
+    const deadline = asMonotonicMs(clock.monotonic() + settleMsMax);
+    if (settlement.reject.length > 0) {
+      hub.acks.flush(database);
+      return await settle({ database, ...settlement }, deadline);
+    }
+    const failed = await hub.acks.add(database, settlement.acknowledge, async (acknowledge) => {
+      const settled = await settle({ database, acknowledge, reject: [], errors: [] }, deadline);
+      return settled.failedAcknowledge ?? [];
+    });
+    return { failedAcknowledge: failed };
   }
 
   #fail(error: unknown): void {

@@ -18,6 +18,7 @@ import type {
 } from '../ports/dispatch.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { NoLeaderError, OverloadedError, StoppingError, queueLimits } from '../../api/index.ts';
+import { AckBatcher } from './ack-batcher.ts';
 import { QueueConsumer } from './consumer.ts';
 import type { ConsumerOptions } from './consumer.ts';
 import type { Dispatcher } from './dispatcher.ts';
@@ -53,6 +54,7 @@ type Extension = {
 };
 
 export class QueueHub {
+  readonly acks: AckBatcher;
   readonly #deps: QueueHubDeps;
   readonly #consumers = new Map<number, QueueConsumer>();
   /** By message key. A message has one holder, or briefly two after a leader change. */
@@ -74,6 +76,7 @@ export class QueueHub {
 
   constructor(deps: QueueHubDeps) {
     this.#deps = deps;
+    this.acks = new AckBatcher(deps.clock);
     this.#leaderlessSince = deps.clock.monotonic();
     this.#catalog = { catalog: deps.catalog(), version: deps.catalog().version };
     deps.changes.listen({
@@ -133,6 +136,7 @@ export class QueueHub {
    */
   end(consumer: QueueConsumer, isMoving: boolean): void {
     if (!this.#consumers.delete(consumer.id)) return;
+    this.acks.flush(consumer.options.database);
     this.#count(consumer.options, -1);
     for (const key of consumer.keys) this.#release(consumer, key);
     this.#send([{ kind: 'end', consumer: consumer.id, given: consumer.given, isMoving }]);

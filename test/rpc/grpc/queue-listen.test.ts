@@ -92,6 +92,45 @@ test('a settlement with an unknown outcome does not block the consumer for long'
   expect(consumer.end?.error).toBeInstanceOf(OutcomeUnknownError);
 });
 
+test('the acknowledgements of one turn share a log entry, and each gets its own result', async () => {
+  const [first, second] = [await node.listen(), await node.listen()];
+  await node.enqueue(['a', 'b', 'c', 'd']);
+  const before = node.kv.machine.lastApplied;
+  first.acknowledge(0);
+  second.acknowledge(0, 0, 1);
+  first.acknowledge(0, 1);
+  await node.kv.clock.advance(10);
+  expect(node.kv.machine.lastApplied - before).toBe(1);
+  expect(first.settled).toMatchObject([{ failedAcknowledge: [] }, { failedAcknowledge: [0] }]);
+  expect(second.settled).toMatchObject([{ failedAcknowledge: [1] }]);
+  expect(node.dispatcher.claimCount).toBe(0);
+});
+
+test('a batch of acknowledgements is limited', async () => {
+  const consumer = await node.listen({ maxInFlight: 129 });
+  const positions = Array.from({ length: 129 }, (_, at) => at);
+  await node.enqueue(positions.map(String));
+  const before = node.kv.machine.lastApplied;
+  for (const at of positions) consumer.acknowledge(at);
+  await node.kv.clock.advance(10);
+  expect(node.kv.machine.lastApplied - before).toBe(2);
+});
+
+test.each([
+  ['a rejection', (consumer: TestConsumer) => consumer.reject(0)],
+  ['a disconnect', (consumer: TestConsumer) => consumer.abort()],
+])('%s does not overtake an acknowledgement', async (_, follow) => {
+  const consumer = await node.listen();
+  await node.enqueue(['x']);
+  consumer.acknowledge(0);
+  follow(consumer);
+  // Promises run before the turn ends.
+  await new Promise((resolve) => setImmediate(resolve));
+  const other = await node.listen();
+  await node.kv.clock.advance(1000);
+  expect([...consumer.texts, ...other.texts]).toEqual(['x']);
+});
+
 test('a half-closed client gets the results of its last requests, and still receives messages', async () => {
   const consumer = await node.listen();
   await node.enqueue(['x']);
