@@ -28,8 +28,11 @@ export const batchBytesMax = 256 * 1024;
 /** A call that takes longer ends the attempt. */
 export const stepMsMax = 30_000;
 
-/** Writes wait once this many batches in a row have not shortened the changed keys. */
+/** Writes wait once the copy has fallen behind them for this many batches. */
 const vainBatchesMax = 3;
+
+/** The records that a scan must pass for each that is written ahead of it. */
+const leadMin = 1.25;
 
 /** The longest that writes wait at a time, and the least that they then run, so that a slow target cannot stop them. */
 const holdMsMax = 250;
@@ -101,33 +104,41 @@ export class Sender {
     const { records, changed } = this.#attempt;
     const entriesPrefix = userDataPrefix(records.slot);
     let after = '';
-    this.entries = 0;
+ // Writes ahead of the scan may lengthen it, so it must pass more records than they change.
+ let deficit = 0;
+ this.entries = 0;
     do {
       const request = { ...this.#limit, after };
       const page = await this.#context.read(async (view) => await records.readPage(view, request));
       await use(page, after);
       for (const key of page.records.keys()) if (key.startsWith(entriesPrefix)) this.entries += 1;
-      if (changed.keys.size >= this.#limit.countMax / 4) await this.#catchUp();
+      const aheadCount = changed.keys.size >= this.#limit.countMax / 4 ? await this.#catchUp(page.last) : 0;
+ deficit = Math.max(0, deficit + leadMin * aheadCount - page.records.size);
+ if (deficit > vainBatchesMax * this.#limit.countMax) this.#holdWrites();
       after = page.last;
     } while (after !== '');
   }
 
-  /** Sends changes until one batch has taken all that there were. */
-  async #catchUp(): Promise<void> {
+  /** Sends changes until one batch has taken all that there were. Returns how many were of keys above `cursor`. */
+ async #catchUp(cursor = ''): Promise<number> {
     const { changed } = this.#attempt;
-    const { clock } = this.#context.deps;
-    let [fewest, vainBatches] = [Infinity, 0];
+    let [fewest, vainBatches, aheadCount] = [Infinity, 0, 0];
     for (let isClose = false; !isClose;) {
       vainBatches = changed.keys.size < fewest ? 0 : vainBatches + 1;
       fewest = Math.min(fewest, changed.keys.size);
-      if (vainBatches >= vainBatchesMax && clock.monotonic() >= this.#heldUntil + releaseMsMin)
-        this.#heldUntil = clock.monotonic() + holdMsMax;
+      if (vainBatches >= vainBatchesMax) this.#holdWrites();
       const batch = changed.take(this.#limit);
       isClose = changed.keys.size === 0;
+ for (const key of batch.keys()) if (key > cursor && isCompared(key)) aheadCount += 1;
       await this.#send(batch);
     }
-    this.#heldUntil = Math.min(this.#heldUntil, clock.monotonic());
-  }
+    return aheadCount;
+}
+
+#holdWrites(): void {
+ const now = this.#context.deps.clock.monotonic();
+ if (now >= this.#heldUntil + releaseMsMin) this.#heldUntil = now + holdMsMax;
+}
 
   async #send(batch: Writes): Promise<void> {
     if (batch.size === 0) return;
