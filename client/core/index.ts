@@ -42,6 +42,8 @@ export type {
   WatchState,
 } from './codec/kv-codec.ts';
 export { KvorumCallError } from './errors.ts';
+export { GroupClient } from './admin/group-client.ts';
+export type { GroupWait } from './admin/group-client.ts';
 export { IndexCalls } from './index-calls.ts';
 export type { IndexInfo } from './index-calls.ts';
 export { messageIdPattern, QueueCalls } from './queue/queue-calls.ts';

@@ -26,9 +26,18 @@ export type DatabaseEntry = {
   readonly id: string;
   /** Unix time; 0 for the default database. */
   readonly createdMs: number;
-  /** These two are present if they were asked for, from cluster version 3. */
+  /** Absent in a cluster of one group. */
+  readonly group?: string;
+  /** The region that its data stays in, if it has one. */
+  readonly region?: string;
+  /** These two are present if they were asked for and the database's group responded, from cluster version 3. */
   readonly usage?: Usage;
   readonly quota?: Quota;
+};
+
+type NewDatabase = Pick<DatabaseEntry, 'name' | 'id'> & {
+  readonly group?: string | undefined;
+  readonly region?: string | undefined;
 };
 
 export type TokenEntry = {
@@ -50,8 +59,14 @@ export class CatalogClient {
   }
 
   /** `id` is a random UUID. */
-  async createDatabase({ name, id }: Pick<DatabaseEntry, 'name' | 'id'>): Promise<void> {
-    await call(this.#admin, adminMethods.CreateDatabase, { name, databaseId: id });
+  async createDatabase({ name, id, group, region }: NewDatabase): Promise<void> {
+    const method =
+      group || region ? adminMethods.CreatePlacedDatabase : adminMethods.CreateDatabase;
+    await call(this.#admin, method, { name, databaseId: id, group, region }).catch(
+      (error: unknown) => {
+        throw explainUnknownMethod(error, 'place a database in a region or group');
+      },
+    );
   }
 
   /** Resolves once the name is free and the database rejects writes. */
@@ -119,8 +134,15 @@ export class CatalogClient {
   }
 }
 
-function toDatabase({ name, databaseId, createdMs, usage, quota }: wire.Database): DatabaseEntry {
-  const database = { name, id: databaseId, createdMs: requireCount(createdMs) };
+function toDatabase(listed: wire.Database): DatabaseEntry {
+  const { name, databaseId, createdMs, usage, quota, group, region } = listed;
+  const database = {
+    name,
+    id: databaseId,
+    createdMs: requireCount(createdMs),
+    ...(group !== '' && { group }),
+    ...(region !== '' && { region }),
+  };
   if (usage === undefined) return database;
   const { reads, writes, messages, entries, measuredMs } = usage;
   const size = measuredMs === 0 ? undefined : { entries, bytes: usage.bytes, measuredMs };

@@ -10,6 +10,7 @@ import { streamBackup, type BackupRequest } from '../streams/backup-stream.ts';
 import { AdminClient } from './admin-client.ts';
 import { CatalogClient } from './catalog-client.ts';
 import { ContinuousBackupClient } from './continuous-backup-client.ts';
+import { GroupClient } from './group-client.ts';
 import { QueueClient } from './queue-client.ts';
 
 /** A node that does not return its status within this time counts as unreachable. */
@@ -29,6 +30,7 @@ export class ClusterClient extends KvorumClient {
   readonly admin: AdminClient;
   readonly catalog: CatalogClient;
   readonly continuousBackup: ContinuousBackupClient;
+  readonly groups: GroupClient;
   readonly queues: QueueClient;
   readonly #options: KvorumClientOptions;
   readonly #deps: Required<Deps>;
@@ -47,6 +49,7 @@ export class ClusterClient extends KvorumClient {
       (endpoint) =>
         new AdminClient(endpoint ? { ...options, endpoints: [endpoint] } : options, deps),
     );
+    this.groups = new GroupClient(this.admin, clock);
     this.queues = new QueueClient(options, { ...deps, admin: this.admin });
   }
 
