@@ -36,12 +36,7 @@ export class Balancer {
   async step(term: Term): Promise<number> {
     const context = this.#context;
     const { version } = context.directory;
-    await this.#writer.onContact(
-      term,
-      this.#writer.requireGroup(context.own.name),
-      context.own.members,
-      version,
-    );
+    await this.#writer.found(term);
     const survey = await this.#databases.survey();
     const isBusy = await this.#tendMoves(term, survey);
     if (isBusy) this.#planned = undefined;

@@ -178,7 +178,8 @@ export class DatabaseAdmin {
   }
 
   #requireTarget(name: string, region: string): wire.Group {
-    const group = this.#writer.requireGroup(name);
+    const { own } = this.#context;
+    const group = name === own.name ? own : this.#writer.requireGroup(name);
     if (!takesDatabases(this.#context.directory, group.number))
       throw new GroupConflictError(
         `group ${name} is ${group.isDraining ? 'draining' : 'still joining'}, and takes no databases`,

@@ -30,10 +30,12 @@ export class DirectoryWriter {
     );
   }
 
-  /** Makes the cluster a first group, unless it is. */
+  /** Lists this cluster as the first group, with its present members. */
   async found(term: Term): Promise<void> {
     const { directory, own } = this.#context;
-    if (directory.identity === undefined)
+    const listed = directory.groups.get(0);
+    if (listed !== undefined) await this.onContact(term, listed, own.members, directory.version);
+    else
       await this.commit(term, {
         enlist: { number: 0, rootId: own.clusterId, groups: [{ ...own, revision: 1 }] },
       });

@@ -133,9 +133,9 @@ export class GroupAdmin {
         return { ...listed, clusterId, members, revision: (listed?.revision ?? 0) + 1 };
       },
     );
-    await this.#writer.commit(term, {
-      enlist: { number: 0, rootId: context.directory.identity?.rootId, groups },
-    });
+    // Alone, it is a restored cluster like any other, which has a new id.
+    const rootId = found.length === 0 ? context.own.clusterId : context.directory.identity?.rootId;
+    await this.#writer.commit(term, { enlist: { number: 0, rootId, groups } });
     await Promise.all(found.map(async ({ group }) => await this.#enlist(group.number, deadline)));
   }
 

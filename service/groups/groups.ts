@@ -70,7 +70,7 @@ export class Groups {
 
   /** Call after the node has applied entries or installed a snapshot. */
   onApplied(): void {
-    if (!this.routing.isNeeded || this.context.isStopped) return;
+    if (!(this.routing.isNeeded || this.context.isDetached) || this.context.isStopped) return;
     const { directory, term } = this.context;
     const { changeCount } = directory;
     const seen = this.#seen;
@@ -86,7 +86,7 @@ export class Groups {
       moves: this.#start(
         'moves',
         () => this.#mover.workerCount,
-        (own) => this.#mover.startWorkers(own),
+        (own) => (this.context.isDetached ? idleMs : this.#mover.startWorkers(own)),
       ),
     };
     this.#tasks.moves.wake();
@@ -102,7 +102,14 @@ export class Groups {
   }
 
   async #tendDirectory(term: Term): Promise<number> {
-    const isFirst = this.context.directory.isAuthority && !this.context.awaitsEnlistment;
+    const { isDetached, groups, directory } = this.context;
+    if (isDetached && directory.ownNumber === 0 && groups.length === 1)
+      await this.#parts.groups.reconnect(
+        { groups: [] },
+        { term, deadline: this.context.deadlineIn(idleMs) },
+      );
+    if (isDetached) return idleMs;
+    const isFirst = directory.isAuthority && !this.context.awaitsEnlistment;
     return await (isFirst ? this.#balancer : this.#parts.follower).step(term);
   }
 
@@ -117,9 +124,9 @@ export class Groups {
       name,
       backlog: () => ({ amount: amount(), ratio: 0 }),
       step: async () => {
-        const { term, isDetached } = context;
+        const { term } = context;
         try {
-          return { done: 0, idleMs: term === undefined || isDetached ? idleMs : await step(term) };
+          return { done: 0, idleMs: term === undefined ? idleMs : await step(term) };
         } catch (error) {
           ignoreUnlessDamage(error);
           if (context.term === term && clock.monotonic() >= this.#warnedAt + warningIntervalMs) {

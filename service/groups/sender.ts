@@ -104,23 +104,24 @@ export class Sender {
     const { records, changed } = this.#attempt;
     const entriesPrefix = userDataPrefix(records.slot);
     let after = '';
- // Writes ahead of the scan may lengthen it, so it must pass more records than they change.
- let deficit = 0;
- this.entries = 0;
+    // Writes ahead of the scan may lengthen it, so it must pass more records than they change.
+    let deficit = 0;
+    this.entries = 0;
     do {
       const request = { ...this.#limit, after };
       const page = await this.#context.read(async (view) => await records.readPage(view, request));
       await use(page, after);
       for (const key of page.records.keys()) if (key.startsWith(entriesPrefix)) this.entries += 1;
-      const aheadCount = changed.keys.size >= this.#limit.countMax / 4 ? await this.#catchUp(page.last) : 0;
- deficit = Math.max(0, deficit + leadMin * aheadCount - page.records.size);
- if (deficit > vainBatchesMax * this.#limit.countMax) this.#holdWrites();
+      const aheadCount =
+        changed.keys.size >= this.#limit.countMax / 4 ? await this.#catchUp(page.last) : 0;
+      deficit = Math.max(0, deficit + leadMin * aheadCount - page.records.size);
+      if (deficit > vainBatchesMax * this.#limit.countMax) this.#holdWrites();
       after = page.last;
     } while (after !== '');
   }
 
   /** Sends changes until one batch has taken all that there were. Returns how many were of keys above `cursor`. */
- async #catchUp(cursor = ''): Promise<number> {
+  async #catchUp(cursor = ''): Promise<number> {
     const { changed } = this.#attempt;
     let [fewest, vainBatches, aheadCount] = [Infinity, 0, 0];
     for (let isClose = false; !isClose;) {
@@ -129,16 +130,16 @@ export class Sender {
       if (vainBatches >= vainBatchesMax) this.#holdWrites();
       const batch = changed.take(this.#limit);
       isClose = changed.keys.size === 0;
- for (const key of batch.keys()) if (key > cursor && isCompared(key)) aheadCount += 1;
+      for (const key of batch.keys()) if (key > cursor && isCompared(key)) aheadCount += 1;
       await this.#send(batch);
     }
     return aheadCount;
-}
+  }
 
-#holdWrites(): void {
- const now = this.#context.deps.clock.monotonic();
- if (now >= this.#heldUntil + releaseMsMin) this.#heldUntil = now + holdMsMax;
-}
+  #holdWrites(): void {
+    const now = this.#context.deps.clock.monotonic();
+    if (now >= this.#heldUntil + releaseMsMin) this.#heldUntil = now + holdMsMax;
+  }
 
   async #send(batch: Writes): Promise<void> {
     if (batch.size === 0) return;

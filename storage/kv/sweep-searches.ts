@@ -245,7 +245,7 @@ export class SweepSearches {
   #unfrozen(
     scan: RangeScan,
     targetOf: (timer: KeyText) => KeyText,
-    isDue = (_: KeyText): boolean => true,
+    isDue: (timer: KeyText) => boolean = () => true,
   ): RangeScan {
     const { catalog } = this.#executor;
     if (catalog.directory.holdings.size === 0) return scan;

@@ -15,8 +15,7 @@ export function enlist(
 ): Effects {
   const { directory } = catalog;
   const { identity } = directory;
-  if (identity !== undefined && (identity.number !== number || identity.rootId !== rootId))
-    return outdated;
+  if (identity !== undefined && identity.number !== number) return outdated;
   const { writes, messages } = usage.countsOf(0);
   const isEmpty = !catalog.hasHadDatabases && writes + messages === writeCount;
   if (identity === undefined && number !== 0 && !isEmpty) return outdated;
@@ -88,7 +87,7 @@ export function swapData(
   at: ApplyPosition,
   { catalog, usage }: Executor,
 ): Effects {
-  if (catalog.slots.replacedAt(kept) > 0) return ended('done');
+  if (catalog.slots.of(kept) !== kept) return ended('done');
   const isAtRest = (each: number): boolean =>
     catalog.isLive(each) && catalog.directory.holdingOf(each).state === 'owned';
   if (![database, copy, kept].every(isAtRest)) return outdated;

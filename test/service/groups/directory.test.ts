@@ -15,27 +15,32 @@ const revocationOf = (number) => ({ kind: 'revokeToken', id: tokenOf(number).id 
 
 async function directoryOf(group) {
   await group.driven.cleanUp();
-  return [...(await group.records('m'))].filter(([stored]) => directoryPrefixes.some((prefix) => stored.startsWith(prefix)));
+  return [...(await group.records('m'))].filter(([stored]) =>
+    directoryPrefixes.some((prefix) => stored.startsWith(prefix)),
+  );
 }
 
-test.each([3, 2500])('a group that missed %i changes gets the same directory (Z-2)', async (count) => {
-  const world = await GroupWorld.open();
-  const { g1, g2 } = world;
-  const old = await world.create('app', 'g2');
-  g2.apply(set(old));
-  await g2.write(tokenOf(1));
-  g2.isDown = true;
-  g1.apply(revocationOf(1));
-  g1.apply({ kind: 'dropDatabase', id: uuidOf('app') });
-  await g1.driven.cleanUp();
-  g1.apply({ kind: 'createDatabase', id: uuidOf('new'), name: 'app' });
-  for (let number = 2; number < count; number += 1) g1.apply(tokenOf(number));
-  g2.isDown = false;
-  await world.until(() => g2.directory.version === g1.directory.version);
-  expect(await directoryOf(g2)).toEqual(await directoryOf(g1));
-  expect(g2.machine.catalog.findByName('app').id).toBe(uuidOf('new'));
-  expect(await g2.driven.storedKeys('d')).toEqual([]);
-});
+test.each([3, 2500])(
+  'a group that missed %i changes gets the same directory (Z-2)',
+  async (count) => {
+    const world = await GroupWorld.open();
+    const { g1, g2 } = world;
+    const old = await world.create('app', 'g2');
+    g2.apply(set(old));
+    await g2.write(tokenOf(1));
+    g2.isDown = true;
+    g1.apply(revocationOf(1));
+    g1.apply({ kind: 'dropDatabase', id: uuidOf('app') });
+    await g1.driven.cleanUp();
+    g1.apply({ kind: 'createDatabase', id: uuidOf('new'), name: 'app' });
+    for (let number = 2; number < count; number += 1) g1.apply(tokenOf(number));
+    g2.isDown = false;
+    await world.until(() => g2.directory.version === g1.directory.version);
+    expect(await directoryOf(g2)).toEqual(await directoryOf(g1));
+    expect(g2.machine.catalog.findByName('app').id).toBe(uuidOf('new'));
+    expect(await g2.driven.storedKeys('d')).toEqual([]);
+  },
+);
 
 test('a revocation names the groups that could still accept the token (Z-12)', async () => {
   const world = await GroupWorld.open(3);
@@ -45,7 +50,8 @@ test('a revocation names the groups that could still accept the token (Z-12)', a
   g3.isDown = true;
   await g1.write(revocationOf(1));
   expect(g2.machine.catalog.findToken(tokenOf(1).hash)).toBeUndefined();
-  for (const group of [g1, g2]) await expect(group.write(revocationOf(2))).rejects.toThrow('have not applied it: g3');
+  for (const group of [g1, g2])
+    await expect(group.write(revocationOf(2))).rejects.toThrow('have not applied it: g3');
   g3.isDown = false;
   await g1.write(revocationOf(2));
   expect(g3.machine.catalog.findToken(tokenOf(2).hash)).toBeUndefined();
@@ -68,7 +74,10 @@ test('only an empty cluster under a free name is added', async () => {
   await expect(world.add('g3', 'g1')).rejects.toThrow('already group g1');
   await expect(world.add('g3', 'nowhere')).rejects.toThrow('group g3 is unavailable');
   await world.add('g2');
-  expect((await world.g2.overview()).groups).toMatchObject([{ name: 'g1' }, { name: 'g2', state: 'active' }]);
+  expect((await world.g2.overview()).groups).toMatchObject([
+    { name: 'g1' },
+    { name: 'g2', state: 'active' },
+  ]);
 });
 
 test('a configured group serves nothing until it has joined', async () => {
@@ -87,8 +96,12 @@ test('new databases are spread, and a drained group is removed', async () => {
   const counts = async () => (await world.g1.overview()).groups.map(({ databases }) => databases);
   for (const name of 'abcde') await world.create(name);
   expect(await counts()).toEqual([2, 2, 2]);
-  await expect(world.g1.administer({ remove: { name: 'g1' } })).rejects.toThrow('holds the directory');
-  await expect(world.g1.administer({ remove: { name: 'g3', force: true } })).rejects.toThrow('still responds');
+  await expect(world.g1.administer({ remove: { name: 'g1' } })).rejects.toThrow(
+    'holds the directory',
+  );
+  await expect(world.g1.administer({ remove: { name: 'g3', force: true } })).rejects.toThrow(
+    'still responds',
+  );
   await world.g2.administer({ setBalancer: false });
   await world.g3.administer({ remove: { name: 'g3' } });
   await world.until(() => world.g3.directory.groups.get(2).isRemoved);
@@ -97,13 +110,17 @@ test('new databases are spread, and a drained group is removed', async () => {
 
 test('a database stays in its region', async () => {
   const world = await GroupWorld.open();
-  await expect(world.create('app', '', 'eu')).rejects.toThrow('no group that takes databases has all its nodes in region eu');
+  await expect(world.create('app', '', 'eu')).rejects.toThrow(
+    'no group that takes databases has all its nodes in region eu',
+  );
   world.g2.region = 'eu';
   await world.pass(2000);
   const database = await world.create('app', '', 'eu');
   expect(world.ownersOf(database)).toEqual(['g2']);
   await expect(world.move(database, 'g1')).rejects.toThrow('must stay in region eu');
-  await expect(world.g1.administer({ remove: { name: 'g2' } })).rejects.toThrow('has no other group');
+  await expect(world.g1.administer({ remove: { name: 'g2' } })).rejects.toThrow(
+    'has no other group',
+  );
   world.g2.region = 'us';
   await world.pass(2000);
   expect((await world.g1.overview()).misplaced).toEqual(['app']);
@@ -117,10 +134,13 @@ test('the balancer fills a new group, and then stops', async () => {
   await world.add('g2');
   const mutations = Array.from({ length: 100 }, () => setOf(['a'], bytesValue(1)));
   for (let second = 0; second < 120; second += 1) {
-    for (const group of world.all) for (const database of databases) group.apply(atomic({ database, mutations }));
+    for (const group of world.all)
+      for (const database of databases) group.apply(atomic({ database, mutations }));
     await world.clock.advance(1000);
   }
-  expect(databases.map((each) => world.g1.directory.residenceOf(each).epoch).toSorted((a, b) => a - b)).toEqual([0, 0, 1, 1]);
+  expect(
+    databases.map((each) => world.g1.directory.residenceOf(each).epoch).toSorted((a, b) => a - b),
+  ).toEqual([0, 0, 1, 1]);
   expect(await world.g2.overview()).toMatchObject({ plan: [], moves: [] });
 });
 
@@ -134,10 +154,14 @@ test('a restored first group takes the newest directory, and gives up what has m
   await world.move(moved, 'g2');
   await restore();
   await expect(world.create('clash')).rejects.toThrow('kvorum group reconnect');
-  await expect(g1.administer({ reconnect: {} })).rejects.toThrow('still follows another first group');
+  await expect(g1.administer({ reconnect: {} })).rejects.toThrow(
+    'still follows another first group',
+  );
   await world.pass(10_000);
   await g1.administer({ reconnect: {} });
-  await world.until(() => g2.directory.version === g1.directory.version && !g1.directory.serves(moved));
+  await world.until(
+    () => g2.directory.version === g1.directory.version && !g1.directory.serves(moved),
+  );
   expect(await directoryOf(g2)).toEqual(await directoryOf(g1));
   expect(g2.machine.get(later, key('a'))).toBeDefined();
   expect(await world.create('next')).toBeGreaterThan(later);
@@ -154,4 +178,16 @@ test('a restored group that lacks a database says so, and serves no empty one', 
   expect([(await world.g1.overview()).ownerless, world.ownersOf(database)]).toEqual([['app'], []]);
   await world.g1.administer({ move: { database, group: 'g2', force: true } });
   await world.until(() => world.g2.apply(set(database)).kind === 'committed');
+});
+
+test('a restored cluster of one group needs no reconnection', async () => {
+  const world = await GroupWorld.open(1);
+  await world.create('app', '', 'default');
+  await (
+    await world.g1.backUp()
+  )();
+  await world.until(() => world.g1.directory.isAuthority, 1000);
+  expect(world.g1.groups.routing.publicClusterId).toBe('g1-restored');
+  world.g1.region = 'eu';
+  await world.create('next', 'g1', 'eu');
 });

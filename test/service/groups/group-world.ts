@@ -12,7 +12,8 @@ import { openMachine } from '../../support/storage/kv-fixture.ts';
 
 const overWire = (codec, message) => codec.decode(codec.encode(message).finish());
 
-export const uuidOf = (name) => `00000000-0000-4000-8000-${Buffer.from(name).toString('hex').padEnd(12, '0')}`;
+export const uuidOf = (name) =>
+  `00000000-0000-4000-8000-${Buffer.from(name).toString('hex').padEnd(12, '0')}`;
 
 class TestGroup {
   isDown = false;
@@ -52,19 +53,37 @@ class TestGroup {
       },
       write: (command) => {
         const result = this.apply(command);
-        return result.kind === 'notOwner' ? Promise.reject(new DatabaseMovingError()) : Promise.resolve(result);
+        return result.kind === 'notOwner'
+          ? Promise.reject(new DatabaseMovingError())
+          : Promise.resolve(result);
       },
     };
-    const proposeInternal = (_, bytes, settle) => queueMicrotask(() => settle({ kind: 'committed', result: { result: this.apply(decodeCommand(bytes)) } }));
+    const proposeInternal = (_, bytes, settle) =>
+      queueMicrotask(() =>
+        settle({ kind: 'committed', result: { result: this.apply(decodeCommand(bytes)) } }),
+      );
     this.groups = new Groups(
       {
-        name, clusterId, joins, clock, machine, gateway, onFatal,
+        name,
+        clusterId,
+        joins,
+        clock,
+        machine,
+        gateway,
+        onFatal,
         limits: { ...groupDefaults, batchRecords: 8, keptMs: 1000 },
         logger: silentLogger,
         scheduler: new Scheduler({ clock, onFatal }),
         node: { leaderTerm: term, fullDisks: [], proposeInternal },
-        usage: { usageOf: (database) => machine.usage.countsOf(database), refresh: () => Promise.resolve() },
-        membership: () => ({ members: new Map([[name, { name, peerAddress: name, grpcAddress: name, region: this.region }]]) }),
+        usage: {
+          usageOf: (database) => machine.usage.countsOf(database),
+          refresh: () => Promise.resolve(),
+        },
+        membership: () => ({
+          members: new Map([
+            [name, { name, peerAddress: name, grpcAddress: name, region: this.region }],
+          ]),
+        }),
         disk: () => ({ totalBytes: 0, freeBytes: 0, isTight: this.isDiskTight }),
       },
       async (address, given) => {
@@ -91,8 +110,14 @@ class TestGroup {
     const directory = this.driven.directory.crash();
     return async () => {
       await this.world.finish(this.groups.stop());
-      await detachState(directory.engine, { indexAfter: (last) => last + 2 ** 32, stopsBackup: true });
-      Object.assign(this.driven, { directory, machine: await openMachine(directory, immediateClock) });
+      await detachState(directory.engine, {
+        indexAfter: (last) => last + 2 ** 32,
+        stopsBackup: true,
+      });
+      Object.assign(this.driven, {
+        directory,
+        machine: await openMachine(directory, immediateClock),
+      });
       this.clusterId += '-restored';
       this.start();
     };

@@ -10,7 +10,8 @@ import { GroupWorld, uuidOf } from './group-world.ts';
 /** Every key space with records of a database, derived ones included, except sessions. */
 const spaces = 'bdeinpqrt';
 
-const set = (database, name, byte = 1) => atomic({ database, mutations: [setOf([name], bytesValue(byte))] });
+const set = (database, name, byte = 1) =>
+  atomic({ database, mutations: [setOf([name], bytesValue(byte))] });
 const stampOf = ({ versionstamp }) => Buffer.from(versionstamp).toString('hex');
 const stateOf = (group, database) => group.directory.holdingOf(database).state;
 
@@ -19,16 +20,37 @@ function workloadOf(random, database) {
   const below = (count) => Math.floor(random.next() * count);
   const commit = (...mutations) => atomic({ database, mutations });
   const user = () => ({ email: below(1000), text: 'x'.repeat(pick(random, [1, 3000])) });
-  const message = { payload: Uint8Array.of(1), topic: '', backoffMs: [], keysIfUndelivered: [], deadlineMs: 0, delayMs: 0 };
+  const message = {
+    payload: Uint8Array.of(1),
+    topic: '',
+    backoffMs: [],
+    keysIfUndelivered: [],
+    deadlineMs: 0,
+    delayMs: 0,
+  };
   const makers = [
     () => commit(setUser(below(40), user()), setUser(below(40), user())),
     () => commit(setUser(below(40), user(), 1 + below(300))),
     (_, from = below(40)) => commit(deleteUsers(from, from + below(8))),
-    () => ({ ...set(database, 'once'), idempotency: { key: Uint8Array.of(below(20)), deadlineMs: 0 } }),
-    () => ({ ...commit(), enqueues: [{ ...message, deduplication: { key: Uint8Array.of(below(20)), windowMs: 200 } }] }),
+    () => ({
+      ...set(database, 'once'),
+      idempotency: { key: Uint8Array.of(below(20)), deadlineMs: 0 },
+    }),
+    () => ({
+      ...commit(),
+      enqueues: [{ ...message, deduplication: { key: Uint8Array.of(below(20)), windowMs: 200 } }],
+    }),
     () => creationOf(`index${below(2)}`, 'email', false, database),
     () => ({ kind: 'dropIndex', database, name: `index${below(4)}` }),
-    () => ({ ...message, kind: 'setSchedule', database, name: `s${below(2)}`, cron: '* * * * *', timeZone: 'UTC', skipIfQueued: false }),
+    () => ({
+      ...message,
+      kind: 'setSchedule',
+      database,
+      name: `s${below(2)}`,
+      cron: '* * * * *',
+      timeZone: 'UTC',
+      skipIfQueued: false,
+    }),
     async (group) => {
       const messages = (await group.driven.storedKeys('q')).filter((each) => isMessageKey(each));
       const reject = messages.slice(0, 1).map((each) => encodeDelivery({ key: each, attempts: 0 }));
@@ -36,8 +58,19 @@ function workloadOf(random, database) {
     },
     (group) => {
       const { blob = 0 } = group.apply({ kind: 'beginBlob', database });
-      for (const chunk of [0, 1]) group.apply({ kind: 'writeBlob', database, blob, chunk, data: new Uint8Array(3000).fill(below(256)) });
-      return pick(random, [commit({ kind: 'setBlob', key: key('file', below(3)), blob, bytes: 6000 }), { kind: 'abortBlob', database, blob }, commit()]);
+      for (const chunk of [0, 1])
+        group.apply({
+          kind: 'writeBlob',
+          database,
+          blob,
+          chunk,
+          data: new Uint8Array(3000).fill(below(256)),
+        });
+      return pick(random, [
+        commit({ kind: 'setBlob', key: key('file', below(3)), blob, bytes: 6000 }),
+        { kind: 'abortBlob', database, blob },
+        commit(),
+      ]);
     },
   ];
   return async (group) => group.apply(await pick(random, makers)(group));
@@ -49,42 +82,58 @@ async function sweep(group) {
   return [...(await group.driven.findCleanup()), ...(timers?.commands ?? [])];
 }
 
-test.each([1, 2, 3, 4, 5, 6])('seed %i: every record moves, there and back, under writes and upkeep (Z-9)', async (seed) => {
-  const random = seededRandom(seed);
-  const world = await GroupWorld.open();
-  const database = seed % 3 === 0 ? 0 : await world.create('app', 'g1');
-  const write = workloadOf(random, database);
-  for (const [source, target] of [[world.g1, world.g2], [world.g2, world.g1]]) {
-    for (let count = 0; count < 80; count += 1) await write(source);
-    let late = [];
-    world.beforeCall = async ({ step, compare }) => {
-      if (!step && !compare) return;
-      // Upkeep that was found before the seal is applied after it.
-      for (const command of late) for (const group of world.all) group.apply(command);
-      world.clock.wallOffsetMs += 20;
-      if (random.next() < 0.3) await write(source);
-      late = random.next() < 0.3 ? await sweep(source) : [];
-      expect(await sweep(target)).toEqual([]);
-    };
-    const { epoch } = world.g1.directory.residenceOf(database);
-    await world.move(database, target.name);
-    world.beforeCall = undefined;
-    expect(world.ownersOf(database)).toEqual([target.name]);
-    expect(world.g1.directory.residenceOf(database).epoch).toBe(epoch + 1);
-    // The timer of a deduplication key that has ended while its message is queued comes back, and ends again.
-    const stored = async (group) => [...(await group.records(spaces))].filter(([each]) => each[0] !== 't' || each[13] !== '\u0004');
-    expect(await stored(target)).toEqual(await stored(source));
-    const mirrored = ({ machine }) => [machine.expiringCount, machine.blobCount, machine.tombstoneCount, machine.indexes.all.length, machine.sweeps.unfinishedIndexCount, machine.usage.countsOf(database).writes];
-    expect(mirrored(target)).toEqual(mirrored(source));
-    await world.until(() => stateOf(source, database) === 'absent');
-    expect(await source.driven.storedKeys(`${spaces}s`)).toEqual([]);
-    expect(mirrored(source)).toEqual([0, 0, 0, 0, 0, 0]);
-    await sweep(target);
-    await target.driven.cleanUp();
-    expect([target.machine.expiringCount, target.machine.tombstoneCount]).toEqual([0, 0]);
-    await target.restart();
-  }
-});
+test.each([1, 2, 3, 4, 5, 6])(
+  'seed %i: every record moves, there and back, under writes and upkeep (Z-9)',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const world = await GroupWorld.open();
+    const database = seed % 3 === 0 ? 0 : await world.create('app', 'g1');
+    const write = workloadOf(random, database);
+    for (const [source, target] of [
+      [world.g1, world.g2],
+      [world.g2, world.g1],
+    ]) {
+      for (let count = 0; count < 80; count += 1) await write(source);
+      let late = [];
+      world.beforeCall = async ({ step, compare }) => {
+        if (!step && !compare) return;
+        // Upkeep that was found before the seal is applied after it.
+        for (const command of late) for (const group of world.all) group.apply(command);
+        world.clock.wallOffsetMs += 20;
+        if (random.next() < 0.3) await write(source);
+        late = random.next() < 0.3 ? await sweep(source) : [];
+        expect(await sweep(target)).toEqual([]);
+      };
+      const { epoch } = world.g1.directory.residenceOf(database);
+      await world.move(database, target.name);
+      world.beforeCall = undefined;
+      expect(world.ownersOf(database)).toEqual([target.name]);
+      expect(world.g1.directory.residenceOf(database).epoch).toBe(epoch + 1);
+      // The timer of a deduplication key that has ended while its message is queued comes back, and ends again.
+      const stored = async (group) =>
+        [...(await group.records(spaces))].filter(
+          ([each]) => each[0] !== 't' || each[13] !== '\u0004',
+        );
+      expect(await stored(target)).toEqual(await stored(source));
+      const mirrored = ({ machine }) => [
+        machine.expiringCount,
+        machine.blobCount,
+        machine.tombstoneCount,
+        machine.indexes.all.length,
+        machine.sweeps.unfinishedIndexCount,
+        machine.usage.countsOf(database).writes,
+      ];
+      expect(mirrored(target)).toEqual(mirrored(source));
+      await world.until(() => stateOf(source, database) === 'absent');
+      expect(await source.driven.storedKeys(`${spaces}s`)).toEqual([]);
+      expect(mirrored(source)).toEqual([0, 0, 0, 0, 0, 0]);
+      await sweep(target);
+      await target.driven.cleanUp();
+      expect([target.machine.expiringCount, target.machine.tombstoneCount]).toEqual([0, 0]);
+      await target.restart();
+    }
+  },
+);
 
 test('versionstamps, sessions and quotas hold in a group with a shorter log (Z-6, Z-8)', async () => {
   const world = await GroupWorld.open();
@@ -100,38 +149,42 @@ test('versionstamps, sessions and quotas hold in a group with a shorter log (Z-6
   expect(g1.apply(request)).toEqual({ kind: 'notOwner' });
   const checks = [{ key: key('a'), versionstamp: first.versionstamp }];
   expect(stampOf(g2.apply({ ...set(database, 'a', 2), checks })) > stampOf(first)).toBe(true);
-  while (g2.machine.lastApplied <= id) g2.apply({ kind: 'openSession', database: other, ttlMs: 60_000 });
+  while (g2.machine.lastApplied <= id)
+    g2.apply({ kind: 'openSession', database: other, ttlMs: 60_000 });
   await g2.restart();
   expect(stampOf(g2.apply(request))).toBe(stampOf(first));
   expect(g2.machine.usage.quotaOf(database).writesPerSecond).toBe(7);
 });
 
-describe('an interrupted move', () => {
-  /** Takes a group down before or after the first call of this step. */
-  async function interrupt(hook, action, down = 'g3') {
-    const world = await GroupWorld.open(3);
-    const database = await world.create('app', 'g2');
-    world.g2.apply(set(database, 'a'));
-    world[hook] = ({ step }) => {
-      if (step?.action !== action) return;
-      world[down].isDown = true;
-      world[hook] = undefined;
-    };
-    await world.g1.administer({ move: { database, group: 'g3' } });
-    await world.until(() => world[down].isDown);
-    return { world, database };
-  }
+/** Takes a group down before or after the first call of this step. */
+async function interrupt(hook, action, down = 'g3') {
+  const world = await GroupWorld.open(3);
+  const database = await world.create('app', 'g2');
+  world.g2.apply(set(database, 'a'));
+  world[hook] = ({ step }) => {
+    if (step?.action !== action) return;
+    world[down].isDown = true;
+    world[hook] = undefined;
+  };
+  await world.g1.administer({ move: { database, group: 'g3' } });
+  await world.until(() => world[down].isDown);
+  return { world, database };
+}
 
-  test.each(['beforeCall', 'afterCall'])('stays sealed until the target responds: %s (Z-5)', async (hook) => {
-    const { world, database } = await interrupt(hook, 'activate');
-    await world.pass(70_000);
-    await world.g2.restart();
-    await world.pass(1000);
-    expect(stateOf(world.g2, database)).toBe('sealed');
-    world.g3.isDown = false;
-    await world.whenSettled(database);
-    expect(world.ownersOf(database)).toEqual(['g3']);
-  });
+describe('an interrupted move', () => {
+  test.each(['beforeCall', 'afterCall'])(
+    'stays sealed until the target responds: %s (Z-5)',
+    async (hook) => {
+      const { world, database } = await interrupt(hook, 'activate');
+      await world.pass(70_000);
+      await world.g2.restart();
+      await world.pass(1000);
+      expect(stateOf(world.g2, database)).toBe('sealed');
+      world.g3.isDown = false;
+      await world.whenSettled(database);
+      expect(world.ownersOf(database)).toEqual(['g3']);
+    },
+  );
 
   test('can be cancelled while the target is down, which then deletes its part', async () => {
     const { world, database } = await interrupt('afterCall', 'copy');
@@ -139,7 +192,10 @@ describe('an interrupted move', () => {
     await world.move(database, 'g2');
     world.g3.isDown = false;
     await world.until(() => stateOf(world.g3, database) === 'absent');
-    expect([world.ownersOf(database), await world.g3.driven.storedKeys(spaces)]).toEqual([['g2'], []]);
+    expect([world.ownersOf(database), await world.g3.driven.storedKeys(spaces)]).toEqual([
+      ['g2'],
+      [],
+    ]);
   });
 
   test('is decided by an operator if the target is lost for good', async () => {
@@ -168,10 +224,18 @@ describe('an interrupted move', () => {
     const { world, database } = await interrupt('beforeCall', 'activate');
     await expect(world.g1.write({ kind: 'dropDatabase', id: uuidOf('app') })).rejects.toThrow('g3');
     world.g3.isDown = false;
-    await world.until(() => world.all.every(({ machine, directory }) => !machine.catalog.isLive(database) && !directory.isFrozen(database)));
+    await world.until(() =>
+      world.all.every(
+        ({ machine, directory }) =>
+          !machine.catalog.isLive(database) && !directory.isFrozen(database),
+      ),
+    );
     for (const group of world.all) {
       await group.driven.cleanUp();
-      expect([await group.driven.storedKeys(spaces), group.directory.holdings.size]).toEqual([[], 0]);
+      expect([await group.driven.storedKeys(spaces), group.directory.holdings.size]).toEqual([
+        [],
+        0,
+      ]);
     }
   });
 });
@@ -213,7 +277,9 @@ test('a move to a group that is short of space says so, and is cancelled in the 
   world.g2.isDiskTight = true;
   await world.g1.administer({ move: { database: 0, group: 'g2' } });
   await world.pass(6000);
-  expect((await world.g2.overview()).moves).toMatchObject([{ problem: 'group g2 is short of disk space' }]);
+  expect((await world.g2.overview()).moves).toMatchObject([
+    { problem: 'group g2 is short of disk space' },
+  ]);
   world.clock.jump(600_000);
   await world.whenSettled(0);
   expect(world.ownersOf(0)).toEqual(['g1']);
@@ -226,7 +292,13 @@ test('a database is replaced in its own group, and both halves can move on', asy
   g1.apply(set(database, 'a', 1));
   g1.apply(set(copy, 'a', 2));
   await world.move(database, 'g2');
-  const replace = { kind: 'replaceDatabase', id: uuidOf('app'), copyId: uuidOf('copy'), keptId: uuidOf('old'), keptName: 'old' };
+  const replace = {
+    kind: 'replaceDatabase',
+    id: uuidOf('app'),
+    copyId: uuidOf('copy'),
+    keptId: uuidOf('old'),
+    keptName: 'old',
+  };
   await expect(g1.write(replace)).rejects.toThrow('move "copy" to g2');
   await world.move(copy, 'g2');
   for (const group of [g1, g2]) expect((await group.write(replace)).outcome).toBe('done');
@@ -234,6 +306,27 @@ test('a database is replaced in its own group, and both halves can move on', asy
   for (const each of [kept, database]) await world.move(each, 'g1');
   await world.pass(3000);
   for (const group of world.all) await group.driven.cleanUp();
-  expect([database, kept].map((each) => g1.machine.get(each, key('a')).value.bytes[0])).toEqual([2, 1]);
+  expect([database, kept].map((each) => g1.machine.get(each, key('a')).value.bytes[0])).toEqual([
+    2, 1,
+  ]);
   expect(await g2.driven.storedKeys(spaces)).toEqual([]);
+});
+
+test('a replacement that is repeated after all three databases have moved swaps their data', async () => {
+  const world = await GroupWorld.open();
+  const [database, copy, kept] = [
+    await world.create('app', 'g1'),
+    await world.create('copy', 'g1'),
+    await world.create('old', 'g1'),
+  ];
+  world.g1.apply(set(copy, 'a'));
+  for (const each of [database, copy, kept]) await world.move(each, 'g2');
+  await world.g1.write({
+    kind: 'replaceDatabase',
+    id: uuidOf('app'),
+    copyId: uuidOf('copy'),
+    keptId: uuidOf('old'),
+    keptName: 'old',
+  });
+  expect(world.g2.machine.get(database, key('a'))).toBeDefined();
 });

@@ -7,11 +7,27 @@ const nowMs = 1e12;
 
 /** `groups` has each group's overrides, of itself and of its report. */
 function surveyOf(groups, given) {
-  const residences = given.map((each, database) => ({ database, group: 0, region: '', movedMs: 0, writesPerSecond: 0, bytes: 0, ...each }));
+  const residences = given.map((each, database) => ({
+    database,
+    group: 0,
+    region: '',
+    movedMs: 0,
+    writesPerSecond: 0,
+    bytes: 0,
+    ...each,
+  }));
   const describe = (overrides, number) => {
     const databases = residences.filter(({ group }) => group === number);
     const total = (field) => databases.reduce((sum, each) => sum + each[field], 0);
-    const report = { databases, missing: [], writesPerSecond: total('writesPerSecond'), bytes: total('bytes'), diskBytes: 40 * gib, diskFreeBytes: 30 * gib, ...overrides };
+    const report = {
+      databases,
+      missing: [],
+      writesPerSecond: total('writesPerSecond'),
+      bytes: total('bytes'),
+      diskBytes: 40 * gib,
+      diskFreeBytes: 30 * gib,
+      ...overrides,
+    };
     return { number, members: [{ region: overrides.region ?? 'eu' }], report, ...overrides };
   };
   return { groups: groups.map(describe), residences, nowMs };
@@ -22,10 +38,36 @@ const busy = { writesPerSecond: 1000 };
 test.each([
   ['two busy databases are parted', [{}, {}], [busy, busy], 'writes'],
   ['one busy database stays', [{}, {}], [busy, { writesPerSecond: 5 }], undefined],
-  ['three equal databases do not go round', [{}, {}], [busy, busy, { ...busy, group: 1 }], undefined],
-  ['a light load is left alone', [{}, {}], [{ writesPerSecond: 30 }, { writesPerSecond: 30 }], undefined],
-  ['what has just moved stays', [{}, {}], [{ ...busy, movedMs: nowMs }, { ...busy, movedMs: nowMs }], undefined],
-  ['nothing leaves its region', [{}, { region: 'us' }], [{ ...busy, region: 'eu' }, { ...busy, region: 'eu' }], undefined],
+  [
+    'three equal databases do not go round',
+    [{}, {}],
+    [busy, busy, { ...busy, group: 1 }],
+    undefined,
+  ],
+  [
+    'a light load is left alone',
+    [{}, {}],
+    [{ writesPerSecond: 30 }, { writesPerSecond: 30 }],
+    undefined,
+  ],
+  [
+    'what has just moved stays',
+    [{}, {}],
+    [
+      { ...busy, movedMs: nowMs },
+      { ...busy, movedMs: nowMs },
+    ],
+    undefined,
+  ],
+  [
+    'nothing leaves its region',
+    [{}, { region: 'us' }],
+    [
+      { ...busy, region: 'eu' },
+      { ...busy, region: 'eu' },
+    ],
+    undefined,
+  ],
   ['nothing goes to a silent group', [{}, { report: undefined }], [busy, busy], undefined],
   ['nothing goes to a full group', [{}, { diskFreeBytes: 9 * gib }], [busy, busy], undefined],
   ['idle data is spread', [{}, {}], [{ bytes: gib }, { bytes: gib }], 'size'],
@@ -45,9 +87,13 @@ test('under a steady load the moves stop near the mean, even without the time th
   for (let seed = 1; seed <= 100; seed += 1) {
     const random = seededRandom(seed);
     const groups = Array.from({ length: 2 + (seed % 4) }, () => ({ diskBytes: 0 }));
-    const databases = Array.from({ length: 30 }, () => ({ writesPerSecond: 1000 * random.next(), bytes: gib * random.next() }));
+    const databases = Array.from({ length: 30 }, () => ({
+      writesPerSecond: 1000 * random.next(),
+      bytes: gib * random.next(),
+    }));
     const next = () => planMove(surveyOf(groups, databases), true);
-    for (let move = next(), count = 0; move !== undefined && count < 40; move = next(), count += 1) databases[move.database].group = move.to;
+    for (let move = next(), count = 0; move !== undefined && count < 40; move = next(), count += 1)
+      databases[move.database].group = move.to;
     expect(next()).toBeUndefined();
     const loads = surveyOf(groups, databases).groups.map(({ report }) => report.writesPerSecond);
     expect((Math.max(...loads) * loads.length) / loads.reduce((a, b) => a + b)).toBeLessThan(1.3);

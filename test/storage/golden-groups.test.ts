@@ -1,0 +1,27 @@
+/** golden/groups.json has the log of a group that joins and takes a database, and its records. It is never regenerated. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { decodeCommand } from '../../storage/index.ts';
+import { DrivenMachine, term } from '../support/storage/driven-machine.ts';
+
+test('the log of a move that an earlier build wrote gives the same records, which open', async () => {
+  const { log, records } = JSON.parse(
+    await readFile(join(import.meta.dirname, 'golden', 'groups.json'), 'utf8'),
+  );
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
+  for (const [now, command] of log) {
+    driven.now = now;
+    driven.apply(decodeCommand(Buffer.from(command, 'base64')));
+  }
+  await driven.restart();
+  expect(records.map(([key]) => [key, driven.machine.findStored(key)])).toEqual(records);
+  const { directory, slots } = driven.machine.catalog;
+  expect([directory.serves(0), directory.serves(1), directory.groups.get(1).name]).toEqual([
+    false,
+    true,
+    'g2',
+  ]);
+  expect(slots.offsetOf(1)).toBeGreaterThan(40);
+});
