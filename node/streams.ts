@@ -143,6 +143,7 @@ function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
       holds: (delivery) => stateMachine.isDeliveryCurrent(delivery),
       sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
     },
+    catalog: () => stateMachine.catalog,
     isHeavy: (database) => gateway.isHeavy(database),
     leaderTerm: () => node().leaderTerm,
     propose: (term, command, settle) => {

@@ -27,6 +27,7 @@ export { VersionKeeper } from './admin/version-keeper.ts';
 export { ContinuousBackup } from './backup/continuous-backup.ts';
 export type { BackupLimits } from './backup/continuous-backup.ts';
 export { RequestGateway } from './kv/gateway.ts';
+export { requireServed, stampedIndexOf } from './kv/served-state.ts';
 export { LocalReads, ReadCounts } from './kv/local-reads.ts';
 export type { WithStaleness } from './kv/local-reads.ts';
 export { openBlob, readBlobPart } from './kv/read-blob.ts';

@@ -148,6 +148,7 @@ export type PipelineNode = {
   readonly leader: string;
   readonly term: number;
   readonly isStopping: boolean;
+  readonly isRelaying?: boolean;
 };
 
 export function encodeResponses(

@@ -10,7 +10,7 @@ import {
   NotABlobError,
   limits,
 } from '../../api/index.ts';
-import { LocalReads, openBlob, readBlobPart } from '../../service/index.ts';
+import { LocalReads, openBlob, readBlobPart, stampedIndexOf } from '../../service/index.ts';
 import type {
   BlobPosition,
   CallAccess,
@@ -97,16 +97,20 @@ export class BlobService {
       yield* this.#readFrom(call.cursor, database, deadline);
       return;
     }
-    const { result: opened } = await this.#reads.run(call.readOptions, deadline, {
+    const { result } = await this.#reads.run(call.readOptions, deadline, {
       isKeyed: true,
       database,
       read: (state) => {
         prefixes?.requireKeys([call.key]);
-        return tryOpenBlob(state, database, call.key);
+        return {
+          opened: tryOpenBlob(state, database, call.key),
+          index: stampedIndexOf(state, database),
+        };
       },
     });
+    const { opened, index } = result;
     if (opened instanceof NotABlobError) throw opened;
-    yield encodeOpenedBlob(opened, this.#gateway.state.appliedIndex);
+    yield encodeOpenedBlob(opened, index);
     if (opened?.next === undefined) return;
     const cursor = { ...opened.next, versionstamp: opened.entry.versionstamp };
     yield* this.#readFrom(cursor, database, this.#nextDeadline());

@@ -10,7 +10,7 @@ import type {
   ListedEntry,
   ReadView,
 } from '../../storage/index.ts';
-import { LocalReads, readKeys, endOfError } from '../../service/index.ts';
+import { LocalReads, readKeys, endOfError, stampedIndexOf } from '../../service/index.ts';
 import type {
   CallAccess,
   ClientReads,
@@ -38,6 +38,7 @@ import {
   encodeOutOfWindow,
   type GetCall,
   hasDetails,
+  type ReadAt,
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncoding } from '../codec/entries-message.ts';
@@ -210,27 +211,29 @@ export class KvService {
           prefixes?.requireList(call);
           const { start, end, reverse, limit } = call;
           return (
-            findList(state, database, call) ??
-            state.viewFor([{ database, start, end, reverse, limit }])
+            findList(state, database, call) ?? {
+              view: state.viewFor([{ database, start, end, reverse, limit }]),
+              appliedIndex: stampedIndexOf(state, database),
+            }
           );
         },
         discard: (unusable) => {
-          if ('close' in unusable) unusable.close();
+          if ('view' in unusable) unusable.view.close();
         },
       });
+      const readAt = { appliedIndex: result.appliedIndex, stalenessMs };
       if ('list' in result) {
-        const { list, appliedIndex } = result;
+        const { list } = result;
         this.#gateway.reads.add(database, list.count - 1);
         const exhausted = list.count < call.limit;
-        const readAt = { appliedIndex, stalenessMs };
         yield { last: encodeListResponse(list, { call, readAt, exhausted }) };
         return;
       }
-      view = result;
+      ({ view } = result);
       const endsAt = this.#clock.monotonic() + limits.streamedReadMsMax;
       for await (const message of listChunks(
         view,
-        { database, call, stalenessMs },
+        { database, call, readAt },
         this.#gateway.reads,
       )) {
         // The node may be fenced during the list (rule H-2).
@@ -293,7 +296,7 @@ function findList(
     { countMax, bytesMax: limits.instantListBytesMax },
   );
   if (list === undefined || (list.count === countMax && countMax < limit)) return undefined;
-  return { list, appliedIndex: state.appliedIndex };
+  return { list, appliedIndex: stampedIndexOf(state, database) };
 }
 
 async function* listChunks(
@@ -301,12 +304,11 @@ async function* listChunks(
   listing: {
     readonly database: number;
     readonly call: ListCall;
-    readonly stalenessMs: number | undefined;
+    readonly readAt: ReadAt;
   },
   reads: ClientReads,
 ): AsyncGenerator<StreamedMessage, void, undefined> {
-  const { database, call, stalenessMs } = listing;
-  const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
+  const { database, call, readAt } = listing;
   const { start, end, reverse, keysOnly: headsOnly, countOnly } = call;
   const encoding = call.keysOnly || hasDetails(call) ? undefined : listEncoding;
   const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly });

@@ -1,7 +1,7 @@
 /** `KV.Probe`: what a client needs in order to choose the node for its reads. */
 import { regionOf } from '../../base/region.ts';
 import type { IProbeResponse, ProbeRequest } from '../../protos/gen/kv.ts';
-import type { CallAccess, Gateway } from '../../service/index.ts';
+import { stampedIndexOf, type CallAccess, type Gateway } from '../../service/index.ts';
 
 const uint32Max = 2 ** 32 - 1;
 
@@ -9,19 +9,21 @@ export function probe(
   gateway: Gateway,
   known: ProbeRequest,
   _deadline: unknown,
-  { isReadOnly }: CallAccess,
+  { database, isReadOnly }: CallAccess,
 ): IProbeResponse {
   const { nodeId, leaderId, role, members, membership, holdsReadLease = false } = gateway.status();
   const membershipIndex = membership?.index ?? 0;
   const listed = known.membershipIndex === membershipIndex ? [] : members;
+  // A client compares the index with its versionstamps, so only the owner may report one (Z-6).
+  const isOwner = gateway.state.serves(database);
   return {
     nodeId,
     region: regionOf(members.find(({ id }) => id === nodeId)),
-    isServing: !gateway.isFenced && !gateway.lacksState,
+    isServing: isOwner && !gateway.isFenced && !gateway.lacksState,
     isLeader: role === 'leader',
     holdsReadLease,
-    appliedIndex: gateway.state.appliedIndex,
-    stalenessMs: wholeMs(gateway.ageMs()),
+    appliedIndex: isOwner ? stampedIndexOf(gateway.state, database) : 0,
+    stalenessMs: isOwner ? wholeMs(gateway.ageMs()) : undefined,
     leaderRoundTripMs: wholeMs(members.find(({ id }) => id === leaderId)?.roundTripMs),
     isReadOnly,
     membershipIndex,

@@ -24,12 +24,14 @@ type PollCall = {
   readonly database: number;
   readonly deadline: MonotonicMs;
   readonly caller: Caller | undefined;
+  /** Throws if the slot no longer holds the database's current data. */
+  readonly requireSame: () => void;
 };
 type PollDeps = Omit<ListenDeps, 'settle'> & { readonly gateway: Pick<Gateway, 'readBarrier'> };
 
 export async function poll(
   request: wire.PollRequest,
-  { database, deadline, caller }: PollCall,
+  { database, deadline, caller, requireSame }: PollCall,
   deps: PollDeps,
 ): Promise<wire.IPollResponse> {
   const { clock, gateway } = deps;
@@ -44,20 +46,26 @@ export async function poll(
     if (given.length > 0) void keepLeases(given, database, deps);
   };
   const options = { ...subscription, database, held };
-  return { messages: await consumeOnce(options, { until, caller, giveBack, onEnd }, deps) };
+  return {
+    messages: await consumeOnce(options, { until, caller, requireSame, giveBack, onEnd }, deps),
+  };
 }
 
 /** Responds only once the leader has confirmed the leases, so that they outlive this node. */
 export async function receive(
   request: wire.ReceiveRequest,
-  { database, deadline, caller }: PollCall,
+  { database, deadline, caller, requireSame }: PollCall,
   deps: PollDeps,
 ): Promise<wire.IPollResponse> {
   const { waitMs, ...subscription } = toReceive(request);
   const now = deps.clock.monotonic();
   // Leaves time for the confirmation.
   const until = now + Math.min(waitMs, 0.9 * (deadline - now));
-  const messages = await consumeOnce({ database, ...subscription }, { until, caller }, deps);
+  const messages = await consumeOnce(
+    { database, ...subscription },
+    { until, caller, requireSame },
+    deps,
+  );
   if (messages.length === 0) {
     // A node that is cut off must fail instead of reporting an empty queue.
     await deps.gateway.readBarrier({ deadline });
@@ -71,17 +79,17 @@ export async function receive(
 /** Returns the first messages that arrive before `until`. `onEnd` gets all that the client holds, also on failure. */
 async function consumeOnce(
   options: Subscription & { readonly database: number },
-  call: {
+  call: Pick<PollCall, 'caller' | 'requireSame'> & {
     readonly until: number;
-    readonly caller: Caller | undefined;
     readonly giveBack?: readonly Uint8Array[];
     readonly onEnd?: (given: readonly Uint8Array[]) => void;
   },
   deps: PollDeps,
 ): Promise<wire.IMessage[]> {
   const { clock, hub } = deps;
-  const { until, caller, giveBack = [], onEnd } = call;
+  const { until, caller, requireSame, giveBack = [], onEnd } = call;
   requireServing(deps);
+  requireSame();
   let wake: (() => void) | undefined;
   const consumer = hub.begin({ onUpdate: () => wake?.(), ...options });
   // A message that is taken for a client that has left would wait out its lease, and lose an attempt.
@@ -100,6 +108,7 @@ async function consumeOnce(
       });
       if (hasLeft()) break;
       requireServing(deps);
+      requireSame();
       messages = takeMessages(consumer, deps);
     }
     return messages;

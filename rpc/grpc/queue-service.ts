@@ -27,7 +27,13 @@ import {
   textOfBytes,
   ViewEndedError,
 } from '../../storage/index.ts';
-import { endOfBatch, LocalReads, removeMessages } from '../../service/index.ts';
+import {
+  endOfBatch,
+  LocalReads,
+  removeMessages,
+  requireServed,
+  stampedIndexOf,
+} from '../../service/index.ts';
 import type {
   CallAccess,
   Gateway,
@@ -81,10 +87,10 @@ export class QueueService {
 
   listen(call: ListenCall): ListenSession {
     const { database } = call;
-    const slot = this.#deps.slots().of(database);
+    const { slot, requireSame } = this.#pin(database);
     const checkAccess = (): void => {
       call.checkAccess();
-      this.#requireSlot(database, slot);
+      requireSame();
     };
     return new ListenSession(
       { ...call, database: slot, checkAccess },
@@ -102,9 +108,13 @@ export class QueueService {
     access: CallAccess,
     caller?: Caller,
   ): Promise<wire.IPollResponse> {
-    const slot = this.#deps.slots().of(access.database);
-    const response = await poll(request, { database: slot, deadline, caller }, this.#deps);
-    this.#requireSlot(access.database, slot);
+    const { slot, requireSame } = this.#pin(access.database);
+    const response = await poll(
+      request,
+      { database: slot, deadline, caller, requireSame },
+      this.#deps,
+    );
+    requireSame();
     return response;
   }
 
@@ -114,16 +124,26 @@ export class QueueService {
     { database }: CallAccess,
     caller?: Caller,
   ): Promise<wire.IPollResponse> {
-    const slot = this.#deps.slots().of(database);
-    const response = await receive(request, { database: slot, deadline, caller }, this.#deps);
-    this.#requireSlot(database, slot);
+    const { slot, requireSame } = this.#pin(database);
+    const response = await receive(
+      request,
+      { database: slot, deadline, caller, requireSame },
+      this.#deps,
+    );
+    requireSame();
     return response;
   }
 
-  /** The error is retryable, so the consumer subscribes again. */
-  #requireSlot(database: number, slot: number): void {
-    if (this.#deps.slots().of(database) !== slot)
-      throw new ViewEndedError('the data of the database was replaced; try again');
+  /** `requireSame` throws once the data has moved or was replaced. Its errors are retryable, so consumers subscribe again. */
+  #pin(database: number): { readonly slot: number; readonly requireSame: () => void } {
+    const { gateway, slots } = this.#deps;
+    const since = slots().replacedAt(database);
+    const requireSame = (): void => {
+      requireServed(gateway.state, database);
+      if (slots().replacedAt(database) !== since)
+        throw new ViewEndedError('the data of the database was replaced; try again');
+    };
+    return { slot: slots().of(database), requireSame };
   }
 
   async settle(
@@ -142,11 +162,9 @@ export class QueueService {
     access: CallAccess,
   ): Promise<wire.IExtendResponse> {
     const deliveries = requireDeliveries('deliveries', request.extend?.deliveries ?? []);
-    const failed = await this.#deps.hub.extend(
-      this.#deps.slots().of(access.database),
-      deliveries,
-      deadline,
-    );
+    const { slot, requireSame } = this.#pin(access.database);
+    const failed = await this.#deps.hub.extend(slot, deliveries, deadline);
+    requireSame();
     return { failed };
   }
 
@@ -266,8 +284,14 @@ export class QueueService {
         const until = (clock.monotonic() + deadline) / 2;
         await gateway.readBarrier({ deadline });
         const { state } = gateway;
+        requireServed(state, database);
         const slot = slots().of(database);
-        const start = resumed ?? { slot, index: state.appliedIndex, time: state.now, from: '' };
+        const start = resumed ?? {
+          slot,
+          index: stampedIndexOf(state, database),
+          time: state.now,
+          from: '',
+        };
         requireValid(
           start.slot === slot,
           'The data of the database was replaced during the purge.',
@@ -275,7 +299,7 @@ export class QueueService {
         // The index alone does not decide: a restored message may have one from another cluster's log.
         const isLater = (key: string, index = commitIndexOf(key)): boolean =>
           index > start.index &&
-          index <= state.appliedIndex &&
+          index <= stampedIndexOf(state, database) &&
           decodeQueueKey(key).deadlineMs >= start.time;
         const { count, next } = await this.#remove(database, deadline, {
           topic,
@@ -291,13 +315,13 @@ export class QueueService {
   }
 
   async #remove(database: number, deadline: MonotonicMs, removal: Removal): Promise<Removed> {
-    const slot = this.#deps.slots().of(database);
+    const { requireSame } = this.#pin(database);
     let isUnchanged = true;
     return await removeMessages(removal, {
       read: (isStrong, read) =>
         runStep(isUnchanged, async () => {
           const page = await this.read(database, deadline, read, isStrong);
-          this.#requireSlot(database, slot);
+          requireSame();
           return page;
         }),
       acknowledge: (acknowledge) =>

@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 
 type Waiter = {
   readonly index: LogIndex;
+  readonly isObsolete: (() => boolean) | undefined;
   readonly timer: Timer;
   readonly settle: (isApplied: boolean) => void;
 };
@@ -23,22 +24,25 @@ export class AppliedWaiters {
     return this.#waiters.size;
   }
 
-  /** Resolves to true when `index` is applied, or to false at `deadline` or on shutdown. */
-  async wait(index: LogIndex, deadline: MonotonicMs): Promise<boolean> {
+  /** Resolves to true when `index` is applied, or to false at `deadline`, on shutdown, or once it `isObsolete`. */
+  async wait(index: LogIndex, deadline: MonotonicMs, isObsolete?: () => boolean): Promise<boolean> {
     return await new Promise((resolve) => {
       const delayMs = Math.max(0, deadline - this.#clock.monotonic());
       const timer = this.#clock.after(delayMs, () => {
         this.#waiters.delete(waiter);
         resolve(false);
       });
-      const waiter: Waiter = { index, timer, settle: resolve };
+      const waiter: Waiter = { index, isObsolete, timer, settle: resolve };
       this.#waiters.add(waiter);
     });
   }
 
   /** Call once everything up to `index` is visible to reads. */
   onApplied(index: LogIndex): void {
-    for (const waiter of this.#waiters) if (waiter.index <= index) this.#settle(waiter, true);
+    for (const waiter of this.#waiters) {
+      if (waiter.index <= index) this.#settle(waiter, true);
+      else if (waiter.isObsolete?.() === true) this.#settle(waiter, false);
+    }
   }
 
   stop(): void {

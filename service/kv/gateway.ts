@@ -21,7 +21,14 @@ import {
   DatabaseMovingError,
 } from '../../api/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
-import type { Gateway, HolderPermit, KvReads, ReadPermit, RequestTimes } from '../ports/gateway.ts';
+import type {
+  AppliedWait,
+  Gateway,
+  HolderPermit,
+  KvReads,
+  ReadPermit,
+  RequestTimes,
+} from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import { Activity } from '../usage/activity.ts';
 import { ReadMeter } from '../usage/read-meter.ts';
@@ -220,13 +227,10 @@ export class RequestGateway implements Gateway {
     return this.#node?.ageMs();
   }
 
-  async whenApplied(
-    index: LogIndex,
-    { deadline }: { readonly deadline: MonotonicMs },
-  ): Promise<boolean> {
+  async whenApplied(index: LogIndex, { deadline, isObsolete }: AppliedWait): Promise<boolean> {
     this.#requireRunning();
     if (this.state.appliedIndex >= index) return true;
-    return await this.#appliedWaiters.wait(index, deadline);
+    return await this.#appliedWaiters.wait(index, deadline, isObsolete);
   }
 
   /** The leader's side of `forward`: proposes a peer's command if this node leads in exactly that term. */

@@ -13,7 +13,7 @@ export type Reading<T> = {
   readonly discard?: (result: T) => void;
   /** `read` depends only on what it looks up in `state`, so it need not wait for writes to other keys. */
   readonly isKeyed?: true;
-  /** Set for a client's read, which is counted, and subject to this database's limit on rate. */
+  /** Set for a client's read, which only this database's owner serves. It is counted, and subject to the limit on rate. */
   readonly database?: number;
   /** The reads that it counts as; at least 1. */
   readonly count?: number;

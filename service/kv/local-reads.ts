@@ -10,12 +10,19 @@
  *
  * A diverged node serves no reads (H-2). A node that has lost its state waits for a snapshot first (S-12).
  */
-import type { MonotonicMs } from '../../base/brand.ts';
+import { asLogIndex, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { DivergedError, NoLeaderError, TooStaleError } from '../../api/index.ts';
-import type { Gateway, HolderPermit, ReadConsistency, ReadPermit } from '../ports/gateway.ts';
+import type {
+  Gateway,
+  HolderPermit,
+  KvReads,
+  ReadConsistency,
+  ReadPermit,
+} from '../ports/gateway.ts';
 import { attemptHolderRead } from './holder-read.ts';
 import type { Attempt, Reading } from './holder-read.ts';
+import { requireServed } from './served-state.ts';
 
 /** A result, and an upper bound on its staleness if one is known. The bound is never negative. */
 export type WithStaleness<T> = { readonly result: T; readonly stalenessMs: number | undefined };
@@ -81,13 +88,31 @@ export class LocalReads {
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
     if (consistency.kind === 'strong') return this.#strong(deadline, reading);
     const { atLeast, maxStalenessMs } = consistency;
-    if (atLeast === undefined || this.#gateway.state.appliedIndex >= atLeast) {
+    if (atLeast === undefined) return this.#eventual(maxStalenessMs, deadline, reading);
+    const { database = 0 } = reading;
+    const { state } = this.#gateway;
+    requireServed(state, database);
+    const offset = state.offsetOf(database);
+    if (state.appliedIndex + offset >= atLeast)
       return this.#eventual(maxStalenessMs, deadline, reading);
-    }
-    return this.#gateway.whenApplied(atLeast, { deadline }).then((isApplied) => {
-      if (!isApplied) throw TooStaleError.notApplied(this.#gateway.state.appliedIndex, atLeast);
+    // The versionstamp may come from the next owner, so this log may never reach it (Z-6).
+    let hasMoved = false;
+    const isObsolete = (): boolean =>
+      (hasMoved ||= !state.serves(database) || state.offsetOf(database) !== offset);
+    const index = asLogIndex(atLeast - offset);
+    return this.#gateway.whenApplied(index, { deadline, isObsolete }).then((isApplied) => {
+      if (isObsolete()) return this.#run(consistency, deadline, reading);
+      if (!isApplied)
+        throw TooStaleError.notApplied(asLogIndex(state.appliedIndex + offset), atLeast);
       return this.#eventual(maxStalenessMs, deadline, reading);
     });
+  }
+
+  /** Every attempt checks again, because the entries that it waited for may include a seal (Z-1, Z-10). */
+  #stateFor<T>({ database }: Reading<T>): KvReads {
+    const { state } = this.#gateway;
+    if (database !== undefined) requireServed(state, database);
+    return state;
   }
 
   #eventual<T>(
@@ -97,7 +122,7 @@ export class LocalReads {
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
     if (this.#gateway.isFenced) throw new DivergedError();
     if (this.#gateway.lacksState) return this.#confirmed(deadline, reading);
-    const result = reading.read(this.#gateway.state);
+    const result = reading.read(this.#stateFor(reading));
     const stalenessMs = this.#gateway.ageMs();
     if (
       maxStalenessMs === undefined ||
@@ -121,7 +146,7 @@ export class LocalReads {
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
     const permit = this.#gateway.tryLeaseRead();
     if (permit !== undefined) {
-      const result = reading.read(this.#gateway.state);
+      const result = reading.read(this.#stateFor(reading));
       if (permit.confirm()) return this.#served(reading, result, permit.kind);
       reading.discard?.(result);
     }
@@ -154,14 +179,14 @@ export class LocalReads {
       reading.discard?.(attempt.result);
       return this.#confirmed(deadline, reading);
     };
-    const attempt = attemptHolderRead(holder, this.#gateway.state, reading);
+    const attempt = attemptHolderRead(holder, this.#stateFor(reading), reading);
     return attempt instanceof Promise ? attempt.then(finish) : finish(attempt);
   }
 
   async #confirmed<T>(deadline: MonotonicMs, reading: Reading<T>): Promise<WithStaleness<T>> {
     for (let attempt = 0; attempt < permitAttemptsMax; attempt++) {
       const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs });
-      const result = reading.read(this.#gateway.state);
+      const result = reading.read(this.#stateFor(reading));
       if (permit.confirm()) return this.#served(reading, result, pathAfterBarrier[permit.kind]);
       reading.discard?.(result);
       if (this.#clock.monotonic() >= deadline) break;

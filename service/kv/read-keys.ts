@@ -3,10 +3,12 @@ import type { LogIndex } from '../../base/brand.ts';
 import type { StoredEntry } from '../../storage/index.ts';
 import { AnswerTooLargeError, limits } from '../../api/index.ts';
 import type { KeyReads } from '../ports/gateway.ts';
+import { stampedIndexOf } from './served-state.ts';
 
 /** One entry per key. */
 export type FoundKeys = {
   readonly entries: readonly (StoredEntry | undefined)[];
+  /** With the database's offset. */
   readonly appliedIndex: LogIndex;
   /** The size of the keys and values found. */
   readonly bytes: number;
@@ -30,5 +32,5 @@ export function readKeys(
     }
     return entry;
   });
-  return { entries, appliedIndex: state.appliedIndex, bytes };
+  return { entries, appliedIndex: stampedIndexOf(state, database), bytes };
 }

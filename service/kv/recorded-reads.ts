@@ -47,6 +47,10 @@ export class RecordedReads implements KeyReads {
     return this.#planned.length > 0;
   }
 
+  offsetOf(database: number): number {
+    return this.#state.offsetOf(database);
+  }
+
   get(database: number, key: Uint8Array): StoredEntry | undefined {
     const entry = this.#state.get(database, key);
     this.#addKey(database, key, entry);

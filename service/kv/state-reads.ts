@@ -22,6 +22,8 @@ export function readsOf(
       return machine.expiringCount > 0;
     },
     isLive: (database) => database === 0 || machine.catalog.find(database) !== undefined,
+    serves: (database) => machine.catalog.directory.serves(database),
+    offsetOf: (database) => machine.catalog.slots.offsetOf(database),
     quotaOf: (database) => machine.usage.quotaOf(database),
     get: (database, key) => machine.get(database, key),
     hasIdempotencyKey: (database, key) => machine.hasIdempotencyKey(database, key),

@@ -1,4 +1,7 @@
-/** Change streams: the commits in a key range, whole and in order, from any retained versionstamp. */
+/**
+ * Change streams: the commits in a key range, whole and in order, from any retained versionstamp. Every index here
+ * includes the database's offset (Z-6).
+ */
 import type { LogIndex } from '../../base/brand.ts';
 import type { ChangeRange, CommittedChanges } from '../../storage/index.ts';
 

@@ -26,7 +26,7 @@ export type ReadConsistency =
       readonly kind: 'eventual';
       /** Reflects every write acknowledged longer ago than this. */
       readonly maxStalenessMs: number | undefined;
-      /** Reflects the commit at this index. */
+      /** Reflects the commit whose versionstamp has this index. */
       readonly atLeast: LogIndex | undefined;
     };
 
@@ -55,6 +55,8 @@ export type PlannedList = KeyRange & { readonly limit: number };
 export interface KeyReads {
   /** `get` reflects exactly the entries up to this index. */
   readonly appliedIndex: LogIndex;
+  /** See `Slots.offsetOf`. */
+  offsetOf(database: number): number;
   /** Synchronous, so all gets in one turn of the event loop see the same state. */
   get(database: number, key: Uint8Array): StoredEntry | undefined;
   /** Returns undefined unless the key holds an uploaded blob. */
@@ -79,6 +81,8 @@ export interface KvReads
   readonly hasDeadlines: boolean;
   /** Returns false for a database that is dropped, still being loaded, or unknown. */
   isLive(database: number): boolean;
+  /** See `Directory.serves`. */
+  serves(database: number): boolean;
   /** Also serves a blob that its key has recently given up. */
   readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined;
   /** Opens a snapshot of the current state, which the caller must close. */
@@ -96,6 +100,13 @@ export type RequestTimes = {
    * `electionHoldMs`. The wait restarts for a write that was lost with its leader.
    */
   readonly holdMs?: number | undefined;
+};
+
+/** When a wait for an index ends without it. */
+export type AppliedWait = {
+  readonly deadline: MonotonicMs;
+  /** Called after each apply. */
+  readonly isObsolete?: () => boolean;
 };
 
 /** Counts the keys, entries and changes that clients read, and limits their rate. `LocalReads` calls the first two. */
@@ -132,8 +143,8 @@ export interface Gateway {
   readonly isFenced: boolean;
   /** This node has lost its state and awaits a snapshot. What it has is older than what it served before (S-12). */
   readonly lacksState: boolean;
-  /** Resolves to true when `index` is applied, or to false at the deadline. */
-  whenApplied(index: LogIndex, options: { readonly deadline: MonotonicMs }): Promise<boolean>;
+  /** Resolves to true when `index` is applied, or to false if the wait ends first. */
+  whenApplied(index: LogIndex, wait: AppliedWait): Promise<boolean>;
   readonly state: KvReads;
   status(): NodeStatus;
   /** The host:port of the leader's gRPC listener, if known. */

@@ -4,6 +4,7 @@ import type { StoredEntry } from '../../storage/index.ts';
 
 /** All watched keys at one applied index, in request order. */
 export type WatchedState = {
+  /** With the database's offset. */
   readonly appliedIndex: LogIndex;
   readonly entries: readonly (StoredEntry | undefined)[];
 };
@@ -40,8 +41,8 @@ export interface WatchPort {
    * Delivers the current state, then a new one whenever a watched key was written, with increasing indexes. A slow
    * reader gets only the latest state, so it uses constant memory. Watches of the same keys may share a state object.
    *
-   * Throws `OverloadedError` if the database is at its share of watches. Ends with `DivergedError` if this node has diverged, or with
-   * the error that `checkAccess` throws.
+   * Throws `OverloadedError` if the database is at its share of watches. Ends with `DivergedError` if this node has diverged, with
+   * `DatabaseMovingError` if its group does not own the database, or with the error that `checkAccess` throws.
    */
   watch(params: WatchParams, receiver: Receiver<WatchedState>): Source;
 }

@@ -7,6 +7,7 @@
  *   the claim expires        the leader proposes to reject the message; likewise if the consumer disconnects
  *   the node disconnects     its consumers have a grace period to resume on another node
  *   the leader changes       consumers report what they hold, and all other messages are redelivered
+ *   the database moves       nothing is delivered or rejected while it is frozen; then as after a change of leader
  *
  * A new leader dispatches nothing until it has applied an entry of its own term, because it may not have applied all
  * acknowledgements before that. It then gives consumers a grace period to report what they hold. Messages of its
@@ -17,7 +18,13 @@ import type { LogIndex, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
-import type { Delivery, InternalCommand, QueueChange, ReadView } from '../../storage/index.ts';
+import type {
+  CatalogReads,
+  Delivery,
+  InternalCommand,
+  QueueChange,
+  ReadView,
+} from '../../storage/index.ts';
 import {
   commitIndexOf,
   decodeDelivery,
@@ -38,6 +45,8 @@ import type { SizeOfRejection } from './rejection-batch.ts';
 const tickMs = 100;
 /** The grace period for consumers to report their deliveries to a new leader. */
 const newLeaderGraceMs = 200;
+/** The same after a move. It is longer, because the clients themselves subscribe again. */
+const moveGraceMs = 600;
 /** The grace period for consumers to reclaim their deliveries after their node disconnects. */
 const orphanGraceMs = 3000;
 /** The delay before a failed rejection is proposed again. */
@@ -74,7 +83,7 @@ type Consumer = {
 type DispatchedQueue = {
   readonly database: number;
   readonly name: string;
-  readonly feed: QueueFeed;
+  feed: QueueFeed;
   readonly consumers: Set<Consumer>;
   /** The consumers with credit, longest-waiting first. */
   readonly waiting: Set<Consumer>;
@@ -94,6 +103,7 @@ export type DispatcherDeps = {
     readonly holds: (delivery: Delivery) => boolean;
     readonly sizeOfRejection: SizeOfRejection;
   };
+  readonly catalog: () => Pick<CatalogReads, 'directory' | 'slots'>;
   /** No consumer outlives this node, so a new leader has none to wait for. */
   readonly isEmbedded?: boolean | undefined;
   /** See `Gateway.isHeavy`. */
@@ -126,12 +136,16 @@ export class Dispatcher {
   #isTurnDue = false;
   #isStopped = false;
   readonly #due: Turns<DispatchedQueue>;
-  /** Queues that wait for the new leader's grace period, or for claims to end. Each tick tries them again. */
+  /** Queues that wait for a grace period, or for claims to end. Each tick tries them again. */
   readonly #paused = new Set<DispatchedQueue>();
+  /** The slots that a move has frozen. */
+  #frozen = new Set<number>();
+  /** When the grace period ends, for each slot that was frozen until just now. */
+  readonly #thawing = new Map<number, number>();
 
   constructor(deps: DispatcherDeps) {
     this.#deps = deps;
-    this.#due = new Turns(deps.isHeavy);
+    this.#due = new Turns((slot) => deps.isHeavy?.(deps.catalog().slots.ownerOf(slot)) === true);
   }
 
   get claimCount(): number {
@@ -160,7 +174,34 @@ export class Dispatcher {
     this.#term = term;
     if (term === 0) return;
     this.#opensAt = clock.monotonic() + (isEmbedded ? 0 : newLeaderGraceMs);
+    this.onCatalogChanged();
     this.#tickLater();
+  }
+
+  /** Call in the turn of the apply. */
+  onCatalogChanged(): void {
+    if (this.#term === 0) return;
+    const { directory, slots } = this.#deps.catalog();
+    const before = this.#frozen;
+    this.#frozen = new Set();
+    for (const database of directory.holdings.keys())
+      if (directory.isFrozen(database)) this.#frozen.add(slots.of(database));
+    for (const slot of before) if (!this.#frozen.has(slot)) this.#thaw(slot);
+  }
+
+  /** While the slot was frozen, its messages changed without a report, and rejections had no effect. */
+  #thaw(slot: number): void {
+    const { clock, state } = this.#deps;
+    this.#thawing.set(slot, clock.monotonic() + moveGraceMs);
+    for (const claim of this.#claims.values()) {
+      if (claim.database !== slot) continue;
+      if (claim.consumer === undefined || !state.holds(claim)) this.#release(claim);
+    }
+    for (const queue of this.#queues.values()) {
+      if (queue.database !== slot) continue;
+      queue.feed = queue.feed.reopen();
+      this.#serveSoon(queue);
+    }
   }
 
   /** Runs inside apply, so it only records the changes and dispatches later. */
@@ -197,6 +238,8 @@ export class Dispatcher {
     this.#orphans.clear();
     this.#lost.clear();
     this.#due.clear();
+    this.#frozen.clear();
+    this.#thawing.clear();
     this.#paused.clear();
     for (const session of sessions) session.onStepDown();
   }
@@ -378,9 +421,12 @@ export class Dispatcher {
   /** Assigns messages round-robin until the messages, the credit or the turn run out. Returns the work done. */
   #serve(queue: DispatchedQueue, workLeft: number): number {
     const { database, waiting, feed } = queue;
+    if (this.#frozen.has(database)) return work.queue;
     const isOpen = this.#deps.clock.monotonic() >= this.#opensAt;
     const isAllowed = (key: string): boolean => {
-      if (this.#claimShares.hasRoom(database) && (isOpen || this.#isOfThisTerm(key))) return true;
+      const isUnheld =
+        !this.#thawing.has(database) && (isOpen || this.#isOfThisTerm(key, database));
+      if (isUnheld && this.#claimShares.hasRoom(database)) return true;
       this.#paused.add(queue);
       return false;
     };
@@ -410,9 +456,10 @@ export class Dispatcher {
     return done;
   }
 
-  #isOfThisTerm(key: string): boolean {
+  #isOfThisTerm(key: string, slot: number): boolean {
     const { term, index } = this.#termStart;
-    const enqueuedAt = commitIndexOf(key);
+    const { slots } = this.#deps.catalog();
+    const enqueuedAt = commitIndexOf(key) - slots.offsetOf(slots.ownerOf(slot));
     return (
       term === this.#term && enqueuedAt >= index && enqueuedAt <= this.#deps.state.appliedIndex
     );
@@ -439,6 +486,8 @@ export class Dispatcher {
         orphan.queue.orphanCount -= 1;
         this.#closeIfUnused(orphan.queue);
       }
+      for (const [slot, until] of this.#thawing)
+        if (until <= this.#deps.clock.monotonic()) this.#thawing.delete(slot);
       for (const queue of this.#paused) this.#serveSoon(queue);
       this.#paused.clear();
       this.#tickLater();
@@ -470,7 +519,7 @@ export class Dispatcher {
     const { clock, propose, state } = this.#deps;
     const term = this.#term;
     const end = endOfBatch(claims, start, state.sizeOfRejection);
-    if (end === start) return;
+    if (end === start || this.#frozen.has(database)) return;
     const batch = claims.slice(start, end);
     const deliveries = batch.map(encodeDelivery);
     const errors =

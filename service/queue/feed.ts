@@ -90,6 +90,12 @@ export class QueueFeed {
     this.#ready.delete(key);
   }
 
+  /** Closes this feed, and returns one that reads the queue from its start. */
+  reopen(): QueueFeed {
+    this.close();
+    return new QueueFeed(this.#queue, this.#deps);
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();

@@ -34,7 +34,10 @@ export type QueueHubDeps = {
   readonly changes: Pick<QueueChanges, 'listen'>;
   readonly holds: (delivery: Delivery) => boolean;
   /** This node's dispatcher. */
-  readonly dispatcher: Pick<Dispatcher, 'open' | 'check' | 'onChanged' | 'stop'>;
+  readonly dispatcher: Pick<
+    Dispatcher,
+    'open' | 'check' | 'onChanged' | 'onCatalogChanged' | 'stop'
+  >;
   /** Opens a link to another node, if that is possible. */
   readonly connect: (leader: NodeId, handlers: DispatchHandlers) => DispatchLink | undefined;
   readonly leadership: () => {
@@ -196,6 +199,7 @@ export class QueueHub {
     const catalog = this.#deps.catalog();
     if (catalog === this.#catalog.catalog && catalog.version === this.#catalog.version) return;
     this.#catalog = { catalog, version: catalog.version };
+    this.#deps.dispatcher.onCatalogChanged();
     this.#wakeAll();
   }
 

@@ -7,7 +7,8 @@
  *   the reader is far behind   it reads chunk by chunk at its own pace, and yields to other work in between
  *   its position has expired   it gets a resync event, which ends the stream
  *   its database is replaced   likewise
- *   a range is deleted         likewise, after all earlier commits, unless it has asked for range deletions
+ *   its database moves         it fails at the seal, and gets a resync from the next owner, which has no earlier changes
+ *   a range is deleted         a resync, after all earlier commits, unless it has asked for range deletions
  *   it is inside an index      it fails, because the log has only stored entries
  *
  * A reader is only a position in the log. It buffers nothing, so a slow one costs no extra memory, and it can neither
@@ -42,6 +43,7 @@ import {
   changesMessageBytes,
   watchGapMs,
 } from '../../api/index.ts';
+import { requireServed } from '../kv/served-state.ts';
 import type { Waiter } from './wait-queue.ts';
 import { WaitQueue } from './wait-queue.ts';
 
@@ -62,6 +64,8 @@ export type ChangesHubDeps = {
 type Reader = {
   readonly database: number;
   readonly waiter: Waiter;
+  /** Added to a log index in its events. It changes only with a replacement, which ends the stream. */
+  readonly offset: number;
   /** The log has been read up to this index. */
   position: LogIndex;
   /** Commits up to this index were delivered, and the consumer has requested more. */
@@ -112,7 +116,9 @@ export class ChangesHub implements ChangesPort {
       reader = opened;
     });
     const deliveredUpTo = (): LogIndex =>
-      reader === undefined ? this.#deps.changes().oldest : this.#deliveredUpTo(reader);
+      reader === undefined
+        ? (params.since ?? asLogIndex(0))
+        : shift(this.#deliveredUpTo(reader), reader.offset);
     return {
       events,
       get deliveredUpTo() {
@@ -141,13 +147,17 @@ export class ChangesHub implements ChangesPort {
     asked: ChangesParams,
     onOpen: (reader: Reader) => void,
   ): AsyncGenerator<ChangeStreamEvent, void, undefined> {
-    const params = { ...asked, range: this.#deps.catalog().slots.resolve(asked.range) };
-    const { signal, checkAccess, since, isCaughtUp } = params;
-    const begin = this.#requireChangeLog();
+    const { slots } = this.#deps.catalog();
+    const { database } = asked.range;
+    const offset = slots.offsetOf(database);
+    const since = asked.since === undefined ? undefined : shift(asked.since, -offset);
+    const params = { ...asked, since, range: slots.resolve(asked.range) };
+    const { signal, checkAccess, isCaughtUp } = params;
+    const begin = this.#requireChangeLog(database);
     if (since !== undefined && since > begin.newest) {
       // Without a read barrier, this node may simply be behind.
       if (!isCaughtUp) throw TooStaleError.notReached();
-      yield resyncOf('neverReached', begin);
+      yield this.#resync('neverReached', database);
       return;
     }
     const { reader, close } = this.#open(asked, since ?? begin.newest);
@@ -156,6 +166,7 @@ export class ChangesHub implements ChangesPort {
     const recheckAccess = (): void => {
       waiter.needsAccessCheck = false;
       checkAccess?.();
+      requireServed(this.#deps.gateway.state, database);
     };
     signal.addEventListener('abort', close);
     try {
@@ -164,16 +175,16 @@ export class ChangesHub implements ChangesPort {
       // Release 0.1.0's client accepts a resync only if it is the first message of every other node. Progress before
       // it would make that client go round the nodes forever.
       if (this.#isReplaced(reader)) {
-        yield resyncOf('replaced', begin);
+        yield this.#resync('replaced', database);
         return;
       }
       const first = findUnwantedAtStart(params, begin);
       if (first !== undefined) {
-        yield resyncAfter(first, begin);
+        yield this.#resync('rangeDeleted', database, shift(first.index, offset));
         return;
       }
       if (reader.position >= begin.oldest) {
-        yield { kind: 'commits', commits: [], upTo: reader.position };
+        yield { kind: 'commits', commits: [], upTo: shift(reader.position, offset) };
       }
       while (!signal.aborted && (await this.#whenCalled(reader))) {
         if (waiter.needsAccessCheck) {
@@ -185,7 +196,7 @@ export class ChangesHub implements ChangesPort {
         waiter.isDue = false;
         const next = await this.#readBatch(params, reader);
         if (next.kind === 'commits' && next.commits.length === 0) {
-          reader.delivered = next.upTo;
+          reader.delivered = shift(next.upTo, -offset);
           continue;
         }
         const unwanted = next.kind === 'commits' ? findUnwanted(params, next.commits) : undefined;
@@ -196,7 +207,7 @@ export class ChangesHub implements ChangesPort {
         if (next.kind === 'commits') this.#countReads(reader, next.commits);
         yield next;
         if (next.kind === 'resync') return;
-        reader.delivered = next.upTo;
+        reader.delivered = shift(next.upTo, -offset);
       }
     } finally {
       signal.removeEventListener('abort', close);
@@ -218,7 +229,7 @@ export class ChangesHub implements ChangesPort {
     const commits = found.slice(0, found.indexOf(deletion));
     this.#countReads(reader, commits);
     yield { kind: 'commits', commits, upTo: asLogIndex(deletion.index - 1) };
-    yield resyncAfter(deletion, this.#deps.changes());
+    yield this.#resync('rangeDeleted', reader.database, deletion.index);
   }
 
   #countReads({ database }: Reader, commits: readonly CommittedChanges[]): void {
@@ -235,16 +246,16 @@ export class ChangesHub implements ChangesPort {
     const commits: CommittedChanges[] = [];
     let characters = 0;
     for (;;) {
-      const changes = this.#requireChangeLog();
+      const changes = this.#requireChangeLog(reader.database);
       if (reader.position > changes.newest) throw TooStaleError.stateIsLost();
-      if (this.#isReplaced(reader)) return resyncOf('replaced', changes);
+      if (this.#isReplaced(reader)) return this.#resync('replaced', reader.database);
       const startedAt = clock.monotonic();
-      const found = this.#readShared(changes, range, reader.position);
+      const found = this.#readShared(changes, range, reader);
       reader.readMs = clock.monotonic() - startedAt;
       if (found.kind === 'compacted') {
         // Delivers the commits found so far first; the resync follows in the next turn.
         if (commits.length === 0) {
-          return resyncOf('windowPassed', changes);
+          return this.#resync('windowPassed', reader.database);
         }
         reader.waiter.isDue = true;
         break;
@@ -264,18 +275,33 @@ export class ChangesHub implements ChangesPort {
       // The range had no commits so far, which still counts as progress.
       if (commits.length === 0) reader.delivered = reader.position;
     }
-    return { kind: 'commits', commits, upTo: reader.position };
+    return { kind: 'commits', commits, upTo: shift(reader.position, reader.offset) };
   }
 
   /** Readers of one range that have caught up run in a row, and get the same commits. Their message is encoded once. */
-  #readShared(changes: ChangeReads, range: ChangeRange, after: LogIndex): ChangesRead {
+  #readShared(
+    changes: ChangeReads,
+    range: ChangeRange,
+    { position: after, offset }: Reader,
+  ): ChangesRead {
     const { newest } = changes;
     const last = this.#lastRead;
     const isSame = last?.changes === changes && last.newest === newest && last.after === after;
     if (isSame && isSameRange(last.range, range)) return last.found;
-    const found = changes.read(range, after);
+    const found = shiftCommits(changes.read(range, after), offset);
     this.#lastRead = { changes, newest, range, after, found };
     return found;
+  }
+
+  #resync(reason: ResyncReason, database: number, from?: LogIndex): ChangeStreamEvent {
+    const { oldest, newest } = this.#requireChangeLog(database);
+    const offset = this.#deps.catalog().slots.offsetOf(database);
+    return {
+      kind: 'resync',
+      reason,
+      oldest: from ?? shift(oldest, offset),
+      newest: shift(newest, offset),
+    };
   }
 
   /** A position never passes a replacement, so a client that resumes on another node learns of it too. */
@@ -285,6 +311,8 @@ export class ChangesHub implements ChangesPort {
 
   #deliveredUpTo(reader: Reader): LogIndex {
     const { isDue, callee } = reader.waiter;
+    // The indexes after a seal belong to the next owner's commits.
+    if (!this.#deps.gateway.state.serves(reader.database)) return reader.delivered;
     const isIdle = callee !== undefined && !isDue && !this.#isReplaced(reader);
     return isIdle && this.#matchedUpTo > reader.delivered ? this.#matchedUpTo : reader.delivered;
   }
@@ -297,10 +325,11 @@ export class ChangesHub implements ChangesPort {
     );
   }
 
-  #requireChangeLog(): ChangeReads {
+  #requireChangeLog(database: number): ChangeReads {
     const { gateway, changes } = this.#deps;
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
+    requireServed(gateway.state, database);
     const found = changes();
     if (!found.isEnabled) throw new ChangesOffError();
     return found;
@@ -320,6 +349,7 @@ export class ChangesHub implements ChangesPort {
     const reader: Reader = {
       database,
       waiter: this.#queue.join(database, 0),
+      offset: this.#deps.catalog().slots.offsetOf(database),
       position,
       delivered: position,
       readMs: 0,
@@ -362,15 +392,18 @@ function isSameRange(a: ChangeRange, b: ChangeRange): boolean {
   return a.database === b.database && differences === 0;
 }
 
-function resyncOf(
-  reason: ResyncReason,
-  { oldest, newest }: ChangeReads,
-): Extract<ChangeStreamEvent, { kind: 'resync' }> {
-  return { kind: 'resync', reason, oldest, newest };
+/** A versionstamp of an earlier owner may lie before the start of this log. */
+function shift(index: LogIndex, offset: number): LogIndex {
+  return asLogIndex(Math.max(0, index + offset));
 }
 
-function resyncAfter({ index }: CommittedChanges, { newest }: ChangeReads): ChangeStreamEvent {
-  return { kind: 'resync', reason: 'rangeDeleted', oldest: index, newest };
+function shiftCommits(found: ChangesRead, offset: number): ChangesRead {
+  if (offset === 0 || found.kind === 'compacted') return found;
+  const shifted = (commit: CommittedChanges): CommittedChanges => ({
+    ...commit,
+    index: shift(commit.index, offset),
+  });
+  return { ...found, commits: found.commits.map(shifted) };
 }
 
 /** Returns the first range deletion, if the client would not understand it. */

@@ -15,7 +15,7 @@
  * An index key is never written. Its group also watches the pointer and the entry that its last read found, so a write
  * wakes only the watches whose result it may change.
  *
- * A diverged state (H-2) or a lost one (S-12) is never served.
+ * A diverged state (H-2) or a lost one (S-12) is never served. A seal ends the watches of its database (Z-1).
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
@@ -25,6 +25,7 @@ import { DivergedError, OverloadedError, TooStaleError, limits } from '../../api
 import type { Gateway } from '../ports/gateway.ts';
 import type { Receiver, Source, WatchedState, WatchParams, WatchPort } from '../ports/watch.ts';
 import { readKeys } from '../kv/read-keys.ts';
+import { requireServed } from '../kv/served-state.ts';
 import type { Callee, Waiter } from './wait-queue.ts';
 import { WaitQueue } from './wait-queue.ts';
 
@@ -62,6 +63,7 @@ type Shared = {
   readonly queue: WaitQueue;
   /** Throws if this node's state must not be served. */
   readonly read: (group: WatchGroup) => Read;
+  readonly requireServed: (group: WatchGroup) => void;
   readonly leave: (group: WatchGroup, waiter: Waiter) => void;
   readonly clock: Clock;
 };
@@ -100,6 +102,7 @@ export class WatchHub implements WatchPort {
       clock,
       queue: this.#queue,
       read: (group) => this.#read(group),
+      requireServed: ({ database }) => requireServed(gateway.state, database),
       leave: (group, waiter) => this.#leave(group, waiter),
     };
     watchedKeys.onMarked(() => this.#queue.scheduleTurn());
@@ -156,6 +159,7 @@ export class WatchHub implements WatchPort {
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
     const { database, keys } = group;
+    requireServed(gateway.state, database);
     gateway.reads.add(database, keys.length);
     if (this.#lastRead?.group === group) return this.#lastRead;
     const state = readKeys(gateway.state, database, keys);
@@ -298,6 +302,7 @@ class Watch implements Source, Callee {
     if (waiter.needsAccessCheck) {
       waiter.needsAccessCheck = false;
       this.#checkAccess?.();
+      this.#shared.requireServed(this.#group);
       if (!waiter.isDue) return undefined;
     }
     // Cleared before the read, in the same turn, so that any later write makes the watch due again.

@@ -138,6 +138,8 @@ class FakeState implements KvReads {
   readonly now = 0;
   readonly clusterVersion = 2;
   readonly mustAwaitReclaim = () => false;
+  readonly serves = () => true;
+  readonly offsetOf = () => 0;
   readonly hasDeadlines = false;
   readonly #gateway: FakeGateway;
 

@@ -50,7 +50,11 @@ describe.each(['own', 'library', 'in-process'] as const)('the %s server', (kind)
       {
         ...deps,
         guard: { admit, isAuthenticated: () => true },
-        queues: new QueueService({ ...deps, hub: unused, slots: () => ({ of: () => 0 }) } as never),
+        queues: new QueueService({
+          ...deps,
+          hub: unused,
+          slots: () => ({ of: () => 0, replacedAt: () => 0 }),
+        } as never),
         catalog: new CatalogService({ ...deps, clusterId, random: unused, catalog: unused }),
         watch: unused,
         changes: unused,

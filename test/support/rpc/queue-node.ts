@@ -52,6 +52,7 @@ export class QueueNode {
       },
     });
     this.dispatcher = new Dispatcher({
+      catalog: () => machine.catalog,
       clock,
       state: {
         get appliedIndex() {
