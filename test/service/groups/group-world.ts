@@ -92,7 +92,9 @@ class TestGroup {
         if (this.isDown || callee?.isDown !== false) return { wasSent: false, reason: 'down' };
         const response = overWire(wire.GroupResponse, await callee.groups.serve(request));
         world.afterCall?.(request);
-        return this.isDown || callee.isDown ? { wasSent: true, reason: 'down' } : response;
+        return [this, callee].some(({ isDown }) => isDown)
+          ? { wasSent: true, reason: 'down' }
+          : response;
       },
     );
     this.groups.onApplied();
@@ -144,7 +146,7 @@ class TestGroup {
 
 export class GroupWorld {
   clock = new ManualClock();
-  failures = [];
+  failures: Error[] = [];
   all = [];
 
   static async open(count = 2) {
@@ -195,7 +197,8 @@ export class GroupWorld {
     for (let passed = 0; !isDone(); passed += 50) {
       if (passed > ms) throw new Error(`never true: ${isDone}`);
       await this.clock.advance(50);
-      if (this.failures.length > 0) throw this.failures[0];
+      const [failure] = this.failures;
+      if (failure !== undefined) throw failure;
     }
   }
 
