@@ -71,7 +71,7 @@ export class ClusterCatalog {
     const { directory, isDetached, deps } = this.#context;
     this.#requireEnlisted();
     if (directory.identity === undefined) return await deps.gateway.write(command, { deadline });
-    if (isDetached && (command.kind === 'createToken' || command.kind === 'revokeToken'))
+    if (isDetached && ['createToken', 'revokeToken', 'setBackup'].includes(command.kind))
       return await deps.gateway.write(command, { deadline });
     if (isDetached && command.kind !== 'setQuota') throw detachedError();
     if (command.kind === 'createDatabase') return await this.create(command, deadline);

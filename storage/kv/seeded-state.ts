@@ -1,5 +1,5 @@
 /** Edits of a state that no node has open, which turn it into the first state of a new cluster. */
-import type { LogIndex } from '../../base/brand.ts';
+import { type LogIndex, asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Membership } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
@@ -23,7 +23,7 @@ import { forEachRecord } from './read/engine-scan.ts';
 import { noTotals } from './snapshot/snapshot-format.ts';
 import type { SnapshotRecord } from './snapshot/snapshot-format.ts';
 import { putSnapshotMarker } from './snapshot/snapshot-marker.ts';
-import { detachGroup } from './groups/detach.ts';
+import { detachGroup, removeOffsets } from './groups/detach.ts';
 
 /** Fills an empty engine with the replicated records of a state. Until it resolves, the engine holds no valid state. */
 export async function writeState(
@@ -47,7 +47,8 @@ export async function detachState(
 ): Promise<LogIndex> {
   const engine = new CheckedEngine(stored, metaAppliedKey);
   const mark = markOf(engine);
-  const index = options.indexAfter(mark.index);
+  const offsets = await removeOffsets(engine);
+  const index = options.indexAfter(asLogIndex(mark.index + offsets.highest));
   const keys = [fenceMarkerKey, snapshotMarkerKey, ...(options.stopsBackup ? [metaBackupKey] : [])];
   for (const prefix of [journalPrefix, sessionsPrefix]) {
     await forEachRecord(engine, prefix, (key) => keys.push(key));
@@ -55,7 +56,7 @@ export async function detachState(
   const deletes = keys.map((key) => ({ kind: 'delete', key }) as const);
   // The new index may be one at which nodes compare hashes. A node that joins later knows only `compared` for it.
   const hash = { chain: mark.hash.chain, compared: mark.hash.chain };
-  const detached = await detachGroup(engine, mark.index, index);
+  const detached = [...offsets.writes, ...detachGroup(engine, index)];
   await engine.write([...deletes, ...detached, ...putMark(engine, { ...mark, index, hash })]);
   return index;
 }

@@ -10,26 +10,29 @@ import { decodeMessage, encodeMessage } from './group-records.ts';
 const lostIdsMax = 2 ** 28;
 export const lostEntriesMax = 2 ** 32;
 
-/** Returns the writes for a state whose log index jumps from `before` to `after`. */
-export async function detachGroup(
+/** Returns the writes that remove every offset of versionstamps. The log index must then jump by more than the highest. */
+export async function removeOffsets(
   engine: Engine,
-  before: number,
-  after: number,
-): Promise<readonly EngineWrite[]> {
+): Promise<{ readonly highest: number; readonly writes: readonly EngineWrite[] }> {
+  const writes: EngineWrite[] = [];
+  let highest = 0;
+  await forEachRecord(engine, slotsPrefix, (key, record) => {
+    const [, { slot, since, offset = 0 }] = decodeAssignment(key, record);
+    highest = Math.max(highest, offset);
+    if (offset > 0) writes.push({ kind: 'put', key, value: encodeAssignment({ slot, since }) });
+  });
+  return { highest, writes };
+}
+
+/** Returns the writes for a state that goes on from the log index `index`. */
+export function detachGroup(engine: Engine, index: number): readonly EngineWrite[] {
   const stored = engine.get(metaIdentityKey);
   if (stored === undefined) return [];
   const identity = { ...decodeMessage(wire.GroupIdentity, stored), isDetached: true };
   // The index depends on the time, so two restores of one backup count from different ids.
-  const ids = Number(engine.get(metaIdsKey) ?? 0) + lostIdsMax + (after % lostIdsMax);
-  const writes: EngineWrite[] = [
+  const ids = Number(engine.get(metaIdsKey) ?? 0) + lostIdsMax + (index % lostIdsMax);
+  return [
     { kind: 'put', key: metaIdentityKey, value: encodeMessage(wire.GroupIdentity, identity) },
     { kind: 'put', key: metaIdsKey, value: String(ids) },
   ];
-  await forEachRecord(engine, slotsPrefix, (key, record) => {
-    const [, { slot, since, offset = 0 }] = decodeAssignment(key, record);
-    // The jump takes the place of the offset, or repeated restores would add up beyond the safe integers.
-    const rest = Math.max(0, before + offset + lostEntriesMax - after);
-    writes.push({ kind: 'put', key, value: encodeAssignment({ slot, since, offset: rest }) });
-  });
-  return writes;
 }
