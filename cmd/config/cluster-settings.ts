@@ -1,4 +1,5 @@
 /** The settings that place a node in its cluster: its name, region and addresses, and whether it bootstraps or joins. */
+import { groupNameRule, isGroupName } from '../../api/index.ts';
 import { parseRegionName, regionNameRule } from '../../base/region.ts';
 import { formatAddress, isWildcardHost, parseAddress, parseHost } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
@@ -19,6 +20,9 @@ export type JoinConfig = {
   readonly replaces: string | undefined;
   readonly isReplica?: true;
 };
+
+/** The name of a further Raft group, and the peer addresses of the first. */
+export type GroupConfig = { readonly name: string; readonly peerAddresses: readonly string[] };
 
 /** Where clients and peers reach this node. */
 export type Advertised = { readonly grpc: Address; readonly peer: Address };
@@ -127,6 +131,30 @@ export function readJoin(
     }
   }
   return { members, learner, replaces, ...(isReplica && { isReplica }) };
+}
+
+/** Returns undefined for a node of the first group, and for one whose group is added by command. */
+export function readGroup(
+  reader: SettingReader,
+  ownMembers: Iterable<Address>,
+): GroupConfig | undefined {
+  const name = reader.read('group', parseGroupName);
+  const peerAddresses = reader.read('first-group', parsePeers)?.map(formatAddress);
+  if (reader.has('first-group') && !reader.has('group')) {
+    reader.report('first-group: requires group');
+  }
+  if (name === undefined || name === 'g1') return undefined;
+  if (!reader.has('first-group')) {
+    reader.report(`group: ${name} requires first-group, the peer addresses of g1`);
+  }
+  const own = [...ownMembers].map(formatAddress).find((each) => peerAddresses?.includes(each));
+  if (own !== undefined) reader.report(`first-group: ${own} is a member of ${name}, not of g1`);
+  return peerAddresses && { name, peerAddresses };
+}
+
+export function parseGroupName(text: string): Parsed<string> {
+  const value = text.trim();
+  return isGroupName(value) ? { value } : { problem: `"${text}" is not ${groupNameRule}` };
 }
 
 export function parseName(text: string): Parsed<string> {

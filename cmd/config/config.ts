@@ -17,8 +17,8 @@ import { parseInteger } from '../input/number.ts';
 import { parseOrigins } from '../input/origin.ts';
 import type { Parsed, Range } from '../input/parsed.ts';
 import { parseSize } from '../input/size.ts';
-import { parseName, parseRegion, readCluster, readJoin } from './cluster-settings.ts';
-import type { Advertised, JoinConfig } from './cluster-settings.ts';
+import { parseName, parseRegion, readCluster, readGroup, readJoin } from './cluster-settings.ts';
+import type { Advertised, GroupConfig, JoinConfig } from './cluster-settings.ts';
 import { byDefault, SettingReader } from './config-sources.ts';
 import type { ConfigSources, SettingOrigin } from './config-sources.ts';
 import type { PeerCredentialPaths } from './peer-credential-files.ts';
@@ -51,6 +51,8 @@ export type NodeConfig = {
   readonly initialCluster: ReadonlyMap<string, Address>;
   /** Set if the node joins an existing cluster. Ignored once it is a member. */
   readonly join: JoinConfig | undefined;
+  /** Set if the node's cluster asks to become a group of another. Ignored once it is one. */
+  readonly joinsAsGroup?: GroupConfig | undefined;
   /** Where the node runs, in lower case. */
   readonly region?: string | undefined;
   readonly zone?: string | undefined;
@@ -145,6 +147,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const { peerCredentialPaths, peerAcceptsClearText } = readPeerSecurity(reader);
   const { advertised, initialCluster } = readCluster(reader, { name, grpc, peer, joins });
   const join = readJoin(reader, advertised?.peer, isReplica);
+  const joinsAsGroup = readGroup(reader, initialCluster?.values() ?? []);
   const autoHeal = reader.read('auto-heal', parseBoolean, byDefault('false'));
   const replaceDeadAfterMs = readNumber(reader, 'replace-dead-after');
   const replicaTimeoutMs = readNumber(reader, 'replica-timeout');
@@ -200,6 +203,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     advertised,
     initialCluster,
     join,
+    joinsAsGroup,
     region,
     zone,
     electionTimeoutMs,

@@ -129,6 +129,16 @@ export const nodeSettings: readonly {
     description: 'as the leader, remove a read replica that is silent for this long (default: 1m)',
   },
   {
+    name: 'group',
+    argument: '<name>',
+    description: 'Raft group of this node; any but g1 needs --first-group (default: g1)',
+  },
+  {
+    name: 'first-group',
+    argument: '<addresses>',
+    description: 'peer addresses of g1, which a new group asks to add it: host:4514,...',
+  },
+  {
     name: 'region',
     argument: '<name>',
     description: 'region in which this node runs, such as us-east (default: default)',
