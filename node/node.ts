@@ -25,6 +25,7 @@ import type { LocalCluster, PeerIdentity } from '../rpc/index.ts';
 import {
   connectDispatch,
   GrpcBootstrapPeers,
+  Relay,
   RequestMeter,
   RoundTrips,
   withStreamTimeouts,
@@ -63,6 +64,7 @@ export type NodeParts = CoreParts & {
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
   readonly groups: Groups;
+  readonly relay: Relay;
   readonly events: RecentEvents;
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
@@ -269,6 +271,14 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   });
   const { scrub, readRecord } = startDamageCare(ports, core);
   const groups: Groups = startGroups(settings, { ...ports, onFatal }, core, usage);
+  const relay = new Relay({
+    clock,
+    clusterId,
+    routing: groups.routing,
+    dialPeer: withStreamTimeouts(ports.dialer.dialPeer, electionTimeoutMs, clock),
+    onRefusal: (error) => requests.operations.unknown.reject(error),
+  });
+  opened.add(() => relay.close());
   jobs.startSweeps();
   const isSilent = settings.isEmbedded === true || dataDir.isSalvaged;
   const reportMs = isSilent ? 0 : (settings.limits?.readReportMs ?? readReportMs);
@@ -303,6 +313,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     shareSnapshot: (to, minIndex, sink) => sharing.share(to, minIndex, sink),
     readRecord,
     serveGroupCall: groups.serve,
+    acceptRelay: (sink) => relay.accept(sink),
     reportReplica: async (report) => await replicas.report(report),
     join: async (request) => {
       const joining = replicas.prepareJoin(request).then(async () => await admin.join(request));
@@ -326,6 +337,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     streams,
     admin,
     groups,
+    relay,
     events,
     backup,
     compaction: diskCare.compaction,

@@ -6,6 +6,7 @@
  * - kvconnect/  KV Connect, the protocol of Deno and `@deno/kv`
  * - json/       the JSON API, which calls the gRPC services
  * - http/       the HTTP port: HTTP/1.1 and HTTP/2 on one socket
+ * - relay/      passes a call to the group that owns its database
  * - peer/       the protocol between nodes
  *
  * An error says `not-applied` only when that is proven. No input from a client or a peer may crash the node.
@@ -70,6 +71,7 @@ export { fetchSnapshot } from './peer/snapshot-fetch.ts';
 export type { FetchOutcome, FetchRequest } from './peer/snapshot-fetch.ts';
 export { SnapshotSharing } from './peer/snapshot-sharing.ts';
 export { PeerTransport } from './peer/transport.ts';
+export { Relay } from './relay/relay.ts';
 export { RequestMeter } from './request-meter.ts';
 export type { OperationMeter, SlowRequest } from './request-meter.ts';
 export { IndexService } from './grpc/index-service.ts';

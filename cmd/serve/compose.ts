@@ -196,7 +196,7 @@ async function openClientPorts(
   deps: MonitoringDeps & NodeAccess,
 ): Promise<KvorumServer> {
   const { parts, access, catalog, warnings, audit, gate, onBodyDropped, clock, opened } = deps;
-  const { clusterId, gateway, requests, streams, admin } = parts;
+  const { clusterId, gateway, requests, streams, admin, relay } = parts;
   const { watches, changes, queues } = streams;
   const onBug = (error: unknown): void => {
     if (!isUnderRepair(error)) deps.onFatal(error);
@@ -219,6 +219,7 @@ async function openClientPorts(
       changes,
       queues,
       guard: access,
+      relay,
       openBackup: (database) => {
         if (parts.isSalvaged)
           throw new InvalidRequestError(
@@ -250,8 +251,11 @@ async function openClientPorts(
   opened.add(async () => {
     // Fail the remaining calls with a response instead of just closing their connections: Deno would retry a write that
     // may be committed, and a watch of `@deno/kv` would crash its process.
-    const finishTimer = clock.after(finishMs, () => gateway.stop());
-    await Promise.all([server.stop(), httpServer?.stop(drainMs)]);
+    const finishTimer = clock.after(finishMs, () => {
+      gateway.stop();
+      relay.close();
+    });
+    await Promise.all([server.stop(), httpServer?.stop(drainMs), relay.drain(drainMs)]);
     finishTimer.cancel();
   });
   const kvConnect: HttpRoutes = {
@@ -260,6 +264,7 @@ async function openClientPorts(
       gateway,
       clock: parts.callerClock,
       callers,
+      relay,
       requests,
       watches,
       services: server.services,

@@ -86,6 +86,7 @@ export function startAccess(
   const access = new CatalogAccess({
     clusterId,
     catalog: reads,
+    groups: parts.groups.routing,
     hasState: parts.hasState,
     ageMs: () => gateway.ageMs(),
     hasLease: () => gateway.tryLeaseRead() !== undefined,

@@ -3,17 +3,12 @@ import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { SharedBarrier, endOfFailure } from '../../service/index.ts';
-import type {
-  CallAccess,
-  CallGuard,
-  RequiredAccess,
-  Gateway,
-  ActionEnd,
-  Sink,
-} from '../../service/index.ts';
+import type { CallAccess, CallGuard, RequiredAccess, Gateway, Sink } from '../../service/index.ts';
 import { CallSink } from './call-sink.ts';
 import type { CallAudit, Recorder } from './admin/call-audit.ts';
 import {
+  backupMethods,
+  DatabaseMovingError,
   DatabaseNotFoundError,
   DeadlineExceededError,
   NoLeaderError,
@@ -113,6 +108,41 @@ export class CallWrapper {
     return access instanceof Promise
       ? access.then((late) => this.#invoke(route, bytes, deadline, late, caller))
       : this.#invoke(route, bytes, deadline, access, caller);
+  }
+
+  /** Authorizes a call only to learn where it must go; see `FindDatabase`. */
+  findDatabase(
+    route: Pick<Route, 'access' | 'path'>,
+    call: ServerCall,
+    bytes?: Uint8Array,
+  ): Unary<number | undefined> {
+    const { guard } = this.#deps;
+    const find = (hasCaughtUp: boolean): Unary<number | undefined> => {
+      try {
+        const isBackup = route.path === backupMethods.Save.path;
+        const saved =
+          isBackup && bytes ? decodeRequest(backupMethods.Save, bytes).database : undefined;
+        if (saved === '') return undefined;
+        const access = guard.admit(call.head, needs[route.access], hasCaughtUp);
+        const chosen =
+          access && isBackup
+            ? guard.admit({ ...call.head, database: saved }, 'data', hasCaughtUp)
+            : access;
+        if (chosen !== undefined) return chosen.database;
+        const leftMs = this.#deadlineOf(call.timeoutMs) - this.#deps.clock.monotonic();
+        return this.#barrier.passWithin(Math.min(leftMs, limits.tokenWaitMsMax)).then(
+          async () => await find(true),
+          (error: unknown) => {
+            this.#reportIfBug(error);
+            throw error;
+          },
+        );
+      } catch (error) {
+        this.#reportIfBug(error);
+        return undefined;
+      }
+    };
+    return find(false);
   }
 
   /** Converts an error to a status, and reports it to `onBug` if it is not meant for the client. */
@@ -215,7 +245,7 @@ export class CallWrapper {
       pending.record?.({ outcome: 'done' }, response);
       return response;
     } catch (error) {
-      pending.record?.(endOf(error));
+      recordFailure(pending.record, error);
       throw error;
     }
   }
@@ -310,7 +340,7 @@ export class CallWrapper {
       });
     } catch (error) {
       measure(error);
-      pending?.record?.(endOf(error));
+      recordFailure(pending?.record, error);
       call.fail(this.toFailure(error));
     }
   }
@@ -439,7 +469,8 @@ function checkedSink(sink: Sink, check: () => void, close: () => void): Sink {
   };
 }
 
-/** The audit log records what the client is told. */
-function endOf(error: unknown): ActionEnd {
-  return endOfFailure(readDetail(describeFailure(error, undefined).detail));
+/** The audit log records what the client is told. A call that follows its database is recorded there. */
+function recordFailure(record: Recorder | undefined, error: unknown): void {
+  if (error instanceof DatabaseMovingError) return;
+  record?.(endOfFailure(readDetail(describeFailure(error, undefined).detail)));
 }

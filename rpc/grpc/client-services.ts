@@ -25,6 +25,8 @@ import { WatchService } from './watch-service.ts';
 import { CallWrapper, type CallWrapperDeps } from './call-wrapper.ts';
 import { routesOf, type Complete } from './routes.ts';
 import { GroupService } from './admin/group-service.ts';
+import { relayedHandler } from '../relay/grpc-methods.ts';
+import type { Relay } from '../relay/relay.ts';
 
 /** The embedded database omits the optional ports, and does not serve their methods. */
 export type ClientServicesDeps = AdminServiceDeps &
@@ -34,6 +36,7 @@ export type ClientServicesDeps = AdminServiceDeps &
     readonly queues: QueueService;
     readonly catalog?: CatalogService;
     readonly groups?: ClusterCatalog;
+    readonly relay?: Relay;
     readonly openBackup?: OpenBackup;
     readonly continuousBackup?: ContinuousBackupPort;
     readonly compaction?: CompactionPort;
@@ -68,7 +71,11 @@ export class ClientServices {
     const routes = routesOf(services satisfies Complete<typeof services>);
     this.calls = new CallWrapper(deps);
     this.pipelines = new PipelineService(deps, this.calls, routes);
+    const relaying = deps.relay && { relay: deps.relay, calls: this.calls, clock: deps.clock };
     for (const [path, route] of [...routes, ...jsonRoutesOf(routes, deps.clock)])
-      this.handlers.set(path, this.calls.wrap(route));
+      this.handlers.set(
+        path,
+        relaying ? relayedHandler(path, route, relaying) : this.calls.wrap(route),
+      );
   }
 }

@@ -2,16 +2,26 @@
 import * as wire from '../../protos/gen/kv.ts';
 import type { Gateway } from '../../service/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
+import { failureOf } from '../relay/failures.ts';
+import type { Relay } from '../relay/relay.ts';
 import { unreadResponses } from './open-responses.ts';
 
-export function identifyHandler(gateway: Pick<Gateway, 'status'>, httpPort: number): MethodHandler {
+export function identifyHandler(
+  { gateway, relay }: { readonly gateway: Pick<Gateway, 'status'>; readonly relay?: Relay },
+  httpPort: number,
+): MethodHandler {
   return {
     kind: 'single',
     isProbe: true,
     handle: (call) => {
+      const refusal = relay?.routing.findIdentityRefusal();
+      if (refusal !== undefined) {
+        call.fail(failureOf(refusal));
+        return;
+      }
       const { clusterId = '', clusterVersion = 1 } = gateway.status();
       const response = wire.IdentifyResponse.encode({
-        clusterId,
+        clusterId: relay?.routing.publicClusterId ?? clusterId,
         clusterVersion,
         httpPort,
       }).finish();

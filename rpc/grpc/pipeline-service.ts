@@ -9,9 +9,13 @@ import { invariant } from '../../base/invariant.ts';
 import { pipelinedMethods } from '../codec/pipeline-codec.ts';
 import type { CallWrapper, CallWrapperDeps } from './call-wrapper.ts';
 import type { Route, RouteOf, Stream, Unary } from './routes.ts';
+import { relayPipelined, runOrRelay } from '../relay/grpc-methods.ts';
+import type { Relay } from '../relay/relay.ts';
 import { isLast } from './stream-writer.ts';
 
-type PipelineServiceDeps = Pick<CallWrapperDeps, 'clock' | 'gateway' | 'guard'>;
+type PipelineServiceDeps = Pick<CallWrapperDeps, 'clock' | 'gateway' | 'guard'> & {
+  readonly relay?: Relay;
+};
 
 export class PipelineService {
   readonly #deps: PipelineServiceDeps;
@@ -20,6 +24,8 @@ export class PipelineService {
   readonly #streams = new Set<PipelineStream>();
   readonly #load = new FairShare(pipelinedOnNodeMax);
   #node: PipelineNode = { isLeader: false, leader: '', term: 0, isStopping: false };
+  /** The status for streams whose database is in another group. */
+  #relaying: { readonly base: PipelineNode; readonly node: PipelineNode } | undefined;
 
   constructor(deps: PipelineServiceDeps, calls: CallWrapper, routes: ReadonlyMap<string, Route>) {
     this.#deps = deps;
@@ -43,8 +49,9 @@ export class PipelineService {
   }
 
   #open(call: ServerCall): PipelineStream {
-    const { clock, guard, gateway } = this.#deps;
+    const { clock, guard, gateway, relay } = this.#deps;
     const calls = this.#calls;
+    const relaying = relay && { relay, calls, clock };
     const stream = new PipelineStream(call, {
       clock,
       isAuthenticated: (head) => guard.isAuthenticated(head),
@@ -54,11 +61,18 @@ export class PipelineService {
       databaseOf: (head) => this.#databaseOf(head),
       isHeavy: (database) => gateway.isHeavy(database),
       meters: calls.meters,
-      node: () => this.#describeNode(),
-      run: (caller, { method, timeoutMs, bytes }) => {
-        const route = this.#routes.get(method);
+      node: () => this.#describeNodeTo(call.head),
+      isRelayed: (head) => {
+        if (relay?.routing.isNeeded !== true) return false;
+        const database = this.#databaseOf(head);
+        return database === undefined || !relay.isHere(database);
+      },
+      run: (caller, request, isRelayed) => {
+        const route = this.#routes.get(request.method);
         invariant(route !== undefined, 'every pipelined method has a handler');
-        return calls.run(route, caller, timeoutMs, bytes);
+        if (relaying?.relay.routing.isNeeded !== true)
+          return calls.run(route, caller, request.timeoutMs, request.bytes);
+        return (isRelayed ? relayPipelined : runOrRelay)(route, caller, request, relaying);
       },
       onClosed: () => this.#streams.delete(stream),
     });
@@ -74,6 +88,16 @@ export class PipelineService {
       if (error instanceof KvorumError) return undefined;
       throw error;
     }
+  }
+
+  #describeNodeTo(head: CallHead): PipelineNode {
+    const node = this.#describeNode();
+    const routing = this.#deps.relay?.routing;
+    const database = routing?.isNeeded === true ? this.#databaseOf(head) : undefined;
+    if (database === undefined || routing?.locate(database).kind !== 'elsewhere') return node;
+    if (this.#relaying?.base !== node)
+      this.#relaying = { base: node, node: { ...node, isRelaying: true } };
+    return this.#relaying.node;
   }
 
   #describeNode(): PipelineNode {

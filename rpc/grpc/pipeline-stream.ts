@@ -54,7 +54,9 @@ const tooManyRequests = new OverloadedError('too many pipelined requests are ope
 export type PipelineStreamDeps = {
   readonly clock: Clock;
   /** Runs one request. Throws or rejects like the handler of the equivalent call. */
-  readonly run: (call: ServerCall, request: PipelinedRequest) => Unary;
+  readonly run: (call: ServerCall, request: PipelinedRequest, isRelayed: boolean) => Unary;
+  /** True if a request must go through the relay. The handler that it reaches counts it. */
+  readonly isRelayed?: (head: CallHead) => boolean;
   /** See `CallGuard.isAuthenticated`. */
   readonly isAuthenticated: (head: CallHead) => boolean;
   readonly toFailure: (error: unknown) => PipelineFailure;
@@ -207,24 +209,26 @@ export class PipelineStream implements RequestSink {
     const { id, method, bytes } = request;
     const { load, meters } = this.#deps;
     const { head } = this.#call;
-    const meter = meters[pipelinedMethods[method].metric];
-    const startedAt = meter.begin();
     const database = this.#database;
-    if (!load.hasRoom(database)) {
-      meter.end(startedAt, head, tooManyRequests);
+    const hasRoom = load.hasRoom(database);
+    const isRelayed = hasRoom && this.#deps.isRelayed?.(head) === true;
+    const meter = isRelayed ? undefined : meters[pipelinedMethods[method].metric];
+    const startedAt = meter?.begin() ?? 0;
+    if (!hasRoom) {
+      meter?.end(startedAt, head, tooManyRequests);
       this.#fail(id, tooManyRequests);
       return;
     }
     let response: Unary;
     try {
-      response = this.#deps.run(this.#call, request);
+      response = this.#deps.run(this.#call, request, isRelayed);
     } catch (error) {
-      meter.end(startedAt, head, error);
+      meter?.end(startedAt, head, error);
       this.#fail(id, error);
       return;
     }
     if (!(response instanceof Promise)) {
-      meter.end(startedAt, head);
+      meter?.end(startedAt, head);
       this.#queueResponse(responseOf(id, method, response));
       return;
     }
@@ -235,7 +239,7 @@ export class PipelineStream implements RequestSink {
     this.#openRequests += weight;
     this.#openBytes += bytes.length;
     const leave = (error?: unknown): void => {
-      meter.end(startedAt, head, error);
+      meter?.end(startedAt, head, error);
       load.add(database, -1);
       this.#openRequests -= weight;
       this.#openBytes -= bytes.length;

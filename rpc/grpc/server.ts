@@ -167,7 +167,7 @@ export class KvorumServer {
       ...this.#health.handlers,
       ...reflectionHandlers(this.#deps.clock),
       [kvMethods.Pipeline.path, pipelines.handler],
-      [kvMethods.Identify.path, identifyHandler(this.#deps.gateway, this.#options.httpPort ?? 0)],
+      [kvMethods.Identify.path, identifyHandler(this.#deps, this.#options.httpPort ?? 0)],
       ...handlers,
     ]);
   }

@@ -23,7 +23,12 @@ const texts: Readonly<Record<string, string>> = {
 } satisfies Partial<Record<ErrorCode, string>>;
 
 /** Any other 503 is delayed, because the client retries immediately. */
-const undelayed: ReadonlySet<string> = new Set<ErrorCode>(['STOPPING', 'NO_LEADER', 'VIEW_ENDED']);
+const undelayed: ReadonlySet<string> = new Set<ErrorCode>([
+  'STOPPING',
+  'NO_LEADER',
+  'VIEW_ENDED',
+  'DATABASE_MOVING',
+]);
 
 /** Returns the response for an error; undefined for a bug or a disk failure, after which the node must exit. */
 export function toErrorResponse(

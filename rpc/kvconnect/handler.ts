@@ -10,7 +10,7 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
-import { InvalidRequestError, NoLeaderError } from '../../api/index.ts';
+import { DatabaseMovingError, InvalidRequestError, NoLeaderError } from '../../api/index.ts';
 import { toRefusalError } from '../codec/refusals.ts';
 import { guardWatches, SharedBarrier } from '../../service/index.ts';
 import type { DatabaseChoice, Gateway, WatchPort } from '../../service/index.ts';
@@ -31,6 +31,8 @@ import { toErrorResponse } from './failures.ts';
 import * as limits from './limits.ts';
 import { encodeMetadata, negotiateVersion, type NodeIdentity } from './metadata.ts';
 import { databaseNameOf, dataPath, eventualDataPath, hasIgnoredPath, isWebCall } from './paths.ts';
+import type { Relay } from '../relay/relay.ts';
+import { isWatch, relayedMethod, RelayedRequest, relayRequest } from './relayed.ts';
 import { SnapshotReads } from './snapshot-reads.ts';
 import { TokenCheck } from './token-check.ts';
 import { serveWatch, type WatchDeps } from './watches.ts';
@@ -42,6 +44,7 @@ export type KvConnectDeps = {
   readonly callers: Callers;
   readonly watches: WatchPort;
   readonly services: WebServices;
+  readonly relay?: Relay;
   /** Absent: nothing reads the counts of requests. */
   readonly requests?: RequestMeter;
 };
@@ -91,6 +94,8 @@ class KvConnect {
       [`${eventualDataPath}/atomic_write`, this.#onDataPath(atomicWrite, this.#atomicWrite)],
       [`${eventualDataPath}/watch`, this.#onDataPath(watch, this.#watch)],
     ]);
+    for (const [path, route] of this.#routes)
+      deps.relay?.add(relayedMethod(path, (request) => this.#serve(route, request, rethrow), deps));
   }
 
   handle(request: HttpRequest): HandlerResult {
@@ -100,7 +105,39 @@ class KvConnect {
     if (route === undefined && isWebCall(request)) {
       return serveWebCall(request, this.#deps.services, this.#tokens, this.#meters.unknown);
     }
-    const { meter, respond } = route ?? this.#metadataRoute;
+    const { relay } = this.#deps;
+    if (route !== undefined && relay?.routing.isNeeded === true)
+      return this.#route(route, request, relay);
+    return this.#serve(route ?? this.#metadataRoute, request, this.#respondToError);
+  }
+
+  /** Serves a request of the data path wherever its database is. */
+  #route(route: Route, request: HttpRequest, relay: Relay): HandlerResult {
+    const respond = (caller: Caller): HandlerResult => {
+      const follow = (): HandlerResult =>
+        relayRequest(relay, caller, request).catch(this.#respondToError);
+      if (isWatch(request.path) || !relay.isHere(caller.access.database)) return follow();
+      return this.#serve(route, request, (error) =>
+        error instanceof DatabaseMovingError ? follow() : this.#respondToError(error),
+      );
+    };
+    const known = this.#deps.callers.find(request);
+    if (known !== undefined) return respond(known);
+    const authorize = async (): Promise<HttpResponse> => {
+      requireVersion(request);
+      return await this.#authorized(request, { id: databaseIdOf(request) }, respond);
+    };
+    return authorize().catch((error: unknown) => {
+      route.meter.reject(error);
+      return this.#respondToError(error);
+    });
+  }
+
+  #serve(
+    { meter, respond }: Route,
+    request: HttpRequest,
+    onError: (error: unknown) => HandlerResult,
+  ): HandlerResult {
     const startedAt = meter.begin();
     try {
       const response = respond(request);
@@ -115,16 +152,16 @@ class KvConnect {
         },
         (error: unknown) => {
           meter.end(startedAt, request, error);
-          return this.#respondToError(error);
+          return onError(error);
         },
       );
     } catch (error) {
       meter.end(startedAt, request, error);
-      return this.#respondToError(error);
+      return onError(error);
     }
   }
 
-  #respondToError(error: unknown): HandlerResult {
+  readonly #respondToError = (error: unknown): HandlerResult => {
     const failure = toErrorResponse(error);
     if (failure === undefined) throw error;
     const { response, isDelayed } = failure;
@@ -132,11 +169,13 @@ class KvConnect {
     return new Promise((resolve) => {
       this.#deps.clock.after(limits.overloadHoldMs, () => resolve(response));
     });
-  }
+  };
 
   /** Validates the body before the authorization, as clients expect. */
   #metadata(request: HttpRequest): HandlerResult {
     const version = negotiateVersion(request.body);
+    const refusal = this.#deps.relay?.routing.findIdentityRefusal();
+    if (refusal !== undefined) throw refusal;
     const { path, header } = request;
     const name = databaseNameOf(request);
     const kvorum = header('kvorum-identify') === undefined ? undefined : this.#identify(name);
@@ -161,7 +200,11 @@ class KvConnect {
 
   #identify(database: string | undefined): NodeIdentity {
     const { clusterId = '', clusterVersion = 1 } = this.#deps.gateway.status();
-    return { clusterId, clusterVersion, database };
+    return {
+      clusterId: this.#deps.relay?.routing.publicClusterId ?? clusterId,
+      clusterVersion,
+      database,
+    };
   }
 
   #onDataPath(
@@ -230,10 +273,17 @@ class KvConnect {
     throw isFinal ? refusalOf(token, access) : new NoLeaderError();
   }
 
-  readonly #watch = (caller: Caller, { body, signal }: HttpRequest): HandlerResult => {
+  readonly #watch = (caller: Caller, request: HttpRequest): HandlerResult => {
+    const { body, signal } = request;
     const { database } = caller.access;
     const checkAccess = (): void => this.#checkAccess(caller);
-    return serveWatch(this.#watchDepsOf(caller), { database, body, signal, checkAccess });
+    return serveWatch(this.#watchDepsOf(caller), {
+      database,
+      body,
+      signal,
+      checkAccess,
+      isRelayed: request instanceof RelayedRequest,
+    });
   };
 
   #watchDepsOf(caller: Caller): WatchDeps {
@@ -247,6 +297,10 @@ class KvConnect {
     const expiry = expiresMs === undefined ? undefined : { clock, atMs: expiresMs };
     return { ...this.#watchDeps, watches: guardWatches(watches, check, expiry) };
   }
+}
+
+function rethrow(error: unknown): never {
+  throw error;
 }
 
 function json(body: Uint8Array): HttpResponse {

@@ -17,7 +17,7 @@ import type {
   WatchPort,
 } from '../../service/index.ts';
 import type { HttpResponse } from '../http/http-port.ts';
-import { keyBytesMax, watchGapMs } from '../../api/index.ts';
+import { DatabaseMovingError, keyBytesMax, watchGapMs } from '../../api/index.ts';
 import { decodeWatch, requireSize } from './datapath-decoder.ts';
 import { encodeWatchFrame, keepAliveFrame } from './datapath-encoder.ts';
 import { toErrorResponse } from './failures.ts';
@@ -38,9 +38,14 @@ type Frames = AsyncGenerator<Uint8Array, void, undefined>;
 /** Throws, or rejects with, a `KvorumError`. After it has returned, such errors only end the stream. */
 export async function serveWatch(
   { gateway, clock, watches, barrier }: WatchDeps,
-  call: Omit<WatchParams, 'keys'> & { readonly body: Uint8Array; readonly signal: AbortSignal },
+  call: Omit<WatchParams, 'keys'> & {
+    readonly body: Uint8Array;
+    readonly signal: AbortSignal;
+    /** The body throws `DatabaseMovingError`, so that the relay can continue the watch. */
+    readonly isRelayed?: boolean;
+  },
 ): Promise<HttpResponse> {
-  const { body, signal, ...context } = call;
+  const { body, signal, isRelayed = false, ...context } = call;
   const keys = decodeWatch(body);
   for (const key of keys) requireSize(key, keyBytesMax);
   const options = {
@@ -64,7 +69,7 @@ export async function serveWatch(
   };
   signal.addEventListener('abort', end);
   if (signal.aborted) end();
-  const chunks = frames(first, states, { gateway, clock });
+  const chunks = frames(first, states, { gateway, clock }, isRelayed);
   return { status: 200, contentType, body: releasing(chunks, end) };
 }
 
@@ -80,6 +85,7 @@ async function* frames(
   first: Promise<IteratorResult<Uint8Array, void>>,
   states: Frames,
   { gateway, clock }: Pick<WatchDeps, 'gateway' | 'clock'>,
+  isRelayed: boolean,
 ): Frames {
   yield keepAliveFrame;
   try {
@@ -96,6 +102,7 @@ async function* frames(
       yield frame;
     }
   } catch (error) {
+    if (isRelayed && error instanceof DatabaseMovingError) throw error;
     // The client learns the error when it reconnects. Errors that are fatal to the node propagate.
     if (toErrorResponse(error) === undefined) throw error;
   }

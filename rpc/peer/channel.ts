@@ -39,6 +39,7 @@ export const peerMethods = {
   fetchRecord: '/kvorum.raft.v1.Peer/FetchRecord',
   replica: '/kvorum.raft.v1.Peer/Replica',
   groups: '/kvorum.raft.v1.Peer/Groups',
+  relay: '/kvorum.raft.v1.Peer/Relay',
   lineage: '/kvorum.raft.v1.Peer/Lineage',
   supersede: '/kvorum.raft.v1.Peer/Supersede',
   resetAdmin: '/kvorum.raft.v1.Peer/ResetAdmin',

@@ -49,6 +49,7 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   /** See `RaftNode.logEnd`. */
   readonly logEnd: () => Promise<EntryId | undefined>;
   readonly serveGroupCall?: ServeGroupCall;
+  readonly acceptRelay?: (sink: StreamSink) => RelaySession;
   readonly offerSnapshot: OfferSnapshot;
   /** See `SnapshotSharing.share`. If absent, every fetch is rejected. */
   readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
@@ -63,6 +64,13 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
 /** The sender's end of a FetchSnapshot stream. */
 export type SharedSnapshot = {
   /** Throws `PeerProtocolError`. */
+  readonly receive: (bytes: Uint8Array) => void;
+  readonly close: () => void;
+};
+
+/** The owner's end of a Relay stream. */
+export type RelaySession = {
+  /** Throws a `KvorumError` that ends the stream. */
   readonly receive: (bytes: Uint8Array) => void;
   readonly close: () => void;
 };

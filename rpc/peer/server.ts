@@ -83,6 +83,7 @@ export class PeerServer {
       [peerMethods.fetchSnapshot, stream((sink) => service.fetchSnapshot(sink))],
       [peerMethods.dispatch, stream((sink) => service.dispatch(sink))],
       [peerMethods.groups, stream((sink) => service.groups(sink))],
+      [peerMethods.relay, stream((sink) => service.relay(sink))],
       [peerMethods.probe, stream((sink) => service.probe(sink))],
     ]);
     for (const [method, handler] of recovery === undefined ? [] : recoveryMethods(recovery)) {

@@ -8,6 +8,7 @@
  * - FetchRecord: a copy of a damaged record (`record-fetch.ts`).
  * - Dispatch: queue consumers (`dispatch-client.ts`).
  * - Groups: calls between Raft groups (`group-calls.ts`).
+ * - Relay: clients' calls from the nodes of other groups (`../relay/`).
  * - Probe: round trips and locations (`round-trips.ts`).
  *
  * Every stream must begin with a valid handshake. Malformed input ends only its own stream, never this node.
@@ -245,6 +246,16 @@ export class PeerService {
         async (request) => (await this.#deps.cluster()?.serveGroupCall?.(request)) ?? unready,
       ),
     );
+  }
+
+  /** Opens a stream of clients' calls. */
+  relay(sink: StreamSink): StreamSession {
+    const relayed = this.#deps.cluster()?.acceptRelay?.(sink);
+    const onMessage = (bytes: Uint8Array): undefined => {
+      if (relayed === undefined) throw new PeerUnreachableError('its nodes are still starting');
+      relayed.receive(bytes);
+    };
+    return this.#session(sink, onMessage, relayed?.close);
   }
 
   /** Opens a stream that responds to one peer's pings. */

@@ -8,11 +8,12 @@
  * Such a node returns "undecided", because clients treat a rejection as final. Errors never contain a token.
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import type { ClusterId } from '../../base/brand.ts';
+import { asClusterId, type ClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { defaultDatabaseName, type CatalogReads, type Token } from '../../storage/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
 import type { Access, AccessControl, DatabaseChoice } from '../ports/access.ts';
+import { notJoined } from '../groups/routing.ts';
 import { KeyPrefixes, type IndexLookup } from './key-prefixes.ts';
 import {
   DatabaseNotFoundError,
@@ -63,6 +64,8 @@ export interface CallGuard {
 export type CatalogAccessDeps = {
   readonly clusterId: ClusterId;
   readonly catalog: () => CatalogReads;
+  /** See `Routing`. Absent: the cluster has one group. */
+  readonly groups?: { readonly publicClusterId: string; readonly lacksDirectory: boolean };
   /** False if the node started without a state and must receive one. */
   readonly hasState: boolean;
   /** See `Gateway.ageMs`. */
@@ -92,7 +95,9 @@ type Decision = {
 
 export class CatalogAccess implements AccessControl, CallGuard {
   readonly #deps: CatalogAccessDeps;
-  readonly defaultId: string;
+  /** Clients that came while this group stood alone still use it. */
+  readonly #ownDefaultId: string;
+  #public: { readonly clusterId: string; readonly defaultId: string };
   readonly #decisionCache = new WeakMap<CallHead, Decision>();
   /** The valid tokens presented since the catalog last changed. Some may have expired. */
   readonly #tokenCache = new Map<string, Access>();
@@ -105,7 +110,18 @@ export class CatalogAccess implements AccessControl, CallGuard {
   constructor(deps: CatalogAccessDeps) {
     this.#deps = deps;
     this.#hasState = deps.hasState;
-    this.defaultId = defaultDatabaseId(deps.clusterId, createHash);
+    this.#ownDefaultId = defaultDatabaseId(deps.clusterId, createHash);
+    this.#public = { clusterId: deps.clusterId, defaultId: this.#ownDefaultId };
+  }
+
+  get defaultId(): string {
+    this.#enterEpoch();
+    return this.#public.defaultId;
+  }
+
+  /** Such a node knows no token or database to be wrong, however current it is. */
+  get #lacksDirectory(): boolean {
+    return this.#deps.groups?.lacksDirectory === true;
   }
 
   get isCurrent(): boolean {
@@ -127,8 +143,16 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return this.#enterEpoch();
   }
 
-  /** Clears the token cache if the catalog has changed. */
+  /** Clears the token cache if the catalog or the cluster's id has changed. */
   #enterEpoch(): object {
+    const clusterId = this.#deps.groups?.publicClusterId ?? this.#deps.clusterId;
+    if (clusterId !== this.#public.clusterId) {
+      this.#public = {
+        clusterId,
+        defaultId: defaultDatabaseId(asClusterId(clusterId), createHash),
+      };
+      this.#tokenCacheEpoch = undefined;
+    }
     const catalog = this.#deps.catalog();
     const { version } = catalog;
     if (this.#tokenCacheEpoch?.catalog !== catalog || this.#tokenCacheEpoch.version !== version) {
@@ -193,7 +217,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
 
   isRefusalFinal(token: string | undefined, hasCaughtUp = false): boolean {
     if (token !== undefined && this.hasExpired(token)) return true;
-    if (!hasCaughtUp && !this.#deps.hasLease()) return false;
+    if (this.#lacksDirectory || (!hasCaughtUp && !this.#deps.hasLease())) return false;
     return this.#deps.isCreating?.(sha256(token).toString('hex')) !== true;
   }
 
@@ -219,6 +243,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const own = this.#lookUp(token);
     const found = this.#findDatabase(choice);
     if (own !== undefined && own.database === found?.number) return own;
+    if (found === undefined && this.#lacksDirectory) return undefined;
     if (!this.isAdmin(token)) return 'denied';
     if (found === undefined) return hasCaughtUp || this.#deps.hasLease() ? 'denied' : undefined;
     return { database: found.number, databaseId: found.id, isReadOnly: false };
@@ -229,7 +254,9 @@ export class CatalogAccess implements AccessControl, CallGuard {
   ): { readonly number: number; readonly id: string } | undefined {
     const catalog = this.#deps.catalog();
     const isDefault =
-      'name' in choice ? choice.name === defaultDatabaseName : choice.id === this.defaultId;
+      'name' in choice
+        ? choice.name === defaultDatabaseName
+        : choice.id === this.defaultId || choice.id === this.#ownDefaultId;
     if (isDefault) return { number: 0, id: this.defaultId };
     return 'name' in choice ? catalog.findByName(choice.name) : catalog.findById(choice.id);
   }
@@ -273,8 +300,9 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const { version } = catalog;
     const known = this.#cachedDecision(head, catalog);
     if (known !== undefined) return known;
-    const { clusterId } = this.#deps;
-    if ((head.cluster ?? clusterId) !== clusterId) throw new WrongClusterError(clusterId);
+    const { clusterId, groups } = this.#deps;
+    if ((head.cluster ?? clusterId) !== clusterId && head.cluster !== groups?.publicClusterId)
+      throw new WrongClusterError(groups?.publicClusterId ?? clusterId);
     const access = this.#decide(head, need, hasCaughtUp);
     if (access !== undefined) this.#decisionCache.set(head, { catalog, version, access });
     return access;
@@ -289,7 +317,10 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const isCurrent = hasCaughtUp || this.isCurrent;
     this.#hasState ||= isCurrent;
     this.#hasCaughtUpOnce ||= hasCaughtUp;
-    const undecided = need === 'status' && !isClosed && !isCurrent ? defaultAccess : undefined;
+    const undecided =
+      need === 'status' && !isClosed && (!isCurrent || this.#lacksDirectory)
+        ? defaultAccess
+        : undefined;
     const isData = need === 'data' || need === 'stream';
     const isLatest = need === 'stream' ? isCurrent : hasCaughtUp;
     if (authorization === undefined) {
@@ -301,6 +332,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const token = this.#findToken(bearer);
     if (token === undefined) {
       if (this.isRefusalFinal(bearer, isLatest)) throw new UnauthenticatedError(tokenInvalid);
+      if (this.#lacksDirectory && undecided === undefined) throw new NoLeaderError(notJoined);
       // Retryable: the token is in one of this node's token files and is about to be created.
       if (hasCaughtUp) throw new NoLeaderError();
       return undecided;
@@ -332,6 +364,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     if (name === undefined || name === defaultDatabaseName) return defaultAccess;
     const database = this.#deps.catalog().findByName(name);
     if (database === undefined) {
+      if (this.#lacksDirectory) throw new NoLeaderError(notJoined);
       if (!isLatest && !this.#deps.hasLease()) return undefined;
       throw new DatabaseNotFoundError(`there is no database "${name.slice(0, 64)}"`);
     }

@@ -1,12 +1,15 @@
 /** Says where a request for a database should go (Z-3). It is only a hint: the owner's log decides (Z-1). */
+import { NoLeaderError } from '../../api/index.ts';
 import type { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 
 export type Whereabouts =
   | { readonly kind: 'here' }
-  /** No group is known to serve it now. Ask again after a change. */
-  | { readonly kind: 'waiting'; readonly reason: string }
+  /** No group is known to serve it now. Ask again after a change, or ask `group`, which is about to. */
+  | { readonly kind: 'waiting'; readonly reason: string; readonly group?: wire.Group | undefined }
   | { readonly kind: 'elsewhere'; readonly group: wire.Group };
+
+export const notJoined = 'this group has not joined its cluster yet';
 
 const here = { kind: 'here' } as const;
 
@@ -29,14 +32,40 @@ export class Routing {
     return directory.identity?.isDetached === false ? directory.identity.rootId : deps.clusterId;
   }
 
+  /** Clients remember `publicClusterId`, so this is their response while it is about to change. */
+  findIdentityRefusal(): NoLeaderError | undefined {
+    return this.#context.awaitsEnlistment ? new NoLeaderError(notJoined) : undefined;
+  }
+
+  /** True until this group has its first copy of the cluster's databases and tokens. */
+  get lacksDirectory(): boolean {
+    const { directory, awaitsEnlistment, isDetached } = this.#context;
+    return (
+      awaitsEnlistment || (directory.ownNumber !== 0 && directory.version === 0 && !isDetached)
+    );
+  }
+
+  get leaderPeerAddress(): string | undefined {
+    const { node, membership } = this.#context.deps;
+    const { leader } = node.leadership();
+    return leader && membership().members.get(leader)?.peerAddress;
+  }
+
+  /** Returns a group that this one may call. */
+  findOther(number: number | undefined): wire.Group | undefined {
+    const { directory, isDetached } = this.#context;
+    if (number === undefined || number === directory.ownNumber || isDetached) return undefined;
+    const group = this.findGroup(number);
+    return group?.isRemoved === false ? group : undefined;
+  }
+
   findGroup(number: number): wire.Group | undefined {
     return this.#context.directory.groups.get(number);
   }
 
   locate(database: number): Whereabouts {
     const { directory, awaitsEnlistment, isDetached } = this.#context;
-    if (awaitsEnlistment)
-      return { kind: 'waiting', reason: 'this group has not joined its cluster yet' };
+    if (awaitsEnlistment) return { kind: 'waiting', reason: notJoined };
     if (directory.serves(database)) return here;
     if (isDetached)
       return {
@@ -53,13 +82,17 @@ export class Routing {
         reason: `the database was in group ${group.name}, which was removed`,
       };
     if (group === undefined || group.number === directory.ownNumber)
-      return { kind: 'waiting', reason: 'the database is changing groups' };
+      return {
+        kind: 'waiting',
+        reason: 'the database is changing groups',
+        group: this.findTarget(database),
+      };
     return { kind: 'elsewhere', group };
   }
 
   /** Returns the target of a move in progress, which may own the database while its source is down. */
   findTarget(database: number): wire.Group | undefined {
-    return this.findGroup(this.#context.directory.residenceOf(database).target ?? -1);
+    return this.findOther(this.#context.directory.residenceOf(database).target);
   }
 
   /** Calls `listener` in the turn in which an applied entry may have changed a result above. Returns its removal. */

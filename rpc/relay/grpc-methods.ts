@@ -1,0 +1,83 @@
+/** Puts the relay in front of the gRPC handlers, which also serve gRPC-Web, the JSON API and pipelines. */
+import {
+  backupMethods,
+  DatabaseMovingError,
+  kvMethods,
+  OutcomeUnknownError,
+} from '../../api/index.ts';
+import type { MethodHandler } from '../../net/index.ts';
+import type { PipelinedRequest } from '../codec/pipeline-codec.ts';
+import type { CallWrapper } from '../grpc/call-wrapper.ts';
+import type { Caller, Route, RouteOf, Unary } from '../grpc/routes.ts';
+import type { Clock } from '../../base/clock.ts';
+import { PulledCall } from './pulled-call.ts';
+import type { Relay } from './relay.ts';
+
+type Deps = { readonly relay: Relay; readonly calls: CallWrapper; readonly clock: Clock };
+
+/** Returns the handler for clients of the route at `path`. */
+export function relayedHandler(path: string, route: Route, { relay, calls }: Deps): MethodHandler {
+  const handler = calls.wrap(route);
+  const isData = route.access === 'read' || route.access === 'write';
+  // A probe asks about the node that it reaches.
+  if (isData ? route.path === kvMethods.Probe.path : path !== backupMethods.Save.path)
+    return handler;
+  const isLongLived =
+    route.streams === 'both' || (route.streams === 'responses' && route.isLongLived === true);
+  relay.add({ path, handler, isLongLived, isWrite: route.retry !== 'read' && !isLongLived });
+  const { routing } = relay;
+  if (handler.kind === 'stream') {
+    return {
+      ...handler,
+      open: (call) =>
+        routing.isNeeded
+          ? relay.route(path, call, () => calls.findDatabase(route, call))
+          : handler.open(call),
+    };
+  }
+  return {
+    kind: 'single',
+    handle: (call, request) => {
+      if (routing.isNeeded)
+        relay.route(path, call, () => calls.findDatabase(route, call, request), request);
+      else handler.handle(call, request);
+    },
+  };
+}
+
+/** Like `CallWrapper.run`, for a database that is here. If it turns out to be moving, the request follows it. */
+export function runOrRelay(
+  route: RouteOf<Unary>,
+  caller: Caller,
+  request: PipelinedRequest,
+  deps: Deps,
+): Unary {
+  const { timeoutMs, bytes } = request;
+  const startedAt = deps.clock.monotonic();
+  const follow = (error: unknown): Unary => {
+    if (!(error instanceof DatabaseMovingError)) throw error;
+    const leftMs = timeoutMs && startedAt + timeoutMs - deps.clock.monotonic();
+    return relayPipelined(route, caller, { ...request, timeoutMs: leftMs }, deps);
+  };
+  try {
+    const response = deps.calls.run(route, caller, timeoutMs, bytes);
+    return response instanceof Promise ? response.catch(follow) : response;
+  } catch (error) {
+    return follow(error);
+  }
+}
+
+/** Returns the first response, which for a list is one page. */
+export async function relayPipelined(
+  route: RouteOf<Unary>,
+  { head, remoteAddress }: Caller,
+  { timeoutMs, bytes }: PipelinedRequest,
+  { relay, calls }: Deps,
+): Promise<Uint8Array> {
+  const call = new PulledCall(head, timeoutMs, remoteAddress);
+  relay.route(route.path, call, () => calls.findDatabase(route, call), bytes);
+  const first = await call.next();
+  call.cancel();
+  if (first === undefined) throw new OutcomeUnknownError('the call ended without a response');
+  return first.bytes;
+}

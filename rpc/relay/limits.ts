@@ -1,0 +1,23 @@
+/** The limits of relayed calls, beyond those of the port at which they arrive. */
+
+/** The cost of the frames that one stream has sent and its peer has not received. */
+export const windowBytes = 512 * 1024;
+/** Added to a frame's size, so that the window also bounds the work of one turn of the event loop. */
+export const frameCostBytes = 512;
+/** Longer data is sent in parts, between which other databases have their turns. */
+export const partBytes = 64 * 1024;
+/** The groups that a call asks before it pauses and begins again. */
+export const hopsMax = 8;
+/** The pause between attempts doubles from the first to the second. A change of the directory ends it. */
+export const pauseMsMin = 5;
+export const pauseMsMax = 100;
+/** Calls whose group is down, or that have waited long for a move. Each counts once more per `stalledUnitBytes`. */
+export const stalledMax = 2048;
+export const stalledUnitBytes = 8 * 1024;
+/** How long others are preferred to a node that has failed. */
+export const avoidedMs = 5000;
+export const redialMs = 250;
+/** A stream that has no calls is closed after one to two times this. */
+export const idleMs = 20_000;
+/** How long after its deadline the entry still waits for the first response of a read, which may be large. */
+export const readGraceMs = 5000;

@@ -1,0 +1,70 @@
+/** A call for a front end that has no `ServerCall` of its own, and takes the responses one by one. */
+import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
+import { errorOf } from './failures.ts';
+
+/** One without `onSent` is the last. */
+type Response = { readonly bytes: Uint8Array; readonly onSent?: () => void };
+
+/** The front end applies its own quotas. */
+export class PulledCall implements ServerCall {
+  readonly head: CallHead;
+  readonly timeoutMs: number | undefined;
+  readonly remoteAddress: string | undefined;
+  isCancelled = false;
+  onCancelled: (() => void) | undefined = undefined;
+  /** Short, because handlers wait for `onSent`. */
+  readonly #untaken: Response[] = [];
+  #failure: CallFailure | undefined;
+  #hasEnded = false;
+  #wake: (() => void) | undefined;
+
+  constructor(head: CallHead, timeoutMs: number | undefined, remoteAddress: string | undefined) {
+    this.head = head;
+    this.timeoutMs = timeoutMs;
+    this.remoteAddress = remoteAddress;
+  }
+
+  /** Returns undefined at the end. Rejects with an error that is meant for the client. */
+  async next(): Promise<Response | undefined> {
+    if (this.#untaken.length === 0 && !this.#hasEnded) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+    if (this.#untaken.length === 0 && this.#failure !== undefined) throw errorOf(this.#failure);
+    return this.#untaken.shift();
+  }
+
+  /** Does nothing once the call has ended. */
+  cancel(): void {
+    if (this.#hasEnded || this.isCancelled) return;
+    this.isCancelled = true;
+    this.onCancelled?.();
+  }
+
+  tryRespond(bytes: Uint8Array): boolean {
+    if (!this.#hasEnded) this.#untaken.push({ bytes });
+    this.end();
+    return true;
+  }
+
+  tryWrite(bytes: Uint8Array, onSent: () => void): boolean {
+    if (!this.#hasEnded) this.#untaken.push({ bytes, onSent });
+    this.#wake?.();
+    return true;
+  }
+
+  keep(): () => void {
+    return () => undefined;
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    this.#wake?.();
+  }
+
+  fail(failure: CallFailure): void {
+    if (!this.#hasEnded) this.#failure = failure;
+    this.end();
+  }
+}
