@@ -86,6 +86,7 @@ beforeEach(() => {
       open: () => undefined,
       check: () => undefined,
       onChanged: () => undefined,
+      onCatalogChanged: () => undefined,
       stop: () => undefined,
     },
     connect: (leader, handlers) => {

@@ -99,6 +99,7 @@ export class QueueNode {
         open: unexpected,
         check: () => undefined,
         onChanged: () => undefined,
+        onCatalogChanged: () => undefined,
         stop: () => undefined,
       },
       connect: (_, handlers) => this.dispatcher.open(handlers),
