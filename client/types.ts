@@ -138,7 +138,7 @@ export type KvChangesEvent<T> = { versionstamp: string } & (
   /**
    * Changes up to `versionstamp` may be missing: no node retains them (`windowPassed`), the cluster never reached
    * `since` (`neverReached`), a diverged node sent wrong ones (`diverged`), a range was deleted (`rangeDeleted`), or
-   * the database's data was replaced (`replaced`).
+   * the database's data was replaced, or moved to another group (`replaced`).
    * Read the range again, then continue with the following events.
    */
   | {

@@ -55,6 +55,8 @@ export type NodeState = {
   /** If two nodes disagree, the higher term wins. */
   readonly term: number;
   readonly isStopping: boolean;
+  /** Another group owns the client's database, so this node's leader and term are of no use. */
+  readonly isRelaying?: true;
 };
 
 /** Knows the leader, so that calls can skip forwarding. */

@@ -1,10 +1,12 @@
 /**
  * Tracks the leader from the nodes' reports, so that writes and strong reads can skip forwarding. It is only a hint:
- * every node accepts every request, so no call waits for the leader to be found or connected.
+ * every node accepts every request, so no call waits for the leader to be found or connected. With several groups,
+ * it is the leader of the one that owns the client's database.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import { locateMember } from '../../net/index.ts';
 import type { ClientChannel, NodeState } from '../core/transport.ts';
+import { OwnerSearch } from './owner-search.ts';
 
 /** How long an unreachable leader is not redialed. Its address may work only inside its own network. */
 const unreachableMs = 5000;
@@ -15,8 +17,8 @@ const connectMsMax = 2000;
  * (raft/shutdown-transfer.ts).
  */
 const switchDelayMs = { min: 40, max: 160 };
-/** Channels to leaders that are not configured endpoints. The oldest is evicted. */
-const advertisedMax = 8;
+/** Channels to leaders that are not configured endpoints. The least recently chosen is evicted. */
+const advertisedMax = 16;
 
 export type LeaderRouteDeps = {
   readonly clock: Clock;
@@ -28,6 +30,7 @@ export class LeaderRoute {
   readonly #deps: LeaderRouteDeps;
   readonly #advertised = new Map<string, ClientChannel>();
   readonly #unreachableUntilMs = new Map<string, number>();
+  readonly #owner: OwnerSearch;
   #lastState: NodeState | undefined;
   #leader: ClientChannel | undefined;
   /** Set while requests still go to the former leader. */
@@ -36,6 +39,15 @@ export class LeaderRoute {
 
   constructor(deps: LeaderRouteDeps) {
     this.#deps = deps;
+    this.#owner = new OwnerSearch({
+      clock: deps.clock,
+      locate: (address, namedBy) => this.#locate(address, namedBy),
+      channelTo: (endpoint) => this.#channelTo(endpoint),
+      // Like a former leader, it forwards requests, and its first response names the leader.
+      onFound: (channel) => {
+        if (this.#leader === undefined) this.#restartAt(channel);
+      },
+    });
   }
 
   /** The connected leader, or the former leader until its successor is connected; undefined if unknown. */
@@ -49,6 +61,12 @@ export class LeaderRoute {
   learn(channel: ClientChannel): void {
     const { nodeState } = channel;
     if (nodeState === undefined || nodeState === this.#lastState || this.#isClosed) return;
+    if (nodeState.isRelaying === true) {
+      if ((this.#leader ?? channel) !== channel) return;
+      this.#restartAt(undefined);
+      this.#owner.start(channel);
+      return;
+    }
     if (this.#lastState !== undefined && nodeState.term < this.#lastState.term) return;
     // A node that knows no leader may just be partitioned.
     if (nodeState.leader === undefined && channel !== this.#leader) return;
@@ -72,14 +90,20 @@ export class LeaderRoute {
 
   /** Call this when `channel` has failed. */
   forget(channel: ClientChannel): void {
-    if (this.#leader !== channel) return;
-    this.#leader = undefined;
+    if (this.#leader === channel) this.#restartAt(undefined);
+    if (this.#leader === undefined) this.#owner.start();
+  }
+
+  /** Forgets the term too, because those of different groups cannot be compared. */
+  #restartAt(channel: ClientChannel | undefined): void {
+    this.#leader = channel;
     this.#lastState = undefined;
     this.#switchTimer?.cancel();
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#owner.close();
     this.#switchTimer?.cancel();
     for (const channel of this.#advertised.values()) channel.close();
   }
@@ -113,7 +137,10 @@ export class LeaderRoute {
     const { endpoints, openChannel } = this.#deps;
     const known =
       endpoints.find((channel) => channel.endpoint === endpoint) ?? this.#advertised.get(endpoint);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      if (this.#advertised.delete(endpoint)) this.#advertised.set(endpoint, known);
+      return known;
+    }
     const [oldest] = this.#advertised.keys();
     if (oldest !== undefined && this.#advertised.size >= advertisedMax) {
       this.#advertised.get(oldest)?.close();

@@ -106,6 +106,12 @@ function decodeFailure(bytes: Uint8Array): PipelineFailure {
 }
 
 function decodeNode(bytes: Uint8Array): NodeState {
-  const { isLeader, leader, term, isStopping } = wire.PipelineNode.decode(bytes);
-  return { isLeader, leader: leader === '' ? undefined : leader, term, isStopping };
+  const { isLeader, leader, term, isStopping, isRelaying } = wire.PipelineNode.decode(bytes);
+  return {
+    isLeader,
+    leader: leader === '' ? undefined : leader,
+    term,
+    isStopping,
+    ...(isRelaying && { isRelaying }),
+  };
 }

@@ -26,6 +26,8 @@ export function probe(
     stalenessMs: isOwner ? wholeMs(gateway.ageMs()) : undefined,
     leaderRoundTripMs: wholeMs(members.find(({ id }) => id === leaderId)?.roundTripMs),
     isReadOnly,
+    group: gateway.state.directory.ownNumber,
+    ownerAddresses: isOwner ? [] : ownerAddressesOf(gateway, database),
     membershipIndex,
     members: listed.map((member) => ({
       address: member.grpcAddress,
@@ -33,6 +35,19 @@ export function probe(
       isReplica: member.isReplica === true,
     })),
   };
+}
+
+/** A detached group names nobody: its directory may describe the cluster that it was restored from. */
+function ownerAddressesOf({ state: { directory } }: Gateway, database: number): string[] {
+  const { group } = directory.residenceOf(database);
+  const owner = directory.groups.get(group);
+  if (
+    group === directory.ownNumber ||
+    owner?.isRemoved !== false ||
+    directory.identity?.isDetached === true
+  )
+    return [];
+  return owner.members.map(({ grpcAddress }) => grpcAddress);
 }
 
 function wholeMs(ms: number | undefined): number | undefined {

@@ -22,6 +22,9 @@ export function readsOf(
       return machine.expiringCount > 0;
     },
     isLive: (database) => database === 0 || machine.catalog.find(database) !== undefined,
+    get directory() {
+      return machine.catalog.directory;
+    },
     serves: (database) => machine.catalog.directory.serves(database),
     offsetOf: (database) => machine.catalog.slots.offsetOf(database),
     quotaOf: (database) => machine.usage.quotaOf(database),

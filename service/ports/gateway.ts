@@ -81,6 +81,8 @@ export interface KvReads
   readonly hasDeadlines: boolean;
   /** Returns false for a database that is dropped, still being loaded, or unknown. */
   isLive(database: number): boolean;
+  /** Do not retain it: installing a snapshot replaces it. */
+  readonly directory: KvStateMachine['catalog']['directory'];
   /** See `Directory.serves`. */
   serves(database: number): boolean;
   /** Also serves a blob that its key has recently given up. */

@@ -58,6 +58,8 @@ export class NearestNodes {
   #ranking: Ranking = rankNodes([], { home: undefined, seenIndex: 0 });
   /** The region of the first endpoint that has responded. */
   #home: string | undefined;
+  /** The group that last served the database, and the index of its membership. */
+  #group = 0;
   #membershipIndex = 0;
   #hasRegionsOrReplicas = false;
   /** Until then only the current endpoint is probed, to learn of regions and replicas. */
@@ -136,16 +138,15 @@ export class NearestNodes {
     this.recheck();
   }
 
-  /** Call this with the staleness of each eventual read, which shows a lagging node sooner than its next probe. */
+  /** Call this with the staleness of each eventual read, which shows a lag or a move sooner than its next probe. */
   noteStaleness(channel: ClientChannel, stalenessMs = Infinity): void {
-    if (stalenessMs > freshMsMax && this.fresh.includes(channel)) this.avoid(channel);
+    const isUnfit = stalenessMs > freshMsMax || channel.nodeState?.isRelaying === true;
+    if (isUnfit && this.fresh.includes(channel)) this.avoid(channel);
   }
 
   /** Probes the nodes early, because what made one fail may have hit others. */
   recheck(): void {
-    for (const node of this.#nodes.values()) {
-      if (node.avoidMs === 0) node.probeAt = Math.min(node.probeAt, node.probedAt + avoidMs.first);
-    }
+    for (const node of this.#nodes.values()) probeEarly(node);
     this.#sweep();
   }
 
@@ -234,7 +235,16 @@ export class NearestNodes {
 
   #learn(node: KnownNode, report: NodeReport): void {
     node.report = report;
-    const { members, membershipIndex, isLeader } = report;
+    const { members, membershipIndex, isLeader, group, ownerAddresses } = report;
+    if (ownerAddresses.length > 0) {
+      this.#addOwners(this.#locate(ownerAddresses, node));
+      return;
+    }
+    if (group !== this.#group) {
+      if (!report.isServing || report.stalenessMs > freshMsMax) return;
+      this.#group = group;
+      this.#membershipIndex = 0;
+    }
     // The leader's membership may be the older one, if a later change was never committed.
     const isCurrent =
       membershipIndex > this.#membershipIndex || (isLeader && report.stalenessMs <= freshMsMax);
@@ -244,17 +254,33 @@ export class NearestNodes {
       ({ region, isReplica }) => region !== defaultRegion || isReplica === true,
     );
     this.#measuresAll ||= this.#hasRegionsOrReplicas;
+    const addresses = members.map(({ address }) => address ?? '');
+    this.#keepOnly(this.#locate(addresses, node));
+  }
+
+  #locate(addresses: readonly string[], { channel }: KnownNode): readonly string[] {
     const endpoints = this.#deps.endpoints.map(({ endpoint }) => endpoint);
-    const namedBy = node.channel.endpoint;
-    const addresses = members
+    return addresses
       .slice(0, membersMax)
-      .map(({ address }) => locateMember(address ?? '', { namedBy, endpoints }));
-    this.#keepOnly(addresses);
+      .map((address) => locateMember(address, { namedBy: channel.endpoint, endpoints }));
+  }
+
+  #addOwners(addresses: readonly string[]): void {
+    this.#measuresAll = true;
+    if (this.#nodes.size > 2 * membersMax) this.#keepOnly(addresses);
+    for (const address of addresses) {
+      const known = this.#nodes.get(address);
+      if (known === undefined) this.#add(this.#deps.openChannel(address), false);
+      else if (known.report?.isServing === false) probeEarly(known);
+    }
   }
 
   #keepOnly(addresses: readonly string[]): void {
-    for (const [address, { channel, isEndpoint }] of this.#nodes) {
+    for (const [address, { channel, isEndpoint, report }] of this.#nodes) {
       if (isEndpoint || addresses.includes(address)) continue;
+      // A former owner may still be sending a list.
+      if ((report?.group ?? this.#group) !== this.#group && this.#nodes.size <= membersMax)
+        continue;
       this.#nodes.delete(address);
       channel.close();
     }
@@ -287,4 +313,8 @@ export class NearestNodes {
     );
     this.#ranking = rankNodes(measured, { home: this.#home, seenIndex: this.#deps.seen.index });
   }
+}
+
+function probeEarly(node: KnownNode): void {
+  if (node.avoidMs === 0) node.probeAt = Math.min(node.probeAt, node.probedAt + avoidMs.first);
 }

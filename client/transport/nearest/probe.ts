@@ -25,6 +25,9 @@ export type NodeReport = {
   readonly membershipIndex: number;
   /** Empty if the client has this membership already. */
   readonly members: readonly wire.IProbedMember[];
+  readonly group: number;
+  /** Empty unless another group owns the database. */
+  readonly ownerAddresses: readonly string[];
 };
 
 export type ProbeResult =
@@ -78,5 +81,7 @@ function decodeReport(bytes: Uint8Array): NodeReport {
     leaderRoundTripMs: response.leaderRoundTripMs ?? Infinity,
     membershipIndex: response.membershipIndex,
     members: response.members,
+    group: response.group,
+    ownerAddresses: response.ownerAddresses,
   };
 }

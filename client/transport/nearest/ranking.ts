@@ -26,7 +26,7 @@ export type Ranking = {
   readonly fresh: readonly ClientChannel[];
   /** The nodes that are good enough for eventual reads to stay with them. */
   readonly near: ReadonlySet<ClientChannel>;
-  /** The nodes that are clearly farther than those. */
+  /** The nodes that are clearly farther than those, or that would relay to another group. */
   readonly far: ReadonlySet<ClientChannel>;
 };
 
@@ -52,7 +52,11 @@ export function rankNodes(nodes: readonly MeasuredNode[], { home, seenIndex }: C
     strong: channelsOf(strongReaders(fresh, home)),
     fresh: channelsOf(fresh.toSorted((a, b) => a.roundTripMs - b.roundTripMs)),
     near: new Set(channelsOf(near)),
-    far: new Set(channelsOf(nodes.filter((node) => distance(node) > nearMsMax))),
+    far: new Set(
+      channelsOf(
+        nodes.filter((node) => distance(node) > nearMsMax || node.report.ownerAddresses.length > 0),
+      ),
+    ),
   };
 }
 

@@ -27,6 +27,7 @@ export const key = Uint8Array.of(2, 97, 0);
 
 export class FakeNode {
   region = 'default';
+  group = 0;
   isReplica = false;
   roundTripMs = 1;
   leaderRoundTripMs: number | null = null;
@@ -50,6 +51,8 @@ export class FakeCluster {
   readonly calls: Call[] = [];
   readonly channels: FakeChannel[] = [];
   leader: string | undefined;
+  /** The group that owns the database. `leader` is its leader. */
+  owner = 0;
   commitIndex = 10;
   membershipIndex = 0;
   /** The commit that wrote the only key; undefined if it is absent. */
@@ -154,8 +157,17 @@ class FakeChannel implements ClientChannel {
     }
     await pause(clock, node.roundTripMs);
     if (method === 'Probe') return this.#probe(request);
-    if (this.nodeState?.leader !== leader) {
-      this.nodeState = { leader, isLeader: leader === this.endpoint, term: 1, isStopping: false };
+    const term = 9 - node.group;
+    if (node.group !== this.#cluster.owner) {
+      this.nodeState = {
+        leader: this.endpoint,
+        isLeader: true,
+        term,
+        isStopping: false,
+        isRelaying: true,
+      };
+    } else if (this.nodeState?.leader !== leader || this.nodeState?.isRelaying) {
+      this.nodeState = { leader, isLeader: leader === this.endpoint, term, isStopping: false };
     }
     if (node.error !== undefined) throw node.error;
     if ((atLeast ?? 0) > this.#appliedIndex) {
@@ -214,21 +226,34 @@ class FakeChannel implements ClientChannel {
   }
 
   #probe(request: Uint8Array): Uint8Array {
-    const { nodes, leader, membershipIndex } = this.#cluster;
+    const { nodes, leader, membershipIndex, owner } = this.#cluster;
     const node = this.#node;
     if (node.isReleased) {
       const fields = { retryable: false, outcome: 'not-applied', grpcCode: 12 } as const;
       throw new KvorumCallError('unknown', { ...fields, code: 'GRPC', endpoint: this.endpoint });
     }
     const isKnown = ProbeRequest.decode(request).membershipIndex === membershipIndex;
-    const members = [...nodes].map(([address, { region, isReplica }]) => ({
-      address,
-      region,
-      isReplica,
-    }));
+    const members = [...nodes]
+      .filter(([, { group }]) => group === owner)
+      .map(([address, { region, isReplica }]) => ({
+        address,
+        region,
+        isReplica,
+      }));
+    const { group } = node;
+    if (group !== owner) {
+      const ownerAddresses = members.map(({ address }) => address);
+      return ProbeResponse.encode({
+        nodeId: this.endpoint,
+        group,
+        membershipIndex,
+        ownerAddresses,
+      }).finish();
+    }
     const { region, isServing, holdsReadLease, stalenessMs, leaderRoundTripMs } = node;
     return ProbeResponse.encode({
       nodeId: this.endpoint,
+      group,
       region,
       isServing,
       isLeader: leader === this.endpoint,
