@@ -54,7 +54,7 @@ export function encodeStatus(status: api.NodeStatus): Uint8Array {
 
 export function decodeStatusResponse(bytes: Uint8Array): api.NodeStatus {
   const { wallClock, membership, logBaseIndex, ...status } = wire.StatusResponse.decode(bytes);
-  const { warnings, backlogs, backup, details, health, diskRoom, ...same } = status;
+  const { warnings, backlogs, backup, details, health, diskRoom, directory, ...same } = status;
   const role = nameOf(roles, status.role);
   if (role === undefined) throw new Error(`the status has the unknown role ${status.role}`);
   requireExact([wallClock, backup, details, health, diskRoom, status.divergence]);
@@ -66,6 +66,7 @@ export function decodeStatusResponse(bytes: Uint8Array): api.NodeStatus {
       'zone',
       'holdsReadLease',
       'electionTimeoutMs',
+      'group',
     ]),
     clusterId: isClusterId(status.clusterId) ? status.clusterId : undefined,
     nodeId: decodeNodeId(status.nodeId),
@@ -79,6 +80,7 @@ export function decodeStatusResponse(bytes: Uint8Array): api.NodeStatus {
     divergence: decodeDivergence(status.divergence ?? wire.Divergence.decode(noBytes)),
     clock: decodeClock(wallClock),
     ...(membership && { membership: decodeMembership(membership) }),
+    ...(directory && { directory }),
     ...(warnings.length > 0 && { warnings }),
     ...(backlogs.length > 0 && {
       backlogs: backlogs.map(({ percent, ...backlog }) => ({ ...backlog, ratio: percent / 100 })),

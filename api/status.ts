@@ -95,10 +95,13 @@ export type NodeStatus = With<
     holdsReadLease?: boolean;
     electionTimeoutMs?: number;
     details?: NodeDetails;
+    group?: string;
+    directory?: GroupDirectory;
   },
   'wallClock'
 >;
 
+export type GroupDirectory = wire.GroupDirectory;
 export type NodeWarning = wire.Warning;
 
 export type NodeHealth = With<

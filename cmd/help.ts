@@ -31,6 +31,7 @@ Databases are isolated from each other. The database "default" always exists.
 
 Examples:
   kvorum db create shop
+  kvorum db create shop-eu --region eu
   kvorum kv set users/ada '"Ada"' --db shop
   kvorum db drop shop --dry-run`;
 
@@ -146,7 +147,7 @@ Examples:
   kvorum start --config /etc/kvorum.yaml --print-config`;
 
 export const statusHelp = `
-Exits with 6 if the cluster has no leader.
+Exits with 6 if the cluster, or one of its groups, has no leader.
 
 Examples:
   kvorum status

@@ -35,7 +35,9 @@ import { declareChaos } from './verify/chaos-options.ts';
 import type { RawChaosOptions } from './verify/chaos-options.ts';
 import { declareSim } from './verify/sim-options.ts';
 import type { RawSimOptions } from './verify/sim-options.ts';
-import { showStatus } from './cluster/status.ts';
+import { statusCommand } from './cluster/status-command.ts';
+import { groupCommand } from './group/group-commands.ts';
+import { inOneGroup } from './group/group-option.ts';
 import { transferCommands } from './transfer/commands.ts';
 import { formatFailure, describeUsageError, requireKnownCommand } from './common/usage-errors.ts';
 import { completionCommand, completionRequest } from './completion/command.ts';
@@ -43,7 +45,7 @@ import { listCandidates } from './completion/candidates.ts';
 import type { NodeConfig } from './config/config.ts';
 import { consoleCommand } from './console/command.ts';
 import { exitCodes } from './exit-codes.ts';
-import { benchHelp, exitCodeHelp, chaosHelp, simHelp, statusHelp, upHelp } from './help.ts';
+import { benchHelp, exitCodeHelp, chaosHelp, simHelp, upHelp } from './help.ts';
 import { setupCommands } from './init/commands.ts';
 import { hasGarbledArgument } from './input/arguments.ts';
 import { expandHome } from './input/path.ts';
@@ -155,13 +157,14 @@ class ProgramRun {
       this.#upCommand(),
       ...setupCommands(this.#deps),
       startNode,
-      this.#statusCommand(),
+      statusCommand(this.#run),
       doctorCommand(this.#run),
       consoleCommand(this.#deps),
-      membersCommand(this.#run),
-      clusterCommand(this.#run).addCommand(recoverCommand(this.#offlineContext)),
-      compactCommand(this.#run),
-      scrubCommand(this.#run),
+      inOneGroup(membersCommand, this.#run),
+      inOneGroup(clusterCommand, this.#run).addCommand(recoverCommand(this.#offlineContext)),
+      inOneGroup(compactCommand, this.#run),
+      inOneGroup(scrubCommand, this.#run),
+      groupCommand(this.#run),
       databaseCommand(this.#run),
       tokenCommand(this.#run).addCommand(resetAdminCommand(this.#offlineContext)),
       kvCommand(this.#run, this.#deps),
@@ -253,13 +256,6 @@ class ProgramRun {
           consolePort: options['consolePort'],
         });
       });
-  }
-
-  #statusCommand(): Command {
-    return new Command('status')
-      .description('show the status of the cluster and each member')
-      .addHelpText('after', statusHelp)
-      .action((_: unknown, command: Command) => this.#run(command, showStatus));
   }
 
   readonly #offlineContext = (

@@ -146,7 +146,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   opened.add(() => diskUsage.close());
   const requests = new RequestMeter(clock);
   const status = (): NodeStatus =>
-    statusOf(settings, ports, { ...core, recoveredAt, backup, diskUsage, health });
+    statusOf(settings, ports, { ...core, recoveredAt, backup, diskUsage, health, groups });
 
   const isRemoved = (id: NodeId): boolean =>
     (id === nodeId && standing.kind === 'removed') ||

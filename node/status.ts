@@ -2,7 +2,7 @@
 import type { NodeStatus } from '../api/index.ts';
 import { locationOf } from '../raft/index.ts';
 import { describeMembers, describeMembership } from '../service/index.ts';
-import type { ContinuousBackup } from '../service/index.ts';
+import type { ContinuousBackup, Groups } from '../service/index.ts';
 import type { DiskUsage } from './disk-usage.ts';
 import type { HealthMonitor } from './health/monitor.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
@@ -12,6 +12,7 @@ type Sources = CoreParts & {
   readonly backup: ContinuousBackup;
   readonly diskUsage: DiskUsage;
   readonly health: HealthMonitor;
+  readonly groups: Groups;
 };
 
 export function statusOf(
@@ -55,5 +56,29 @@ export function statusOf(
     ...locationOf(settings),
     ...(core.holdsReadLease && { holdsReadLease: true }),
     ...(backupStatus && { backup: backupStatus }),
+    ...describeDirectory(sources.groups),
   };
+}
+
+function describeDirectory({ context, routing }: Groups): Pick<NodeStatus, 'group' | 'directory'> {
+  if (!routing.isNeeded) return {};
+  const { own, isDetached, awaitsEnlistment, directory } = context;
+  // The groups that a restored one lists may belong to the original.
+  const others = isDetached ? [] : context.groups.filter(({ number }) => number !== own.number);
+  if (others.length === 0 && !isDetached && !awaitsEnlistment) return {};
+  const stateOf = ({ isRemoved, isDraining, isJoining }: typeof own): string => {
+    if (isRemoved) return 'removed';
+    if (isDetached) return 'detached';
+    if (isDraining) return 'draining';
+    return isJoining || awaitsEnlistment ? 'joining' : 'active';
+  };
+  const groups = [own, ...others]
+    .toSorted((a, b) => a.number - b.number)
+    .map((group) => ({
+      name: group.name,
+      state: stateOf(group),
+      clusterId: group.clusterId,
+      nodes: group.members,
+    }));
+  return { group: own.name, directory: { version: directory.version, groups } };
 }

@@ -9,6 +9,10 @@ import {
   tokenCreateHelp,
   tokenHelp,
 } from '../help.ts';
+import { parseRegion } from '../config/cluster-settings.ts';
+import { moveCommand } from '../group/group-commands.ts';
+import { readGroupOption } from '../group/group-option.ts';
+import { valueOf } from '../input/parsed.ts';
 import { withExpiryOptions, type RawExpiry } from '../kv/expiry-syntax.ts';
 import { createDatabase, dropDatabase, replaceDatabase } from './databases.ts';
 import type { ReplaceOptions } from './databases.ts';
@@ -17,15 +21,20 @@ import { listDatabases, setQuota, type QuotaOptions } from './usage.ts';
 
 export function databaseCommand(run: Run): Command {
   const database = new Command('db')
-    .description('create, list, limit, replace and drop databases')
+    .description('create, list, limit, move, replace and drop databases')
     .addHelpText('after', databaseHelp);
   database.addCommand(
     new Command('create')
       .description('create a database')
       .argument('<name>', '1 to 64 characters of a-z, 0-9, ".", "_" and "-"')
-      .action((name: string, _: unknown, command: Command) =>
-        run(command, (context) => createDatabase(context, name)),
-      ),
+      .option('--region <region>', 'keep its data in groups whose nodes are all in this region')
+      .option('--group <name>', 'the group that it starts in (default: the least loaded)')
+      .action(async (name: string, raw: { readonly region?: string }, command: Command) => {
+        const region =
+          raw.region === undefined ? undefined : valueOf('--region', parseRegion(raw.region));
+        const group = readGroupOption(command);
+        await run(command, (context) => createDatabase(context, name, { region, group }));
+      }),
   );
   database.addCommand(
     new Command('list')
@@ -44,6 +53,7 @@ export function databaseCommand(run: Run): Command {
         run(command, (context) => setQuota(context, name, raw)),
       ),
   );
+  database.addCommand(moveCommand(run));
   database.addCommand(
     new Command('replace')
       .description('give a database the data of a copy, and keep its old data')

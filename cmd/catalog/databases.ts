@@ -9,13 +9,18 @@ import {
   requireDatabase,
 } from '../common/database-names.ts';
 import { UsageError } from '../common/errors.ts';
+import { followMove } from '../group/moves.ts';
 
-export async function createDatabase(context: Context, name: string): Promise<ExitCode> {
+export async function createDatabase(
+  context: Context,
+  name: string,
+  place: Readonly<Record<'region' | 'group', string | undefined>>,
+): Promise<ExitCode> {
   const { client, output, randomBytes, onSending } = context;
   const id = uuidFrom(randomBytes(16));
   onSending('catalog');
-  await client.catalog.createDatabase({ name, id });
-  await output.printResult(`created ${name} (${id})`, { ok: true, name, id });
+  await client.catalog.createDatabase({ name, id, ...place });
+  await output.printResult(`created ${name} (${id})`, { ok: true, name, id, ...place });
   return exitCodes.done;
 }
 
@@ -62,17 +67,26 @@ export async function replaceDatabase(
   if (raw.with === 'default')
     throw new UsageError('--with: the copy is dropped, and the default database cannot be');
   const databases = await client.catalog.databases();
-  const { id } = requireDatabase(databases, name);
+  const { id, group } = requireDatabase(databases, name);
   const copy = requireDatabase(databases, raw.with);
   const keptName = chooseKeptName(databases, name, raw.keepAs);
   const hasTokens = (await client.catalog.tokens()).some(({ database }) => database === copy.name);
-  const preview = `move the data of ${name} to ${keptName}, move that of ${copy.name} to ${name}, and drop ${copy.name}${hasTokens ? ' with its tokens' : ''}`;
+  const isApart = group !== undefined && copy.group !== group;
+  const preview = `${isApart ? `move ${copy.name} to group ${group}, ` : ''}move the data of ${name} to ${keptName}, move that of ${copy.name} to ${name}, and drop ${copy.name}${hasTokens ? ' with its tokens' : ''}`;
   if (raw.dryRun === true) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
   }
   if (hasTokens && raw.yes !== true)
     await requireConfirmation(io, { preview, effect: `revokes the tokens of ${copy.name}` });
+  if (isApart) {
+    output.note(
+      `moving ${copy.name} to ${group} first; if you interrupt that, ${name} is not replaced`,
+    );
+    onSending('groups');
+    await client.groups.move(copy.id, group);
+    await followMove(context, copy, group);
+  }
   const keptId = uuidFrom(randomBytes(16));
   onSending('catalog');
   await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });

@@ -10,6 +10,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { parseExpiry, type RawExpiry } from '../kv/expiry-syntax.ts';
 import { decodeStoredKey, formatKey, parsePrefix } from '../kv/key-syntax.ts';
 import { encode } from '../kv/kv-context.ts';
+import { hasGroups } from '../group/group-option.ts';
 import { formatTime } from './format-time.ts';
 
 export type CreateTokenOptions = {
@@ -107,7 +108,7 @@ export async function listTokens({ client, output, options }: Context): Promise<
 
 /** Asks for confirmation before revoking the last admin token, because the gRPC port is then open. */
 export async function revokeToken(
-  { client, output, io, onSending }: Context,
+  { client, output, options, io, onSending }: Context,
   id: string,
   { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
 ): Promise<ExitCode> {
@@ -117,14 +118,15 @@ export async function revokeToken(
   }
   const tokens = await client.catalog.tokens();
   const token = tokens.find((candidate) => candidate.id === id);
-  if (token === undefined) {
+  // A group may still lack an earlier revocation. The cluster says "not found" only once none does (Z-12).
+  if (token === undefined && (dryRun || !(await hasGroups({ client, options })))) {
     throw new CommandError(`no token has the id ${id}; see kvorum token list`, {
       exitCode: exitCodes.notFound,
       code: 'TOKEN_NOT_FOUND',
     });
   }
   const isLast =
-    token.kind === 'admin' && tokens.filter(({ kind }) => kind === 'admin').length === 1;
+    token?.kind === 'admin' && tokens.filter(({ kind }) => kind === 'admin').length === 1;
   const preview = isLast
     ? `revoke the last admin token ${id}, giving full access to anyone who can reach the gRPC port`
     : `revoke token ${id}`;

@@ -52,6 +52,11 @@ export async function setQuota(
   }
   const database = requireDatabase(await client.catalog.databases({ withUsage: true }), name);
   await printDatabases(context, [database], toJson(database));
+  if (database.group !== undefined && database.quota === undefined) {
+    // Only its group knows the limits, and showing them was all there was to do.
+    if ((size ?? reads ?? writes) === undefined) return exitCodes.unavailable;
+    output.note(`the limits of ${name} were changed`);
+  }
   const bytesMax = database.quota?.bytes ?? 0;
   const { bytes = 0, measuredMs = 0 } = database.usage?.size ?? {};
   // Deletes may have made room since an earlier measurement.
@@ -79,10 +84,22 @@ async function printDatabases(
   databases: readonly DatabaseEntry[],
   json: object,
 ): Promise<void> {
-  const header = ['NAME', 'ID', 'CREATED'];
-  if (databases.some(({ usage }) => usage !== undefined))
+  const places = (['group', 'region'] as const).filter((field) =>
+    databases.some((each) => each[field] !== undefined),
+  );
+  const header = ['NAME', ...places.map((field) => field.toUpperCase()), 'ID', 'CREATED'];
+  if (databases.some(({ usage, group }) => (usage ?? group) !== undefined))
     header.push('ENTRIES', 'SIZE', 'READS', 'WRITES', 'MESSAGES', 'LIMITS');
-  await output.printResult(formatTable(header, databases.map(toRow), options), json);
+  const rows = databases.map((each) => [
+    each.name,
+    ...places.map((field) => each[field] ?? '–'),
+    ...toCells(each),
+  ]);
+  await output.printResult(formatTable(header, rows, options), json);
+  for (const silent of new Set(
+    databases.flatMap(({ usage, group }) => (usage ? [] : (group ?? []))),
+  ))
+    output.note(`group ${silent} did not report usage and limits; see kvorum group list`);
   const late = databases.filter(
     ({ usage }) => usage && (usage.size?.measuredMs ?? 0) < clock.wall() - recentMs,
   );
@@ -94,9 +111,10 @@ async function printDatabases(
   output.note(`the size of ${first.name} ${age}${others}`);
 }
 
-function toRow({ name, id, createdMs, usage, quota }: DatabaseEntry): readonly string[] {
-  const row = [name, id, formatTime(createdMs)];
-  if (usage === undefined || quota === undefined) return row;
+function toCells({ group, id, createdMs, usage, quota }: DatabaseEntry): readonly string[] {
+  const row = [id, formatTime(createdMs)];
+  if (usage === undefined || quota === undefined)
+    return group === undefined ? row : [...row, '?', '?', '?', '?', '?', '?'];
   const { size, reads, writes, messages } = usage;
   const sizes = size ? [String(size.entries), formatBytes(size.bytes)] : ['–', '–'];
   return [...row, ...sizes, ...[reads, writes, messages].map(String), describeQuota(quota)];
@@ -114,7 +132,8 @@ function describeQuota({ bytes, readsPerSecond, writesPerSecond }: Quota): strin
 /** What is unknown or unlimited is null. */
 function toJson({ usage, quota, ...database }: DatabaseEntry): object {
   const listed = { ...database, createdMs: database.createdMs || null };
-  if (usage === undefined || quota === undefined) return listed;
+  if (usage === undefined || quota === undefined)
+    return database.group === undefined ? listed : { ...listed, usage: null, quota: null };
   const { size = { entries: null, bytes: null, measuredMs: null }, ...counts } = usage;
   const limits = Object.entries(quota).map(([name, limit]) => [name, limit || null] as const);
   return { ...listed, usage: { ...size, ...counts }, quota: Object.fromEntries(limits) };

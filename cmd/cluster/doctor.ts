@@ -1,13 +1,14 @@
 /** The `doctor` command: prints what is wrong with a cluster, the most urgent first. */
 import { Command, Option } from 'commander';
 import { KvorumError } from '../../base/errors.ts';
-import { diagnose, viewCluster } from '../../tools/doctor/index.ts';
+import { diagnose, diagnoseGroups, viewGroups } from '../../tools/doctor/index.ts';
 import type { Diagnosis, Finding } from '../../tools/doctor/index.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import type { Context, Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { requireResponse } from './status.ts';
+import { requireResponse } from './require-response.ts';
+import { findOverview } from '../group/group-list.ts';
 import type { GlobalOptions } from '../common/global-options.ts';
 
 const runbook = 'docs/operations/runbook.md';
@@ -33,14 +34,17 @@ export function doctorCommand(run: Run): Command {
 }
 
 async function examine({ client, output, options }: Context): Promise<ExitCode> {
-  const view = await viewCluster(
+  const { view, groups } = await viewGroups(
     { status: async (endpoint) => await client.status(endpoint, { details: true }) },
     options.endpoints,
   );
   const lacksRight = view.members.length === 0 && view.refusal?.code === 'PERMISSION_DENIED';
   if (!lacksRight) requireResponse(view, options);
   const servesReads = lacksRight ? await tryStrongRead(client) : undefined;
-  const diagnosis = diagnose(view, servesReads);
+  const diagnosis =
+    groups.length === 0
+      ? diagnose(view, servesReads)
+      : diagnoseGroups(groups, await findOverview(client));
   const summary = servesReads === true ? 'a strong read succeeds' : summarize(diagnosis);
   await output.printResult(formatDiagnosis(diagnosis, summary, options), diagnosis);
   const worst = diagnosis.findings[0]?.severity;

@@ -9,7 +9,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { requireMember } from './change-preview.ts';
-import { requireResponse } from './status.ts';
+import { requireResponse } from './require-response.ts';
 
 const pollMs = 250;
 /** How long voters that look healthy get to prove it. An idle one syncs a write every 2 s. */

@@ -1,4 +1,4 @@
-/** The `status` command: shows the status of every member in one table. */
+/** Shows the status of every member of a Raft group in one table. */
 import { regionOf } from '../../base/region.ts';
 import { formatBytes, formatSeconds } from '../../base/format.ts';
 import {
@@ -20,9 +20,9 @@ import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { backupToJson, describeBackup } from '../backup/continuous-status.ts';
 import { CommandError } from '../common/errors.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
 import { formatTable } from '../common/output.ts';
 import { formatRegions, regionsToJson } from './regions.ts';
+import { requireResponse } from './require-response.ts';
 
 /** Throws unless at least one node responds. */
 export async function findCluster({
@@ -38,20 +38,8 @@ export async function findCluster({
   return view;
 }
 
-export function requireResponse(view: ClusterView, { endpoints }: GlobalOptions): void {
-  if (view.members.length > 0) return;
-  const reason = view.refusal ?? view.connectionError;
-  if (reason !== undefined) throw reason;
-  throw new CommandError(
-    `no node responded at ${endpoints.join(', ')}; start one, or check --endpoint`,
-    { exitCode: exitCodes.unavailable, code: 'UNAVAILABLE' },
-  );
-}
-
-export async function showStatus(context: Context): Promise<ExitCode> {
-  const { output, options } = context;
-  const view = await findCluster(context);
-  await output.printResult(formatView(view, options), toJson(view));
+export async function showView({ output, options }: Context, view: ClusterView): Promise<ExitCode> {
+  await output.printResult(formatView(view, options), viewToJson(view));
   if (view.leader !== undefined) return exitCodes.done;
   throw new CommandError(explainMissingLeader(view), {
     exitCode: exitCodes.unavailable,
@@ -92,7 +80,7 @@ function summarize(view: ClusterView): string {
   const uncompared = leader?.divergence.uncomparedCount ?? 0;
   const clock = leader?.clock;
   return [
-    `cluster ${id}  ${describeHealth(view)}`,
+    `${any?.group === undefined ? 'cluster' : `group ${any.group}`} ${id}  ${describeHealth(view)}`,
     `term ${any?.term ?? '–'}  leader ${leader?.name ?? 'none'}`,
     `commit ${any?.commitIndex ?? '–'}`,
     `tolerates ${tolerated} failure${tolerated === 1 ? '' : 's'}`,
@@ -122,7 +110,7 @@ export function formatLag(lag: number | undefined): string {
   return lag === undefined ? '–' : String(lag);
 }
 
-function toJson(view: ClusterView): unknown {
+export function viewToJson(view: ClusterView): object {
   return {
     clusterId: view.leader?.clusterId ?? null,
     health: describeHealth(view),
@@ -146,7 +134,7 @@ function toJson(view: ClusterView): unknown {
       holdsReadLease: member.holdsReadLease,
       reachable: member.status !== undefined,
       lag: lagOf(member, view) ?? null,
-      status: member.status ?? null,
+      status: member.status ? { ...member.status, directory: undefined } : null,
       problem: member.problem ?? null,
     })),
   };

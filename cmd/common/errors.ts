@@ -54,6 +54,14 @@ const changes = {
     unknown: 'the change may have been made: check kvorum db list or token list before retrying',
     interrupted: 'the change may have been made',
   },
+  groups: {
+    unknown: 'the change may have been made: check kvorum group list, or repeat the command',
+    interrupted: 'the change may have been made; if it has started, it will continue',
+  },
+  moves: {
+    unknown: 'the cluster goes on moving: see kvorum group list',
+    interrupted: 'the cluster goes on moving: see kvorum group list',
+  },
   backup: {
     unknown: 'the setting may have changed: check kvorum status, or repeat the command',
     interrupted: 'the setting may have changed',
@@ -112,9 +120,14 @@ function describeKvorumError(error: KvorumError, options: FailureOptions): Failu
     return { code, message, exitCode: readExitCode };
   }
   if (outcome === 'unknown' && exitCode !== exitCodes.corruption) {
+    // Such a message says what is done, and what is left to do (Z-12).
+    const isExplained =
+      code === 'GROUP_UNAVAILABLE' && /^the (?:change is committed|data is replaced)/.test(message);
     return {
       code,
-      message: `${message}; ${changes[options.change ?? 'entries'].unknown}`,
+      message: isExplained
+        ? message
+        : `${message}; ${changes[options.change ?? 'entries'].unknown}`,
       exitCode: exitCodes.outcomeUnknown,
       outcome,
     };

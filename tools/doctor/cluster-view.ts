@@ -41,7 +41,7 @@ const roundsMax = 3;
 /** Committed entries that a healthy voter may lack, where a release before 0.3.0 leaves the time of its lag unknown. */
 export const lagEntriesMax = 1000;
 
-/** Queries every endpoint and every member that they list. Never throws. */
+/** Queries every endpoint and every member that they list, in the group of the first that responds. Never throws. */
 export async function viewCluster(
   client: { status(endpoint: string): Promise<NodeStatus> },
   endpoints: readonly string[],
@@ -64,6 +64,7 @@ export async function viewCluster(
     }
   };
   await Promise.all(endpoints.map(query));
+  keepFirstGroup(responses, endpoints);
   const isKnown = (member: MemberStatus): boolean =>
     [...responses.values()].some((status) => status.nodeId === member.id) ||
     problems.has(member.grpcAddress);
@@ -87,6 +88,16 @@ export async function viewCluster(
     ...(connectionError !== undefined && { connectionError }),
     ...(foreign.length > 0 && { foreign }),
   };
+}
+
+/** The terms and members of different Raft groups say nothing about each other. */
+function keepFirstGroup(responses: Map<string, NodeStatus>, endpoints: readonly string[]): void {
+  const first = endpoints
+    .map((each) => responses.get(each))
+    .find((status) => status?.group !== undefined);
+  if (first === undefined) return;
+  for (const [endpoint, { clusterId }] of responses)
+    if (clusterId !== first.clusterId) responses.delete(endpoint);
 }
 
 /** Explains a view without a leader. */

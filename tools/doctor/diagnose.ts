@@ -40,13 +40,15 @@ const checks = [
 /** `servesReads` is the result of a strong read, which is all that a caller without an admin token can try. */
 export function diagnose(view: ClusterView, servesReads?: boolean): Diagnosis {
   if (responding(view).length === 0) return diagnoseUnseen(view, servesReads);
-  const findings = checks
-    .flatMap((check) => check(view))
-    .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+  const findings = checks.flatMap((check) => check(view)).toSorted(bySeverity);
   return {
     findings: isLocal(view) ? findings.map(adviseLocally) : findings,
     unexamined: findUnexamined(view),
   };
+}
+
+export function bySeverity(a: Finding, b: Finding): number {
+  return severities.indexOf(a.severity) - severities.indexOf(b.severity);
 }
 
 function diagnoseUnseen(view: ClusterView, servesReads: boolean | undefined): Diagnosis {

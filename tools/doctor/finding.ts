@@ -13,6 +13,8 @@ export type Finding = {
   readonly severity: Severity;
   /** The names of the nodes concerned; empty for the cluster as a whole. */
   readonly nodes: readonly string[];
+  /** The Raft groups concerned, if the cluster has several. */
+  readonly groups?: readonly string[];
   /** What is wrong. */
   readonly problem: string;
   /** What to do about it. */

@@ -1,4 +1,5 @@
 /** Formats quantities for people. */
+import type { GroupsOverview } from '../../api/index.ts';
 
 export function formatMs(ms: number | undefined): string {
   return ms === undefined ? '–' : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
@@ -25,4 +26,21 @@ export function countOf(count: number, noun: string): string {
 
 export function namesOf(members: readonly { readonly name: string }[]): string {
   return members.map(({ name }) => name).join(', ');
+}
+
+export function explainPlan({
+  database,
+  from,
+  to,
+  reason,
+}: GroupsOverview['plan'][number]): string {
+  const reasons: Readonly<Record<string, string>> = {
+    drain: 'is being removed',
+    region: "has a node outside the database's region",
+    disk: 'is short of disk space',
+    writes: 'takes more writes',
+    size: 'holds more data',
+  };
+  const why = reasons[reason];
+  return `move ${database} from ${from} to ${to}${why === undefined ? '' : `, because ${from} ${why}`}`;
 }

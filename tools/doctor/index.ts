@@ -1,7 +1,8 @@
 /**
  * Judges a cluster by what its nodes report, for `kvorum status`, `kvorum doctor` and the console.
  *
- *   cluster-view   asks every node for its status, and combines the responses; all else is pure
+ *   cluster-view   asks every node for its status, and combines the responses
+ *   group-views    does that for each Raft group; all else is pure
  *   health         the state and lag of each member, and the health of the whole
  *   regions        the members by region and zone, their round trips, and whose loss is survived
  *   distances      what those round trips mean for writes and the election timeout
@@ -10,6 +11,8 @@
  */
 export { explainMissingLeader, isCutOff, isVoter, viewCluster } from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
+export { checkGroups } from './checks/groups.ts';
+export { diagnoseGroups } from './diagnose-groups.ts';
 export { diagnose } from './diagnose.ts';
 export {
   describeRoundTrip,
@@ -19,7 +22,9 @@ export {
 } from './distances.ts';
 export type { WriteCost } from './distances.ts';
 export type { Diagnosis, Finding } from './finding.ts';
-export { formatMs } from './format.ts';
+export { countOf, explainPlan, formatMs } from './format.ts';
+export { viewGroups } from './group-views.ts';
+export type { GroupView } from './group-views.ts';
 export {
   backupOf,
   describeHealth,

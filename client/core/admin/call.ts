@@ -37,6 +37,8 @@ export async function call<Request, Response>(
     .catch((error: unknown) => {
       if (unknown === undefined) throw error;
       if (error instanceof KvorumCallError && error.code === doneCode) return new Uint8Array();
+      // Its outcome is unknown too, and it names the groups to wait for.
+      if (error instanceof KvorumCallError && error.code === 'GROUP_UNAVAILABLE') throw error;
       // A later refusal does not disprove an earlier attempt.
       throw unknown;
     });

@@ -36,6 +36,7 @@ export class ClusterClient extends KvorumClient {
   readonly #deps: Required<Deps>;
   /** For the status of members that are not among the endpoints. Never pruned, because a cluster has few addresses. */
   readonly #others = new Map<string, KvorumClient>();
+  readonly #narrowed: ClusterClient[] = [];
   #headStart: Promise<void> | undefined;
 
   constructor(options: KvorumClientOptions, { clock, pin }: Deps) {
@@ -97,6 +98,13 @@ export class ClusterClient extends KvorumClient {
     return await other.status(endpoint, options);
   }
 
+  /** Returns a client of the same cluster at other endpoints, such as those of one group. It closes with this one. */
+  at(endpoints: readonly string[]): ClusterClient {
+    const client = new ClusterClient({ ...this.#options, endpoints }, this.#deps);
+    this.#narrowed.push(client);
+    return client;
+  }
+
   /** Yields a full backup from the node at `endpoint`, without failover. */
   streamBackup(endpoint: string, request: BackupRequest): AsyncIterable<Uint8Array> {
     const channel = new Channel(endpoint, this.#options, this.#deps);
@@ -106,6 +114,6 @@ export class ClusterClient extends KvorumClient {
   override close(): void {
     super.close();
     this.admin.close();
-    for (const client of this.#others.values()) client.close();
+    for (const client of [...this.#others.values(), ...this.#narrowed]) client.close();
   }
 }

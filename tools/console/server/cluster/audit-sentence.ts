@@ -33,6 +33,11 @@ const phrases: Readonly<Record<string, string>> = {
   'node.rebuild': 'begin began to rebuild a state that diverged[ at entry $index]',
   'database.create': 'create created the database[ $name]',
   'database.drop': 'drop dropped the database[ $name]',
+  'database.move': 'begin began to move the database[ $name][ to group $group]',
+  'group.add': 'add added the group[ $name][ at $peerAddresses]',
+  'group.remove': 'ask asked to[?cancel no longer] remove the group[ $name]',
+  'group.reconnect': 'reconnect reconnected the groups',
+  'balancer.set': 'switch switched the balancer[?on on]',
   'database.quota': 'change changed the limits of the database[ $name]',
   'database.replace':
     'replace replaced the database[ $name][ with $copyName][, keeping its data as $keptName]',

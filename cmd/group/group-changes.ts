@@ -1,0 +1,123 @@
+/** Actions of the `group` commands that change something. */
+import type { GroupsOverview } from '../../api/index.ts';
+import { countOf } from '../../tools/doctor/index.ts';
+import { requireConfirmation } from '../common/confirm.ts';
+import type { Context } from '../common/context.ts';
+import { CommandError } from '../common/errors.ts';
+import { exitCodes, type ExitCode } from '../exit-codes.ts';
+import { describeMove } from './group-list.ts';
+import { requireGroup } from './group-option.ts';
+import { withProgress, type MoveOptions, type Progress } from './moves.ts';
+
+export type GroupAddress = { readonly name: string; readonly peerAddresses: readonly string[] };
+export type RemoveOptions = MoveOptions & { readonly cancel?: boolean };
+
+export async function addGroup(
+  { client, output, onSending }: Context,
+  group: GroupAddress,
+): Promise<ExitCode> {
+  onSending('groups');
+  await client.groups.add(group);
+  await output.printResult(`added group ${group.name}`, { ok: true, name: group.name });
+  return exitCodes.done;
+}
+
+export async function reconnectGroups(
+  { client, output, onSending }: Context,
+  groups: readonly GroupAddress[],
+): Promise<ExitCode> {
+  onSending('groups');
+  await client.groups.reconnect(groups);
+  await output.printResult('the groups are connected', { ok: true });
+  return exitCodes.done;
+}
+
+export async function switchBalancer(
+  { client, output, onSending }: Context,
+  balancerOn: boolean,
+): Promise<ExitCode> {
+  onSending('groups');
+  await client.groups.setBalancer(balancerOn);
+  await output.printResult(`the balancer is ${balancerOn ? 'on' : 'off'}`, {
+    ok: true,
+    balancerOn,
+  });
+  return exitCodes.done;
+}
+
+export async function removeGroup(
+  context: Context,
+  name: string,
+  options: RemoveOptions,
+): Promise<ExitCode> {
+  const { client, output, io, onSending } = context;
+  const { force = false, cancel = false } = options;
+  const report = async (text: string, state: string): Promise<ExitCode> => {
+    await output.printResult(text, { ok: true, name, state });
+    return exitCodes.done;
+  };
+  if (options.dryRun === true) {
+    const preview = previewRemoval(await client.groups.list(), name, options);
+    await output.printResult(`would ${preview}`, { dryRun: true, preview });
+    return exitCodes.done;
+  }
+  if (force && options.yes !== true) {
+    const preview = previewRemoval(await client.groups.list(), name, options);
+    await requireConfirmation(io, { preview, effect: `gives up the data in group ${name}` });
+  }
+  onSending('groups');
+  await client.groups.remove(name, { force, cancel });
+  if (cancel) return await report(`group ${name} stays`, 'active');
+  if (force)
+    return await report(
+      `removed group ${name}; kvorum doctor lists the databases that have no group now`,
+      'removed',
+    );
+  if (!options.wait)
+    return await report(`removing group ${name}; see kvorum group list`, 'draining');
+  const isRemoved = await withProgress(context, {
+    subject: `the removal of group ${name}`,
+    cancel: `kvorum group remove ${name} --cancel`,
+    describe: (overview) => describeDrain(overview, name),
+    wait: (wait) => client.groups.awaitRemoval(name, wait),
+  });
+  if (isRemoved) return await report(`removed group ${name}; its nodes can be stopped`, 'removed');
+  throw new CommandError(`the removal of group ${name} was cancelled`, {
+    exitCode: exitCodes.otherError,
+    code: 'GROUP_CONFLICT',
+  });
+}
+
+function previewRemoval(
+  { groups }: GroupsOverview,
+  name: string,
+  { force, cancel }: RemoveOptions,
+): string {
+  requireGroup(groups, name);
+  if (groups[0]?.name === name)
+    throw new CommandError(`${name} holds the directory, and cannot be removed`, {
+      exitCode: exitCodes.otherError,
+      code: 'GROUP_CONFLICT',
+    });
+  if (cancel === true) return `stop removing group ${name}`;
+  const databases = countOf(
+    groups.find((group) => group.name === name)?.databases ?? 0,
+    'database',
+  );
+  return force === true
+    ? `permanently remove group ${name}, and give up the data of its ${databases}`
+    : `move ${databases} off group ${name}, and remove it`;
+}
+
+function describeDrain({ groups, moves }: GroupsOverview, name: string): Progress {
+  const { databases = 0, copies = 0, problem } = groups.find((group) => group.name === name) ?? {};
+  const move = moves.find(({ from }) => from === name);
+  const left =
+    databases === 0 && copies > 0
+      ? `keeps old copies of ${countOf(copies, 'database')} until they are no longer needed`
+      : `has ${countOf(databases, 'database')} left`;
+  return {
+    text: `${name} ${left}${move ? `; ${describeMove(move)}` : ''}`,
+    problem: move?.problem || problem,
+  };
+}

@@ -1,0 +1,115 @@
+/** The `group list` command. */
+import type { GroupsOverview } from '../../api/index.ts';
+import { formatBytes } from '../../base/format.ts';
+import { KvorumCallError } from '../../client/core/index.ts';
+import { explainPlan } from '../../tools/doctor/index.ts';
+import type { Context } from '../common/context.ts';
+import { formatTable } from '../common/output.ts';
+import { exitCodes, type ExitCode } from '../exit-codes.ts';
+
+type Group = GroupsOverview['groups'][number];
+
+export async function listGroups({ client, output, options }: Context): Promise<ExitCode> {
+  const overview = await client.groups.list();
+  const { groups, moves } = overview;
+  const hasRegions = groups.some(({ region }) => region !== 'default');
+  const header = [
+    'GROUP',
+    ...(hasRegions ? ['REGION'] : []),
+    'STATE',
+    'LEADER',
+    'DATABASES',
+    'SIZE',
+    'WRITES/S',
+    'NODES',
+  ];
+  const rows = groups.map((group) => [
+    group.name,
+    ...(hasRegions ? [group.region || 'several'] : []),
+    ...toCells(group),
+  ]);
+  const lines =
+    options.format === 'raw'
+      ? groups.map(({ name }) => name)
+      : [formatTable(header, rows, options), ...describeActivity(overview)];
+  await output.printResult(lines.join('\n'), {
+    ...overview,
+    groups: groups.map(groupToJson),
+    moves: moves.map(moveToJson),
+  });
+  return exitCodes.done;
+}
+
+/** For commands that have more to show than this. */
+export async function findOverview(client: Context['client']): Promise<GroupsOverview | undefined> {
+  return await client.groups.list().catch((error: unknown) => {
+    if (error instanceof KvorumCallError) return undefined;
+    throw error;
+  });
+}
+
+export function describeMove({
+  database,
+  from,
+  to,
+  phase,
+  entries,
+  totalEntries,
+}: GroupsOverview['moves'][number]): string {
+  // The total is an earlier measurement.
+  const total = totalEntries >= entries ? ` of ${totalEntries}` : '';
+  return `moving ${database} from ${from} to ${to}: ${phase}${entries > 0 ? `, ${entries}${total} entries` : ''}`;
+}
+
+export function moveToJson(move: GroupsOverview['moves'][number]): object {
+  return { ...move, totalEntries: move.totalEntries || null, problem: move.problem || null };
+}
+
+function toCells({
+  state,
+  problem,
+  leader,
+  databases,
+  bytes,
+  writesPerSecond,
+  nodes,
+}: Group): readonly string[] {
+  const names = nodes.map(({ name }) => name).join(',');
+  return problem === ''
+    ? [state, leader, String(databases), formatBytes(bytes), String(writesPerSecond), names]
+    : [state === 'active' ? 'unavailable' : state, '–', String(databases), '–', '–', names];
+}
+
+function describeActivity(overview: GroupsOverview): readonly string[] {
+  const { groups, moves, plan, balancerOn, detached, ownGroup, ownerless, misplaced } = overview;
+  if (detached)
+    return [
+      `group ${ownGroup} was restored or recovered, and calls no other until kvorum group reconnect`,
+    ];
+  return [
+    ...groups.flatMap(({ name, problem }) =>
+      problem === ''
+        ? []
+        : [problem.startsWith(`group ${name} `) ? problem : `group ${name}: ${problem}`],
+    ),
+    ...moves.map((move) => describeMove(move) + (move.problem && `; delayed: ${move.problem}`)),
+    ...(ownerless.length > 0
+      ? [`without a group: ${ownerless.join(', ')}; see kvorum doctor`]
+      : []),
+    ...(misplaced.length > 0
+      ? [`outside their region: ${misplaced.join(', ')}; see kvorum doctor`]
+      : []),
+    `the balancer is ${balancerOn ? 'on' : 'off'}${plan.length === 0 ? ', and plans no move' : ''}`,
+    ...plan.map((move) => `planned: ${explainPlan(move)}`),
+  ];
+}
+
+/** What is unknown is null. */
+function groupToJson(group: Group): object {
+  const unknown = { leader: null, writesPerSecond: null, bytes: null, copies: null };
+  return {
+    ...group,
+    region: group.region || null,
+    ...(group.problem === '' ? { problem: null } : unknown),
+  };
+}

@@ -1,0 +1,159 @@
+/** What is wrong between Raft groups. The other checks look inside one. */
+import type { GroupsOverview } from '../../../api/index.ts';
+import type { Finding } from '../finding.ts';
+import type { GroupView } from '../group-views.ts';
+
+const namedMax = 10;
+
+/** `overview` is what one node has heard from the groups' leaders, if it was asked. */
+export function checkGroups(
+  groups: readonly GroupView[],
+  overview: GroupsOverview | undefined,
+): readonly Finding[] {
+  return [
+    ...groups.flatMap((group) => [...checkContact(group, overview), ...checkState(group)]),
+    // A detached group hears from no other.
+    ...(overview?.detached === false ? [...checkMoves(overview), ...checkDatabases(overview)] : []),
+  ];
+}
+
+function checkContact(
+  { name, nodes, view, state }: GroupView,
+  overview: GroupsOverview | undefined,
+): readonly Finding[] {
+  const reported = overview?.groups.find((group) => group.name === name)?.problem;
+  const about = {
+    groups: [name],
+    nodes: nodes.map((node) => node.name),
+    runbook: 'a-group-is-down',
+  };
+  if (view.members.length > 0) {
+    if (!reported || view.leader === undefined || (state !== 'active' && state !== 'draining'))
+      return [];
+    return [
+      {
+        ...about,
+        code: 'GROUP_CUT_OFF',
+        severity: 'warning',
+        problem: `group ${name} has a leader, but group ${overview?.ownGroup} reports: ${reported}`,
+        remedy:
+          "Requests are not passed to it. Check that the groups reach each other's peer ports.",
+        command: 'kvorum group list',
+      },
+    ];
+  }
+  const addresses = nodes.map(({ grpcAddress }) => grpcAddress).join(', ');
+  const reason =
+    (view.refusal ?? view.connectionError)?.message ??
+    view.foreign?.[0] ??
+    `no node responds at ${addresses}`;
+  if (reported === '') {
+    return [
+      {
+        ...about,
+        code: 'GROUP_UNREACHABLE',
+        severity: 'warning',
+        problem: `group ${name} has a leader, but cannot be examined from here: ${reason}`,
+        remedy: 'Give addresses that reach its nodes:',
+        command: 'kvorum doctor --endpoint NODE_ADDRESS',
+      },
+    ];
+  }
+  return [
+    {
+      ...about,
+      code: 'GROUP_DOWN',
+      severity: 'critical',
+      problem: `group ${name} is unavailable, and so are its databases: ${reason}`,
+      remedy: view.foreign
+        ? 'If it was restored or recovered, run this on the first group:'
+        : 'Start its nodes. If their data is gone for good, restore the group, or remove it by force.',
+      command: view.foreign ? 'kvorum group reconnect' : null,
+    },
+  ];
+}
+
+function checkState({ name, state }: GroupView): readonly Finding[] {
+  const about = { groups: [name], nodes: [], runbook: 'a-group-is-not-connected' };
+  switch (state) {
+    case 'joining':
+      return [
+        {
+          ...about,
+          code: 'GROUP_JOINING',
+          severity: 'warning',
+          problem: `group ${name} is still joining, and takes no databases`,
+          remedy:
+            "It and the first group each need a leader, and must reach each other's peer ports. Its leader logs the obstacle.",
+          command: null,
+        },
+      ];
+    case 'detached':
+      return [
+        {
+          ...about,
+          code: 'GROUP_DETACHED',
+          severity: 'critical',
+          problem: `group ${name} was restored or recovered, and serves only its own databases`,
+          remedy: 'When all groups run, run this on the first group:',
+          command: 'kvorum group reconnect',
+        },
+      ];
+    case 'removed':
+      return [
+        {
+          ...about,
+          code: 'GROUP_REMOVED',
+          severity: 'warning',
+          problem: `group ${name} was removed, but still runs`,
+          remedy: 'Point its clients at another group, and stop its nodes.',
+          command: null,
+        },
+      ];
+    default:
+      return [];
+  }
+}
+
+function checkMoves({ moves }: GroupsOverview): readonly Finding[] {
+  return moves
+    .filter(({ problem }) => problem !== '')
+    .map(({ database, from, to, problem }) => ({
+      code: 'MOVE_DELAYED',
+      severity: 'warning',
+      groups: [from, to],
+      nodes: [],
+      problem: `the move of ${database} from ${from} to ${to} is delayed: ${problem}`,
+      remedy: 'It goes on by itself when that has passed. To cancel it:',
+      command: `kvorum db move ${database} --to ${from}`,
+      runbook: 'a-move-is-stuck',
+    }));
+}
+
+function checkDatabases({ ownerless, misplaced }: GroupsOverview): readonly Finding[] {
+  const lost: Finding = {
+    code: 'DATABASE_OWNERLESS',
+    severity: 'critical',
+    nodes: [],
+    problem: `no group owns these databases, so they are unavailable: ${listSome(ownerless)}`,
+    remedy:
+      'Drop each, or give it to a group, where it starts from an old copy or empty, and then restore it:',
+    command: 'kvorum db move DATABASE --to GROUP --force',
+    runbook: 'a-database-has-no-group',
+  };
+  const abroad: Finding = {
+    code: 'DATABASE_MISPLACED',
+    severity: 'warning',
+    nodes: [],
+    problem: `these databases are in a group with a node outside their region: ${listSome(misplaced)}`,
+    remedy: 'Remove that node, or move each to a group that is wholly in its region:',
+    command: 'kvorum db move DATABASE --to GROUP',
+    runbook: 'a-database-is-outside-its-region',
+  };
+  return [...(ownerless.length > 0 ? [lost] : []), ...(misplaced.length > 0 ? [abroad] : [])];
+}
+
+function listSome(names: readonly string[]): string {
+  const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : '';
+  return names.slice(0, namedMax).join(', ') + more;
+}
