@@ -24,6 +24,11 @@ const reasons: Readonly<Record<UnreadyCause, string>> = {
   'catching up': 'this node has not caught up with the leader',
 };
 
+const joiningGroup = {
+  cause: 'catching up',
+  reason: "this node's group has not joined its cluster yet",
+} as const;
+
 export type HealthDeps = DiskWatchDeps & {
   readonly node: Pick<
     RaftNode<unknown>,
@@ -34,6 +39,8 @@ export type HealthDeps = DiskWatchDeps & {
   /** The node started with applied state. */
   readonly hasState: boolean;
   readonly lacksState: () => boolean;
+  /** The node's group has yet to join its cluster, so it lacks the databases and tokens. */
+  readonly isJoiningGroup?: () => boolean;
   readonly isRemoved: () => boolean;
   readonly logger: Logger;
   /** `unready` or `servesEventual` may have changed. */
@@ -78,7 +85,8 @@ export class HealthMonitor {
   /** Why the node was not ready at the last check, unless it only lacks a leader. Cheap enough for every read. */
   get readObstacle(): string | undefined {
     const unready = this.#reported?.unready;
-    return unready?.cause === 'no leader' ? undefined : unready?.reason;
+    // A group reads its own state in order to join.
+    return unready?.cause === 'no leader' || unready === joiningGroup ? undefined : unready?.reason;
   }
 
   sample(core: CoreStatus = this.#deps.node.status()): NodeHealth {
@@ -90,15 +98,17 @@ export class HealthMonitor {
     const lagMs = this.#measureLag(core, limits, now);
     const isBlocked = this.#isCommitBlocked(core, limits, now);
     const final = this.#findFinalCause();
-    const cause = final ?? this.#findPassingCause(core, disk, isBlocked);
-    const unready = cause && { cause, reason: reasons[cause] };
+    const own = final ?? this.#findPassingCause(core, disk, isBlocked);
+    const joining = this.#deps.isJoiningGroup?.() === true ? joiningGroup : undefined;
+    const unready = own === undefined ? joining : { cause: own, reason: reasons[own] };
+    const cause = unready?.cause;
     // A node cannot start on a hung disk, so a restart must not take away reads that only this node may be serving.
     const isLeftBehind = this.#isBehind && core.role !== 'leader' && core.leader !== undefined;
     const isLive = !(isLeftBehind && disk.stalledMs > limits.hungMs);
     // Until it has caught up once, a node accepts tokens only if it has a state and finds no leader.
     const acceptsTokens = lagMs !== undefined || (this.#deps.hasState && core.leader === undefined);
     const servesEventual =
-      final === undefined && isLive && acceptsTokens && !this.#deps.lacksState();
+      (final ?? joining) === undefined && isLive && acceptsTokens && !this.#deps.lacksState();
     this.#hasChanged ||=
       cause !== this.#reported?.unready?.cause || servesEventual !== this.#reported?.servesEventual;
     return {

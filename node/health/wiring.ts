@@ -5,7 +5,7 @@ import type { HealthDeps } from './monitor.ts';
 import { ProbeFile } from './probe-file.ts';
 
 export function startHealth(
-  { admission, isEmbedded }: NodeSettings,
+  { admission, isEmbedded, joinsAsGroup }: NodeSettings,
   ports: NodePorts,
   parts: CoreParts & Pick<HealthDeps, 'hasState' | 'isRemoved'>,
 ): HealthMonitor {
@@ -15,6 +15,11 @@ export function startHealth(
     nodeId: dataDir.identity.nodeId,
     isReplica: admission.kind === 'replica',
     lacksState: () => parts.gateway.lacksState,
+    isJoiningGroup: () => {
+      const { identity, groups } = parts.stores.stateMachine.catalog.directory;
+      if (identity === undefined) return joinsAsGroup !== undefined;
+      return !identity.isDetached && groups.get(identity.number)?.isJoining === true;
+    },
     probe: new ProbeFile(dataDir.directory, dataDir.plainDisk),
     space: () => ({ isLow: parts.diskRoom().isLow, isWaiting: dataDir.room.isWaiting }),
     clock,

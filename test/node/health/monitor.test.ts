@@ -17,6 +17,7 @@ function watch(cluster: NodeCluster, number: number, isReplica: boolean) {
     isWaiting: false,
     lacksState: false,
     isRemoved: false,
+    isJoiningGroup: false,
     probes: 0,
   };
   const sync = async () => {
@@ -50,6 +51,7 @@ function watch(cluster: NodeCluster, number: number, isReplica: boolean) {
     isReplica,
     hasState: true,
     lacksState: () => world.lacksState,
+    isJoiningGroup: () => world.isJoiningGroup,
     isRemoved: () => world.isRemoved,
     clock,
     logger: silentLogger,
@@ -245,4 +247,15 @@ test('a node that is stopping, lacks its state or was removed serves no reads', 
   other.world.isRemoved = true;
   expect(all.map(({ cause }) => cause())).toEqual(['stopping', 'catching up', 'removed']);
   expect(all.filter(({ health }) => health().servesEventual)).toEqual([]);
+});
+
+test('a node is unready until its group has joined, but may read in order to join', async () => {
+  const { clock, leader } = await start();
+  leader.world.isJoiningGroup = true;
+  await clock.advance(500);
+  expect(leader.health().unready?.reason).toContain('has not joined');
+  expect(leader.health().servesEventual).toBe(false);
+  expect(leader.monitor.readObstacle).toBeUndefined();
+  leader.world.isJoiningGroup = false;
+  expect(leader.cause()).toBe('ready');
 });
