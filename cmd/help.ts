@@ -14,10 +14,14 @@ With --regions, the leader is preferred in the order given, every region gets re
 1, 2, … cut a region off. The links between regions are delayed like real ones for us, us-west, eu, asia, au, sa and
 names such as eu-north-1; any other region is 100 ms away. Clients, and nodes that you start yourself, have no delay.
 
+With --groups, the databases are spread over g1, g2, …, and a larger number at a later start adds groups. With --regions
+too, g1 spans all regions, g2 lies in the second, g3 in the third, and so on in a circle.
+
 If the cluster requires an admin token, pass it with --token-file.
 
 Examples:
   kvorum up
+  kvorum up --groups 3
   kvorum up --regions us,eu,asia --dir /tmp/world
   kvorum up --nodes 5 --dir /tmp/five --base-port 14512
   kvorum up --no-console

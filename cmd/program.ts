@@ -210,6 +210,10 @@ class ProgramRun {
         `number of nodes (default: as in the existing data, or ${defaultNodeCount}; 5 for 3 to 5 regions)`,
       )
       .option(
+        '--groups <count>',
+        'number of Raft groups, each of --nodes nodes (default: as in the existing data, or 1)',
+      )
+      .option(
         '--regions <names...>',
         'spread the nodes over regions, such as us,eu,asia, with delays between them',
       )
@@ -241,6 +245,7 @@ class ProgramRun {
           token: options['token'],
           callerToken: callerFile === '' ? undefined : await findClientToken(callerFile, io),
           nodes: options['nodes'],
+          groups: options['groups'],
           basePort: options['basePort'],
           regions: command.opts<{ readonly regions?: readonly string[] }>().regions?.join(','),
           corsOrigins: command

@@ -6,7 +6,7 @@ import type { CommandIo } from '../common/command-io.ts';
 import { requireTextOutput } from '../common/global-options.ts';
 import type { RawGlobalOptions } from '../common/global-options.ts';
 import { parseInteger } from '../input/number.ts';
-import { valuesOf } from '../input/parsed.ts';
+import { valueOf, valuesOf } from '../input/parsed.ts';
 import { expandHome } from '../input/path.ts';
 import type * as Setup from './setup.ts';
 
@@ -16,6 +16,8 @@ type RawOptions = RawGlobalOptions & {
   readonly dir: string;
   readonly san?: readonly string[];
   readonly days?: string;
+  readonly groups?: string;
+  readonly group?: string;
 };
 
 /** Within the longest validity that Apple systems accept from a private CA, including the day of backdating. */
@@ -29,7 +31,8 @@ It does not contact the hosts or overwrite secrets. Nodes are named n1, n2, ... 
 Examples:
   kvorum init node1.example node2.example node3.example --san kv.example
   kvorum init a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --dir production
-  kvorum init --add node4.example`;
+  kvorum init --add node4.example
+  kvorum init --add --group g2 node5.example node6.example node7.example`;
 
 const certHelp = `
 These commands update the directory that kvorum init wrote; copy the results to the nodes yourself.
@@ -52,6 +55,11 @@ export function setupCommands(deps: Deps): readonly Command[] {
       'names or IP addresses at which peers and clients reach the nodes: [NAME=]HOST',
     )
     .option('--add', 'add the hosts to the existing cluster in --dir')
+    .option(
+      '--groups <count>',
+      'split the hosts, in order, into this many Raft groups (default: 1)',
+    )
+    .option('--group <name>', 'with --add: the group that the hosts join, or form if it is new')
     .addHelpText('after', initHelp)
     .action(async (_: unknown, options: { readonly add?: true }, command: Command) => {
       await run(options.add === true ? 'addHosts' : 'initCluster', command, deps);
@@ -106,15 +114,19 @@ async function run(
 ): Promise<void> {
   const raw = command.optsWithGlobals<RawOptions>();
   requireTextOutput(command);
-  const { san, quiet } = raw;
+  const { san, group, quiet } = raw;
   const { dir, days } = valuesOf({
     dir: raw.dir.trim() === '' ? { problem: 'must not be empty' } : { value: expandHome(raw.dir) },
     days: parseInteger(raw.days ?? String(defaultDays), { min: 1, max: daysMax }),
   });
+  const groups =
+    raw.groups === undefined
+      ? undefined
+      : valueOf('--groups', parseInteger(raw.groups, { min: 1 }));
   const setup = await import('./setup.ts');
   const hosts = command.args;
   const nowMs = clock.wall();
-  const request = { dir, hosts, san, days, nowMs, input: io, randomBytes };
+  const request = { dir, hosts, san, groups, group, days, nowMs, input: io, randomBytes };
   const nextSteps = await setup[step](request);
   if (quiet !== true) await io.writeOut(nextSteps);
 }

@@ -3,9 +3,16 @@ import { isIP, isIPv6 } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { isWildcardHost } from '../input/address.ts';
 import { UsageError } from '../common/errors.ts';
+import { parseGroupName } from '../config/cluster-settings.ts';
+import { valueOf } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';
 
-export type NodeHost = { readonly name: string; readonly host: string };
+export type NodeHost = {
+  readonly name: string;
+  readonly host: string;
+  /** Absent in the first group. */
+  readonly group?: string;
+};
 
 const hostCharactersMax = 253;
 /** Keeps a certificate within one TLS record. */
@@ -49,6 +56,18 @@ export function parseNodeHosts(
   }
   if (problems.length > 0) throw new UsageError(problems.join('\n  '));
   return nodes.slice(existing.length);
+}
+
+export function inGroup(node: NodeHost, name: string): NodeHost {
+  const group = valueOf('--group', parseGroupName(name));
+  return group === 'g1' ? node : { ...node, group };
+}
+
+export function membersOf(
+  nodes: readonly NodeHost[],
+  group: string | undefined,
+): readonly NodeHost[] {
+  return nodes.filter((node) => node.group === group);
 }
 
 /** Parses the values of `--san`: hosts, or wildcards such as `*.kv.example.com`. Throws `UsageError`. */

@@ -18,7 +18,7 @@ import { UsageError } from '../common/errors.ts';
 import { readTextFile } from '../input/text.ts';
 import type { FileInput } from '../input/text.ts';
 import type { KeyPair } from './certificates.ts';
-import { parseExtraNames, parseNodeHosts } from './hosts.ts';
+import { inGroup, parseExtraNames, parseNodeHosts } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 
 /** The content of hosts.json, which `init --add` and `cert` read. */
@@ -143,7 +143,14 @@ export class SetupDirectory {
 }
 
 export function inventoryFiles({ nodes, extraNames }: Inventory): Files {
-  const content = { nodes: nodes.map(({ name, host }) => `${name}=${host}`), extraNames };
+  const further = nodes.flatMap(({ name, group }) =>
+    group === undefined ? [] : `${name}=${group}`,
+  );
+  const content = {
+    nodes: nodes.map(({ name, host }) => `${name}=${host}`),
+    extraNames,
+    ...(further.length > 0 && { groups: further }),
+  };
   return { [inventoryFile]: `${JSON.stringify(content, undefined, 2)}\n` };
 }
 
@@ -155,7 +162,15 @@ function parseInventory(text: string): Inventory {
     if (Array.isArray(items) && items.every((item) => typeof item === 'string')) return items;
     throw new Error(`"${field}" is not a list of strings`);
   };
-  return { nodes: parseNodeHosts(list('nodes')), extraNames: parseExtraNames(list('extraNames')) };
+  const groups = content instanceof Object && 'groups' in content ? list('groups') : [];
+  const nodes = parseNodeHosts(list('nodes')).map((node) => {
+    const prefix = `${node.name}=`;
+    return inGroup(
+      node,
+      groups.find((item) => item.startsWith(prefix))?.slice(prefix.length) ?? 'g1',
+    );
+  });
+  return { nodes, extraNames: parseExtraNames(list('extraNames')) };
 }
 
 function writeNew(path: string, text: string): void {

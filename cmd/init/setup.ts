@@ -8,7 +8,7 @@ import type { ValueInput } from '../kv/value-syntax.ts';
 import { initialMembersMax } from '../config/cluster-settings.ts';
 import { createCa, issueCertificate } from './certificates.ts';
 import type { KeyPair } from './certificates.ts';
-import { parseExtraNames, parseNodeHosts } from './hosts.ts';
+import { inGroup, membersOf, parseExtraNames, parseNodeHosts } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 import { inventoryFiles, SetupDirectory } from './setup-directory.ts';
 import type { Files } from './setup-directory.ts';
@@ -25,6 +25,10 @@ export type SetupRequest = {
   readonly hosts: readonly string[];
   /** The values of `--san`. Undefined keeps the current names. */
   readonly san: readonly string[] | undefined;
+  /** How many groups the hosts of a new cluster form. */
+  readonly groups?: number | undefined;
+  /** The group that added hosts join, or form if it is new. */
+  readonly group?: string | undefined;
   /** Validity of new certificates. */
   readonly days: number;
   readonly nowMs: number;
@@ -36,13 +40,15 @@ export type SetupRequest = {
 const sharedName = 'kvorum.internal';
 
 export async function initCluster(request: SetupRequest): Promise<string> {
-  const { dir, randomBytes } = request;
-  const nodes = parseNodeHosts(request.hosts);
-  if (nodes.length > initialMembersMax) {
-    throw new UsageError(
-      `${nodes.length} hosts were given, but a cluster has at most ${initialMembersMax} voters`,
-    );
-  }
+  const { dir, randomBytes, groups = 1 } = request;
+  if (request.group !== undefined)
+    throw new UsageError('--group requires --add; for a new cluster, use --groups');
+  const hosts = parseNodeHosts(request.hosts);
+  const size = hosts.length / groups;
+  if (!Number.isInteger(size))
+    throw new UsageError(`${hosts.length} hosts do not form ${groups} groups of equal size`);
+  requireVoterLimit(size, groups === 1 ? 'cluster' : 'group');
+  const nodes = hosts.map((node, at) => inGroup(node, `g${1 + Math.floor(at / size)}`));
   const extraNames = parseExtraNames(request.san ?? []);
   const ca = await createCa(request.nowMs);
   const secrets = {
@@ -65,9 +71,9 @@ export async function initCluster(request: SetupRequest): Promise<string> {
   const directory = new SetupDirectory(dir, request.input);
   // The inventory is written last, so that the other commands reject a half-written directory.
   directory.create('.', { ...files, ...inventoryFiles({ nodes, extraNames }) });
-  const tolerated = Math.floor((nodes.length - 1) / 2);
+  const tolerated = Math.floor((size - 1) / 2);
   return `Wrote ${dir} for ${listNodes(nodes)}.
-This cluster ${tolerated === 0 ? 'cannot survive the loss of a host; that requires three hosts' : `survives the loss of ${tolerated} of its ${nodes.length} hosts`}.
+${groups === 1 ? 'This cluster' : 'Each group'} ${tolerated === 0 ? 'cannot survive the loss of a host; that requires three hosts' : `survives the loss of ${tolerated} of its ${size} hosts`}.
 Keep the directory private, and back it up: it holds the cluster secret, the admin token and the CA's key.
 
 Install Kvorum on each host, then:
@@ -83,16 +89,28 @@ export async function addHosts(request: SetupRequest): Promise<string> {
   if (request.san !== undefined) {
     throw new UsageError('--san applies to all nodes; change it with kvorum cert renew --san');
   }
+  if (request.groups !== undefined)
+    throw new UsageError('--groups is for a new cluster; add one group with --add --group NAME');
   const directory = new SetupDirectory(dir, request.input);
-  const { nodes: members, retired, extraNames } = await readNodes(directory);
-  const added = parseNodeHosts(request.hosts, members, retired);
+  const { nodes: existing, retired, extraNames } = await readNodes(directory);
+  const first = membersOf(existing, undefined);
+  if (first.length === 0)
+    throw new UsageError(`${join(dir, 'nodes')} contains no node of g1; restore at least one`);
+  if (request.group === undefined && first.length < existing.length)
+    throw new UsageError('this cluster has several groups; name one, or a new one, with --group');
+  const added = parseNodeHosts(request.hosts, existing, retired).map((node) =>
+    inGroup(node, request.group ?? 'g1'),
+  );
+  const isNewGroup = membersOf(existing, added[0]?.group).length === 0;
+  if (isNewGroup) requireVoterLimit(added.length, 'group');
+  const members = isNewGroup ? [...existing, ...added] : existing;
   const ca = await directory.readCa(request.nowMs);
   const secrets = {
     'cluster-secret': await directory.read('cluster-secret'),
     'admin-token': await directory.read('admin-token'),
     'metrics-token': await directory.read('metrics-token'),
   };
-  const nodes = [...members];
+  const nodes = [...existing];
   for (const node of added) {
     const files = await nodeFiles(node, { ca, secrets, members, extraNames }, request);
     directory.create(join('nodes', node.name), files);
@@ -102,8 +120,10 @@ export async function addHosts(request: SetupRequest): Promise<string> {
       'env.sh': operatorEnvironment(resolve(dir), nodes),
     });
   }
-  return `Wrote ${join(dir, 'nodes')} for ${listNodes(added)}. A node joins the cluster when it first starts.
-If it replaces a dead node, first add "replace: NAME" to its kvorum.yaml.
+  const next = isNewGroup
+    ? 'They form a new group, which joins the cluster once all of them run.'
+    : 'A node joins the cluster when it first starts.\nIf it replaces a dead node, first add "replace: NAME" to its kvorum.yaml.';
+  return `Wrote ${join(dir, 'nodes')} for ${listNodes(added)}. ${next}
 
 Install Kvorum on each new host, then:
 
@@ -176,6 +196,13 @@ export async function dropOldCa(request: SetupRequest): Promise<string> {
   return `${join(request.dir, 'ca.pem')} holds only the current CA. Give it to every client once kvorum status reaches all nodes with it.\n`;
 }
 
+function requireVoterLimit(count: number, unit: 'cluster' | 'group'): void {
+  if (count <= initialMembersMax) return;
+  throw new UsageError(
+    `${count} hosts were given, but a ${unit} has at most ${initialMembersMax} voters`,
+  );
+}
+
 async function readNodes(directory: SetupDirectory): ReturnType<SetupDirectory['readInventory']> {
   const inventory = await directory.readInventory();
   if (inventory.nodes.length > 0) return inventory;
@@ -224,5 +251,7 @@ async function firstExpiry(directory: SetupDirectory, nodes: readonly NodeHost[]
 }
 
 function listNodes(nodes: readonly NodeHost[]): string {
-  return nodes.map(({ name, host }) => `${name} on ${host}`).join(', ');
+  return nodes
+    .map(({ name, host, group }) => `${name} on ${host}${group === undefined ? '' : ` (${group})`}`)
+    .join(', ');
 }

@@ -5,6 +5,7 @@ import { stringify } from 'yaml';
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports } from '../config/settings.ts';
 import { formatAddress } from '../input/address.ts';
+import { membersOf } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 
 /** Where a node's directory is installed on its host. */
@@ -15,12 +16,14 @@ const peerOf = ({ host }: NodeHost): string => formatAddress({ host, port: ports
 export function nodeConfig(
   node: NodeHost,
   cluster: {
-    /** The initial members, this node included; or, for an added node, the members to join. */
+    /** Of all groups. A node that is among them bootstraps its group, and any other joins it. */
     readonly members: readonly NodeHost[];
     readonly extraNames: readonly string[];
   },
 ): string {
-  const { members, extraNames } = cluster;
+  const { extraNames } = cluster;
+  const { group } = node;
+  const members = membersOf(cluster.members, group);
   // `::` accepts IPv4 too, but cannot be bound where IPv6 is turned off.
   const usesIPv6 = [node.host, ...extraNames].some((host) => isIPv6(host));
   const listen = (port: number): string =>
@@ -35,6 +38,10 @@ export function nodeConfig(
     ...(members.some(({ name }) => name === node.name)
       ? { 'initial-cluster': new Map(members.map((member) => [member.name, peerOf(member)])) }
       : { join: members.map(peerOf) }),
+    ...(group !== undefined && {
+      group,
+      'first-group': membersOf(cluster.members, undefined).map(peerOf),
+    }),
     'auto-heal': true,
     'cluster-secret-file': `${configDirectory}/cluster-secret`,
     'admin-token-file': `${configDirectory}/admin-token`,

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { reasonOf } from '../../base/errors.ts';
-import { placeInRegions, planJoiningNode, planNodes } from '../../tools/launcher/index.ts';
+import { planGroups } from '../../tools/launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../tools/launcher/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { valueOf } from '../input/parsed.ts';
@@ -33,19 +33,21 @@ export class ClusterDirectory {
   }
 
   planNodes(shape: ClusterShape, flags: readonly string[]): readonly NodePlan[] {
-    const plans = this.#planMembers(shape, flags);
-    return shape.regions === undefined ? plans : placeInRegions(plans, shape.regions);
+    return planGroups(shape, this.#path, flags).flatMap(joinSeed);
   }
 
-  /** A first node that was restored or recovered (node/seed.ts) founds the cluster alone, so the others join it. */
-  #planMembers(shape: ClusterShape, flags: readonly string[]): readonly NodePlan[] {
-    const plans = planNodes(shape, this.#path, flags);
-    const [first, ...others] = plans;
-    if (first === undefined || !existsSync(join(first.directory, 'state', 'SEED'))) return plans;
-    const joining = others.map(({ name, ports }) =>
-      planJoiningNode({ name, ports, members: [first] }, this.#path, flags),
+  /** A group that is left out may own databases, so its data must be gone first. */
+  requireAllGroups(shape: ClusterShape, recorded: ClusterShape): void {
+    const omitted = planGroups(recorded, this.#path)
+      .slice(shape.groups ?? 1)
+      .flat();
+    const kept = omitted.filter(({ directory }) => existsSync(directory));
+    if (kept.length === 0) return;
+    const names = [...new Set(kept.map(({ group }) => group))].join(', ');
+    throw new UsageError(
+      `--groups: the data are those of ${recorded.groups} groups; leave out --groups, or first run kvorum group remove ` +
+        `for ${names} and then delete ${kept.map(({ directory }) => directory).join(' ')}`,
     );
-    return [first, ...joining];
   }
 
   /** Returns the reasons why a cluster cannot start here now. */
@@ -112,6 +114,15 @@ export class ClusterDirectory {
     writeFileSync(`${path}.new`, text);
     renameSync(`${path}.new`, path);
   }
+}
+
+/** A first node that was restored or recovered (node/seed.ts) founds its group alone, so the others join it. */
+function joinSeed(plans: readonly NodePlan[]): readonly NodePlan[] {
+  const [first, ...others] = plans;
+  if (first === undefined || !existsSync(join(first.directory, 'state', 'SEED'))) return plans;
+  const toJoin = (arg: string): string =>
+    arg.startsWith('--initial-cluster=') ? `--join=${first.peerAddress}` : arg;
+  return [first, ...others.map((plan) => ({ ...plan, args: plan.args.map(toJoin) }))];
 }
 
 /** Runs `make`, and reports its failure as one of `--dir`. */

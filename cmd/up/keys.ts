@@ -15,6 +15,7 @@ const successorPollMs = 50;
 
 export type KeyDeps = {
   readonly controls: Controls;
+  /** The nodes of the group that the key acts on. */
   readonly plans: readonly NodePlan[];
   readonly clock: Clock;
   readonly view: () => Promise<ClusterView>;
@@ -85,14 +86,15 @@ async function toggleRegion(key: string, deps: KeyDeps): Promise<void> {
 /** Returns the nodes that run and reach each other, if they are a majority. An isolated region may be one. */
 function findMajority({ controls, plans }: KeyDeps): readonly string[] | undefined {
   const { nodes, isolatedRegions = [] } = controls.state();
-  const able = nodes.filter((node) => node.process === 'running' && !node.isPartitioned);
+  const own = nodes.filter(({ name }) => plans.some((plan) => plan.name === name));
+  const able = own.filter((node) => node.process === 'running' && !node.isPartitioned);
   const sideOf = (name: string): string | undefined => {
     const { region } = plans.find((plan) => plan.name === name) ?? {};
     return isolatedRegions.find((isolated) => isolated === region);
   };
   return [undefined, ...isolatedRegions]
     .map((side) => able.map(({ name }) => name).filter((name) => sideOf(name) === side))
-    .find((names) => names.length > nodes.length / 2);
+    .find((names) => names.length > own.length / 2);
 }
 
 async function announceSuccessor(formerLeader: string, deps: KeyDeps): Promise<void> {

@@ -14,6 +14,8 @@ import type { ExitCode } from '../exit-codes.ts';
 import { explainDirectoryError } from './cluster-directory.ts';
 import type { ClusterDirectory } from './cluster-directory.ts';
 import { LocalControls } from './controls.ts';
+import { awaitGroups, describeGroups } from './groups.ts';
+import type { Group } from './groups.ts';
 import { onKey } from './keys.ts';
 import { Links } from './links.ts';
 import { LoadDisplay } from './load-display.ts';
@@ -68,7 +70,11 @@ export type RunDeps = {
 
 export class LocalCluster {
   readonly #options: RunOptions;
-  readonly #plans: readonly NodePlan[];
+  readonly #groups: readonly Group[];
+  /** The nodes of the first group. */
+  readonly #plans: Group;
+  /** The group whose leader the keys hit. */
+  #chosen: Group;
   readonly #deps: RunDeps;
   readonly #links: Links;
   readonly #controls: LocalControls;
@@ -83,12 +89,16 @@ export class LocalCluster {
 
   constructor(options: RunOptions, plans: readonly NodePlan[], deps: RunDeps) {
     this.#options = options;
-    this.#plans = plans;
+    const names = [...new Set(plans.map(({ group }) => group))];
+    this.#groups = names.map((name) => plans.filter(({ group }) => group === name));
+    this.#plans = this.#groups[0] ?? [];
+    this.#chosen = this.#plans;
     this.#deps = deps;
     this.#links = new Links(plans, deps.spawner);
     this.#printer = new Printer(deps.io, options);
     this.#client = deps.openClient({
-      endpoints: this.#endpoints,
+      // A placement is set in the group that is called.
+      endpoints: this.#plans.map(({ grpcAddress }) => grpcAddress),
       timeoutMs: 1_000,
       token: options.callerToken,
     });
@@ -121,7 +131,11 @@ export class LocalCluster {
     this.#supervisor.start();
     this.#console = this.#openConsole();
     const { verbose } = this.#options;
-    const endLogs = followLogs(this.#plans, { ...this.#deps, printer: this.#printer, verbose });
+    const endLogs = followLogs(this.#groups.flat(), {
+      ...this.#deps,
+      printer: this.#printer,
+      verbose,
+    });
     let endKeys: (() => void) | undefined;
     try {
       const problem = await this.#waitUntilReady(startedAt);
@@ -161,7 +175,7 @@ export class LocalCluster {
     };
     const { clock } = this.#deps;
     while (!this.#isStopping) {
-      const able = [...this.#supervisor.states.values()].filter((state) => state !== 'failed');
+      const able = this.#plans.filter(({ name }) => this.#supervisor.states.get(name) !== 'failed');
       if (gaveUp !== undefined && able.length < this.#quorum) return gaveUp;
       const view = await this.#view(able.length);
       if (view?.refusal !== undefined) {
@@ -195,18 +209,26 @@ export class LocalCluster {
     const placed = hasRegions ? await this.#place() : first;
     if (hasRegions && this.#isStopping) return;
     const view = placed.leader === undefined ? first : placed;
+    const hasGroups = this.#groups.length > 1;
+    const mustEnd = (): boolean =>
+      this.#isStopping || [...this.#supervisor.states.values()].includes('failed');
+    const views = hasGroups
+      ? await awaitGroups(this.#groups, { view: this.#viewOf, clock, mustEnd })
+      : [view];
+    if (hasGroups && this.#isStopping) return;
     const consoleLine = await this.#announceConsole();
     this.#printer.print(
       welcome({
-        plans,
-        upCount: this.#countResponding(view),
+        plans: this.#groups.flat(),
+        upCount: views.reduce((count, each) => count + this.#countResponding(each), 0),
         leader: view.leader?.name ?? '',
         directory: this.#options.directory,
         // Output that is not a terminal may end up in a log, so it gets no secret.
         token: io.stdoutIsTerminal ? this.#options.token : undefined,
         tookMs: clock.monotonic() - startedAt,
         hasKeys: io.stdinIsTerminal,
-        hasLinks: plans.length > 1,
+        hasLinks: hasGroups || plans.length > 1,
+        groupLines: hasGroups ? describeGroups(this.#groups, views) : undefined,
         regionLines: hasRegions ? describeRegions(plans, view) : undefined,
         consoleLine,
       }),
@@ -229,12 +251,17 @@ export class LocalCluster {
     return await this.#viewNow();
   }
 
-  readonly #viewNow = async (): Promise<ClusterView> =>
-    await viewCluster(this.#client, this.#endpoints);
+  readonly #viewNow = async (): Promise<ClusterView> => await this.#viewOf(this.#plans);
+
+  readonly #viewOf = async (group: Group): Promise<ClusterView> =>
+    await viewCluster(
+      this.#client,
+      group.map(({ grpcAddress }) => grpcAddress),
+    );
 
   /** Nodes that were added by hand, such as read replicas, do not count. */
   #countResponding({ members }: ClusterView): number {
-    const own = members.filter(({ name }) => this.#plans.some((plan) => plan.name === name));
+    const own = members.filter(({ name }) => this.#supervisor.states.has(name));
     return own.filter(({ status }) => status !== undefined).length;
   }
 
@@ -277,11 +304,17 @@ export class LocalCluster {
 
   #onKey(key: string): void {
     if (quitKeys.includes(key)) return this.#interrupt();
+    if (key === 'g' && this.#groups.length > 1) {
+      this.#chosen = this.#groups[this.#groups.indexOf(this.#chosen) + 1] ?? this.#plans;
+      return this.#printer.print(`k, p, c and s now act on ${this.#chosen[0]?.group}`);
+    }
+    // Only the first group spans regions.
+    const plans = /\d/.test(key) ? this.#plans : this.#chosen;
     void onKey(key, {
       controls: this.#controls,
-      plans: this.#plans,
+      plans,
       clock: this.#deps.clock,
-      view: this.#viewNow,
+      view: async () => await this.#viewOf(plans),
       print: (text) => this.#printer.print(text),
       isStopping: () => this.#isStopping,
       refusal: this.#refusal,
@@ -310,7 +343,7 @@ export class LocalCluster {
   }
 
   get #endpoints(): readonly string[] {
-    return this.#plans.map(({ grpcAddress }) => grpcAddress);
+    return this.#groups.flat().map(({ grpcAddress }) => grpcAddress);
   }
 }
 

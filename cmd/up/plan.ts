@@ -1,7 +1,7 @@
 /** The shape of the cluster that `up` starts. Its directory records it, because the node count, the ports and the regions cannot change once there is data. */
 import { join } from 'node:path';
 import { type Placement } from '../../base/region.ts';
-import { portsOf } from '../../tools/launcher/index.ts';
+import { planGroups, portsOf } from '../../tools/launcher/index.ts';
 import type { ClusterShape } from '../../tools/launcher/index.ts';
 import { initialMembersMax, parseRegion } from '../config/cluster-settings.ts';
 import { parseInteger } from '../input/number.ts';
@@ -9,6 +9,7 @@ import { parseList } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';
 
 const portMax = 65_535;
+const groupRange = { min: 1, max: 9 };
 export const defaultNodeCount = 3;
 export const defaultBasePort = 4512;
 
@@ -16,6 +17,7 @@ export const defaultBasePort = 4512;
 export type ShapeFlags = {
   readonly nodes: string | undefined;
   readonly basePort: string | undefined;
+  readonly groups?: string | undefined;
   readonly regions?: string | undefined;
 };
 
@@ -42,10 +44,13 @@ export function decideShape(
   } else if (nodes < regions.length) {
     problems.push(`--nodes: ${regions.length} regions need at least ${regions.length} nodes`);
   }
-  const basePortMax = portMax - Math.max(...portsOf(0, initialMembersMax - 1));
+  const counted = parseInteger(requested.groups ?? String(recorded?.groups ?? 1), groupRange);
+  if ('problem' in counted) problems.push(`--groups: ${counted.problem}`);
+  const groups = 'value' in counted ? counted.value : 1;
+  const basePortMax = portMax - Math.max(...portsOf(0, groups * initialMembersMax - 1));
   if (!(basePort >= 1 && basePort <= basePortMax)) {
     problems.push(
-      `--base-port: "${requested.basePort}" is not a whole number from 1 to ${basePortMax}`,
+      `--base-port: "${requested.basePort ?? basePort}" is not a whole number from 1 to ${basePortMax}`,
     );
   } else if (recorded !== undefined && basePort !== recorded.basePort) {
     problems.push(
@@ -54,7 +59,14 @@ export function decideShape(
     );
   }
   if (problems.length > 0) return { problems };
-  return { shape: { nodes, basePort, ...(regions.length > 0 && { regions }) } };
+  return {
+    shape: {
+      nodes,
+      basePort,
+      ...(regions.length > 0 && { regions }),
+      ...(groups > 1 && { groups }),
+    },
+  };
 }
 
 /** An odd number. From three regions on, the cluster survives the loss of any of them. */
@@ -115,7 +127,9 @@ export function decidePlacement(
 export function decideConsolePort(flag: string | undefined, shape: ClusterShape): Parsed<number> {
   if (flag === undefined) return { value: portsOf(shape.basePort, 1)[0] - 1 };
   const parsed = parseInteger(flag, { max: portMax });
-  const ofNodes = Array.from({ length: shape.nodes }, (_, at) => portsOf(shape.basePort, at));
+  const ofNodes = planGroups(shape, '')
+    .flat()
+    .map(({ ports }) => ports);
   const isTaken = 'value' in parsed && ofNodes.flat().includes(parsed.value);
   return isTaken ? { problem: `${flag} is a port of a node` } : parsed;
 }
@@ -132,8 +146,8 @@ function decideNumber(text: string | undefined, fallback: number): number {
 }
 
 /** Encodes the content of cluster.json. */
-export function encodeShape({ nodes, basePort, regions }: ClusterShape): string {
-  return `${JSON.stringify({ version: 1, nodes, basePort, regions })}\n`;
+export function encodeShape({ nodes, basePort, regions, groups }: ClusterShape): string {
+  return `${JSON.stringify({ version: 1, nodes, basePort, regions, groups })}\n`;
 }
 
 /** Returns undefined if the text is malformed. */
@@ -146,12 +160,15 @@ export function decodeShape(text: string): ClusterShape | undefined {
   }
   if (typeof value !== 'object' || value === null) return undefined;
   const fields: Readonly<Record<string, unknown>> = Object.fromEntries(Object.entries(value));
-  const { version, nodes, basePort, regions } = fields;
+  const { version, nodes, basePort, regions, groups = 1 } = fields;
   if (version !== 1 || typeof nodes !== 'number' || typeof basePort !== 'number') return undefined;
   if (!Number.isInteger(nodes) || !Number.isInteger(basePort)) return undefined;
-  if (regions === undefined) return { nodes, basePort };
+  if (typeof groups !== 'number' || 'problem' in parseInteger(String(groups), groupRange))
+    return undefined;
+  const shape = { nodes, basePort, ...(groups > 1 && { groups }) };
+  if (regions === undefined) return shape;
   if (!Array.isArray(regions) || regions.some((name) => typeof name !== 'string')) return undefined;
   const parsed = parseRegions(regions.join(','));
   if ('problem' in parsed || parsed.value.length > nodes) return undefined;
-  return { nodes, basePort, regions: parsed.value };
+  return { ...shape, regions: parsed.value };
 }

@@ -28,6 +28,15 @@ const tryRegionCommands = [
   'npx kvorum cluster regions',
 ];
 
+function tryGroupCommands({ region }: NodePlan): readonly string[] {
+  return [
+    region === undefined
+      ? 'npx kvorum db move default --to g2'
+      : `npx kvorum db create shop --region ${region}`,
+    'npx kvorum group list',
+  ];
+}
+
 /** Formats the banner for a cluster that has a leader. */
 export function welcome(cluster: {
   readonly plans: readonly NodePlan[];
@@ -43,11 +52,17 @@ export function welcome(cluster: {
   readonly hasLinks: boolean;
   /** From `describeRegions`. */
   readonly regionLines?: readonly string[] | undefined;
+  /** From `describeGroups`. */
+  readonly groupLines?: readonly string[] | undefined;
   /** From `describeConsole`. */
   readonly consoleLine?: string | undefined;
 }): string {
   const { plans, upCount, leader, directory, token } = cluster;
-  const endpoints = plans.map(({ grpcAddress }) => grpcAddress).join(',');
+  const second = plans.find(({ group }) => group === 'g2');
+  const endpoints = plans
+    .filter(({ group = 'g1' }) => group === 'g1')
+    .map(({ grpcAddress }) => grpcAddress)
+    .join(',');
   const count = plans.length === 1 ? '1 node' : `${plans.length} nodes`;
   const headline = upCount === plans.length ? `✔ ${count} up` : `only ${upCount} of ${count} up`;
   const regions = regionsOf(plans);
@@ -57,16 +72,21 @@ export function welcome(cluster: {
   return [
     `${headline} in ${seconds} s   leader ${leader}   data in ${directory}`,
     ...(cluster.regionLines ?? [`  gRPC  ${endpoints}`]),
-    `  logs  ${plans.map(({ logPath }) => logPath).join(' ')}`,
+    ...(cluster.groupLines ?? []),
+    `  logs  ${second === undefined ? plans.map(({ logPath }) => logPath).join(' ') : `${directory}/n*/log`}`,
     `  try this in another terminal${tried?.region === undefined ? '' : `, as a program in ${tried.region}`}:`,
     `    export DENO_KV_DEFAULT_PATH=${tried?.httpUrl}`,
     `    export DENO_KV_ACCESS_TOKEN=${token ?? `$(cat ${quoteForShell(tokenPathIn(directory))})`}`,
     ...(endpoints === defaultEndpoints ? [] : [`    export KVORUM_ENDPOINT=${endpoints}`]),
     ...(regions.length === 0 ? tryCommands : tryRegionCommands).map((line) => `    ${line}`),
+    ...(second === undefined ? [] : tryGroupCommands(second)).map((line) => `    ${line}`),
     ...(cluster.consoleLine === undefined ? [] : [cluster.consoleLine]),
     cluster.hasKeys
       ? `  keys: ${keys.faults}  ${cluster.hasLinks ? '[c]ut leader off  ' : ''}${keys.others}`
       : '  stop it with SIGTERM or Ctrl-C',
+    ...(cluster.hasKeys && second !== undefined
+      ? ['        k, p, c and s act on g1; choose the next [g]roup']
+      : []),
     ...(cluster.hasKeys ? describeRegionKeys(regions) : []),
   ].join('\n');
 }

@@ -39,6 +39,7 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
   if ('problem' in recorded) throw new UsageError(recorded.problem);
   const decided = decideShape(options, recorded.shape);
   if ('problems' in decided) throw new UsageError(decided.problems.join('\n'));
+  if (recorded.shape !== undefined) directory.requireAllGroups(decided.shape, recorded.shape);
   const placement = valueOf('--no-read-leases', decidePlacement(options, decided.shape));
   if (options.chaos && decided.shape.nodes === 1) {
     throw new UsageError('--chaos: a cluster of one node has no links; use it with more nodes');

@@ -4,6 +4,7 @@
  * `redirects` and `routes` send a process's connections elsewhere, such as through a `link`, for delays and faults that need no root.
  * `regions` spreads a cluster over the world, and `region-links` delays it accordingly.
  */
+export { planGroups } from './groups.ts';
 export { Link, LinkState, noLinkFaults } from './link.ts';
 export type { LinkFaults } from './link.ts';
 export { planCluster, planJoiningNode, planNodes, portsOf } from './plan.ts';

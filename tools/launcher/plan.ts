@@ -9,6 +9,8 @@ export type ClusterShape = {
   readonly basePort: number;
   /** For `placeInRegions`. */
   readonly regions?: readonly string[];
+  /** For `planGroups`. Absent means one. */
+  readonly groups?: number;
 };
 
 type NodePorts = readonly [http: number, grpc: number, peer: number];
@@ -37,6 +39,8 @@ export type NodePlan = {
   /** Arguments of `kvorum`. */
   readonly args: readonly string[];
   readonly region?: string;
+  /** Absent in a cluster of one group. */
+  readonly group?: string;
   readonly launch?: NodeLaunch;
 };
 
@@ -61,8 +65,9 @@ export function planCluster(
   listeners: readonly Listeners[],
   directory: string,
   flags: readonly string[],
+  firstNumber = 1,
 ): readonly NodePlan[] {
-  const nodes = listeners.map((node, position) => ({ ...node, name: `n${position + 1}` }));
+  const nodes = listeners.map((node, at) => ({ ...node, name: `n${firstNumber + at}` }));
   const members = nodes.map(({ name, ports }) => `${name}=${loopback}:${ports[2]}`).join(',');
   return nodes.map((node) => planNode(node, directory, [`--initial-cluster=${members}`, ...flags]));
 }

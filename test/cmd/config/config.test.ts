@@ -368,3 +368,19 @@ describe('region and zone', () => {
     ]);
   });
 });
+
+test('a further group needs the addresses of the first, which ignores them', () => {
+  const first = { 'first-group': 'a,b:7' };
+  expect(valid({ group: 'eu', ...first }).joinsAsGroup).toEqual({
+    name: 'eu',
+    peerAddresses: ['a:4514', 'b:7'],
+  });
+  expect(valid({ group: 'g1' }).joinsAsGroup).toBeUndefined();
+  expect(valid({ group: 'g1', ...first }).joinsAsGroup).toBeUndefined();
+  expect(problems(first)).toEqual(['first-group: requires group']);
+  expect(problems({ group: 'g2' }).join()).toContain('requires first-group');
+  expect(problems({ group: '2', ...first }).join()).toContain('beginning with a letter');
+  expect(problems({ group: 'g2', 'first-group': '127.0.0.1' }).join()).toContain(
+    'is a member of g2',
+  );
+});

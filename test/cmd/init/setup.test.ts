@@ -251,3 +251,21 @@ test.each(['utf8', 'utf16le'] as const)(
     expect(await handshake('n1', 'a', ca)).toBe('trusted');
   },
 );
+
+test('groups share the secret and the CA, and each bootstraps or joins its own members', async () => {
+  expect((await kvorum('init', 'a,b,c', '--groups=2')).output).toContain('of equal size');
+  expect((await kvorum('init', 'a,b,c,d', '--groups=2')).code).toBe(0);
+  expect((await kvorum('init', '--add', 'e')).output).toContain('has several groups');
+  await kvorum('cert', 'renew', '--san=kv');
+  await kvorum('init', '--add', '--group=eu', 'e');
+  await kvorum('init', '--add', '--group=g2', 'f');
+  const peerAddresses = ['a:4514', 'b:4514'];
+  expect(['n1', 'n3', 'n5', 'n6'].map(configOf)).toMatchObject([
+    { joinsAsGroup: undefined, initialCluster: { size: 2 } },
+    { joinsAsGroup: { name: 'g2', peerAddresses }, initialCluster: { size: 2 } },
+    { joinsAsGroup: { name: 'eu', peerAddresses }, initialCluster: { size: 1 } },
+    { joinsAsGroup: { name: 'g2' }, join: { members: [{ host: 'c' }, { host: 'd' }] } },
+  ]);
+  expect(read('nodes', 'n5', 'cluster-secret')).toBe(read('cluster-secret'));
+  expect(await handshake('n5', 'e')).toBe('trusted');
+});

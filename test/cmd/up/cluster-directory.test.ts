@@ -112,3 +112,20 @@ test('the other nodes join a first node that was restored', () => {
   writeFileSync(join(path, 'n1/state/SEED'), '');
   expect(admissions()[1]).toBe('--join=127.0.0.1:4514');
 });
+
+test('groups are recorded, added without moving a node, and dropped only without their data', () => {
+  const directory = new ClusterDirectory(path);
+  const three = { nodes: 2, basePort: 5000, regions: ['us', 'eu'], groups: 3 };
+  const two = { ...three, groups: 2 };
+  const plans = directory.planNodes(three, []);
+  expect(plans.map(({ group, region }) => `${group} ${region}`).join()).toBe(
+    'g1 us,g1 eu,g2 eu,g2 eu,g3 us,g3 us',
+  );
+  expect(plans[5]?.args).toContain('--first-group=127.0.0.1:5002,127.0.0.1:5012');
+  expect(directory.planNodes(two, [])).toEqual(plans.slice(0, 4));
+  directory.claim(three, plans);
+  expect(directory.readShape()).toEqual({ shape: three });
+  expect(() => directory.requireAllGroups(two, three)).toThrow('kvorum group remove for g3');
+  for (const name of ['n5', 'n6']) rmSync(join(path, name), { recursive: true });
+  expect(() => directory.requireAllGroups(two, three)).not.toThrow();
+});
