@@ -57,6 +57,7 @@ describe.skipIf(lacksHelm)('Helm', () => {
   test.each([
     [{ image: '' }, 'set image to the one that you built'],
     [{ replicas: 2 }, 'replicas'],
+    [{ groups: 0 }, 'groups'],
     [{ replicaCount: 5 }, 'replicaCount'],
     [{ backup: { target: '/backups' } }, 'backup.claimName must name a volume'],
     [{ backup: { target: 's3://a', encryptTo: ['AGE-SECRET-KEY-1'] } }, 'encryptTo'],
@@ -89,6 +90,20 @@ describe.skipIf(lacksHelm)('Helm', () => {
     expect(JSON.stringify(specOf('StatefulSet'))).toContain(
       '"https://a.example,http://localhost:5173"',
     );
+  });
+
+  test('gives each group its members and a budget of its own, behind the same Services', async () => {
+    const [one, two] = await Promise.all([render(withJob), render({ ...withJob, groups: 2 })]);
+    const ofKind = (wanted: string, all = two) => all.filter(({ kind }) => kind === wanted);
+    expect(ofKind('Service')).toEqual(ofKind('Service', one));
+    expect(ofKind('PodDisruptionBudget').map(({ spec }) => spec)).toMatchObject([
+      { selector: { matchExpressions: [{ key: 'kvorum/group', operator: 'DoesNotExist' }] } },
+      { selector: { matchLabels: { 'kvorum/group': 'g2' } } },
+    ]);
+    const second = JSON.stringify(ofKind('StatefulSet')[1]);
+    expect(second).toContain('"MEMBERS","value":"kvorum-g2-0=kvorum-g2-0.kvorum-nodes.');
+    expect(second).toContain('"KVORUM_FIRST_GROUP","value":"kvorum-0.kvorum-nodes.');
+    expect(second).toContain('kvorum status --group g2');
   });
 
   test('scrapes nodes and read replicas as one job', async () => {

@@ -11,6 +11,11 @@ imagePullSecrets: []
 replicas: 3
 membersRemovedDownTo: 0
 
+# Raft groups g1, g2, …, each a StatefulSet of `replicas` pods. Raise it at any time. To lower it, first drain the last
+# groups, then pass groupsRemovedDownTo with --set, for that upgrade only.
+groups: 1
+groupsRemovedDownTo: 0
+
 autoHeal:
   # A pod with an empty or damaged volume replaces its old member, and a diverged node rebuilds its state.
   enabled: true

@@ -53,14 +53,14 @@ matchExpressions:
 
 {{- define "kvorum.endpoints" -}}
 {{- range $ordinal := until (int .Values.replicas) -}}
-{{ if $ordinal }},{{ end }}https://{{ include "kvorum.name" $ }}-{{ $ordinal }}.{{ include "kvorum.podDomain" $ }}:4513
+{{ if $ordinal }},{{ end }}https://{{ include "kvorum.setName" $ }}-{{ $ordinal }}.{{ include "kvorum.podDomain" $ }}:4513
 {{- end -}}
 {{- end }}
 
 {{/* In the form of --initial-cluster. */}}
 {{- define "kvorum.members" -}}
 {{- range $ordinal := until (int .Values.replicas) -}}
-{{- $pod := printf "%s-%d" (include "kvorum.name" $) $ordinal -}}
+{{- $pod := printf "%s-%d" (include "kvorum.setName" $) $ordinal -}}
 {{ if $ordinal }},{{ end }}{{ $pod }}={{ $pod }}.{{ include "kvorum.podDomain" $ }}:4514
 {{- end -}}
 {{- end }}
@@ -128,6 +128,9 @@ securityContext:
 {{- $steps := list (printf "lowering replicas from %d to %d would leave members without pods. Remove them first:" $current $wanted) -}}
 {{- range untilStep $wanted $current 1 | reverse -}}
 {{- $steps = append $steps (printf "  kubectl exec -n %s %s-0 -- kvorum cluster remove %s-%d --yes" $.Release.Namespace $name $name .) -}}
+{{- end -}}
+{{- if gt (int .Values.groups) 1 -}}
+{{- $steps = append $steps (printf "Do the same in every other group, whose members are named like %s-g2-%d." $name $wanted) -}}
 {{- end -}}
 {{- $steps = append $steps (printf "Then upgrade with --set membersRemovedDownTo=%d, and delete the volume claims of those pods." $wanted) -}}
 {{- fail (join "\n" $steps) -}}

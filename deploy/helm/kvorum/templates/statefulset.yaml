@@ -1,4 +1,6 @@
 {{- include "kvorum.refuseShrinking" . -}}
+{{- include "kvorum.refuseFewerGroups" . -}}
+{{- define "kvorum.statefulSet" -}}
 {{- $name := include "kvorum.name" . -}}
 {{- /* With --reuse-values, a release from an older chart lacks the newer values. */ -}}
 {{- $autoHeal := .Values.autoHeal | default dict -}}
@@ -6,8 +8,8 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
-  labels: {{- include "kvorum.nodeLabels" . | nindent 4 }}
+  name: {{ include "kvorum.setName" . }}
+  labels: {{- include "kvorum.groupLabels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
@@ -16,10 +18,10 @@ spec:
   # Time for clients to find a restarted node before the next one stops.
   minReadySeconds: 10
   selector:
-    matchLabels: {{- include "kvorum.nodeLabels" . | nindent 6 }}
+    matchLabels: {{- include "kvorum.groupLabels" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- merge (include "kvorum.nodeLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      labels: {{- merge (include "kvorum.groupLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -46,7 +48,7 @@ spec:
               podAffinityTerm:
                 topologyKey: {{ . }}
                 labelSelector:
-                  matchLabels: {{- include "kvorum.nodeLabels" $ | nindent 20 }}
+                  {{- include "kvorum.groupSelector" $ | nindent 18 }}
             {{- end }}
       containers:
         - name: kvorum
@@ -73,7 +75,7 @@ spec:
                   - -c
                   - timeout {{ $stopSeconds }} sh -c "$0"; sleep 3
                   - |
-                    {{- .Files.Get "before-stop.sh" | trim | nindent 20 }}
+                    {{- include "kvorum.beforeStop" . | nindent 20 }}
                 {{- else }}
                 command: [sleep, '3']
                 {{- end }}
@@ -87,6 +89,11 @@ spec:
               value: $(KVORUM_NAME).{{ include "kvorum.podDomain" . }}
             - name: MEMBERS
               value: {{ include "kvorum.members" . }}
+            {{- with .group }}
+            - { name: KVORUM_GROUP, value: {{ . }} }
+            - name: KVORUM_FIRST_GROUP
+              value: {{ regexReplaceAll "[^,=]+=" (include "kvorum.members" (omit $ "group")) "" }}
+            {{- end }}
             - { name: KVORUM_AUTO_HEAL, value: {{ dig "enabled" true $autoHeal | quote }} }
             {{- with $autoHeal.replaceDeadAfter }}
             - { name: KVORUM_REPLACE_DEAD_AFTER, value: {{ quote . }} }
@@ -131,3 +138,5 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+{{- end -}}
+{{ include "kvorum.eachGroup" (list "kvorum.statefulSet" .) }}
