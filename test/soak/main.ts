@@ -20,6 +20,7 @@ await runScenario('soak', {
   ],
   changes: ['change feeds resumed while leaders crash', preset('changes')],
   'rolling-restart': ['client errors and latency in a rolling restart', preset('rollingRestart')],
+  groups: ['databases move between groups under kills and partitions', () => import('./groups.ts')],
   endurance: ['an hour of churn on small disks, then a restore', () => import('./endurance.ts')],
   partition: ['kvorum chaos with network faults only', () => Promise.resolve(networkChaos)],
   'core-walk': ['random walks over the Raft core', () => import('./core-walk.ts')],

@@ -1,7 +1,7 @@
 /** A real cluster of several Raft groups, g1, g2 and so on. Each is a `TestCluster` with nodes n1, n2 and so on. */
-import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { SystemClock } from '../../../base/system.ts';
 import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
+import { createDatabase, type CreatedDatabase } from '../../../scripts/lib/databases.ts';
 import { TestCluster, waitFor } from './cluster-process.ts';
 import type { ClusterOptions, TestNode } from './cluster-process.ts';
 
@@ -13,9 +13,6 @@ type GroupOptions = Pick<ClusterOptions, 'token' | 'nodeOptions'> & {
   /** Extra flags by group name, such as a region. */
   readonly groupOptions?: Readonly<Record<string, readonly string[]>>;
 };
-
-/** `token` may read and write it. */
-type TestDatabase = { readonly name: string; readonly id: string; readonly token: string };
 
 /** `await using` kills the nodes and removes their directories. */
 export class GroupCluster {
@@ -73,19 +70,8 @@ export class GroupCluster {
     return name;
   }
 
-  async createDatabase(name: string, group?: string): Promise<TestDatabase> {
-    const { catalog } = this.client();
-    const id = randomUUID();
-    await catalog.createDatabase({ name, id, group });
-    const token = randomBytes(24).toString('hex');
-    await catalog.createToken({
-      id: randomBytes(8).toString('hex'),
-      hash: createHash('sha256').update(token).digest('hex'),
-      tokenKind: 'full',
-      database: name,
-      label: '',
-    });
-    return { name, id, token };
+  async createDatabase(name: string, group?: string): Promise<CreatedDatabase> {
+    return await createDatabase(this.client(), name, group);
   }
 
   /** Resolves when the database has arrived. */

@@ -30,6 +30,8 @@ export type QueueOptions = {
   readonly stores: readonly Store[];
   readonly endpoints: readonly string[];
   readonly token: string;
+  /** Between the messages of one client. */
+  readonly pauseMs?: number;
 };
 
 /** `stop` ends the enqueuing. The handlers run until `check`. */
@@ -46,7 +48,7 @@ export class QueueWorkload extends Loops {
     this.#options = options;
     this.#observer = observer;
     for (const kv of options.kvs) {
-      this.repeat(async () => await this.#send(kv), pauseMs);
+      this.repeat(async () => await this.#send(kv), options.pauseMs ?? pauseMs);
       // Restarts after any failure, because every fault heals eventually.
       this.#handling.repeat(async () => await this.#listen(kv), retryPauseMs);
     }

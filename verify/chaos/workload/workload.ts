@@ -169,7 +169,7 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
 }
 
 /** Turns an error in a checker into a failed check. */
-async function runCheck(name: string, check: Promise<CheckResult>): Promise<CheckResult> {
+export async function runCheck(name: string, check: Promise<CheckResult>): Promise<CheckResult> {
   try {
     return { ...(await check), name };
   } catch (error) {
