@@ -29,6 +29,7 @@ type Details = {
 /** Not an `Error`: an absent key is routine, and a stack trace would cost more than the read. */
 export class Failure {
   readonly status: number;
+  readonly code: string;
   readonly json: string;
 
   static of({ message, details }: CallFailure): Failure {
@@ -45,6 +46,7 @@ export class Failure {
     const message =
       text.length > messageCharactersMax ? `${text.slice(0, half)}…${text.slice(-half)}` : text;
     this.status = status;
+    this.code = code;
     this.json = JSON.stringify({
       error: { code, message, outcome: 'not-applied', retryable: status === 503, ...details },
     });

@@ -12,6 +12,8 @@ import type { Event, Route } from './route.ts';
 const chunkCharacters = 64 * 1024;
 const eventsHead = { status: 200, contentType: 'text/event-stream', fields: commonFields };
 const reconnectSoon = 'retry: 1000\n';
+/** After a move, the next request waits in the node for as long as it must. */
+const reconnectNow = 'retry: 10\n';
 
 export type Responding = {
   readonly route: Route;
@@ -70,7 +72,9 @@ export async function respondWithEvents(
       // An idle stream must not retain its last message.
       events = [];
     }
-    yield Buffer.from(failureEvent(events));
+    yield Buffer.from(
+      (events.code === 'DATABASE_MOVING' ? reconnectNow : '') + failureEvent(events),
+    );
   }
   return { ...eventsHead, body: releasing(stream(), call.close) };
 }

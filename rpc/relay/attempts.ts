@@ -1,6 +1,5 @@
 /** One attempt at a client's call, on this node or on another. */
 import { droppedResponseError } from '../../api/index.ts';
-import type { KvorumError } from '../../base/errors.ts';
 import type { CallFailure, CallHead, RequestSink, ServerCall } from '../../net/index.ts';
 import { FrameKind, type IRelayOpen, type RelayFrame } from '../../protos/gen/relay.ts';
 import { codeOfFailure, errorOf, failureOf } from './failures.ts';
@@ -119,6 +118,7 @@ export class RemoteAttempt implements LineCall, RequestSink {
         this.abort(droppedResponseError(this.#isWrite));
     } else {
       this.#leave();
+      if (kind === FrameKind.FRAME_KIND_LAST && this.#isWrite) this.#line.avoidedUntil = 0;
       if (kind === FrameKind.FRAME_KIND_END) outcomes.end();
       else if (kind !== FrameKind.FRAME_KIND_LAST) this.#onFailure(reason, data, group);
       else if (!outcomes.tryRespond(data)) this.abort(droppedResponseError(this.#isWrite));
@@ -131,7 +131,7 @@ export class RemoteAttempt implements LineCall, RequestSink {
       this.#outcomes.onMoving(message, group);
       return;
     }
-    const error: KvorumError = errorOf({ message, details });
+    const error = errorOf({ message, details });
     if (nodeCodes.has(code)) {
       this.#line.avoid(message);
       this.#outcomes.onUnavailable(message, error.outcome === 'unknown');

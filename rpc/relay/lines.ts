@@ -108,9 +108,10 @@ export class Line {
     return this.avoidedUntil !== 0 && this.#deps.clock.monotonic() < this.avoidedUntil;
   }
 
-  avoid(problem: string): void {
+  /** A new connection, or a write that succeeds, ends this early. */
+  avoid(problem: string, forMs = avoidedMs): void {
     this.problem = problem;
-    this.avoidedUntil = this.#deps.clock.monotonic() + avoidedMs;
+    this.avoidedUntil = this.#deps.clock.monotonic() + forMs;
   }
 
   dial(): void {
@@ -160,7 +161,7 @@ export class Line {
     this.#link = undefined;
     this.isOpen = false;
     this.#redialAt = this.#deps.clock.monotonic() + redialMs;
-    this.avoid(reason);
+    this.avoid(reason, Infinity);
     for (const call of this.#calls.values()) call.onLost(reason);
   }
 

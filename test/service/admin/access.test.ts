@@ -320,3 +320,40 @@ test.each([0, 60_000])(
     }
   },
 );
+
+describe('in a group', () => {
+  const rootId = asClusterId('7'.repeat(CATALOG_CLUSTER.length));
+  const inGroup = (groups: { publicClusterId: string; lacksDirectory: boolean }) =>
+    new CatalogAccess({
+      clusterId: CATALOG_CLUSTER,
+      catalog: () => fixture.catalog,
+      hasState: true,
+      ageMs: () => 0,
+      hasLease: () => true,
+      groups,
+    });
+
+  test("the cluster's id replaces the group's own, which is still accepted", () => {
+    const groups = { publicClusterId: CATALOG_CLUSTER, lacksDirectory: false };
+    const access = inGroup(groups);
+    const id = access.authenticate('of-default')?.databaseId ?? '';
+    expect(() => access.admit({ ...head(), cluster: rootId }, 'data')).toThrow('another cluster');
+    groups.publicClusterId = rootId;
+    expect(access.choose('of-default', { id })).toMatchObject({
+      databaseId: defaultDatabaseId(rootId, createHash),
+    });
+    for (const cluster of [rootId, CATALOG_CLUSTER])
+      expect(access.admit({ ...head(), cluster }, 'data')).toEqual(defaultAccess);
+  });
+
+  test('no token or database is refused for good before the directory has arrived', () => {
+    const groups = { publicClusterId: rootId, lacksDirectory: true };
+    const access = inGroup(groups);
+    expect(access.isRefusalFinal('new', true)).toBe(false);
+    expect(access.choose('of-default', { name: 'new' }, true)).toBeUndefined();
+    for (const unknown of [head('new'), head(undefined, 'new')])
+      expect(() => access.admit(unknown, 'data', true)).toThrow(NoLeaderError);
+    groups.lacksDirectory = false;
+    expect(() => access.admit(head('new'), 'data')).toThrow(UnauthenticatedError);
+  });
+});
