@@ -77,3 +77,4 @@ export type { OperationMeter, SlowRequest } from './request-meter.ts';
 export { IndexService } from './grpc/index-service.ts';
 export { ScheduleService } from './grpc/schedule-service.ts';
 export { GroupCaller } from './peer/group-calls.ts';
+export { PulledCall } from './relay/pulled-call.ts';

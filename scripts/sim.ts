@@ -22,7 +22,7 @@ import {
   simulate,
   statsFrom,
 } from '../verify/sim/index.ts';
-import type { RunStats } from '../verify/sim/index.ts';
+import type { RunResult, RunStats } from '../verify/sim/index.ts';
 import { execArgv } from './sim-flags.ts';
 
 const workersDefault = '2';
@@ -34,16 +34,22 @@ type Slice = {
   readonly step: number;
   readonly seconds: number;
   readonly regions: boolean;
+  readonly groups: boolean;
 };
 
 const usage =
-  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions] [--keep-going]\n' +
+  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions | --groups] [--keep-going]\n' +
   `Simulates N seeds (1000) from S (1), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).\n` +
-  'With --regions, each cluster spans regions and has read leases on.';
+  'With --regions, each cluster spans regions and has read leases on. With --groups, databases move between Raft groups.';
 
 /** A worker's message about one seed, sent as JSON. */
 type SeedResult =
-  | { readonly kind: 'passed'; readonly seed: number; readonly stats: RunStats }
+  | {
+      readonly kind: 'passed';
+      readonly seed: number;
+      readonly stats: RunStats;
+      readonly counts: RunResult['counts'];
+    }
   | { readonly kind: 'failed'; readonly seed: number; readonly report: string };
 
 function print(line: string): void {
@@ -58,6 +64,7 @@ async function main(): Promise<number> {
       seconds: { type: 'string', default: String(secondsDefault) },
       workers: { type: 'string', default: workersDefault },
       regions: { type: 'boolean', default: false },
+      groups: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
       worker: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
@@ -76,11 +83,17 @@ async function main(): Promise<number> {
   const areCounts = [seeds, first, workers].every(
     (value) => Number.isSafeInteger(value) && value > 0,
   );
-  if (!areCounts || !(seconds > 0)) {
+  if (!areCounts || !(seconds > 0) || (values.regions && values.groups)) {
     print(usage);
     return 2;
   }
-  const runs = { first, end: first + seeds, seconds, regions: values.regions };
+  const runs = {
+    first,
+    end: first + seeds,
+    seconds,
+    regions: values.regions,
+    groups: values.groups,
+  };
   if (values.worker) return await work({ ...runs, step: workers });
   return await new Soak({ ...runs, workers, keepsGoing: values['keep-going'] }).run();
 }
@@ -98,6 +111,7 @@ class Soak {
   #printedAt = 0;
   #passed = 0;
   #stats = zeroStats;
+  readonly #counts: Record<string, number> = {};
   #failure: string | undefined;
   #failed = 0;
   #children: readonly ChildProcess[] = [];
@@ -109,7 +123,7 @@ class Soak {
   }
 
   async run(): Promise<number> {
-    const { first, end, seconds, regions, workers } = this.#options;
+    const { first, end, seconds, regions, groups, workers } = this.#options;
     const ends: Promise<void>[] = [];
     this.#children = Array.from({ length: Math.min(workers, end - first) }, (_, position) => {
       const numbers = {
@@ -120,6 +134,7 @@ class Soak {
       };
       const args = Object.entries(numbers).map(([name, value]) => `--${name}=${value}`);
       if (regions) args.push('--regions');
+      if (groups) args.push('--groups');
       const child = fork(fileURLToPath(import.meta.url), ['--worker', ...args], { execArgv });
       child.on('message', (message) => this.#onResult(parseResult(message)));
       ends.push(
@@ -138,7 +153,10 @@ class Soak {
     process.once('SIGINT', () => this.#interrupt(130));
     process.once('SIGTERM', () => this.#interrupt(143));
     await Promise.all(ends);
-    print(`${this.#passed} seeds passed in ${this.#seconds()} s. ${describeStats(this.#stats)}`);
+    const counts = groups ? this.#counts : undefined;
+    print(
+      `${this.#passed} seeds passed in ${this.#seconds()} s. ${describeStats(this.#stats, counts)}`,
+    );
     if (this.#failure !== undefined) print(this.#failure);
     else if (this.#failed > 0) print(`${this.#failed} seeds failed`);
     if (this.#failure !== undefined || this.#failed > 0) return 10;
@@ -159,6 +177,8 @@ class Soak {
     }
     this.#passed += 1;
     this.#stats = addStats(this.#stats, outcome.stats);
+    for (const [name, count] of Object.entries(outcome.counts ?? {}))
+      this.#counts[name] = (this.#counts[name] ?? 0) + count;
     if (performance.now() - this.#printedAt < progressMs) return;
     this.#printedAt = performance.now();
     const { first, end } = this.#options;
@@ -183,11 +203,15 @@ function parseResult(message: unknown): SeedResult {
   }
   const seed = Number(outcome.seed);
   if ('report' in outcome) return { kind: 'failed', seed, report: String(outcome.report) };
-  const found: ReadonlyMap<string, unknown> =
-    'stats' in outcome && typeof outcome.stats === 'object'
-      ? new Map(Object.entries(outcome.stats ?? {}))
-      : new Map();
-  return { kind: 'passed', seed, stats: statsFrom((name) => Number(found.get(name) ?? 0)) };
+  const stats = numbersOf('stats' in outcome ? outcome.stats : {});
+  const counts = numbersOf('counts' in outcome ? outcome.counts : {});
+  return { kind: 'passed', seed, stats: statsFrom((name) => stats[name] ?? 0), counts };
+}
+
+function numbersOf(fields: unknown): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(fields ?? {}).map(([name, value]) => [name, Number(value)]),
+  );
 }
 
 /** Exits when the parent process has gone. */
@@ -196,16 +220,16 @@ function leave(): void {
 }
 
 /** The worker: runs and reports every seed of its slice. */
-async function work({ first, end, step, seconds, regions }: Slice): Promise<number> {
+async function work({ first, end, step, seconds, regions, groups }: Slice): Promise<number> {
   process.once('disconnect', leave);
   for (let seed = first; seed < end; seed += step) {
     let outcome: SeedResult;
     try {
-      const result = await simulate({ seed, seconds, faults: noChoice, regions });
-      const { finding, stats } = result;
+      const result = await simulate({ seed, seconds, faults: noChoice, regions, groups });
+      const { finding, stats, counts } = result;
       outcome =
         finding === undefined
-          ? { kind: 'passed', seed, stats }
+          ? { kind: 'passed', seed, stats, counts }
           : { kind: 'failed', seed, report: describeFailure(result, findBuild()) };
     } catch (error) {
       const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);

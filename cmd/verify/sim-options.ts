@@ -1,5 +1,5 @@
 /** The options of `sim`, in their own file so that other commands do not load the simulator. */
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 
 export type RawSimOptions = {
   readonly seed: string;
@@ -7,6 +7,7 @@ export type RawSimOptions = {
   readonly faults: string;
   readonly skip?: string;
   readonly regions?: boolean;
+  readonly groups?: boolean;
   readonly trace?: boolean;
   readonly shrink?: boolean;
 };
@@ -23,6 +24,9 @@ export function declareSim(command: Command): Command {
     )
     .option('--skip <numbers>', 'numbers of the faults to skip, such as 3,7-12')
     .option('--regions', 'spread the cluster over regions, with read leases and read replicas')
+    .addOption(
+      new Option('--groups', 'move databases between several Raft groups').conflicts('regions'),
+    )
     .option('--trace', 'print every event')
     .option('--shrink', 'search for a smaller run that fails in the same way');
 }

@@ -31,7 +31,9 @@ export async function runSim(
   let result = await simulate({ ...choice, ...(raw.trace === true && { onTraceLine }) });
   if (lines.length > 0) await io.writeOut(`${lines.join('\n')}\n`);
   if (result.finding === undefined) {
-    await io.writeOut(`seed ${choice.seed}: no violation found. ${describeStats(result.stats)}\n`);
+    await io.writeOut(
+      `seed ${choice.seed}: no violation found. ${describeStats(result.stats, result.counts)}\n`,
+    );
     return exitCodes.done;
   }
   if (raw.shrink === true) result = await shrink(result, simulate);
@@ -49,5 +51,11 @@ function readSimOptions(raw: RawSimOptions): RunChoice {
       raw.skip === undefined ? new Set<number>() : parseNumbers(tidyList(raw.skip)),
     ),
   });
-  return { seed, seconds, faults: { without: faults, skip }, regions: raw.regions };
+  return {
+    seed,
+    seconds,
+    faults: { without: faults, skip },
+    regions: raw.regions,
+    groups: raw.groups,
+  };
 }

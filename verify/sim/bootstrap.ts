@@ -15,6 +15,7 @@ import type { Host } from './world/host.ts';
 export async function writeBootstrapState(
   hosts: readonly Host[],
   { seed, run }: { readonly seed: number; readonly run: (isDone: () => boolean) => Promise<void> },
+  group = 0,
 ): Promise<{
   readonly first: Entry;
   readonly membership: Membership;
@@ -49,7 +50,7 @@ export async function writeBootstrapState(
     ),
   };
   const first = bootstrapEntry({ membership, stampedAt: asWallMs(0), checksum: entryChecksum });
-  const clusterId = asClusterId('0'.repeat(31) + '1');
+  const clusterId = asClusterId(String(group + 1).padStart(32, '0'));
   pending = members.length;
   for (const { host, identity } of members) {
     const { disk } = host;

@@ -55,6 +55,8 @@ export type ClusterOptions = {
   /** The time from which nodes accept the latest cluster version. */
   readonly upgradeAtMs: number;
   readonly geography?: Geography | undefined;
+  /** The Raft group of each host, if there are several. `view` then has no membership. */
+  readonly groupOfHost?: readonly number[];
 };
 
 export type ClusterDeps = {
@@ -73,6 +75,8 @@ export class Cluster {
   readonly view = new MembershipView();
   /** Only in a run with regions. */
   readonly geography: Geography | undefined;
+  /** The hosts of each Raft group; empty in a run with one. */
+  readonly groups: readonly (readonly Host[])[];
   readonly placement: PlacementOperator;
   readonly timeouts: Timeouts;
   /** One for each process that has started. */
@@ -94,7 +98,7 @@ export class Cluster {
   /** Hosts that run from an old disk image, with the node once it has started. Peers can reach it; clients cannot. */
   readonly #restored = new Map<number, NodeProcess | undefined>();
   readonly #initialAdmission: Admission;
-  /** For the hosts that were added after the bootstrap. */
+  /** For the hosts that were added after the bootstrap, and those of groups. */
   readonly #joins = new Map<number, Admission>();
   readonly #deathWatchers = new Map<number, Set<() => void>>();
   #touched: Host | undefined;
@@ -123,8 +127,10 @@ export class Cluster {
       send: (change) => this.#requestPlacement(change),
     });
     this.#hosts = this.allHosts.slice(0, options.initialCount);
-    const members = this.#hosts.map(({ name, number }) => [name, peerAddressOf(number)] as const);
-    this.#initialAdmission = { kind: 'bootstrap', initialCluster: new Map(members) };
+    this.#initialAdmission = bootstrapOf(this.#hosts);
+    this.groups = [...new Set(options.groupOfHost)].map((group) =>
+      this.#hosts.filter((host) => this.groupOf(host) === group),
+    );
     this.network = new Network(seed, {
       scheduler: deps.scheduler,
       hosts: this.allHosts,
@@ -206,6 +212,10 @@ export class Cluster {
     return this.geography && regionOfHost(this.geography, number);
   }
 
+  groupOf({ number }: Host): number {
+    return this.#options.groupOfHost?.[number - 1] ?? 0;
+  }
+
   get #peerAddresses(): readonly string[] {
     return this.#hosts.map(({ number }) => peerAddressOf(number));
   }
@@ -245,18 +255,24 @@ export class Cluster {
     if (state?.role === 'leader') for (const listener of this.onLeading) listener(host, state.term);
   }
 
-  /** Writes the bootstrap state to the initial hosts and returns their first log entry. */
-  async bootstrap(): Promise<Entry> {
+  /** Writes the bootstrap state to the initial hosts of a group and returns their first log entry. */
+  async bootstrap(group = 0): Promise<Entry> {
+    const hosts = this.groups[group] ?? this.hosts;
     const { scheduler, view } = this;
     const run = async (isDone: () => boolean): Promise<void> =>
       await scheduler.run(scheduler.now + bootstrapMs, () => undefined, isDone);
-    const { first, membership, nodeIds } = await writeBootstrapState(this.hosts, {
-      seed: this.#options.seed,
-      run,
-    });
+    const { first, membership, nodeIds } = await writeBootstrapState(
+      hosts,
+      {
+        seed: this.#options.seed,
+        run,
+      },
+      group,
+    );
     for (const [host, nodeId] of nodeIds) view.register(nodeId, host.number);
-    view.follow(first.index, membership);
-    for (const host of this.hosts) host.kill('bootstrap complete');
+    if (this.groups.length === 0) view.follow(first.index, membership);
+    else for (const { number } of hosts) this.#joins.set(number, bootstrapOf(hosts));
+    for (const host of hosts) host.kill('bootstrap complete');
     this.crashCount = 0;
     return first;
   }
@@ -564,6 +580,11 @@ export class Cluster {
     };
     return logger;
   }
+}
+
+function bootstrapOf(hosts: readonly Host[]): Admission {
+  const members = hosts.map(({ name, number }) => [name, peerAddressOf(number)] as const);
+  return { kind: 'bootstrap', initialCluster: new Map(members) };
 }
 
 function formatFields(fields: LogFields): string {

@@ -6,13 +6,14 @@
  *   faults/           fault kinds and their schedule
  *   workload/         clients, watchers, queue consumers
  *   oracle/           invariants and models, checked during the run
+ *   groups/           a run of its own, with several Raft groups
  *   linearizability/  the history checker, also used by verify/chaos/
  */
 export { chooseFaults, parseFaults, parseNumbers, noChoice, secondsDefault } from './options.ts';
 export type { RunChoice } from './options.ts';
 export { describeFailure, describeStats } from './report.ts';
 export { simulate } from './run.ts';
-export type { RunResult } from './run.ts';
+export type { RunResult } from './result.ts';
 export { addStats, statsFrom, zeroStats } from './stats.ts';
 export type { RunStats } from './stats.ts';
 export { shrink } from './shrink.ts';

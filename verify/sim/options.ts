@@ -14,10 +14,12 @@ export type RunChoice = {
   readonly faults: FaultChoice;
   /** Spreads the cluster over regions, with read leases on. */
   readonly regions?: boolean | undefined;
+  /** Moves databases between several Raft groups. Not with `regions`. */
+  readonly groups?: boolean | undefined;
 };
 
 /** Returns the command that replays the run. */
-export function replayLine({ seed, seconds, faults, regions }: RunChoice): string {
+export function replayLine({ seed, seconds, faults, regions, groups }: RunChoice): string {
   const { without, skip } = faults;
   const all = faultKinds.map(({ name }) => name);
   const left = all.filter((name) => !without.has(name));
@@ -25,7 +27,8 @@ export function replayLine({ seed, seconds, faults, regions }: RunChoice): strin
     without.size === 0 ? '' : ` --faults ${left.length === 0 ? 'none' : left.join(',')}`;
   const skipped = skip.size === 0 ? '' : ` --skip ${formatNumbers([...skip])}`;
   const length = seconds === secondsDefault ? '' : ` --seconds ${seconds}`;
-  return `kvorum sim --seed ${seed}${regions === true ? ' --regions' : ''}${length}${kinds}${skipped}`;
+  const mode = groups === true ? ' --groups' : regions === true ? ' --regions' : '';
+  return `kvorum sim --seed ${seed}${mode}${length}${kinds}${skipped}`;
 }
 
 /** Returns the fault kinds that `text` disables; see `chooseFaults`. */

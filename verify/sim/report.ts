@@ -1,6 +1,7 @@
 /** Formats the result of a run. */
+import { describeCounts } from './groups/counts.ts';
 import { replayLine } from './options.ts';
-import type { RunResult } from './run.ts';
+import type { RunResult } from './result.ts';
 import type { RunStats } from './stats.ts';
 
 /** Returns the violation, the last events and the replay command. `build` names the program's version and commit. */
@@ -18,10 +19,12 @@ export function describeFailure(result: RunResult, build: string): string {
   ].join('\n');
 }
 
-/** Returns one line. */
-export function describeStats(stats: RunStats): string {
+/** Returns one line, and for a run with groups a table too. */
+export function describeStats(stats: RunStats, counts?: RunResult['counts']): string {
+  const start = `${hours(stats.simulatedMs)} simulated, ${stats.events} events, ${stats.injections} faults`;
+  if (counts !== undefined) return `${start}, ${stats.crashes} crashes, ${describeCounts(counts)}`;
   return [
-    `${hours(stats.simulatedMs)} simulated, ${stats.events} events, ${stats.injections} faults`,
+    start,
     `${stats.crashes} crashes, ${stats.elections} elections, ${stats.transfers} transfers`,
     `${stats.membershipChanges} membership changes, ${stats.snapshots} snapshots installed`,
     `${stats.logSkips} log skips, ${stats.logFallbacks} fallbacks to the log`,

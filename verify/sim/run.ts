@@ -11,7 +11,7 @@ import type { Tally } from './node/node-process.ts';
 import type { NodeProbe } from './node/probe.ts';
 import { grayFailures, slowSync } from './faults/gray-faults.ts';
 import { FaultSchedule } from './faults/schedule.ts';
-import type { Injection } from './faults/schedule.ts';
+import { GroupRun } from './groups/run.ts';
 import { hasIndexes } from './indexes/index-users.ts';
 import { ClientOracle } from './oracle/client-oracle.ts';
 import type { RunChoice } from './options.ts';
@@ -29,11 +29,10 @@ import type { Plan } from './plan.ts';
 import { Recovery } from './recovery.ts';
 import { drawRegionPlan } from './region-plan.ts';
 import { chance, pick, streamOf } from './seeded-random.ts';
-import type { RunStats } from './stats.ts';
+import type { RunResult } from './result.ts';
 import { Users } from './workload/users.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
 import { Findings } from './world/findings.ts';
-import type { Finding } from './world/findings.ts';
 import type { Host } from './world/host.ts';
 import { formatEnvelope } from './world/message-text.ts';
 import { Scheduler } from './world/scheduler.ts';
@@ -57,17 +56,12 @@ export type RunOptions = RunChoice & {
   readonly onTraceLine?: (line: string) => void;
 };
 
-export type RunResult = {
-  readonly options: RunChoice;
-  readonly finding: Finding | undefined;
-  readonly injections: readonly Injection[];
-  readonly stats: RunStats;
-  /** The last events, for a report. */
-  readonly lastLines: readonly string[];
-};
-
 export async function simulate(options: RunOptions): Promise<RunResult> {
-  return await withoutEntropy(async () => await new Run(options).run());
+  return await withoutEntropy(async () =>
+    options.groups === true
+      ? await new GroupRun(options, options.onTraceLine).run()
+      : await new Run(options).run(),
+  );
 }
 
 class Run implements NodeProbe {

@@ -3,7 +3,7 @@
  * injections, halves first.
  */
 import type { RunChoice } from './options.ts';
-import type { RunResult } from './run.ts';
+import type { RunResult } from './result.ts';
 
 /** The most runs that shrinking may take. */
 const attemptsMax = 300;

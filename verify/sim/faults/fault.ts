@@ -10,6 +10,8 @@ export type FaultContext = {
   readonly random: Random;
   /** True once the fault phase has ended. */
   readonly hasEnded: () => boolean;
+  /** The host that a fault of groups must hit. */
+  readonly aim?: Host | undefined;
 };
 
 export type FaultKind = {

@@ -5,8 +5,9 @@
 import type { Cluster } from '../cluster.ts';
 import { chance, exponential, pick, pickWeighted, streamOf } from '../seeded-random.ts';
 import { clockFaults, diskFaults } from './disk-faults.ts';
-import type { FaultKind } from './fault.ts';
+import type { FaultContext, FaultKind } from './fault.ts';
 import { grayFaults } from './gray-faults.ts';
+import { groupFaults } from './group-faults.ts';
 import { healingFaults } from './healing-faults.ts';
 import { holderFaults } from './holder-faults.ts';
 import { leaderFaults } from './leader-faults.ts';
@@ -52,7 +53,22 @@ const kindsWithRegions: readonly FaultKind[] = [
   ...regionFaults,
 ];
 
-export const faultKinds: readonly FaultKind[] = [...generalKinds, ...holderFaults, ...regionFaults];
+/** The others need the membership of a single group. */
+const kindsWithGroups: readonly FaultKind[] = [
+  ...networkFaults.filter(({ name }) => name !== 'left-behind'),
+  ...processFaults,
+  ...groupFaults,
+];
+
+export const faultKinds: readonly FaultKind[] = [
+  ...generalKinds,
+  ...holderFaults,
+  ...regionFaults,
+  ...groupFaults,
+];
+
+/** Aimed faults have their own numbers, so that they do not shift those of the others. */
+const aimedNumbersStart = 100_000;
 
 export type FaultChoice = {
   /** Names of the disabled fault kinds. */
@@ -71,6 +87,7 @@ export class FaultSchedule {
   readonly #meanMs: number;
   readonly #kinds: readonly FaultKind[];
   #count = 0;
+  #aimedCount = 0;
   #hasEnded = false;
   readonly injections: Injection[] = [];
 
@@ -80,9 +97,13 @@ export class FaultSchedule {
     this.#cluster = cluster;
     const random = streamOf(seed, 'fault plan');
     const hasRegions = cluster.geography !== undefined;
-    const kinds = hasRegions ? kindsWithRegions : generalKinds;
-    // Under constant faults, no read lease would be granted.
-    this.#meanMs = pick(random, hasRegions ? [700, 1500, 2500] : [300, 800, 2000, 4000]);
+    const hasGroups = cluster.groups.length > 0;
+    const kinds = hasGroups ? kindsWithGroups : hasRegions ? kindsWithRegions : generalKinds;
+    // Under constant faults, no read lease would be granted, and no move would end.
+    this.#meanMs = pick(
+      random,
+      hasRegions || hasGroups ? [700, 1500, 2500] : [300, 800, 2000, 4000],
+    );
     // Each run uses only some kinds, because all at once would hide bugs that need a quiet moment.
     const share = pick(random, [0.15, 0.4, 0.7]);
     const some = kinds.filter(() => chance(random, share));
@@ -95,7 +116,8 @@ export class FaultSchedule {
     const next = (): void => {
       this.#cluster.scheduler.after(exponential(gap, this.#meanMs), () => {
         if (this.#hasEnded) return;
-        this.#inject();
+        this.#count += 1;
+        this.#inject(this.#count, this.#kinds);
         next();
       });
     };
@@ -106,17 +128,22 @@ export class FaultSchedule {
     this.#hasEnded = true;
   }
 
-  #inject(): void {
-    this.#count += 1;
-    const number = this.#count;
+  /** Injects a fault now, at this host. Returns false if it is disabled or does not apply. */
+  aim(kind: FaultKind, aim: FaultContext['aim']): boolean {
+    this.#aimedCount += 1;
+    return !this.#hasEnded && this.#inject(aimedNumbersStart + this.#aimedCount, [kind], aim);
+  }
+
+  #inject(number: number, kinds: readonly FaultKind[], aim?: FaultContext['aim']): boolean {
     const random = streamOf(this.#seed, `strike ${number}`);
-    const kind = pickWeighted(random, this.#kinds);
+    const kind = pickWeighted(random, kinds);
     const { without, skip } = this.#choice;
-    if (without.has(kind.name) || skip.has(number)) return;
+    if (without.has(kind.name) || skip.has(number)) return false;
     const hasEnded = (): boolean => this.#hasEnded;
-    const what = kind.inject({ cluster: this.#cluster, random, hasEnded });
-    if (what === undefined) return;
+    const what = kind.inject({ cluster: this.#cluster, random, hasEnded, aim });
+    if (what === undefined) return false;
     this.injections.push({ number, kind: kind.name });
     this.#cluster.trace(undefined, () => `fault ${number}, ${kind.name}: ${what}`);
+    return true;
   }
 }

@@ -39,6 +39,7 @@ import type { Host } from '../world/host.ts';
 import type { Network } from '../world/network.ts';
 import type { Scheduler } from '../world/scheduler.ts';
 import { grpcAddressOf, hostNumberOf, nodeDirectory } from './addresses.ts';
+import { openClientPort, type ClientPort } from './client-port.ts';
 import { observerFor } from './observer.ts';
 import { peerPortOf } from './peer-port.ts';
 import type { PeerPort } from './peer-port.ts';
@@ -76,6 +77,8 @@ export type NodeProcessOptions = {
   readonly raftTransport: 'datagrams' | 'streams';
   readonly isEngineBarrierOn: boolean;
   readonly replicaTimeoutMs?: number;
+  /** Only in a run with groups. */
+  readonly groups?: NonNullable<NodeSettings['limits']>['groups'];
   /** Turns `autoHeal` on. */
   readonly replaceDeadAfterMs?: number | undefined;
 };
@@ -132,6 +135,9 @@ export class NodeProcess {
   readonly changes: ChangesService;
   readonly queues: QueueService;
   readonly #routes: ReadonlyMap<string, Route>;
+  /** Only in a run with groups. */
+  readonly clientPort: ClientPort | undefined;
+  readonly groups: NodeParts['groups'];
   readonly backup: NodeParts['backup'];
   readonly stateMachine: KvStateMachine;
   readonly readPauser: ReadPauser;
@@ -199,12 +205,24 @@ export class NodeProcess {
       onReplicaEnded: deps.onReplicaEnded,
       onFatal,
     });
-    return new NodeProcess(parts, { dataDir, peerSide }, deps);
+    return new NodeProcess(
+      parts,
+      { dataDir, peerSide, clientPort: options.groups && openClientPort(parts, deps) },
+      deps,
+    );
   }
 
   private constructor(
     parts: NodeParts,
-    { dataDir, peerSide }: { readonly dataDir: DataDirectory; readonly peerSide: PeerSide },
+    {
+      dataDir,
+      peerSide,
+      clientPort,
+    }: {
+      readonly dataDir: DataDirectory;
+      readonly peerSide: PeerSide;
+      readonly clientPort: ClientPort | undefined;
+    },
     deps: NodeProcessDeps,
   ) {
     const { clusterId, gateway, streams, requests } = parts;
@@ -213,6 +231,8 @@ export class NodeProcess {
     this.nodeId = dataDir.identity.nodeId;
     this.incarnation = dataDir.identity.incarnation;
     this.stateMachine = parts.stores.stateMachine;
+    this.clientPort = clientPort;
+    this.groups = parts.groups;
     this.backup = parts.backup;
     this.receive = parts.receive;
     this.#parts = parts;
@@ -378,6 +398,7 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
       logSkip: options.logSkip,
       stateMachine,
       backup: options.backup,
+      ...(options.groups && { groups: options.groups }),
       wal: { segmentBytes, bulkWriteBytes: options.bulkWriteBytes },
     },
   };

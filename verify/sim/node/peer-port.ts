@@ -27,6 +27,7 @@ export function peerPortOf(service: PeerService, deps: PortDeps): PeerPort {
     [peerMethods.forward]: (sink) => service.forward(sink),
     [peerMethods.dispatch]: (sink) => service.dispatch(sink),
     [peerMethods.groups]: (sink) => service.groups(sink),
+    [peerMethods.relay]: (sink) => service.relay(sink),
     [peerMethods.probe]: (sink) => service.probe(sink),
     [peerMethods.fetchSnapshot]: (sink) => {
       deps.onSnapshotRequest();

@@ -1,0 +1,91 @@
+/** Faults of one host or its whole Raft group. They come at random, and at the steps of a move. */
+import { chance, pick } from '../seeded-random.ts';
+import type { Host } from '../world/host.ts';
+import { drawSeed, later, logUniform, type FaultContext, type FaultKind } from './fault.ts';
+import { allPairs, blockFor } from './network-faults.ts';
+import { startAgain } from './process-faults.ts';
+
+/** Longer than any call between groups waits. */
+const outageMs = 35_000;
+
+function kindOf(
+  name: string,
+  weight: number,
+  inject: (context: FaultContext, host: Host, group: readonly Host[]) => string | undefined,
+): FaultKind {
+  return {
+    name,
+    weight,
+    inject: (context) => {
+      const { cluster, random, aim = pick(random, cluster.hosts) } = context;
+      return inject(context, aim, cluster.groups[cluster.groupOf(aim)] ?? []);
+    },
+  };
+}
+
+export const groupCrash = kindOf('group-crash', 4, (context, host, group) => {
+  const { cluster, random } = context;
+  const hosts = (chance(random, 0.3) ? group : [host]).filter(({ isAlive }) => isAlive);
+  const crash = chance(random, 0.5) ? 'process crash' : 'power loss';
+  for (const each of hosts) {
+    cluster.crash(each, crash, drawSeed(random));
+    later(context, logUniform(random, 5, 2000), () => startAgain(context, each));
+  }
+  return hosts.length === 0 ? undefined : `${hosts.map(({ name }) => name).join(' ')}: ${crash}`;
+});
+
+/** Separates the group from the others, the host from everything, or the host from its own group only. */
+export const groupPartition = kindOf('group-partition', 4, (context, host, group) => {
+  const { cluster, random } = context;
+  const inside = chance(random, 0.5) ? group : [host];
+  const within = inside.length < group.length && chance(random, 0.5) ? group : cluster.hosts;
+  const direction = pick(random, ['both', 'both', 'in', 'out']);
+  const links = allPairs(context).filter(
+    ([from, to]) =>
+      has(within, from) &&
+      has(within, to) &&
+      has(inside, from) !== has(inside, to) &&
+      direction !== (has(inside, from) ? 'in' : 'out'),
+  );
+  return blockFor(context, links, chance(random, 0.05) ? outageMs : logUniform(random, 100, 3000));
+});
+
+/** The host's acknowledgements still arrive, so an entry commits, and it does not learn that. */
+export const groupDeaf = kindOf('group-deaf', 1, (context, { number }) =>
+  blockFor(
+    context,
+    allPairs(context).filter(([, to]) => to === number),
+    logUniform(context.random, 200, 800),
+  ),
+);
+
+export const groupFaults: readonly FaultKind[] = [
+  groupCrash,
+  groupPartition,
+  groupDeaf,
+  kindOf('group-pause', 1, ({ random }, host) => {
+    const forMs = logUniform(random, 50, 2500);
+    host.pause(forMs);
+    return `${host.name} pauses for ${forMs.toFixed(0)} ms`;
+  }),
+  kindOf('group-transfer', 1, ({ cluster }, host, group) => {
+    const process = cluster.processOn(host.number);
+    if (group.length === 1 || process?.leadership().role !== 'leader') return undefined;
+    host.enter(0, () => process.transferLeadership());
+    return `${host.name} transfers leadership`;
+  }),
+  kindOf('group-clock', 1, (context, host, group) => {
+    const { random } = context;
+    const stepMs = pick(random, [-1, 1]) * Math.floor(logUniform(random, 100, 3000));
+    const shift = (ms: number): void => {
+      for (const each of group) each.wallOffsetMs += ms;
+    };
+    shift(stepMs);
+    later(context, logUniform(random, 200, 2000), () => shift(-stepMs));
+    return `the wall clocks in the group of ${host.name} jump by ${stepMs} ms, and later back`;
+  }),
+];
+
+function has(hosts: readonly Host[], number: number): boolean {
+  return hosts.some((host) => host.number === number);
+}

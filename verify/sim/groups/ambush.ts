@@ -1,0 +1,94 @@
+/** Aims faults and requests at the steps of a move, which are too short for chance to find. */
+import type { Random } from '../../../base/random.ts';
+import type { LogWrite } from '../../../raft/index.ts';
+import { logUniform, type FaultKind } from '../faults/fault.ts';
+import { groupCrash, groupDeaf, groupFaults, groupPartition } from '../faults/group-faults.ts';
+import type { FaultSchedule } from '../faults/schedule.ts';
+import { chance, pick, pickWeighted, streamOf } from '../seeded-random.ts';
+import type { Host } from '../world/host.ts';
+import { commandOf, stepNames, stepOf, type Step } from './steps.ts';
+import type { Tenant } from './tenant.ts';
+import type { World } from './world.ts';
+
+export class Ambush {
+  readonly #world: World;
+  readonly #faults: FaultSchedule;
+  readonly #tenants: readonly Tenant[];
+  readonly #random: Random;
+  /** A run has faults at a few steps only, or no move would reach the later ones. */
+  readonly #steps: ReadonlySet<string>;
+
+  constructor(faults: FaultSchedule, tenants: readonly Tenant[], world: World) {
+    const random = streamOf(world.seed, 'ambush');
+    this.#world = world;
+    this.#faults = faults;
+    this.#tenants = tenants;
+    this.#random = random;
+    this.#steps = new Set([
+      pick(random, ['seal', 'activate']),
+      ...stepNames.filter(() => chance(random, 0.25)),
+    ]);
+  }
+
+  /** The step may yet be lost. */
+  onWriteIssued(host: Host, { entries }: LogWrite): void {
+    const process = this.#world.cluster.processOn(host.number);
+    for (const entry of entries) {
+      const step = stepOf(commandOf(entry));
+      if (step === undefined || process === undefined) continue;
+      if (this.#leads(host)) {
+        this.#maybeInject(step, host);
+        if (step.name === 'seal' || step.name === 'leave') this.#race(step, host, []);
+      } else if (
+        step.name === 'seal' &&
+        process.status().holdsReadLease &&
+        chance(this.#random, 0.2)
+      )
+        this.#inject(groupDeaf, step, host, 0);
+    }
+  }
+
+  /** The step is committed, and other nodes may not know it yet. */
+  onApplied(step: Step, host: Host): void {
+    const { cluster } = this.#world;
+    this.#maybeInject(step, host);
+    if (step.name === 'activate')
+      this.#race(
+        step,
+        host,
+        cluster.hosts.filter((each) => cluster.groupOf(each) !== cluster.groupOf(host)),
+      );
+  }
+
+  #race({ database }: Step, host: Host, readers: readonly Host[]): void {
+    if (chance(this.#random, 0.6))
+      this.#world.cluster.scheduler.after(0, () => this.#tenants[database]?.race(host, readers));
+  }
+
+  #maybeInject(step: Step, host: Host): void {
+    const random = this.#random;
+    const isFrequent = step.name === 'copy' || step.name === 'clear';
+    if (!this.#steps.has(step.name) || !chance(random, isFrequent ? 0.03 : 0.15)) return;
+    const others = this.#world.cluster.hosts.filter((each) => each !== host && this.#leads(each));
+    const victim = others.length > 0 && chance(random, 0.4) ? pick(random, others) : host;
+    this.#inject(
+      pickWeighted(random, groupFaults),
+      step,
+      victim,
+      chance(random, 0.5) ? 0 : logUniform(random, 0.1, 3),
+    );
+  }
+
+  #inject(kind: FaultKind, { name }: Step, host: Host, delayMs: number): void {
+    const { cluster, count } = this.#world;
+    cluster.scheduler.after(delayMs, () => {
+      if (!this.#faults.aim(kind, host)) return;
+      if (kind === groupCrash) count(`${name} crashes`);
+      if (kind === groupPartition) count(`${name} partitions`);
+    });
+  }
+
+  #leads({ number }: Host): boolean {
+    return this.#world.cluster.processOn(number)?.leadership().role === 'leader';
+  }
+}

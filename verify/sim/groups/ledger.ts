@@ -1,0 +1,135 @@
+/** Follows the logs of all groups, in the order in which their entries are first applied, and checks who owns what. */
+import type { Entry } from '../../../raft/index.ts';
+import type { Applied, DirectoryReads, KvStateMachine } from '../../../storage/index.ts';
+import type { Host } from '../world/host.ts';
+import { DatabaseModel, indexOf } from './model.ts';
+import { commandOf, stepOf, type Step } from './steps.ts';
+import { nameOfGroup, type World } from './world.ts';
+
+type GroupLog = {
+  readonly group: number;
+  readonly hashes: Map<number, string | undefined>;
+  lastIndex: number;
+  nowMs: number;
+  /** Of the node that has applied the most. */
+  catalog?: KvStateMachine['catalog'];
+};
+
+export class Ledger {
+  readonly models: readonly DatabaseModel[];
+  readonly #world: World;
+  readonly #logs: readonly GroupLog[];
+  /** By database, from the steps alone. Undefined while it is sealed. */
+  readonly #owners: (number | undefined)[];
+  readonly #onStep: (step: Step, host: Host) => void;
+
+  constructor(databaseCount: number, world: World, onStep: (step: Step, host: Host) => void) {
+    const { groups } = world.cluster;
+    this.#world = world;
+    this.#onStep = onStep;
+    this.models = Array.from(
+      { length: databaseCount },
+      (_, number) => new DatabaseModel(number, world),
+    );
+    this.#owners = this.models.map(({ number }) => number % groups.length);
+    this.#logs = groups.map((_, group) => ({ group, hashes: new Map(), lastIndex: 0, nowMs: 0 }));
+  }
+
+  /** The newest state of the first group's directory. */
+  get directory(): DirectoryReads | undefined {
+    return this.#logs[0]?.catalog?.directory;
+  }
+
+  ownerOf(database: number): number | undefined {
+    return this.#owners[database];
+  }
+
+  lastIndexOf(group: number): number {
+    return this.#logs[group]?.lastIndex ?? 0;
+  }
+
+  onApplied(host: Host, entries: readonly Entry[], results: readonly Applied[]): void {
+    const { cluster, findings } = this.#world;
+    const log = this.#logs[cluster.groupOf(host)];
+    const machine = cluster.processOn(host.number)?.stateMachine;
+    if (log === undefined) return;
+    for (const [position, entry] of entries.entries()) {
+      const { index } = entry;
+      const hash = machine?.hashAt(index);
+      const known = log.hashes.get(index) ?? hash;
+      log.hashes.set(index, known);
+      if (hash !== undefined && hash !== known)
+        findings.report('state hash', `${host.name} differs from its group at ${index}`);
+      if (index <= log.lastIndex) continue;
+      log.lastIndex = index;
+      log.nowMs = Math.max(log.nowMs, entry.stampedAt);
+      if (machine !== undefined) log.catalog = machine.catalog;
+      this.#follow(log, host, entry, results[position]?.result);
+    }
+    if (machine?.lastApplied === log.lastIndex) this.#checkServed(host, machine.catalog);
+  }
+
+  #follow(log: GroupLog, host: Host, entry: Entry, result: Applied['result']): void {
+    const { group, nowMs } = log;
+    const command = commandOf(entry);
+    const step = stepOf(command);
+    const outcome = result?.kind === 'catalog' ? result.outcome : result?.kind;
+    this.#world.cluster.trace(host, () => {
+      const what = step
+        ? `${step.name} of database ${step.database}, epoch ${step.epoch}`
+        : (command ?? entry).kind;
+      return `${nameOfGroup(group)} applies ${entry.index}, ${what}: ${outcome ?? 'done'}`;
+    });
+    if (step !== undefined && outcome === 'done') {
+      this.#followStep(step, log);
+      this.#onStep(step, host);
+    }
+    for (const model of this.models) if (this.#owners[model.number] === group) model.nowMs = nowMs;
+    if (command?.kind !== 'atomic' || result?.kind !== 'committed') return;
+    const model = this.models[command.database];
+    model?.require(
+      this.#owners[model.number] === group,
+      'Z-1',
+      `${nameOfGroup(group)} commits a write, and is not the owner`,
+    );
+    model?.onCommitted(command, indexOf(result.versionstamp), group);
+  }
+
+  #followStep({ name, database }: Step, { group, nowMs }: GroupLog): void {
+    const [model, owner] = [this.models[database], this.#owners[database]];
+    if (model === undefined) return;
+    this.#world.count(`${name} applied`);
+    model.require(
+      name !== 'claim' && name !== 'surrender',
+      'Z-5',
+      `a ${name}, although no group was lost`,
+    );
+    if (name === 'seal') {
+      this.#owners[database] = undefined;
+      model.nowMs = nowMs;
+    }
+    if ((name !== 'activate' && name !== 'stay') || owner === group) return;
+    model.require(
+      owner === undefined,
+      'Z-5',
+      `two owners, ${nameOfGroup(owner ?? 0)} and ${nameOfGroup(group)}`,
+    );
+    model.require(nowMs >= model.nowMs, 'Z-7', `its time goes back by ${model.nowMs - nowMs} ms`);
+    this.#owners[database] = group;
+    if (name === 'activate') this.#world.count('moves');
+  }
+
+  #checkServed(host: Host, catalog: KvStateMachine['catalog']): void {
+    // Until it is added, each cluster has a default database of its own.
+    if (catalog.directory.identity === undefined) return;
+    const group = this.#world.cluster.groupOf(host);
+    for (const model of this.models) {
+      const serves = catalog.isLive(model.number) && catalog.directory.serves(model.number);
+      model.require(
+        !serves || this.#owners[model.number] === group,
+        'Z-1',
+        `${host.name} serves it, and its group is not the owner`,
+      );
+    }
+  }
+}

@@ -1,0 +1,48 @@
+/** The parameters of a run with groups. Most groups have one node, which costs least. */
+import { defaultCoreConfig } from '../../../raft/index.ts';
+import type { ClusterOptions } from '../cluster.ts';
+import { drawPlan } from '../plan.ts';
+import { between, chance, pick, streamOf } from '../seeded-random.ts';
+
+const shapes = ['11', '13', '13', '31', '31', '33', '111', '111', '131', '311', '133'];
+
+export type GroupPlan = ClusterOptions & {
+  /** Including the default one. */
+  readonly databaseCount: number;
+  readonly hasReadLeases: boolean;
+  /** Of each group's wall clocks. A move tolerates their differences. */
+  readonly offsetsMs: readonly number[];
+};
+
+export function drawGroupPlan(seed: number): GroupPlan {
+  const random = streamOf(seed, 'group plan');
+  const sizes = Array.from(pick(random, shapes), Number);
+  const groupOfHost = sizes.flatMap((length, group) => Array.from({ length }, () => group));
+  const { compaction, backup, raftTransport } = drawPlan(seed).node;
+  return {
+    seed,
+    groupOfHost,
+    initialCount: groupOfHost.length,
+    clockRates: groupOfHost.map(() => 1),
+    upgradeAtMs: 0,
+    node: {
+      core: { ...defaultCoreConfig, ...(chance(random, 0.5) && { windowBytesMax: 1 }) },
+      compaction: { ...compaction, compactAfterEntries: pick(random, [30, 60, 1_000_000]) },
+      backup,
+      raftTransport,
+      segmentBytes: 16 * 1024,
+      checkpointBytesMax: 32 * 1024,
+      checkpointIntervalMs: pick(random, [500, 2000]),
+      isEngineBarrierOn: true,
+      hasTenants: chance(random, 0.3),
+      groups: {
+        batchRecords: pick(random, [3, 8, 8, 32]),
+        keptMs: pick(random, [0, 300, 2000]),
+        surveyMs: 2000,
+      },
+    },
+    databaseCount: pick(random, [1, 2, 2, 3]),
+    hasReadLeases: chance(random, 0.4),
+    offsetsMs: sizes.map(() => Math.floor(between(random, -100, 100))),
+  };
+}

@@ -1,0 +1,241 @@
+/** One run with several Raft groups: databases move under load and faults, and after healing everything must settle. */
+import { Cluster } from '../cluster.ts';
+import { FaultSchedule } from '../faults/schedule.ts';
+import { noProbe, type NodeProbe } from '../node/probe.ts';
+import type { RunChoice } from '../options.ts';
+import type { RunResult } from '../result.ts';
+import { chance, pick, streamOf } from '../seeded-random.ts';
+import { zeroStats } from '../stats.ts';
+import { Findings } from '../world/findings.ts';
+import type { Host } from '../world/host.ts';
+import { Scheduler } from '../world/scheduler.ts';
+import { Trace } from '../world/trace.ts';
+import { Ambush } from './ambush.ts';
+import type { Counter } from './counts.ts';
+import { Ledger } from './ledger.ts';
+import { Operator } from './operator.ts';
+import { drawGroupPlan, type GroupPlan } from './plan.ts';
+import { Tenant } from './tenant.ts';
+import { nameOfGroup, type World } from './world.ts';
+
+/** Covers the longest pause between two attempts of a move. */
+const settleMsMax = 90_000;
+const pollMs = 100;
+/** Between two operations of all clients together. */
+const operationMs = 120;
+/** Longer than any call between groups waits. */
+const outageMs = 35_000;
+/** The key spaces of docs/internals/formats.md that hold records of databases. */
+const keySpaces = 'bdeinpqrst';
+
+export class GroupRun {
+  readonly #options: RunChoice;
+  readonly #plan: GroupPlan;
+  readonly #trace: Trace;
+  readonly #counts: Partial<Record<Counter, number>> = {};
+  readonly #world: World;
+  readonly #ledger: Ledger;
+  readonly #tenants: readonly Tenant[];
+  readonly #operator: Operator;
+  readonly #faults: FaultSchedule;
+  #ambush: Ambush | undefined;
+
+  constructor(options: RunChoice, onTraceLine?: (line: string) => void) {
+    const { seed } = options;
+    const scheduler = new Scheduler();
+    const findings = new Findings(() => scheduler.now);
+    const probe: NodeProbe = {
+      ...noProbe,
+      onWriteIssued: (host, write) => this.#ambush?.onWriteIssued(host, write),
+      onApplied: (...applied) => this.#ledger.onApplied(...applied),
+      onSnapshotInstalled: () => world.count('snapshots installed'),
+    };
+    this.#options = options;
+    this.#plan = drawGroupPlan(seed);
+    this.#trace = new Trace(onTraceLine);
+    const world: World = {
+      seed,
+      findings,
+      cluster: new Cluster(this.#plan, { scheduler, findings, probe, trace: this.#trace }),
+      count: (name) => void (this.#counts[name] = (this.#counts[name] ?? 0) + 1),
+      spawn: (task) =>
+        void task.catch((error: unknown) => findings.report('unexpected error', String(error))),
+    };
+    this.#world = world;
+    this.#ledger = new Ledger(this.#plan.databaseCount, world, (step, host) =>
+      this.#ambush?.onApplied(step, host),
+    );
+    this.#tenants = this.#ledger.models.map((model) => new Tenant(model, world));
+    this.#operator = new Operator(this.#ledger, world);
+    this.#faults = new FaultSchedule(seed, options.faults, world.cluster);
+  }
+
+  async run(): Promise<RunResult> {
+    const { cluster, findings } = this.#world;
+    const { scheduler } = cluster;
+    for (const group of cluster.groups.keys()) await cluster.bootstrap(group);
+    this.#setClocks();
+    for (const host of cluster.hosts) cluster.start(host);
+    await this.#finish('the groups do not form a cluster', this.#operator.form(this.#plan));
+    if (findings.first === undefined) await this.#runFaults();
+    if (findings.first === undefined) await this.#recover();
+    if (findings.first === undefined) await this.#audit();
+    const { injections } = this.#faults;
+    this.#counts['holder reads'] = cluster.tallies.reduce(
+      (sum, { reads }) => sum + reads.readLease,
+      0,
+    );
+    return {
+      options: this.#options,
+      finding: findings.first,
+      injections,
+      stats: {
+        ...zeroStats,
+        simulatedMs: scheduler.now,
+        events: scheduler.eventCount,
+        injections: injections.length,
+        crashes: cluster.crashCount,
+      },
+      counts: this.#counts,
+      lastLines: this.#trace.last(),
+    };
+  }
+
+  async #runFaults(): Promise<void> {
+    const durationMs = this.#options.seconds * 1000;
+    this.#ambush = new Ambush(this.#faults, this.#tenants, this.#world);
+    for (const tenant of this.#tenants) tenant.start(operationMs * this.#tenants.length);
+    this.#world.spawn(this.#operator.keepMoving(durationMs));
+    this.#faults.start();
+    await this.#runFor(durationMs);
+    this.#ambush = undefined;
+    this.#faults.end();
+    this.#operator.stop();
+    for (const tenant of this.#tenants) tenant.stop();
+  }
+
+  async #recover(): Promise<void> {
+    const { seed, cluster, count } = this.#world;
+    // The faults that are in effect may last, so that a decision on a timeout would show (Z-5).
+    const isUndecided = cluster.hosts.some((host) => this.#statesOn(host).includes('sealed'));
+    if (isUndecided && chance(streamOf(seed, 'outage'), 0.5)) await this.#runFor(outageMs);
+    cluster.heal();
+    this.#setClocks();
+    await this.#until(() => this.#findUnsettled());
+    for (const [group, hosts] of cluster.groups.entries()) {
+      if (!this.#isRemoved(group)) continue;
+      count('groups drained');
+      for (const host of hosts) cluster.retire(host);
+    }
+    await this.#until(() => this.#findLagging());
+  }
+
+  /** With every database in one group, the others must be empty. That needs no knowledge of whose a record is. */
+  async #audit(): Promise<void> {
+    const { seed, cluster, findings } = this.#world;
+    const last = cluster.groupOf(pick(streamOf(seed, 'last owner'), cluster.working));
+    await this.#finish('a move is refused', this.#operator.gather(last));
+    await this.#until(() => this.#findUnsettled() ?? this.#findLagging());
+    await this.#finish(
+      'a read fails, or an entry does not expire',
+      Promise.all(this.#tenants.map(async (tenant) => await tenant.audit())),
+    );
+    for (const host of cluster.working) {
+      const ownsAny = this.#ledger.models.some(
+        ({ number }) => this.#ledger.ownerOf(number) === cluster.groupOf(host),
+      );
+      if (!ownsAny) await this.#finish('a scan hangs', this.#requireEmpty(host));
+    }
+    if (findings.first === undefined) for (const { calls } of this.#tenants) calls.checkHistory();
+  }
+
+  #findUnsettled(): string | undefined {
+    const { cluster } = this.#world;
+    const ledger = this.#ledger;
+    for (const { number } of ledger.models) {
+      const residence = ledger.directory?.residenceOf(number);
+      if (residence?.target !== undefined || residence?.group !== ledger.ownerOf(number))
+        return `the move of database ${number} does not end`;
+    }
+    for (const host of cluster.hosts) {
+      const group = cluster.groupOf(host);
+      if (this.#isRemoved(group)) continue;
+      if (ledger.directory?.groups.get(group)?.isDraining === true)
+        return `the drain of ${nameOfGroup(group)} does not end`;
+      if (cluster.processOn(host.number)?.stateMachine.lastApplied !== ledger.lastIndexOf(group))
+        return `${host.name} does not catch up`;
+      const states = this.#statesOn(host);
+      if (
+        states.some(
+          (state, database) => state !== (ledger.ownerOf(database) === group ? 'owned' : 'absent'),
+        )
+      )
+        return `the databases on ${host.name} stay ${states.join(', ')}`;
+    }
+    return undefined;
+  }
+
+  #findLagging(): string | undefined {
+    for (const [database, { pendingCount, subscribers }] of this.#tenants.entries()) {
+      const lagging = pendingCount > 0 ? 'call' : subscribers.findLagging();
+      if (lagging !== undefined) return `a ${lagging} of database ${database} hangs`;
+    }
+    return undefined;
+  }
+
+  async #requireEmpty({ name, number }: Host): Promise<void> {
+    const { cluster, findings } = this.#world;
+    const view = cluster.processOn(number)?.stateMachine.openView();
+    if (view === undefined) throw new Error(`${name} is down`);
+    for (const start of keySpaces) {
+      const scan = view.scanStored({ start, end: `${start}\xff` });
+      for (const { key } of await scan.next({ countMax: 1, bytesMax: Infinity }))
+        findings.report('leftovers', `${name} owns no database, and stores ${JSON.stringify(key)}`);
+      await scan.close();
+    }
+    view.close();
+  }
+
+  #statesOn({ number }: Host): readonly (string | undefined)[] {
+    const directory = this.#world.cluster.processOn(number)?.stateMachine.catalog.directory;
+    return this.#ledger.models.map((model) => directory?.holdingOf(model.number).state);
+  }
+
+  #isRemoved(group: number): boolean {
+    return this.#ledger.directory?.groups.get(group)?.isRemoved === true;
+  }
+
+  #setClocks(): void {
+    const { cluster } = this.#world;
+    cluster.skipWallTime(0);
+    for (const host of cluster.hosts)
+      host.wallOffsetMs += this.#plan.offsetsMs[cluster.groupOf(host)] ?? 0;
+  }
+
+  async #finish(problem: string, task: Promise<unknown>): Promise<void> {
+    let isDone = false;
+    this.#world.spawn(task.then(() => (isDone = true)));
+    await this.#until(() => (isDone ? undefined : problem));
+  }
+
+  async #until(findProblem: () => string | undefined): Promise<void> {
+    const { findings } = this.#world;
+    for (let waitedMs = 0; findings.first === undefined; waitedMs += pollMs) {
+      const problem = findProblem();
+      if (problem === undefined) return;
+      if (waitedMs >= settleMsMax) findings.report('liveness', problem);
+      else await this.#runFor(pollMs);
+    }
+  }
+
+  async #runFor(durationMs: number): Promise<void> {
+    const { cluster, findings } = this.#world;
+    const { scheduler } = cluster;
+    if (findings.first === undefined)
+      await scheduler.run(
+        scheduler.now + durationMs,
+        () => undefined,
+        () => findings.first !== undefined,
+      );
+  }
+}

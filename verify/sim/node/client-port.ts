@@ -1,0 +1,68 @@
+/** A node's whole gRPC front end, without sockets or tokens. Runs with groups need it, because it relays requests. */
+import type { NodeParts } from '../../../node/index.ts';
+import { ClientServices, PulledCall } from '../../../rpc/index.ts';
+import type { Host } from '../world/host.ts';
+
+export type PortCall = {
+  readonly database: number;
+  readonly path: string;
+  /** Absent for a bidirectional call. */
+  readonly request?: Uint8Array;
+  readonly timeoutMs?: number | undefined;
+};
+
+/** Follows the last message of a call that succeeds. */
+export const endOfCall = new Uint8Array();
+
+export type ClientPort = (
+  call: PortCall,
+  gone: AbortSignal,
+) => {
+  readonly messages: AsyncGenerator<Uint8Array, void, undefined>;
+  readonly take: (message: Uint8Array) => Promise<void> | undefined;
+};
+
+export function openClientPort(
+  { gateway, requests, streams, callerClock, relay }: NodeParts,
+  { host, onFatal }: { readonly host: Host; readonly onFatal: (error: unknown) => void },
+): ClientPort {
+  const { handlers } = new ClientServices({
+    gateway,
+    requests,
+    callerClock,
+    relay,
+    watch: streams.watches,
+    changes: streams.changes,
+    queues: streams.queues,
+    guard: {
+      admit: ({ database }) => ({ database: Number(database), isReadOnly: false }),
+      isAuthenticated: () => true,
+    },
+    clock: host.clock,
+    onBug: onFatal,
+  });
+  return (asked, gone) => {
+    const handler = handlers.get(asked.path);
+    if (handler === undefined) throw new Error(`the simulator does not serve ${asked.path}`);
+    const call = new PulledCall(
+      { authorization: undefined, database: String(asked.database) },
+      asked.timeoutMs,
+      undefined,
+    );
+    gone.addEventListener('abort', () => call.cancel());
+    const sink = handler.kind === 'stream' ? handler.open(call) : undefined;
+    if (handler.kind === 'single') handler.handle(call, Buffer.from(asked.request ?? []));
+    return {
+      messages: responsesOf(call),
+      take: (message) => sink?.onMessage(Buffer.from(message)),
+    };
+  };
+}
+
+async function* responsesOf(call: PulledCall): AsyncGenerator<Uint8Array, void, undefined> {
+  for (let next = await call.next(); next !== undefined; next = await call.next()) {
+    yield next.bytes;
+    next.onSent?.();
+  }
+  yield endOfCall;
+}
