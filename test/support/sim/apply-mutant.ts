@@ -17,6 +17,8 @@ export type SimMutant = {
   readonly also?: Pick<SimMutant, 'file' | 'find' | 'replace'>;
   /** Only runs with regions reach the mutated code. */
   readonly regions?: true;
+  /** Only runs with groups do. */
+  readonly groups?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
   readonly indexes?: true;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
@@ -67,7 +69,7 @@ export async function loadSimMutant(
   };
   const overrides = mutant.indexes ? { indexes: true, upgradeAtMs: 0 } : { indexes: false };
   return async (choice) => {
-    const result = await loaded.simulate({ ...choice, ...overrides });
+    const result = await loaded.simulate({ ...choice, ...overrides, groups: mutant.groups });
     const message = result.finding?.message ?? '';
     if (brokenMutantPattern.test(message)) throw new Error(`seed ${choice.seed}: ${message}`);
     return result;

@@ -7,6 +7,7 @@ import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
 import { usageMutants } from './usage-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
+import { groupMutants } from './group-mutants.ts';
 import { indexMutants } from './index-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
@@ -644,5 +645,6 @@ export const simMutants: readonly SimMutant[] = [
   ...grayMutants,
   ...counterMutants,
   ...usageMutants,
+  ...groupMutants,
   ...indexMutants,
 ];
