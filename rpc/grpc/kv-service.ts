@@ -20,6 +20,7 @@ import type {
   WithStaleness,
 } from '../../service/index.ts';
 import {
+  DatabaseMovingError,
   DeadlineExceededError,
   DivergedError,
   IdempotencyKeyReusedError,
@@ -151,7 +152,8 @@ export class KvService {
       );
       return response;
     }).catch((error: unknown) => {
-      record(endOfError(error));
+      // The call is repeated at the owner, which records it.
+      if (!(error instanceof DatabaseMovingError)) record(endOfError(error));
       throw error;
     });
   }

@@ -5,12 +5,13 @@
  * A retry moves a message to a later key. The search therefore misses none if it goes back to the first message whose
  * acknowledgement failed.
  */
-import { queueLimits } from '../../api/index.ts';
+import { DatabaseMovingError, OutcomeUnknownError, queueLimits } from '../../api/index.ts';
 import type { PageOf, ReadView, StoredMessage } from '../../storage/index.ts';
 import { attemptsOfMessage, encodeDelivery, readMessages } from '../../storage/index.ts';
 
 const page = { countMax: queueLimits.settledMax, bytesMax: queueLimits.queuePageBytesMax };
 
+/** Once a message is removed, both reject with `OutcomeUnknownError`, whose cause is the step's own error. */
 export type RemovalPorts = {
   /** Reads this node's state. With `isStrong`, that has every acknowledged write. */
   readonly read: (
@@ -38,21 +39,27 @@ export async function removeMessages(removal: Removal, ports: RemovalPorts): Pro
   let count = 0;
   let next: string | undefined = removal.from;
   let isStrong = true;
-  do {
-    const from: string = next;
-    const { items, hasMore } = await ports.read(
-      isStrong,
-      async (view, database) => await readMessages(view, { database, topic }, { from, ...page }),
-    );
-    const found = items.filter(({ key }) => matches(key));
-    const deliveries = found.map(({ key, record }) =>
-      encodeDelivery({ key, attempts: attemptsOfMessage(record) }),
-    );
-    const stale = found.length === 0 ? [] : await ports.acknowledge(deliveries);
-    count += found.length - stale.length;
-    isStrong = stale.length > 0;
-    if (stale[0] !== undefined) next = found[stale[0]]?.key;
-    else next = hasMore ? `${items.at(-1)?.key}\0` : undefined;
-  } while (next !== undefined && !shouldStop(count));
+  try {
+    do {
+      const from: string = next;
+      const { items, hasMore } = await ports.read(
+        isStrong,
+        async (view, database) => await readMessages(view, { database, topic }, { from, ...page }),
+      );
+      const found = items.filter(({ key }) => matches(key));
+      const deliveries = found.map(({ key, record }) =>
+        encodeDelivery({ key, attempts: attemptsOfMessage(record) }),
+      );
+      const stale = found.length === 0 ? [] : await ports.acknowledge(deliveries);
+      count += found.length - stale.length;
+      isStrong = stale.length > 0;
+      if (stale[0] !== undefined) next = found[stale[0]]?.key;
+      else next = hasMore ? `${items.at(-1)?.key}\0` : undefined;
+    } while (next !== undefined && !shouldStop(count));
+  } catch (error) {
+    // The step that met a seal changed nothing, so the caller can continue at the next owner.
+    if (!(error instanceof OutcomeUnknownError && error.cause instanceof DatabaseMovingError))
+      throw error;
+  }
   return { count, next };
 }

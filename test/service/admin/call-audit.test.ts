@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   NotLeaderError,
+  DatabaseMovingError,
   OutcomeUnknownError,
   adminMethods,
   backupMethods,
@@ -280,6 +281,9 @@ test('a range deletion is logged with every outcome, and no other write', async 
     await write(token, { kind: 'delete', key: prefix });
     await write(token, range);
   }
+  // This one is repeated at the owner.
+  gateway.onWrite = async () => await Promise.reject(new DatabaseMovingError());
+  await write('shop-secret', range);
   gateway.onWrite = async () => await Promise.resolve({ kind: 'conflict', failedChecks: [0] });
   await write('shop-secret', range);
   gateway.onWrite = async () => await Promise.reject(new OutcomeUnknownError('lost'));

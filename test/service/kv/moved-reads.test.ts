@@ -222,7 +222,7 @@ describe('a change feed', () => {
     const idle = next();
     await outcomeOf(idle);
     expect(reader.deliveredUpTo).toBe(arrival + 1);
-    apply(atomic({ mutations: [{ kind: 'deleteRange', start: prefix, end: encodeKey(['l']) }] }));
+    apply(atomic({ mutations: [{ kind: 'deleteRange', key: prefix, end: encodeKey(['l']) }] }));
     expect(await outcomeOf(idle)).toMatchObject({ commits: [], upTo: arrival + 1 });
     const resync = { reason: 'rangeDeleted', oldest: arrival + 2, newest: arrival + 2 };
     expect([await next(), await follow(arrival + 1).next()]).toMatchObject([resync, resync]);

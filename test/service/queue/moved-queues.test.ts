@@ -1,6 +1,6 @@
 /** The queues of a database that moves (Z-9). */
 import { beforeEach, expect, test, vi } from 'vitest';
-import { DatabaseMovingError } from '../../../api/index.ts';
+import { DatabaseMovingError, queueLimits } from '../../../api/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { IndexService } from '../../../rpc/grpc/index-service.ts';
@@ -133,4 +133,24 @@ test('a purge spares later messages, whatever the offset', async () => {
   expect(await kv.run(service.purge(wire.PurgeRequest.decode(empty)).run(...call))).toEqual({
     count: 1,
   });
+});
+
+test('a purge that meets a seal returns a cursor, which holds after the move', async () => {
+  const { service, kv } = node;
+  await node.enqueue(Array.from({ length: queueLimits.settledMax }, () => 'first page'));
+  await node.enqueue(['second page']);
+  const read = service.read.bind(service);
+  vi.spyOn(service, 'read')
+    .mockImplementationOnce(read)
+    .mockImplementationOnce(async (...args) => {
+      await apply(seal);
+      return await read(...args);
+    });
+  const request = wire.PurgeRequest.decode(empty);
+  const first = await kv.run(service.purge(request).run(...call));
+  expect(first.count).toBe(queueLimits.settledMax);
+  await apply(...comeBack());
+  await node.enqueue(['later']);
+  const rest = service.purge({ ...request, cursor: first.cursor ?? request.cursor });
+  expect(await kv.run(rest.run(...call))).toEqual({ count: 1 });
 });
