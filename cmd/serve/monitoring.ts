@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { collectMetrics, loadPrometheusFormat } from '../../node/metrics/index.ts';
 import { QueueSurvey, watchEventLoop } from '../../node/metrics/index.ts';
-import type { DatabaseSample } from '../../node/metrics/index.ts';
+import type { DatabaseSample, GroupSample } from '../../node/metrics/index.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
 import type { MetricsRouteDeps } from '../../rpc/index.ts';
 import type { CatalogAccess } from '../../service/index.ts';
@@ -57,8 +57,9 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
       const format = loadPrometheusFormat();
       // One node reports the queues, and not one whose state may be old.
       const queues = node.leaderTerm === undefined ? undefined : await survey.latest();
+      const status = parts.status();
       const metrics = collectMetrics({
-        status: parts.status(),
+        status,
         requests,
         writesInFlight: gateway.writesInFlight,
         raft: node.meters,
@@ -68,6 +69,8 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         streams: streams.load,
         queues,
         databases: sampleDatabases(parts),
+        group:
+          status.group !== undefined && status.role === 'leader' ? sampleGroup(parts) : undefined,
         backupSavedAtMs: parts.audit.backupSavedAtMs,
         warnings: deps.warnings(),
         certificates: deps.certificates(),
@@ -81,13 +84,23 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
   };
 }
 
+function sampleGroup({ groups }: NodeParts): GroupSample {
+  const { directory, residences } = groups.context;
+  return {
+    holdings: residences.map(({ database }) => directory.holdingOf(database).state),
+    moves: residences.filter(
+      ({ group, target }) => group === directory.ownNumber && target !== undefined,
+    ).length,
+  };
+}
+
 function sampleDatabases(parts: NodeParts): readonly DatabaseSample[] {
   const { catalog, usage } = parts.stores.stateMachine;
   const isLeader = parts.node.leaderTerm !== undefined;
   const databases = [
     { number: 0, name: defaultDatabaseName },
     ...catalog.databasesAfter('', Infinity),
-  ];
+  ].filter(({ number }) => catalog.directory.serves(number));
   return databases.map(({ number, name }) => {
     const { watches, changeFeeds, consumers } = parts.streams.loadOf(number);
     return {

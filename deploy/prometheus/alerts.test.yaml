@@ -249,6 +249,25 @@ tests:
           - { labels: '{alertname="KvorumDiskFillsUp"}', value: 1 }
           - { labels: '{alertname="KvorumDiskFull"}', value: 1 }
 
+  - name: a move passes, and the target of the next loses its leader
+    interval: 1m
+    input_series:
+      - series: kvorum_group_databases{job="kvorum", instance="n1", raft_group="g1", state="sealed"}
+        values: 0 1 0x8 1x10
+      - series: kvorum_raft_has_leader{job="kvorum", instance="n1", raft_group="g1"}
+        values: 1x20
+      - series: kvorum_raft_has_leader{job="kvorum", instance="n4", raft_group="g2"}
+        values: 1x10 0x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="KvorumDatabaseSealed"}', value: 1 }
+          - { labels: '{alertname="KvorumNoLeader"}', value: 1 }
+
   - name: a database grows to its limit on size
     interval: 1m
     input_series:

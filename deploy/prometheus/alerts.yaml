@@ -1,4 +1,5 @@
 # Alerts for Kvorum. They expect one job per cluster (and namespace, on Kubernetes), with "kvorum" in its name.
+# The label raft_group exists only in a cluster of several groups.
 # Each `runbook` is a section of the manual. Test changes with `promtool test rules alerts.test.yaml`.
 groups:
   - name: kvorum-availability
@@ -39,46 +40,46 @@ groups:
 
       # Also covers a node that service discovery no longer lists.
       - alert: KvorumMemberUnreachable
-        expr: max by (namespace, job, peer) (kvorum_raft_peer_up) == 0
+        expr: max by (namespace, job, raft_group, peer) (kvorum_raft_peer_up) == 0
         for: 3m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.peer }} does not respond to the leader of {{ $labels.job }}.'
+          summary: '{{ $labels.peer }} does not respond to the leader of {{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }}.'
           runbook: docs/operations/runbook.md#a-node-is-down
 
       - alert: KvorumNoLeader
-        expr: max by (namespace, job) (kvorum_raft_has_leader) == 0
+        expr: max by (namespace, job, raft_group) (kvorum_raft_has_leader) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.job }} has no leader, so writes and strong reads fail.'
+          summary: '{{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} has no leader, so writes and strong reads fail.'
           runbook: docs/operations/runbook.md#no-leader
 
       - alert: KvorumNoFailureTolerated
         expr: |
-          max by (namespace, job) (kvorum_raft_failures_tolerated) == 0
-          and max by (namespace, job) (kvorum_raft_voters) > 1
+          max by (namespace, job, raft_group) (kvorum_raft_failures_tolerated) == 0
+          and max by (namespace, job, raft_group) (kvorum_raft_voters) > 1
         for: 10m
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.job }} loses its quorum if one more voter fails.'
+          summary: '{{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} loses its quorum if one more voter fails.'
           runbook: docs/operations/runbook.md#no-failure-is-tolerated
 
       # A rolling restart of three nodes may change the leader three times.
       - alert: KvorumFrequentElections
-        expr: max by (namespace, job) (increase(kvorum_raft_leader_changes_total[15m])) > 4
+        expr: max by (namespace, job, raft_group) (increase(kvorum_raft_leader_changes_total[15m])) > 4
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.job }} had {{ $value | printf "%.0f" }} leader changes in 15 minutes.'
+          summary: '{{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} had {{ $value | printf "%.0f" }} leader changes in 15 minutes.'
           runbook: docs/operations/runbook.md#frequent-elections
 
       - alert: KvorumMemberLags
-        expr: max by (namespace, job, peer) (kvorum_raft_peer_lag_entries) > 1000
+        expr: max by (namespace, job, raft_group, peer) (kvorum_raft_peer_lag_entries) > 1000
         for: 10m
         labels:
           severity: warning
@@ -95,33 +96,43 @@ groups:
           summary: '{{ $labels.instance }} has {{ $value | humanize }} committed entries to apply.'
           runbook: docs/operations/runbook.md#a-node-lags
 
+      # A move seals a database for a moment, unless the target does not respond.
+      - alert: KvorumDatabaseSealed
+        expr: max by (namespace, job, raft_group) (kvorum_group_databases{state="sealed"}) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A database of {{ $labels.job }}/{{ $labels.raft_group }} stays sealed for a move, so its requests may fail.'
+          runbook: docs/operations/runbook.md#a-move-is-stuck
+
   - name: kvorum-requests
     rules:
       # Only the codes that are the cluster's fault.
       - alert: KvorumRequestsFail
         expr: |
-          sum by (namespace, job) (rate(kvorum_request_errors_total{
+          sum by (namespace, job, raft_group) (rate(kvorum_request_errors_total{
             kind=~"read|write",
             code=~"NO_LEADER|OUTCOME_UNKNOWN|DEADLINE_EXCEEDED|OVERLOADED|DISK_FULL|TOO_STALE|DIVERGED"
           }[5m]))
-          / sum by (namespace, job) (rate(kvorum_requests_total{kind=~"read|write"}[5m])) > 0.05
+          / sum by (namespace, job, raft_group) (rate(kvorum_requests_total{kind=~"read|write"}[5m])) > 0.05
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.job }} fails {{ $value | humanizePercentage }} of reads and writes.'
+          summary: '{{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} fails {{ $value | humanizePercentage }} of reads and writes.'
           runbook: docs/operations/runbook.md#requests-fail
 
       - alert: KvorumRequestsSlow
         expr: |
-          histogram_quantile(0.99, sum by (namespace, job, kind, le) (
+          histogram_quantile(0.99, sum by (namespace, job, raft_group, kind, le) (
             rate(kvorum_request_duration_seconds_bucket{kind=~"read|write"}[5m])
           )) > 0.5
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: 'The p99 of a {{ $labels.kind }} on {{ $labels.job }} is {{ $value | humanizeDuration }}.'
+          summary: 'The p99 of a {{ $labels.kind }} on {{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} is {{ $value | humanizeDuration }}.'
           runbook: docs/operations/runbook.md#requests-are-slow
 
       - alert: KvorumQueueBacksUp
@@ -266,32 +277,32 @@ groups:
     rules:
       - alert: KvorumNoBackup
         expr: |
-          max by (namespace, job) (kvorum_backup_enabled) == 0
-          and time() - max by (namespace, job) (max_over_time(kvorum_backup_saved_timestamp_seconds[26h])) > 26 * 3600
+          max by (namespace, job, raft_group) (kvorum_backup_enabled) == 0
+          and time() - max by (namespace, job, raft_group) (max_over_time(kvorum_backup_saved_timestamp_seconds[26h])) > 26 * 3600
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: 'Continuous backup of {{ $labels.job }} is off, and no backup was saved in 26 hours.'
+          summary: 'Continuous backup of {{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} is off, and no backup was saved in 26 hours.'
           runbook: docs/operations/runbook.md#no-recent-backup
 
       - alert: KvorumBackupFails
-        expr: max by (namespace, job) (kvorum_backup_failing) == 1
+        expr: max by (namespace, job, raft_group) (kvorum_backup_failing) == 1
         for: 10m
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.job }} cannot use its backup target.'
+          summary: '{{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} cannot use its backup target.'
           runbook: docs/operations/runbook.md#the-backup-fails
 
       # The newest restorable point of an idle cluster is old, and that is fine.
       - alert: KvorumBackupStale
         expr: |
-          time() - max by (namespace, job) (kvorum_backup_restorable_timestamp_seconds) > 3600
-          and sum by (namespace, job) (increase(kvorum_raft_commit_duration_seconds_count[10m])) > 0
+          time() - max by (namespace, job, raft_group) (kvorum_backup_restorable_timestamp_seconds) > 3600
+          and sum by (namespace, job, raft_group) (increase(kvorum_raft_commit_duration_seconds_count[10m])) > 0
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.job }} commits writes, but none of the last hour can be restored.'
+          summary: '{{ $labels.job }}{{ with $labels.raft_group }}/{{ . }}{{ end }} commits writes, but none of the last hour can be restored.'
           runbook: docs/operations/runbook.md#no-recent-backup

@@ -20,7 +20,7 @@ function highest(
 export const databaseMetrics: readonly Definition[] = [
   gauge(
     'kvorum_databases',
-    `Databases. The metrics of a database cover the ${namedMax} with the highest values.`,
+    `Databases that this node's group serves. The metrics of a database cover the ${namedMax} with the highest values.`,
     ({ databases }) => databases.length,
   ),
   gauge(

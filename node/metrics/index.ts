@@ -3,4 +3,4 @@ export { watchEventLoop } from './event-loop.ts';
 export { collectMetrics } from './node-metrics.ts';
 export { loadPrometheusFormat } from './prometheus.ts';
 export { QueueSurvey } from './queue-survey.ts';
-export type { DatabaseSample } from './node-sample.ts';
+export type { DatabaseSample, GroupSample } from './node-sample.ts';

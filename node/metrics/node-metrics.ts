@@ -1,6 +1,7 @@
 /** All metrics of a node. The table in docs/operations/monitoring.md is generated from them. */
 import type { Metric } from '../../base/metrics.ts';
 import { databaseMetrics } from './database-metrics.ts';
+import { groupMetrics, withGroupLabel } from './group-metrics.ts';
 import { counter, gauge, histogram, seconds } from './node-sample.ts';
 import type { Definition, NodeSample } from './node-sample.ts';
 import type { SurveyedQueues } from './queue-survey.ts';
@@ -196,6 +197,7 @@ const definitions = [
   ...raftMetrics,
   ...storageMetrics,
   ...databaseMetrics,
+  ...groupMetrics,
   ...queueMetrics,
   ...backupMetrics,
   ...healthMetrics,
@@ -204,5 +206,5 @@ const definitions = [
 
 /** Returns every metric, also those that have no series now. */
 export function collectMetrics(sample: NodeSample): readonly Metric[] {
-  return definitions.map((define) => define(sample));
+  return definitions.map((define) => withGroupLabel(define(sample), sample.status.group));
 }

@@ -15,6 +15,12 @@ export type DatabaseSample = {
   readonly streams: number;
 };
 
+export type GroupSample = {
+  /** The state in which the group holds each database. */
+  readonly holdings: readonly string[];
+  readonly moves: number;
+};
+
 export type NodeSample = {
   readonly status: NodeStatus;
   readonly requests: RequestMeter;
@@ -27,6 +33,8 @@ export type NodeSample = {
   /** Undefined unless the node leads. */
   readonly queues: SurveyedQueues | undefined;
   readonly databases: readonly DatabaseSample[];
+  /** Undefined unless the node leads one of several groups. */
+  readonly group: GroupSample | undefined;
   /** When this node last streamed a whole backup to a client. */
   readonly backupSavedAtMs: number | undefined;
   readonly warnings: readonly NodeWarning[];

@@ -106,8 +106,8 @@ export class QueueSurvey {
     const { state, clock } = this.#deps;
     const owner = state.catalog.slots.ownerOf(database);
     const name = owner === 0 ? defaultDatabaseName : state.catalog.find(owner)?.name;
-    // A dropped database keeps its records until they are cleared.
-    if (name === undefined) return [];
+    // A database that was dropped or has moved keeps its records until they are cleared.
+    if (name === undefined || !state.catalog.directory.serves(owner)) return [];
     const { items } = await readSummaries(view, { database }, { countMax, bytesMax: Infinity });
     const depths: QueueDepth[] = [];
     for (const { topic, summary } of items) {

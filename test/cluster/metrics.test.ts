@@ -143,6 +143,8 @@ describe.skipIf(lacksPrometheus)('with Prometheus', () => {
     const names = new Set(rules.flatMap(({ expr }) => metricNamesIn(expr)));
     // Nodes that listen on loopback have no warnings.
     names.delete('kvorum_warning');
+    // This one needs a second group: group-commands.test.ts scrapes it.
+    names.delete('kvorum_group_databases');
     for (const name of names) await waitForData(name);
     for (const { expr } of rules) await valuesOf(expr);
     expect(await valuesOf('ALERTS{severity="critical"}')).toEqual([]);

@@ -59,6 +59,7 @@ function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
     streams: { watches: 0, changeFeeds: 0, consumers: 0, claims: 0 },
     queues: { depths: [depth], isTruncated: false },
     databases: [databaseOf(1)],
+    group: undefined,
     backupSavedAtMs: undefined,
     warnings: [{ code: 'GRPC_PORT_OPEN', message: '' }],
     certificates: [{ setting: 'tls-cert', expiresAtMs: 2000 }],
@@ -109,6 +110,26 @@ test('each metric of the databases names only the 100 with its highest values', 
     'kvorum_database_quota_ratio{database="db1"}': 0.25,
   });
   expect(series['kvorum_database_size_bytes{database="db1"}']).toBeUndefined();
+});
+
+function sampleInGroup(): NodeSample {
+  const groups = [{ name: 'g2', state: 'draining', clusterId: '', nodes: [] }];
+  return {
+    ...sampleWith({ group: 'g2', directory: { version: 1, groups } }),
+    group: { holdings: ['owned', 'sealed', 'owned', 'absent'], moves: 1 },
+  };
+}
+
+test('every series names the group if there are several, and none does otherwise', async () => {
+  const series = seriesOf((await loadPrometheusFormat()(collectMetrics(sampleInGroup()))).text);
+  expect(Object.keys(series).filter((name) => !name.includes('raft_group="g2"'))).toEqual([]);
+  expect(series).toMatchObject({
+    'kvorum_group_info{raft_group="g2",state="draining"}': 1,
+    'kvorum_group_databases{raft_group="g2",state="owned"}': 2,
+    'kvorum_group_databases{raft_group="g2",state="sealed"}': 1,
+    'kvorum_group_moves{raft_group="g2"}': 1,
+  });
+  expect(Object.keys(await seriesWith({})).filter((name) => name.includes('group'))).toEqual([]);
 });
 
 test('a label stays text', async () => {
@@ -183,11 +204,13 @@ test('the event loop delay is the time by which a timer is late', async () => {
 
 describe('the manual, the alerts and the dashboard', () => {
   const manual = read('docs/operations/monitoring.md');
-  const metrics = collectMetrics(sampleWith());
+  const metrics = collectMetrics(sampleInGroup());
 
   test('the manual lists every metric with its type, labels and help text', async () => {
     const rows = metrics.map(({ name, type, help, samples }) => {
-      const labels = Object.keys(samples[0]?.labels ?? {}).map((label) => `\`${label}\``);
+      const labels = Object.keys(samples[0]?.labels ?? {})
+        .filter((label) => label !== 'raft_group')
+        .map((label) => `\`${label}\``);
       return `| \`${name}\` | ${type} | ${labels.join(', ')} | ${help} |`;
     });
     const table = ['| Metric | Type | Labels | Meaning |', '| --- | --- | --- | --- |', ...rows];
