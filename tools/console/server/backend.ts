@@ -8,7 +8,11 @@ import {
   KvorumClient,
   QueueCalls,
 } from '../../../client/core/index.ts';
-import type { CatalogClient, KvorumClientOptions } from '../../../client/core/index.ts';
+import type {
+  CatalogClient,
+  GroupClient,
+  KvorumClientOptions,
+} from '../../../client/core/index.ts';
 import type { ClientConnection } from '../../../net/index.ts';
 import { backupCommand } from './backups/backup-command.ts';
 import type { BackupCommand, BackupSettings } from './backups/backup-command.ts';
@@ -26,6 +30,7 @@ export type Database = { readonly kv: KvorumClient; readonly queues: QueueCalls 
 export type Cluster = {
   readonly endpoints: readonly string[];
   readonly catalog: CatalogClient;
+  readonly groups: GroupClient;
   /** Asks the one node at `endpoint`, which need not be among `endpoints`. */
   status(endpoint: string, timeoutMs: number): Promise<NodeStatus>;
   readonly backups: { readonly source: string | undefined; readonly run: BackupCommand };
@@ -86,7 +91,13 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
       }
       return database;
     },
-    cluster: () => ({ endpoints, catalog: cluster.catalog, status, backups }),
+    cluster: () => ({
+      endpoints,
+      catalog: cluster.catalog,
+      groups: cluster.groups,
+      status,
+      backups,
+    }),
     close: () => {
       cluster.close();
       for (const { kv } of databases.values()) kv.close();

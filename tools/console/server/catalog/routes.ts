@@ -3,15 +3,17 @@ import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { Hono } from 'hono';
 import * as v from 'valibot';
 import type { CatalogClient, TokenEntry } from '../../../../client/core/index.ts';
+import { explainPlan } from '../../../doctor/index.ts';
 import type { Backend } from '../backend.ts';
 import { pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
 import { refuseReadOnly } from '../read-only.ts';
-import type { Catalog, CreatedToken, TokenInfo, TokenRequest } from './types.ts';
+import type { Catalog, CreatedToken, Groups, TokenInfo, TokenRequest } from './types.ts';
 
 const trimmed = v.pipe(v.string(), v.trim());
-const nameBody = v.object({ name: trimmed });
+const databaseBody = v.object({ name: trimmed, region: v.optional(trimmed) });
+const moveBody = v.object({ id: v.string(), group: trimmed });
 const idBody = v.object({ id: v.string() });
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const quotaBody = v.object({
@@ -41,13 +43,22 @@ export function catalogRoutes(backend: Backend): Hono {
       return c.json<Catalog>({ databases, tokens: tokens.map(describeToken) });
     })
     .post('/databases', async (c) => {
-      const { name } = await readBody(c, nameBody);
-      await catalog().createDatabase({ name, id: randomUUID() });
+      const { name, region } = await readBody(c, databaseBody);
+      await catalog().createDatabase({ name, region, id: randomUUID() });
       return c.json({});
     })
     .delete('/databases', async (c) => {
       // By id, so that a new database of the same name is safe from a stale page.
       await catalog().dropDatabase((await readBody(c, idBody)).id);
+      return c.json({});
+    })
+    .get('/groups', async (c) => {
+      const overview = await backend.cluster().groups.list();
+      return c.json<Groups>({ ...overview, plan: overview.plan.map(explainPlan) });
+    })
+    .post('/moves', async (c) => {
+      const { id, group } = await readBody(c, moveBody);
+      await backend.cluster().groups.move(id, group);
       return c.json({});
     })
     .post('/quota', async (c) => {

@@ -1,11 +1,14 @@
 /**
  *   GET    /api/catalog             -> Catalog
- *   POST   /api/catalog/databases   { name }
+ *   POST   /api/catalog/databases   { name, region? }
  *   DELETE /api/catalog/databases   { id }
+ *   GET    /api/catalog/groups      -> Groups
+ *   POST   /api/catalog/moves       { id, group }
  *   POST   /api/catalog/quota       { id, quota: Quota }
  *   POST   /api/catalog/tokens      TokenRequest -> CreatedToken
  *   DELETE /api/catalog/tokens      { id }
  */
+import type { GroupsOverview } from '../../../../api/groups.ts';
 import type { Quota, Usage } from '../../../../api/model/index.ts';
 
 export type Catalog = {
@@ -13,12 +16,18 @@ export type Catalog = {
   readonly tokens: readonly TokenInfo[];
 };
 
+/** `plan` has a phrase for each move. */
+export type Groups = Omit<GroupsOverview, 'plan'> & { readonly plan: readonly string[] };
+
 /** `createdMs` is 0 for the default database. */
 export type DatabaseInfo = {
   readonly name: string;
   readonly id: string;
   readonly createdMs: number;
-  /** These two are absent before cluster version 3. */
+  /** Absent in a cluster of one group. */
+  readonly group?: string;
+  readonly region?: string;
+  /** These two are absent before cluster version 3, and if its group does not respond. */
   readonly usage?: Usage;
   readonly quota?: Quota;
 };

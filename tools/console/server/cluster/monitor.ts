@@ -3,14 +3,14 @@
  * history reaches back, so a console that nobody uses costs the nodes nothing.
  */
 import type { Clock, Timer } from '../../../../base/clock.ts';
-import { viewCluster } from '../../../doctor/index.ts';
+import { viewGroups } from '../../../doctor/index.ts';
 import type { Cluster, Controls } from '../backend.ts';
 import { describeFailure } from '../errors.ts';
 import type { ServerEvent } from '../events.ts';
 import { EventLog } from './event-log.ts';
 import { History, historyMs } from './history.ts';
 import { NodePoller } from './node-poller.ts';
-import { adviseUnderUp, connecting, overviewOf } from './overview.ts';
+import { adviseUnderUp, connecting, overviewOf, overviewOfGroup } from './overview.ts';
 import type { ClusterSnapshot, Sample } from './types.ts';
 
 const pollMs = 500;
@@ -18,6 +18,8 @@ const pollMs = 500;
 type MonitorDeps = {
   readonly cluster: Pick<Cluster, 'endpoints' | 'status'>;
   readonly controls: Controls | undefined;
+  /** The Raft group to show, if there are several. Default: the first. */
+  readonly group?: string | undefined;
   readonly clock: Clock;
   /** Stops the polling for good. */
   readonly signal: AbortSignal;
@@ -30,6 +32,7 @@ export class ClusterMonitor {
   readonly #log = new EventLog();
   readonly #waiting = new Set<() => void>();
   #snapshot: ClusterSnapshot;
+  #groupEndpoints: readonly string[] = [];
   #isPolling = false;
   /** False until the first poll since the polling began. */
   #isCurrent = false;
@@ -113,8 +116,17 @@ export class ClusterMonitor {
     const { endpoints } = this.#deps.cluster;
     // The configured endpoints may all be down while members that they once named are up.
     const members = this.#poller.endpointsOf(this.#snapshot.nodes.map(({ name }) => name));
-    const view = await viewCluster(this.#poller, [...new Set([...endpoints, ...members])]);
-    const state = { ...overviewOf(view, this.#snapshot, endpoints), ...this.#now() };
+    const known = this.#groupEndpoints.length > 0 ? this.#groupEndpoints : members;
+    const { view: first, groups } = await viewGroups(this.#poller, [
+      ...new Set([...endpoints, ...known]),
+    ]);
+    if (first.members.length > 0) this.#groupEndpoints = groups.flatMap((group) => group.endpoints);
+    const shown = groups.find(({ name }) => name === this.#deps.group) ?? groups[0];
+    const view = shown?.view ?? first;
+    const overview = shown
+      ? overviewOfGroup(shown, groups, this.#snapshot)
+      : overviewOf(view, this.#snapshot, endpoints);
+    const state = { ...overview, ...this.#now() };
     const statuses = view.members.flatMap(({ status }) => status ?? []);
     this.#log.record(this.#isCurrent ? this.#snapshot : undefined, state, statuses);
     this.#history.record(view.members, { atMs: state.atMs, monotonicMs });

@@ -5,13 +5,14 @@ import {
   describeHealth,
   describeSurvival,
   diagnose,
+  diagnoseGroups,
   explainMissingLeader,
   geographyOf,
   isBlocked,
   lagOf,
   stateOf,
 } from '../../../doctor/index.ts';
-import type { ClusterView, Finding, MemberView } from '../../../doctor/index.ts';
+import type { ClusterView, Finding, GroupView, MemberView } from '../../../doctor/index.ts';
 import { explain } from '../errors.ts';
 import type {
   ClusterFinding,
@@ -69,6 +70,22 @@ export function overviewOf(
     nodes: view.members.map((member) => nodeOf(member, view)),
     geography: geographyViewOf(view),
     findings: diagnose(view).findings.map(findingOf),
+  };
+}
+
+export function overviewOfGroup(
+  shown: GroupView,
+  groups: readonly GroupView[],
+  previous: Overview,
+): Overview {
+  return {
+    ...overviewOf(shown.view, previous, shown.endpoints),
+    findings: diagnoseGroups(groups, undefined).findings.map(findingOf),
+    groups: groups.map(({ name, view, endpoints }) => ({
+      name,
+      health: overviewOf(view, connecting, endpoints).health,
+      isShown: name === shown.name,
+    })),
   };
 }
 
@@ -153,7 +170,13 @@ function findingOf({ code, severity, problem, remedy, command }: Finding): Clust
 }
 
 /** What a fault of `kvorum up` causes. */
-const faultCodes = new Set(['NO_LEADER', 'LEADER_UNREACHABLE', 'NODE_DOWN', 'NODE_CUT_OFF']);
+const faultCodes = new Set([
+  'NO_LEADER',
+  'LEADER_UNREACHABLE',
+  'NODE_DOWN',
+  'NODE_CUT_OFF',
+  'GROUP_DOWN',
+]);
 
 /** Unlike the doctor, the console knows that `kvorum up` runs the cluster, and which faults it has injected. */
 export function adviseUnderUp(finding: ClusterFinding, controls: ControlsState): ClusterFinding {

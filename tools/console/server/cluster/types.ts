@@ -4,6 +4,7 @@
  *   GET  /api/cluster/live       events: `history` (Sample[]) once, then `snapshot` (ClusterSnapshot) and `sample` (Sample)
  *   POST /api/cluster/controls   ControlAction -> ControlsState; only under `kvorum up`
  *
+ * With several Raft groups, these show the first; `live` takes another as `?group=`.
  * Times named `atMs` are Unix times.
  */
 
@@ -27,6 +28,12 @@ export type ClusterSnapshot = {
   /** Most urgent first. */
   readonly findings: readonly ClusterFinding[];
   readonly controls: ControlsState | null;
+  /** Absent in a cluster of one group. The findings cover all groups, and the other fields the one that is shown. */
+  readonly groups?: readonly {
+    readonly name: string;
+    readonly health: ClusterHealth;
+    readonly isShown: boolean;
+  }[];
 };
 
 /**

@@ -9,6 +9,7 @@ import { formatBytes, formatCount, Notice, PageHeader, Table } from '../componen
 import type { Column } from '../components/index.ts';
 import { Visible } from '../data/text.tsx';
 import { DropDatabaseDialog, NewDatabaseDialog } from './database-dialogs.tsx';
+import { GroupCards, MoveDialog } from './groups.tsx';
 import { QuotaDialog } from './quota-dialog.tsx';
 import { accessNames, NewTokenDialog, RevokeTokenDialog } from './token-dialogs.tsx';
 import { useCatalog } from './use-catalog.ts';
@@ -17,7 +18,7 @@ type Task =
   | { readonly kind: 'new database' }
   | { readonly kind: 'new token'; readonly catalog: Catalog }
   | { readonly kind: 'drop'; readonly database: DatabaseInfo; readonly tokenCount: number }
-  | { readonly kind: 'quota'; readonly database: DatabaseInfo }
+  | { readonly kind: 'quota' | 'move'; readonly database: DatabaseInfo }
   | { readonly kind: 'revoke'; readonly token: TokenInfo };
 
 type Props = { catalog: Catalog; onTask: (task: Task) => void };
@@ -25,6 +26,7 @@ type Props = { catalog: Catalog; onTask: (task: Task) => void };
 export function CatalogPage(): ReactNode {
   const query = useCatalog();
   const [task, setTask] = useState<Task>();
+  const hasGroups = query.data?.databases.some(isInGroup) === true;
   const onClose = (): void => setTask(undefined);
   return (
     <>
@@ -41,11 +43,15 @@ export function CatalogPage(): ReactNode {
               </Notice>
             )}
             <Databases catalog={catalog} onTask={setTask} />
+            {hasGroups && <GroupCards />}
             <Tokens catalog={catalog} onTask={setTask} />
           </>
         )}
       </Loaded>
-      {task?.kind === 'new database' && <NewDatabaseDialog onClose={onClose} />}
+      {task?.kind === 'new database' && (
+        <NewDatabaseDialog hasGroups={hasGroups} onClose={onClose} />
+      )}
+      {task?.kind === 'move' && <MoveDialog {...task} onClose={onClose} />}
       {task?.kind === 'drop' && <DropDatabaseDialog {...task} onClose={onClose} />}
       {task?.kind === 'quota' && <QuotaDialog {...task} onClose={onClose} />}
       {task?.kind === 'new token' && <NewTokenDialog {...task} onClose={onClose} />}
@@ -53,6 +59,19 @@ export function CatalogPage(): ReactNode {
     </>
   );
 }
+
+function isInGroup({ group }: DatabaseInfo): boolean {
+  return group !== undefined;
+}
+
+const groupColumn: Column<DatabaseInfo> = {
+  header: 'Group',
+  render: ({ group, region }) => (
+    <>
+      {group} {region !== undefined && <Badge>{region} only</Badge>}
+    </>
+  ),
+};
 
 const createdColumn: Column<{ createdMs: number }> = {
   header: 'Created',
@@ -94,6 +113,7 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
         </Link>
       ),
     },
+    ...(databases.some(isInGroup) ? [groupColumn] : []),
     createdColumn,
     countColumn('Entries', ({ size }) => size?.entries),
     { header: 'Size', numeric: true, render: (database) => <Size database={database} /> },
@@ -107,6 +127,16 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
       numeric: true,
       render: (database) => (
         <>
+          {isInGroup(database) && (
+            <Button
+              small
+              variant="ghost"
+              aria-label={`Move ${database.name}`}
+              onClick={() => onTask({ kind: 'move', database })}
+            >
+              Move
+            </Button>
+          )}
           {database.quota && (
             <Button
               small

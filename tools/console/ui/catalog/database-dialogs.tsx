@@ -4,14 +4,22 @@ import type { ReactNode } from 'react';
 import type { DatabaseInfo } from '../../server/catalog/types.ts';
 import { api } from '../api/index.ts';
 import { ConfirmDialog, FormDialog, plural, TextField, toast } from '../components/index.ts';
+import { RegionField } from './groups.tsx';
 import { useCatalogRefresh } from './use-catalog.ts';
 
 export const nameHint = 'Up to 64 of a-z, 0-9, ".", "_" and "-".';
 
-export function NewDatabaseDialog({ onClose }: { onClose: () => void }): ReactNode {
+export function NewDatabaseDialog({
+  hasGroups,
+  onClose,
+}: {
+  hasGroups: boolean;
+  onClose: () => void;
+}): ReactNode {
   const [name, setName] = useState('');
+  const [region, setRegion] = useState('');
   const create = useMutation({
-    mutationFn: async () => await api.post('/catalog/databases', { name }),
+    mutationFn: async () => await api.post('/catalog/databases', { name, region }),
     onSuccess: () => {
       toast('Database created');
       onClose();
@@ -21,6 +29,7 @@ export function NewDatabaseDialog({ onClose }: { onClose: () => void }): ReactNo
   return (
     <FormDialog title="New database" action="Create" submit={create} onClose={onClose}>
       <TextField label="Name" hint={nameHint} required value={name} onChange={setName} />
+      {hasGroups && <RegionField value={region} onChange={setRegion} />}
     </FormDialog>
   );
 }

@@ -17,7 +17,7 @@ export function useCatalog(): UseQueryResult<Catalog> {
 export function useCatalogRefresh(): () => void {
   const client = useQueryClient();
   return () => {
-    for (const key of ['catalog', 'database names'])
+    for (const key of ['catalog', 'database names', 'groups'])
       void client.invalidateQueries({ queryKey: [key] });
   };
 }

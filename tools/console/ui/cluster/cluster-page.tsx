@@ -3,10 +3,11 @@ import './regions.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { ClusterHealth, ClusterSnapshot, Sample } from '../../server/cluster/types.ts';
-import { useEventStream } from '../api/index.ts';
+import { useEventStream, withQuery } from '../api/index.ts';
 import type { ApiError } from '../api/index.ts';
 import {
   Badge,
+  Button,
   Card,
   EmptyState,
   ErrorState,
@@ -38,7 +39,11 @@ const healths: Readonly<Record<ClusterHealth, { label: string; tone: Tone }>> = 
 const regionsBesideEventsMax = 3;
 
 export function ClusterPage(): ReactNode {
-  const { snapshot, samples, error } = useCluster();
+  const [group, setGroup] = useState<string>();
+  const { snapshot, samples, error } = useCluster(group);
+  const groups = !error && snapshot?.groups && (
+    <GroupChoice groups={snapshot.groups} onChoose={setGroup} />
+  );
   if (
     snapshot === undefined ||
     snapshot.nodes.length === 0 ||
@@ -48,6 +53,7 @@ export function ClusterPage(): ReactNode {
     return (
       <>
         <PageHeader title="Cluster" />
+        {groups}
         <div className="card">
           {error ? <ErrorState error={error} /> : <NoNodes snapshot={snapshot} />}
         </div>
@@ -55,6 +61,7 @@ export function ClusterPage(): ReactNode {
     );
   }
   const { controls, leader, findings } = snapshot;
+  const shown = snapshot.groups?.find(({ isShown }) => isShown)?.name;
   const regionCount = snapshot.geography?.regions.length ?? 0;
   const { label, tone } = error
     ? ({ label: 'Not live', tone: 'neutral' } as const)
@@ -75,14 +82,20 @@ export function ClusterPage(): ReactNode {
   );
   return (
     <>
-      <PageHeader title="Cluster" badge={badge} description={description}>
+      <PageHeader
+        title={shown ? `Group ${shown}` : 'Cluster'}
+        badge={badge}
+        description={description}
+      >
         {controls && !error && <ClusterControls controls={controls} leader={leader} />}
       </PageHeader>
+      {groups}
       {/* The frame reports a stopped console. */}
       {error && error.status !== 0 && <Notice tone="warning">{error.message}</Notice>}
       <div className={error ? 'stack is-stale' : 'stack'}>
         <div className={regionCount > regionsBesideEventsMax ? 'overview is-wide' : 'overview'}>
           <Replication
+            key={shown}
             snapshot={error ? { ...snapshot, controls: null } : snapshot}
             latest={error ? undefined : samples.at(-1)}
           />
@@ -96,14 +109,45 @@ export function ClusterPage(): ReactNode {
   );
 }
 
+function GroupChoice({
+  groups,
+  onChoose,
+}: {
+  groups: NonNullable<ClusterSnapshot['groups']>;
+  onChoose: (group: string) => void;
+}): ReactNode {
+  return (
+    <nav className="row" aria-label="Groups">
+      {groups.map(({ name, health, isShown }) => (
+        <Button
+          key={name}
+          aria-current={isShown}
+          {...(!isShown && { variant: 'ghost' })}
+          onClick={() => onChoose(name)}
+        >
+          {name} <Badge tone={healths[health].tone}>{healths[health].label}</Badge>
+        </Button>
+      ))}
+    </nav>
+  );
+}
+
 /** Takes one line in every state, so that the page does not jump during a failover. */
-function summarize({ health, leader, nodes, problem, toleratedFailures }: ClusterSnapshot): string {
+function summarize({
+  health,
+  leader,
+  nodes,
+  problem,
+  toleratedFailures,
+  groups,
+}: ClusterSnapshot): string {
+  const whole = groups ? 'group' : 'cluster';
   if (health === 'unreachable') return 'No node responds. These are the last known members.';
   if (problem !== null || leader === null) return sentence(problem ?? 'there is no leader');
   const margin =
     toleratedFailures > 0
-      ? `The cluster tolerates ${plural(toleratedFailures, 'failure')}.`
-      : 'The next failure would stop the cluster.';
+      ? `The ${whole} tolerates ${plural(toleratedFailures, 'failure')}.`
+      : `The next failure would stop the ${whole}.`;
   const healthy = nodes.filter((node) => node.health === 'healthy').length;
   return `${healthy} of ${plural(nodes.length, 'node')} healthy, led by ${leader}. ${margin}`;
 }
@@ -160,7 +204,11 @@ function NoNodes({ snapshot }: { snapshot: ClusterSnapshot | undefined }): React
           <p>Only an admin token may see the status of the nodes.</p>
         </EmptyState>
       ) : (
-        <EmptyState icon="unlink" tone="danger" title="Cluster unreachable">
+        <EmptyState
+          icon="unlink"
+          tone="danger"
+          title={snapshot.groups ? 'Group unreachable' : 'Cluster unreachable'}
+        >
           {problem}
           <p>The console keeps trying, and shows the cluster as soon as a node responds.</p>
         </EmptyState>
@@ -180,10 +228,11 @@ type LiveCluster = {
   error: ApiError | undefined;
 };
 
-function useCluster(): LiveCluster {
+function useCluster(group: string | undefined): LiveCluster {
   const [snapshot, setSnapshot] = useState<ClusterSnapshot>();
   const [samples, setSamples] = useState<readonly Sample[]>([]);
-  const { error } = useEventStream<ClusterSnapshot | Sample | Sample[]>('/cluster/live', (data) => {
+  const path = withQuery('/cluster/live', { group });
+  const { error } = useEventStream<ClusterSnapshot | Sample | Sample[]>(path, (data) => {
     if (Array.isArray(data)) setSamples(data.slice(-samplesMax));
     else if ('health' in data) setSnapshot(data);
     else setSamples((earlier) => [...earlier, data].slice(-samplesMax));

@@ -1,0 +1,204 @@
+/** The Raft groups of a cluster that has several, and the moves between them. */
+import { useMutation, useQuery } from '@tanstack/react-query';
+import type { UseQueryResult } from '@tanstack/react-query';
+import { useEffect, useEffectEvent, useState } from 'react';
+import type { ReactNode } from 'react';
+import type { DatabaseInfo, Groups } from '../../server/catalog/types.ts';
+import { api } from '../api/index.ts';
+import { Badge, Card, Field, formatBytes, formatCount, FormDialog } from '../components/index.ts';
+import { Loaded, Notice, sentence, Table, toast } from '../components/index.ts';
+import type { Column } from '../components/index.ts';
+import { useCatalogRefresh } from './use-catalog.ts';
+
+type Group = Groups['groups'][number];
+type Move = Groups['moves'][number];
+
+const refreshMs = 1000;
+
+function useGroups(): UseQueryResult<Groups> {
+  return useQuery({
+    queryKey: ['groups'],
+    queryFn: async ({ signal }) => await api.get<Groups>('/catalog/groups', signal),
+    refetchInterval: refreshMs,
+  });
+}
+
+const groupColumns: readonly Column<Group>[] = [
+  { header: 'Name', render: ({ name }) => name },
+  {
+    header: 'State',
+    render: ({ state, problem }) =>
+      problem === '' ? (
+        <Badge tone={state === 'active' ? 'ok' : 'warning'}>{state}</Badge>
+      ) : (
+        <span title={problem}>
+          <Badge tone="danger">unavailable</Badge>
+        </span>
+      ),
+  },
+  { header: 'Region', render: ({ region }) => region || 'several' },
+  {
+    header: 'Nodes',
+    render: ({ nodes, leader }) =>
+      nodes.map(({ name }) => (name === leader ? `${name} (leader)` : name)).join(', '),
+  },
+  { header: 'Databases', numeric: true, render: ({ databases }) => formatCount(databases) },
+  {
+    header: 'Size',
+    numeric: true,
+    render: ({ problem, bytes }) => (problem ? '–' : formatBytes(bytes)),
+  },
+  {
+    header: 'Writes/s',
+    numeric: true,
+    render: ({ problem, writesPerSecond }) => (problem ? '–' : formatCount(writesPerSecond)),
+  },
+];
+
+const moveColumns: readonly Column<Move>[] = [
+  { header: 'Database', render: ({ database }) => database },
+  { header: 'From', render: ({ from }) => from },
+  { header: 'To', render: ({ to }) => to },
+  { header: 'Phase', render: ({ phase }) => phase },
+  {
+    header: 'Entries',
+    render: ({ database, entries, totalEntries }) => (
+      <span className="row">
+        {totalEntries > 0 && (
+          <progress aria-label={`Move of ${database}`} value={entries} max={totalEntries} />
+        )}
+        {formatCount(entries)}
+      </span>
+    ),
+  },
+];
+
+export function GroupCards(): ReactNode {
+  const query = useGroups();
+  // The list of databases is polled more slowly, and would show the old group for a while.
+  const counts = query.data?.groups.map(({ databases }) => databases).join();
+  const refresh = useEffectEvent(useCatalogRefresh());
+  useEffect(() => {
+    if (counts !== undefined) refresh();
+  }, [counts]);
+  return (
+    <Loaded query={query}>
+      {({ groups, moves, plan, balancerOn, ownerless, misplaced }) => (
+        <>
+          {ownerless.length > 0 && (
+            <Notice tone="danger" title="No group owns these databases:">
+              {ownerless.join(', ')}
+            </Notice>
+          )}
+          {misplaced.length > 0 && (
+            <Notice tone="warning" title="These databases are outside their region:">
+              {misplaced.join(', ')}
+            </Notice>
+          )}
+          {moves
+            .filter(({ problem }) => problem !== '')
+            .map(({ database, problem }) => (
+              <Notice key={database} tone="warning" title={`The move of ${database} is delayed.`}>
+                {sentence(problem)}
+              </Notice>
+            ))}
+          {moves.length > 0 && (
+            <Card title="Moves" flush>
+              <Table
+                label="Moves"
+                columns={moveColumns}
+                rows={moves}
+                rowKey={({ database }) => database}
+              />
+            </Card>
+          )}
+          <Card
+            title="Groups"
+            flush
+            actions={
+              <span className="muted">
+                The balancer is {balancerOn ? 'on' : 'off'}. Planned: {plan.join('; ') || 'no move'}
+                .
+              </span>
+            }
+          >
+            <Table
+              label="Groups"
+              columns={groupColumns}
+              rows={groups}
+              rowKey={({ name }) => name}
+            />
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+type ChoiceProps = { value: string; onChange: (value: string) => void };
+
+export function RegionField({ value, onChange }: ChoiceProps): ReactNode {
+  const regions = new Set(useGroups().data?.groups.flatMap(({ region }) => region || []));
+  return (
+    <Field label="Region" hint="Its data stays in groups whose nodes are all there.">
+      {(control) => (
+        <select {...control} value={value} onChange={(event) => onChange(event.target.value)}>
+          <option value="">Any</option>
+          {[...regions].map((region) => (
+            <option key={region}>{region}</option>
+          ))}
+        </select>
+      )}
+    </Field>
+  );
+}
+
+export function MoveDialog({
+  database,
+  onClose,
+}: {
+  database: DatabaseInfo;
+  onClose: () => void;
+}): ReactNode {
+  const { id, name, region, group: from } = database;
+  const { groups = [], moves = [] } = useGroups().data ?? {};
+  const [group, setGroup] = useState('');
+  const isMoving = moves.some((move) => move.database === name);
+  const targets = groups.filter((each) =>
+    isMoving
+      ? each.name === from
+      : each.name !== from && each.state === 'active' && (region ?? each.region) === each.region,
+  );
+  const move = useMutation({
+    mutationFn: async () => await api.post('/catalog/moves', { id, group }),
+    onSuccess: () => {
+      toast(group === from ? 'Cancelling the move' : 'Move started');
+      onClose();
+    },
+    onSettled: useCatalogRefresh(),
+  });
+  const hint = isMoving
+    ? 'It is moving. Choose its present group to cancel that.'
+    : 'Its clients go on, and wait briefly at the switch.';
+  return (
+    <FormDialog title={`Move ${name}`} action="Move" submit={move} onClose={onClose}>
+      <Field label="To group" hint={hint}>
+        {(control) => (
+          <select
+            {...control}
+            required
+            value={group}
+            onChange={(event) => setGroup(event.target.value)}
+          >
+            <option value="">
+              {targets.length === 0 ? 'No other group can take it' : 'Choose a group'}
+            </option>
+            {targets.map((each) => (
+              <option key={each.name}>{each.name}</option>
+            ))}
+          </select>
+        )}
+      </Field>
+    </FormDialog>
+  );
+}
