@@ -30,7 +30,10 @@ export async function dropDatabase(
   { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
 ): Promise<ExitCode> {
   const { client, output, io, onSending } = context;
-  const database = requireDatabase(await client.catalog.databases(), name);
+  const databases = await client.catalog.databases();
+  if (databases[0]?.group !== undefined && databases.every((each) => each.name !== name))
+    await noteSilentGroups(context);
+  const database = requireDatabase(databases, name);
   const tokens = await client.catalog.tokens();
   const tokenCount = tokens.filter((token) => token.database === name).length;
   const preview = `permanently drop database ${name} (${database.id}) with all its data and ${tokenCount} ${tokenCount === 1 ? 'token' : 'tokens'}`;
@@ -47,6 +50,13 @@ export async function dropDatabase(
     id: database.id,
   });
   return exitCodes.done;
+}
+
+/** Otherwise "does not exist" would seem to confirm an earlier drop (Z-12). */
+async function noteSilentGroups({ client, output }: Context): Promise<void> {
+  for (const { name, problem } of (await client.groups.list()).groups)
+    if (problem !== '')
+      output.note(`group ${name} does not respond, and may not have applied an earlier drop`);
 }
 
 export type ReplaceOptions = {

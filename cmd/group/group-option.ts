@@ -77,27 +77,19 @@ export async function hasGroups({
   return (await Promise.any(asked).catch(() => undefined))?.group !== undefined;
 }
 
-/** Never guesses: groups may have nodes of the same name. */
 function inferGroup(groups: readonly GroupView[], member: string | undefined): GroupView {
-  const having = groups.filter(({ nodes, view }) =>
-    view.leader === undefined
-      ? nodes.some(({ name }) => name === member)
-      : view.leader.members.some(({ name, id }) => name === member || id === member),
+  const names = groups.flatMap(({ nodes }) => nodes.map(({ name }) => name));
+  // If groups name their nodes alike, a repeated "remove n3" must not go on to the next group that has an n3.
+  const areNamesUnique = new Set(names).size === names.length;
+  const having = groups.find(
+    ({ nodes, view }) =>
+      (areNamesUnique && nodes.some(({ name }) => name === member)) ||
+      view.leader?.members.some(({ id }) => id === member),
   );
-  const candidates = having.length > 0 ? having : groups;
-  const [only, another] =
-    candidates.length === 1 ? candidates : candidates.filter(({ isAddressed }) => isAddressed);
+  const [only, another] = having ? [having] : groups.filter(({ isAddressed }) => isAddressed);
   if (only !== undefined && another === undefined) return only;
-  const names = candidates.map(({ name }) => name).join(', ');
-  if (member !== undefined && having.length === 0) {
-    throw new CommandError(`"${member}" is not a known member of any group; see kvorum status`, {
-      exitCode: exitCodes.notFound,
-      code: 'MEMBER_NOT_FOUND',
-    });
-  }
-  const reason =
-    member === undefined
-      ? 'the endpoints are in several groups'
-      : `several groups have a member "${member}"`;
-  throw new UsageError(`${reason}; choose one of ${names} with --group`);
+  const unclear = member === undefined ? '' : `, and "${member}" does not identify one`;
+  throw new UsageError(
+    `the endpoints are in several groups${unclear}; choose one of ${groups.map(({ name }) => name).join(', ')} with --group`,
+  );
 }

@@ -23,9 +23,9 @@ export class QuickStartClock extends SystemClock {
 }
 
 /** Returns the configuration of a single-node cluster in `directory`, on ports that are currently free. */
-export async function singleNodeConfig(directory: string): Promise<NodeConfig> {
+export async function singleNodeConfig(directory: string, nodeName = 'n1'): Promise<NodeConfig> {
   const [http, grpc, peer] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
-  const flags = { name: 'n1', data: directory, http, grpc, peer };
+  const flags = { name: nodeName, data: directory, http, grpc, peer };
   const resolved = resolveNodeConfig({
     flags: new Map(Object.entries(flags).map(([name, value]) => [name, value ?? ''])),
     environment: {},
@@ -58,11 +58,11 @@ export class SingleNode {
     this.#node = node;
   }
 
-  /** Starts the node and waits until it is the leader. */
-  static async start(change: Partial<NodeConfig> = {}): Promise<SingleNode> {
+  /** Starts the node and waits until it is the leader. Its ids follow from `seed`. */
+  static async start(change: Partial<NodeConfig> = {}, seed = 1): Promise<SingleNode> {
     const directory = mkdtempSync(join(tmpdir(), 'kvorum-single-'));
-    const config = { ...(await singleNodeConfig(join(directory, 'n1'))), ...change };
-    const single = new SingleNode(config, directory, await open(config));
+    const config = { ...(await singleNodeConfig(join(directory, 'n1'), change.name)), ...change };
+    const single = new SingleNode(config, directory, await open(config, seed));
     await single.waitUntilLeading();
     return single;
   }
@@ -92,10 +92,10 @@ export class SingleNode {
   }
 }
 
-async function open(config: NodeConfig): Promise<RunningNode> {
+async function open(config: NodeConfig, seed = 1): Promise<RunningNode> {
   return await openNode(config, {
     clock: new QuickStartClock(),
-    random: seededRandom(1),
+    random: seededRandom(seed),
     logger: captureLog().logger,
     onFatal: (error) => {
       throw error;

@@ -131,9 +131,10 @@ function isAuthError(error: unknown): error is KvorumError {
   return error.code === 'UNAUTHENTICATED' || error.code === 'PERMISSION_DENIED';
 }
 
-/** True if the node is not simply down: the TLS handshake failed, or the server is not Kvorum. */
+/** True if the node is not simply down: the TLS handshake failed, the server is not Kvorum, or its group waits to join. */
 function isConnectionError(error: unknown): error is KvorumError {
   if (!(error instanceof KvorumError)) return false;
+  if (error.message.includes('has not joined its cluster')) return true;
   return error.code === 'HANDSHAKE_FAILED' || (error.code === 'GRPC' && !error.retryable);
 }
 

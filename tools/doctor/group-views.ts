@@ -38,7 +38,6 @@ export async function viewGroups(
   };
   const view = await viewCluster(once, endpoints);
   const responses = await askAll(once, [...asked.keys()]);
-  const versionOf = ({ status }: Response): number => status?.directory?.version ?? -1;
   const [newest] = responses.toSorted((a, b) => versionOf(b) - versionOf(a));
   const places = { namedBy: newest?.endpoint ?? '', endpoints };
   const given = responses.filter(({ endpoint }) => endpoints.includes(endpoint));
@@ -53,6 +52,10 @@ export async function viewGroups(
     },
   );
   return { view, groups: await Promise.all(groups) };
+}
+
+function versionOf({ status }: Response): number {
+  return status?.directory?.version ?? -1;
 }
 
 /** A given endpoint may be a load balancer over all groups, so it counts only if nothing else reaches its node. */

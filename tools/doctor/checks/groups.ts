@@ -35,7 +35,7 @@ function checkContact(
         ...about,
         code: 'GROUP_CUT_OFF',
         severity: 'warning',
-        problem: `group ${name} has a leader, but group ${overview?.ownGroup} reports: ${reported}`,
+        problem: `group ${name} has a leader, but group ${overview.ownGroup} reports: ${reported}`,
         remedy:
           "Requests are not passed to it. Check that the groups reach each other's peer ports.",
         command: 'kvorum group list',
@@ -64,7 +64,7 @@ function checkContact(
       ...about,
       code: 'GROUP_DOWN',
       severity: 'critical',
-      problem: `group ${name} is unavailable, and so are its databases: ${reason}`,
+      problem: `group ${name} ${reported === undefined ? 'cannot be reached' : 'is unavailable, and so are its databases'}: ${reason}`,
       remedy: view.foreign
         ? 'If it was restored or recovered, run this on the first group:'
         : 'Start its nodes. If their data is gone for good, restore the group, or remove it by force.',

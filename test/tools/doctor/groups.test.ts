@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import type { GroupsOverview } from '../../../api/index.ts';
+import { diagnoseGroups, viewCluster } from '../../../tools/doctor/index.ts';
+import { SampleCluster } from './sample-cluster.ts';
+
+type Case = { cluster?: SampleCluster; state?: string; problem?: string; misplaced?: string[] };
+
+async function examine({
+  cluster = new SampleCluster(),
+  state = 'active',
+  problem = '',
+  misplaced = [],
+}: Case) {
+  const { client, endpoints } = cluster;
+  const listed = { name: 'g2', state, clusterId: '', nodes: [] };
+  const load = { region: '', databases: 1, leader: 'n1', writesPerSecond: 0, bytes: 0, copies: 0 };
+  const overview: GroupsOverview = {
+    groups: [{ ...listed, ...load, problem }],
+    moves: [],
+    plan: [],
+    balancerOn: true,
+    ownGroup: 'g1',
+    detached: false,
+    ownerless: [],
+    misplaced,
+  };
+  const view = await viewCluster(client, endpoints);
+  return diagnoseGroups([{ ...listed, view, endpoints, isAddressed: true }], overview).findings;
+}
+
+const hidden = new SampleCluster(1).hide('n1');
+
+test.each<[string[], Case]>([
+  [[], {}],
+  [['GROUP_JOINING'], { state: 'joining' }],
+  [['GROUP_DETACHED'], { state: 'detached' }],
+  [['GROUP_REMOVED'], { state: 'removed' }],
+  [['GROUP_CUT_OFF'], { problem: 'no response' }],
+  [['GROUP_UNREACHABLE'], { cluster: hidden }],
+  [['GROUP_DOWN'], { cluster: hidden, problem: 'no response' }],
+  [['DATABASE_MISPLACED'], { misplaced: ['shop'] }],
+])('finds %j', async (codes, given) => {
+  expect((await examine(given)).map(({ code }) => code)).toEqual(codes);
+});
+
+test('the command of a finding acts on its group', async () => {
+  const cluster = new SampleCluster().set('n2', { diskRoom: { freeBytes: 1, isLow: true } });
+  expect(await examine({ cluster })).toContainEqual(
+    expect.objectContaining({ groups: ['g2'], command: 'kvorum compact --group g2' }),
+  );
+});
