@@ -4,11 +4,12 @@ import type { RunBackup } from './context.ts';
 import { startCommand, stopCommand } from './continuous-commands.ts';
 import { encryptToOption, identityOption } from './key-options.ts';
 import { restoreCommand } from './restore-command.ts';
+import type { SaveOptions } from './save.ts';
 
 const saveHelp = `
 A target is a file, a directory (existing, or written with a final slash), s3://BUCKET/PREFIX,
 or - for standard output. A directory or prefix collects many backups. S3 uses the usual AWS_*
-variables. With --db, only that database is saved.
+variables. With --db, only that database is saved. Several groups need a directory or prefix.
 
 Examples:
   kvorum backup save today.kvbackup
@@ -38,14 +39,15 @@ function saveCommand(run: RunBackup): Command {
   return new Command('save')
     .description('save a consistent backup of the running cluster')
     .argument('<target>', 'file, directory, s3://BUCKET/PREFIX, or - for standard output')
+    .option('--group <name>', 'save only this group')
     .addOption(encryptToOption())
     .addHelpText('after', saveHelp)
     .action(
-      async (target: string, raw: { readonly encryptTo?: readonly string[] }, command: Command) => {
+      async (target: string, raw: SaveOptions, command: Command) => {
         const { saveBackup } = await import('./save.ts');
         await run(
           command,
-          async (context) => await saveBackup(context, target, raw.encryptTo ?? []),
+          async (context) => await saveBackup(context, target, raw),
         );
       },
     );

@@ -1,53 +1,38 @@
 /** Actions of `backup start` and `backup stop`. */
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import type { ProbeResult, TargetReport } from '../../api/index.ts';
+import type { BackupStatus, ProbeResult, TargetReport } from '../../api/index.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { expandHome } from '../input/path.ts';
-import { findCluster } from '../cluster/status.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import type { BackupContext } from './context.ts';
 import { backupToJson, describePoint, describeSetting } from './continuous-status.ts';
+import { confirmSetting, findNodes, type ReachedNode } from './continuous-nodes.ts';
 import { completeSetting, readGiven } from './start-setting.ts';
 import type { SettingOptions } from './start-setting.ts';
 
 export type StartOptions = SettingOptions & { readonly dryRun?: boolean };
-
-type ReachedNode = { readonly id: string; readonly name: string; readonly endpoint: string };
 
 export async function startBackup(
   context: BackupContext,
   text: string,
   raw: StartOptions,
 ): Promise<ExitCode> {
-  const { client, output, options, io, signal, onSending } = context;
+  const { client, output, io, signal, onSending } = context;
   requireWholeCluster(context);
   const target = readTarget(text);
   const given = await readGiven(raw, io);
   // After a strong read, some node has applied the current setting, even if all have just restarted.
   if (raw.dryRun !== true) await client.read([encodeKey([''])], { consistency: 'strong' });
 
-  const endpoints = new Map<string, string>();
-  const status: typeof client.status = async (endpoint) => {
-    const found = await client.status(endpoint);
-    endpoints.set(found.nodeId, endpoint);
-    return found;
-  };
-  const view = await findCluster({ client: { status }, output, options });
-  const nodes: ReachedNode[] = [];
-  for (const { name, standing, status: own } of view.members) {
-    const endpoint = own && endpoints.get(own.nodeId);
-    if (own === undefined || endpoint === undefined) {
-      output.note(`${name} does not respond, so it could not try the target`);
-    } else if (standing !== undefined) nodes.push({ id: own.nodeId, name, endpoint });
-  }
+  const groups = await findNodes(context);
+  for (const name of groups.flatMap(({ silent }) => silent)) output.note(`${name} does not respond, so it could not try the target`);
+  const nodes = groups.flatMap((group) => group.nodes);
   const reports = await tryTarget(context, target, nodes);
-  const before = view.members
-    .flatMap((member) => member.status ?? [])
-    .toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0]?.backup;
+  const before = groups.find((group) => group.nodes.length > 0)?.backup;
   const { setting, missing } = completeSetting(
     given,
     before,
@@ -72,24 +57,23 @@ export async function startBackup(
   if (before !== undefined && before.target !== target) {
     output.note(`the backups in ${before.target} stay there, and no longer expire`);
   }
-  await output.printResult(`backing up to ${describeSetting(shown)}`, json);
+  const isSet = (backup: BackupStatus | undefined): boolean =>
+    backup !== undefined && describeSetting(backup) === describeSetting(shown) && backup.recipients?.join() === recipients.join();
+  const confirmed = await confirmSetting(context, groups, isSet);
+  await output.printResult(`backing up to ${describeSetting(shown)}`, { ...json, ...confirmed });
   return exitCodes.done;
 }
 
 export async function stopBackup(context: BackupContext): Promise<ExitCode> {
   const { client, output, signal, onSending } = context;
   requireWholeCluster(context);
-  const { leader } = await findCluster(context);
-  const before = leader?.backup;
+  const groups = await findNodes(context);
   signal.throwIfAborted();
   onSending('backup');
   await client.continuousBackup.stop();
-  const left =
-    before?.restorable && `; ${before.target} restores up to ${describePoint(before.restorable)}`;
-  await output.printResult(`continuous backup is off${left ?? ''}`, {
-    ok: true,
-    backup: backupToJson(before),
-  });
+  const confirmed = await confirmSetting(context, groups, (backup) => backup === undefined);
+  const left = groups.map(({ name, backup }) => backup?.restorable ? `; ${backup.target} restores ${name && `${name} `}up to ${describePoint(backup.restorable)}` : '');
+  await output.printResult(`continuous backup is off${left.join('')}`, { ok: true, backup: backupToJson(groups[0]?.backup), ...confirmed });
   return exitCodes.done;
 }
 

@@ -1,14 +1,14 @@
 /** Describes what a repository holds and can restore, for people and in JSON. */
 import { formatBytes } from '../../base/format.ts';
 import { findIntervals } from '../../storage/backup/index.ts';
-import type { Histories, History, Interval } from '../../storage/backup/index.ts';
+import type { GroupLabel, Histories, History, Interval } from '../../storage/backup/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { formatTable } from '../common/output.ts';
 import type { BackupContext } from './context.ts';
-import { counted, pointToJson, pointToText } from './describe.ts';
+import { counted, groupToText, pointToJson, pointToText } from './describe.ts';
 
 export type Result = { readonly text: string; readonly json: object };
-export type ClusterHistories = Histories & { readonly clusterId: string };
+export type ClusterHistories = Histories & { readonly clusterId: string; readonly group: GroupLabel | undefined };
 
 export function describeRepository(
   location: string,
@@ -23,10 +23,10 @@ export function describeRepository(
 }
 
 function describeCluster(
-  { clusterId, current, abandoned }: ClusterHistories,
+  { clusterId, group, current, abandoned }: ClusterHistories,
   context: BackupContext,
 ): Result {
-  const title = `cluster ${clusterId}`;
+  const title = `cluster ${clusterId}${groupToText(group)}`;
   const own = describeHistory(
     abandoned.length === 0 ? title : `${title}, history ${current.number}`,
     current,
@@ -41,7 +41,7 @@ function describeCluster(
   );
   return {
     text: [own, ...others].map(({ text }) => text).join('\n\n'),
-    json: { clusterId, ...own.json, abandoned: others.map(({ json }) => json) },
+    json: { clusterId, ...(group && { group: group.name, rootId: group.rootId }), ...own.json, abandoned: others.map(({ json }) => json) },
   };
 }
 

@@ -1,5 +1,5 @@
 /** Describes backups for people and in JSON. */
-import type { ArchiveHeader } from '../../storage/backup/index.ts';
+import type { ArchiveHeader, GroupLabel } from '../../storage/backup/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 
 type Point = { readonly index: number; readonly time: number };
@@ -17,6 +17,11 @@ export function pointToText(point: Point): string {
   return `${time} (${versionstamp})`;
 }
 
+/** Follows a cluster id. */
+export function groupToText(group: GroupLabel | undefined): string {
+  return group === undefined ? '' : ` (group ${group.name} of ${group.rootId.slice(0, 8)}…)`;
+}
+
 export function archiveToJson(
   header: ArchiveHeader,
   encrypted: boolean,
@@ -32,11 +37,11 @@ export function archiveToJson(
   if (header.kind === 'log')
     return { ...common, from: pointToJson(header.first), to: pointToJson(header.last) };
   const point = pointToJson({ index: header.mark.index, time: header.mark.now });
-  return { ...common, database: header.database?.name ?? null, ...point };
+  return { ...common, database: header.database?.name ?? null, ...(header.group && { group: header.group.name }), ...point };
 }
 
 export function archiveToText(header: ArchiveHeader, isEncrypted: boolean): string {
-  const cluster = `cluster ${header.clusterId}`;
+  const cluster = `cluster ${header.clusterId}${header.kind === 'full' ? groupToText(header.group) : ''}`;
   const how = isEncrypted ? ', encrypted' : '';
   if (header.kind === 'log')
     return `the log of ${cluster} from ${pointToText(header.first)} to ${pointToText(header.last)}${how}`;

@@ -10,7 +10,7 @@ import {
   verifyRepository,
 } from '../../storage/backup/index.ts';
 import type { ArchiveHeader, Location, Repository } from '../../storage/backup/index.ts';
-import { openFullArchive, rehearse, sourceOfArchive } from '../../storage/backup/restore/index.ts';
+import { openFullArchive, readHeader, type SourceOptions, rehearse, sourceOfArchive } from '../../storage/backup/restore/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText, counted } from './describe.ts';
@@ -101,6 +101,8 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
         problems = [...problems, ...found];
       }
     }
+    // One group's folder may be verified alone.
+    if (problems.length === 0 && repository.store === store) problems = await findMissingGroups(repository, { store, identities, signal });
     if (problems.length > 0) {
       const lines = problems.slice(0, problemsShownMax).map((problem) => `\n  ${problem}`);
       throw new BackupError(
@@ -138,6 +140,21 @@ export const list: Inspect = async (source, { identities }, context) => {
   };
 };
 
+/** The newest full backup of a cluster names its groups, and each must have one. */
+async function findMissingGroups({ objects, groups }: Repository, options: SourceOptions): Promise<readonly string[]> {
+  const fulls = objects.filter((object) => object.kind === 'full').filter(({ database }) => database === undefined).toSorted((a, b) => b.savedAt - a.savedAt);
+  const problems: string[] = [];
+  for (const rootId of new Set(Array.from(groups.values(), (group) => group.rootId))) {
+    const own = fulls.filter(({ clusterId }) => groups.get(clusterId)?.rootId === rootId);
+    const header = own[0] && (await readHeader(own[0].name, options));
+    if (header?.kind !== 'full') continue;
+    for (const [number, name] of header.group?.names.entries() ?? [])
+      if (name !== '' && !own.some(({ clusterId }) => groups.get(clusterId)?.number === number))
+        problems.push(`group ${name} of cluster ${rootId} has no full backup`);
+  }
+  return problems;
+}
+
 function requireDatabase(
   location: string,
   header: ArchiveHeader,
@@ -150,7 +167,7 @@ function requireDatabase(
 
 /** With `database`, leaves out the backups of only another one. */
 function clustersOf(
-  { objects, starts }: Repository,
+  { objects, starts, groups }: Repository,
   database: string | undefined,
 ): readonly ClusterHistories[] {
   const wanted = objects.filter(
@@ -160,7 +177,7 @@ function clustersOf(
       (object.database ?? database) === database,
   );
   return Array.from(byCluster(wanted), ([clusterId, own]) => ({
-    clusterId,
+    clusterId, group: groups.get(clusterId),
     ...findHistories(own, starts),
-  }));
+  })).toSorted((a, b) => (a.group?.number ?? 0) - (b.group?.number ?? 0));
 }

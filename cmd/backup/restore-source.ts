@@ -11,7 +11,7 @@ import type {
   History,
   Interval,
   Location,
-  RepositoryObject,
+  Repository, RepositoryObject,
   RestorePlan,
 } from '../../storage/backup/index.ts';
 import {
@@ -24,12 +24,13 @@ import {
 import type { Goal, RestoreSource, SourceOptions } from '../../storage/backup/restore/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
-import { pointToJson, pointToText } from './describe.ts';
+import { groupToText, pointToJson, pointToText } from './describe.ts';
 
 export type Choice = {
   readonly goal: Goal;
   /** A cluster id, or its beginning. */
   readonly cluster: string | undefined;
+  readonly group?: string | undefined;
   /** The number of a history. Defaults to the current one. */
   readonly history?: string | undefined;
   /** Backups of only this database may be used too. */
@@ -56,8 +57,14 @@ export async function findSource(
   options: SourceOptions,
 ): Promise<FoundSource> {
   if (location.kind === 'archive') return await openOne(location.name, choice, options);
-  const { store, objects: all, starts } = await readRepository(location.store);
-  const histories = findHistories(chooseCluster(all, choice, options), starts);
+  return await findInRepository(await readRepository(location.store), choice, options);
+}
+
+export async function findInRepository(repository: Repository, given: Choice, options: SourceOptions): Promise<FoundSource> {
+  const { store, starts, groups } = repository;
+  const own = chooseCluster(repository, given, options);
+  const choice = { ...given, group: groups.get(own[0]?.clusterId ?? '')?.name };
+  const histories = findHistories(own, starts);
   const { objects } = chooseHistory(histories, choice);
   const warnings: string[] = [];
   if (choice.history === undefined && histories.abandoned.length > 0)
@@ -79,7 +86,7 @@ export async function findSource(
   }
 }
 
-function chooseHistory(histories: Histories, { history }: Choice): History {
+export function chooseHistory(histories: Histories, { history }: Choice): History {
   const { current, abandoned } = histories;
   if (history === undefined) return current;
   const chosen = [current, ...abandoned].find(({ number }) => String(number) === history);
@@ -105,7 +112,7 @@ function planSource(
   requireLaterVersionstamps(objects, choice);
   const { plan, intervals } = planGoal(objects, choice.goal, choice.database);
   if (plan !== undefined) {
-    if (choice.goal.kind === 'end') requireEnd(plan, objects);
+    if (choice.goal.kind === 'end') requireEnd(plan, objects, choice);
     return withFallback(plan, objects, choice, options);
   }
   if (intervals.length > 0) throw outside(choice.goal, intervals);
@@ -139,17 +146,22 @@ function withFallback(
     if (earlier === undefined) throw damage;
     throw new BackupError(
       damage.code,
-      `${damage.message}. Without it, the backup reaches ${pointToText(earlier)}. To restore up to there, pass --at ${pointToJson(earlier).versionstamp}`,
+      `${damage.message}. Without it, the backup reaches ${pointToText(earlier)}. To restore up to there, pass --at ${nameOf(earlier, choice)}`,
     );
   };
   return { ...sourceOfPlan(plan, { ...options, onObject }), fallBack };
+}
+
+/** A group's versionstamps are not those of a database that has moved there. */
+function nameOf(point: RepositoryObject['last'], { group, database }: Choice): string {
+  return pointToJson(point)[group === undefined || database === undefined ? 'versionstamp' : 'time'];
 }
 
 function endOf({ full, segments }: RestorePlan): RepositoryObject['last'] {
   return (segments.at(-1) ?? full).last;
 }
 
-/** Versionstamps are log indexes, so a running cluster cannot skip those that another cluster has given out. */
+/** Before cluster version 3, versionstamps are log indexes, so a cluster cannot skip those that another has given out. */
 function requireLaterVersionstamps(objects: readonly RepositoryObject[], { into }: Choice): void {
   if (into === undefined) return;
   const ahead = objects.find(
@@ -165,12 +177,12 @@ function requireLaterVersionstamps(objects: readonly RepositoryObject[], { into 
 }
 
 /** Throws if the repository has later commits that cannot be reached, so that an older state never passes for the newest. */
-function requireEnd(plan: RestorePlan, objects: readonly RepositoryObject[]): void {
+function requireEnd(plan: RestorePlan, objects: readonly RepositoryObject[], choice: Choice): void {
   const last = endOf(plan);
   if (!objects.some((each) => each.kind === 'log' && each.last.index > last.index)) return;
   throw new BackupError(
     'NOT_FOUND',
-    `the backup has later commits, but the segment after ${pointToText(last)} is missing. To restore up to there, pass --at ${pointToJson(last).versionstamp}`,
+    `the backup has later commits, but the segment after ${pointToText(last)} is missing. To restore up to there, pass --at ${nameOf(last, choice)}`,
   );
 }
 
@@ -182,12 +194,12 @@ async function openOne(
   if (choice.history !== undefined)
     throw new UsageError('--history needs a repository, not a single backup');
   const archive = await openFullArchive(name, options);
-  const { clusterId, mark, savedAt } = archive.header;
+  const { clusterId, mark, savedAt, group } = archive.header;
   const last = { index: mark.index, time: mark.now };
   const place = { name, bytes: 0, isEncrypted: archive.isEncrypted, database: undefined };
   try {
     const objects = chooseCluster(
-      [{ kind: 'full', isContinuous: false, clusterId, last, savedAt, ...place }],
+      { objects: [{ kind: 'full', isContinuous: false, clusterId, last, savedAt, ...place }], groups: new Map(group && [[clusterId, group]]) },
       choice,
       options,
     );
@@ -201,18 +213,21 @@ async function openOne(
   }
 }
 
-function chooseCluster(
-  objects: readonly RepositoryObject[],
-  { cluster = '' }: Choice,
+export function chooseCluster(
+  { objects, groups }: Pick<Repository, 'objects' | 'groups'>,
+  { cluster = '', group }: Choice,
   { store }: SourceOptions,
 ): readonly RepositoryObject[] {
-  const chosen = objects.filter(({ clusterId }) => clusterId.startsWith(cluster.toLowerCase()));
+  const chosen = objects.filter(({ clusterId }) => clusterId.startsWith(cluster.toLowerCase()) && (group === undefined || group === (groups.get(clusterId)?.name ?? 'g1')));
   const count = new Set(chosen.map(({ clusterId }) => clusterId)).size;
   if (count === 1 || objects.length === 0) return chosen;
   const newest = new Map<string, number>();
   for (const { clusterId, last } of objects)
     newest.set(clusterId, Math.max(newest.get(clusterId) ?? 0, last.time));
-  const lines = [...newest].map(([id, time]) => `\n  ${id}, up to ${formatTime(time)}`).join('');
+  const lines = [...newest].map(([id, time]) => `\n  ${id}${groupToText(groups.get(id))}, up to ${formatTime(time)}`).join('');
+  if (count === 0 && group !== undefined) throw new UsageError(`--group: there is no such backup of group ${group}, only:${lines}`);
+  if (new Set(chosen.map(({ clusterId }) => groups.get(clusterId)?.rootId ?? clusterId)).size === 1 && group === undefined)
+    throw new UsageError(`${store.locate('')} holds backups of several groups, and each needs its own restore; choose one with --group:${lines}`);
   throw new UsageError(
     count === 0
       ? `--cluster: there is no backup of cluster ${cluster}, only of:${lines}`

@@ -1,6 +1,7 @@
 /** The action of `backup restore`. */
 import { randomUUID } from 'node:crypto';
-import { BackupError } from '../../storage/backup/index.ts';
+import type { NodeStatus } from '../../api/index.ts';
+import { BackupError, readRepository } from '../../storage/backup/index.ts';
 import { loadDatabase } from '../../storage/backup/restore/index.ts';
 import type { Goal, RestoredState } from '../../storage/backup/restore/index.ts';
 import { seedDataDirectory } from '../../node/index.ts';
@@ -17,6 +18,8 @@ import { Progress } from './progress.ts';
 import { inDataDirectory, inTemporaryDirectory } from './restore-directories.ts';
 import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
 import { parseGoal } from './restore-goal.ts';
+import { checkRegion, findLiveGroups, moveBeside } from './restore-groups.ts';
+import { buildOwnerState, requireOwner, type OwnerSearch } from './restore-owner.ts';
 import { findSource } from './restore-source.ts';
 import { buildState } from './restore-state.ts';
 import { findStatus, findTarget, requireVersion3 } from './restore-target.ts';
@@ -26,6 +29,7 @@ export type RawRestoreOptions = RawTarget & {
   readonly expiries?: string;
   readonly at?: string;
   readonly cluster?: string;
+  readonly group?: string;
   readonly history?: string;
   readonly identity?: readonly string[];
   readonly dryRun?: boolean;
@@ -44,6 +48,9 @@ type Outcome = {
   readonly json: Readonly<Record<string, unknown>>;
 };
 
+/** More entries than another log can have had after the restored point. */
+const laterEntriesMax = 2 ** 32;
+
 const noAdminToken =
   'the backup of one database has no admin token, so the new cluster serves gRPC without a token. To require one, start it with --admin-token-file';
 
@@ -60,7 +67,9 @@ export async function restore(
   const change = readExpiryChange(raw.expiries);
   const identities = await readIdentities(raw.identity ?? [], io);
   const target = await findTarget(context, raw);
-  const into = 'name' in target && raw.force !== true ? await findStatus(context) : undefined;
+  const force = raw.force === true;
+  const status = 'name' in target ? await findStatus(context) : undefined;
+  const into = force || hasOffsets(status) ? undefined : status;
 
   const location = await openSource(sourceText, io);
   const { store } = location;
@@ -73,12 +82,22 @@ export async function restore(
     progress.clear();
     io.writeError(`warning: ${message}. Using another full backup and the log instead\n`);
   };
-  const withState: WithState = async (path, use) => {
-    const choice = { goal, cluster: raw.cluster, history: raw.history, database, into };
+  const findState = async (path: string): Promise<RestoredState> => {
+    const choice = { goal, cluster: raw.cluster, group: raw.group, history: raw.history, database, into };
     const reading = { store, identities, signal, onRead: progress.add };
-    const source = await findSource(location, choice, reading);
-    const built = await buildState(source, { goal, path, onFallback }, context);
-    const state = await changeExpiries(built, { path, change }, context);
+    const build: OwnerSearch['build'] = async (source, point) => {
+      await new NodeDisk().removeDirectory(path);
+      return await buildState(source, { goal: point, path, onFallback }, context);
+    };
+    if (database !== undefined && location.kind === 'repository') {
+      const [repository, live] = [await readRepository(store), await findLiveGroups(context, database)];
+      return await buildOwnerState({ repository, choice: { ...choice, database }, reading, live, build });
+    }
+    const state = await build(await findSource(location, choice, reading), goal);
+    return database === undefined ? state : await requireOwner(state, { ...choice, database: state.header.database?.name ?? database });
+  };
+  const withState: WithState = async (path, use) => {
+    const state = await changeExpiries(await findState(path), { path, change }, context);
     progress.clear();
     try {
       return await use(state);
@@ -89,7 +108,7 @@ export async function restore(
   try {
     const isDryRun = raw.dryRun === true;
     const outcome = await ('name' in target
-      ? intoDatabase(context, withState, { ...target, isDryRun })
+      ? intoDatabase(context, withState, { ...target, isDryRun, force, status })
       : intoDirectory(context, withState, { ...target, isDryRun }));
     await report(context, outcome, { goal, isDryRun });
     return exitCodes.done;
@@ -97,6 +116,10 @@ export async function restore(
     progress.clear();
     store.close();
   }
+}
+
+function hasOffsets(status: NodeStatus | undefined): boolean {
+  return (status?.clusterVersion ?? 1) >= 3;
 }
 
 async function intoDirectory(
@@ -110,6 +133,16 @@ async function intoDirectory(
       signal.throwIfAborted();
       const only = state.header.database;
       if (only !== undefined) io.writeError(`warning: ${noAdminToken}\n`);
+      const { groups, ownNumber } = state.machine.catalog.directory;
+      const group = groups.get(ownNumber)?.name;
+      if (group !== undefined)
+        return {
+          state,
+          overdue,
+          what: `the databases of group ${group} into ${directory}`,
+          next: `Start a node on it, and let the group's others --join that node. It starts detached from the other groups: once all run, run "kvorum group reconnect" on g1. ${ownNumber === 0 ? 'Continuous backup is then off in every group; start it again.' : "It then takes g1's setting of continuous backup."}`,
+          json: { directory, group },
+        };
       return {
         state,
         overdue,
@@ -127,16 +160,18 @@ async function intoDirectory(
 async function intoDatabase(
   context: BackupContext,
   withState: WithState,
-  { name, replaces, isDryRun }: DatabaseTarget & { readonly isDryRun: boolean },
+  { name, replaces, isDryRun, force, status }: DatabaseTarget & { readonly isDryRun: boolean; readonly force: boolean; readonly status: NodeStatus | undefined },
 ): Promise<Outcome> {
   const { client, clock, options, signal, onSending } = context;
   const progress = new Progress('sent', context);
   const onPublishing = (): void => onSending('catalog');
   const deps = { client: client.catalog, clock, signal, onSent: progress.add, onPublishing };
-  const load = async (state: RestoredState): Promise<Outcome> => {
-    const { machine, header } = state;
+  const load = async (built: RestoredState): Promise<Outcome> => {
+    const { machine, header } = built;
     const from = options.database ?? replaces?.name ?? header.database?.name ?? defaultDatabaseName;
-    const database = findDatabase(state, from);
+    const database = findDatabase(built, from);
+    await checkRegion(context, built, { database, replacedId: replaces?.id, force });
+    const { state, floor } = inVersionstampsOf(database, built, status);
     // An older node would only call the definitions invalid.
     if (machine.indexes.of(machine.catalog.slots.of(database)).length > 0)
       await requireVersion3(context);
@@ -144,7 +179,7 @@ async function intoDatabase(
     const overdue = await countOverdue(machine, clock.wall(), database);
     const entries = isDryRun
       ? undefined
-      : await loadDatabase({ machine, database }, { id, name }, deps);
+      : await loadDatabase({ machine, database, floor }, { id, name }, deps);
     const size = entries === undefined ? '' : `, with ${counted(entries, 'entry', 'entries')}`;
     if (replaces !== undefined) {
       const keptId = isDryRun ? undefined : await replaceWith({ id, name }, replaces, context);
@@ -171,15 +206,31 @@ async function intoDatabase(
   }
 }
 
+/** Adds the database's offset to the state's versionstamp. The copy needs a `floor` unless it stays in one log (Z-6). */
+function inVersionstampsOf(database: number, state: RestoredState, into: NodeStatus | undefined): { readonly state: RestoredState; readonly floor: number | undefined } {
+  const { machine, header, versionstamp } = state;
+  const { slots, directory } = machine.catalog;
+  const offset = slots.offsetOf(database);
+  const isWithinMove = !directory.serves(database);
+  const index = isWithinMove ? directory.holdingOf(database).sealedIndex - 1 : Number.parseInt(versionstamp.slice(0, 16), 16) + offset;
+  const isSameLog = header.clusterId === into?.clusterId && offset === 0 && (header.group?.number ?? directory.ownNumber) === 0;
+  return {
+    state: { ...state, versionstamp: index.toString(16).padStart(16, '0') + versionstamp.slice(16) },
+    floor: isSameLog || !hasOffsets(into) ? undefined : index + laterEntriesMax,
+  };
+}
+
 /** Returns the id of the database that keeps the old data. */
 async function replaceWith(
   copy: { readonly id: string; readonly name: string },
   { id, name, keptName }: NonNullable<DatabaseTarget['replaces']>,
-  { client, io, signal }: BackupContext,
+  context: BackupContext,
 ): Promise<string> {
+ const { client, io, signal } = context;
   const keptId = randomUUID();
   try {
-    signal.throwIfAborted();
+ await moveBeside(copy, id, context);
+   signal.throwIfAborted();
     await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
     return keptId;
   } catch (error) {

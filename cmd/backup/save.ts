@@ -1,6 +1,6 @@
 /** `backup save`: streams a full backup from a node to its target, and starts again elsewhere if that node fails. */
 import { formatBytes } from '../../base/format.ts';
-import { encrypt, nameOfArchive, relayArchive } from '../../storage/backup/index.ts';
+import { encrypt, nameOfArchive, putLabel, relayArchive } from '../../storage/backup/index.ts';
 import type { ArchiveHeader, Bytes, Location } from '../../storage/backup/index.ts';
 import { pause } from '../../base/clock.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
@@ -10,16 +10,22 @@ import { CommandError, UsageError } from '../common/errors.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText } from './describe.ts';
 import { openTarget, readRecipients } from './inputs.ts';
+import { listGroups } from './live-groups.ts';
 import { Progress } from './progress.ts';
+import { saveGroups } from './save-groups.ts';
 
 /** Restarts of a backup that had begun to arrive. */
 const restartsMax = 3;
 /** The pause after every node has failed once. */
 const roundPauseMs = 250;
 /** No other node would respond differently. */
-const finalCodes = new Set(['UNAUTHENTICATED', 'PERMISSION_DENIED', 'DATABASE_NOT_FOUND']);
+const finalCodes = new Set(['UNAUTHENTICATED', 'PERMISSION_DENIED', 'DATABASE_NOT_FOUND', 'GROUP_CONFLICT']);
+
+export type SaveOptions = { readonly encryptTo?: readonly string[]; readonly group?: string };
 
 type Job = {
+ readonly group?: string;
+ readonly canRestart: boolean;
   readonly target: Location;
   readonly recipients: readonly string[];
   readonly progress: Progress;
@@ -28,47 +34,60 @@ type Saved = {
   readonly header: ArchiveHeader;
   readonly location: string;
   readonly endpoint: string;
+ readonly bytes: number;
 };
 
 export async function saveBackup(
   context: BackupContext,
   text: string,
-  encryptTo: readonly string[],
+  { encryptTo = [], group }: SaveOptions,
 ): Promise<number> {
   const { io, output, options } = context;
   if (text === '-' && options.format.endsWith('json'))
     throw new UsageError('--output: standard output carries the backup; save to a file instead');
+  if (group !== undefined && options.database !== undefined) throw new UsageError('--db and --group exclude each other');
   const recipients = await readRecipients(encryptTo, io);
   const target = await openTarget(text, io, recipients.length > 0);
   const progress = new Progress('saving', context);
-  const job = { target, recipients, progress };
-  const { header, location, endpoint } = await saveFromAnyNode(context, job, text !== '-').finally(
-    () => {
-      progress.clear();
-      target.store.close();
-    },
-  );
-  const [isEncrypted, bytes] = [recipients.length > 0, progress.bytes];
-  const summary = `saved ${archiveToText(header, isEncrypted)}: ${formatBytes(bytes)} from ${endpoint} to ${location}`;
+  const job = { target, recipients, progress, canRestart: text !== '-' };
+  const saving = group === undefined ? saveAll(context, job) : Promise.all([saveGroup(context, job, group)]);
+  const saved = await saving.finally(() => {
+    progress.clear();
+    target.store.close();
+  });
+  const isEncrypted = recipients.length > 0;
+  const summary = saved.map(({ header, bytes, endpoint, location }) => `saved ${archiveToText(header, isEncrypted)}: ${formatBytes(bytes)} from ${endpoint} to ${location}`).join('\n');
+  const groups = saved.map(({ header, location, bytes, endpoint }) => ({ location, bytes, endpoint, ...archiveToJson(header, isEncrypted) }));
   if (text === '-') output.note(summary);
-  else
-    await output.printResult(summary, {
-      location,
-      bytes,
-      endpoint,
-      ...archiveToJson(header, isEncrypted),
-    });
+  else await output.printResult(summary, groups.length === 1 ? groups[0] : { groups });
   return exitCodes.done;
 }
 
-async function saveFromAnyNode(
-  context: BackupContext,
-  job: Job,
-  canRestart: boolean,
-): Promise<Saved> {
+async function saveAll(context: BackupContext, job: Job): Promise<readonly Saved[]> {
+  try {
+    return [await saveFromAnyNode(context, job)];
+  } catch (error) {
+    const hasGroups = error instanceof KvorumCallError && error.code === 'GROUP_CONFLICT';
+    if (!hasGroups || context.options.database !== undefined) throw error;
+  }
+  if (job.target.kind === 'archive')
+    throw new UsageError('the cluster has several groups, and a file holds only one; save to a directory or an S3 prefix, or choose with --db or --group');
+  const names = (await listGroups(context)).map(({ name }) => name);
+  return await saveGroups(names, async (name) => await saveGroup(context, job, name));
+}
+
+async function saveGroup(context: BackupContext, job: Job, group: string): Promise<Saved> {
+  const groups = await listGroups(context);
+  const endpoints = groups.find(({ name }) => name === group)?.endpoints;
+  if (endpoints === undefined) throw new UsageError(`the cluster has no connected group "${group}"; see kvorum group list`);
+  job.progress.bytes = 0;
+  return await saveFromAnyNode({ ...context, options: { ...context.options, endpoints } }, { ...job, group });
+}
+
+async function saveFromAnyNode(context: BackupContext, job: Job): Promise<Saved> {
   const { clock, options, output, signal } = context;
   let deadline = clock.monotonic() + options.timeoutMs;
-  let restartsLeft = canRestart ? restartsMax : 0;
+  let restartsLeft = job.canRestart ? restartsMax : 0;
   for (;;) {
     const failures: KvorumCallError[] = [];
     for (const endpoint of await rankNodes(context)) {
@@ -99,11 +118,11 @@ async function saveFromAnyNode(
 async function saveFrom(
   endpoint: string,
   { client, options, signal }: BackupContext,
-  { target, recipients, progress }: Job,
+  { target, recipients, progress, group }: Job,
 ): Promise<Saved> {
   // Ends the call if the target fails.
   const done = new AbortController();
-  const request = { database: options.database, signal: AbortSignal.any([signal, done.signal]) };
+  const request = { database: options.database, group, signal: AbortSignal.any([signal, done.signal]) };
   try {
     const source = client.streamBackup(endpoint, request);
     const { header, bytes } = await relayArchive(source, `the backup from ${endpoint}`);
@@ -115,8 +134,10 @@ async function saveFrom(
         yield chunk;
       }
     };
+    if (target.kind === 'repository' && header.kind === 'full' && header.group !== undefined)
+ await putLabel(target.store, header.clusterId, header.group, signal);
     await target.store.put(name, counted(), signal);
-    return { header, location: target.store.locate(name), endpoint };
+    return { header, location: target.store.locate(name), endpoint, bytes: progress.bytes };
   } finally {
     done.abort();
   }

@@ -64,7 +64,7 @@ export class ClientServices {
       deps.catalog,
       deps.catalog && deps.groups && new GroupService(deps.groups, deps.catalog),
       openBackup && new BackupService({ ...deps, openBackup }),
-      continuousBackup && new ContinuousBackupService(continuousBackup),
+      continuousBackup && new ContinuousBackupService(continuousBackup, deps.groups),
       compaction && { compact: jobHandler(compaction) },
       scrub && { scrub: jobHandler(scrub) },
     ] as const;

@@ -4,7 +4,7 @@
  */
 import { BackupTargetError } from '../../api/index.ts';
 import type { BackupProbe, BackupStatus, ProbeResult, TargetReport } from '../../api/index.ts';
-import type { ContinuousBackupPort } from '../ports/admin.ts';
+import type { ContinuousBackupPort, FirstGroup } from '../ports/admin.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { LogStore, RaftNode } from '../../raft/index.ts';
@@ -175,14 +175,18 @@ export class ContinuousBackup implements ContinuousBackupPort {
     return { nodeIds, report };
   }
 
-  async start(setting: BackupSetting, deadline: MonotonicMs): Promise<void> {
-    const { gateway, nodeId } = this.#deps;
-    await this.#probe(setting, { name: nodeId, removes: true }, deadline);
-    await gateway.write({ kind: 'setBackup', setting }, { deadline });
+  async start(setting: BackupSetting, deadline: MonotonicMs, first?: FirstGroup): Promise<void> {
+    await this.#probe(setting, { name: this.#deps.nodeId, removes: true }, deadline);
+    await this.#set(setting, deadline, first);
   }
 
-  async stop(deadline: MonotonicMs): Promise<void> {
-    await this.#deps.gateway.write({ kind: 'setBackup', setting: undefined }, { deadline });
+  async stop(deadline: MonotonicMs, first?: FirstGroup): Promise<void> {
+    await this.#set(undefined, deadline, first);
+  }
+
+  async #set(setting: BackupSetting | undefined, deadline: MonotonicMs, first?: FirstGroup): Promise<void> {
+    const command = { kind: 'setBackup', setting } as const;
+    await (first?.write(command, deadline) ?? this.#deps.gateway.write(command, { deadline }));
   }
 
   async #probe(

@@ -4,6 +4,7 @@ import type { Term } from '../../base/brand.ts';
 import {
   bytesOfText,
   directoryPrefixes,
+  encodeCommand,
   fromStoredRecords,
   readPage,
   textOfBytes,
@@ -24,12 +25,17 @@ export async function servePull(
 ): Promise<wire.IPulled> {
   const { version } = context.directory;
   const changes = isFull ? undefined : findChanges(context, since);
-  if (changes !== undefined) return { version, records: toStoredRecords(changes) };
+  const backup = backupCommandOf(context);
+  if (changes !== undefined) return { version, backup, records: toStoredRecords(changes) };
   const request = { ...pageLimit, after: textOfBytes(after) };
   const { records, last } = await context.read(
     async (view) => await readPage(view, directoryPrefixes, request),
   );
-  return { version, isFull: true, records: toStoredRecords(records), last: bytesOfText(last) };
+  return { version, backup, isFull: true, records: toStoredRecords(records), last: bytesOfText(last) };
+}
+
+export function backupCommandOf({ deps }: GroupContext): Uint8Array {
+  return encodeCommand({ kind: 'setBackup', setting: deps.machine.backup?.setting });
 }
 
 function findChanges({ directory, deps }: GroupContext, since: number): Writes | undefined {
@@ -46,13 +52,13 @@ function findChanges({ directory, deps }: GroupContext, since: number): Writes |
   return changes;
 }
 
-/** Brings this group's directory up to that of `source`. Calls must not overlap. */
+/** Brings this group's directory up to that of `source`, and returns the last response. Calls must not overlap. */
 export async function copyDirectory(
   context: GroupContext,
   links: GroupLinks,
   term: Term,
   source: Callee,
-): Promise<void> {
+): Promise<wire.Pulled> {
   const pull = async (request: wire.IPull): Promise<wire.Pulled> => {
     const { members } = context.own;
     const { pulled } = await links.call(
@@ -93,7 +99,7 @@ export async function copyDirectory(
       after = own.last;
     }
     await store(records, upTo === '' ? version : 0);
-    if (upTo === '') return;
+    if (upTo === '') return page;
     after = upTo;
   }
 }

@@ -1,14 +1,15 @@
 /** The leader of any group but the first: it joins the cluster, and keeps its copy of the directory current. */
 import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
 import { asLogIndex, type Term } from '../../base/brand.ts';
-import { DatabaseRecords, isCompared, type groupWire as wire } from '../../storage/index.ts';
+import { DatabaseRecords, decodeCommand, isCompared, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
-import { copyDirectory } from './directory-copy.ts';
+import { backupCommandOf, copyDirectory } from './directory-copy.ts';
 import type { LeaderCall } from './group-admin.ts';
 import { addressOf, type GroupLinks } from './links.ts';
 
 const pullIntervalMs = 1000;
 const joiningMs = 20;
+const settingMsMax = 5000;
 const registerMsMax = 10_000;
 
 /** For this long after a response, the first group counts as alive. */
@@ -41,8 +42,9 @@ export class DirectoryFollower {
       );
       return joiningMs;
     }
-    await copyDirectory(context, this.#links, term, 0);
+    const { backup } = await copyDirectory(context, this.#links, term, 0);
     this.#pulledAt = clock.monotonic();
+    await this.#followBackup(term, backup);
     return context.own.isJoining ? joiningMs : pullIntervalMs;
   }
 
@@ -74,6 +76,16 @@ export class DirectoryFollower {
       ? await context.change(term, { enlist: { ...request, writeCount: writes + messages } })
       : undefined;
     if (result?.outcome !== 'done') throw new GroupConflictError(notEmpty);
+  }
+
+  /** One setting backs up all groups (Z-11). */
+  async #followBackup(term: Term, wanted: Uint8Array): Promise<void> {
+    const context = this.#context;
+    context.requireTerm(term);
+    if (Buffer.compare(wanted, backupCommandOf(context)) === 0) return;
+    const command = decodeCommand(wanted);
+    if (command.kind === 'setBackup')
+      await context.deps.gateway.write(command, { deadline: context.deadlineIn(settingMsMax) });
   }
 
   async #isEmpty(): Promise<boolean> {

@@ -43,6 +43,11 @@ export interface ContinuousBackupPort {
   /** Writes this node's probe. */
   probe(probe: BackupProbe, deadline: MonotonicMs): Promise<ProbeResult>;
   /** Tries the target from this node, then commits the setting. */
-  start(setting: BackupSetting, deadline: MonotonicMs): Promise<void>;
-  stop(deadline: MonotonicMs): Promise<void>;
+  start(setting: BackupSetting, deadline: MonotonicMs, first?: FirstGroup): Promise<void>;
+  stop(deadline: MonotonicMs, first?: FirstGroup): Promise<void>;
 }
+
+/** Commits the setting in the first group, which the others follow. */
+export type FirstGroup = {
+  write(command: { readonly kind: 'setBackup'; readonly setting: BackupSetting | undefined }, deadline: MonotonicMs): Promise<unknown>;
+};

@@ -1,4 +1,5 @@
 /** Turns the current state of a node into a full backup, while the node keeps applying writes. */
+import { DatabaseMovingError } from '../../api/index.ts';
 import type { ClusterId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -6,6 +7,7 @@ import { defaultDatabaseName } from '../index.ts';
 import type { KvStateMachine } from '../index.ts';
 import { BackupError } from './errors.ts';
 import type { Bytes } from './format/byte-reader.ts';
+import { groupHeaderOf } from './format/group-header.ts';
 import type { FullHeader } from './format/header.ts';
 import { blockBytes, writeFull } from './format/write-archive.ts';
 
@@ -22,7 +24,7 @@ export type FullBackup = {
   close(): void;
 };
 
-/** Fixes the state in this turn. Throws `NOT_FOUND` if there is no such database. */
+/** Fixes the state in this turn. Throws `NOT_FOUND` if there is no such database, and `DATABASE_MOVING` if it is not here. */
 export function openFullBackup(
   machine: Pick<
     KvStateMachine,
@@ -40,6 +42,10 @@ export function openFullBackup(
   const number = name === defaultDatabaseName ? 0 : machine.catalog.findByName(name ?? '')?.number;
   if (name !== undefined && number === undefined)
     throw new BackupError('NOT_FOUND', `there is no database "${name}"`);
+  const { directory } = machine.catalog;
+  if (number !== undefined && !directory.serves(number)) throw new DatabaseMovingError();
+  const region = number === undefined ? '' : directory.residenceOf(number).region;
+  const group = groupHeaderOf(machine.catalog, number);
   const records = machine.openRecords();
   const header: FullHeader = {
     kind: 'full',
@@ -47,6 +53,8 @@ export function openFullBackup(
     clusterVersion: machine.clusterVersion,
     savedAt: clock.wall(),
     mark: records.mark,
+    ...(group && { group }),
+ ...(region !== '' && { region }),
     ...(history !== undefined && { history }),
     ...(name !== undefined && number !== undefined && { database: { name, number } }),
   };

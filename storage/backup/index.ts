@@ -9,6 +9,8 @@
 export { BackupError } from './errors.ts';
 export type { Bytes } from './format/byte-reader.ts';
 export { encrypt, generateKey, isIdentity, isRecipient } from './format/encryption.ts';
+export { findUnsaved } from './format/group-header.ts';
+export type { GroupHeader, GroupLabel } from './format/group-header.ts';
 export type { ArchiveHeader } from './format/header.ts';
 export { openArchive, relayArchive } from './format/read-archive.ts';
 export { openFullBackup } from './full-backup.ts';
@@ -17,7 +19,7 @@ export { findHistories, latestTimeOf } from './histories.ts';
 export type { Histories, History } from './histories.ts';
 export { findIntervals } from './intervals.ts';
 export type { Interval, RestorePlan } from './intervals.ts';
-export { byCluster, listRepository, nameOfArchive, readRepository } from './repository.ts';
+export { byCluster, listRepository, nameOfArchive, putLabel, readRepository } from './repository.ts';
 export type { Repository, RepositoryObject } from './repository.ts';
 export { openLocation, requireReplaceable } from './stores/location.ts';
 export type { Location } from './stores/location.ts';

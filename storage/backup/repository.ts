@@ -5,12 +5,15 @@
  *     CLUSTER/log/FIRST-LAST-FIRSTTIME-LASTTIME.kvlog[.age]
  *     CLUSTER/gap/FIRST-LAST-FIRSTTIME-LASTTIME
  *     CLUSTER/history/NUMBER-SINCE
+ *     CLUSTER/group/ROOT-NUMBER-NAME
  *
  * From the second history on, the folders are `full-NUMBER`, `log-NUMBER` and `gap-NUMBER`.
  */
 import { basename, resolve } from 'node:path';
+import { Readable } from 'node:stream';
 import { asLogIndex, asWallMs, isClusterId, isCount } from '../../base/brand.ts';
 import type { ClusterId, WallMs } from '../../base/brand.ts';
+import type { GroupLabel } from './format/group-header.ts';
 import type { ArchiveHeader, LogPoint } from './format/header.ts';
 import type { ObjectReader, Store, StoredObject } from './stores/store.ts';
 
@@ -30,6 +33,8 @@ export type Repository = {
   readonly store: ObjectReader;
   readonly objects: readonly RepositoryObject[];
   readonly starts: readonly HistoryStart[];
+  /** By cluster id, for the folders that belong to a cluster of several groups. */
+  readonly groups: ReadonlyMap<string, GroupLabel>;
 };
 
 type FullName = Described & {
@@ -68,6 +73,18 @@ export function parseStart(name: string): HistoryStart | undefined {
   return isClusterId(clusterId) && since !== undefined
     ? { clusterId, history: Number(history), since }
     : undefined;
+}
+
+/** Stores the empty object that says which group a folder belongs to. */
+export async function putLabel(store: Store, clusterId: ClusterId, { rootId, number, name }: GroupLabel, signal: AbortSignal): Promise<void> {
+  await store.put(`${clusterId}/group/${rootId}-${number}-${name}`, Readable.from([new Uint8Array()]), signal);
+}
+
+function parseLabels(object: string): readonly (readonly [string, GroupLabel])[] {
+  const [, clusterId = '', rootId = '', number, name = ''] = /^(\w+)\/group\/(\w+)-(\d{1,4})-([a-z0-9-]+)$/.exec(object) ?? [];
+  if (!isClusterId(clusterId) || !isClusterId(rootId)) return [];
+  // The first group may have stored nothing since the second was added.
+  return [[rootId, { rootId, number: 0, name: 'g1' }], [clusterId, { rootId, number: Number(number), name }]];
 }
 
 export function nameOfArchive(
@@ -118,13 +135,15 @@ export async function listRepository(store: Store): Promise<readonly RepositoryO
 async function readNames(store: Store, prefix: string): Promise<Repository> {
   const objects: RepositoryObject[] = [];
   const starts: HistoryStart[] = [];
+  const groups = new Map<string, GroupLabel>();
   for await (const stored of store.list('')) {
     const name = prefix + stored.name;
     const [parsed, start] = [parseName(name), parseStart(name)];
     if (parsed !== undefined) objects.push(Object.assign(parsed, { name, bytes: stored.bytes }));
     if (start !== undefined) starts.push(start);
+ for (const label of parseLabels(name)) groups.set(...label);
   }
-  return { store, objects: objects.toSorted((a, b) => (a.name < b.name ? -1 : 1)), starts };
+  return { store, objects: objects.toSorted((a, b) => (a.name < b.name ? -1 : 1)), starts, groups };
 }
 
 export function byCluster(

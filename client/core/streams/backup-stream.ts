@@ -8,6 +8,8 @@ import type { ClientChannel } from '../transport.ts';
 export type BackupRequest = {
   /** Defaults to the whole cluster. */
   readonly database: string | undefined;
+  /** The node's group, if the cluster has several. */
+  readonly group?: string | undefined;
   readonly signal: AbortSignal;
 };
 
@@ -17,10 +19,10 @@ export type BackupRequest = {
  */
 export async function* streamBackup(
   channel: ClientChannel,
-  { database = '', signal }: BackupRequest,
+  { database = '', group, signal }: BackupRequest,
   clock: Clock,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const request = SaveRequest.encode({ database }).finish();
+  const request = SaveRequest.encode({ database, group }).finish();
   const timing = { deadline: Infinity, signal };
   try {
     await requireConnection(channel, Infinity, clock);

@@ -1,5 +1,5 @@
 /** `Backup.Save`: streams a full backup of this node's state. */
-import { DatabaseNotFoundError, InvalidRequestError, OverloadedError } from '../../../api/index.ts';
+import { DatabaseNotFoundError, GroupConflictError, InvalidRequestError, OverloadedError } from '../../../api/index.ts';
 import { LocalReads, type Gateway } from '../../../service/index.ts';
 import { BackupError } from '../../../storage/backup/index.ts';
 import type { FullBackup } from '../../../storage/backup/index.ts';
@@ -32,17 +32,17 @@ export class BackupService {
     this.#reads = new LocalReads(deps);
   }
 
-  save({ database }: SaveRequest): Action<Stream<ISaveResponse>> {
+  save({ database, group }: SaveRequest): Action<Stream<ISaveResponse>> {
     const gone = new AbortController();
     return {
       describe: () => ({ database: database.slice(0, 64) || undefined }),
-      run: (deadline) => this.#save(database, deadline, gone.signal),
+      run: (deadline) => this.#save({ database, group }, deadline, gone.signal),
       cancel: () => gone.abort(),
     };
   }
 
   /** `deadline` is for the read barrier. */
-  async *#save(database: string, deadline: MonotonicMs, gone: AbortSignal): Stream<ISaveResponse> {
+  async *#save({ database, group }: SaveRequest, deadline: MonotonicMs, gone: AbortSignal): Stream<ISaveResponse> {
     if (database.length > 64) throw new InvalidRequestError('The request is malformed.');
     if (this.#saveCount >= savesMax)
       throw new OverloadedError(`this node is already saving ${savesMax} backups`);
@@ -56,6 +56,7 @@ export class BackupService {
         throw new DatabaseNotFoundError(`there is no database "${database}"`);
       gone.addEventListener('abort', () => backup.close());
       try {
+        if (database === '') requireGroup(backup, group);
         if (!gone.aborted) yield* messagesOf(backup, this.#deps.clock);
       } finally {
         backup.close();
@@ -74,6 +75,13 @@ export class BackupService {
       throw error;
     }
   }
+}
+
+/** One group must never pass for the whole cluster. */
+function requireGroup({ header: { group } }: FullBackup, asked: string): void {
+  const { name = 'g1', names = [] } = group ?? {};
+  if (asked ? asked === name : names.every((each) => each === '' || each === name)) return;
+  throw new GroupConflictError(`this node can save only group ${name}, which the request must name`);
 }
 
 async function* messagesOf(backup: FullBackup, clock: Clock): Stream<ISaveResponse> {

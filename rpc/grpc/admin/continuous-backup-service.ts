@@ -1,6 +1,6 @@
 /** The Admin service's calls for continuous backup. Any node serves them. */
 import { backupLimits } from '../../../api/index.ts';
-import type { ContinuousBackupPort } from '../../../service/index.ts';
+import type { ClusterCatalog, ContinuousBackupPort } from '../../../service/index.ts';
 import { isCount } from '../../../base/brand.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import type { BackupSetting } from '../../../api/model/index.ts';
@@ -9,8 +9,10 @@ import type { Action } from '../routes.ts';
 
 export class ContinuousBackupService {
   readonly #backup: ContinuousBackupPort;
+  readonly #groups: ClusterCatalog | undefined;
 
-  constructor(backup: ContinuousBackupPort) {
+  constructor(backup: ContinuousBackupPort, groups?: ClusterCatalog) {
+ this.#groups = groups;
     this.#backup = backup;
   }
 
@@ -30,14 +32,14 @@ export class ContinuousBackupService {
     const setting = decodeSetting(request);
     return {
       describe: () => setting,
-      run: (deadline) => this.#backup.start(setting, deadline).then(() => ({})),
+      run: (deadline) => this.#backup.start(setting, deadline, this.#groups).then(() => ({})),
     };
   }
 
   stopBackup(): Action<Promise<wire.IStopBackupResponse>> {
     return {
       describe: () => ({}),
-      run: (deadline) => this.#backup.stop(deadline).then(() => ({})),
+      run: (deadline) => this.#backup.stop(deadline, this.#groups).then(() => ({})),
     };
   }
 }

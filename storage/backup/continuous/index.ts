@@ -13,6 +13,7 @@ import { BackupError } from '../errors.ts';
 import { ByteReader, watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
 import { encrypt, isRecipient } from '../format/encryption.ts';
+import { labelOf } from '../format/group-header.ts';
 import type { ArchiveHeader, LogHeader } from '../format/header.ts';
 import { writeLog } from '../format/write-archive.ts';
 import { openFullBackup } from '../full-backup.ts';
@@ -23,7 +24,7 @@ import {
   nameOfGap,
   nameOfStart,
   parseName,
-  parseStart,
+  parseStart, putLabel,
 } from '../repository.ts';
 import { DirectoryStore } from '../stores/directory-store.ts';
 import { openStore } from '../stores/location.ts';
@@ -51,6 +52,7 @@ class StoreRepository implements BackupRepository {
   readonly #readBack = new ReadBack();
   readonly #store: Store;
   readonly #place: RepositoryPlace;
+  #isLabelled = false;
 
   constructor(store: Store, place: RepositoryPlace) {
     this.#store = store;
@@ -149,7 +151,9 @@ class StoreRepository implements BackupRepository {
   }
 
   async probe(...[probe, signal]: Parameters<BackupRepository['probe']>): Promise<string[]> {
-    const folder = `${this.#place.clusterId}/probe/`;
+    const { stateMachine, clusterId } = this.#place;
+    // All groups must share the target, so they share this folder.
+    const folder = `${labelOf(stateMachine.catalog)?.rootId ?? clusterId}/probe/`;
     await this.#store.put(folder + probe.name, nothing(), signal);
     const names: string[] = [];
     for await (const { name } of this.#store.list(folder, { signal })) {
@@ -175,7 +179,12 @@ class StoreRepository implements BackupRepository {
     signal: AbortSignal,
     onProgress?: () => void,
   ): Promise<void> {
-    const { recipients } = this.#place;
+    const { recipients, stateMachine, clusterId } = this.#place;
+    const label = labelOf(stateMachine.catalog);
+    if (label !== undefined && (header.kind === 'full' || !this.#isLabelled)) {
+      await putLabel(this.#store, clusterId, label, signal);
+      this.#isLabelled = true;
+    }
     const name = nameOfArchive(header, recipients.length > 0, true);
     const bytes = joined(watched(encrypt(plain, recipients), () => onProgress?.()));
     const needsDigest = header.kind === 'full' && recipients.length > 0;

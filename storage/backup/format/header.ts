@@ -4,6 +4,7 @@ import type { ClusterId, LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import { formatDigest, type CheckpointMark } from '../../index.ts';
 import { latestClusterVersion } from '../../../api/model/index.ts';
 import { BackupError, damaged } from '../errors.ts';
+import { isGroupHeader, type GroupHeader } from './group-header.ts';
 
 const formatVersion = 1;
 
@@ -23,6 +24,10 @@ export type FullHeader = CommonHeader & {
   readonly mark: CheckpointMark;
   /** Present if the backup holds only this database. Log segments cannot be replayed on it. */
   readonly database?: { readonly name: string; readonly number: number };
+  /** The region to which that database is bound. */
+  readonly region?: string;
+  /** Present if the cluster has had several groups. */
+  readonly group?: GroupHeader;
 };
 
 /** An entry and its log time. */
@@ -62,7 +67,7 @@ export function encodeHeader(header: ArchiveHeader): Uint8Array {
       previousHash,
     });
   }
-  const { mark, database } = header;
+  const { mark, database, region, group } = header;
   return toJson({
     ...common,
     index: mark.index,
@@ -71,7 +76,7 @@ export function encodeHeader(header: ArchiveHeader): Uint8Array {
     hash: formatDigest(mark.hash.chain),
     comparedHash: formatDigest(mark.hash.compared),
     database: database?.name,
-    databaseNumber: database?.number,
+    databaseNumber: database?.number, region, group,
   });
 }
 
@@ -111,12 +116,13 @@ export function decodeHeader(payload: Uint8Array, name: string): ArchiveHeader {
   const chain = lanesOf(fields.text('hash', hashPattern));
   const compared = lanesOf(fields.text('comparedHash', hashPattern));
   const mark = { index, term, now: time, hash: { chain, compared } };
-  if (!fields.has('database')) return { kind: 'full', ...common, mark };
+  const full = { kind: 'full', ...common, mark, ...(fields.has('group') && { group: fields.checked('group', isGroupHeader) }) } as const;
+  if (!fields.has('database')) return full;
   const database = {
     name: fields.text('database', /^[a-z0-9._-]{1,64}$/),
     number: fields.count('databaseNumber'),
   };
-  return { kind: 'full', ...common, mark, database };
+  return { ...full, database, ...(fields.has('region') && { region: fields.text('region') }) };
 }
 
 export function encodeTotals({ count, bytes }: Totals): Uint8Array {
@@ -175,6 +181,12 @@ class Fields {
   text(field: string, pattern = /^/): string {
     const value = this.#values.get(field);
     if (typeof value !== 'string' || !pattern.test(value)) throw this.invalid(field);
+    return value;
+  }
+
+  checked<Value>(field: string, isValid: (value: unknown) => value is Value): Value {
+    const value = this.#values.get(field);
+    if (!isValid(value)) throw this.invalid(field);
     return value;
   }
 

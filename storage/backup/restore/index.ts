@@ -7,5 +7,7 @@ export { rehearse } from './rehearse.ts';
 export type { ReplayHash } from './rehearse.ts';
 export { replay } from './replay.ts';
 export type { RestoredState } from './replay.ts';
-export { openFullArchive, sourceOfArchive, sourceOfPlan } from './source.ts';
+export { openFullArchive, readHeader, sourceOfArchive, sourceOfPlan } from './source.ts';
 export type { RestoreSource, SourceOptions } from './source.ts';
+export { chooseOwner, numberOfDatabase, stampedIndexOf, withNewestDirectory } from './owner.ts';
+export type { Sighting } from './owner.ts';

@@ -23,7 +23,7 @@ export type LoadDeps = {
 
 /** Returns the number of entries. `target.id` is a new UUID. */
 export async function loadDatabase(
-  source: { readonly machine: KvStateMachine; readonly database: number },
+  source: { readonly machine: KvStateMachine; readonly database: number; readonly floor?: number | undefined },
   target: { readonly id: string; readonly name: string },
   deps: LoadDeps,
 ): Promise<number> {
@@ -33,7 +33,7 @@ export async function loadDatabase(
   let isPublishing = false;
   try {
     await send({ id, step, action: { kind: 'begin', name } }, deps);
-    for await (const part of readForLoad(source.machine, source.database)) {
+    for await (const part of readForLoad(source.machine, source.database, source.floor)) {
       const { action } = part;
       await send({ id, step: ++step, action }, deps);
       entries += part.entries;

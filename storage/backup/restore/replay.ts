@@ -20,6 +20,7 @@ import {
 } from '../../../api/model/index.ts';
 import { damaged } from '../errors.ts';
 import type { FullHeader, LogHeader } from '../format/header.ts';
+import { stampedIndexOf } from './owner.ts';
 import type { Goal } from './plan.ts';
 import type { RestoreSource } from './source.ts';
 
@@ -77,6 +78,7 @@ async function applySegments(
   { directory: { engine }, signal }: ReplayDeps,
 ): Promise<number | undefined> {
   let commits: number | undefined;
+  let isReached = false;
   let previous: Entry | undefined;
   let collectedBytes = engine.valueBytes ?? 0;
   for await (const { name, header, batches } of source.openSegments()) {
@@ -85,10 +87,10 @@ async function applySegments(
     for await (const batch of untilAborted(batches, signal)) {
       previous = batch.at(-1);
       const fresh = batch.filter(({ index }) => index > machine.lastApplied);
-      machine.apply(fresh.filter((entry) => isWithin(entry, goal)));
-      if (goal.kind === 'versionstamp' && goal.order > 0) {
-        const next = fresh.find(({ index }) => index === goal.index + 1);
-        if (next !== undefined) commits = applyFirstCommits(machine, next, goal.order);
+      const next: Entry | undefined = isReached ? undefined : applyUpTo(machine, fresh, goal);
+      if (next !== undefined && goal.kind === 'versionstamp') {
+        isReached = true;
+        if (goal.order > 0) commits = applyFirstCommits(machine, next, goal.order);
       }
       if (machine.isFull) await machine.whenDrained();
       // Otherwise the state would keep every large value that the log has overwritten.
@@ -100,8 +102,23 @@ async function applySegments(
     const hash = commits === undefined ? machine.hashAt(header.last.index) : undefined;
     if (hash !== undefined && hash !== (header.hash ?? hash))
       throw damaged(name, `its replay gives the state hash ${hash}, not ${header.hash ?? ''}`);
+    if (isReached) break;
   }
   return commits;
+}
+
+/** Returns the first entry beyond the goal. */
+function applyUpTo(machine: KvStateMachine, entries: readonly Entry[], goal: Goal): Entry | undefined {
+  if (goal.kind !== 'versionstamp' || goal.database === undefined) {
+    machine.apply(entries.filter((entry) => isWithin(entry, goal)));
+    return entries.find((entry) => !isWithin(entry, goal));
+  }
+  // Any entry may change the owner or the offset.
+  for (const entry of entries) {
+    if ((stampedIndexOf(machine, goal.database) ?? 0) >= goal.index) return entry;
+    machine.apply([entry]);
+  }
+  return undefined;
 }
 
 /** `previous` ends the segment before. A segment that overlaps it is checked by its state hashes alone. */

@@ -38,6 +38,7 @@ import {
   scheduleKey,
 } from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
+import { isFloor } from './load-floor.ts';
 import { isDefinition, isValidDefinition } from './load-indexes.ts';
 
 /** Limits of one step, so that it never delays the entries after it. */
@@ -66,7 +67,9 @@ export function findLoadProblem(action: LoadAction): string | undefined {
   if (typeof decoded === 'string' || decoded.kind !== 'records') return 'the records are malformed';
   const { records } = decoded;
   if (records.length > loadRecordsMax) return `a step has at most ${loadRecordsMax} records`;
-  if (records.some(isDefinition) && !(records.every(isDefinition) && records.length <= indexesMax))
+  const others = records.filter((record) => !isFloor(record));
+  if (records.some(isFloor) && !others.every(isDefinition)) return 'a step with a floor has no entries or queue records';
+  if (others.some(isDefinition) && !(others.every(isDefinition) && others.length <= indexesMax))
     return `a step with indexes has at most ${indexesMax}, and no other records`;
   const position = records.findIndex(([key, record]) => !isRecord(key, record));
   return position === -1
@@ -77,6 +80,7 @@ export function findLoadProblem(action: LoadAction): string | undefined {
 function isRecord(key: KeyText, record: RecordText): boolean {
   try {
     if (key.startsWith(userDataPrefix(0))) return isEntry(key, record);
+    if (isFloor([key, record])) return /^\d{1,16}$/.test(record) && Number(record) < numberMax;
     if (isDefinition([key, record])) return isValidDefinition([key, record]);
     return key.startsWith(queuesPrefix(0)) && isQueueRecord(key, record);
   } catch (error) {

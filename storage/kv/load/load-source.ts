@@ -17,6 +17,7 @@ import type { ReadView } from '../read/reader.ts';
 import { encodeRecords } from '../snapshot/snapshot-format.ts';
 import type { KvStateMachine } from '../state-machine.ts';
 import { loadRecordsMax } from './load-checks.ts';
+import { toFloor } from './load-floor.ts';
 import { splitForIndexes, toDefinition } from './load-indexes.ts';
 
 /** A page exceeds this by less than its last record. */
@@ -28,17 +29,14 @@ export type LoadPart = { readonly action: LoadAction; readonly entries: number }
 /** Yields the actions that copy a database into a staged one: its indexes, visible entries, blobs and queues. */
 export async function* readForLoad(
   machine: KvStateMachine,
-  database: number,
+  database: number, floor?: number
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
     const slot = machine.catalog.slots.of(database);
     const indexes = machine.indexes.of(slot);
-    if (indexes.length > 0)
-      yield {
-        action: { kind: 'records', chunk: encodeRecords(indexes.map(toDefinition)) },
-        entries: 0,
-      };
+    const first = [...(floor === undefined ? [] : [toFloor(floor)]), ...indexes.map(toDefinition)];
+    if (first.length > 0) yield { action: { kind: 'records', chunk: encodeRecords(first) }, entries: 0 };
     const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
     for await (const page of pagesOf(view.scan({ database, ...everything }))) {
       for (const part of splitForIndexes(page, indexes)) {

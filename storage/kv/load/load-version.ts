@@ -7,6 +7,7 @@ import { decodeDeadLetter } from '../queue/queue-records.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
 import { isScheduleKey } from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
+import { isFloor } from './load-floor.ts';
 import { isDefinition } from './load-indexes.ts';
 
 /** `action` must have passed `findLoadProblem`. */
@@ -14,7 +15,7 @@ export function needsVersion3(action: LoadAction): boolean {
   if (action.kind !== 'records') return false;
   const decoded = decodeChunk(action.chunk);
   if (typeof decoded === 'string' || decoded.kind !== 'records') return false;
-  if (decoded.records.some(isDefinition)) return true;
+  if (decoded.records.some(isDefinition) || decoded.records.some(isFloor)) return true;
   return decoded.records.some(([key, record]) => isQueuesKey(key) && isOfVersion3(key, record));
 }
 

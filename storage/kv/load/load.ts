@@ -25,6 +25,7 @@ import { encodeRecord } from '../model/record.ts';
 import { timerOf } from '../queue/queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { decodeChunk, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
+import { isFloor, loadFloor } from './load-floor.ts';
 import { indexBlobHeader, isDefinition, loadDefinitions } from './load-indexes.ts';
 
 /** No entry has this many commits, so no commit of any cluster has a versionstamp that ends like this. */
@@ -48,12 +49,14 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
   if (step !== database.load.nextStep) return end('notFound');
   if (action.kind === 'publish') return catalog.publish(database);
   const records = action.kind === 'records' ? recordsOf(action.chunk) : [];
-  if (records.some(isDefinition)) {
-    // After any other step, there may be entries that an index would lack.
+  if (records.some(isDefinition) || records.some(isFloor)) {
+    // After any other step, there may be entries that an index would lack, or below the floor.
     if (step > 1) return end('limit');
-    const place = { slot: database.number, createdAt: at.index };
-    const { writes, isComplete } = loadDefinitions(records, place, state);
-    if (!isComplete) return end('limit', writes);
+    const raised = loadFloor(records, database, catalog);
+    const place = { slot: database.number, createdAt: state.stamped(at, database.number).index };
+    const defined = loadDefinitions(records.filter(isDefinition), place, state);
+    const writes = joinWrites(raised, defined.writes);
+    if (!defined.isComplete) return end('limit', writes);
     return end('done', joinWrites(writes, catalog.countStep(database, at)));
   }
   const writes =
@@ -65,8 +68,9 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
 }
 
 /** All entries get one versionstamp, as the chunks of an inline blob need that of their header. */
-function versionstampOf({ load }: StagedDatabase): string {
-  return formatVersionstamp(versionstampWithin(asLogIndex(load.beganAt + 1), loadedOrder));
+function versionstampOf({ load, number }: StagedDatabase, { catalog }: Executor): string {
+ const index = load.beganAt + catalog.slots.offsetOf(number);
+  return formatVersionstamp(versionstampWithin(asLogIndex(index + 1), loadedOrder));
 }
 
 function recordsOf(chunk: Uint8Array): readonly SnapshotRecord[] {
@@ -82,7 +86,7 @@ function loadRecords(
   state: Executor,
 ): Writes {
   const { expiries, blobs, indexes, find } = state;
-  const versionstamp = versionstampOf(database);
+  const versionstamp = versionstampOf(database, state);
   const [entries, queues] = [userDataPrefix(database.number), queuesPrefix(database.number)];
   const writes = new Map<KeyText, RecordText | undefined>();
   for (const [given, record] of records) {
@@ -118,7 +122,7 @@ function loadBlobChunk(
   const appended = blobs.append({ ...action, key, database: database.number }, at);
   if (appended === undefined) return undefined;
   const value = { bytes: encodeBlobHeader(appended.bytes), encoding: 'v8' } as const;
-  const header = new Map([[key, encodeRecord(value, versionstampOf(database), expiresAt)]]);
+  const header = new Map([[key, encodeRecord(value, versionstampOf(database, state), expiresAt)]]);
   const pointers = indexBlobHeader(database.number, header, at.now, state);
   return joinWrites(joinWrites(expiries.track(header), appended.writes), pointers);
 }

@@ -1,0 +1,196 @@
+/** Builds the state that has one database at a point, from the backup of the group that owned it then (Z-11). */
+import { BackupError, byCluster, findHistories, findIntervals, latestTimeOf } from '../../storage/backup/index.ts';
+import type { GroupLabel, Interval, Repository, RepositoryObject } from '../../storage/backup/index.ts';
+import { chooseOwner, numberOfDatabase, sourceOfPlan, stampedIndexOf, withNewestDirectory } from '../../storage/backup/restore/index.ts';
+import type { Goal, RestoredState, Sighting, SourceOptions } from '../../storage/backup/restore/index.ts';
+import { neverHeld } from '../../storage/index.ts';
+import { formatTime } from '../kv/expiry-syntax.ts';
+import { chooseCluster, chooseHistory, findInRepository } from './restore-source.ts';
+import type { Choice, FoundSource } from './restore-source.ts';
+
+export type OwnerSearch = {
+  readonly repository: Repository;
+  readonly choice: Choice & { readonly database: string };
+  readonly reading: SourceOptions;
+  /** The cluster ids of the running groups, and of the one that has the database now. */
+  readonly live: { readonly all: readonly string[]; readonly owner: string | undefined };
+  /** Replaces the files of the state before, which must be closed. */
+  readonly build: (source: FoundSource, goal: Goal) => Promise<RestoredState>;
+};
+
+/** A group has a folder for each cluster id that it has had. */
+type Folder = Omit<GroupLabel, 'rootId'> & {
+  readonly clusterId: string;
+  readonly objects: readonly RepositoryObject[];
+  readonly intervals: readonly Interval[];
+};
+
+type Seen = Sighting & { readonly folder: Folder; readonly ownerName: string };
+
+/** A load with an offset puts a database's versionstamps at least this far ahead of the log. */
+const offsetMin = 2 ** 31;
+
+export async function buildOwnerState(search: OwnerSearch): Promise<RestoredState> {
+  const { repository, choice, reading, build } = search;
+  const { goal, database } = choice;
+  const folders = findFolders(search);
+  if (goal.kind === 'versionstamp') {
+    const hasOffset = ({ clusterId, intervals }: Folder): boolean =>
+      repository.groups.has(clusterId) || goal.index > (intervals.at(-1)?.last.index ?? Infinity) + offsetMin;
+    if (folders.some(hasOffset)) return await findVersionstamp(folders, goal, search);
+  } else if (folders.length > 1) return await findMoment(oneForEachGroup(folders, search), search);
+  const state = await build(await findInRepository(repository, choice, reading), goal);
+  const { machine } = state;
+  if (goal.kind !== 'versionstamp' || (stampedIndexOf(machine, database) ?? 0) <= machine.lastApplied) return await requireOwner(state, choice);
+  await machine.close();
+  return await findVersionstamp(folders, goal, search);
+}
+
+/** For a state that was not chosen among all groups. Closes it if it is refused. */
+export async function requireOwner(state: RestoredState, { database: name, goal }: OwnerSearch['choice']): Promise<RestoredState> {
+  const { machine } = state;
+  const { directory, slots } = machine.catalog;
+  const database = numberOfDatabase(machine, name);
+  if (database === undefined) return state;
+  const isServed = directory.serves(database);
+  if (isServed && (goal.kind !== 'versionstamp' || slots.offsetOf(database) === 0)) return state;
+  const group = directory.groups.get(directory.ownNumber)?.name ?? 'g1';
+  await machine.close();
+  throw new BackupError(
+    'NOT_FOUND',
+    isServed
+      ? `the backup does not cover that versionstamp of "${name}"; omit --at`
+      : `group ${group} did not own the database "${name}" at that point; restore from a repository with all groups, without --group`,
+  );
+}
+
+/** Returns the folders of all groups of one cluster, unless the user has chosen a group or a history. */
+function findFolders({ repository, choice, reading }: OwnerSearch): readonly Folder[] {
+  const { objects: all, groups, starts } = repository;
+  const rootOf = ({ clusterId }: RepositoryObject): string => groups.get(clusterId)?.rootId ?? clusterId;
+  const roots = new Set(all.filter(({ clusterId }) => clusterId.startsWith(choice.cluster?.toLowerCase() ?? '')).map(rootOf));
+  const isWhole = roots.size === 1 && (choice.group ?? choice.history) === undefined;
+  const chosen = isWhole ? all.filter((object) => roots.has(rootOf(object))) : chooseCluster(repository, choice, reading);
+  return Array.from(byCluster(chosen), ([clusterId, own]) => {
+    const { objects } = chooseHistory(findHistories(own, starts), choice);
+    return { number: 0, name: 'g1', ...groups.get(clusterId), clusterId, objects, intervals: findIntervals(objects, choice.database) };
+  });
+}
+
+function covers({ intervals }: Folder, goal: Goal): boolean {
+  return intervals.some(({ first, last }) => goal.kind !== 'time' || (first.time <= goal.time && goal.time <= last.time));
+}
+
+/** Prefers the folder that covers the moment, then the chosen one, the running one, and the newest. */
+function oneForEachGroup(folders: readonly Folder[], { choice: { goal, cluster }, live }: OwnerSearch): readonly Folder[] {
+  const rank = (folder: Folder): number =>
+    4 * Number(covers(folder, goal)) +
+    2 * Number(cluster !== undefined && folder.clusterId.startsWith(cluster.toLowerCase())) +
+    Number(live.all.includes(folder.clusterId));
+  const ascending = folders
+    .filter(({ intervals }) => intervals.some(({ first }) => goal.kind !== 'time' || first.time <= goal.time))
+    .toSorted((a, b) => rank(a) - rank(b) || latestTimeOf(a.objects) - latestTimeOf(b.objects));
+  return [...new Map(ascending.map((folder) => [folder.number, folder])).values()];
+}
+
+/** Begins with the present owner, and follows the directory. Reads all groups only if none is the owner beyond doubt. */
+async function findMoment(folders: readonly Folder[], search: OwnerSearch): Promise<RestoredState> {
+  const { choice: { goal, database }, live } = search;
+  const left = new Set(folders);
+  const seen: Seen[] = [];
+  const failures: BackupError[] = [];
+  for (;;) {
+    const hint = withNewestDirectory(seen)?.residence?.group ?? 0;
+    const rest = [...left];
+    const folder = rest.find(({ clusterId }) => clusterId === live.owner) ?? rest.find(({ number }) => number === hint) ?? rest[0];
+    if (folder === undefined) break;
+    left.delete(folder);
+    const state = await noting(failures, buildMoment(folder, search));
+    if (state === undefined) continue;
+    const isCurrent = goal.kind === 'time' ? covers(folder, goal) : folder.clusterId === live.owner;
+    if (isCurrent && stampedIndexOf(state.machine, database) !== undefined) return state;
+    seen.push(sight(state, folder, search));
+    await state.machine.close();
+  }
+  if (failures[0] !== undefined) throw failures[0];
+  const owner = chooseOwner(seen);
+  if (owner === undefined) throw new BackupError('NOT_FOUND', explainMissing(seen, database));
+  return await buildMoment(owner.folder, search);
+}
+
+/** If the folder does not cover the moment, builds its last state before it. */
+async function buildMoment(folder: Folder, { repository, choice, reading, build }: OwnerSearch): Promise<RestoredState> {
+  let { goal } = choice;
+  if (goal.kind === 'time') {
+    const { time } = goal;
+    const end = folder.intervals.findLast(({ first }) => first.time <= time)?.last.time ?? time;
+    if (!covers(folder, goal)) goal = { kind: 'time', time: end };
+  }
+  return await build(await findInRepository(repository, { ...choice, goal, cluster: folder.clusterId }, reading), goal);
+}
+
+function sight({ machine, header, time }: RestoredState, folder: Folder, { choice }: OwnerSearch): Seen {
+  const { directory } = machine.catalog;
+  const database = numberOfDatabase(machine, choice.database);
+  const residence = database === undefined ? undefined : directory.residenceOf(database);
+  return {
+    folder,
+    group: folder.number,
+    isCovered: covers(folder, choice.goal),
+    time: header.database === undefined ? time : Math.max(time, header.savedAt),
+    version: header.database === undefined ? directory.version : undefined,
+    residence,
+    held: database === undefined ? neverHeld : directory.holdingOf(database),
+    ownerName: directory.groups.get(residence?.group ?? 0)?.name ?? 'g1',
+  };
+}
+
+function explainMissing(seen: readonly Seen[], name: string): string {
+  const newest = withNewestDirectory(seen);
+  if (newest === undefined) return 'the backup does not cover that point; see kvorum backup list';
+  if (newest.residence === undefined) return `at that point the backup has no database "${name}"`;
+  const times = seen.map(({ held: { state, sealedMs }, time }) => (state === 'owned' || state === 'leaving' ? time : sealedMs - 1));
+  const last = Math.max(...times);
+  const advice = last > 0 ? `For its last state before, pass --at ${formatTime(last)}` : 'See kvorum backup list';
+  return `the backup does not cover the database "${name}" at that point; it was last known in group ${newest.ownerName}. ${advice}`;
+}
+
+/**
+ * Only a replay shows a database's offset to a group's log (Z-6). So this replays from each full backup up to the next,
+ * the newest first, until an owner reaches the versionstamp.
+ */
+async function findVersionstamp(
+  folders: readonly Folder[],
+  goal: Extract<Goal, { readonly kind: 'versionstamp' }>,
+  { repository: { store }, choice: { database }, reading, build }: OwnerSearch,
+): Promise<RestoredState> {
+  const spans = folders.flatMap(({ intervals }) => intervals).flatMap(({ fulls: all, segments, last }) => {
+    // A saved backup may be encrypted to another key than the log.
+    const fulls = all.filter(({ isContinuous }, at) => isContinuous || at === 0);
+    return fulls.map((full, at) => ({ full, segments, end: fulls[at + 1]?.last ?? last }));
+  });
+  const failures: BackupError[] = [];
+  for (const { full, segments: all, end } of spans.toSorted((a, b) => b.end.time - a.end.time)) {
+    if (full.last.index > goal.index) continue;
+    const segments = all.filter(({ first, last }) => last.index > full.last.index && first.index <= Math.min(end.index, goal.index + 1));
+    const source = sourceOfPlan({ full, segments }, { ...reading, store });
+    const state = await noting(failures, build(source, { ...goal, database }));
+    if (state === undefined) continue;
+    const { machine, versionstamp } = state;
+    // The last entry may be applied in part.
+    const whole = Number.parseInt(versionstamp.slice(0, 16), 16);
+    const isReached = stampedIndexOf(machine, database) === goal.index + machine.lastApplied - whole;
+    if (isReached && (goal.order === 0 || whole < end.index)) return state;
+    await machine.close();
+  }
+  throw failures[0] ?? new BackupError('NOT_FOUND', `the backup does not cover that versionstamp of the database "${database}"; pass one of its own, or a time`);
+}
+
+/** Damage in one group's backup must not hide another's. */
+async function noting(failures: BackupError[], building: Promise<RestoredState>): Promise<RestoredState | undefined> {
+  return await building.catch((error: unknown) => {
+    if (!(error instanceof BackupError)) throw error;
+    failures.push(error);
+    return undefined;
+  });
+}
