@@ -13,7 +13,7 @@ import { asLogIndex } from '../base/brand.ts';
 import type { LogIndex } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
-import type { Disk, Engine } from '../storage/index.ts';
+import type { Disk, Engine, KvStateMachine } from '../storage/index.ts';
 import {
   detachState,
   Generations,
@@ -85,6 +85,13 @@ export async function requireEmptyDirectory(directory: string, disk: Disk): Prom
 /** Returns true if the directory's state began as a seed, also after its cluster was founded. */
 export async function isSeeded(directory: string, disk: Disk): Promise<boolean> {
   return (await disk.list(stateDirectory(directory))).includes(markerName);
+}
+
+/** Returns the name of the state's group, if a cluster that is seeded with it must be reconnected to others. */
+export function detachedGroupOf({ catalog }: KvStateMachine): string | undefined {
+  const { groups, ownNumber } = catalog.directory;
+  const hasOthers = [...groups.values()].some(({ number, isRemoved }) => number !== ownNumber && !isRemoved);
+  return hasOthers ? groups.get(ownNumber)?.name : undefined;
 }
 
 /** Opens the engine of a state directory that no node uses. */

@@ -4,7 +4,7 @@ import type { NodeStatus } from '../../api/index.ts';
 import { BackupError, readRepository } from '../../storage/backup/index.ts';
 import { loadDatabase } from '../../storage/backup/restore/index.ts';
 import type { Goal, RestoredState } from '../../storage/backup/restore/index.ts';
-import { seedDataDirectory } from '../../node/index.ts';
+import { detachedGroupOf, seedDataDirectory } from '../../node/index.ts';
 import { countOverdue, defaultDatabaseName, NodeDisk } from '../../storage/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -133,14 +133,13 @@ async function intoDirectory(
       signal.throwIfAborted();
       const only = state.header.database;
       if (only !== undefined) io.writeError(`warning: ${noAdminToken}\n`);
-      const { groups, ownNumber } = state.machine.catalog.directory;
-      const group = groups.get(ownNumber)?.name;
+const group = detachedGroupOf(state.machine);
       if (group !== undefined)
         return {
           state,
           overdue,
           what: `the databases of group ${group} into ${directory}`,
-          next: `Start a node on it, and let the group's others --join that node. It starts detached from the other groups: once all run, run "kvorum group reconnect" on g1. ${ownNumber === 0 ? 'Continuous backup is then off in every group; start it again.' : "It then takes g1's setting of continuous backup."}`,
+          next: `Start a node on it, and let the group's others --join that node. It starts detached from the other groups: once all run, run "kvorum group reconnect" on g1. ${group === 'g1' ? 'Continuous backup is then off in every group; start it again.' : "It then takes g1's setting of continuous backup."}`,
           json: { directory, group },
         };
       return {

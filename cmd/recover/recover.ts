@@ -97,10 +97,10 @@ async function recover(given: RecoverOptions, context: Context): Promise<void> {
       preview,
       effect: 'gives up the writes that only the lost members have',
     });
-  const record = await reseedFrom(source, survivors, context);
+  const { group, ...record } = await reseedFrom(source, survivors, context);
   const others = survivors.filter((survivor) => survivor !== source.chosen);
   await finish(
-    { directory, record },
+    { directory, record, group },
     { survivors: others, dryRun: false, json: planToJson(plan) },
     context,
   );
@@ -220,7 +220,7 @@ function findObjection(
 
 /** Bars the other survivors from starting, and prints the next steps. */
 async function finish(
-  { directory, record }: Recovered,
+  { directory, record, group }: Recovered & { readonly group?: string | undefined },
   {
     survivors,
     dryRun,
@@ -236,11 +236,11 @@ async function finish(
     keptIn,
     name: old?.name,
     peerAddress: record.formerPeers[0],
-    others: survivors,
+    others: survivors, group,
   });
   await output.printResult(next, {
     ...(dryRun ? { dryRun } : { ok: true }),
-    ...json,
+    ...json, ...(group !== undefined && { group }),
     directory,
     keptIn,
   });

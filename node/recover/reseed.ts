@@ -7,7 +7,7 @@ import {
   storeRecoveryRecord,
 } from '../../storage/index.ts';
 import type { RecoveryRecord } from '../../storage/index.ts';
-import { seedDataDirectory } from '../seed.ts';
+import { detachedGroupOf, seedDataDirectory } from '../seed.ts';
 import type { SeedDeps } from '../seed.ts';
 import type { Source } from './ranking.ts';
 import { copyState, withState } from './state-copy.ts';
@@ -20,13 +20,13 @@ const formerPeersMax = 64;
 
 /**
  * All survivors must be locked. Until the new files are complete, nothing of the old ones changes. After a crash in the
- * swap, `finishSwap` does the rest.
+ * swap, `finishSwap` does the rest. `group` is the survivor's, if its cluster has others.
  */
 export async function reseedFrom(
   source: Source<Survivor>,
   survivors: readonly Survivor[],
   deps: SeedDeps,
-): Promise<RecoveryRecord> {
+): Promise<RecoveryRecord & { readonly group: string | undefined }> {
   const { disk, clock } = deps;
   const { directory, clusterId, nodeId, record: earlier } = source.chosen;
   const members = survivors.flatMap(({ log }) => Array.from(log?.membership?.members ?? []));
@@ -47,27 +47,28 @@ export async function reseedFrom(
   const lastIndex = Math.max(
     ...survivors.map(({ log, state }) => log?.last.index ?? state?.index ?? 0),
   );
-  await seedDataDirectory(
+  const { built: group } = await seedDataDirectory(
     { directory: built, lastIndex, build: async (path) => await buildState(source, path, deps) },
     deps,
   );
   await storeRecoveryRecord(built, record, disk);
   await beginSwap(directory, built, disk);
   await finishSwap(directory, disk);
-  return record;
+  return { ...record, group };
 }
 
 async function buildState(
   { chosen, stateOf, last }: Source<Survivor>,
   path: string,
   deps: SeedDeps,
-): Promise<void> {
+): Promise<string | undefined> {
   if (stateOf !== undefined) await copyState(stateOf.directory, path, deps.disk);
-  await withState(path, deps, async (state) => {
+  return await withState(path, deps, async (state) => {
     while (chosen.log !== undefined && state.lastApplied < last.index) {
       state.apply(chosen.log.entriesFrom(asLogIndex(state.lastApplied + 1), applyBytesMax));
       if (state.isFull) await state.whenDrained();
     }
     await state.checkpoint();
+ return detachedGroupOf(state);
   });
 }
