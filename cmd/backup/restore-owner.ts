@@ -108,8 +108,9 @@ async function findMoment(folders: readonly Folder[], search: OwnerSearch): Prom
     const state = await noting(failures, buildMoment(folder, search));
     if (state === undefined) continue;
     const isCurrent = goal.kind === 'time' ? covers(folder, goal) : folder.clusterId === live.owner;
-    if (isCurrent && stampedIndexOf(state.machine, database) !== undefined) return state;
-    seen.push(sight(state, folder, search));
+    const sighting = sight(state, folder, search);
+    if (isCurrent && chooseOwner([sighting]) !== undefined) return state;
+    seen.push(sighting);
     await state.machine.close();
   }
   if (failures[0] !== undefined) throw failures[0];

@@ -95,9 +95,9 @@ test.each([
   ['behind it', 3, 2],
   ['just ahead of it', 100, 2],
   ['restored from it', 2 + 2 ** 32, 0],
-])("--as of another cluster's backup, in a cluster %s", async (_, index, code) => {
+])("--as of another cluster's backup, in a cluster of version 2 %s", async (_, index, code) => {
   const [full = ''] = await store([4], [[5, 6]]);
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { commitIndex: asLogIndex(index) }));
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { commitIndex: asLogIndex(index), clusterVersion: 2 }));
   const load = vi.spyOn(client, 'loadDatabase');
   for (const source of [repository, full]) {
     const result = await restore(source, '--as', 'copy');

@@ -258,3 +258,18 @@ test('an altered record that passes the checks can be applied, read and cleaned 
     { seed: 1, numRuns: 400 },
   );
 });
+
+test('after a load with a floor, entries and commits have versionstamps above it', async () => {
+  const [source, target] = [await openSource(), await DrivenMachine.open()];
+  const actions: LoadAction[] = [{ kind: 'begin', name: 'copy' }];
+  for await (const { action } of readForLoad(source.machine, 0, 2 ** 40)) actions.push(action);
+  for (const [step, action] of actions.entries()) expect(send(target, step, action)).toBe('done');
+  const [, floor = expect.unreachable()] = actions;
+  expect(clusterVersionOf({ kind: 'loadDatabase', id, step: 1, action: floor })).toBe(3);
+  expect(send(target, actions.length, floor)).toBe('limit');
+  expect(send(target, actions.length, { kind: 'publish' })).toBe('done');
+  await target.restart();
+  target.apply({ ...atomic({ mutations: [setOf(['new'], u64(1n))] }), database: 1 });
+  const stamps = ['plain', 'blob', 'new'].map((name) => formatVersionstamp(target.machine.get(1, key(name))?.versionstamp ?? expect.unreachable()));
+  expect(stamps).toEqual(['0000010000000000ffff', '0000010000000000ffff', expect.stringMatching(/^00000100000000(?!00)/)]);
+});

@@ -1,0 +1,166 @@
+/** Backup, restore and recovery of real groups. The tests share one cluster, and each continues the one before. */
+import { readdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { SystemClock } from '../../base/system.ts';
+import { ClusterClient } from '../../client/core/index.ts';
+import { openKv } from '../../client/index.ts';
+import { runProgram, type ProgramDeps } from '../../cmd/program.ts';
+import { FakeIo } from '../cmd/fake-io.ts';
+import { waitFor } from '../support/cluster/cluster-process.ts';
+import { GroupCluster } from '../support/cluster/group-cluster.ts';
+
+const clock = new SystemClock();
+const blob = Buffer.alloc(900_000, 7);
+let cluster: GroupCluster;
+let copies = 0;
+
+const pathOf = (name: string) => join(cluster.group('g1').directory, name);
+const open = async (database: string, group = 'g1') => await openKv({ endpoints: [cluster.node(group).endpoint], database });
+
+/** Returns all output, and rejects with it if the command fails. `@` begins a path in the test's directory. */
+async function kvorum(line: string, group = 'g1') {
+  const io = new FakeIo();
+  const openClient: ProgramDeps['openClient'] = (options) => new ClusterClient(options, { clock });
+  const randomBytes = (count: number) => crypto.getRandomValues(new Uint8Array(count));
+  const args = line.split(' ').map((word) => (word.startsWith('@') ? pathOf(word.slice(1)) : word));
+  const code = await runProgram([...args, '--endpoint', cluster.node(group).endpoint], { io, clock, version: '0', openClient, randomBytes } as unknown as ProgramDeps);
+  if (code !== 0) throw new Error(`exit ${code}: ${io.stderr}`);
+  return io.stdout + io.stderr;
+}
+
+async function write(value: string, group: string) {
+  await using kv = await open('shop', group);
+  const { versionstamp } = await kv.set(['key'], value);
+  return { value, versionstamp, time: new Date().toISOString() };
+}
+
+async function read(database: string, group = 'g1') {
+  await using kv = await open(database, group);
+  return await kv.get(['key']);
+}
+
+async function restored(args: string) {
+  await kvorum(`backup restore ${args} --db shop --as copy${++copies}`);
+  return await read(`copy${copies}`);
+}
+
+/** The log ends with the record of the backup's progress, which is not shipped. */
+async function waitForBackup(group: string) {
+  await waitFor(`the backup of ${group}`, async () => {
+    const { backup, commitIndex } = await cluster.client(group).status(cluster.node(group).endpoint);
+    return (backup?.restorable?.index ?? -1) >= commitIndex - 1 || undefined;
+  });
+}
+
+async function restoreGroup(group: string, source: string) {
+  const { dataDirectory } = cluster.node(group);
+  await cluster.kill(group);
+  rmSync(dataDirectory, { recursive: true });
+  const output = await kvorum(`backup restore ${source} --group ${group} --data ${dataDirectory}`);
+  expect(output).toContain('kvorum group reconnect');
+  await cluster.restart(group);
+}
+
+beforeAll(async () => {
+  cluster = await GroupCluster.start(2, { groupOptions: { g2: ['--region=eu'] } });
+  await cluster.createDatabase('shop', 'g2');
+  await using kv = await open('shop', 'g2');
+  await kv.setBlob(['blob'], blob);
+  // With this lead of g2's log, the database gets an offset in the other groups.
+  for (let count = 0; count < 200; count++) await kv.set(['count'], count);
+});
+afterAll(async () => await cluster.close());
+
+test('one setting covers a database before, between and after moves, also in a removed group', async () => {
+  expect(JSON.parse(await kvorum('backup start @log/ --output json', 'g2').then((text) => text.replaceAll(/^warning.*/gm, '')))).toMatchObject({ triedOn: ['g1/n1', 'g2/n1'], unconfirmedGroups: [] });
+  await cluster.addGroup();
+  await Promise.all(['g2', 'g3'].map(waitForBackup));
+  const points = [await write('first', 'g2')];
+  await cluster.move('shop', 'g3');
+  points.push(await write('second', 'g3'));
+  await write('overwritten', 'g3');
+  await cluster.move('shop', 'g1');
+  points.push(await write('third', 'g1'));
+  await cluster.move('shop', 'g2');
+  await write('last', 'g2');
+  await Promise.all(['g1', 'g2', 'g3'].map(waitForBackup));
+  await cluster.kill('g3');
+  await cluster.client().groups.remove('g3', { force: true });
+
+  for (const { value, time, versionstamp } of points) {
+    for (const at of [time, versionstamp]) {
+      const entry = await restored(`@log/ --at ${at}`);
+      expect([entry.value, (entry.versionstamp ?? '') > versionstamp]).toEqual([value, true]);
+    }
+  }
+  expect((await restored('@log/')).value).toBe('last');
+  await expect(restored('@log/ --group g3')).rejects.toThrow('g3 did not own');
+  expect(await kvorum('backup verify @log/ --replay')).toMatch(/group g1.*group g2.*group g3/s);
+
+  await kvorum(`backup restore @log/ --replace shop --at ${points[1]?.time}`, 'g2');
+  expect([(await read('shop', 'g2')).value, (await read('shop-old', 'g2')).value]).toEqual(['second', 'last']);
+});
+
+test('a save has all groups, and a repository that lacks one neither verifies nor restores', async () => {
+  await expect(kvorum('backup save @all.kvbackup')).rejects.toThrow('several groups');
+  const { groups } = JSON.parse(await kvorum('backup save @part/ --output json', 'g2').then((text) => text.replaceAll(/^warning.*/gm, ''))) as { groups: { location: string }[] };
+  expect((await restored('@part/')).value).toBe('second');
+  rmSync(dirname(dirname(groups[1]?.location ?? '')), { recursive: true });
+  expect(readdirSync(pathOf('part'))).toHaveLength(1);
+  await expect(kvorum('backup verify @part/')).rejects.toThrow(/group g2 .* has no full backup/);
+  await expect(restored('@part/')).rejects.toThrow('g1 did not own');
+});
+
+test('the backup of one database becomes a plain cluster, with higher versionstamps', async () => {
+  const { versionstamp } = await write('alone', 'g2');
+  await kvorum('backup save @shop.kvbackup --db shop');
+  await kvorum('backup restore @shop.kvbackup --data @alone');
+  await using kv = await openKv(pathOf('alone'));
+  expect((await kv.set(['key'], 1)).versionstamp > versionstamp).toBe(true);
+  expect((await restored('@shop.kvbackup')).value).toBe('alone');
+  await using copy = await open(`copy${copies}`);
+  expect(blob.equals((await copy.getBlob(['blob'])).value ?? Buffer.alloc(0))).toBe(true);
+});
+
+test('a database is loaded outside its region only by force', async () => {
+  await kvorum('db create bound --region eu');
+  await kvorum('export @shop.ndjson --db shop');
+  await kvorum('import @shop.ndjson --db bound');
+  await kvorum('backup save @bound.kvbackup --db bound');
+  await expect(kvorum('backup restore @bound.kvbackup --as out')).rejects.toThrow('region eu');
+  await kvorum('backup restore @bound.kvbackup --as out --force');
+  expect((await read('out')).value).toBe('alone');
+});
+
+test('a restored group gives up the database that has left it since', async () => {
+  await kvorum('backup save @before/');
+  await cluster.move('shop', 'g1');
+  await write('moved', 'g1');
+  await expect(kvorum('backup restore @before/ --data @new')).rejects.toThrow('--group');
+  await restoreGroup('g2', '@before/');
+  await kvorum('group reconnect');
+  expect((await read('shop', 'g2')).value).toBe('moved');
+  expect((await read('bound')).value).toBe('alone');
+});
+
+test('all groups are restored from both sides of a move, and one is recovered', async () => {
+  await kvorum('backup save @g1.kvbackup --group g1');
+  await kvorum('db move shop --to g2');
+  const { versionstamp } = await write('back', 'g2');
+  await kvorum('backup save @g2.kvbackup --group g2');
+  await Promise.all(['g1', 'g2'].map(async (group) => await restoreGroup(group, `@${group}.kvbackup`)));
+  await kvorum('group reconnect');
+  expect(await read('shop')).toMatchObject({ value: 'back', versionstamp });
+  expect((await write('again', 'g1')).versionstamp > versionstamp).toBe(true);
+
+  const { dataDirectory, peerAddress } = cluster.node('g2');
+  await cluster.kill('g2');
+  expect(await kvorum(`cluster recover ${dataDirectory} --force --yes`)).toContain('kvorum group reconnect');
+  await cluster.restart('g2');
+  await kvorum('group reconnect');
+  expect((await read('shop')).value).toBe('again');
+
+  await kvorum(`token reset-admin --data ${dataDirectory} --peer ${peerAddress}`);
+  await expect(kvorum('db list')).rejects.toThrow('exit 5');
+});
