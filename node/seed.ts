@@ -90,7 +90,9 @@ export async function isSeeded(directory: string, disk: Disk): Promise<boolean> 
 /** Returns the name of the state's group, if a cluster that is seeded with it must be reconnected to others. */
 export function detachedGroupOf({ catalog }: KvStateMachine): string | undefined {
   const { groups, ownNumber } = catalog.directory;
-  const hasOthers = [...groups.values()].some(({ number, isRemoved }) => number !== ownNumber && !isRemoved);
+  const hasOthers = [...groups.values()].some(
+    ({ number, isRemoved }) => number !== ownNumber && !isRemoved,
+  );
   return hasOthers ? groups.get(ownNumber)?.name : undefined;
 }
 

@@ -42,15 +42,10 @@ function saveCommand(run: RunBackup): Command {
     .option('--group <name>', 'save only this group')
     .addOption(encryptToOption())
     .addHelpText('after', saveHelp)
-    .action(
-      async (target: string, raw: SaveOptions, command: Command) => {
-        const { saveBackup } = await import('./save.ts');
-        await run(
-          command,
-          async (context) => await saveBackup(context, target, raw),
-        );
-      },
-    );
+    .action(async (target: string, raw: SaveOptions, command: Command) => {
+      const { saveBackup } = await import('./save.ts');
+      await run(command, async (context) => await saveBackup(context, target, raw));
+    });
 }
 
 function listCommand(run: RunBackup): Command {

@@ -38,13 +38,25 @@ export async function findNodes(context: BackupContext): Promise<readonly GroupN
       if (own === undefined || endpoint === undefined) silent.push(name);
       else if (standing !== undefined) nodes.push({ id: own.nodeId, name, endpoint });
     }
-    const [newest] = members.flatMap((member) => member.status ?? []).toSorted((a, b) => b.appliedIndex - a.appliedIndex || Number(b.role === 'leader') - Number(a.role === 'leader'));
+    const [newest] = members
+      .flatMap((member) => member.status ?? [])
+      .toSorted(
+        (a, b) =>
+          b.appliedIndex - a.appliedIndex ||
+          Number(b.role === 'leader') - Number(a.role === 'leader'),
+      );
     return { name: group, nodes, silent, backup: newest?.backup };
   };
   const view = await findCluster({ ...context, client: { status } });
-  const groups = await listGroups(context);
+  const groups = view.members.some((member) => member.status?.group)
+    ? await listGroups(context)
+    : [];
   if (groups.length < 2) return [describe('', view)];
-  return await Promise.all(groups.map(async (group) => describe(group.name, await viewCluster({ status }, group.endpoints))));
+  return await Promise.all(
+    groups.map(async (group) =>
+      describe(group.name, await viewCluster({ status }, group.endpoints)),
+    ),
+  );
 }
 
 /** Waits for the other groups to take the first one's setting, and names those that were not seen to. */
@@ -57,11 +69,21 @@ export async function confirmSetting(
   const deadline = clock.monotonic() + confirmationMsMax;
   const confirm = async ({ name, nodes }: GroupNodes): Promise<readonly string[]> => {
     while (nodes.length > 0 && clock.monotonic() < deadline) {
-      const found = await Promise.allSettled(nodes.map(async ({ endpoint }) => await client.status(endpoint)));
-      if (found.some((each) => each.status === 'fulfilled' && each.value.role === 'leader' && isSet(each.value.backup))) return [];
+      const found = await Promise.allSettled(
+        nodes.map(async ({ endpoint }) => await client.status(endpoint)),
+      );
+      if (
+        found.some(
+          (each) =>
+            each.status === 'fulfilled' && each.value.role === 'leader' && isSet(each.value.backup),
+        )
+      )
+        return [];
       await pause(clock, pollMs);
     }
-    io.writeError(`warning: group ${name} has not confirmed the change; it takes it when it reaches g1\n`);
+    io.writeError(
+      `warning: group ${name} has not confirmed the change; it takes it when it reaches g1\n`,
+    );
     return [name];
   };
   return { unconfirmedGroups: (await Promise.all(groups.slice(1).map(confirm))).flat() };

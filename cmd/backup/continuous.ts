@@ -29,7 +29,8 @@ export async function startBackup(
   if (raw.dryRun !== true) await client.read([encodeKey([''])], { consistency: 'strong' });
 
   const groups = await findNodes(context);
-  for (const name of groups.flatMap(({ silent }) => silent)) output.note(`${name} does not respond, so it could not try the target`);
+  for (const name of groups.flatMap(({ silent }) => silent))
+    output.note(`${name} does not respond, so it could not try the target`);
   const nodes = groups.flatMap((group) => group.nodes);
   const reports = await tryTarget(context, target, nodes);
   const before = groups.find((group) => group.nodes.length > 0)?.backup;
@@ -58,7 +59,9 @@ export async function startBackup(
     output.note(`the backups in ${before.target} stay there, and no longer expire`);
   }
   const isSet = (backup: BackupStatus | undefined): boolean =>
-    backup !== undefined && describeSetting(backup) === describeSetting(shown) && backup.recipients?.join() === recipients.join();
+    backup !== undefined &&
+    describeSetting(backup) === describeSetting(shown) &&
+    backup.recipients?.join() === recipients.join();
   const confirmed = await confirmSetting(context, groups, isSet);
   await output.printResult(`backing up to ${describeSetting(shown)}`, { ...json, ...confirmed });
   return exitCodes.done;
@@ -72,8 +75,16 @@ export async function stopBackup(context: BackupContext): Promise<ExitCode> {
   onSending('backup');
   await client.continuousBackup.stop();
   const confirmed = await confirmSetting(context, groups, (backup) => backup === undefined);
-  const left = groups.map(({ name, backup }) => backup?.restorable ? `; ${backup.target} restores ${name && `${name} `}up to ${describePoint(backup.restorable)}` : '');
-  await output.printResult(`continuous backup is off${left.join('')}`, { ok: true, backup: backupToJson(groups[0]?.backup), ...confirmed });
+  const left = groups.map(({ name, backup }) =>
+    backup?.restorable
+      ? `; ${backup.target} restores ${name && `${name} `}up to ${describePoint(backup.restorable)}`
+      : '',
+  );
+  await output.printResult(`continuous backup is off${left.join('')}`, {
+    ok: true,
+    backup: backupToJson(groups[0]?.backup),
+    ...confirmed,
+  });
   return exitCodes.done;
 }
 

@@ -8,7 +8,10 @@ import type { BackupContext } from './context.ts';
 import { counted, groupToText, pointToJson, pointToText } from './describe.ts';
 
 export type Result = { readonly text: string; readonly json: object };
-export type ClusterHistories = Histories & { readonly clusterId: string; readonly group: GroupLabel | undefined };
+export type ClusterHistories = Histories & {
+  readonly clusterId: string;
+  readonly group: GroupLabel | undefined;
+};
 
 export function describeRepository(
   location: string,
@@ -41,7 +44,12 @@ function describeCluster(
   );
   return {
     text: [own, ...others].map(({ text }) => text).join('\n\n'),
-    json: { clusterId, ...(group && { group: group.name, rootId: group.rootId }), ...own.json, abandoned: others.map(({ json }) => json) },
+    json: {
+      clusterId,
+      ...(group && { group: group.name, rootId: group.rootId }),
+      ...own.json,
+      abandoned: others.map(({ json }) => json),
+    },
   };
 }
 

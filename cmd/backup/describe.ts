@@ -37,7 +37,12 @@ export function archiveToJson(
   if (header.kind === 'log')
     return { ...common, from: pointToJson(header.first), to: pointToJson(header.last) };
   const point = pointToJson({ index: header.mark.index, time: header.mark.now });
-  return { ...common, database: header.database?.name ?? null, ...(header.group && { group: header.group.name }), ...point };
+  return {
+    ...common,
+    database: header.database?.name ?? null,
+    ...(header.group && { group: header.group.name }),
+    ...point,
+  };
 }
 
 export function archiveToText(header: ArchiveHeader, isEncrypted: boolean): string {

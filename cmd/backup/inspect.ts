@@ -10,7 +10,13 @@ import {
   verifyRepository,
 } from '../../storage/backup/index.ts';
 import type { ArchiveHeader, Location, Repository } from '../../storage/backup/index.ts';
-import { openFullArchive, readHeader, type SourceOptions, rehearse, sourceOfArchive } from '../../storage/backup/restore/index.ts';
+import {
+  openFullArchive,
+  readHeader,
+  type SourceOptions,
+  rehearse,
+  sourceOfArchive,
+} from '../../storage/backup/restore/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText, counted } from './describe.ts';
@@ -102,7 +108,8 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
       }
     }
     // One group's folder may be verified alone.
-    if (problems.length === 0 && repository.store === store) problems = await findMissingGroups(repository, { store, identities, signal });
+    if (problems.length === 0 && repository.store === store)
+      problems = await findMissingGroups(repository, { store, identities, signal });
     if (problems.length > 0) {
       const lines = problems.slice(0, problemsShownMax).map((problem) => `\n  ${problem}`);
       throw new BackupError(
@@ -141,8 +148,14 @@ export const list: Inspect = async (source, { identities }, context) => {
 };
 
 /** The newest full backup of a cluster names its groups, and each must have one. */
-async function findMissingGroups({ objects, groups }: Repository, options: SourceOptions): Promise<readonly string[]> {
-  const fulls = objects.filter((object) => object.kind === 'full').filter(({ database }) => database === undefined).toSorted((a, b) => b.savedAt - a.savedAt);
+async function findMissingGroups(
+  { objects, groups }: Repository,
+  options: SourceOptions,
+): Promise<readonly string[]> {
+  const fulls = objects
+    .filter((object) => object.kind === 'full')
+    .filter(({ database }) => database === undefined)
+    .toSorted((a, b) => b.savedAt - a.savedAt);
   const problems: string[] = [];
   for (const rootId of new Set(Array.from(groups.values(), (group) => group.rootId))) {
     const own = fulls.filter(({ clusterId }) => groups.get(clusterId)?.rootId === rootId);
@@ -177,7 +190,8 @@ function clustersOf(
       (object.database ?? database) === database,
   );
   return Array.from(byCluster(wanted), ([clusterId, own]) => ({
-    clusterId, group: groups.get(clusterId),
+    clusterId,
+    group: groups.get(clusterId),
     ...findHistories(own, starts),
   })).toSorted((a, b) => (a.group?.number ?? 0) - (b.group?.number ?? 0));
 }

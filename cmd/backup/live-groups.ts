@@ -4,16 +4,24 @@ import { KvorumError } from '../../base/errors.ts';
 import { locateMember } from '../../net/index.ts';
 import type { BackupContext } from './context.ts';
 
-export type LiveGroup = GroupsOverview['groups'][number] & { readonly endpoints: readonly string[] };
+export type LiveGroup = GroupsOverview['groups'][number] & {
+  readonly endpoints: readonly string[];
+};
 
 /** The first group comes first. A detached group is alone: the others that it lists may belong to the original. */
-export async function listGroups({ client, options: { endpoints } }: BackupContext): Promise<readonly LiveGroup[]> {
+export async function listGroups({
+  client,
+  options: { endpoints },
+}: BackupContext): Promise<readonly LiveGroup[]> {
   try {
     const { groups, detached, ownGroup } = await client.groups.list();
     const places = { namedBy: endpoints[0] ?? '', endpoints };
     return groups
       .filter(({ name, state }) => (detached ? name === ownGroup : state !== 'joining'))
-      .map((group) => ({ endpoints: group.nodes.map(({ grpcAddress }) => locateMember(grpcAddress, places)), ...group }));
+      .map((group) => ({
+        endpoints: group.nodes.map(({ grpcAddress }) => locateMember(grpcAddress, places)),
+        ...group,
+      }));
   } catch (error) {
     if (error instanceof KvorumError && error.code === 'UPGRADE_REQUIRED') return [];
     throw error;

@@ -32,10 +32,16 @@ export function restoreCommand(run: RunBackup): Command {
       'keep, clear, shift (by the time since the point), or a delay such as 7d (default: keep)',
     )
     .option('--cluster <id>', 'the cluster to restore, if the repository holds several')
-    .option('--group <name>', 'the group to restore with --data, or the only one to read a database from')
+    .option(
+      '--group <name>',
+      'the group to restore with --data, or the only one to read a database from',
+    )
     .option('--history <number>', 'an abandoned history to restore, as backup list shows it')
     .addOption(identityOption())
-    .option('--force', "load a database outside its region, or another cluster's before cluster version 3")
+    .option(
+      '--force',
+      "load a database outside its region, or another cluster's before cluster version 3",
+    )
     .option('--dry-run', 'read and verify the backup, and change nothing')
     .addHelpText('after', examples)
     .action(async (source: string, options: RawRestoreOptions, command: Command) => {

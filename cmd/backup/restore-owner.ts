@@ -1,8 +1,30 @@
 /** Builds the state that has one database at a point, from the backup of the group that owned it then (Z-11). */
-import { BackupError, byCluster, findHistories, findIntervals, latestTimeOf } from '../../storage/backup/index.ts';
-import type { GroupLabel, Interval, Repository, RepositoryObject } from '../../storage/backup/index.ts';
-import { chooseOwner, numberOfDatabase, sourceOfPlan, stampedIndexOf, withNewestDirectory } from '../../storage/backup/restore/index.ts';
-import type { Goal, RestoredState, Sighting, SourceOptions } from '../../storage/backup/restore/index.ts';
+import {
+  BackupError,
+  byCluster,
+  findHistories,
+  findIntervals,
+  latestTimeOf,
+} from '../../storage/backup/index.ts';
+import type {
+  GroupLabel,
+  Interval,
+  Repository,
+  RepositoryObject,
+} from '../../storage/backup/index.ts';
+import {
+  chooseOwner,
+  numberOfDatabase,
+  sourceOfPlan,
+  stampedIndexOf,
+  withNewestDirectory,
+} from '../../storage/backup/restore/index.ts';
+import type {
+  Goal,
+  RestoredState,
+  Sighting,
+  SourceOptions,
+} from '../../storage/backup/restore/index.ts';
 import { neverHeld } from '../../storage/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { chooseCluster, chooseHistory, findInRepository } from './restore-source.ts';
@@ -36,18 +58,26 @@ export async function buildOwnerState(search: OwnerSearch): Promise<RestoredStat
   const folders = findFolders(search);
   if (goal.kind === 'versionstamp') {
     const hasOffset = ({ clusterId, intervals }: Folder): boolean =>
-      repository.groups.has(clusterId) || goal.index > (intervals.at(-1)?.last.index ?? Infinity) + offsetMin;
+      repository.groups.has(clusterId) ||
+      goal.index > (intervals.at(-1)?.last.index ?? Infinity) + offsetMin;
     if (folders.some(hasOffset)) return await findVersionstamp(folders, goal, search);
   } else if (folders.length > 1) return await findMoment(oneForEachGroup(folders, search), search);
   const state = await build(await findInRepository(repository, choice, reading), goal);
   const { machine } = state;
-  if (goal.kind !== 'versionstamp' || (stampedIndexOf(machine, database) ?? 0) <= machine.lastApplied) return await requireOwner(state, choice);
+  if (
+    goal.kind !== 'versionstamp' ||
+    (stampedIndexOf(machine, database) ?? 0) <= machine.lastApplied
+  )
+    return await requireOwner(state, choice);
   await machine.close();
   return await findVersionstamp(folders, goal, search);
 }
 
 /** For a state that was not chosen among all groups. Closes it if it is refused. */
-export async function requireOwner(state: RestoredState, { database: name, goal }: OwnerSearch['choice']): Promise<RestoredState> {
+export async function requireOwner(
+  state: RestoredState,
+  { database: name, goal }: OwnerSearch['choice'],
+): Promise<RestoredState> {
   const { machine } = state;
   const { directory, slots } = machine.catalog;
   const database = numberOfDatabase(machine, name);
@@ -67,42 +97,70 @@ export async function requireOwner(state: RestoredState, { database: name, goal 
 /** Returns the folders of all groups of one cluster, unless the user has chosen a group or a history. */
 function findFolders({ repository, choice, reading }: OwnerSearch): readonly Folder[] {
   const { objects: all, groups, starts } = repository;
-  const rootOf = ({ clusterId }: RepositoryObject): string => groups.get(clusterId)?.rootId ?? clusterId;
-  const roots = new Set(all.filter(({ clusterId }) => clusterId.startsWith(choice.cluster?.toLowerCase() ?? '')).map(rootOf));
+  const rootOf = ({ clusterId }: RepositoryObject): string =>
+    groups.get(clusterId)?.rootId ?? clusterId;
+  const roots = new Set(
+    all
+      .filter(({ clusterId }) => clusterId.startsWith(choice.cluster?.toLowerCase() ?? ''))
+      .map(rootOf),
+  );
   const isWhole = roots.size === 1 && (choice.group ?? choice.history) === undefined;
-  const chosen = isWhole ? all.filter((object) => roots.has(rootOf(object))) : chooseCluster(repository, choice, reading);
+  const chosen = isWhole
+    ? all.filter((object) => roots.has(rootOf(object)))
+    : chooseCluster(repository, choice, reading);
   return Array.from(byCluster(chosen), ([clusterId, own]) => {
     const { objects } = chooseHistory(findHistories(own, starts), choice);
-    return { number: 0, name: 'g1', ...groups.get(clusterId), clusterId, objects, intervals: findIntervals(objects, choice.database) };
+    return {
+      number: 0,
+      name: 'g1',
+      ...groups.get(clusterId),
+      clusterId,
+      objects,
+      intervals: findIntervals(objects, choice.database),
+    };
   });
 }
 
 function covers({ intervals }: Folder, goal: Goal): boolean {
-  return intervals.some(({ first, last }) => goal.kind !== 'time' || (first.time <= goal.time && goal.time <= last.time));
+  return intervals.some(
+    ({ first, last }) =>
+      goal.kind !== 'time' || (first.time <= goal.time && goal.time <= last.time),
+  );
 }
 
 /** Prefers the folder that covers the moment, then the chosen one, the running one, and the newest. */
-function oneForEachGroup(folders: readonly Folder[], { choice: { goal, cluster }, live }: OwnerSearch): readonly Folder[] {
+function oneForEachGroup(
+  folders: readonly Folder[],
+  { choice: { goal, cluster }, live }: OwnerSearch,
+): readonly Folder[] {
   const rank = (folder: Folder): number =>
     4 * Number(covers(folder, goal)) +
     2 * Number(cluster !== undefined && folder.clusterId.startsWith(cluster.toLowerCase())) +
     Number(live.all.includes(folder.clusterId));
   const ascending = folders
-    .filter(({ intervals }) => intervals.some(({ first }) => goal.kind !== 'time' || first.time <= goal.time))
+    .filter(({ intervals }) =>
+      intervals.some(({ first }) => goal.kind !== 'time' || first.time <= goal.time),
+    )
     .toSorted((a, b) => rank(a) - rank(b) || latestTimeOf(a.objects) - latestTimeOf(b.objects));
   return [...new Map(ascending.map((folder) => [folder.number, folder])).values()];
 }
 
 /** Begins with the present owner, and follows the directory. Reads all groups only if none is the owner beyond doubt. */
 async function findMoment(folders: readonly Folder[], search: OwnerSearch): Promise<RestoredState> {
-  const { choice: { goal, database }, live } = search;
+  const {
+    choice: { goal, database },
+    live,
+  } = search;
   const left = new Set(folders);
   const seen: Seen[] = [];
   const failures: BackupError[] = [];
   for (;;) {
     const hint = withNewestDirectory(seen)?.residence?.group ?? 0;
     const rest = [...left];
-    const folder = rest.find(({ clusterId }) => clusterId === live.owner) ?? rest.find(({ number }) => number === hint) ?? rest[0];
+    const folder =
+      rest.find(({ clusterId }) => clusterId === live.owner) ??
+      rest.find(({ number }) => number === hint) ??
+      rest[0];
     if (folder === undefined) break;
     left.delete(folder);
     const state = await noting(failures, buildMoment(folder, search));
@@ -120,17 +178,27 @@ async function findMoment(folders: readonly Folder[], search: OwnerSearch): Prom
 }
 
 /** If the folder does not cover the moment, builds its last state before it. */
-async function buildMoment(folder: Folder, { repository, choice, reading, build }: OwnerSearch): Promise<RestoredState> {
+async function buildMoment(
+  folder: Folder,
+  { repository, choice, reading, build }: OwnerSearch,
+): Promise<RestoredState> {
   let { goal } = choice;
   if (goal.kind === 'time') {
     const { time } = goal;
     const end = folder.intervals.findLast(({ first }) => first.time <= time)?.last.time ?? time;
     if (!covers(folder, goal)) goal = { kind: 'time', time: end };
   }
-  return await build(await findInRepository(repository, { ...choice, goal, cluster: folder.clusterId }, reading), goal);
+  return await build(
+    await findInRepository(repository, { ...choice, goal, cluster: folder.clusterId }, reading),
+    goal,
+  );
 }
 
-function sight({ machine, header, time }: RestoredState, folder: Folder, { choice }: OwnerSearch): Seen {
+function sight(
+  { machine, header, time }: RestoredState,
+  folder: Folder,
+  { choice }: OwnerSearch,
+): Seen {
   const { directory } = machine.catalog;
   const database = numberOfDatabase(machine, choice.database);
   const residence = database === undefined ? undefined : directory.residenceOf(database);
@@ -150,9 +218,14 @@ function explainMissing(seen: readonly Seen[], name: string): string {
   const newest = withNewestDirectory(seen);
   if (newest === undefined) return 'the backup does not cover that point; see kvorum backup list';
   if (newest.residence === undefined) return `at that point the backup has no database "${name}"`;
-  const times = seen.map(({ held: { state, sealedMs }, time }) => (state === 'owned' || state === 'leaving' ? time : sealedMs - 1));
+  const times = seen.map(({ held: { state, sealedMs }, time }) =>
+    state === 'owned' || state === 'leaving' ? time : sealedMs - 1,
+  );
   const last = Math.max(...times);
-  const advice = last > 0 ? `For its last state before, pass --at ${formatTime(last)}` : 'See kvorum backup list';
+  const advice =
+    last > 0
+      ? `For its last state before, pass --at ${formatTime(last)}`
+      : 'See kvorum backup list';
   return `the backup does not cover the database "${name}" at that point; it was last known in group ${newest.ownerName}. ${advice}`;
 }
 
@@ -165,30 +238,45 @@ async function findVersionstamp(
   goal: Extract<Goal, { readonly kind: 'versionstamp' }>,
   { repository: { store }, choice: { database }, reading, build }: OwnerSearch,
 ): Promise<RestoredState> {
-  const spans = folders.flatMap(({ intervals }) => intervals).flatMap(({ fulls: all, segments, last }) => {
-    // A saved backup may be encrypted to another key than the log.
-    const fulls = all.filter(({ isContinuous }, at) => isContinuous || at === 0);
-    return fulls.map((full, at) => ({ full, segments, end: fulls[at + 1]?.last ?? last }));
-  });
+  const spans = folders
+    .flatMap(({ intervals }) => intervals)
+    .flatMap(({ fulls: all, segments, last }) => {
+      // A saved backup may be encrypted to another key than the log.
+      const fulls = all.filter(({ isContinuous }, at) => isContinuous || at === 0);
+      return fulls.map((full, at) => ({ full, segments, end: fulls[at + 1]?.last ?? last }));
+    });
   const failures: BackupError[] = [];
   for (const { full, segments: all, end } of spans.toSorted((a, b) => b.end.time - a.end.time)) {
     if (full.last.index > goal.index) continue;
-    const segments = all.filter(({ first, last }) => last.index > full.last.index && first.index <= Math.min(end.index, goal.index + 1));
+    const segments = all.filter(
+      ({ first, last }) =>
+        last.index > full.last.index && first.index <= Math.min(end.index, goal.index + 1),
+    );
     const source = sourceOfPlan({ full, segments }, { ...reading, store });
     const state = await noting(failures, build(source, { ...goal, database }));
     if (state === undefined) continue;
     const { machine, versionstamp } = state;
     // The last entry may be applied in part.
     const whole = Number.parseInt(versionstamp.slice(0, 16), 16);
-    const isReached = stampedIndexOf(machine, database) === goal.index + machine.lastApplied - whole;
+    const isReached =
+      stampedIndexOf(machine, database) === goal.index + machine.lastApplied - whole;
     if (isReached && (goal.order === 0 || whole < end.index)) return state;
     await machine.close();
   }
-  throw failures[0] ?? new BackupError('NOT_FOUND', `the backup does not cover that versionstamp of the database "${database}"; pass one of its own, or a time`);
+  throw (
+    failures[0] ??
+    new BackupError(
+      'NOT_FOUND',
+      `the backup does not cover that versionstamp of the database "${database}"; pass one of its own, or a time`,
+    )
+  );
 }
 
 /** Damage in one group's backup must not hide another's. */
-async function noting(failures: BackupError[], building: Promise<RestoredState>): Promise<RestoredState | undefined> {
+async function noting(
+  failures: BackupError[],
+  building: Promise<RestoredState>,
+): Promise<RestoredState | undefined> {
   return await building.catch((error: unknown) => {
     if (!(error instanceof BackupError)) throw error;
     failures.push(error);

@@ -11,7 +11,8 @@ import type {
   History,
   Interval,
   Location,
-  Repository, RepositoryObject,
+  Repository,
+  RepositoryObject,
   RestorePlan,
 } from '../../storage/backup/index.ts';
 import {
@@ -60,7 +61,11 @@ export async function findSource(
   return await findInRepository(await readRepository(location.store), choice, options);
 }
 
-export async function findInRepository(repository: Repository, given: Choice, options: SourceOptions): Promise<FoundSource> {
+export async function findInRepository(
+  repository: Repository,
+  given: Choice,
+  options: SourceOptions,
+): Promise<FoundSource> {
   const { store, starts, groups } = repository;
   const own = chooseCluster(repository, given, options);
   const choice = { ...given, group: groups.get(own[0]?.clusterId ?? '')?.name };
@@ -154,7 +159,9 @@ function withFallback(
 
 /** A group's versionstamps are not those of a database that has moved there. */
 function nameOf(point: RepositoryObject['last'], { group, database }: Choice): string {
-  return pointToJson(point)[group === undefined || database === undefined ? 'versionstamp' : 'time'];
+  return pointToJson(point)[
+    group === undefined || database === undefined ? 'versionstamp' : 'time'
+  ];
 }
 
 function endOf({ full, segments }: RestorePlan): RepositoryObject['last'] {
@@ -199,7 +206,10 @@ async function openOne(
   const place = { name, bytes: 0, isEncrypted: archive.isEncrypted, database: undefined };
   try {
     const objects = chooseCluster(
-      { objects: [{ kind: 'full', isContinuous: false, clusterId, last, savedAt, ...place }], groups: new Map(group && [[clusterId, group]]) },
+      {
+        objects: [{ kind: 'full', isContinuous: false, clusterId, last, savedAt, ...place }],
+        groups: new Map(group && [[clusterId, group]]),
+      },
       choice,
       options,
     );
@@ -218,16 +228,28 @@ export function chooseCluster(
   { cluster = '', group }: Choice,
   { store }: SourceOptions,
 ): readonly RepositoryObject[] {
-  const chosen = objects.filter(({ clusterId }) => clusterId.startsWith(cluster.toLowerCase()) && (group === undefined || group === (groups.get(clusterId)?.name ?? 'g1')));
+  const chosen = objects.filter(
+    ({ clusterId }) =>
+      clusterId.startsWith(cluster.toLowerCase()) &&
+      (group === undefined || group === (groups.get(clusterId)?.name ?? 'g1')),
+  );
   const count = new Set(chosen.map(({ clusterId }) => clusterId)).size;
   if (count === 1 || objects.length === 0) return chosen;
   const newest = new Map<string, number>();
   for (const { clusterId, last } of objects)
     newest.set(clusterId, Math.max(newest.get(clusterId) ?? 0, last.time));
-  const lines = [...newest].map(([id, time]) => `\n  ${id}${groupToText(groups.get(id))}, up to ${formatTime(time)}`).join('');
-  if (count === 0 && group !== undefined) throw new UsageError(`--group: there is no such backup of group ${group}, only:${lines}`);
-  if (new Set(chosen.map(({ clusterId }) => groups.get(clusterId)?.rootId ?? clusterId)).size === 1 && group === undefined)
-    throw new UsageError(`${store.locate('')} holds backups of several groups, and each needs its own restore; choose one with --group:${lines}`);
+  const lines = [...newest]
+    .map(([id, time]) => `\n  ${id}${groupToText(groups.get(id))}, up to ${formatTime(time)}`)
+    .join('');
+  if (count === 0 && group !== undefined)
+    throw new UsageError(`--group: there is no such backup of group ${group}, only:${lines}`);
+  if (
+    new Set(chosen.map(({ clusterId }) => groups.get(clusterId)?.rootId ?? clusterId)).size === 1 &&
+    group === undefined
+  )
+    throw new UsageError(
+      `${store.locate('')} holds backups of several groups, and each needs its own restore; choose one with --group:${lines}`,
+    );
   throw new UsageError(
     count === 0
       ? `--cluster: there is no backup of cluster ${cluster}, only of:${lines}`

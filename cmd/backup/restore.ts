@@ -83,18 +83,36 @@ export async function restore(
     io.writeError(`warning: ${message}. Using another full backup and the log instead\n`);
   };
   const findState = async (path: string): Promise<RestoredState> => {
-    const choice = { goal, cluster: raw.cluster, group: raw.group, history: raw.history, database, into };
+    const choice = {
+      goal,
+      cluster: raw.cluster,
+      group: raw.group,
+      history: raw.history,
+      database,
+      into,
+    };
     const reading = { store, identities, signal, onRead: progress.add };
     const build: OwnerSearch['build'] = async (source, point) => {
       await new NodeDisk().removeDirectory(path);
       return await buildState(source, { goal: point, path, onFallback }, context);
     };
     if (database !== undefined && location.kind === 'repository') {
-      const [repository, live] = [await readRepository(store), await findLiveGroups(context, database)];
-      return await buildOwnerState({ repository, choice: { ...choice, database }, reading, live, build });
+      const [repository, live] = [
+        await readRepository(store),
+        await findLiveGroups(context, database),
+      ];
+      return await buildOwnerState({
+        repository,
+        choice: { ...choice, database },
+        reading,
+        live,
+        build,
+      });
     }
     const state = await build(await findSource(location, choice, reading), goal);
-    return database === undefined ? state : await requireOwner(state, { ...choice, database: state.header.database?.name ?? database });
+    return database === undefined
+      ? state
+      : await requireOwner(state, { ...choice, database: state.header.database?.name ?? database });
   };
   const withState: WithState = async (path, use) => {
     const state = await changeExpiries(await findState(path), { path, change }, context);
@@ -133,7 +151,7 @@ async function intoDirectory(
       signal.throwIfAborted();
       const only = state.header.database;
       if (only !== undefined) io.writeError(`warning: ${noAdminToken}\n`);
-const group = detachedGroupOf(state.machine);
+      const group = detachedGroupOf(state.machine);
       if (group !== undefined)
         return {
           state,
@@ -159,7 +177,17 @@ const group = detachedGroupOf(state.machine);
 async function intoDatabase(
   context: BackupContext,
   withState: WithState,
-  { name, replaces, isDryRun, force, status }: DatabaseTarget & { readonly isDryRun: boolean; readonly force: boolean; readonly status: NodeStatus | undefined },
+  {
+    name,
+    replaces,
+    isDryRun,
+    force,
+    status,
+  }: DatabaseTarget & {
+    readonly isDryRun: boolean;
+    readonly force: boolean;
+    readonly status: NodeStatus | undefined;
+  },
 ): Promise<Outcome> {
   const { client, clock, options, signal, onSending } = context;
   const progress = new Progress('sent', context);
@@ -206,15 +234,27 @@ async function intoDatabase(
 }
 
 /** Adds the database's offset to the state's versionstamp. The copy needs a `floor` unless it stays in one log (Z-6). */
-function inVersionstampsOf(database: number, state: RestoredState, into: NodeStatus | undefined): { readonly state: RestoredState; readonly floor: number | undefined } {
+function inVersionstampsOf(
+  database: number,
+  state: RestoredState,
+  into: NodeStatus | undefined,
+): { readonly state: RestoredState; readonly floor: number | undefined } {
   const { machine, header, versionstamp } = state;
   const { slots, directory } = machine.catalog;
   const offset = slots.offsetOf(database);
   const isWithinMove = !directory.serves(database);
-  const index = isWithinMove ? directory.holdingOf(database).sealedIndex - 1 : Number.parseInt(versionstamp.slice(0, 16), 16) + offset;
-  const isSameLog = header.clusterId === into?.clusterId && offset === 0 && (header.group?.number ?? directory.ownNumber) === 0;
+  const index = isWithinMove
+    ? directory.holdingOf(database).sealedIndex - 1
+    : Number.parseInt(versionstamp.slice(0, 16), 16) + offset;
+  const isSameLog =
+    header.clusterId === into?.clusterId &&
+    offset === 0 &&
+    (header.group?.number ?? directory.ownNumber) === 0;
   return {
-    state: { ...state, versionstamp: index.toString(16).padStart(16, '0') + versionstamp.slice(16) },
+    state: {
+      ...state,
+      versionstamp: index.toString(16).padStart(16, '0') + versionstamp.slice(16),
+    },
     floor: isSameLog || !hasOffsets(into) ? undefined : index + laterEntriesMax,
   };
 }
@@ -225,11 +265,11 @@ async function replaceWith(
   { id, name, keptName }: NonNullable<DatabaseTarget['replaces']>,
   context: BackupContext,
 ): Promise<string> {
- const { client, io, signal } = context;
+  const { client, io, signal } = context;
   const keptId = randomUUID();
   try {
- await moveBeside(copy, id, context);
-   signal.throwIfAborted();
+    await moveBeside(copy, id, context);
+    signal.throwIfAborted();
     await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
     return keptId;
   } catch (error) {

@@ -16,7 +16,10 @@ export async function saveGroups<Saved extends { readonly header: ArchiveHeader 
 ): Promise<readonly Saved[]> {
   const saved = new Map<string, Saved>();
   const incomplete = (reason: string): CommandError =>
-    new CommandError(`the backup is incomplete: ${reason}. Saved: ${[...saved.keys()].join(', ') || 'nothing'}`, { code: 'UNAVAILABLE', exitCode: exitCodes.unavailable });
+    new CommandError(
+      `the backup is incomplete: ${reason}. Saved: ${[...saved.keys()].join(', ') || 'nothing'}`,
+      { code: 'UNAVAILABLE', exitCode: exitCodes.unavailable },
+    );
   let databases: ReadonlySet<number> | undefined;
   for (let [round, due] = [1, names]; ; round += 1) {
     const failures: string[] = [];
@@ -30,7 +33,9 @@ export async function saveGroups<Saved extends { readonly header: ArchiveHeader 
       }
     }
     if (failures.length > 0) throw incomplete(failures.join('; '));
-    const headers = [...saved.values()].flatMap(({ header }): GroupHeader | [] => (header.kind === 'full' && header.group) || []);
+    const headers = [...saved.values()].flatMap(
+      ({ header }): GroupHeader | [] => (header.kind === 'full' && header.group) || [],
+    );
     // Those that are created during the save do not prolong it.
     databases ??= new Set(headers[0]?.residences.map(([database = 0]) => database));
     const unsaved = findUnsaved(headers, databases);
@@ -39,6 +44,8 @@ export async function saveGroups<Saved extends { readonly header: ArchiveHeader 
     const [newest] = headers.toSorted((a, b) => b.version - a.version);
     due = newest?.names.filter((name, number) => name !== '' && numbers.has(number)) ?? [];
     if (round === roundsMax)
-      throw incomplete(`${counted(unsaved.length, 'database')} kept moving or had no owner; see kvorum group list`);
+      throw incomplete(
+        `${counted(unsaved.length, 'database')} kept moving or had no owner; see kvorum group list`,
+      );
   }
 }

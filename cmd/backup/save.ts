@@ -19,13 +19,18 @@ const restartsMax = 3;
 /** The pause after every node has failed once. */
 const roundPauseMs = 250;
 /** No other node would respond differently. */
-const finalCodes = new Set(['UNAUTHENTICATED', 'PERMISSION_DENIED', 'DATABASE_NOT_FOUND', 'GROUP_CONFLICT']);
+const finalCodes = new Set([
+  'UNAUTHENTICATED',
+  'PERMISSION_DENIED',
+  'DATABASE_NOT_FOUND',
+  'GROUP_CONFLICT',
+]);
 
 export type SaveOptions = { readonly encryptTo?: readonly string[]; readonly group?: string };
 
 type Job = {
- readonly group?: string;
- readonly canRestart: boolean;
+  readonly group?: string;
+  readonly canRestart: boolean;
   readonly target: Location;
   readonly recipients: readonly string[];
   readonly progress: Progress;
@@ -34,7 +39,7 @@ type Saved = {
   readonly header: ArchiveHeader;
   readonly location: string;
   readonly endpoint: string;
- readonly bytes: number;
+  readonly bytes: number;
 };
 
 export async function saveBackup(
@@ -45,19 +50,31 @@ export async function saveBackup(
   const { io, output, options } = context;
   if (text === '-' && options.format.endsWith('json'))
     throw new UsageError('--output: standard output carries the backup; save to a file instead');
-  if (group !== undefined && options.database !== undefined) throw new UsageError('--db and --group exclude each other');
+  if (group !== undefined && options.database !== undefined)
+    throw new UsageError('--db and --group exclude each other');
   const recipients = await readRecipients(encryptTo, io);
   const target = await openTarget(text, io, recipients.length > 0);
   const progress = new Progress('saving', context);
   const job = { target, recipients, progress, canRestart: text !== '-' };
-  const saving = group === undefined ? saveAll(context, job) : Promise.all([saveGroup(context, job, group)]);
+  const saving =
+    group === undefined ? saveAll(context, job) : Promise.all([saveGroup(context, job, group)]);
   const saved = await saving.finally(() => {
     progress.clear();
     target.store.close();
   });
   const isEncrypted = recipients.length > 0;
-  const summary = saved.map(({ header, bytes, endpoint, location }) => `saved ${archiveToText(header, isEncrypted)}: ${formatBytes(bytes)} from ${endpoint} to ${location}`).join('\n');
-  const groups = saved.map(({ header, location, bytes, endpoint }) => ({ location, bytes, endpoint, ...archiveToJson(header, isEncrypted) }));
+  const summary = saved
+    .map(
+      ({ header, bytes, endpoint, location }) =>
+        `saved ${archiveToText(header, isEncrypted)}: ${formatBytes(bytes)} from ${endpoint} to ${location}`,
+    )
+    .join('\n');
+  const groups = saved.map(({ header, location, bytes, endpoint }) => ({
+    location,
+    bytes,
+    endpoint,
+    ...archiveToJson(header, isEncrypted),
+  }));
   if (text === '-') output.note(summary);
   else await output.printResult(summary, groups.length === 1 ? groups[0] : { groups });
   return exitCodes.done;
@@ -71,7 +88,9 @@ async function saveAll(context: BackupContext, job: Job): Promise<readonly Saved
     if (!hasGroups || context.options.database !== undefined) throw error;
   }
   if (job.target.kind === 'archive')
-    throw new UsageError('the cluster has several groups, and a file holds only one; save to a directory or an S3 prefix, or choose with --db or --group');
+    throw new UsageError(
+      'the cluster has several groups, and a file holds only one; save to a directory or an S3 prefix, or choose with --db or --group',
+    );
   const names = (await listGroups(context)).map(({ name }) => name);
   return await saveGroups(names, async (name) => await saveGroup(context, job, name));
 }
@@ -79,9 +98,13 @@ async function saveAll(context: BackupContext, job: Job): Promise<readonly Saved
 async function saveGroup(context: BackupContext, job: Job, group: string): Promise<Saved> {
   const groups = await listGroups(context);
   const endpoints = groups.find(({ name }) => name === group)?.endpoints;
-  if (endpoints === undefined) throw new UsageError(`the cluster has no connected group "${group}"; see kvorum group list`);
+  if (endpoints === undefined)
+    throw new UsageError(`the cluster has no connected group "${group}"; see kvorum group list`);
   job.progress.bytes = 0;
-  return await saveFromAnyNode({ ...context, options: { ...context.options, endpoints } }, { ...job, group });
+  return await saveFromAnyNode(
+    { ...context, options: { ...context.options, endpoints } },
+    { ...job, group },
+  );
 }
 
 async function saveFromAnyNode(context: BackupContext, job: Job): Promise<Saved> {
@@ -122,7 +145,11 @@ async function saveFrom(
 ): Promise<Saved> {
   // Ends the call if the target fails.
   const done = new AbortController();
-  const request = { database: options.database, group, signal: AbortSignal.any([signal, done.signal]) };
+  const request = {
+    database: options.database,
+    group,
+    signal: AbortSignal.any([signal, done.signal]),
+  };
   try {
     const source = client.streamBackup(endpoint, request);
     const { header, bytes } = await relayArchive(source, `the backup from ${endpoint}`);
@@ -135,7 +162,7 @@ async function saveFrom(
       }
     };
     if (target.kind === 'repository' && header.kind === 'full' && header.group !== undefined)
- await putLabel(target.store, header.clusterId, header.group, signal);
+      await putLabel(target.store, header.clusterId, header.group, signal);
     await target.store.put(name, counted(), signal);
     return { header, location: target.store.locate(name), endpoint, bytes: progress.bytes };
   } finally {

@@ -236,11 +236,13 @@ async function finish(
     keptIn,
     name: old?.name,
     peerAddress: record.formerPeers[0],
-    others: survivors, group,
+    others: survivors,
+    group,
   });
   await output.printResult(next, {
     ...(dryRun ? { dryRun } : { ok: true }),
-    ...json, ...(group !== undefined && { group }),
+    ...json,
+    ...(group !== undefined && { group }),
     directory,
     keptIn,
   });

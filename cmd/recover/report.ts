@@ -118,7 +118,7 @@ export function describeNextSteps(recovered: {
   readonly name: string | undefined;
   readonly peerAddress: string | undefined;
   readonly others: readonly Survivor[];
- readonly group: string | undefined;
+  readonly group: string | undefined;
 }): string {
   const { directory, keptIn, name = 'NAME', peerAddress = 'HOST:4514', others, group } = recovered;
   const moves = others.map(
@@ -133,7 +133,9 @@ export function describeNextSteps(recovered: {
     ...(moves.length === 0 ? ['     mv DIR DIR.old'] : moves),
     '   Remove initial-cluster from its settings, then start it:',
     `     kvorum start --config FILE --join ${peerAddress}`,
-    group === undefined ? '3. Restart all clients: the cluster has a new id. Revoke again any token that was revoked shortly before the loss.' : `3. Group ${group} starts detached from the other groups. Join them again, on g1:\n     kvorum group reconnect`,
+    group === undefined
+      ? '3. Restart all clients: the cluster has a new id. Revoke again any token that was revoked shortly before the loss.'
+      : `3. Group ${group} starts detached from the other groups. Join them again, on g1:\n     kvorum group reconnect`,
     `4. Make sure that the lost machines stay off. ${name} stops old members that it can reach, but no others.`,
   ].join('\n');
 }

@@ -226,7 +226,7 @@ async function openClientPorts(
             'a backup of a salvaged node could be incomplete; use kvorum export, which names what is lost',
           );
         if (parts.groups.context.awaitsEnlistment)
- throw new InvalidRequestError('this group has not joined its cluster yet');
+          throw new InvalidRequestError('this group has not joined its cluster yet');
         return openFullBackup(parts.stores.stateMachine, { clusterId, clock, database });
       },
       warnings,

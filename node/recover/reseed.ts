@@ -69,6 +69,6 @@ async function buildState(
       if (state.isFull) await state.whenDrained();
     }
     await state.checkpoint();
- return detachedGroupOf(state);
+    return detachedGroupOf(state);
   });
 }

@@ -184,7 +184,11 @@ export class ContinuousBackup implements ContinuousBackupPort {
     await this.#set(undefined, deadline, first);
   }
 
-  async #set(setting: BackupSetting | undefined, deadline: MonotonicMs, first?: FirstGroup): Promise<void> {
+  async #set(
+    setting: BackupSetting | undefined,
+    deadline: MonotonicMs,
+    first?: FirstGroup,
+  ): Promise<void> {
     const command = { kind: 'setBackup', setting } as const;
     await (first?.write(command, deadline) ?? this.#deps.gateway.write(command, { deadline }));
   }

@@ -31,7 +31,13 @@ export async function servePull(
   const { records, last } = await context.read(
     async (view) => await readPage(view, directoryPrefixes, request),
   );
-  return { version, backup, isFull: true, records: toStoredRecords(records), last: bytesOfText(last) };
+  return {
+    version,
+    backup,
+    isFull: true,
+    records: toStoredRecords(records),
+    last: bytesOfText(last),
+  };
 }
 
 export function backupCommandOf({ deps }: GroupContext): Uint8Array {

@@ -1,7 +1,12 @@
 /** The leader of any group but the first: it joins the cluster, and keeps its copy of the directory current. */
 import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
 import { asLogIndex, type Term } from '../../base/brand.ts';
-import { DatabaseRecords, decodeCommand, isCompared, type groupWire as wire } from '../../storage/index.ts';
+import {
+  DatabaseRecords,
+  decodeCommand,
+  isCompared,
+  type groupWire as wire,
+} from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import { backupCommandOf, copyDirectory } from './directory-copy.ts';
 import type { LeaderCall } from './group-admin.ts';

@@ -49,5 +49,8 @@ export interface ContinuousBackupPort {
 
 /** Commits the setting in the first group, which the others follow. */
 export type FirstGroup = {
-  write(command: { readonly kind: 'setBackup'; readonly setting: BackupSetting | undefined }, deadline: MonotonicMs): Promise<unknown>;
+  write(
+    command: { readonly kind: 'setBackup'; readonly setting: BackupSetting | undefined },
+    deadline: MonotonicMs,
+  ): Promise<unknown>;
 };

@@ -54,7 +54,7 @@ export function openFullBackup(
     savedAt: clock.wall(),
     mark: records.mark,
     ...(group && { group }),
- ...(region !== '' && { region }),
+    ...(region !== '' && { region }),
     ...(history !== undefined && { history }),
     ...(name !== undefined && number !== undefined && { database: { name, number } }),
   };

@@ -19,7 +19,13 @@ export { findHistories, latestTimeOf } from './histories.ts';
 export type { Histories, History } from './histories.ts';
 export { findIntervals } from './intervals.ts';
 export type { Interval, RestorePlan } from './intervals.ts';
-export { byCluster, listRepository, nameOfArchive, putLabel, readRepository } from './repository.ts';
+export {
+  byCluster,
+  listRepository,
+  nameOfArchive,
+  putLabel,
+  readRepository,
+} from './repository.ts';
 export type { Repository, RepositoryObject } from './repository.ts';
 export { openLocation, requireReplaceable } from './stores/location.ts';
 export type { Location } from './stores/location.ts';

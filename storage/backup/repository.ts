@@ -76,15 +76,28 @@ export function parseStart(name: string): HistoryStart | undefined {
 }
 
 /** Stores the empty object that says which group a folder belongs to. */
-export async function putLabel(store: Store, clusterId: ClusterId, { rootId, number, name }: GroupLabel, signal: AbortSignal): Promise<void> {
-  await store.put(`${clusterId}/group/${rootId}-${number}-${name}`, Readable.from([new Uint8Array()]), signal);
+export async function putLabel(
+  store: Store,
+  clusterId: ClusterId,
+  { rootId, number, name }: GroupLabel,
+  signal: AbortSignal,
+): Promise<void> {
+  await store.put(
+    `${clusterId}/group/${rootId}-${number}-${name}`,
+    Readable.from([new Uint8Array()]),
+    signal,
+  );
 }
 
 function parseLabels(object: string): readonly (readonly [string, GroupLabel])[] {
-  const [, clusterId = '', rootId = '', number, name = ''] = /^(\w+)\/group\/(\w+)-(\d{1,4})-([a-z0-9-]+)$/.exec(object) ?? [];
+  const [, clusterId = '', rootId = '', number, name = ''] =
+    /^(\w+)\/group\/(\w+)-(\d{1,4})-([a-z0-9-]+)$/.exec(object) ?? [];
   if (!isClusterId(clusterId) || !isClusterId(rootId)) return [];
   // The first group may have stored nothing since the second was added.
-  return [[rootId, { rootId, number: 0, name: 'g1' }], [clusterId, { rootId, number: Number(number), name }]];
+  return [
+    [rootId, { rootId, number: 0, name: 'g1' }],
+    [clusterId, { rootId, number: Number(number), name }],
+  ];
 }
 
 export function nameOfArchive(
@@ -141,7 +154,7 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
     const [parsed, start] = [parseName(name), parseStart(name)];
     if (parsed !== undefined) objects.push(Object.assign(parsed, { name, bytes: stored.bytes }));
     if (start !== undefined) starts.push(start);
- for (const label of parseLabels(name)) groups.set(...label);
+    for (const label of parseLabels(name)) groups.set(...label);
   }
   return { store, objects: objects.toSorted((a, b) => (a.name < b.name ? -1 : 1)), starts, groups };
 }

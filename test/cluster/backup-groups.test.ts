@@ -16,7 +16,8 @@ let cluster: GroupCluster;
 let copies = 0;
 
 const pathOf = (name: string) => join(cluster.group('g1').directory, name);
-const open = async (database: string, group = 'g1') => await openKv({ endpoints: [cluster.node(group).endpoint], database });
+const open = async (database: string, group = 'g1') =>
+  await openKv({ endpoints: [cluster.node(group).endpoint], database });
 
 /** Returns all output, and rejects with it if the command fails. `@` begins a path in the test's directory. */
 async function kvorum(line: string, group = 'g1') {
@@ -24,9 +25,15 @@ async function kvorum(line: string, group = 'g1') {
   const openClient: ProgramDeps['openClient'] = (options) => new ClusterClient(options, { clock });
   const randomBytes = (count: number) => crypto.getRandomValues(new Uint8Array(count));
   const args = line.split(' ').map((word) => (word.startsWith('@') ? pathOf(word.slice(1)) : word));
-  const code = await runProgram([...args, '--endpoint', cluster.node(group).endpoint], { io, clock, version: '0', openClient, randomBytes } as unknown as ProgramDeps);
+  const code = await runProgram([...args, '--endpoint', cluster.node(group).endpoint], {
+    io,
+    clock,
+    version: '0',
+    openClient,
+    randomBytes,
+  } as unknown as ProgramDeps);
   if (code !== 0) throw new Error(`exit ${code}: ${io.stderr}`);
-  return io.stdout + io.stderr;
+  return line.endsWith(' json') ? io.stdout : io.stdout + io.stderr;
 }
 
 async function write(value: string, group: string) {
@@ -45,12 +52,20 @@ async function restored(args: string) {
   return await read(`copy${copies}`);
 }
 
-/** The log ends with the record of the backup's progress, which is not shipped. */
-async function waitForBackup(group: string) {
-  await waitFor(`the backup of ${group}`, async () => {
-    const { backup, commitIndex } = await cluster.client(group).status(cluster.node(group).endpoint);
-    return (backup?.restorable?.index ?? -1) >= commitIndex - 1 || undefined;
-  });
+/** A new database is an entry in every group's log, after all that came before. */
+async function waitForBackups() {
+  const now = Date.now();
+  await cluster.createDatabase(`marker${now}`, 'g1');
+  for (const group of ['g1', 'g2', 'g3'])
+    await waitFor(
+      `the backup of ${group}`,
+      async () => {
+        const { backup } = await cluster.client(group).status(cluster.node(group).endpoint);
+        return (backup?.restorable?.timeMs ?? 0) > now || undefined;
+      },
+      40_000,
+      100,
+    );
 }
 
 async function restoreGroup(group: string, source: string) {
@@ -73,9 +88,12 @@ beforeAll(async () => {
 afterAll(async () => await cluster.close());
 
 test('one setting covers a database before, between and after moves, also in a removed group', async () => {
-  expect(JSON.parse(await kvorum('backup start @log/ --output json', 'g2').then((text) => text.replaceAll(/^warning.*/gm, '')))).toMatchObject({ triedOn: ['g1/n1', 'g2/n1'], unconfirmedGroups: [] });
+  expect(JSON.parse(await kvorum('backup start @log/ --output json', 'g2'))).toMatchObject({
+    triedOn: ['g1/n1', 'g2/n1'],
+    unconfirmedGroups: [],
+  });
   await cluster.addGroup();
-  await Promise.all(['g2', 'g3'].map(waitForBackup));
+  await waitForBackups();
   const points = [await write('first', 'g2')];
   await cluster.move('shop', 'g3');
   points.push(await write('second', 'g3'));
@@ -84,7 +102,7 @@ test('one setting covers a database before, between and after moves, also in a r
   points.push(await write('third', 'g1'));
   await cluster.move('shop', 'g2');
   await write('last', 'g2');
-  await Promise.all(['g1', 'g2', 'g3'].map(waitForBackup));
+  await waitForBackups();
   await cluster.kill('g3');
   await cluster.client().groups.remove('g3', { force: true });
 
@@ -99,12 +117,24 @@ test('one setting covers a database before, between and after moves, also in a r
   expect(await kvorum('backup verify @log/ --replay')).toMatch(/group g1.*group g2.*group g3/s);
 
   await kvorum(`backup restore @log/ --replace shop --at ${points[1]?.time}`, 'g2');
-  expect([(await read('shop', 'g2')).value, (await read('shop-old', 'g2')).value]).toEqual(['second', 'last']);
+  expect([(await read('shop', 'g2')).value, (await read('shop-old', 'g2')).value]).toEqual([
+    'second',
+    'last',
+  ]);
+});
+
+test('a stop on any node reaches every group', async () => {
+  expect(JSON.parse(await kvorum('backup stop --output json', 'g2'))).toMatchObject({
+    unconfirmedGroups: [],
+  });
+  expect((await cluster.client().status(cluster.node('g1').endpoint)).backup).toBeUndefined();
 });
 
 test('a save has all groups, and a repository that lacks one neither verifies nor restores', async () => {
   await expect(kvorum('backup save @all.kvbackup')).rejects.toThrow('several groups');
-  const { groups } = JSON.parse(await kvorum('backup save @part/ --output json', 'g2').then((text) => text.replaceAll(/^warning.*/gm, ''))) as { groups: { location: string }[] };
+  const { groups } = JSON.parse(await kvorum('backup save @part/ --output json', 'g2')) as {
+    groups: { location: string }[];
+  };
   expect((await restored('@part/')).value).toBe('second');
   rmSync(dirname(dirname(groups[1]?.location ?? '')), { recursive: true });
   expect(readdirSync(pathOf('part'))).toHaveLength(1);
@@ -149,14 +179,18 @@ test('all groups are restored from both sides of a move, and one is recovered', 
   await kvorum('db move shop --to g2');
   const { versionstamp } = await write('back', 'g2');
   await kvorum('backup save @g2.kvbackup --group g2');
-  await Promise.all(['g1', 'g2'].map(async (group) => await restoreGroup(group, `@${group}.kvbackup`)));
+  await Promise.all(
+    ['g1', 'g2'].map(async (group) => await restoreGroup(group, `@${group}.kvbackup`)),
+  );
   await kvorum('group reconnect');
   expect(await read('shop')).toMatchObject({ value: 'back', versionstamp });
   expect((await write('again', 'g1')).versionstamp > versionstamp).toBe(true);
 
   const { dataDirectory, peerAddress } = cluster.node('g2');
   await cluster.kill('g2');
-  expect(await kvorum(`cluster recover ${dataDirectory} --force --yes`)).toContain('kvorum group reconnect');
+  expect(await kvorum(`cluster recover ${dataDirectory} --force --yes`)).toContain(
+    'kvorum group reconnect',
+  );
   await cluster.restart('g2');
   await kvorum('group reconnect');
   expect((await read('shop')).value).toBe('again');

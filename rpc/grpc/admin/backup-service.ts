@@ -1,5 +1,10 @@
 /** `Backup.Save`: streams a full backup of this node's state. */
-import { DatabaseNotFoundError, GroupConflictError, InvalidRequestError, OverloadedError } from '../../../api/index.ts';
+import {
+  DatabaseNotFoundError,
+  GroupConflictError,
+  InvalidRequestError,
+  OverloadedError,
+} from '../../../api/index.ts';
 import { LocalReads, type Gateway } from '../../../service/index.ts';
 import { BackupError } from '../../../storage/backup/index.ts';
 import type { FullBackup } from '../../../storage/backup/index.ts';
@@ -42,7 +47,11 @@ export class BackupService {
   }
 
   /** `deadline` is for the read barrier. */
-  async *#save({ database, group }: SaveRequest, deadline: MonotonicMs, gone: AbortSignal): Stream<ISaveResponse> {
+  async *#save(
+    { database, group }: SaveRequest,
+    deadline: MonotonicMs,
+    gone: AbortSignal,
+  ): Stream<ISaveResponse> {
     if (database.length > 64) throw new InvalidRequestError('The request is malformed.');
     if (this.#saveCount >= savesMax)
       throw new OverloadedError(`this node is already saving ${savesMax} backups`);
@@ -81,7 +90,9 @@ export class BackupService {
 function requireGroup({ header: { group } }: FullBackup, asked: string): void {
   const { name = 'g1', names = [] } = group ?? {};
   if (asked ? asked === name : names.every((each) => each === '' || each === name)) return;
-  throw new GroupConflictError(`this node can save only group ${name}, which the request must name`);
+  throw new GroupConflictError(
+    `this node can save only group ${name}, which the request must name`,
+  );
 }
 
 async function* messagesOf(backup: FullBackup, clock: Clock): Stream<ISaveResponse> {

@@ -12,7 +12,7 @@ export class ContinuousBackupService {
   readonly #groups: ClusterCatalog | undefined;
 
   constructor(backup: ContinuousBackupPort, groups?: ClusterCatalog) {
- this.#groups = groups;
+    this.#groups = groups;
     this.#backup = backup;
   }
 

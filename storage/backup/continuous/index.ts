@@ -24,7 +24,8 @@ import {
   nameOfGap,
   nameOfStart,
   parseName,
-  parseStart, putLabel,
+  parseStart,
+  putLabel,
 } from '../repository.ts';
 import { DirectoryStore } from '../stores/directory-store.ts';
 import { openStore } from '../stores/location.ts';

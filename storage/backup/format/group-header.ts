@@ -4,7 +4,11 @@ import { isClusterId, isCount } from '../../../base/brand.ts';
 import type { KvStateMachine } from '../../index.ts';
 
 /** All groups of a cluster have one `rootId`. A name may be reused, but not a number. */
-export type GroupLabel = { readonly rootId: string; readonly number: number; readonly name: string };
+export type GroupLabel = {
+  readonly rootId: string;
+  readonly number: number;
+  readonly name: string;
+};
 
 export type GroupHeader = GroupLabel & {
   /** Of its copy of the directory. */
@@ -30,7 +34,10 @@ export function groupHeaderOf(catalog: Catalog, only?: number): GroupHeader | un
   const label = labelOf(catalog);
   if (label === undefined) return undefined;
   const { directory } = catalog;
-  const databases = only === undefined ? [0, ...catalog.databasesAfter('', Infinity).map(({ number }) => number)] : [only];
+  const databases =
+    only === undefined
+      ? [0, ...catalog.databasesAfter('', Infinity).map(({ number }) => number)]
+      : [only];
   return {
     ...label,
     version: directory.version,
@@ -47,11 +54,16 @@ export function groupHeaderOf(catalog: Catalog, only?: number): GroupHeader | un
 }
 
 export function isGroupHeader(value: unknown): value is GroupHeader {
-  const { rootId, number, name, version, names, residences, owned }: Record<string, unknown> = Object.fromEntries(Object.entries(value ?? {}));
+  const { rootId, number, name, version, names, residences, owned }: Record<string, unknown> =
+    Object.fromEntries(Object.entries(value ?? {}));
   return (
-    typeof rootId === 'string' && isClusterId(rootId) && isName(name) &&
+    typeof rootId === 'string' &&
+    isClusterId(rootId) &&
+    isName(name) &&
     isListOf(names, (each) => each === '' || isName(each)) &&
-    isListOf(residences, areCounts) && areCounts(owned) && areCounts([number, version])
+    isListOf(residences, areCounts) &&
+    areCounts(owned) &&
+    areCounts([number, version])
   );
 }
 
@@ -71,10 +83,14 @@ function isListOf(value: unknown, isItem: (item: unknown) => boolean): boolean {
  * Takes one backup of each group. Returns the residences of those `databases` that are not whole where the newest
  * directory expects them, because they moved between two of the backups.
  */
-export function findUnsaved(saved: readonly GroupHeader[], databases: ReadonlySet<number>): GroupHeader['residences'] {
+export function findUnsaved(
+  saved: readonly GroupHeader[],
+  databases: ReadonlySet<number>,
+): GroupHeader['residences'] {
   const owned = new Map(saved.map((group) => [group.number, new Set(group.owned)]));
   const [newest] = saved.toSorted((a, b) => b.version - a.version);
   return (newest?.residences ?? []).filter(
-    ([database = 0, ...groups]) => databases.has(database) && !groups.some((group) => owned.get(group)?.has(database) === true),
+    ([database = 0, ...groups]) =>
+      databases.has(database) && !groups.some((group) => owned.get(group)?.has(database) === true),
   );
 }

@@ -76,7 +76,9 @@ export function encodeHeader(header: ArchiveHeader): Uint8Array {
     hash: formatDigest(mark.hash.chain),
     comparedHash: formatDigest(mark.hash.compared),
     database: database?.name,
-    databaseNumber: database?.number, region, group,
+    databaseNumber: database?.number,
+    region,
+    group,
   });
 }
 
@@ -116,7 +118,12 @@ export function decodeHeader(payload: Uint8Array, name: string): ArchiveHeader {
   const chain = lanesOf(fields.text('hash', hashPattern));
   const compared = lanesOf(fields.text('comparedHash', hashPattern));
   const mark = { index, term, now: time, hash: { chain, compared } };
-  const full = { kind: 'full', ...common, mark, ...(fields.has('group') && { group: fields.checked('group', isGroupHeader) }) } as const;
+  const full = {
+    kind: 'full',
+    ...common,
+    mark,
+    ...(fields.has('group') && { group: fields.checked('group', isGroupHeader) }),
+  } as const;
   if (!fields.has('database')) return full;
   const database = {
     name: fields.text('database', /^[a-z0-9._-]{1,64}$/),

@@ -23,7 +23,11 @@ export type LoadDeps = {
 
 /** Returns the number of entries. `target.id` is a new UUID. */
 export async function loadDatabase(
-  source: { readonly machine: KvStateMachine; readonly database: number; readonly floor?: number | undefined },
+  source: {
+    readonly machine: KvStateMachine;
+    readonly database: number;
+    readonly floor?: number | undefined;
+  },
   target: { readonly id: string; readonly name: string },
   deps: LoadDeps,
 ): Promise<number> {

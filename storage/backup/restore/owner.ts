@@ -23,18 +23,24 @@ export function numberOfDatabase({ catalog }: KvStateMachine, name: string): num
 export function stampedIndexOf(machine: KvStateMachine, name: string): number | undefined {
   const { directory, slots } = machine.catalog;
   const database = numberOfDatabase(machine, name);
-  return database !== undefined && directory.serves(database) ? machine.lastApplied + slots.offsetOf(database) : undefined;
+  return database !== undefined && directory.serves(database)
+    ? machine.lastApplied + slots.offsetOf(database)
+    : undefined;
 }
 
 export function withNewestDirectory<Seen extends Sighting>(all: readonly Seen[]): Seen | undefined {
-  return all.filter(({ version }) => version !== undefined).toSorted((a, b) => (b.version ?? 0) - (a.version ?? 0))[0];
+  return all
+    .filter(({ version }) => version !== undefined)
+    .toSorted((a, b) => (b.version ?? 0) - (a.version ?? 0))[0];
 }
 
 /** `all` has at most one sighting for each group. Returns undefined if none is known to be complete and current. */
 export function chooseOwner<Seen extends Sighting>(all: readonly Seen[]): Seen | undefined {
   const newest = withNewestDirectory(all);
   const { database, group, target } = newest?.residence ?? {};
-  const same = all.filter(({ residence }) => residence !== undefined && residence.database === database);
+  const same = all.filter(
+    ({ residence }) => residence !== undefined && residence.database === database,
+  );
   const isCurrent = (seen: Seen): boolean => {
     const { held, isCovered } = seen;
     if (seen.version === undefined && seen.time >= (newest?.time ?? 0)) return isCovered;
@@ -44,8 +50,14 @@ export function chooseOwner<Seen extends Sighting>(all: readonly Seen[]): Seen |
     const peer = same.find((other) => other.group === held.peer);
     if (peer?.held.epoch !== held.epoch) return false;
     // A sealed copy is current until the target activates its own. After an abort, it never will.
-    if (peer.held.state === 'arriving') return peer.isCovered && (held.state === 'sealed' || held.state === 'departed');
-    return isCovered && held.state === 'sealed' && (peer.held.state === 'stale' || peer.held.state === 'absent') && peer.held.sealedIndex === 0;
+    if (peer.held.state === 'arriving')
+      return peer.isCovered && (held.state === 'sealed' || held.state === 'departed');
+    return (
+      isCovered &&
+      held.state === 'sealed' &&
+      (peer.held.state === 'stale' || peer.held.state === 'absent') &&
+      peer.held.sealedIndex === 0
+    );
   };
   // Log time never goes back in a move (Z-7).
   return all.filter(isCurrent).toSorted((a, b) => b.time - a.time)[0];

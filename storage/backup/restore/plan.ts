@@ -8,9 +8,13 @@ export type Goal =
   | { readonly kind: 'end' }
   | { readonly kind: 'time'; readonly time: number }
   /** The two parts of a versionstamp: every entry up to `index`, and the first `order` commits of the next. */
-  | { readonly kind: 'versionstamp'; readonly index: number; readonly order: number;
-/** If present, `index` includes this database's offset, and only its owner's replay stops there. */
-readonly database?: string };
+  | {
+      readonly kind: 'versionstamp';
+      readonly index: number;
+      readonly order: number;
+      /** If present, `index` includes this database's offset, and only its owner's replay stops there. */
+      readonly database?: string;
+    };
 
 /** `objects` are of one cluster. Backups of only `database` count too. The plan is undefined if `goal` is in no interval. */
 export function planGoal(

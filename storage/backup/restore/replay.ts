@@ -108,7 +108,11 @@ async function applySegments(
 }
 
 /** Returns the first entry beyond the goal. */
-function applyUpTo(machine: KvStateMachine, entries: readonly Entry[], goal: Goal): Entry | undefined {
+function applyUpTo(
+  machine: KvStateMachine,
+  entries: readonly Entry[],
+  goal: Goal,
+): Entry | undefined {
   if (goal.kind !== 'versionstamp' || goal.database === undefined) {
     machine.apply(entries.filter((entry) => isWithin(entry, goal)));
     return entries.find((entry) => !isWithin(entry, goal));

@@ -68,7 +68,8 @@ export function findLoadProblem(action: LoadAction): string | undefined {
   const { records } = decoded;
   if (records.length > loadRecordsMax) return `a step has at most ${loadRecordsMax} records`;
   const others = records.filter((record) => !isFloor(record));
-  if (records.some(isFloor) && !others.every(isDefinition)) return 'a step with a floor has no entries or queue records';
+  if (records.some(isFloor) && !others.every(isDefinition))
+    return 'a step with a floor has no entries or queue records';
   if (others.some(isDefinition) && !(others.every(isDefinition) && others.length <= indexesMax))
     return `a step with indexes has at most ${indexesMax}, and no other records`;
   const position = records.findIndex(([key, record]) => !isRecord(key, record));

@@ -18,7 +18,13 @@ export function isFloor([key]: SnapshotRecord): boolean {
   return key === floorKey;
 }
 
-export function loadFloor(records: readonly SnapshotRecord[], { number, load }: StagedDatabase, catalog: Catalog): Writes {
+export function loadFloor(
+  records: readonly SnapshotRecord[],
+  { number, load }: StagedDatabase,
+  catalog: Catalog,
+): Writes {
   const offset = Number(records.find(isFloor)?.[1] ?? 0) - load.beganAt;
-  return offset > 0 ? catalog.assign(new Map([[number, { slot: number, since: load.beganAt, offset }]])) : noWrites;
+  return offset > 0
+    ? catalog.assign(new Map([[number, { slot: number, since: load.beganAt, offset }]]))
+    : noWrites;
 }

@@ -29,14 +29,16 @@ export type LoadPart = { readonly action: LoadAction; readonly entries: number }
 /** Yields the actions that copy a database into a staged one: its indexes, visible entries, blobs and queues. */
 export async function* readForLoad(
   machine: KvStateMachine,
-  database: number, floor?: number
+  database: number,
+  floor?: number,
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
     const slot = machine.catalog.slots.of(database);
     const indexes = machine.indexes.of(slot);
     const first = [...(floor === undefined ? [] : [toFloor(floor)]), ...indexes.map(toDefinition)];
-    if (first.length > 0) yield { action: { kind: 'records', chunk: encodeRecords(first) }, entries: 0 };
+    if (first.length > 0)
+      yield { action: { kind: 'records', chunk: encodeRecords(first) }, entries: 0 };
     const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
     for await (const page of pagesOf(view.scan({ database, ...everything }))) {
       for (const part of splitForIndexes(page, indexes)) {

@@ -69,7 +69,7 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
 
 /** All entries get one versionstamp, as the chunks of an inline blob need that of their header. */
 function versionstampOf({ load, number }: StagedDatabase, { catalog }: Executor): string {
- const index = load.beganAt + catalog.slots.offsetOf(number);
+  const index = load.beganAt + catalog.slots.offsetOf(number);
   return formatVersionstamp(versionstampWithin(asLogIndex(index + 1), loadedOrder));
 }
 

@@ -97,7 +97,10 @@ test.each([
   ['restored from it', 2 + 2 ** 32, 0],
 ])("--as of another cluster's backup, in a cluster of version 2 %s", async (_, index, code) => {
   const [full = ''] = await store([4], [[5, 6]]);
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { commitIndex: asLogIndex(index), clusterVersion: 2 }));
+  client.statuses.set(
+    addressOf('n2'),
+    sampleStatus('n2', { commitIndex: asLogIndex(index), clusterVersion: 2 }),
+  );
   const load = vi.spyOn(client, 'loadDatabase');
   for (const source of [repository, full]) {
     const result = await restore(source, '--as', 'copy');

@@ -11,7 +11,15 @@ async function save(ownerAt: (count: number, saved: number) => number) {
   await saveGroups(names, async (name) => {
     const [version, number] = [asked.push(name), names.indexOf(name)];
     const owner = ownerAt(version, number);
-    const group = { rootId: clusterId, number, name, names, version, residences: [[0, owner]], owned: owner === number ? [0] : [] };
+    const group = {
+      rootId: clusterId,
+      number,
+      name,
+      names,
+      version,
+      residences: [[0, owner]],
+      owned: owner === number ? [0] : [],
+    };
     return await Promise.resolve({ header: { ...fullHeader(), group } });
   });
   return asked;

@@ -23,9 +23,21 @@ test.each([
   ["without the target's backup", [seen(0, 'departed')], undefined],
   ["without the source's backup", [seen(1, 'arriving')], undefined],
   ["if the owner's backup ends before", [seen(0, 'departed'), seen(1, 'owned', early)], undefined],
-  ['if only a third group knows the move', [seen(0, 'owned'), seen(2, 'absent', settled)], undefined],
-  ['after a drop', [seen(0, 'owned'), seen(1, 'absent', { version: 2, residence: undefined })], undefined],
-  ['with a later backup of it alone', [seen(0, 'owned'), seen(2, 'owned', { version: undefined })], 2],
+  [
+    'if only a third group knows the move',
+    [seen(0, 'owned'), seen(2, 'absent', settled)],
+    undefined,
+  ],
+  [
+    'after a drop',
+    [seen(0, 'owned'), seen(1, 'absent', { version: 2, residence: undefined })],
+    undefined,
+  ],
+  [
+    'with a later backup of it alone',
+    [seen(0, 'owned'), seen(2, 'owned', { version: undefined })],
+    2,
+  ],
 ])('the group to restore from, %s', (_, all, group) => {
   expect(chooseOwner(all)?.group).toBe(group);
 });

@@ -270,6 +270,12 @@ test('after a load with a floor, entries and commits have versionstamps above it
   expect(send(target, actions.length, { kind: 'publish' })).toBe('done');
   await target.restart();
   target.apply({ ...atomic({ mutations: [setOf(['new'], u64(1n))] }), database: 1 });
-  const stamps = ['plain', 'blob', 'new'].map((name) => formatVersionstamp(target.machine.get(1, key(name))?.versionstamp ?? expect.unreachable()));
-  expect(stamps).toEqual(['0000010000000000ffff', '0000010000000000ffff', expect.stringMatching(/^00000100000000(?!00)/)]);
+  const stamps = ['plain', 'blob', 'new'].map((name) =>
+    formatVersionstamp(target.machine.get(1, key(name))?.versionstamp ?? expect.unreachable()),
+  );
+  expect(stamps).toEqual([
+    '0000010000000000ffff',
+    '0000010000000000ffff',
+    expect.stringMatching(/^00000100000000(?!00)/),
+  ]);
 });
