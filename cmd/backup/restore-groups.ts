@@ -1,6 +1,7 @@
 /** What a restore of one database must do in a cluster of several groups. A load always lands in the first. */
 import type { RestoredState } from '../../storage/backup/restore/index.ts';
 import { UsageError } from '../common/errors.ts';
+import { followMove } from '../group/moves.ts';
 import type { BackupContext } from './context.ts';
 import { listGroups } from './live-groups.ts';
 import type { OwnerSearch } from './restore-owner.ts';
@@ -54,11 +55,13 @@ export async function checkRegion(
 export async function moveBeside(
   copy: { readonly id: string; readonly name: string },
   replacedId: string,
-  { client, output, signal }: BackupContext,
+  context: BackupContext,
 ): Promise<void> {
+  const { client, output } = context;
   const group = (await client.catalog.databases()).find(({ id }) => id === replacedId)?.group;
   if (!group || group === 'g1') return;
   output.note(`moving the copy to group ${group}`);
   await client.groups.move(copy.id, group);
-  await client.groups.awaitMove(copy, group, { signal });
+  await followMove(context, { ...copy, createdMs: 0, group: 'g1' }, group);
+  context.onSending('catalog');
 }

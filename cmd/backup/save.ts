@@ -10,7 +10,7 @@ import { CommandError, UsageError } from '../common/errors.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText } from './describe.ts';
 import { openTarget, readRecipients } from './inputs.ts';
-import { listGroups } from './live-groups.ts';
+import { listGroups, type LiveGroup } from './live-groups.ts';
 import { Progress } from './progress.ts';
 import { saveGroups } from './save-groups.ts';
 
@@ -29,7 +29,7 @@ const finalCodes = new Set([
 export type SaveOptions = { readonly encryptTo?: readonly string[]; readonly group?: string };
 
 type Job = {
-  readonly group?: string;
+  readonly group?: LiveGroup;
   readonly canRestart: boolean;
   readonly target: Location;
   readonly recipients: readonly string[];
@@ -91,20 +91,26 @@ async function saveAll(context: BackupContext, job: Job): Promise<readonly Saved
     throw new UsageError(
       'the cluster has several groups, and a file holds only one; save to a directory or an S3 prefix, or choose with --db or --group',
     );
-  const names = (await listGroups(context)).map(({ name }) => name);
-  return await saveGroups(names, async (name) => await saveGroup(context, job, name));
+  const groups = await listGroups(context);
+  return await saveGroups(
+    groups.map(({ name }) => name),
+    async (name) => await saveGroup(context, job, name, groups),
+  );
 }
 
-async function saveGroup(context: BackupContext, job: Job, group: string): Promise<Saved> {
-  const groups = await listGroups(context);
-  const endpoints = groups.find(({ name }) => name === group)?.endpoints;
-  if (endpoints === undefined)
-    throw new UsageError(`the cluster has no connected group "${group}"; see kvorum group list`);
+async function saveGroup(
+  context: BackupContext,
+  job: Job,
+  name: string,
+  known: readonly LiveGroup[] = [],
+): Promise<Saved> {
+  const isNamed = (each: LiveGroup): boolean => each.name === name;
+  const group = known.find(isNamed) ?? (await listGroups(context)).find(isNamed);
+  if (group === undefined)
+    throw new UsageError(`the cluster has no connected group "${name}"; see kvorum group list`);
   job.progress.bytes = 0;
-  return await saveFromAnyNode(
-    { ...context, options: { ...context.options, endpoints } },
-    { ...job, group },
-  );
+  const options = { ...context.options, endpoints: group.endpoints };
+  return await saveFromAnyNode({ ...context, options }, { ...job, group });
 }
 
 async function saveFromAnyNode(context: BackupContext, job: Job): Promise<Saved> {
@@ -147,12 +153,16 @@ async function saveFrom(
   const done = new AbortController();
   const request = {
     database: options.database,
-    group,
+    group: group?.name,
     signal: AbortSignal.any([signal, done.signal]),
   };
   try {
     const source = client.streamBackup(endpoint, request);
     const { header, bytes } = await relayArchive(source, `the backup from ${endpoint}`);
+    if (group !== undefined && header.clusterId !== group.clusterId)
+      throw new UsageError(
+        `${endpoint} is not in group ${group.name}; if that was restored, run kvorum group reconnect`,
+      );
     const name =
       target.kind === 'archive' ? target.name : nameOfArchive(header, recipients.length > 0);
     const counted = async function* (): Bytes {

@@ -120,4 +120,18 @@ test('a restored node founds a new cluster whatever its initial cluster, and two
   };
   expect(await firstEvent(deletedAt)).toMatchObject({ kind: 'resync' });
   expect(await firstEvent(versionstamp)).toMatchObject({ kind: 'commit', versionstamp: next });
+
+  // The old cluster's log is far behind this one's.
+  const file = join(cluster.directory, 'other.kvbackup');
+  await kvorum('backup', 'save', file, '--endpoint', endpointsOf(restored).join(','));
+  await kvorum('backup', 'restore', file, '--as', 'other');
+  await using other = await openKv({ endpoints: endpointsOf(cluster), database: 'other' });
+  const { versionstamp: raised } = await other.set(['new'], 3);
+  expect(raised > next).toBe(true);
+  await other.set(['new'], 4);
+  await using own = await openKv({ endpoints: endpointsOf(cluster) });
+  await waitForBackup((await own.set(['later'], true)).versionstamp);
+  await kvorum('backup', 'restore', repository, '--db', 'other', '--at', raised, '--as', 'earlier');
+  await using earlier = await openKv({ endpoints: endpointsOf(cluster), database: 'earlier' });
+  expect((await earlier.get(['new'])).value).toBe(3);
 });
