@@ -3,12 +3,15 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { backupMethods } from '../../api/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { openKv, type Kv } from '../../client/index.ts';
 import { openKv as openWebKv } from '../../client/web/open-kv.ts';
+import { Watch } from '../../protos/gen/datapath.ts';
 import { denoPath } from '../clients/client-process.ts';
 import { program } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+import { hashOf } from '../support/rpc/catalog-fixture.ts';
 
 const run = promisify(execFile);
 
@@ -66,10 +69,10 @@ async function inDeno(expression: string, bearer = token): Promise<number> {
 async function countInJson(): Promise<number> {
   for (let steps = 0; ; steps++) {
     const stop = await json('keys/stop');
-    expect([200, 404], await stop.text()).toContain(stop.status);
+    expect(`${stop.status} ${await stop.text()}`).toMatch(/^(200|404) /);
     if (stop.ok) return steps;
     const response = await json('increment/json', '1');
-    expect(response.status, await response.text()).toBe(200);
+    expect(`${response.status} ${await response.text()}`).toMatch(/^200 /);
   }
 }
 
@@ -93,8 +96,8 @@ test('no call fails, and each write is applied once, across moves and outages of
     inDeno(`await (${String(count)})(kv, 'deno')`),
     ...clients.map(async ([name, kv]) => await count(kv, name)),
   ]);
+  const progress = async () => [...(await read()), messages.size];
   const awaitProgress = async (): Promise<void> => {
-    const progress = async () => [...(await read()), messages.size];
     const before = await progress();
     const stuck = async () =>
       (await progress()).flatMap((now, at) =>
@@ -116,19 +119,47 @@ test('no call fails, and each write is applied once, across moves and outages of
   };
   const [counts] = await Promise.race([
     Promise.all([counting, disturb()]),
-    consuming.then(() => [[]]),
+    consuming.then(() => expect.unreachable('the consumer ended')),
   ]);
   expect(await read()).toEqual(counts);
   const total = counts.slice(1).reduce((sum, steps) => sum + steps, 0);
   expect((await today.get(['total'])).value?.valueOf()).toBe(BigInt(total));
-  await expect.poll(() => messages.size).toBe(total - (counts[1] ?? 0));
+  await expect.poll(() => messages.size).toBe(total - counts[1]);
 });
 
-test('server-sent events end at a move, and ask their client to reconnect at once', async () => {
+test('at a move, a KV Connect watch continues, and server-sent events ask to reconnect at once', async () => {
   const database = await cluster.createDatabase('events', 'g1');
   const events = await json('watch/key', undefined, database.token);
+  const watch = await fetch(`${url}/v2/watch`, {
+    method: 'POST',
+    headers: {
+      authorization: `Bearer ${database.token}`,
+      'x-denokv-version': '3',
+      'x-denokv-database-id': database.id,
+    },
+    body: Buffer.from(Watch.encode({ keys: [{ key: encodeKey(['key']) }] }).finish()),
+  });
   await cluster.move('events', 'g3');
   expect(await events.text()).toMatch(/retry: 10\nevent: failure\n.*DATABASE_MOVING/);
+  await using kv = await openWebKv({ endpoints: [url], token: database.token });
+  await kv.set(['key'], 'after the move');
+  let frames = '';
+  for await (const text of watch.body?.pipeThrough(new TextDecoderStream()) ?? [])
+    if ((frames += text).includes('after the move')) break;
+  expect(frames).toContain('after the move');
+});
+
+test("the owner enforces the limits of the client's token", async () => {
+  await cluster.client().catalog.createToken({
+    id: '1'.repeat(16),
+    hash: hashOf('reader'),
+    tokenKind: 'readOnly',
+    database: 'shop',
+    label: '',
+  });
+  expect((await json('list/counts', undefined, 'reader')).status).toBe(200);
+  expect((await json('increment/n', '1', 'reader')).status).toBe(403);
+  expect((await json('increment/n', '1', 'wrong')).status).toBe(401);
 });
 
 test('large responses and a backup come from the owner, which audits the client', async () => {

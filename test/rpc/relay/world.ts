@@ -1,6 +1,6 @@
 /** Real relays on a manual clock, joined by streams in memory. Group N has the nodes `Na` and `Nb`. */
 import { KvorumError } from '../../../base/errors.ts';
-import type { ServerCall } from '../../../net/index.ts';
+import type { RequestSink, ServerCall } from '../../../net/index.ts';
 import { Group } from '../../../protos/gen/groups.ts';
 import type { DialPeer } from '../../../rpc/index.ts';
 import { PulledCall } from '../../../rpc/relay/pulled-call.ts';
@@ -68,7 +68,9 @@ export class RelayNode {
       this.handle(call, request);
     };
     const open = (call: ServerCall) => ({
-      onMessage: (request: Buffer) => void handle(call, request),
+      onMessage: (request: Buffer): undefined => {
+        handle(call, request);
+      },
       onEnd: () => call.end(),
     });
     for (const path of ['read', 'write', 'feed', 'watch', 'listen']) {
@@ -107,7 +109,10 @@ export class World {
   }
 
   /** Calls node 1a. `seen` gets each response, and then the code and outcome of a failure. */
-  call(path: string, { database = 1, request = Buffer.of(), reads = true } = {}) {
+  call(
+    path: string,
+    { database = 1, request = Buffer.of(), reads = true } = {},
+  ): { call: PulledCall; requests: RequestSink; seen: string[] } {
     const call = new PulledCall(
       { authorization: 'Bearer secret', database: 'shop' },
       undefined,

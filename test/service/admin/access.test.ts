@@ -321,17 +321,18 @@ test.each([0, 60_000])(
   },
 );
 
+const inGroup = (groups: { publicClusterId: string; lacksDirectory: boolean }) =>
+  new CatalogAccess({
+    clusterId: CATALOG_CLUSTER,
+    catalog: () => fixture.catalog,
+    hasState: true,
+    ageMs: () => 0,
+    hasLease: () => true,
+    groups,
+  });
+
 describe('in a group', () => {
   const rootId = asClusterId('7'.repeat(CATALOG_CLUSTER.length));
-  const inGroup = (groups: { publicClusterId: string; lacksDirectory: boolean }) =>
-    new CatalogAccess({
-      clusterId: CATALOG_CLUSTER,
-      catalog: () => fixture.catalog,
-      hasState: true,
-      ageMs: () => 0,
-      hasLease: () => true,
-      groups,
-    });
 
   test("the cluster's id replaces the group's own, which is still accepted", () => {
     const groups = { publicClusterId: CATALOG_CLUSTER, lacksDirectory: false };
