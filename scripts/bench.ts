@@ -46,6 +46,18 @@ await runScenario('bench', {
     "a quiet database's latency while another floods the cluster",
     () => import('./bench/scenarios/tenants.ts'),
   ],
+  groups: [
+    'writes of three groups against one, and the cost of relaying',
+    () => import('./bench/scenarios/groups.ts'),
+  ],
+  balance: [
+    'the load of each group after one is added',
+    () => import('./bench/scenarios/balance.ts'),
+  ],
+  move: [
+    'time to move a database, and its cost to each kind of client',
+    () => import('./bench/scenarios/move.ts'),
+  ],
   indexes: [
     'builds, gets and updates of indexes, against keys kept by hand',
     () => import('./bench/scenarios/indexes.ts'),

@@ -5,12 +5,13 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type * as Client from '../../../client/index.ts';
 import type * as Rpc from '../../../client/core/index.ts';
+import { buildRoot } from '../../../tools/launcher/index.ts';
 
 const commits = {
   '0.1.0': '5da8aa4d3054f60a33368d96c61687311c1b774b',
   '0.2.0': '2da3e29e525ad0b8103a3ec3fa243e99cbc490e3',
 };
-const root = join(import.meta.dirname, '../../..');
+const root = join(buildRoot, '..');
 const cache = join(homedir(), '.cache', 'kvorum-tests');
 
 /** The types are today's, which stay compatible with the release. */
