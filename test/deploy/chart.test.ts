@@ -278,6 +278,12 @@ describe.skipIf(lacksHelm || lacksApiServer)(
       await install({ membersRemovedDownTo: 3 });
     });
 
+    test('adds groups to a release, and refuses fewer until they are drained', async () => {
+      await install({ groups: 3 });
+      await expect(install({ groups: 2 })).rejects.toThrow('kvorum group remove g3');
+      await install({ groupsRemovedDownTo: 1 });
+    });
+
     test('finds the tokens and the CA again after an uninstall', async () => {
       const { auth, ca } = await secrets();
       await helm(['uninstall', 'kvorum'], { kubeconfig: server.kubeconfig });

@@ -106,7 +106,7 @@ async function runFaults(
   const counts = [...new Set(phases)].map(
     (phase) => `${hit.filter((each) => each === phase).length} ${phase}`,
   );
-  const missed = phases
+  const missed = [...new Set(phases)]
     .filter((phase) => !hit.includes(phase))
     .map((phase) => `no fault hit the phase "${phase}"`);
   return resultOf('faults', missed, [hit.length, `healed: ${counts.join(', ')}`]);
