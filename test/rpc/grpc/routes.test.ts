@@ -58,6 +58,7 @@ describe.each(['own', 'library', 'in-process'] as const)('the %s server', (kind)
         catalog: new CatalogService({ ...deps, clusterId, random: unused, catalog: unused }),
         watch: unused,
         changes: unused,
+        groups: unused,
         openBackup: unused,
         continuousBackup: unused,
         compaction: unused,
