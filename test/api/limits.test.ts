@@ -5,6 +5,8 @@ import * as limits from '../../api/limits.ts';
 import * as index from '../../api/model/index-limits.ts';
 import * as queue from '../../api/queue-limits.ts';
 import { loadIdleMs, uploadedBlob } from '../../api/model/index.ts';
+import { holdMs } from '../../rpc/kvconnect/limits.ts';
+import * as relay from '../../rpc/relay/limits.ts';
 
 const read = (page: string): string =>
   readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');
@@ -52,6 +54,14 @@ test('docs/reference/limits.md has the limits of the code', () => {
     Watches: count(limits.watchesMax),
     'Keys of all watches': `${count(limits.watchedKeysMax)} keys, ${mib(limits.watchedKeyBytesMax)}`,
     'Change feeds': count(limits.changeReadersMax),
+    'Calls that a node serves for other groups': `${count(limits.callsInFlightMax)} calls, ${mib(limits.arrivingBytesMax)} of requests, ${mib(limits.callBytesInFlightMax)} of unsent responses`,
+    'Requests that a node has yet to send': mib(limits.arrivingBytesMax),
+    'In transit between two nodes': `About ${relay.windowBytes / 1024} KiB each way; a message counts ${bytes(relay.frameCostBytes)} more`,
+    'In transit for one stream': 'One message each way',
+    'Groups that a call asks in a row': count(relay.hopsMax),
+    'Wait for a move': `The call's deadline; ${seconds(holdMs)} in KV Connect`,
+    'Wait for a group that is down': `${seconds(limits.electionHoldMs)} after the first failed attempt`,
+    'Calls whose group is down, or that have waited 2 s': `${count(relay.stalledMax)}; a call counts once more for each ${relay.stalledUnitBytes / 1024} KiB`,
     'Default deadline': seconds(limits.defaultDeadlineMs),
     'Longest deadline': seconds(limits.deadlineMsMax),
     'Wait for a leader': seconds(limits.electionHoldMs),
