@@ -67,6 +67,7 @@ function setUp() {
     guard,
     audit: new CallAudit({ log, access: guard, catalog }),
     catalog: new CatalogService({ gateway, clock, random: { next: () => 0 }, clusterId, catalog }),
+    groups: { administer: succeed } as never,
     continuousBackup: {
       start: succeed,
       stop: succeed,
@@ -128,6 +129,7 @@ test('every method of the Admin and Backup services is audited, but those that o
     'Members',
     'ListDatabases',
     'ListTokens',
+    'ListGroups',
   ]);
 });
 

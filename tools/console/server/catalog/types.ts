@@ -8,7 +8,7 @@
  *   POST   /api/catalog/tokens      TokenRequest -> CreatedToken
  *   DELETE /api/catalog/tokens      { id }
  */
-import type { GroupsOverview } from '../../../../api/groups.ts';
+import type { GroupsOverview } from '../../../../api/index.ts';
 import type { Quota, Usage } from '../../../../api/model/index.ts';
 
 export type Catalog = {
