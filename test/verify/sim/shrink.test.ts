@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RunChoice } from '../../../verify/sim/options.ts';
-import type { RunResult } from '../../../verify/sim/run.ts';
+import type { RunResult } from '../../../verify/sim/result.ts';
 import { shrink } from '../../../verify/sim/shrink.ts';
 import { zeroStats } from '../../../verify/sim/stats.ts';
 

@@ -5,8 +5,8 @@ import { drawSeed, later, logUniform, type FaultContext, type FaultKind } from '
 import { allPairs, blockFor } from './network-faults.ts';
 import { startAgain } from './process-faults.ts';
 
-/** Longer than any call between groups waits. */
-const outageMs = 35_000;
+/** Longer than a source waits for an activation and then for an abort. */
+export const outageMs = 65_000;
 
 function kindOf(
   name: string,

@@ -21,6 +21,8 @@ export class Ledger {
   readonly #logs: readonly GroupLog[];
   /** By database, from the steps alone. Undefined while it is sealed. */
   readonly #owners: (number | undefined)[];
+  /** By database: the last epoch that a target has aborted. */
+  readonly #aborted = new Map<number, number>();
   readonly #onStep: (step: Step, host: Host) => void;
 
   constructor(databaseCount: number, world: World, onStep: (step: Step, host: Host) => void) {
@@ -95,7 +97,7 @@ export class Ledger {
     model?.onCommitted(command, indexOf(result.versionstamp), group);
   }
 
-  #followStep({ name, database }: Step, { group, nowMs }: GroupLog): void {
+  #followStep({ name, database, epoch }: Step, { group, nowMs }: GroupLog): void {
     const [model, owner] = [this.models[database], this.#owners[database]];
     if (model === undefined) return;
     this.#world.count(`${name} applied`);
@@ -104,6 +106,8 @@ export class Ledger {
       'Z-5',
       `a ${name}, although no group was lost`,
     );
+    if (name === 'abort')
+      this.#aborted.set(database, Math.max(epoch, this.#aborted.get(database) ?? 0));
     if (name === 'seal') {
       this.#owners[database] = undefined;
       model.nowMs = nowMs;
@@ -115,6 +119,11 @@ export class Ledger {
       `two owners, ${nameOfGroup(owner ?? 0)} and ${nameOfGroup(group)}`,
     );
     model.require(nowMs >= model.nowMs, 'Z-7', `its time goes back by ${model.nowMs - nowMs} ms`);
+    model.require(
+      name === 'activate' || this.#aborted.get(database) === epoch,
+      'Z-5',
+      'the source unseals without an abort',
+    );
     this.#owners[database] = group;
     if (name === 'activate') this.#world.count('moves');
   }

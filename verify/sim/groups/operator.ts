@@ -62,7 +62,7 @@ export class Operator {
       );
       this.#requestIn(0, { move: { database, group: nameOfGroup(to) } });
       // This cancels the move, or reverses it if it has ended.
-      if (chance(random, 0.2))
+      if (chance(random, 0.1))
         this.#requestIn(exponential(random, 80), { move: { database, group: nameOfGroup(from) } });
     }
   }

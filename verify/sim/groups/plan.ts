@@ -4,7 +4,7 @@ import type { ClusterOptions } from '../cluster.ts';
 import { drawPlan } from '../plan.ts';
 import { between, chance, pick, streamOf } from '../seeded-random.ts';
 
-const shapes = ['11', '13', '13', '31', '31', '33', '111', '111', '131', '311', '133'];
+const shapes = ['11', '11', '11', '13', '13', '31', '31', '33', '111', '111', '111', '131', '311'];
 
 export type GroupPlan = ClusterOptions & {
   /** Including the default one. */
@@ -19,6 +19,7 @@ export function drawGroupPlan(seed: number): GroupPlan {
   const sizes = Array.from(pick(random, shapes), Number);
   const groupOfHost = sizes.flatMap((length, group) => Array.from({ length }, () => group));
   const { compaction, backup, raftTransport } = drawPlan(seed).node;
+  const hasSnapshots = sizes.includes(3) && chance(random, 0.5);
   return {
     seed,
     groupOfHost,
@@ -26,23 +27,28 @@ export function drawGroupPlan(seed: number): GroupPlan {
     clockRates: groupOfHost.map(() => 1),
     upgradeAtMs: 0,
     node: {
-      core: { ...defaultCoreConfig, ...(chance(random, 0.5) && { windowBytesMax: 1 }) },
-      compaction: { ...compaction, compactAfterEntries: pick(random, [30, 60, 1_000_000]) },
+      core: { ...defaultCoreConfig, ...(hasSnapshots && { windowBytesMax: 1 }) },
+      compaction: {
+        ...compaction,
+        compactAfterEntries: hasSnapshots ? 15 : 200,
+        trailingEntries: 1,
+        pinEntriesMax: 3,
+      },
       backup,
       raftTransport,
       segmentBytes: 16 * 1024,
       checkpointBytesMax: 32 * 1024,
-      checkpointIntervalMs: pick(random, [500, 2000]),
+      checkpointIntervalMs: hasSnapshots ? 300 : 2000,
       isEngineBarrierOn: true,
       hasTenants: chance(random, 0.3),
       groups: {
-        batchRecords: pick(random, [3, 8, 8, 32]),
+        batchRecords: pick(random, [4, 12, 12, 48]),
         keptMs: pick(random, [0, 300, 2000]),
         surveyMs: 2000,
       },
     },
     databaseCount: pick(random, [1, 2, 2, 3]),
-    hasReadLeases: chance(random, 0.4),
+    hasReadLeases: chance(random, 0.5),
     offsetsMs: sizes.map(() => Math.floor(between(random, -100, 100))),
   };
 }

@@ -1,5 +1,6 @@
 /** One run with several Raft groups: databases move under load and faults, and after healing everything must settle. */
 import { Cluster } from '../cluster.ts';
+import { outageMs } from '../faults/group-faults.ts';
 import { FaultSchedule } from '../faults/schedule.ts';
 import { noProbe, type NodeProbe } from '../node/probe.ts';
 import type { RunChoice } from '../options.ts';
@@ -22,9 +23,7 @@ import { nameOfGroup, type World } from './world.ts';
 const settleMsMax = 90_000;
 const pollMs = 100;
 /** Between two operations of all clients together. */
-const operationMs = 120;
-/** Longer than any call between groups waits. */
-const outageMs = 35_000;
+const operationMs = 160;
 /** The key spaces of docs/internals/formats.md that hold records of databases. */
 const keySpaces = 'bdeinpqrst';
 
