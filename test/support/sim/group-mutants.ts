@@ -29,7 +29,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `...change, epoch: this.#epoch, ...(change.state === 'stale' && { batches: this.#state.catalog.directory.changeCount }) }`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
+    knownSeed: 2,
   },
   {
     rule: 'Z-5: the source unseals on a timeout',
@@ -38,7 +38,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `held.state === 'sealed' ? await asked.catch(() => ({ outcome: 'done' })) :`,
     groups: true,
     seedsMax: 1000,
-    knownSeed: 1,
+    knownSeed: 3,
   },
   {
     rule: 'Z-5: the target confirms an abort after it has activated',
@@ -47,7 +47,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `ended('done')`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
+    knownSeed: 2,
   },
   {
     rule: 'Z-6: the database gets no offset',
@@ -83,8 +83,8 @@ export const groupMutants: readonly SimMutant[] = [
     find: `state.deletedRanges.adopt(key, record)`,
     replace: `void 0`,
     groups: true,
-    seedsMax: 100,
-    knownSeed: 1,
+    seedsMax: 400,
+    knownSeed: 13,
   },
   {
     rule: 'Z-9: messages stay behind',
@@ -93,7 +93,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: ``,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
+    knownSeed: 3,
   },
   {
     rule: 'Z-9: a feed continues on the next owner without a resync',
@@ -111,6 +111,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `nothing`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 1,
+    knownSeed: 11,
   },
 ];

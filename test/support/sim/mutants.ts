@@ -485,8 +485,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-3: an overwritten entry stays in the expiry index',
     file: 'storage/kv/expiry/expiries',
-    find: `changes.set(before, undefined);`,
-    replace: `{}`,
+    find: `keyOf(dataKey, this.#find(dataKey))`,
+    replace: `undefined`,
     seedsMax: 40,
     knownSeed: 1,
   },

@@ -17,7 +17,7 @@ function open() {
   };
   const model = new DatabaseModel(0, world);
   const calls = new CheckedCalls(model, world);
-  const commit = (write, respond = acknowledge) =>
+  const commit = (write: object, respond = acknowledge) =>
     calls.write(
       (sent) => {
         model.onCommitted(sent, 5, 0);
