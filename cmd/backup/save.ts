@@ -57,7 +57,9 @@ export async function saveBackup(
   const progress = new Progress('saving', context);
   const job = { target, recipients, progress, canRestart: text !== '-' };
   const saving =
-    group === undefined ? saveAll(context, job) : Promise.all([saveGroup(context, job, group)]);
+    group === undefined
+      ? saveAll(context, job)
+      : saveGroup(context, job, group).then((only) => [only]);
   const saved = await saving.finally(() => {
     progress.clear();
     target.store.close();

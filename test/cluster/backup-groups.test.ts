@@ -1,4 +1,5 @@
 /** Backup, restore and recovery of real groups. The tests share one cluster, and each continues the one before. */
+import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -23,7 +24,6 @@ const open = async (database: string, group = 'g1') =>
 async function kvorum(line: string, group = 'g1') {
   const io = new FakeIo();
   const openClient: ProgramDeps['openClient'] = (options) => new ClusterClient(options, { clock });
-  const randomBytes = (count: number) => crypto.getRandomValues(new Uint8Array(count));
   const args = line.split(' ').map((word) => (word.startsWith('@') ? pathOf(word.slice(1)) : word));
   const code = await runProgram([...args, '--endpoint', cluster.node(group).endpoint], {
     io,

@@ -271,7 +271,7 @@ test('after a load with a floor, entries and commits have versionstamps above it
   await target.restart();
   target.apply({ ...atomic({ mutations: [setOf(['new'], u64(1n))] }), database: 1 });
   const stamps = ['plain', 'blob', 'new'].map((name) =>
-    formatVersionstamp(target.machine.get(1, key(name))?.versionstamp ?? expect.unreachable()),
+    formatVersionstamp(target.machine.get(1, key(name))?.versionstamp ?? new Uint8Array(10)),
   );
   expect(stamps).toEqual([
     '0000010000000000ffff',
