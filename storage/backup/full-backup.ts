@@ -1,5 +1,4 @@
 /** Turns the current state of a node into a full backup, while the node keeps applying writes. */
-import { DatabaseMovingError } from '../../api/index.ts';
 import type { ClusterId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -24,7 +23,7 @@ export type FullBackup = {
   close(): void;
 };
 
-/** Fixes the state in this turn. Throws `NOT_FOUND` if there is no such database, and `DATABASE_MOVING` if it is not here. */
+/** Fixes the state in this turn. Throws `NOT_FOUND` if there is no such database. The caller checks that `header.group` owns it. */
 export function openFullBackup(
   machine: Pick<
     KvStateMachine,
@@ -43,7 +42,6 @@ export function openFullBackup(
   if (name !== undefined && number === undefined)
     throw new BackupError('NOT_FOUND', `there is no database "${name}"`);
   const { directory } = machine.catalog;
-  if (number !== undefined && !directory.serves(number)) throw new DatabaseMovingError();
   const region = number === undefined ? '' : directory.residenceOf(number).region;
   const group = groupHeaderOf(machine.catalog, number);
   const records = machine.openRecords();

@@ -15,6 +15,7 @@ const clock = new SystemClock();
 const blob = Buffer.alloc(900_000, 7);
 let cluster: GroupCluster;
 let copies = 0;
+const points: Awaited<ReturnType<typeof write>>[] = [];
 
 const pathOf = (name: string) => join(cluster.group('g1').directory, name);
 const open = async (database: string, group = 'g1') =>
@@ -87,14 +88,14 @@ beforeAll(async () => {
 });
 afterAll(async () => await cluster.close());
 
-test('one setting covers a database before, between and after moves, also in a removed group', async () => {
+test('one setting covers every group that a database moves through', async () => {
   expect(JSON.parse(await kvorum('backup start @log/ --output json', 'g2'))).toMatchObject({
     triedOn: ['g1/n1', 'g2/n1'],
     unconfirmedGroups: [],
   });
   await cluster.addGroup();
   await waitForBackups();
-  const points = [await write('first', 'g2')];
+  points.push(await write('first', 'g2'));
   await cluster.move('shop', 'g3');
   points.push(await write('second', 'g3'));
   await write('overwritten', 'g3');
@@ -105,13 +106,20 @@ test('one setting covers a database before, between and after moves, also in a r
   await waitForBackups();
   await cluster.kill('g3');
   await cluster.client().groups.remove('g3', { force: true });
+});
 
-  for (const { value, time, versionstamp } of points) {
-    for (const at of [time, versionstamp]) {
-      const entry = await restored(`@log/ --at ${at}`);
-      expect([entry.value, (entry.versionstamp ?? '') > versionstamp]).toEqual([value, true]);
+test.each(['time', 'versionstamp'] as const)(
+  'a database is restored to a %s between moves, also from a removed group',
+  async (kind) => {
+    expect(points).toHaveLength(3);
+    for (const point of points) {
+      const { value, versionstamp } = await restored(`@log/ --at ${point[kind]}`);
+      expect([value, (versionstamp ?? '') > point.versionstamp]).toEqual([point.value, true]);
     }
-  }
+  },
+);
+
+test('its end is in the last owner, and a replacement goes there', async () => {
   expect((await restored('@log/')).value).toBe('last');
   await expect(restored('@log/ --group g3')).rejects.toThrow('g3 did not own');
   expect(await kvorum('backup verify @log/ --replay')).toMatch(/group g1.*group g2.*group g3/s);

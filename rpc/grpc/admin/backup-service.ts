@@ -1,5 +1,6 @@
 /** `Backup.Save`: streams a full backup of this node's state. */
 import {
+  DatabaseMovingError,
   DatabaseNotFoundError,
   GroupConflictError,
   InvalidRequestError,
@@ -66,6 +67,7 @@ export class BackupService {
       gone.addEventListener('abort', () => backup.close());
       try {
         if (database === '') requireGroup(backup, group);
+        else if (backup.header.group?.owned.length === 0) throw new DatabaseMovingError();
         if (!gone.aborted) yield* messagesOf(backup, this.#deps.clock);
       } finally {
         backup.close();

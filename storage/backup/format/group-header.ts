@@ -1,5 +1,4 @@
 /** What a full backup says about the Raft groups of its cluster. */
-import { isGroupName } from '../../../api/index.ts';
 import { isClusterId, isCount } from '../../../base/brand.ts';
 import type { KvStateMachine } from '../../index.ts';
 
@@ -67,8 +66,9 @@ export function isGroupHeader(value: unknown): value is GroupHeader {
   );
 }
 
+/** It becomes part of an object's name. */
 function isName(value: unknown): boolean {
-  return typeof value === 'string' && isGroupName(value);
+  return typeof value === 'string' && /^[a-z0-9-]+$/.test(value);
 }
 
 function areCounts(value: unknown): boolean {
