@@ -81,7 +81,8 @@ export class Balancer {
         (progress?.phase === 'waiting' && now - since >= failingMsMax);
       if (isHopeless && !isCancelled) await this.#cancel(term, residence);
       if (hasNoSource) await this.#databases.settleWithoutSource(residence, term);
-      isBusy ||= source?.report !== undefined && target?.report !== undefined;
+      const isStalled = progress?.phase === 'waiting' && progress.problem !== '';
+      isBusy ||= !isStalled && source?.report !== undefined && target?.report !== undefined;
     }
     this.#failingSince = failingSince;
     return isBusy;

@@ -82,6 +82,16 @@ export class ClusterCatalog {
     );
   }
 
+  /** Call after a revocation, which a detached group commits alone (Z-12). */
+  requireRevokedEverywhere(): void {
+    const { isDetached, groups, own } = this.#context;
+    const others = groups.filter(({ number }) => number !== own.number).map(({ name }) => name);
+    if (isDetached && others.length > 0)
+      throw new GroupUnavailableError(
+        `the token is revoked only in this detached group, not in ${others.join(', ')}; revoke it again after "kvorum group reconnect"`,
+      );
+  }
+
   /** Asks the other groups for the usage of their databases among these. A group that does not respond is left out. */
   async measureElsewhere(
     databases: readonly number[],
@@ -129,6 +139,11 @@ export class ClusterCatalog {
       `the database and its copy must be at rest in one group: wait for their moves, and move "${context.nameOfDatabase(copy)}" to ${group}`,
     );
     if (other.group !== owner || (target ?? other.target) !== undefined) throw conflict;
+    const { inspection } = await this.#links.call(owner, { inspect: copy }, deadline);
+    if (inspection?.isOwner !== true && numberOf(keptId) === undefined)
+      throw new GroupConflictError(
+        'no group owns the copy: an earlier replacement may have taken its data. Check the database, and drop the copy',
+      );
     const created = await this.create({ id: keptId, name: keptName, group, region }, deadline);
     if (created.kind !== 'catalog' || created.outcome !== 'done') return created;
     await gateway.readBarrier({ deadline });

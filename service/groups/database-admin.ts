@@ -73,7 +73,13 @@ export class DatabaseAdmin {
         return command.kind === 'revokeToken' || command.kind === 'dropDatabase';
       return holders.includes(number);
     };
-    await this.#writer.publish(deadline, mustConfirm);
+    // The group of a new token's database would refuse it for good. A failure here would lose its secret, though.
+    const owner =
+      command.kind === 'createToken'
+        ? machine.catalog.directory.residenceOf(command.database).group
+        : undefined;
+    if (owner === undefined) await this.#writer.publish(deadline, mustConfirm);
+    else await this.#writer.publish(deadline, (number) => number === owner).catch(ignoreFailure);
     return result;
   }
 
@@ -147,6 +153,21 @@ export class DatabaseAdmin {
     if (survey.groups.some(({ number }) => number === target))
       throw new GroupConflictError(
         'the target of its last move may own it; wait until that move has ended',
+      );
+    const inspected = await Promise.all(
+      survey.groups.map(
+        async ({ number }) =>
+          await this.#links.call(
+            number,
+            { inspect: database },
+            this.#context.deadlineIn(surveyMsMax),
+          ),
+      ),
+    );
+    const keepers = survey.groups.filter((_, at) => inspected[at]?.inspection?.hasCopy);
+    if (keepers[0] !== undefined && !keepers.some(({ number }) => number === group))
+      throw new GroupConflictError(
+        `group ${keepers[0].name} has a complete copy, which would be deleted; move the database there by force`,
       );
     const epoch = residence.epoch + 1;
     await this.#writer.updateResidence(term, residence, {

@@ -8,7 +8,7 @@ import type { GroupLinks } from './links.ts';
 
 /** The longest wait for a group that need not confirm a change, and for one that must. */
 const courtesyMsMax = 1000;
-const confirmationMsMax = 10_000;
+const confirmationMsMax = 5000;
 
 export class DirectoryWriter {
   readonly #context: GroupContext;

@@ -11,6 +11,9 @@ import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 
 export type LeaderCall = { readonly term: Term; readonly deadline: MonotonicMs };
 
+/** A group counts as lost if none of its nodes leads to a leader within this, which allows for elections. */
+const lostAfterMs = 2500;
+
 export class GroupAdmin {
   readonly #context: GroupContext;
   readonly #links: GroupLinks;
@@ -54,7 +57,7 @@ export class GroupAdmin {
     if (find()?.isJoining === false) return;
     if (find() === undefined && identity !== undefined)
       throw new GroupConflictError(
-        'these nodes are or were a group; start them with empty data directories',
+        'these nodes are or were a group, and may hold databases; a new group needs new data directories',
       );
     if (obstacle !== '') throw new GroupConflictError(obstacle);
     await this.#writer.found(term);
@@ -97,12 +100,18 @@ export class GroupAdmin {
   }
 
   async reconnect(request: wire.Reconnect, call: LeaderCall): Promise<void> {
+    if (this.#context.groups.length === 1 && request.groups.length > 0)
+      throw new GroupConflictError(
+        'this group knows no other group; restore it to a time after they were added, or export their databases and import them',
+      );
     if (this.#context.directory.identity === undefined) return;
     if (this.#isReconnecting)
       throw new GroupConflictError('the groups are already being reconnected');
     this.#isReconnecting = true;
     try {
       await this.#reconnect(request, call);
+      await this.#writer.publish(call.deadline, () => true);
+      while (await this.#mayHaveTwoOwners(call.deadline)) await this.#context.pause(100);
     } finally {
       this.#isReconnecting = false;
     }
@@ -139,6 +148,26 @@ export class GroupAdmin {
     await Promise.all(found.map(async ({ group }) => await this.#enlist(group.number, deadline)));
   }
 
+  /** Rejects at the deadline. */
+  async #mayHaveTwoOwners(deadline: MonotonicMs): Promise<boolean> {
+    const { groups, residences } = this.#context;
+    const ask = async (group: number, request: wire.IGroupRequest): Promise<wire.GroupResponse> =>
+      await this.#links.call(group, request, deadline);
+    const owns = async (group: number | undefined, database: number): Promise<boolean> =>
+      groups.some(({ number }) => number === group) &&
+      (await ask(group ?? 0, { inspect: database })).inspection?.isOwner === true;
+    const doubts = await Promise.all([
+      ...groups.map(
+        async ({ number }) => (await ask(number, { report: true })).report?.mustSurrender,
+      ),
+      ...residences.map(
+        async ({ database, group, target }) =>
+          (await owns(target, database)) && (await owns(group, database)),
+      ),
+    ]);
+    return doubts.includes(true);
+  }
+
   async #find(
     group: wire.Group,
     { groups }: wire.Reconnect,
@@ -166,11 +195,16 @@ export class GroupAdmin {
   }
 
   /** A restored first group does not ask: the groups that it lists may belong to the original. */
-  async #requireLost({ number, name }: wire.Group): Promise<void> {
-    const response = await this.#links
-      .call(number, { report: true }, this.#context.deadlineIn(1000))
-      .catch(ignoreFailure);
-    if (response !== undefined)
+  async #requireLost({ name, clusterId, members }: wire.Group): Promise<void> {
+    if (this.#context.isDetached) return;
+    const deadline = this.#context.deadlineIn(lostAfterMs);
+    const asked = members.map(
+      async ({ peerAddress }) =>
+        await this.#links
+          .call({ name, clusterId, peerAddresses: [peerAddress] }, { describe: true }, deadline)
+          .catch(ignoreFailure),
+    );
+    if ((await Promise.all(asked)).some((response) => response !== undefined))
       throw new GroupConflictError(
         `group ${name} still responds; drain it, or stop its nodes first`,
       );

@@ -1,4 +1,4 @@
-/** A node's part in a cluster of several Raft groups. Until there is a second group, it runs no task. */
+/** A node's part in a cluster of several Raft groups. Until groups are used, it runs no task. */
 import type { Term } from '../../base/brand.ts';
 import { reasonOf } from '../../base/errors.ts';
 import type { RunningTask, TaskName } from '../../base/scheduler.ts';
@@ -70,7 +70,8 @@ export class Groups {
 
   /** Call after the node has applied entries or installed a snapshot. */
   onApplied(): void {
-    if (!(this.routing.isNeeded || this.context.isDetached) || this.context.isStopped) return;
+    if (!(this.routing.isNeeded || this.context.directory.identity) || this.context.isStopped)
+      return;
     const { directory, term } = this.context;
     const { changeCount } = directory;
     const seen = this.#seen;

@@ -41,6 +41,7 @@ export class LoadReporter {
     const moving = residences.filter(
       ({ group, target }) => group === directory.ownNumber && target !== undefined,
     );
+    const duties = [...this.#mover.findDuties()];
     const { totalBytes, freeBytes, isTight } = deps.disk();
     return {
       leader: deps.name,
@@ -55,9 +56,8 @@ export class LoadReporter {
         totalEntries: deps.usage.usageOf(database).size?.entries,
         ...this.#mover.progressOf(database),
       })),
-      missing: [...this.#mover.findDuties()].flatMap(([database, duty]) =>
-        duty === 'missing' ? [database] : [],
-      ),
+      mustSurrender: duties.some(([, duty]) => duty === 'surrender'),
+      missing: duties.flatMap(([database, duty]) => (duty === 'missing' ? [database] : [])),
       copies: [...directory.holdings.values()].filter(({ state }) => state === 'departed').length,
     };
   }

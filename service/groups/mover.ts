@@ -132,13 +132,17 @@ export class Mover {
       case 'send':
         return await this.#send(term, residence);
       case 'resolve': {
+        const { identity, groups } = context.directory;
+        // Without a seal the target has not activated it, unless this group was restored to an earlier time.
+        const mayLackSeal =
+          identity?.wasDetached === true && groups.get(held.peer)?.isRemoved !== true;
+        const mustAsk = held.state === 'sealed' || mayLackSeal;
         const asked = this.#links.call(
           held.peer,
           { step: { database, epoch, abort: true } },
-          context.deadlineIn(held.state === 'sealed' ? stepMsMax : retryMs),
+          context.deadlineIn(mustAsk ? stepMsMax : retryMs),
         );
-        // Without a seal the target has not activated it, unless this group was restored to an earlier time.
-        const response = held.state === 'sealed' ? await asked : await asked.catch(ignoreFailure);
+        const response = mustAsk ? await asked : await asked.catch(ignoreFailure);
         if (response?.outcome === 'exists')
           await commit(held.state === 'sealed' ? { depart: true } : { surrender: held.peer });
         else if (response?.outcome === 'done' || held.state === 'leaving')

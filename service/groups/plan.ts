@@ -85,7 +85,7 @@ function findRequired(survey: Survey, isOn: boolean): PlannedMove | undefined {
       region,
       source.report.databases.find((each) => each.database === database)?.bytes,
     );
-    if (chosen?.report !== undefined)
+    if (chosen?.report !== undefined && !chosen.report.isDiskTight)
       return { database, from, to: chosen.number, reason: source.isDraining ? 'drain' : 'region' };
     hopeless.add(region);
   }
@@ -150,9 +150,9 @@ function reliefOf({ report }: SurveyedGroup, bytes: number): number {
 
 /** Data takes about twice its size on disk. */
 function hasRoom({ report }: SurveyedGroup, bytes: number, share = targetFreeShareMin): boolean {
+  if (report?.isDiskTight === true) return false;
   if (report === undefined || report.diskBytes === 0) return true;
   return (
-    !report.isDiskTight &&
     report.diskFreeBytes - 2 * bytes >= share * Math.min(report.diskBytes, countedDiskBytesMax)
   );
 }

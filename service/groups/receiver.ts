@@ -63,6 +63,7 @@ export function inspect(context: GroupContext, database: number): wire.IInspecti
   return {
     isOwner: catalog.isLive(database) && catalog.directory.serves(database),
     isBackedUp: shipped !== undefined && shipped.index >= catalog.slots.replacedAt(database),
+    hasCopy: ['sealed', 'departed'].includes(catalog.directory.holdingOf(database).state),
     nowMs: Math.floor(logTimeOf(context)),
   };
 }

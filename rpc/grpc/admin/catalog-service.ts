@@ -341,6 +341,7 @@ export class CatalogService {
       describe: () => ({ id }),
       run: async (deadline) => {
         const { outcome } = await this.#write({ kind: 'revokeToken', id }, deadline);
+        this.#deps.groups?.requireRevokedEverywhere();
         if (outcome === 'done') return {};
         throw new TokenNotFoundError(
           `there is no token with the id ${id}; it may have been revoked`,

@@ -214,6 +214,8 @@ export class Catalog implements CatalogReads {
 
   /** Returns the number of a staged database whose loader has been silent for too long at `now`. */
   findAbandoned(now: number): number | undefined {
+    // The lost part of the log may have published it.
+    if (!this.directory.isAuthority) return undefined;
     return [...this.#staged.values()].find((database) => isAbandoned(database, now))?.number;
   }
 
@@ -334,7 +336,9 @@ export class Catalog implements CatalogReads {
         this.#tokenByHash.get(given?.hash ?? ''),
       ])) {
         if (old === undefined) continue;
-        this.#removeToken(old);
+        // A token with an expiry is deleted only when it grants nothing, so cached decisions still hold.
+        if (given === undefined && expires(old)) this.#forgetToken(old);
+        else this.#removeToken(old);
         writes.set(tokenKey(old.id), undefined);
       }
       if (given !== undefined) this.#putToken(given);

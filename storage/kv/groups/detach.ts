@@ -28,7 +28,11 @@ export async function removeOffsets(
 export function detachGroup(engine: Engine, index: number): readonly EngineWrite[] {
   const stored = engine.get(metaIdentityKey);
   if (stored === undefined) return [];
-  const identity = { ...decodeMessage(wire.GroupIdentity, stored), isDetached: true };
+  const identity = {
+    ...decodeMessage(wire.GroupIdentity, stored),
+    isDetached: true,
+    wasDetached: true,
+  };
   // The index depends on the time, so two restores of one backup count from different ids.
   const ids = Number(engine.get(metaIdsKey) ?? 0) + lostIdsMax + (index % lostIdsMax);
   return [

@@ -27,7 +27,16 @@ export function enlist(
   const stored = newer.flatMap((group) => [...directory.putGroup(group)]);
   return ended(
     'done',
-    new Map([...stored, ...directory.putIdentity({ number, rootId, version, isDetached: false })]),
+    new Map([
+      ...stored,
+      ...directory.putIdentity({
+        number,
+        rootId,
+        version,
+        isDetached: false,
+        wasDetached: identity?.wasDetached,
+      }),
+    ]),
   );
 }
 
@@ -93,7 +102,12 @@ export function swapData(
   if (![database, copy, kept].every(isAtRest)) return outdated;
   const writes = catalog.swapSlots(database, copy, kept, at);
   usage.onReplaced(at.index);
-  return ended('done', writes);
+  // The first group drops the copy later. Until then, nobody may write to it or swap it in again.
+  const spent = catalog.directory.putHolding(copy, {
+    ...catalog.directory.holdingOf(copy),
+    state: 'stale',
+  });
+  return ended('done', joinWrites(writes, spent));
 }
 
 /** The first group always does. */

@@ -191,3 +191,64 @@ test('a restored cluster of one group needs no reconnection', async () => {
   world.g1.region = 'eu';
   await world.create('next', 'g1', 'eu');
 });
+
+test('a reconnection ends only when a restored group has given up what has moved', async () => {
+  const world = await GroupWorld.open();
+  const database = await world.create('app', 'g2');
+  const restore = await world.g2.backUp();
+  await world.move(database, 'g1');
+  await restore();
+  await world.g1.write(tokenOf(1));
+  world.beforeCall = async ({ pull }) => pull && (await world.g2.groups.context.pause(300));
+  await world.g1.administer({ reconnect: {} });
+  expect(world.ownersOf(database)).toEqual(['g1']);
+});
+
+test('a first group from before the second says that it cannot be reconnected', async () => {
+  const { g1 } = await GroupWorld.open(1);
+  const reconnect = { groups: [{ name: 'g2', peerAddresses: ['g2'] }] };
+  await expect(g1.administer({ reconnect })).rejects.toThrow('knows no other group');
+});
+
+test('a detached group confirms no revocation, and keeps a load that may have been published', async () => {
+  const { g1 } = await GroupWorld.open();
+  g1.apply({
+    kind: 'loadDatabase',
+    id: uuidOf('app'),
+    step: 0,
+    action: { kind: 'begin', name: 'app' },
+  });
+  await (
+    await g1.backUp()
+  )();
+  expect(g1.machine.sweeps.findAbandonedLoad(2 ** 50, 1)).toBeUndefined();
+  expect(() => g1.groups.catalog.requireRevokedEverywhere()).toThrow('g2');
+});
+
+test('a new token waits for the slow group of its database', async () => {
+  const world = await GroupWorld.open();
+  const database = await world.create('app', 'g2');
+  world.g2.isDown = true;
+  world.clock.after(1500, () => (world.g2.isDown = false));
+  await world.g1.write(tokenOf(1, database));
+  expect(world.g2.machine.catalog.findToken(tokenOf(1).hash)).toBeDefined();
+});
+
+test('a group that is silent for an election is not removed by force', async () => {
+  const { g1, g2, clock } = await GroupWorld.open();
+  g2.isDown = true;
+  clock.after(1500, () => (g2.isDown = false));
+  await expect(g1.administer({ remove: { name: 'g2', force: true } })).rejects.toThrow(
+    'still responds',
+  );
+});
+
+test('a move that keeps failing does not hold up a drain', async () => {
+  const world = await GroupWorld.open(3);
+  await world.create('app', 'g3');
+  world.g2.isDiskTight = true;
+  await world.g1.administer({ move: { database: 0, group: 'g2' } });
+  await world.g1.administer({ remove: { name: 'g3' } });
+  await world.until(() => world.g1.directory.groups.get(2).isRemoved, 20_000);
+  expect(world.ownersOf(1)).toEqual(['g1']);
+});

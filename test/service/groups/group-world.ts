@@ -159,7 +159,7 @@ export class GroupWorld {
   }
 
   get deadline() {
-    return this.clock.monotonic() + 4000;
+    return this.clock.monotonic() + 10_000;
   }
 
   async start(name) {

@@ -205,6 +205,9 @@ describe('an interrupted move', () => {
     await expect(world.g1.administer(forced)).rejects.toThrow('only a database that no group owns');
     await world.g1.administer({ remove: { name: 'g3', force: true } });
     expect((await world.g1.overview()).ownerless).toEqual(['app']);
+    await expect(world.g1.administer({ move: { ...forced.move, group: 'g1' } })).rejects.toThrow(
+      'g2 has a complete copy',
+    );
     await world.g1.administer(forced);
     await world.until(() => world.g2.directory.serves(database));
     expect(world.g2.machine.get(database, key('a'))).toBeDefined();
@@ -329,4 +332,44 @@ test('a replacement that is repeated after all three databases have moved swaps 
     keptName: 'old',
   });
   expect(world.g2.machine.get(database, key('a'))).toBeDefined();
+});
+
+test('a copy that was swapped in takes no writes, and is not swapped in again', async () => {
+  const world = await GroupWorld.open();
+  const { g1, g2 } = world;
+  const [database, copy] = [await world.create('app', 'g2'), await world.create('copy', 'g2')];
+  g2.apply(set(copy, 'a'));
+  const replace = (keptName) =>
+    g1.write({
+      kind: 'replaceDatabase',
+      id: uuidOf('app'),
+      copyId: uuidOf('copy'),
+      keptId: uuidOf(keptName),
+      keptName,
+    });
+  world.afterCall = ({ swap }) => (g2.isDown ||= swap !== undefined);
+  await expect(replace('old')).rejects.toMatchObject({ outcome: 'unknown' });
+  Object.assign(world, { afterCall: undefined }).g2.isDown = false;
+  await expect(replace('older')).rejects.toThrow('an earlier replacement');
+  expect(g2.apply(set(copy, 'b'))).toEqual({ kind: 'notOwner' });
+  expect(g2.machine.get(database, key('a'))).toBeDefined();
+});
+
+test('a restored source does not take back what its slow target has activated', async () => {
+  const { world, database } = await interrupt('afterCall', 'copy', 'g2');
+  const { g1, g2, g3 } = world;
+  const restore = await g2.backUp();
+  g2.isDown = false;
+  world.afterCall = ({ step }) => (g2.isDown ||= step?.action === 'activate');
+  await world.until(() => g3.directory.serves(database));
+  g3.apply(set(database, 'later'));
+  await restore();
+  Object.assign(world, { afterCall: undefined }).g2.isDown = false;
+  let missedCount = 0;
+  world.beforeCall = ({ step }) =>
+    (g3.isDown = step?.action === 'abort' && (missedCount += 1) < 12);
+  await g1.administer({ reconnect: {} });
+  expect(world.ownersOf(database)).toEqual(['g3']);
+  await world.whenSettled(database);
+  expect(g3.machine.get(database, key('later'))).toBeDefined();
 });
