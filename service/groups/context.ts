@@ -135,6 +135,12 @@ export class GroupContext {
     );
   }
 
+  /** Returns true if continuous backup has the entry at `index`. */
+  hasBackedUp(index: number): boolean {
+    const progress = this.deps.machine.backup?.progress;
+    return progress?.clusterId === this.deps.clusterId && (progress.shipped?.index ?? -1) >= index;
+  }
+
   deadlineIn(ms: number): MonotonicMs {
     return asMonotonicMs(this.deps.clock.monotonic() + ms);
   }

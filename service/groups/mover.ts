@@ -2,7 +2,12 @@
 import { GroupConflictError } from '../../api/index.ts';
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
-import { DatabaseRecords, toStoredRecords, type groupWire as wire } from '../../storage/index.ts';
+import {
+  DatabaseRecords,
+  toStoredRecords,
+  type groupWire as wire,
+  type Holding,
+} from '../../storage/index.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
 import { findDuty, type Duty } from './duties.ts';
 import type { GroupLinks } from './links.ts';
@@ -157,7 +162,7 @@ export class Mover {
         );
         return;
       case 'release':
-        if (await this.#mayRelease(residence, held.sealedMs)) await commit({ discard: true });
+        if (await this.#mayRelease(residence, held)) await commit({ discard: true });
         return;
       case 'discard':
         return await commit({ discard: true });
@@ -217,7 +222,7 @@ export class Mover {
   /** Z-11. A database that is coming back needs the place. */
   async #mayRelease(
     { database, group, target }: wire.Residence,
-    sealedMs: number,
+    { sealedIndex, sealedMs }: Holding,
   ): Promise<boolean> {
     const context = this.#context;
     const { clock, limits, machine } = context.deps;
@@ -228,7 +233,12 @@ export class Mover {
       { inspect: database },
       context.deadlineIn(askMsMax),
     );
-    return inspection?.isOwner === true && (machine.backup === undefined || inspection.isBackedUp);
+    // A group with a copy is not removed, so its last commits reach its own backup too.
+    const hasShipped = context.hasBackedUp(sealedIndex - machine.catalog.slots.offsetOf(database));
+    return (
+      inspection?.isOwner === true &&
+      (machine.backup === undefined || (hasShipped && inspection.isBackedUp))
+    );
   }
 
   async #clear(database: number, commit: (step: wire.IMoveStep) => Promise<void>): Promise<void> {

@@ -57,12 +57,11 @@ export async function compareCopy(context: GroupContext, request: wire.Compare):
 }
 
 export function inspect(context: GroupContext, database: number): wire.IInspection {
-  const { catalog, backup } = context.deps.machine;
-  const shipped =
-    backup?.progress?.clusterId === context.deps.clusterId ? backup.progress.shipped : undefined;
+  const { catalog } = context.deps.machine;
+
   return {
     isOwner: catalog.isLive(database) && catalog.directory.serves(database),
-    isBackedUp: shipped !== undefined && shipped.index >= catalog.slots.replacedAt(database),
+    isBackedUp: context.hasBackedUp(catalog.slots.replacedAt(database)),
     hasCopy: ['sealed', 'departed'].includes(catalog.directory.holdingOf(database).state),
     nowMs: Math.floor(logTimeOf(context)),
   };

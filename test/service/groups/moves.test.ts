@@ -373,3 +373,33 @@ test('a restored source does not take back what its slow target has activated', 
   await world.whenSettled(database);
   expect(g3.machine.get(database, key('later'))).toBeDefined();
 });
+
+test.each([
+  ['g1', 'g2'],
+  ['g2', 'g1'],
+])(
+  'the source keeps its copy until the backups of %s and %s have the move (Z-11)',
+  async (...names) => {
+    const world = await GroupWorld.open();
+    await world.g1.write({
+      kind: 'setBackup',
+      setting: { target: '/backups', everyMs: 1000, keepMs: 1000, recipients: [] },
+    });
+    await world.move(0, 'g2');
+    for (const group of names.map((name) => world[name])) {
+      await world.pass(3000);
+      expect(stateOf(world.g1, 0)).toBe('departed');
+      const shipped = { index: group.machine.lastApplied, timeMs: 1 };
+      const progress = {
+        clusterId: group.clusterId,
+        shipped,
+        full: shipped,
+        segmentStart: 1,
+        fullTakenAtMs: 1,
+        gaps: [],
+      };
+      group.apply({ kind: 'recordBackup', term, setAt: group.machine.backup.setAt, progress });
+    }
+    await world.until(() => stateOf(world.g1, 0) === 'absent');
+  },
+);
