@@ -65,4 +65,5 @@ export type { ClusterCatalog } from './groups/cluster-catalog.ts';
 export { groupDefaults } from './groups/context.ts';
 export type { GroupLimits } from './groups/context.ts';
 export { Groups } from './groups/groups.ts';
+export { isRequestCode } from './groups/links.ts';
 export type { CallGroupNode } from './groups/links.ts';
