@@ -485,7 +485,7 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-3: an overwritten entry stays in the expiry index',
     file: 'storage/kv/expiry/expiries',
-    find: `keyOf(dataKey, this.#find(dataKey))`,
+    find: `this.#count === 0 ? undefined : keyOf(dataKey, this.#find(dataKey))`,
     replace: `undefined`,
     seedsMax: 40,
     knownSeed: 1,

@@ -1,7 +1,7 @@
 /** What a run with groups counts, to show that it reached each feature, and had faults at each step. */
 import { stepNames, type Step } from './steps.ts';
 
-export const totals = [
+const totals = [
   'moves',
   'groups drained',
   'snapshots installed',
@@ -18,7 +18,7 @@ export const totals = [
   'resyncs',
 ] as const;
 
-export const columns = ['applied', 'crashes', 'partitions'] as const;
+const columns = ['applied', 'crashes', 'partitions'] as const;
 
 export type Counter = (typeof totals)[number] | `${Step['name']} ${(typeof columns)[number]}`;
 
