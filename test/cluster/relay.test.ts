@@ -14,6 +14,8 @@ import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { hashOf } from '../support/rpc/catalog-fixture.ts';
 
 const run = promisify(execFile);
+/** Deno retries forever, and would outlive a test that fails. */
+const ended = new AbortController();
 
 let cluster: GroupCluster;
 let token = '';
@@ -24,7 +26,10 @@ beforeAll(async () => {
   ({ token } = await cluster.createDatabase('shop', 'g1'));
   url = cluster.node('g2').httpUrl;
 });
-afterAll(async () => await cluster.close());
+afterAll(async () => {
+  ended.abort();
+  await cluster.close();
+});
 
 async function json(path: string, body?: string, bearer = token): Promise<Response> {
   const headers = { authorization: `Bearer ${bearer}` };
@@ -62,7 +67,7 @@ async function inDeno(expression: string, bearer = token): Promise<number> {
   const script = `const kv = await Deno.openKv('${url}'); console.log(String(${expression})); Deno.exit();`;
   const env = { DENO_KV_ACCESS_TOKEN: bearer, DENO_NO_UPDATE_CHECK: '1' };
   return Number(
-    (await run(denoPath, ['eval', '--unstable-kv', script], { env, timeout: 170_000 })).stdout,
+    (await run(denoPath, ['eval', '--unstable-kv', script], { env, signal: ended.signal })).stdout,
   );
 }
 
