@@ -347,4 +347,19 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
     await untilVoters(5);
     expect(await kvorum('members')).toContain(nameOf(4));
   });
+
+  test('form a further group when groups is raised, which takes a database', async () => {
+    kubelet.manifests = await render({ ...values, replicas: 1, groups: 2 });
+    const names = Object.fromEntries(pods.map(({ host }, at) => [nameOf(at), host.number]));
+    const added = kubelet.startPod('kvorum-g2-0', await network.plugIn(30));
+    pods.push(added);
+    await until('its start', async () => await added.passes('startupProbe'));
+    // The first group cannot resolve its name yet.
+    expect(await added.passes('readinessProbe')).toBe(false);
+    network.publish({ ...names, [nameOf(0).replace('-0', '-g2-0')]: 30 });
+    await allPass('readinessProbe');
+    await kvorum('kv', 'set', 'moved', '"along"');
+    await kvorum('db', 'move', 'default', '--to', 'g2');
+    expect(outputOf(await added.exec('kvorum', 'kv', 'get', 'moved').ended)).toContain('along');
+  });
 });

@@ -64,7 +64,7 @@ export class Kubelet {
   }
 
   startPod(name: string, host: Host): Pod {
-    const spec = this.#podSpec('StatefulSet');
+    const spec = this.#podSpec('StatefulSet', name.replace(/-\d+$/, ''));
     return new Pod(host, spec, this.#containerOf(name, spec, host));
   }
 
@@ -76,8 +76,10 @@ export class Kubelet {
     rmSync(join(this.#directory, name), { recursive: true });
   }
 
-  #podSpec(wanted: string): PodSpec {
-    const workload = this.manifests.find(({ kind }) => kind === wanted)?.spec;
+  #podSpec(wanted: string, name?: string): PodSpec {
+    const workload = this.manifests.find(
+      ({ kind, metadata }) => kind === wanted && (name === undefined || metadata.name === name),
+    )?.spec;
     return (workload as { template: { spec: PodSpec } }).template.spec;
   }
 
