@@ -34,7 +34,7 @@ const gapShareMin = 0.01;
 const gapShareMax = 0.7;
 
 /** A database that has moved stays for this long, unless it must leave. */
-export const settlingMs = 30 * 60_000;
+const settlingMs = 30 * 60_000;
 
 /** A group with less of its disk free gives databases away, to groups that then still have more than the second. */
 const freeShareMin = 0.2;

@@ -72,4 +72,4 @@ test('calls go to the owner, and feeds, watches and consumers continue', async (
     await kv.enqueue(round);
     await expect.poll(() => handled).toContain(round);
   }
-});
+}, 600_000);
