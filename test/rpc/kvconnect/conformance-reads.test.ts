@@ -140,6 +140,7 @@ describe('single keys', () => {
       appliedIndex: gateway.state.appliedIndex,
       get: (database: number, requested: Uint8Array) => gateway.state.get(database, requested),
       indexOfKey: () => undefined,
+      serves: () => true,
       view: () => {
         throw new Error('a view was opened');
       },
