@@ -169,14 +169,12 @@ describe('failures', () => {
   ])('Deno is told not to repeat a write when %s', async (_, fault) => {
     const path = '/v2/atomic_write';
     for (const name of ['1a', '2a'])
-      world
-        .node(name)
-        .relay.add({
-          path,
-          isWrite: true,
-          isLongLived: false,
-          handler: { kind: 'single', handle: ignore },
-        });
+      world.node(name).relay.add({
+        path,
+        isWrite: true,
+        isLongLived: false,
+        handler: { kind: 'single', handle: ignore },
+      });
     const caller = { token: '', access: { database: 1, databaseId: '', isReadOnly: false } };
     const { signal } = new AbortController();
     const request = {
