@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { SystemClock } from '../../../base/system.ts';
-import { encodeKey } from '../../../api/model/index.ts';
+import { encodeKey, latestClusterVersion } from '../../../api/model/index.ts';
 import { SingleNode } from '../single-node.ts';
 
 /** A reserved port on which nothing listens. */
@@ -37,8 +37,8 @@ test('an exactly-once write closes its session', async () => {
   const endpoints = [unreachable, single.endpoint];
   const client = new ClusterClient({ endpoints, timeoutMs: 5_000 }, { clock: new SystemClock() });
   const key = encodeKey(['k']);
-  // A strong read waits until the leader has committed the first entry of its term.
-  await client.read([key], { consistency: 'strong' });
+  // Raising the version takes entries too.
+  await expect.poll(() => single.node.status().clusterVersion).toBe(latestClusterVersion);
   const before = single.node.status().appliedIndex;
   const request = { checks: [], mutations: [{ kind: 'delete', key }] } as const;
   const result = await client.atomic(request, { exactlyOnce: true });

@@ -34,8 +34,8 @@ export const groupMutants: readonly SimMutant[] = [
   {
     rule: 'Z-5: the source unseals on a timeout',
     file: 'service/groups/mover',
-    find: `held.state === 'sealed' ? await asked :`,
-    replace: `held.state === 'sealed' ? await asked.catch(() => ({ outcome: 'done' })) :`,
+    find: `mustAsk ? await asked :`,
+    replace: `mustAsk ? await asked.catch(() => ({ outcome: 'done' })) :`,
     groups: true,
     seedsMax: 1000,
     knownSeed: 3,

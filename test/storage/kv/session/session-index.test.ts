@@ -38,7 +38,7 @@ test('due sessions are returned in order of last use, up to the limit', () => {
 
 test('a use out of log order violates an invariant', () => {
   const index = indexOf([1, 100], [2, 100]);
-  expect(() => index.use(3, { lastUseIndex: asLogIndex(2), expiresAt: 1 })).toThrow('in log order');
+  expect(() => index.use(3, { lastUseIndex: asLogIndex(1), expiresAt: 1 })).toThrow('in log order');
 });
 
 test('the database with the most sessions gives up its least recently used (X-4)', () => {

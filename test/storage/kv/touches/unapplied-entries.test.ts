@@ -3,6 +3,7 @@ import { asLogIndex, asTerm } from '../../../../base/brand.ts';
 import type { Entry } from '../../../../raft/index.ts';
 import { encodeKey } from '../../../../api/model/index.ts';
 import { Footprint, UnappliedEntries } from '../../../../storage/index.ts';
+import { Slots } from '../../../../storage/kv/catalog/slots.ts';
 import { touchesOf } from '../../../../storage/kv/touches/entry-touches.ts';
 import { setEntry } from '../../../support/storage/kv-fixture.ts';
 
@@ -12,7 +13,10 @@ function setUp(names: string) {
     log.entries = Array.from(text, (name, at) => setEntry(at + 1, name, 1));
   };
   write(names);
-  const state = { find: () => undefined, catalog: { findById: () => undefined } };
+  const state = {
+    find: () => undefined,
+    catalog: { findById: () => undefined, slots: new Slots() },
+  };
   const unapplied = new UnappliedEntries({
     entries: (after, upTo) => log.entries?.slice(after, upTo),
     touchesOf: (entry) => touchesOf(entry, state),
