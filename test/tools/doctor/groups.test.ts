@@ -3,11 +3,18 @@ import type { GroupsOverview } from '../../../api/index.ts';
 import { diagnoseGroups, viewCluster } from '../../../tools/doctor/index.ts';
 import { SampleCluster } from './sample-cluster.ts';
 
-type Case = { cluster?: SampleCluster; state?: string; problem?: string; misplaced?: string[] };
+type Case = {
+  cluster?: SampleCluster;
+  state?: string;
+  callerState?: string;
+  problem?: string;
+  misplaced?: string[];
+};
 
 async function examine({
   cluster = new SampleCluster(),
   state = 'active',
+  callerState,
   problem = '',
   misplaced = [],
 }: Case) {
@@ -25,7 +32,9 @@ async function examine({
     misplaced,
   };
   const view = await viewCluster(client, endpoints);
-  return diagnoseGroups([{ ...listed, view, endpoints, isAddressed: true }], overview).findings;
+  const group = { ...listed, view, endpoints, isAddressed: true };
+  const caller = callerState === undefined ? [] : [{ ...group, name: 'g1', state: callerState }];
+  return diagnoseGroups([...caller, group], overview).findings;
 }
 
 const hidden = new SampleCluster(1).hide('n1');
@@ -48,4 +57,9 @@ test('the command of a finding acts on its group', async () => {
   expect(await examine({ cluster })).toContainEqual(
     expect.objectContaining({ groups: ['g2'], command: 'kvorum compact --group g2' }),
   );
+});
+
+test('a removed group gets no reports, which says nothing about the others', async () => {
+  const findings = await examine({ problem: 'no response', callerState: 'removed' });
+  expect(findings.map(({ code }) => code)).toEqual(['GROUP_REMOVED']);
 });
