@@ -22,6 +22,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expectCorrectRun } from '../../support/cluster/chaos-record.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { freeBasePort } from '../../support/free-ports.ts';
 import { denoPath, root } from '../client-process.ts';
@@ -154,6 +155,7 @@ test('npx kvorum up serves Node.js, the Deno preload and bench', { timeout: 180_
 test('sim and chaos run from the package', { timeout: 300_000 }, async () => {
   expect(await run(project, ...npx, 'sim', '--seconds', '1')).toContain('seed 1');
   const chaos = [
+    '--seed=1',
     '--minutes',
     '0.2',
     '--faults',
@@ -163,7 +165,10 @@ test('sim and chaos run from the package', { timeout: 300_000 }, async () => {
     '--base-port',
     String(await freeBasePort()),
   ];
-  await run(project, ...npx, 'chaos', ...chaos);
+  await run(project, ...npx, 'chaos', ...chaos).catch((error: unknown) =>
+    expect(error).toMatchObject({ code: 10 }),
+  );
+  expectCorrectRun(join(project, 'chaos'));
   expect(readdirSync(join(project, 'chaos'))).toContain('report.html');
 });
 
