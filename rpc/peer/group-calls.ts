@@ -18,6 +18,9 @@ const callsMax = 1024;
 /** A stream without calls is closed after this long. */
 const idleMsMax = 20_000;
 
+/** A call waits this long for its stream to open, and then leaves its time to other nodes. The stream goes on opening. */
+const openingMsMax = 500;
+
 const greeting = new Uint8Array();
 
 export function serveGroupCalls(
@@ -80,12 +83,16 @@ export class GroupCaller {
     return await new Promise<Outcome>((resolve) => {
       const end: Call['end'] = (outcome) => {
         timer.cancel();
+        opening.cancel();
         line.calls.delete(id);
         if (line.calls.size === 0)
           line.idle = this.#clock.after(idleMsMax, () => this.#close(address, 'idle'));
         resolve(typeof outcome === 'string' ? { wasSent: line.isOpen, reason: outcome } : outcome);
       };
       const timer = this.#clock.after(timeoutMs, () => end('no response in time'));
+      const opening = this.#clock.after(openingMsMax, () => {
+        if (!line.isOpen) end('no connection in time');
+      });
       line.calls.set(id, { bytes, end });
       if (line.isOpen) line.stream.write(bytes, () => undefined);
     });
