@@ -9,11 +9,8 @@ const takesGroup = /^kvorum (?:cluster|members|compact|scrub)\b/;
 
 export function diagnoseGroups(
   groups: readonly GroupView[],
-  listing: GroupsOverview | undefined,
+  overview: GroupsOverview | undefined,
 ): Diagnosis {
-  // No group reports to a removed one.
-  const isRemoved = groups.find(({ name }) => name === listing?.ownGroup)?.state === 'removed';
-  const overview = isRemoved ? undefined : listing;
   /** What several groups have in common, such as no backup, is said once. */
   const merged = new Map<string, Finding & { readonly groups: readonly string[] }>();
   const unexamined: Unexamined[] = [];

@@ -5,11 +5,14 @@ import type { GroupView } from '../group-views.ts';
 
 const namedMax = 10;
 
-/** `overview` is what one node has heard from the groups' leaders, if it was asked. */
+/** `heard` is what one node has heard from the groups' leaders, if it was asked. */
 export function checkGroups(
   groups: readonly GroupView[],
-  overview: GroupsOverview | undefined,
+  heard: GroupsOverview | undefined,
 ): readonly Finding[] {
+  // No group reports to a removed one.
+  const isRemoved = groups.find(({ name }) => name === heard?.ownGroup)?.state === 'removed';
+  const overview = isRemoved ? undefined : heard;
   return [
     ...groups.flatMap((group) => [...checkContact(group, overview), ...checkState(group)]),
     // A detached group hears from no other.
