@@ -73,3 +73,22 @@ test('calls go to the owner, and feeds, watches and consumers continue', async (
     await expect.poll(() => handled).toContain(round);
   }
 }, 600_000);
+
+test('a download and an upload of a blob continue after a move', async () => {
+  await using cluster = await GroupCluster.start(2);
+  const { token } = await cluster.createDatabase('files', 'g2');
+  using kv = await openKv({ endpoints: [cluster.node('g1').endpoint], token });
+  const bytes = Buffer.alloc(24_000_000, 'a period of 21 bytes ');
+  const half = bytes.length / 2;
+  async function* upload(): AsyncGenerator<Uint8Array> {
+    yield bytes.subarray(0, half);
+    await cluster.move('files', 'g1');
+    yield bytes.subarray(half);
+  }
+  await kv.setBlob(['video'], ReadableStream.from(upload()));
+
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of (await kv.getBlobStream(['video'])).value ?? [])
+    if (chunks.push(chunk) === 1) await cluster.move('files', 'g2');
+  expect(Buffer.concat(chunks).equals(bytes)).toBe(true);
+});
