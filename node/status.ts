@@ -1,7 +1,7 @@
 /** Gathers a node's status from its parts. */
 import type { NodeStatus } from '../api/index.ts';
 import { locationOf } from '../raft/index.ts';
-import { describeMembers, describeMembership } from '../service/index.ts';
+import { compareGroups, describeMembers, describeMembership } from '../service/index.ts';
 import type { ContinuousBackup, Groups } from '../service/index.ts';
 import type { DiskUsage } from './disk-usage.ts';
 import type { HealthMonitor } from './health/monitor.ts';
@@ -78,13 +78,11 @@ function describeDirectory({ context }: Groups): Pick<NodeStatus, 'group' | 'dir
     if (isDraining) return 'draining';
     return isJoining || awaitsEnlistment ? 'joining' : 'active';
   };
-  const groups = [own, ...others]
-    .toSorted((a, b) => a.number - b.number)
-    .map((group) => ({
-      name: group.name,
-      state: stateOf(group),
-      clusterId: group.clusterId,
-      nodes: group.members,
-    }));
+  const groups = [own, ...others].toSorted(compareGroups).map((group) => ({
+    name: group.name,
+    state: stateOf(group),
+    clusterId: group.clusterId,
+    nodes: group.members,
+  }));
   return { group: own.name, directory: { version: directory.version, groups } };
 }

@@ -62,7 +62,7 @@ export { guardWatches } from './admin/guarded-watches.ts';
 export type { KeyPrefixes } from './admin/key-prefixes.ts';
 export { ReadReporter, readReportMs } from './usage/read-reporter.ts';
 export type { ClusterCatalog } from './groups/cluster-catalog.ts';
-export { groupDefaults } from './groups/context.ts';
+export { compareGroups, groupDefaults } from './groups/context.ts';
 export type { GroupLimits } from './groups/context.ts';
 export { Groups } from './groups/groups.ts';
 export { isRequestCode } from './groups/links.ts';

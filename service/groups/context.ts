@@ -96,10 +96,10 @@ export class GroupContext {
     return this.deps.joins !== undefined && this.directory.identity === undefined;
   }
 
-  /** Those that are not removed, by number. */
+  /** Those that are not removed, in the order of `compareGroups`. */
   get groups(): readonly wire.Group[] {
     const listed = [...this.directory.groups.values()].filter(({ isRemoved }) => !isRemoved);
-    return listed.length === 0 ? [this.own] : listed.toSorted((a, b) => a.number - b.number);
+    return listed.length === 0 ? [this.own] : listed.toSorted(compareGroups);
   }
 
   /** This group as it is now, which the directory may not know yet. */
@@ -219,4 +219,12 @@ export function isInRegion(group: Pick<wire.Group, 'members'>, region: string): 
 export function ignoreUnlessDamage(error: unknown): undefined {
   if (error instanceof CorruptionError && !isUnderRepair(error)) throw error;
   return ignoreFailure(error);
+}
+
+/** The first group, then by name, with g2 before g10. Numbers follow the order in which groups happened to join. */
+export function compareGroups(a: wire.Group, b: wire.Group): number {
+  return (
+    Math.sign(a.number) - Math.sign(b.number) ||
+    a.name.localeCompare(b.name, 'en', { numeric: true })
+  );
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { compareGroups } from '../../../service/groups/context.ts';
 import { chooseGroup, planMove } from '../../../service/groups/plan.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 
@@ -98,4 +99,15 @@ test('under a steady load the moves stop near the mean, even without the time th
     const loads = surveyOf(groups, databases).groups.map(({ report }) => report.writesPerSecond);
     expect((Math.max(...loads) * loads.length) / loads.reduce((a, b) => a + b)).toBeLessThan(1.3);
   }
+});
+
+test('groups are listed by name after the first, in whatever order they joined', () => {
+  const groups = ['g1', 'g10', 'g3', 'eu', 'g2'].map((name, number) => ({ name, number }));
+  expect(groups.toSorted(compareGroups).map(({ name }) => name)).toEqual([
+    'g1',
+    'eu',
+    'g2',
+    'g3',
+    'g10',
+  ]);
 });
