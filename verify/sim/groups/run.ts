@@ -140,6 +140,8 @@ export class GroupRun {
       Promise.all(this.#tenants.map(async (tenant) => await tenant.audit())),
     );
     for (const host of cluster.working) {
+      // A request that a fault has delayed may have begun another move, whose source keeps its copy for a while.
+      await this.#until(() => this.#findUnsettled());
       const ownsAny = this.#ledger.models.some(
         ({ number }) => this.#ledger.ownerOf(number) === cluster.groupOf(host),
       );

@@ -62,3 +62,8 @@ test.each([
   });
   expect(finding).toBeUndefined();
 });
+
+test('seed 895: a delayed request moves a database during the final checks', async () => {
+  const { finding } = await simulate({ seed: 895, seconds: 15, faults: noChoice, groups: true });
+  expect(finding).toBeUndefined();
+});
