@@ -1,14 +1,14 @@
 /** The commands on three real groups of one node, in this process. Each test continues from the one before. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SystemClock } from '../../../base/system.ts';
-import { ClusterClient } from '../../../client/core/index.ts';
-import { formatAddress } from '../../../cmd/input/address.ts';
-import { runProgram } from '../../../cmd/program.ts';
-import type { Diagnosis } from '../../../tools/doctor/index.ts';
-import { waitFor } from '../../support/cluster/cluster-process.ts';
-import { FakeIo } from '../fake-io.ts';
-import { SingleNode } from '../single-node.ts';
+import { SystemClock } from '../../base/system.ts';
+import { ClusterClient } from '../../client/core/index.ts';
+import { formatAddress } from '../../cmd/input/address.ts';
+import { runProgram } from '../../cmd/program.ts';
+import type { Diagnosis } from '../../tools/doctor/index.ts';
+import { waitFor } from '../support/cluster/cluster-process.ts';
+import { FakeIo } from '../cmd/fake-io.ts';
+import { SingleNode } from '../cmd/single-node.ts';
 
 let g1: SingleNode, g2: SingleNode, g3: SingleNode;
 let adminToken = '';
