@@ -165,9 +165,10 @@ test('sim and chaos run from the package', { timeout: 300_000 }, async () => {
     '--base-port',
     String(await freeBasePort()),
   ];
-  await run(project, ...npx, 'chaos', ...chaos).catch((error: unknown) =>
-    expect(error).toMatchObject({ code: 10 }),
-  );
+  // Exit code 10 means that a check failed, and the record says which.
+  await run(project, ...npx, 'chaos', ...chaos).catch((error: unknown) => {
+    if ((error as { code?: number }).code !== 10) throw error;
+  });
   expectCorrectRun(join(project, 'chaos'));
   expect(readdirSync(join(project, 'chaos'))).toContain('report.html');
 });
