@@ -29,6 +29,9 @@ export class LoadReporter {
       .map(({ database }) => database)
       .filter((each) => directory.serves(each));
     this.#sample(served);
+    const unmeasured = served.filter((each) => deps.usage.usageOf(each).size === undefined);
+    // The balancer waits for these. `refresh` never rejects.
+    void deps.usage.refresh(unmeasured, 0);
     const loads = served.map((database) => ({
       database,
       writesPerSecond: Math.round(this.#samples.get(database)?.perSecond ?? 0),
@@ -48,6 +51,7 @@ export class LoadReporter {
       version: directory.version,
       writesPerSecond: total('writesPerSecond'),
       bytes: total('bytes'),
+      lacksSizes: unmeasured.length > 0,
       diskBytes: totalBytes,
       diskFreeBytes: freeBytes,
       isDiskTight: isTight,

@@ -95,6 +95,9 @@ function findRequired(survey: Survey, isOn: boolean): PlannedMove | undefined {
 function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): PlannedMove | undefined {
   const measure = reason === 'writes' ? 'writesPerSecond' : 'bytes';
   const groups = survey.groups.filter((group) => isActive(group) && group.report !== undefined);
+  // A group that has just taken a database would look as empty as before, and get the next one too.
+  if (reason === 'size' && groups.some(({ report }) => report?.lacksSizes === true))
+    return undefined;
   const limitOf = (of: Measure): number =>
     Math.max(floors[of], (excess * totalOf(groups, of)) / groups.length);
   const [limit, writesMax] = [limitOf(measure), limitOf('writesPerSecond')];

@@ -111,3 +111,9 @@ test('groups are listed by name after the first, in whatever order they joined',
     'g10',
   ]);
 });
+
+test('no database moves for size while a group has not measured all of its own', () => {
+  const databases = [{ bytes: gib }, { bytes: gib }];
+  expect(planMove(surveyOf([{}, {}], databases), true)).toMatchObject({ reason: 'size' });
+  expect(planMove(surveyOf([{}, { lacksSizes: true }], databases), true)).toBeUndefined();
+});
