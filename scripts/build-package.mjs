@@ -67,11 +67,11 @@ const manifest = {
   type: 'module',
   types,
   exports: { types, default: './index.js' },
-  files: ['index.js', 'types'],
+  files: ['index.js', 'index.js.map', 'types'],
 };
 write('web/package.json', JSON.stringify(manifest, undefined, 2));
 
-const shipped = withImports(entries);
+const shipped = withImports(entries).add('web/index.js.map');
 
 // One list for each folder, because npm matches every file against every line above it.
 const outside = [...shipped].filter((path) => !folders.some((name) => path.startsWith(`${name}/`)));

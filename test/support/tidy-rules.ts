@@ -203,7 +203,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   examples: [],
   'examples/client': ['kvorum'],
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
-  scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'oxc-parser', 'protobufjs', 'terser'],
+  scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'protobufjs'],
   test: [
     'vitest',
     'hono',

@@ -91,6 +91,7 @@ test('the package has the command only as a bundle, and no types of the server',
     'tools/console/public/index.html',
     'tools/launcher/routes-preload.js',
     'verify/chaos/cluster/harness.js',
+    'web/index.js.map',
   ];
   expect(needed.filter((path) => !files.includes(path))).toEqual([]);
   const unbundled = /^(?:cmd\/(?:main|serve)|verify\/sim|tools\/console\/server|scripts|test)\b/;

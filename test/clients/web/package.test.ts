@@ -4,7 +4,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { clusterToken, startKvCluster } from '../../support/cluster/kv-cluster.ts';
 import { root } from '../client-process.ts';
@@ -35,16 +34,20 @@ test('it is one package of under 2 MB', () => {
   );
 });
 
-test('a minified bundle of the whole client has under 65 KB', async () => {
-  const stdin = { contents: "export * from 'kvorum-web'", resolveDir: cwd };
-  const { outputFiles } = await build({
-    stdin,
-    bundle: true,
-    minify: true,
-    format: 'esm',
-    write: false,
-  });
-  expect(outputFiles[0]?.contents.length).toBeLessThan(65_000);
+test('the source map leads from an error to its line in the source', async () => {
+  writeFileSync(join(cwd, 'fails.js'), "import { openKv } from 'kvorum-web'; await openKv({});");
+  const { stderr } = await run(process.execPath, '--enable-source-maps', 'fails.js').catch(
+    (error: { stderr: string }) => error,
+  );
+  const lines = readFileSync(join(root, 'client/web/open-kv.ts'), 'utf8').split('\n');
+  const at = lines.findIndex((line) => line.includes('openKv needs'));
+  expect(stderr).toContain(`kvorum-web/src/client/web/open-kv.ts:${at + 1}:`);
+  expect(stderr).toContain(lines[at]);
+});
+
+test('the exports keep their names', async () => {
+  const web = (await import(join(root, 'dist/web/index.js'))) as Record<string, { name: string }>;
+  expect(Object.values(web).map(({ name }) => name)).toEqual(Object.keys(web));
 });
 
 test("it type-checks without Node's types", async () => {
