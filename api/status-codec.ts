@@ -303,7 +303,8 @@ function decodeIndex(index: number): LogIndex {
 /** Throws if decoding may have rounded a number anywhere in `value`. */
 function requireExact(value: unknown): void {
   if (typeof value === 'number') requireCount(Math.abs(value));
-  else if (value instanceof Object) for (const part of Object.values(value)) requireExact(part);
+  else if (typeof value === 'object' && value !== null)
+    for (const part of Object.values(value)) requireExact(part);
 }
 
 export function decodeNodeId(id: string): NodeId {

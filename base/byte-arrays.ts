@@ -13,7 +13,8 @@ type Encoding = 'hex' | 'base64' | 'utf8';
 type Printable = { toString(encoding: Encoding): string; toJSON(): unknown };
 
 const runtime: { Buffer?: Pooled; Object: unknown } = globalThis;
-const pooled = runtime.Buffer;
+/** A web page may have an old polyfill, which refuses plain byte arrays. */
+const pooled = runtime.Buffer && 'copyBytesFrom' in runtime.Buffer ? runtime.Buffer : undefined;
 
 /** The caller must overwrite every byte. */
 export function allocate(length: number): Uint8Array {

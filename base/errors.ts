@@ -2,6 +2,7 @@
  * The base class of operational errors; each layer has its subclasses in its `errors.ts`. Bugs throw `InvariantError`,
  * and expected outcomes are return values.
  */
+import { isError } from './realms.ts';
 import { errorCodes } from './error-codes.ts';
 import type { ErrorCode } from './error-codes.ts';
 
@@ -36,7 +37,7 @@ export function defineError<Code extends ErrorCode>(name: string, code: Code): E
 
 /** The message of anything thrown. */
 export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }
 
 /** Like `reasonOf`, without a system error's code, call and path: `no such file or directory`. */
@@ -46,7 +47,7 @@ export function briefReasonOf(error: unknown): string {
 
 /** The `code` of anything thrown, such as `ENOENT`. */
 export function codeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : undefined;
+  return isError(error) && 'code' in error ? error.code : undefined;
 }
 
 /** For `catch`: ignores an operational failure, and rethrows a bug. */

@@ -8,6 +8,7 @@
  * One commit fits 11 chunks with the longest keys. Every write sets or deletes all 11, so no chunk of an earlier,
  * longer blob remains.
  */
+import { isBytes } from '../base/realms.ts';
 import { inlineBlob, uploadedBlob } from '../api/model/index.ts';
 import { planSet } from './atomic-operation.ts';
 import type { PlannedMutation } from './internal/commit.ts';
@@ -29,7 +30,7 @@ export function blobKeys(key: KvKey): readonly KvKey[] {
 }
 
 export function fitsEntries(source: unknown): source is Uint8Array {
-  return source instanceof Uint8Array && source.length <= bytesMax;
+  return isBytes(source) && source.length <= bytesMax;
 }
 
 /** Returns true for the value of a key whose blob was uploaded instead. */
@@ -75,7 +76,7 @@ export function joinBlob(
     const start = number * chunkBytes;
     const bytes = chunk.versionstamp === head.versionstamp ? chunk.value : undefined;
     const expected = Math.min(chunkBytes, length - start);
-    if (!(bytes instanceof Uint8Array) || bytes.length !== expected) {
+    if (!isBytes(bytes) || bytes.length !== expected) {
       throw new TypeError(`the blob is damaged: chunk ${number} was changed outside of setBlob`);
     }
     value.set(bytes, start);

@@ -1,4 +1,5 @@
 /** Blobs of any size: uploaded in chunks that lie outside the user's keys, then committed in one mutation. */
+import { isBlob, isBytes } from '../base/realms.ts';
 import { blobBytesMax } from '../api/limits.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
 import { BadResource } from './errors.ts';
@@ -108,11 +109,11 @@ function openSource(source: KvBlobSource): {
   readonly pieces: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   readonly cancel?: (reason: unknown) => void;
 } {
-  if (source instanceof Uint8Array) {
+  if (isBytes(source)) {
     checkSize(source.length);
     return { pieces: [source] };
   }
-  if (source instanceof Blob) {
+  if (isBlob(source)) {
     checkSize(source.size);
     return openSource(source.stream());
   }
@@ -131,7 +132,7 @@ function openSource(source: KvBlobSource): {
 async function* checkPieces(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
   let size = 0;
   for await (const piece of pieces) {
-    if (!(piece instanceof Uint8Array)) {
+    if (!isBytes(piece)) {
       const received = typeof piece === 'string' ? 'a string' : piece;
       throw badArgument('the source of a blob must yield Uint8Arrays', received);
     }

@@ -1,4 +1,5 @@
 import type { Timer } from '../base/clock.ts';
+import { isError } from '../base/realms.ts';
 import type { Calls } from './internal/calls.ts';
 import { BadResource } from './errors.ts';
 import { concurrencyOf, leaseOf } from './queue-listener.ts';
@@ -127,7 +128,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
         },
         fail: (error) => {
           release();
-          reject(error instanceof Error ? error : new Error('aborted', { cause: error }));
+          reject(isError(error) ? error : new Error('aborted', { cause: error }));
         },
       };
       const cancel = (error: unknown): void => {

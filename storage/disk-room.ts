@@ -6,6 +6,7 @@
  * start, may take it from the ballast. A start never waits: without ballast it fails.
  */
 import type { Clock } from '../base/clock.ts';
+import { isError } from '../base/realms.ts';
 import { Ballast, ballastFileBytes } from './disk-ballast.ts';
 import type { DiskBudget } from './disk-budget.ts';
 import { diskBudget } from './disk-budget.ts';
@@ -176,5 +177,5 @@ export class DiskRoom {
 }
 
 function isFailedSync(error: unknown): boolean {
-  return error instanceof Error && error.message.startsWith('cannot sync ');
+  return isError(error) && error.message.startsWith('cannot sync ');
 }

@@ -68,6 +68,18 @@ const table: readonly {
     reason: 'a global of Node.js',
   },
   {
+    name: 'no value is boxed with new',
+    rule: rules.realmBoundCode,
+    bad: sample({ 'api/a.ts': 'new Object(value);' }),
+    reason: 'use base/realms.ts',
+  },
+  {
+    name: 'built-in objects are recognized in any realm',
+    rule: rules.realmBoundCode,
+    bad: sample({ 'rpc/a.ts': 'response instanceof Promise;' }),
+    reason: 'use base/realms.ts',
+  },
+  {
     name: 'imported files exist',
     rule: rules.forbiddenImports,
     bad: sample({ 'raft/node.ts': importing('./nothing.ts') }),

@@ -2,7 +2,7 @@
  * Bounds the time that one value may take on a server. Strings, numbers, dates, arrays and plain objects are free,
  * because their size bounds their cost. A unit is about 5 µs at worst.
  */
-import { isA } from './built-ins.ts';
+import { isA } from '../../base/realms.ts';
 import { regExpCost } from './format.ts';
 import { check } from './unreadable.ts';
 
@@ -28,7 +28,7 @@ export class Budget {
       return;
     if (Object.getPrototypeOf(part) === Object.prototype) return;
     this.spend(part instanceof Error ? 4 : 1);
-    if (isA(part, BigInt)) this.onPart(part.valueOf());
+    if (isA(part, 'BigInt')) this.onPart(part.valueOf());
   }
 
   /** Called for a member of a set or a key of a map. V8 hashes numbers without a seed, so they can all collide. */

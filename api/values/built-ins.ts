@@ -1,29 +1,12 @@
 /** Finds out from outside what V8 knows from an object's internal slots, for objects of other realms too. */
+import { classOf, isGlobalInstance } from '../../base/realms.ts';
 import { isResizable, viewFlags } from './format.ts';
 
 /** A program can assign anything to these fields. */
 export type AnyError = Readonly<Record<keyof Error, unknown>>;
 
-export function classOf(value: object): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1);
-}
-
-/** `member` is a getter or method that throws for an object that only imitates the type. */
-export function isA<T extends object>(
-  value: object,
-  { name, prototype }: { readonly name: string; readonly prototype: T },
-  member: string = 'valueOf',
-): value is T {
-  if (!Object.prototype.isPrototypeOf.call(prototype, value) && classOf(value) !== name)
-    return false;
-  return succeeds(() => {
-    const method: unknown = Reflect.get(prototype, member, value);
-    if (typeof method === 'function') Reflect.apply(method, value, []);
-  });
-}
-
 /** An object that only inherits from `Error` is plain, as in V8, unless it has a cause: the client stores that as an error. */
-export function isError(value: object): value is AnyError {
+export function isStoredAsError(value: object): value is AnyError {
   if (Symbol.toStringTag in value) return value instanceof Error;
   return classOf(value) === 'Error' || (value instanceof Error && Object.hasOwn(value, 'cause'));
 }
@@ -32,8 +15,7 @@ export function isError(value: object): value is AnyError {
 export function hidesContents(value: object): boolean {
   if (!(Symbol.toStringTag in value) || Object.keys(value).length > 0) return false;
   const name = classOf(value);
-  const Type: unknown = Reflect.get(globalThis, name);
-  if (typeof Type === 'function') return value instanceof Type;
+  if (isGlobalInstance(value, name)) return true;
   return /^(?:Intl|Temporal|WebAssembly)\.|^(?:Async)?Generator$|\bIterator\b/.test(name);
 }
 

@@ -2,6 +2,7 @@
  * Deserializes what any client wrote. The bytes are untrusted: memory is proportional to their length, which the caller
  * bounds, and what costs more than its bytes has a limit here.
  */
+import { toObject } from '../../base/realms.ts';
 import type { Budget } from './budget.ts';
 import {
   indexGapMax,
@@ -144,13 +145,13 @@ class Deserializer extends ScalarReader {
         return this.#add(this.#regExp());
       case tags.boxedTrue:
       case tags.boxedFalse:
-        return this.#add(new Object(tag === tags.boxedTrue));
+        return this.#add(toObject(tag === tags.boxedTrue));
       case tags.boxedNumber:
-        return this.#add(new Object(this.readDouble()));
+        return this.#add(toObject(this.readDouble()));
       case tags.boxedBigint:
-        return this.#add(new Object(this.readBigint()));
+        return this.#add(toObject(this.readBigint()));
       case tags.boxedString:
-        return this.#add(new Object(this.readString()));
+        return this.#add(toObject(this.readString()));
       case tags.buffer:
         return this.#add(this.readRawBytes(this.readUint32()).slice().buffer);
       case tags.resizableBuffer:

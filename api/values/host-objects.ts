@@ -2,6 +2,7 @@
  * V8 leaves the form of a host object to the runtime, and there are two: Node's `v8.serialize`, which `@deno/kv` uses,
  * writes every typed array as one, and Deno writes a record with a `type`.
  */
+import { toObject } from '../../base/realms.ts';
 import { viewsByTag } from './format.ts';
 import { check } from './unreadable.ts';
 
@@ -38,7 +39,7 @@ export function readHostObject(source: Source, toBuffer: ToBuffer): object {
 
 function fromRecord(record: unknown): object {
   const text = (name: string): string => {
-    const field: unknown = Reflect.get(new Object(record), name);
+    const field: unknown = Reflect.get(toObject(record), name);
     // Converting a sparse array to text would take unbounded time.
     check(typeof field === 'string' || field === undefined || field === null);
     return String(field);

@@ -1,5 +1,6 @@
 /** Serializes a value in a form that both Node.js and Deno read. */
-import { classOf, flagsOf, hidesContents, isA, isError, isInBounds } from './built-ins.ts';
+import { classOf, isA } from '../../base/realms.ts';
+import { flagsOf, hidesContents, isInBounds, isStoredAsError } from './built-ins.ts';
 import type { AnyError } from './built-ins.ts';
 import {
   arrayIndexMax,
@@ -59,20 +60,21 @@ class Serializer extends ScalarWriter {
   }
 
   #instance(value: object): void {
-    if (isA(value, Date, 'getTime')) this.writeTag(tags.date).writeDouble(value.getTime());
-    else if (isA(value, Map, 'size')) {
+    if (isA(value, 'Date')) this.writeTag(tags.date).writeDouble(value.getTime());
+    else if (isA(value, 'Map')) {
       this.#items(tags.map, [...Map.prototype.entries.call(value)].flat(), tags.mapEnd);
-    } else if (isA(value, Set, 'size')) {
+    } else if (isA(value, 'Set')) {
       this.#items(tags.set, [...Set.prototype.values.call(value)], tags.setEnd);
-    } else if (isA(value, ArrayBuffer, 'byteLength')) this.#buffer(value);
-    else if (isA(value, RegExp, 'source')) this.#regExp(value);
-    else if (isA(value, Boolean)) this.writeTag(value.valueOf() ? tags.boxedTrue : tags.boxedFalse);
-    else if (isA(value, Number)) this.writeTag(tags.boxedNumber).writeDouble(value.valueOf());
-    else if (isA(value, BigInt)) this.writeTag(tags.boxedBigint).writeBigint(value.valueOf());
-    else if (isA(value, String)) this.writeTag(tags.boxedString).writeString(value.valueOf());
+    } else if (isA(value, 'ArrayBuffer')) this.#buffer(value);
+    else if (isA(value, 'RegExp')) this.#regExp(value);
+    else if (isA(value, 'Boolean'))
+      this.writeTag(value.valueOf() ? tags.boxedTrue : tags.boxedFalse);
+    else if (isA(value, 'Number')) this.writeTag(tags.boxedNumber).writeDouble(value.valueOf());
+    else if (isA(value, 'BigInt')) this.writeTag(tags.boxedBigint).writeBigint(value.valueOf());
+    else if (isA(value, 'String')) this.writeTag(tags.boxedString).writeString(value.valueOf());
     else if (hidesContents(value)) {
       throw new TypeError(`#<${classOf(value)}> could not be cloned: convert it to plain data`);
-    } else if (isError(value)) this.#error(value);
+    } else if (isStoredAsError(value)) this.#error(value);
     else this.#plain(value);
   }
 

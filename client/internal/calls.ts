@@ -1,6 +1,7 @@
 /** Runs the reads and commits of a `Kv`: applies timeouts and signals, and maps failures to Deno KV's errors. */
 import type { Clock } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
+import { isError } from '../../base/realms.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import type { Sender } from './sender.ts';
 import { badArgument, wrongType, versionstampOf } from './keys.ts';
@@ -317,7 +318,7 @@ function explainCommitFailure(error: unknown, isSent: boolean): unknown {
 /** Wraps an abort reason that is not an `Error`. */
 function reasonOf(signal: AbortSignal | undefined): Error {
   const reason: unknown = signal?.reason;
-  return reason instanceof Error ? reason : new Error('aborted', { cause: reason });
+  return isError(reason) ? reason : new Error('aborted', { cause: reason });
 }
 
 export function stampBytes(text: string): Uint8Array {

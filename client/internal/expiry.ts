@@ -1,4 +1,5 @@
 /** Validates the expiry given to `setExpiry`. */
+import { isA } from '../../base/realms.ts';
 import type { Expiry } from '../../api/model/index.ts';
 import { badArgument } from './keys.ts';
 
@@ -17,7 +18,7 @@ export function planExpiry(
     throw new TypeError('an expiry must be { expireIn }, { expireAt }, or null for never');
   }
   if (expireIn !== undefined) return { kind: 'in', ms: checkMs('expireIn', expireIn) };
-  if (expireAt instanceof Date) {
+  if (isA(expireAt, 'Date')) {
     // On the wire, 0 means never.
     return { kind: 'at', ms: checkMs('expireAt', Math.max(1, expireAt.getTime())) };
   }

@@ -1,5 +1,6 @@
 /** Validates, encodes and decodes keys, with the errors of Deno's runtime. */
 import { bytesOfHex } from '../../base/byte-arrays.ts';
+import { classOf, isBytes } from '../../base/realms.ts';
 import { decodeKey, encodeKey, type KeyPart } from '../../api/model/index.ts';
 import type { KvKey } from '../types.ts';
 
@@ -27,7 +28,7 @@ function areParts(parts: readonly unknown[]): parts is readonly KeyPart[] {
 
 function isPart(part: unknown): part is KeyPart {
   if (typeof part === 'object') {
-    return part instanceof Uint8Array && !isShared(part);
+    return isBytes(part) && !isShared(part);
   }
   return (
     typeof part === 'string' ||
@@ -70,9 +71,8 @@ function toPart(part: unknown): KeyPart {
   return new Uint8Array(part.buffer, part.byteOffset, part.byteLength);
 }
 
-/** Most web pages have no `SharedArrayBuffer`. */
 export function isShared({ buffer }: ArrayBufferView): boolean {
-  return typeof SharedArrayBuffer === 'function' && buffer instanceof SharedArrayBuffer;
+  return classOf(buffer) === 'SharedArrayBuffer';
 }
 
 /** Returns the error for shared memory, which could change while it is read. */
@@ -86,7 +86,7 @@ function kindOf(value: unknown): string {
   if (typeof value === 'number') return 'Number';
   if (typeof value === 'boolean') return 'Boolean';
   if (typeof value !== 'object') return typeof value;
-  const name = describe(value).slice('[object '.length, -1);
+  const name = classOf(value);
   return ['Object', 'String', 'Number', 'Boolean'].includes(name) ? 'unknown' : name;
 }
 

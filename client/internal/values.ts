@@ -1,4 +1,5 @@
 /** Serializes values in Deno KV's three encodings: a `Uint8Array` as raw bytes, a `KvU64` as 8 bytes, the rest by V8. */
+import { isBytes } from '../../base/realms.ts';
 import { valueBytesMax } from '../../api/limits.ts';
 import type { Value } from '../../api/model/index.ts';
 import { sharedBytes, isShared, tooLarge } from './keys.ts';
@@ -12,7 +13,7 @@ export type ValueCodec = {
 
 /** The result may share bytes with `value`. Throws `TypeError` for an unserializable value, such as a function. */
 export function serializeValue(codec: ValueCodec, value: unknown): Value {
-  if (value instanceof Uint8Array) {
+  if (isBytes(value)) {
     if (isShared(value)) throw sharedBytes();
     return { bytes: value, encoding: 'bytes' };
   }

@@ -4,6 +4,7 @@
  */
 import { compareBytes, fingerprintOf } from '../../base/byte-arrays.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { isError } from '../../base/realms.ts';
 import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts';
 import type { Mutation, Refusal } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
@@ -118,9 +119,7 @@ export class WriteBatcher {
     );
     if (due.length === 0) return results;
     return this.#send(due)
-      .catch((error: unknown) =>
-        due.map(() => (error instanceof Error ? error : new Error(String(error)))),
-      )
+      .catch((error: unknown) => due.map(() => (isError(error) ? error : new Error(String(error)))))
       .then((resent) => {
         for (const [at, mutation] of mutations.entries()) {
           const result = resent[due.indexOf(mutation)];

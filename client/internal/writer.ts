@@ -4,6 +4,7 @@
  */
 import { pause } from '../../base/clock.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { isError } from '../../base/realms.ts';
 import { BadResource } from '../errors.ts';
 import { notApplied, KvorumCallError } from '../core/errors.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
@@ -158,7 +159,7 @@ export class Writer {
         },
         fail: (error) => {
           dequeue();
-          reject(error instanceof Error ? error : new Error('aborted', { cause: error }));
+          reject(isError(error) ? error : new Error('aborted', { cause: error }));
         },
       };
       const wait = (): Timer =>

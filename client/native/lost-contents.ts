@@ -2,6 +2,7 @@
  * Finds the objects that serialize without their contents. V8 writes a `URL`, `Headers` and most other web objects as
  * `{}`. For a `Blob` or `File`, Deno writes a reference into the memory of this process, useless to any other.
  */
+import { isA, isBlob, isError, isGlobalInstance } from '../../base/realms.ts';
 import { denoSerializer } from '../internal/deno-runtime.ts';
 
 /** Marks the objects that Deno's serializer writes in a form of their own. */
@@ -19,7 +20,7 @@ export function checkContents(value: unknown): {
   for (const item of reached) {
     if (typeof item !== 'object' || item === null) continue;
     hasBuffers ||= Buffer.isBuffer(item);
-    hasCauses ||= item instanceof Error && Object.hasOwn(item, 'cause');
+    hasCauses ||= isError(item) && Object.hasOwn(item, 'cause');
     for (const child of childrenOf(item)) if (typeof child === 'object') reached.add(child);
   }
   return { hasBuffers, hasCauses };
@@ -29,12 +30,12 @@ const valuesOf: (object: object) => unknown[] = Object.values;
 
 function childrenOf(object: object): Iterable<unknown> {
   if (!(Symbol.toStringTag in object)) {
-    return object instanceof Error ? [object.cause] : valuesOf(object);
+    return isError(object) ? [object.cause] : valuesOf(object);
   }
-  if (object instanceof Map) return Array.from<unknown>(object);
-  if (object instanceof Set) return object;
+  if (isA(object, 'Map')) return Array.from<unknown>(object);
+  if (isA(object, 'Set')) return object;
   if (ArrayBuffer.isView(object)) return [];
-  if (object instanceof Blob) {
+  if (isBlob(object)) {
     throw new TypeError(
       'A Blob or File cannot be stored: store `await blob.arrayBuffer()` instead',
     );
@@ -42,9 +43,8 @@ function childrenOf(object: object): Iterable<unknown> {
   if (denoSerializer !== undefined && hostObjectBrand in object) return [];
   const name = String(object[Symbol.toStringTag]);
   if (name === 'ArrayBuffer' || name === 'BigInt') return [];
-  const builtIn: unknown = Reflect.get(globalThis, name);
   const children = valuesOf(object);
-  if (children.length === 0 && typeof builtIn === 'function' && object instanceof builtIn) {
+  if (children.length === 0 && isGlobalInstance(object, name)) {
     throw new TypeError(`${name} objects cannot be stored: convert them to plain data`);
   }
   return children;

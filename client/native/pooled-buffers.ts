@@ -3,6 +3,7 @@
  * including unrelated data of the program. So a value that contains Buffers is first copied, with each Buffer as an
  * exact-size `Uint8Array`, which is what deserialization returns anyway.
  */
+import { isA } from '../../base/realms.ts';
 import { hostObjectBrand } from './lost-contents.ts';
 
 type Copies = Map<object, unknown>;
@@ -23,12 +24,12 @@ function copy(value: unknown, copies: Copies): unknown {
     target.length = value.length;
     return copyProperties(value, target, copies);
   }
-  if (value instanceof Map) {
+  if (isA(value, 'Map')) {
     const target = remember(copies, value, new Map<unknown, unknown>());
     for (const [key, item] of value) target.set(copy(key, copies), copy(item, copies));
     return target;
   }
-  if (value instanceof Set) {
+  if (isA(value, 'Set')) {
     const target = remember(copies, value, new Set<unknown>());
     for (const item of value) target.add(copy(item, copies));
     return target;

@@ -3,6 +3,7 @@
  * own V8 comes first, because it is faster than the portable codec and recognizes proxies and host objects.
  */
 import { Serializer } from 'node:v8';
+import { classOf, isBlob } from '../../base/realms.ts';
 import { serialize as serializePortably, toCommonVersion } from '../../api/values/index.ts';
 import { denoSerializer } from '../internal/deno-runtime.ts';
 import { checkContents } from './lost-contents.ts';
@@ -80,10 +81,10 @@ class PlainSerializer extends Serializer {
 
   _writeHostObject(object: object): void {
     if (!ArrayBuffer.isView(object)) {
-      if (object instanceof Blob) checkContents(object);
+      if (isBlob(object)) checkContents(object);
       throw new TypeError('Unsupported object type');
     }
-    if (object.buffer instanceof SharedArrayBuffer) {
+    if (classOf(object.buffer) === 'SharedArrayBuffer') {
       throw new Error('#<SharedArrayBuffer> could not be cloned.');
     }
     this.hasViews = true;

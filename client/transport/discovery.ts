@@ -5,6 +5,7 @@
 import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
 import { isClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { isError, toObject } from '../../base/realms.ts';
 import { ConnectError, HandshakeError, withinMs } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
 import { NotHttp2Error, openSession } from './web-session.ts';
@@ -72,7 +73,7 @@ export async function discover(
   } catch (error) {
     if (!(error instanceof ConnectError)) throw error;
     if (error instanceof NotHttp2Error) return { kind: 'other', reason: error.message };
-    const isDenied = error.cause instanceof Error && error.cause.name === 'NotCapable';
+    const isDenied = isError(error.cause) && error.cause.name === 'NotCapable';
     const isFinal = isDenied || error instanceof HandshakeError;
     return { kind: 'silent', reason: error.message, isFinal };
   } finally {
@@ -145,7 +146,7 @@ function parseJson(text: string): unknown {
 
 function valueAt(json: unknown, ...path: readonly string[]): unknown {
   let value = json;
-  for (const name of path) value = Reflect.get(new Object(value), name);
+  for (const name of path) value = Reflect.get(toObject(value), name);
   return value;
 }
 

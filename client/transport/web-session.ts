@@ -2,6 +2,7 @@
 import { connect as connectHttp2 } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
+import { isError } from '../../base/realms.ts';
 import {
   ConnectError,
   connectTls,
@@ -57,7 +58,7 @@ export async function openSession(
   } catch (error) {
     session.destroy();
     socket.destroy();
-    throw explain(url, error instanceof Error ? error : new Error(String(error)));
+    throw explain(url, isError(error) ? error : new Error(String(error)));
   } finally {
     signal.removeEventListener('abort', abort);
   }

@@ -1,6 +1,7 @@
 /** gRPC-Web calls to one URL, each a single `fetch`. Calls share nothing, so each may belong to another request of a worker. */
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { isError } from '../../base/realms.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
@@ -73,9 +74,7 @@ export function fetchChannel(
     } catch (error) {
       if (error instanceof KvorumCallError) throw error;
       // Node.js says only "fetch failed", and has the reason in the cause.
-      const reason = String(
-        error instanceof Error && error.cause instanceof Error ? error.cause : error,
-      );
+      const reason = String(isError(error) && isError(error.cause) ? error.cause : error);
       // `fetch` does not say whether it sent the request.
       throw end.signal.reason ?? failure(`did not respond: ${reason}`, undefined, error);
     } finally {

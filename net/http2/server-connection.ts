@@ -7,6 +7,7 @@
  */
 import type { Socket } from 'node:net';
 import { InFlight } from '../../base/in-flight.ts';
+import { isBytes } from '../../base/realms.ts';
 import { anonymousBounds, narrowQuota } from '../socket/anonymous-limits.ts';
 import { HeaderBlockReader } from './header-block.ts';
 import { FrameBudget } from './frame-budget.ts';
@@ -478,7 +479,7 @@ export class ServerConnection implements OutputOwner {
         quotaOf: this.#quotaOf,
       },
     );
-    if (stream instanceof Uint8Array) {
+    if (isBytes(stream)) {
       this.#output.refuse(streamId, stream);
       if (!endStream) this.#refuseStream(streamId, errorCode.noError);
       return;

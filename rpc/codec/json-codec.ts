@@ -20,6 +20,7 @@ import {
 import { Budget, deserializeOrThrow, serialize, Unreadable } from '../../api/values/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import { KvorumError, reasonOf } from '../../base/errors.ts';
+import { isError } from '../../base/realms.ts';
 import { requireAtMost } from './enqueue-codec.ts';
 import { requireValueSize } from './mutation-codec.ts';
 
@@ -80,7 +81,7 @@ class PortableBudget extends Budget {
   /** An error that gains a cause between two visits was first visited from within that cause. */
   override onPart(part: unknown): void {
     super.onPart(part);
-    if (!(part instanceof Error)) return;
+    if (!isError(part)) return;
     if (!('cause' in part)) this.#withoutCause.add(part);
     else if (this.#withoutCause.has(part))
       throw new Unreadable('Node.js 20 cannot read an error that is part of its own cause');
@@ -109,7 +110,7 @@ function decoding<T>(what: string, decode: () => T): T {
     return decode();
   } catch (error) {
     if (error instanceof KvorumError) throw error;
-    const cause = error instanceof Error && error.cause instanceof Unreadable ? error.cause : error;
+    const cause = isError(error) && error.cause instanceof Unreadable ? error.cause : error;
     // A reason may quote the input, and gRPC sends it in a header.
     const reason = reasonOf(cause).replace(/^(.{200}).+(.{200})$/su, '$1…$2');
     throw new InvalidRequestError(`Invalid ${what}: ${reason}.`);

@@ -3,6 +3,7 @@ import { InvalidRequestError } from '../../api/index.ts';
 import { decodeKey, encodingOf } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { bytesOfHex, concatBytes, decodeUtf8, encodeUtf8, hexOf } from '../../base/byte-arrays.ts';
+import { isBytes } from '../../base/realms.ts';
 import { noBytes } from '../../protos/codec.ts';
 import { formByField } from '../../protos/gen/json-fields.ts';
 import type { Value } from '../../protos/gen/kv.ts';
@@ -55,7 +56,7 @@ export function* convertFields(message: object, path = ''): Generator<number, vo
 }
 
 function isMessage(content: unknown): content is object {
-  return typeof content === 'object' && content !== null && !(content instanceof Uint8Array);
+  return typeof content === 'object' && content !== null && !isBytes(content);
 }
 
 function convert(form: Form, parent: object, name: string | number, path: string): number {

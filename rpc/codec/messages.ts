@@ -2,6 +2,7 @@
  * Decodes the request of any method, and encodes its response. Each `*-codec.ts` then validates one group of requests.
  * Malformed input is always an error response, never a crash.
  */
+import { isBytes } from '../../base/realms.ts';
 import {
   adminMethods,
   adminRequestBytesMax,
@@ -79,5 +80,5 @@ export function encodeResponse(
   method: { readonly response: { encode(message: object): MessageWriter } },
   response: object,
 ): Uint8Array {
-  return response instanceof Uint8Array ? response : method.response.encode(response).finish();
+  return isBytes(response) ? response : method.response.encode(response).finish();
 }

@@ -2,6 +2,7 @@
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
+import { isPromise } from '../../base/realms.ts';
 import { SharedBarrier, endOfFailure } from '../../service/index.ts';
 import type { CallAccess, CallGuard, RequiredAccess, Gateway, Sink } from '../../service/index.ts';
 import { CallSink } from './call-sink.ts';
@@ -105,7 +106,7 @@ export class CallWrapper {
     if (pending !== undefined) return this.#runAudited(route, caller, timeoutMs, pending);
     const deadline = this.#deadlineOf(timeoutMs);
     const access = this.#admit(route, caller, deadline);
-    return access instanceof Promise
+    return isPromise(access)
       ? access.then((late) => this.#invoke(route, bytes, deadline, late, caller))
       : this.#invoke(route, bytes, deadline, access, caller);
   }
@@ -200,7 +201,7 @@ export class CallWrapper {
       );
     }
     const response = invoke(route, bytes, deadline, access, caller);
-    if (!(response instanceof Promise) || !route.isRechecked) return response;
+    if (!isPromise(response) || !route.isRechecked) return response;
     return response.then((late: object) => {
       this.#requireSame(caller, access);
       return late;
@@ -292,7 +293,7 @@ export class CallWrapper {
         const startedAt = meter.begin();
         try {
           const response = this.run(route, call, call.timeoutMs, request);
-          if (!(response instanceof Promise)) succeed(call, startedAt, response);
+          if (!isPromise(response)) succeed(call, startedAt, response);
           else {
             response.then(
               (message: object) => succeed(call, startedAt, message),
@@ -320,7 +321,7 @@ export class CallWrapper {
     try {
       const deadline = this.#deadlineOf(call.timeoutMs);
       const admitted = this.#admit(route, call, deadline);
-      const access = admitted instanceof Promise ? await admitted : admitted;
+      const access = isPromise(admitted) ? await admitted : admitted;
       const messages =
         pending?.run(deadline, access) ?? invoke(route, bytes, deadline, access, call);
       await writeStream(call, messages, {

@@ -3,6 +3,7 @@ import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { InvariantError } from '../../base/invariant.ts';
+import { isPromise } from '../../base/realms.ts';
 import type {
   ClientCommand,
   CommandResult,
@@ -101,7 +102,7 @@ export class KvService {
       database,
       count: keys.length,
     });
-    return dated instanceof Promise ? dated.then(encode) : encode(dated);
+    return isPromise(dated) ? dated.then(encode) : encode(dated);
   }
 
   /** Throws, or rejects with, a `KvorumError` whose outcome is "unknown" if the write may have been applied. */

@@ -7,6 +7,7 @@
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { FairShare } from '../../base/fair-share.ts';
+import { isPromise } from '../../base/realms.ts';
 import {
   InvalidRequestError,
   OverloadedError,
@@ -227,7 +228,7 @@ export class PipelineStream implements RequestSink {
       this.#fail(id, error);
       return;
     }
-    if (!(response instanceof Promise)) {
+    if (!isPromise(response)) {
       meter?.end(startedAt, head);
       this.#queueResponse(responseOf(id, method, response));
       return;

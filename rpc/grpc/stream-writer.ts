@@ -3,6 +3,7 @@
  * client holds one message, and a stalled one fails after `listStallMs`.
  */
 import type { Clock } from '../../base/clock.ts';
+import { isBytes } from '../../base/realms.ts';
 import {
   OverloadedError,
   SlowReaderError,
@@ -16,11 +17,11 @@ import { encodeResponse } from '../codec/messages.ts';
 export type StreamedMessage = Uint8Array | { readonly last: Uint8Array };
 
 export function isLast(message: object): message is { readonly last: Uint8Array } {
-  return 'last' in message && message.last instanceof Uint8Array;
+  return 'last' in message && isBytes(message.last);
 }
 
 export function bytesOfMessage(message: StreamedMessage): Uint8Array {
-  return message instanceof Uint8Array ? message : message.last;
+  return isBytes(message) ? message : message.last;
 }
 
 export type StreamWriterDeps = {

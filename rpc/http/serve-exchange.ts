@@ -1,6 +1,7 @@
 /** Runs the handler for one exchange and sends its response, with backpressure if it is streamed. */
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
+import { isBytes, isPromise } from '../../base/realms.ts';
 import type { ResponseHead, Exchange, ExchangeHead } from '../../net/index.ts';
 import { isReportable } from '../../api/wire/index.ts';
 import { textResponse } from './http-port.ts';
@@ -59,7 +60,7 @@ export function serveExchange(exchange: Exchange, deps: ServeDeps): Promise<void
   };
   try {
     const response = deps.handler(served);
-    if (!(response instanceof Promise)) return sendLater(response);
+    if (!isPromise(response)) return sendLater(response);
     return response.then(sendLater, fail);
   } catch (error) {
     fail(error);
@@ -117,7 +118,7 @@ class ServedRequest implements HttpRequest {
   /** For a streamed response, returns a promise for its end. */
   send(response: HttpResponse): Promise<void> | undefined {
     const { body } = response;
-    if (!(body instanceof Uint8Array)) return this.#stream(response, body);
+    if (!isBytes(body)) return this.#stream(response, body);
     if (this.#exchange.tryRespond(response, body)) return undefined;
     const refusal = this.#deps.explain?.(this, unreadResponses, true) ?? unreadResponses;
     this.#exchange.tryRespond(refusal, refusal.body);

@@ -6,6 +6,7 @@ import { limits, OverloadedError, UnauthenticatedError } from '../../api/index.t
 import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
+import { isPromise } from '../../base/realms.ts';
 import type { CallHead } from '../../net/index.ts';
 import type { AccessControl, Gateway } from '../../service/index.ts';
 import type {
@@ -117,7 +118,7 @@ class JsonApi {
       if (token === undefined)
         throw new UnauthenticatedError('Send the header "Authorization: Bearer TOKEN".');
       const opened = this.#tokens.open(token);
-      const own = opened instanceof Promise ? await opened : opened;
+      const own = isPromise(opened) ? await opened : opened;
       if (isBodyDropped)
         throw new OverloadedError('This node had not applied the token yet. Try again.');
       const query = readQuery(route, request, target);

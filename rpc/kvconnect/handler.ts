@@ -9,6 +9,7 @@
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
+import { isPromise } from '../../base/realms.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
 import { DatabaseMovingError, InvalidRequestError, NoLeaderError } from '../../api/index.ts';
 import { toRefusalError } from '../codec/refusals.ts';
@@ -141,7 +142,7 @@ class KvConnect {
     const startedAt = meter.begin();
     try {
       const response = respond(request);
-      if (!(response instanceof Promise)) {
+      if (!isPromise(response)) {
         meter.end(startedAt, request);
         return response;
       }
@@ -233,7 +234,7 @@ class KvConnect {
   ): HandlerResult {
     const token = bearerToken(request);
     const access = this.#tokens.open(token, database);
-    return access instanceof Promise
+    return isPromise(access)
       ? access.then((late) => respond({ token, access: late }))
       : respond({ token, access });
   }

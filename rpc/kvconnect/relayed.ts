@@ -5,6 +5,7 @@
 import { droppedResponseError, kvMethods, OutcomeUnknownError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { codeOf, ignoreFailure } from '../../base/errors.ts';
+import { isBytes } from '../../base/realms.ts';
 import type { ServerCall } from '../../net/index.ts';
 import { writeStream } from '../grpc/stream-writer.ts';
 import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
@@ -59,7 +60,7 @@ export function relayedMethod(
     call.onCancelled = onGone;
     const { body } = await serve(request);
     // Bytes are written as they are, whatever the method.
-    if (!(body instanceof Uint8Array))
+    if (!isBytes(body))
       await writeStream(call, generatorOf(body), { clock, onGone, method: kvMethods.Watch });
     else if (!call.tryRespond(body)) throw droppedResponseError(isWrite(path));
   };

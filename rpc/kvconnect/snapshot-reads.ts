@@ -11,6 +11,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
+import { isPromise } from '../../base/realms.ts';
 import type {
   EncodedList,
   ListedEntry,
@@ -126,7 +127,7 @@ export class SnapshotReads {
         if (found.kind === 'view') this.#close(call, found.view);
       },
     });
-    return dated instanceof Promise
+    return isPromise(dated)
       ? dated.then(({ result }) => this.#finishLate(call, result))
       : this.#finish(call, dated.result);
   }

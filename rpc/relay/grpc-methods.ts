@@ -10,6 +10,7 @@ import type { PipelinedRequest } from '../codec/pipeline-codec.ts';
 import type { CallWrapper } from '../grpc/call-wrapper.ts';
 import type { Caller, Route, RouteOf, Unary } from '../grpc/routes.ts';
 import type { Clock } from '../../base/clock.ts';
+import { isPromise } from '../../base/realms.ts';
 import { PulledCall } from './pulled-call.ts';
 import type { Relay } from './relay.ts';
 
@@ -61,7 +62,7 @@ export function runOrRelay(
   };
   try {
     const response = deps.calls.run(route, caller, timeoutMs, bytes);
-    return response instanceof Promise ? response.catch(follow) : response;
+    return isPromise(response) ? response.catch(follow) : response;
   } catch (error) {
     return follow(error);
   }

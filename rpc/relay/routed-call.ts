@@ -14,6 +14,7 @@ import {
 import type { Timer } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { FairShare } from '../../base/fair-share.ts';
+import { isPromise } from '../../base/realms.ts';
 import type { CallFailure, RequestSink, ServerCall } from '../../net/index.ts';
 import type { Group } from '../../protos/gen/groups.ts';
 import { LocalAttempt, RemoteAttempt, type Outcomes } from './attempts.ts';
@@ -85,7 +86,7 @@ export class RoutedCall implements Outcomes, RequestSink {
     this.#timer?.cancel();
     this.#deps.paused.delete(this);
     const database = this.#find();
-    if (database instanceof Promise) {
+    if (isPromise(database)) {
       database.then(
         (late) => this.#route(late),
         (error: KvorumError) => this.#refuse(error),

@@ -1,4 +1,5 @@
 /** A node that starts with `--join` changes the membership through the peer port. */
+import { isError } from '../../base/realms.ts';
 import { PeerUnreachableError } from '../../api/index.ts';
 import type { JoinRequest, JoinResult } from '../ports/peer.ts';
 import { endOfError } from './audit-log.ts';
@@ -29,7 +30,7 @@ export async function auditJoin(
     return result;
   } catch (error) {
     // Only the failure of a proposed change has a cause, which knows the outcome.
-    const cause = error instanceof Error ? error.cause : undefined;
+    const cause = isError(error) ? error.cause : undefined;
     if (cause !== undefined || !(error instanceof PeerUnreachableError))
       audit.record(action, endOfError(cause ?? error));
     throw error;

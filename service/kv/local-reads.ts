@@ -12,6 +12,7 @@
  */
 import { asLogIndex, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { isPromise } from '../../base/realms.ts';
 import { DivergedError, NoLeaderError, TooStaleError } from '../../api/index.ts';
 import type {
   Gateway,
@@ -133,7 +134,7 @@ export class LocalReads {
     }
     reading.discard?.(result);
     const strong = this.#strong(deadline, reading);
-    if (!(strong instanceof Promise)) return strong;
+    if (!isPromise(strong)) return strong;
     return strong.catch((error: unknown) => {
       if (!(error instanceof NoLeaderError)) throw error;
       throw TooStaleError.tooOld(this.#gateway.ageMs(), maxStalenessMs);
@@ -180,7 +181,7 @@ export class LocalReads {
       return this.#confirmed(deadline, reading);
     };
     const attempt = attemptHolderRead(holder, this.#stateFor(reading), reading);
-    return attempt instanceof Promise ? attempt.then(finish) : finish(attempt);
+    return isPromise(attempt) ? attempt.then(finish) : finish(attempt);
   }
 
   async #confirmed<T>(deadline: MonotonicMs, reading: Reading<T>): Promise<WithStaleness<T>> {

@@ -1,5 +1,6 @@
 /** Maps the errors of classic-level to those of the storage layer. */
 import { codeOf } from '../../base/errors.ts';
+import { isError } from '../../base/realms.ts';
 import { CorruptionError, IoError, LockedError } from '../errors.ts';
 
 export function readFailure(error: unknown, path: string): Error {
@@ -11,7 +12,7 @@ export function readFailure(error: unknown, path: string): Error {
 
 export function openFailure(error: unknown, path: string): Error {
   // `open` wraps LevelDB's own error.
-  const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
+  const cause = isError(error) && error.cause !== undefined ? error.cause : error;
   if (codeOf(cause) === 'LEVEL_LOCKED') {
     return new LockedError(`the state in ${path} is open in another process`, { cause });
   }

@@ -5,6 +5,7 @@
  */
 import { ClassicLevel } from 'classic-level';
 import { codeOf } from '../../base/errors.ts';
+import { isError } from '../../base/realms.ts';
 import type { Disk } from '../disk/disk.ts';
 import { IoError, LockedError } from '../errors.ts';
 
@@ -41,8 +42,8 @@ async function tryOpen(level: ClassicLevel): Promise<Error | undefined> {
     await level.open();
     return undefined;
   } catch (error) {
-    if (!(error instanceof Error)) throw error;
-    return error.cause instanceof Error ? error.cause : error;
+    if (!isError(error)) throw error;
+    return isError(error.cause) ? error.cause : error;
   }
 }
 

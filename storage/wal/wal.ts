@@ -15,6 +15,7 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Histogram } from '../../base/metrics.ts';
+import { isError } from '../../base/realms.ts';
 import type {
   Entry,
   EntryId,
@@ -482,7 +483,7 @@ export class Wal implements LogStore {
 
   /** Records the first failure, with which all queued and later calls reject. */
   #poison(error: unknown): void {
-    this.#failure ??= error instanceof Error ? error : new Error(String(error));
+    this.#failure ??= isError(error) ? error : new Error(String(error));
     for (const call of this.#queue.splice(0)) {
       call.reject(this.#failure);
     }

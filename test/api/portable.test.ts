@@ -64,6 +64,10 @@ test.each([
   expect(evaluate(expression, { ...web, Buffer })).toBe(expected);
 });
 
+test('an incomplete polyfill of Buffer is not used', () => {
+  expect(evaluate("bytes.hexOf(bytes.encodeUtf8('a'))", { ...web, Buffer: {} })).toBe('61');
+});
+
 test('no code needs Buffer', () => {
   expect(everything.match(/\bBuffer\.\w+/g)).toBeNull();
 });

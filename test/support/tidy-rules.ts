@@ -487,6 +487,25 @@ export function bannedText(tree: Tree): readonly string[] {
   });
 }
 
+/** The code that a client or an embedded database runs inside a user's program. */
+const guestFile = /^(?:base|client|net|node|raft|rpc|service|storage)\//;
+const realmBound: readonly (readonly [files: RegExp, code: RegExp])[] = [
+  [/^(?!test\/)/, /\bnew Object\(/],
+  [guestFile, /\binstanceof (?:Array|Error|Object|Promise|Uint8Array)\b/],
+  [/^client\//, /\binstanceof (?:ArrayBuffer|Blob|Date|Map|RegExp|Set|SharedArrayBuffer)\b/],
+];
+
+/** Finds code that fails where a global is replaced, or on an object of another realm. */
+export function realmBoundCode(tree: Tree): readonly string[] {
+  return [...tree].flatMap(([path, text]) => {
+    if (!path.endsWith('.ts') || path.includes('/gen/') || path === 'base/realms.ts') return [];
+    return realmBound
+      .filter(([files]) => files.test(path))
+      .flatMap(([, code]) => code.exec(text) ?? [])
+      .map((found) => `${path} has "${found}"; use base/realms.ts`);
+  });
+}
+
 /** Requires exactly one first-level heading per document, on its first line. */
 export function wrongHeadings(tree: Tree): readonly string[] {
   return [...tree].flatMap(([path, text]) => {

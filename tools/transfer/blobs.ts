@@ -9,6 +9,7 @@
  */
 import { deserialize, serialize } from '../../api/values/index.ts';
 import { isCount } from '../../base/brand.ts';
+import { toObject } from '../../base/realms.ts';
 import { encodeKey, inlineBlob, uploadedBlob, type Value } from '../../api/model/index.ts';
 import { invalidSource, type TransferError } from './errors.ts';
 import { asBuffer, describe, isUnder } from './item.ts';
@@ -39,7 +40,7 @@ export type Unit = (Entry & { readonly parts?: readonly Entry[] }) | Chunk | Mes
 export function readHeader({ encoding, bytes }: Value): Header | undefined {
   if (encoding !== 'v8' || bytes.length > headerBytesMax) return undefined;
   if (!asBuffer(bytes).includes('blob')) return undefined;
-  const fields = new Map<string, unknown>(Object.entries(new Object(deserialize(bytes)?.value)));
+  const fields = new Map<string, unknown>(Object.entries(toObject(deserialize(bytes)?.value)));
   const size = fields.get(fields.size === 1 ? exportedField : 'bytes');
   if (typeof size !== 'number' || !isCount(size)) return undefined;
   if (fields.size === 1) return { layout: 'exported', bytes: size };

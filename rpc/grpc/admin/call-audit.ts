@@ -7,6 +7,7 @@ import { defaultDatabaseName } from '../../../storage/index.ts';
 import type { CatalogReads, AtomicCommand } from '../../../storage/index.ts';
 import { kvMethods } from '../../../api/index.ts';
 import type { WallMs } from '../../../base/brand.ts';
+import { isBytes } from '../../../base/realms.ts';
 import { decodeAtomicRequest } from '../../codec/kv-codec.ts';
 import { decodeRequest } from '../../codec/messages.ts';
 import type { Action, Caller } from '../routes.ts';
@@ -122,5 +123,5 @@ function describeRange({ key: start, end }: RangeDeletion): Readonly<Record<stri
 function formatPart(part: KeyPart): string {
   if (typeof part === 'string') return JSON.stringify(part);
   if (typeof part === 'bigint') return `${part}n`;
-  return part instanceof Uint8Array ? `0x${Buffer.from(part).toString('hex')}` : String(part);
+  return isBytes(part) ? `0x${Buffer.from(part).toString('hex')}` : String(part);
 }

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { Command } from 'commander';
 
+import { toObject } from '../../../base/realms.ts';
 import { serialize } from '../../../api/values/index.ts';
 import type { KvorumClient } from '../../../client/core/index.ts';
 import { connectToCluster, startConsole } from '../../../tools/console/index.ts';
@@ -64,7 +65,7 @@ async function signIn(url: string, secret: string): Promise<Get> {
   });
   const headers = {
     cookie: login.headers.get('set-cookie')?.split(';')[0] ?? '',
-    'kvorum-console-key': String(Reflect.get(new Object(await login.json()), 'key')),
+    'kvorum-console-key': String(Reflect.get(toObject(await login.json()), 'key')),
   };
   return async (path) => {
     const response = await fetch(`${url}/api/data${path}`, { headers });

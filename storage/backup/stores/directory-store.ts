@@ -5,6 +5,7 @@ import { lchown, mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { reasonOf } from '../../../base/errors.ts';
+import { isError } from '../../../base/realms.ts';
 import { BackupError } from '../errors.ts';
 import type { Bytes } from '../format/byte-reader.ts';
 import type { ListOptions, Store, StoredObject } from './store.ts';
@@ -115,7 +116,7 @@ async function syncDirectory(path: string): Promise<void> {
 }
 
 function systemCodeOf(error: unknown): unknown {
-  return error instanceof Error && 'syscall' in error && 'code' in error ? error.code : undefined;
+  return isError(error) && 'syscall' in error && 'code' in error ? error.code : undefined;
 }
 
 export function ignoreMissing(error: unknown): undefined {

@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import { S3, S3ServiceException } from '@aws-sdk/client-s3';
 import type { CompletedPart, ListObjectsV2Request } from '@aws-sdk/client-s3';
 import { reasonOf } from '../../../base/errors.ts';
+import { isError } from '../../../base/realms.ts';
 import { BackupError } from '../errors.ts';
 import { ByteReader } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
@@ -171,7 +172,7 @@ function bodyOf(Body: Buffer): { readonly Body: Buffer; readonly ContentMD5: str
 
 function explain(error: unknown, what: string): BackupError {
   const advice = 'check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
-  if (error instanceof Error && error.name === 'CredentialsProviderError')
+  if (isError(error) && error.name === 'CredentialsProviderError')
     return new BackupError('PERMISSION_DENIED', `${what}: found no credentials; ${advice}`, error);
   if (!(error instanceof S3ServiceException)) {
     // A host with several addresses fails with one error for each, and no message.

@@ -1,5 +1,6 @@
 /** Evaluates cron expressions, and checks schedules. Apply must never call this (N-8). */
 import { Cron, CronPattern } from 'croner';
+import { isError } from '../../../base/realms.ts';
 import type { Schedule, Timing } from '../model/schedule.ts';
 import { inZone, type TickFrom } from './time-zone.ts';
 
@@ -32,7 +33,7 @@ export function parseTiming({ cron, timeZone }: Timing): TickFrom | string {
     if (timeZone === 'UTC') return localFrom;
     return inZone(localFrom, timeZone, new CronPattern(cron, undefined, dialect).isFixedTime);
   } catch (error) {
-    if (!(error instanceof Error)) throw error;
+    if (!isError(error)) throw error;
     return `The cron expression "${cron}" is invalid: ${error.message.replace('CronPattern: ', '')}`;
   }
 }

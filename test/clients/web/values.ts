@@ -26,7 +26,7 @@ export function sampleValues(u64: (value: bigint) => unknown): Record<string, un
     dates: [new Date(5), new Date(Number.NaN)],
     regExp: /a\/(?<b>.)/gisu,
     map: new Map<unknown, unknown>([[{ a: 1 }, new Set([1n, 'a'])]]),
-    boxed: [true, 1.5, 'a', 2n].map((value) => new Object(value)),
+    boxed: [true, 1.5, 'a', 2n].map((value) => Object(value) as object),
     errors: [new Error('a'), new RangeError('b', { cause: { c: 1 } })],
     bytes: Uint8Array.of(0, 255),
     buffer,

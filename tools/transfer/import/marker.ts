@@ -3,6 +3,7 @@
  * after any crash, a commit can be resent, and a later run fences off an earlier one.
  */
 import { createHash } from 'node:crypto';
+import { toObject } from '../../../base/realms.ts';
 import { deserialize, serialize } from '../../../api/values/index.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { AtomicWrite, KvorumClient } from '../../../client/core/index.ts';
@@ -72,7 +73,7 @@ export class Marker {
 
   async load(): Promise<void> {
     const [entry] = (await this.#client.read([this.#key])).entries;
-    const stored = new Object(entry?.value && deserialize(entry.value.bytes)?.value);
+    const stored = toObject(entry?.value && deserialize(entry.value.bytes)?.value);
     this.#versionstamp = entry?.versionstamp;
     this.#progress = Object.assign({ ...noProgress }, stored);
   }

@@ -1,4 +1,5 @@
 /** A model of indexes: it derives their entries from the users, and shares no code with the nodes. */
+import { toObject } from '../../../base/realms.ts';
 import type { CheckResult } from '../record.ts';
 import { formatCount, summarize } from './format.ts';
 
@@ -22,7 +23,7 @@ export type IndexFacts = {
 };
 
 export function fieldOf(value: unknown, name: string): unknown {
-  return Reflect.get(new Object(value), name);
+  return Reflect.get(toObject(value), name);
 }
 
 /** The workload's fields are strings of one length and its ids have four digits, so these lines sort as keys do. */

@@ -1,0 +1,72 @@
+/**
+ * Recognizes built-in objects where `instanceof` does not. The clients and the embedded database run in other people's
+ * programs, whose sandboxes, test runners and polyfills replace globals and pass in objects of another realm.
+ */
+
+/** The call must be without `new`: where `Object` is a proxy, `new` ignores the argument and returns `{}`. */
+export const toObject: (value: unknown) => object = Object;
+
+export function classOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}
+
+export function isBytes(value: unknown): value is Uint8Array {
+  return (
+    value instanceof Uint8Array || (ArrayBuffer.isView(value) && classOf(value) === 'Uint8Array')
+  );
+}
+
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || ['Error', 'DOMException'].includes(classOf(value));
+}
+
+/** An async function returns a native promise even where a library has replaced `Promise`. */
+export function isPromise<T>(value: T | Promise<T>): value is Promise<T> {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'then' in value &&
+    typeof value.then === 'function'
+  );
+}
+
+export function isBlob(value: unknown): value is Blob {
+  return value instanceof Blob || ['Blob', 'File'].includes(classOf(value));
+}
+
+/** Whether `value` is an instance of the global class `name`, or of that class in another realm. */
+export function isGlobalInstance(value: object, name: string): boolean {
+  const Type: unknown = Reflect.get(globalThis, name);
+  if (typeof Type !== 'function') return false;
+  return value instanceof Type || Reflect.get(toObject(value.constructor), 'name') === name;
+}
+
+/** For each class, a getter or method that throws for an object that only imitates the class. */
+const probes = {
+  ArrayBuffer: 'byteLength',
+  BigInt: 'valueOf',
+  Boolean: 'valueOf',
+  Date: 'getTime',
+  Map: 'size',
+  Number: 'valueOf',
+  RegExp: 'source',
+  Set: 'size',
+  String: 'valueOf',
+} as const;
+
+/** Takes a name, because a replacement such as a fake `Date` has a name and a prototype of its own. */
+export function isA<Name extends keyof typeof probes>(
+  value: unknown,
+  name: Name,
+): value is (typeof globalThis)[Name]['prototype'] {
+  const Type = globalThis[name];
+  if (typeof value !== 'object' || !(value instanceof Type || classOf(value) === name))
+    return false;
+  try {
+    const method: unknown = Reflect.get(Type.prototype, probes[name], value);
+    if (typeof method === 'function') Reflect.apply(method, value, []);
+    return true;
+  } catch {
+    return false;
+  }
+}
