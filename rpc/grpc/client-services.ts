@@ -25,6 +25,7 @@ import { WatchService } from './watch-service.ts';
 import { CallWrapper, type CallWrapperDeps } from './call-wrapper.ts';
 import { routesOf, type Complete } from './routes.ts';
 import { GroupService } from './admin/group-service.ts';
+import { Pacer } from '../json/pacer.ts';
 import { relayedHandler } from '../relay/grpc-methods.ts';
 import type { Relay } from '../relay/relay.ts';
 
@@ -48,6 +49,8 @@ export class ClientServices {
   readonly handlers = new Map<string, MethodHandler>();
   readonly pipelines: PipelineService;
   readonly calls: CallWrapper;
+  /** Shared by the JSON services and the JSON API. */
+  readonly jsonPacer: Pacer;
 
   constructor(deps: ClientServicesDeps) {
     const { gateway, openBackup, continuousBackup, compaction, scrub } = deps;
@@ -70,9 +73,10 @@ export class ClientServices {
     ] as const;
     const routes = routesOf(services satisfies Complete<typeof services>);
     this.calls = new CallWrapper(deps);
+    this.jsonPacer = new Pacer(deps.clock);
     this.pipelines = new PipelineService(deps, this.calls, routes);
     const relaying = deps.relay && { relay: deps.relay, calls: this.calls, clock: deps.clock };
-    for (const [path, route] of [...routes, ...jsonRoutesOf(routes, deps.clock)])
+    for (const [path, route] of [...routes, ...jsonRoutesOf(routes, deps.clock, this.jsonPacer)])
       this.handlers.set(
         path,
         relaying ? relayedHandler(path, route, relaying) : this.calls.wrap(route),

@@ -4,7 +4,6 @@
  */
 import { limits, OverloadedError, UnauthenticatedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
-import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { CallHead } from '../../net/index.ts';
@@ -24,7 +23,7 @@ import type { RequestMeter } from '../request-meter.ts';
 import { Failure } from './failure.ts';
 import { JsonCall } from './json-call.ts';
 import { describeApi } from './openapi.ts';
-import { Pacer, type Steps } from './pacer.ts';
+import type { Pacer, Steps } from './pacer.ts';
 import { findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
 import { refuse, respondOnce, respondWithEvents } from './response.ts';
 
@@ -32,7 +31,7 @@ export type JsonApiDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
   readonly access: AccessControl;
-  readonly services: WebServices;
+  readonly services: WebServices & { readonly jsonPacer: Pacer };
   readonly requests: RequestMeter;
 };
 
@@ -87,8 +86,6 @@ export function withJsonApi(
 class JsonApi {
   readonly #deps: JsonApiDeps;
   readonly #tokens: TokenCheck;
-  readonly #pacer: Pacer;
-  readonly #heldBytes = new FairShare(limits.callBytesInFlightMax);
   /** By valid token. The guard hashes the token of each head that it has not seen. */
   readonly #heads = new Map<string, CallHead>();
   #document: Buffer | undefined = undefined;
@@ -96,7 +93,6 @@ class JsonApi {
   constructor(deps: JsonApiDeps) {
     this.#deps = deps;
     this.#tokens = new TokenCheck(deps);
-    this.#pacer = new Pacer(deps.clock);
   }
 
   admit(head: HttpHead): HttpAdmission {
@@ -125,7 +121,8 @@ class JsonApi {
       const { database, timeout } = query;
       const access =
         database === undefined ? own : await this.#tokens.open(token, { name: database });
-      const pace = <T>(steps: Steps<T>): Promise<T> => this.#pacer.run(access.database, steps);
+      const pace = <T>(steps: Steps<T>): Promise<T> =>
+        services.jsonPacer.run(access.database, steps);
       const toEvents = route.events?.(request, clock);
       const { path, bytes } = await pace(readMessage(route, query, request));
       const handler = services.handlers.get(path);
@@ -139,7 +136,7 @@ class JsonApi {
         },
         // Overload must not hide the outcome of a write.
         route.verb === 'GET' || waitMsMax
-          ? { bytes: this.#heldBytes, database: access.database }
+          ? { bytes: services.jsonPacer.heldBytes, database: access.database }
           : undefined,
       );
       if (toEvents ?? waitMsMax) call.closeOn(request.signal);

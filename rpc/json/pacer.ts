@@ -1,5 +1,7 @@
 /** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. Databases take turns. */
+import { limits } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
 
 /** Yields wherever other work may run. */
@@ -8,6 +10,8 @@ export type Steps<T> = Generator<undefined, T, undefined>;
 const sliceMs = 5;
 
 export class Pacer {
+  /** The bytes of the results that wait to be converted. */
+  readonly heldBytes = new FairShare(limits.callBytesInFlightMax);
   readonly #clock: Clock;
   #spentMs = 0;
   /** One for each paused request. */

@@ -1,12 +1,10 @@
 /** Converts the messages of the JSON services in time slices, and bounds the memory of those that wait. */
 import { AnswerTooLargeError, limits, OverloadedError } from '../../../api/index.ts';
-import type { Clock } from '../../../base/clock.ts';
-import { FairShare } from '../../../base/fair-share.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Codec } from '../../../protos/codec.ts';
 import { convertFields } from '../../codec/json-fields.ts';
 import { encodeResponse } from '../../codec/messages.ts';
-import { Pacer, type Steps } from '../../json/pacer.ts';
+import type { Pacer, Steps } from '../../json/pacer.ts';
 import type { Route } from '../routes.ts';
 
 /** A method in its two forms. */
@@ -20,10 +18,9 @@ type Check = () => void;
 
 export class Converter {
   readonly #pacer: Pacer;
-  readonly #heldBytes = new FairShare(limits.callBytesInFlightMax);
 
-  constructor(clock: Clock) {
-    this.#pacer = new Pacer(clock);
+  constructor(pacer: Pacer) {
+    this.#pacer = pacer;
   }
 
   /** Converts a decoded request in place. */
@@ -43,7 +40,7 @@ export class Converter {
     let held = 0;
     const hold = (more: number): void => {
       held += more;
-      this.#heldBytes.add(database, more);
+      this.#pacer.heldBytes.add(database, more);
       check?.();
       if (!mayFail || held <= limits.smallResponseBytesMax) return;
       if (held - bytes.length > limits.jsonMessageCharactersMax) {
@@ -51,7 +48,7 @@ export class Converter {
           `the response has over ${limits.jsonMessageCharactersMax} characters of JSON; request fewer keys`,
         );
       }
-      if (!this.#heldBytes.hasRoom(database, 0)) {
+      if (!this.#pacer.heldBytes.hasRoom(database, 0)) {
         throw new OverloadedError(
           'too many responses are being converted to JSON: this database is at its share; retry later',
         );
@@ -61,7 +58,7 @@ export class Converter {
       hold(bytes.length);
       return await this.#pacer.run(database, recode(forms, bytes, hold));
     } finally {
-      this.#heldBytes.add(database, -held);
+      this.#pacer.heldBytes.add(database, -held);
     }
   }
 }

@@ -6,6 +6,7 @@ import { formByField } from '../../../../protos/gen/json-fields.ts';
 import { KV } from '../../../../protos/gen/kv_json.ts';
 import { convertFields } from '../../../../rpc/codec/json-fields.ts';
 import { Converter } from '../../../../rpc/grpc/json/converter.ts';
+import { Pacer } from '../../../../rpc/json/pacer.ts';
 import { jsonRoutesOf } from '../../../../rpc/grpc/json/routes.ts';
 import { routesOf } from '../../../../rpc/grpc/routes.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
@@ -23,7 +24,7 @@ function slowConverter(): { converter: Converter; turn: () => void } {
     monotonic: () => asMonotonicMs(now++),
     soon: (callback: () => void) => void turns.push(callback),
   });
-  return { converter: new Converter(clock), turn: () => turns.shift()?.() };
+  return { converter: new Converter(new Pacer(clock)), turn: () => turns.shift()?.() };
 }
 
 test('all calls share one slice of a turn, and a short one overtakes costly pages', async () => {
@@ -75,7 +76,8 @@ test.each([
 });
 
 test('the audit log gets the encoded range of a refused deletion', () => {
-  const route = jsonRoutesOf(routesOf([{ atomic: () => ({}) }]), new ManualClock()).get(
+  const clock = new ManualClock();
+  const route = jsonRoutesOf(routesOf([{ atomic: () => ({}) }]), clock, new Pacer(clock)).get(
     KV.Atomic.path,
   );
   const request = KV.Atomic.request
