@@ -10,6 +10,8 @@ export const floodValue = new Uint8Array(valueBytes).fill(7);
 type Flood = {
   readonly unit: string;
   readonly callers: number;
+  /** The neighbor is almost idle, like staging beside production. */
+  readonly hasIdleNeighbor?: true;
   /** Opens streams, which add what they receive with `count`. */
   readonly open?: (kv: Kv, count: () => void) => void;
   /** Returns how many units it did. */
@@ -58,6 +60,15 @@ export const floods = {
       for (let number = 0; number < 1000; number += 1) void follow(number);
     },
     call: async (kv, turn) => await kv.set(keyOf(turn % 8), floodValue).then(() => 0),
+  },
+  counters: {
+    unit: 'commits',
+    callers: 64,
+    hasIdleNeighbor: true,
+    call: async (kv, turn) => {
+      await kv.atomic().set(keyOf(turn), floodValue).sum(['count'], 1n).commit();
+      return 1;
+    },
   },
   consumers: {
     unit: 'messages',

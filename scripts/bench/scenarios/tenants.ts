@@ -1,4 +1,4 @@
-/** Measures the latency of a quiet database while another process floods a second database of the cluster. */
+/** Measures what a quiet database, and a second one that another process floods, cost each other. */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,16 +22,29 @@ type Options = {
   readonly floods: string;
   readonly duration: number;
   readonly rate: number;
-  readonly alone?: true;
+  readonly program?: string;
+  readonly baseline?: string;
 };
 
 type QuietRun = { readonly latencies: readonly (readonly number[])[]; readonly failures: number };
 
-const ratioMax = 5;
+/** A flood's work in a span of time. */
+type Progress = { readonly ms: number; readonly units: number };
+
+type Result = QuietRun & {
+  readonly name: string;
+  readonly aloneRate: number;
+  readonly kept: number;
+};
+
+/** The part of its rate that a flood must keep. */
+const keptMin = { besideQuiet: 0.7, besideIdle: 0.85 };
+const idleCallsPerSecond = 10;
+const floodWarmUpMs = 3000;
 const warmUpMs = 6000;
 const quietKeys = 1000;
 const flooded = 'flooded';
-/** Longer than a node remembers a database's work. */
+/** Longer than release 0.3.0 remembers a database's work. */
 const pauseMs = 2100;
 
 const quietCalls: readonly ((kv: Kv, key: number) => Promise<unknown>)[] = [
@@ -48,7 +61,7 @@ async function callQuiet(kv: Kv, turn: number): Promise<void> {
 }
 
 /** Open loop: a call starts on time, whether or not the earlier ones have ended. */
-async function runQuiet(kv: Kv, { rate, duration: ms }: Options): Promise<QuietRun> {
+async function runQuiet(kv: Kv, rate: number, ms: number): Promise<QuietRun> {
   const latencies = quietCalls.map((): number[] => []);
   const calls: Promise<unknown>[] = [];
   const startedAt = performance.now();
@@ -63,11 +76,8 @@ async function runQuiet(kv: Kv, { rate, duration: ms }: Options): Promise<QuietR
   return { latencies, failures: calls.length - latencies.flat().length };
 }
 
-/** Resolves when the flood has started, to a function that waits for its rate. */
-async function startFlood(
-  args: readonly string[],
-  processes: Processes,
-): Promise<() => Promise<string>> {
+/** Resolves when the flood has started, to a function that returns its progress so far. */
+async function startFlood(args: readonly string[], processes: Processes): Promise<() => Progress> {
   let output = '';
   const program = join(import.meta.dirname, '../load/flood-main.js');
   const child = new LocalProcess([process.execPath, program, ...args], {
@@ -76,21 +86,65 @@ async function startFlood(
     onOutput: (text) => void (output += text),
   });
   processes.own({ close: () => child.signal('SIGKILL') });
-  while (!output.includes('started\n') && child.exit === undefined) await sleep(5);
-  return async () => {
-    if ((await child.exited).code !== 0) throw new Error(`the flood failed: ${output}`);
-    return output.trim().split('\n').at(-1) ?? '';
+  while (!output.includes('progress') && child.exit === undefined) await sleep(5);
+  return () => {
+    if (child.exit !== undefined) throw new Error(`the flood failed: ${output}`);
+    const [, ms, units] = [...output.matchAll(/progress (\S+) (\d+)\n/g)].at(-1) ?? [];
+    return { ms: Number(ms), units: Number(units) };
   };
 }
 
-function p99sOf({ latencies }: QuietRun): readonly number[] {
-  return [latencies.flat(), ...latencies].map((each) => percentile(each, 0.99));
+/** The flood runs alone between two halves beside the quiet database, so that a drift of its rate cancels out. */
+async function measureFlood(
+  name: string,
+  kv: Kv,
+  endpoints: readonly string[],
+  options: Options,
+): Promise<Result> {
+  await using processes = new Processes();
+  const readProgress = await startFlood([name, flooded, ...endpoints], processes);
+  const rateDuring = async (work: Promise<unknown>): Promise<number> => {
+    const before = readProgress();
+    await work;
+    const after = readProgress();
+    return (1000 * (after.units - before.units)) / (after.ms - before.ms);
+  };
+  const rate = floodNamed(name).hasIdleNeighbor ? idleCallsPerSecond : options.rate;
+  const warmUp = await runQuiet(kv, rate, floodWarmUpMs);
+  const halves: QuietRun[] = [];
+  const runHalf = async (): Promise<unknown> =>
+    halves.push(await runQuiet(kv, rate, options.duration / 2));
+  const firstRate = await rateDuring(runHalf());
+  await sleep(pauseMs);
+  const aloneRate = await rateDuring(sleep(options.duration));
+  const secondRate = await rateDuring(runHalf());
+  return {
+    name,
+    aloneRate,
+    kept: (firstRate + secondRate) / 2 / aloneRate,
+    latencies: quietCalls.map((_, kind) => halves.flatMap((half) => half.latencies[kind] ?? [])),
+    failures: halves.reduce((sum, { failures }) => sum + failures, warmUp.failures),
+  };
 }
 
-async function main(options: Options): Promise<void> {
-  const chosen = options.floods.split(',').map((name) => ({ name, unit: floodNamed(name).unit }));
+function medianOf({ latencies }: QuietRun): number {
+  return percentile(latencies.flat(), 0.5);
+}
+
+function rowOf(result: Result): string[] {
+  const { name, latencies, failures, aloneRate, kept } = result;
+  const medians = latencies.map((each) => percentile(each, 0.5));
+  const times = [medianOf(result), ...medians, percentile(latencies.flat(), 0.99)];
+  const alone = `${Math.round(aloneRate)} ${floodNamed(name).unit}`;
+  return [name, ...times.map((ms) => ms.toFixed(1)), String(failures), alone, kept.toFixed(2)];
+}
+
+async function measureBuild(
+  program: string | undefined,
+  options: Options,
+): Promise<readonly Result[]> {
   await using processes = new Processes();
-  const cluster = new BenchCluster('kvorum', { processes });
+  const cluster = new BenchCluster('kvorum', { processes, program });
   const { endpoints } = cluster;
   await using kv = await cluster.openKv();
   const admin = processes.own(new AdminClient({ endpoints, timeoutMs: 10_000 }, { clock }));
@@ -102,37 +156,42 @@ async function main(options: Options): Promise<void> {
   );
   progress('warming up');
   await keepCalling(8, elapsed(warmUpMs), async (turn) => await callQuiet(kv, turn));
-  const rows: string[][] = [];
-  const targets: Target[] = [];
-  for (const { name, unit } of chosen) {
+  const results: Result[] = [];
+  for (const name of options.floods.split(',')) {
     progress(name);
-    const args = [name, flooded, String(options.duration), ...endpoints];
-    await sleep(pauseMs);
-    const usual = p99sOf(await runQuiet(kv, options));
-    const rateOf = await startFlood(args, processes);
-    const during = await runQuiet(kv, options);
-    const rates = [`${await rateOf()} ${unit}`];
-    if (options.alone === true) {
-      await sleep(pauseMs);
-      rates.push(await (await startFlood(args, processes))());
-    }
-    const p99s = p99sOf(during);
-    const ratios = p99s.map((ms, at) => ms / (usual[at] ?? 0));
-    const figures = [usual[0] ?? 0, p99s[0] ?? 0, ...ratios].map((each) => each.toFixed(1));
-    rows.push([name, ...figures, String(during.failures), ...rates]);
-    targets.push({
-      text: `${name}: no call fails, and the p99 is within ${ratioMax} times the usual`,
-      isMet: during.failures === 0 && (ratios[0] ?? Infinity) <= ratioMax,
-    });
+    results.push(await measureFlood(name, kv, endpoints, options));
   }
-  const columns = ['flood', 'usual p99 ms', 'p99 ms', 'ratio', 'of gets', 'of sets', 'of lists'];
-  print(table([...columns, 'failed', 'flood/s', ...(options.alone ? ['alone/s'] : [])], rows));
-  reportTargets(targets);
+  const times = ['median ms', 'of gets', 'of sets', 'of lists', 'p99 ms'];
+  print(program ?? 'this build');
+  print(table(['flood', ...times, 'failed', 'flood alone/s', 'kept'], results.map(rowOf)));
+  return results;
+}
+
+function targetsOf(result: Result, baseline: Result | undefined): readonly Target[] {
+  const { name, failures, kept } = result;
+  const { hasIdleNeighbor } = floodNamed(name);
+  const least = hasIdleNeighbor ? keptMin.besideIdle : keptMin.besideQuiet;
+  const targets = [
+    { text: `${name}: no quiet call fails`, isMet: failures === 0 },
+    { text: `${name}: the flood keeps ${least} of its rate`, isMet: kept >= least },
+  ];
+  if (baseline === undefined || hasIdleNeighbor) return targets;
+  const isMet = medianOf(result) < medianOf(baseline);
+  return [...targets, { text: `${name}: the quiet median is below the baseline's`, isMet }];
+}
+
+async function main(options: Options): Promise<void> {
+  for (const name of options.floods.split(',')) floodNamed(name);
+  const results = await measureBuild(options.program, options);
+  const baseline =
+    options.baseline === undefined ? [] : await measureBuild(options.baseline, options);
+  reportTargets(results.flatMap((result, at) => targetsOf(result, baseline[at])));
 }
 
 export const command = new Command()
   .option('--floods <names>', 'separated by commas', Object.keys(floods).join(','))
   .option('--duration <time>', 'of each measurement', duration, 5000)
   .option('--rate <n>', "the quiet database's calls per second", integer(), 300)
-  .option('--alone', 'also measure each flood without the quiet database')
+  .option('--program <file>', 'measure another build: its bin/kvorum.js')
+  .option('--baseline <file>', 'also measure another build, and compare the medians')
   .action(main);
