@@ -1,7 +1,7 @@
 /**
  * Runs a node's background work. Each task works in bounded steps, and a slow step delays no other task. With a small
  * backlog a task rests for as long as it works; the rest shrinks to nothing as the backlog grows. Beyond the limit, the
- * writes that add to the backlog are slowed (service/kv/write-throttle.ts).
+ * writes that add to the backlog are slowed (service/usage/write-gate.ts).
  */
 import type { Clock } from './clock.ts';
 

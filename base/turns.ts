@@ -2,18 +2,10 @@
 
 /** An owner yields to the next after this part of a run. Less would break up items that share work. */
 const partOfRun = 1 / 4;
-/** A request of another owner needs several turns of the event loop, and waits for a run in each. */
-export const heavyCost = 8;
 
 export class Turns<Item> {
   /** The next owner comes first. Has no empty queues, except during `run`. */
   readonly #queues = new Map<number, Set<Item>>();
-  readonly #isHeavy: ((owner: number) => boolean) | undefined;
-
-  /** The work of a heavy owner counts several times, so its runs are shorter. */
-  constructor(isHeavy?: (owner: number) => boolean) {
-    this.#isHeavy = isHeavy;
-  }
 
   get isEmpty(): boolean {
     return this.#queues.size === 0;
@@ -41,10 +33,9 @@ export class Turns<Item> {
     let work = 0;
     for (const [owner, queue] of this.#queues) {
       const until = Math.min(workMax, work + partOfRun * workMax);
-      const cost = this.#isHeavy?.(owner) === true ? heavyCost : 1;
       for (const item of queue) {
         queue.delete(item);
-        work += cost * serve(item, (workMax - work) / cost);
+        work += serve(item, workMax - work);
         if (work >= until) break;
       }
       if (this.#queues.get(owner) === queue) this.#queues.delete(owner);

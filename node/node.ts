@@ -154,7 +154,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const nameOf = (id: NodeId): string => roster.latest.members.get(id)?.name ?? id;
   const events = new RecentEvents({ clock, nameOf });
   const audit = new AuditLog({ logger, clock, events });
-  const scanScheduler = new ScanScheduler(clock, (database): boolean => gateway.isHeavy(database));
+  const scanScheduler = new ScanScheduler(clock);
   const gateway = new RequestGateway(
     { nodeId, incarnation },
     {

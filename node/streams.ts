@@ -122,7 +122,7 @@ export class NodeStreams {
 }
 
 function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
-  const { clock, gateway, stateMachine, node, isEmbedded, onFatal } = deps;
+  const { clock, stateMachine, node, isEmbedded, onFatal } = deps;
   return new Dispatcher({
     clock,
     isEmbedded,
@@ -144,7 +144,6 @@ function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
       sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
     },
     catalog: () => stateMachine.catalog,
-    isHeavy: (database) => gateway.isHeavy(database),
     leaderTerm: () => node().leaderTerm,
     propose: (term, command, settle) => {
       node().proposeInternal(term, command, ({ kind }) => settle(kind === 'committed'));

@@ -179,7 +179,7 @@ export type { Origin } from './kv/model/origin.ts';
 export type { ListedEntry, RangeScan } from './kv/read/range-scan.ts';
 export { encodeBlobHeader, readInlineBlobSize } from './kv/model/blob.ts';
 export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';
-export { clusterVersionOf, storesMore } from './kv/commands/table.ts';
+export { clusterVersionOf, costOf, storesMore } from './kv/commands/table.ts';
 export type { StoredBlob } from './kv/read/state-queries.ts';
 export { MassDeletion } from './compaction/mass-deletion.ts';
 export { shippedIndexIn } from './kv/backup/backup-codec.ts';

@@ -122,16 +122,12 @@ export function startAccess(
     catalog,
     warnings,
     audit: new CallAudit({ log: parts.audit, access, catalog: reads }),
-    gate: makeGate(clock, logger, (database) => gateway.isHeavy(database)),
+    gate: makeGate(clock, logger),
     onBodyDropped: makeDroppedBodyHandler({ gateway, clock, access }),
   };
 }
 
-function makeGate(
-  clock: Clock,
-  logger: Logger,
-  isHeavy: (database: number) => boolean,
-): ConnectionGate {
+function makeGate(clock: Clock, logger: Logger): ConnectionGate {
   const descriptorLimit = readDescriptorLimit();
   const clientConnectionsMax = clientConnectionsWithin(descriptorLimit);
   if (clientConnectionsMax < connectionsMax) {
@@ -140,5 +136,5 @@ function makeGate(
       'the limit on open files bounds the number of client connections; raise it with ulimit -n or LimitNOFILE',
     );
   }
-  return new ConnectionGate(clientConnectionsMax, clock, isHeavy);
+  return new ConnectionGate(clientConnectionsMax, clock);
 }

@@ -461,7 +461,7 @@ export class ServerStream implements ServerCall, Stream {
     const bytes = messagePrefixBytes + message.length;
     this.#requestBytes -= bytes;
     this.#load.requestBytes -= bytes;
-    if (this.#isPaced) this.#scheduler.onRequest(this.#scheduler.costOf(this.#owner));
+    if (this.#isPaced) this.#scheduler.onRequest();
     const pause = this.#sink?.onMessage(message);
     if (pause === undefined) return;
     this.#sinkIsBusy = true;

@@ -149,8 +149,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
       this.destroy();
       return;
     }
-    const { scheduler, gate } = this.#owner;
-    scheduler.onRequest(scheduler.costOf(gate?.ownerOf(this.socket)));
+    this.#owner.scheduler.onRequest();
     const deps = { connection: this, owner: this.#owner };
     const exchange = new Http1Exchange(head, contentLength, deps);
     this.#exchanges.push(exchange);

@@ -34,7 +34,7 @@ export class Http1Server {
     this.#context = {
       ...options,
       ...deps,
-      scheduler: new ReadScheduler(deps.clock, deps.gate?.isHeavy),
+      scheduler: new ReadScheduler(deps.clock),
       heads: new ResponseHeadFormatter({ keepAliveMs, wallMs: deps.clock.wall() }),
       nowMs: this.#time.now(),
       isDraining: false,

@@ -433,11 +433,8 @@ export class ServerConnection implements OutputOwner {
     // Decode even an ignored block, because it may change the HPACK table (RFC 9113 §4.3).
     const head = this.#heads.decode(block);
     if (this.#isAnonymous) this.#boundHeads(head);
-    const { scheduler, gate } = this.#owner;
-    const requestCount =
-      scheduler.costOf(gate?.ownerOf(this.#socket)) +
-      Math.floor(block.length / blockBytesPerRequest);
-    scheduler.onRequest(requestCount);
+    const requestCount = 1 + Math.floor(block.length / blockBytesPerRequest);
+    this.#owner.scheduler.onRequest(requestCount);
     this.#startedCount += requestCount;
     if (streamId > this.#lastStreamId) {
       this.#lastStreamId = streamId;

@@ -17,8 +17,6 @@ type Anonymous = {
 };
 
 export class ConnectionGate {
-  /** True for an owner that should make way for others; see `ReadScheduler.costOf`. */
-  readonly isHeavy: ((owner: number) => boolean) | undefined;
   readonly #connectionsMax: number;
   readonly #time: SweepTime;
   readonly #sockets = new Set<Socket>();
@@ -27,8 +25,7 @@ export class ConnectionGate {
   readonly #shares: FairShare;
   readonly #owners = new WeakMap<Socket, number>();
 
-  constructor(connectionsMax: number, clock: Clock, isHeavy?: (owner: number) => boolean) {
-    this.isHeavy = isHeavy;
+  constructor(connectionsMax: number, clock: Clock) {
     this.#connectionsMax = connectionsMax;
     this.#shares = new FairShare(limitWithin(connectionsMax));
     this.#time = new SweepTime(clock);

@@ -6,7 +6,7 @@
  * started `requestsPerTurn` requests in one read, and a stream with a further message.
  */
 import type { Clock } from '../../base/clock.ts';
-import { heavyCost, Turns } from '../../base/turns.ts';
+import { Turns } from '../../base/turns.ts';
 
 /**
  * About 2 ms of work. A read is interrupted only after this many of its own, so a turn starts fewer than twice as many.
@@ -32,10 +32,8 @@ export class ReadScheduler {
   #mayRead = true;
   #isServing = false;
   readonly #queue = new Turns<WaitingReader>();
-  readonly #isHeavy: ((owner: number) => boolean) | undefined;
 
-  constructor(clock: Pick<Clock, 'soon'>, isHeavy?: (owner: number) => boolean) {
-    this.#isHeavy = isHeavy;
+  constructor(clock: Pick<Clock, 'soon'>) {
     this.#clock = clock;
   }
 
@@ -47,11 +45,6 @@ export class ReadScheduler {
   /** Queues `reader`. Call only while `mayRead` is false, or the queue would never be served. */
   wait(reader: WaitingReader, owner = noOwner): void {
     this.#queue.add(owner, reader);
-  }
-
-  /** What one request counts as. A turn starts fewer of a heavy owner's, because all others wait for them. */
-  costOf(owner: number | undefined): number {
-    return owner !== undefined && this.#isHeavy?.(owner) === true ? heavyCost : 1;
   }
 
   onRequest(count = 1): void {

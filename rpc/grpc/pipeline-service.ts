@@ -49,7 +49,7 @@ export class PipelineService {
   }
 
   #open(call: ServerCall): PipelineStream {
-    const { clock, guard, gateway, relay } = this.#deps;
+    const { clock, guard, relay } = this.#deps;
     const calls = this.#calls;
     const relaying = relay && { relay, calls, clock };
     const stream = new PipelineStream(call, {
@@ -59,7 +59,6 @@ export class PipelineService {
       toCallFailure: (error) => calls.toFailure(error),
       load: this.#load,
       databaseOf: (head) => this.#databaseOf(head),
-      isHeavy: (database) => gateway.isHeavy(database),
       meters: calls.meters,
       node: () => this.#describeNodeTo(call.head),
       isRelayed: (head) => {

@@ -43,8 +43,6 @@ import type { RequestMeter } from '../request-meter.ts';
 
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */
 const requestCostBytes = 32;
-/** The slice of a heavy database, whose neighbors wait for it in each turn of the event loop. */
-const heavySliceMs = 1;
 /** The owner of the requests of streams whose database is not known. */
 const noDatabase = -1;
 /** The limit on unread rejections for a client without a valid token. */
@@ -69,8 +67,6 @@ export type PipelineStreamDeps = {
   readonly load: FairShare;
   /** Returns undefined unless the headers are known to open a database. */
   readonly databaseOf: (head: CallHead) => number | undefined;
-  /** See `Gateway.isHeavy`. */
-  readonly isHeavy: (database: number) => boolean;
   readonly meters: RequestMeter['operations'];
   /** Called once, when the stream has ended and no request is pending. */
   readonly onClosed: (stream: PipelineStream) => void;
@@ -160,8 +156,7 @@ export class PipelineStream implements RequestSink {
     const requests = this.#requests;
     if (requests === undefined || this.#isYielding) return;
     const { clock } = this.#deps;
-    const isHeavy = this.#deps.isHeavy(this.#database);
-    const sliceEndsAt = clock.monotonic() + (isHeavy ? heavySliceMs : pipelineSliceMs);
+    const sliceEndsAt = clock.monotonic() + pipelineSliceMs;
     let sliceBytes = 0;
     const unsentBefore = this.#unsentBytes;
     try {
@@ -174,8 +169,7 @@ export class PipelineStream implements RequestSink {
         this.#begin(request);
         sliceBytes += requestCostBytes + request.bytes.length;
         // One message may hold seconds of work, so yield to the event loop between slices.
-        const isLong =
-          (isHeavy || sliceBytes >= pipelineSliceBytesMin) && clock.monotonic() >= sliceEndsAt;
+        const isLong = sliceBytes >= pipelineSliceBytesMin && clock.monotonic() >= sliceEndsAt;
         const hasEnough = this.#unsentBytes - unsentBefore >= pipelineSliceResponseBytes;
         if (!isLong && !hasEnough) continue;
         this.#isYielding = true;

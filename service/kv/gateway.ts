@@ -30,7 +30,6 @@ import type {
   RequestTimes,
 } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
-import { Activity } from '../usage/activity.ts';
 import { ReadMeter } from '../usage/read-meter.ts';
 import { WriteGate, type GatedWrite } from '../usage/write-gate.ts';
 import { SetBatchers } from './set-batcher.ts';
@@ -40,7 +39,6 @@ import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
 import { awaitClusterVersion } from './version-gate.ts';
 import { databaseOf } from './write-costs.ts';
-import { WriteThrottle } from './write-throttle.ts';
 
 /** The part of the Raft node that the gateway uses. */
 export type GatewayNode = Pick<
@@ -73,17 +71,17 @@ export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward'
   readonly crowdsDisk?: (database: number) => boolean;
   /** Returns true while the database's writes outrun its move. */
   readonly holdsWrites?: (database: number) => boolean;
-  /** Each database has its own batches, and a heavy one makes way for the others. */
+  /** Each database has its own batches of sets. */
   readonly isolatesDatabases?: boolean;
 };
 
 export class RequestGateway implements Gateway {
   readonly state: KvReads;
-  readonly throttle: WriteThrottle;
+  /** Slows the writes that add to a backlog. */
+  readonly throttle: Pick<WriteGate, 'allow'>;
   readonly reads: ReadMeter;
-  readonly #activity: Activity;
   readonly #gate: WriteGate;
-  /** Pending writes and batched sets. */
+  /** Waiting and pending writes, and batched sets. */
   readonly #inFlight = new FairShare(writesInFlightMax);
   readonly #deps: GatewayDeps;
   #node: GatewayNode | undefined;
@@ -100,16 +98,10 @@ export class RequestGateway implements Gateway {
   constructor(owner: WriteOwner, deps: GatewayDeps) {
     this.#deps = deps;
     this.state = deps.state;
-    this.throttle = new WriteThrottle(deps.clock);
-    const { clock, state } = deps;
-    const activity = (this.#activity = new Activity(clock));
-    this.reads = new ReadMeter({ clock, state, activity });
-    this.#gate = new WriteGate({
-      clock,
-      state,
-      activity,
-      isHeavy: (database) => this.isHeavy(database),
-    });
+    const { clock } = deps;
+    this.reads = new ReadMeter(deps);
+    this.#gate = new WriteGate(deps);
+    this.throttle = this.#gate;
     this.#appliedWaiters = new AppliedWaiters(deps);
     this.#leaderWaiters = new LeaderWaiters(deps);
     this.#writes = new PendingWrites(owner, {
@@ -169,10 +161,6 @@ export class RequestGateway implements Gateway {
     return awaitClusterVersion(needed, times, { gateway: this, clock: this.#deps.clock }).then(() =>
       this.write(command, times),
     );
-  }
-
-  isHeavy(database: number): boolean {
-    return this.#deps.isolatesDatabases === true && this.#activity.isHeavy(database);
   }
 
   /** The requests that this node has refused for a limit on rate. */
@@ -245,39 +233,26 @@ export class RequestGateway implements Gateway {
     const node = this.#requireNode();
     const gated = this.#weigh(decoded);
     return await new Promise((resolve) => {
-      const refuse = ({ code, message }: KvorumError): void =>
-        resolve({ kind: 'refused', code, message });
-      // Not at once: the writes that it lets in must not be proposed while the Raft node reports outcomes.
-      const leave = (isCommitted: boolean): void => {
-        if (gated !== undefined) queueMicrotask(() => this.#gate.leave(gated, isCommitted));
-      };
-      const propose = (slowed?: OverloadedError): void => {
-        if (slowed !== undefined) {
-          leave(false);
-          refuse(slowed);
+      const propose = (refused?: KvorumError): void => {
+        if (refused !== undefined) {
+          resolve({ kind: 'refused', code: refused.code, message: refused.message });
           return;
         }
         node.proposeIn(term, command, (outcome) => {
+          if (gated !== undefined) this.#gate.leave(gated);
           const isCommitted = outcome.kind === 'committed';
-          leave(isCommitted);
           // A fenced node's result may differ from the quorum's.
           resolve(isCommitted && this.isFenced ? { kind: 'unknown' } : toForwardOutcome(outcome));
         });
       };
-      const admit = (refused?: KvorumError): void => {
-        if (refused !== undefined) refuse(refused);
-        else if (this.#slowsWrites) this.throttle.admit(decoded, Infinity, propose);
-        else propose();
-      };
-      if (gated === undefined || this.#gate.tryEnter(gated)) admit();
-      else this.#gate.wait(gated, Infinity, admit);
+      if (gated === undefined || this.#gate.tryEnter(gated)) propose();
+      else this.#gate.wait(gated, Infinity, propose);
     });
   }
 
   /** See `RaftNode.logEnd`. A peer takes its forwarded write for lost unless the log has it by then, so none may wait. */
   async logEnd(): ReturnType<GatewayNode['logEnd']> {
     this.#gate.flush();
-    this.throttle.flush();
     return await this.#requireNode().logEnd();
   }
 
@@ -299,6 +274,8 @@ export class RequestGateway implements Gateway {
     if (kind === 'leaderChanged' || kind === 'roleChanged' || kind === 'diverged') {
       this.#leaderWaiters.wake();
     }
+    // The next leader decides on the waiting writes, and later writes must not overtake them on the way there.
+    if (kind === 'roleChanged' && !this.#leads) queueMicrotask(() => this.#gate.flush());
   }
 
   /** Fails every pending request: as not applied where that is proven, otherwise as unknown. Idempotent. */
@@ -308,7 +285,6 @@ export class RequestGateway implements Gateway {
     this.#sets.flush();
     this.#gate.flush();
     this.reads.flush();
-    this.throttle.flush();
     this.#appliedWaiters.stop();
     for (const settle of this.#ticketWaiters) settle();
     this.#leaderWaiters.wake();
@@ -328,43 +304,29 @@ export class RequestGateway implements Gateway {
     return !this.#stopping && this.#node?.leadership().role === 'leader';
   }
 
-  get #slowsWrites(): boolean {
-    return this.throttle.isActive && this.#leads;
-  }
-
   #weigh(command: ClientCommand): GatedWrite | undefined {
     return this.#leads ? this.#gate.weigh(command) : undefined;
   }
 
   #admit(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
     const gated = this.#weigh(command);
-    if (gated === undefined) return this.#throttled(command, times);
-    if (this.#gate.tryEnter(gated)) return this.#entered(gated, command, times);
+    if (gated === undefined) return this.#writes.add(command, times);
+    if (this.#gate.tryEnter(gated)) return this.#entered(gated, times);
+    this.#inFlight.add(gated.database, 1);
     return new Promise((resolve, reject) => {
       this.#gate.wait(gated, times.deadline, (refusal) => {
-        if (refusal === undefined) resolve(this.#entered(gated, command, times));
+        this.#inFlight.add(gated.database, -1);
+        if (refusal === undefined) resolve(this.#entered(gated, times));
         else reject(refusal);
       });
     });
   }
 
-  #entered(gated: GatedWrite, command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
-    const result = this.#throttled(command, times);
-    result.then(
-      () => this.#gate.leave(gated, true),
-      () => this.#gate.leave(gated, false),
-    );
+  #entered(gated: GatedWrite, times: RequestTimes): Promise<CommandResult> {
+    const result = this.#writes.add(gated.command, times);
+    const leave = (): void => this.#gate.leave(gated);
+    result.then(leave, leave);
     return result;
-  }
-
-  #throttled(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
-    if (!this.#slowsWrites) return this.#writes.add(command, times);
-    return new Promise((resolve, reject) => {
-      this.throttle.admit(command, times.deadline, (refusal) => {
-        if (refusal === undefined) resolve(this.#writes.add(command, times));
-        else reject(refusal);
-      });
-    });
   }
 
   #findRefusal(command: ClientCommand): KvorumError | undefined {

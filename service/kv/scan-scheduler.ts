@@ -5,37 +5,29 @@
  * Much of a small read's cost is waking a thread and writing to a socket. So while reads are small and quick, more of
  * them run at once, and those of one turn respond together.
  *
- * Databases take turns, and a heavy one (usage/activity.ts) has one read at a time, and rests after a slow one.
+ * Databases take turns.
  */
 import type { Clock } from '../../base/clock.ts';
-import { FairShare } from '../../base/fair-share.ts';
 import type { ListedEntry, RangeScan, ReadView } from '../../storage/index.ts';
 import { limits, scansAtOnceMax } from '../../api/index.ts';
-import { restMsOf } from '../usage/activity.ts';
 
 /** A small read has at most one in this many of a full read's entries and bytes. */
 const smallReadsPerSlot = 4;
 /** Slow reads must not queue in the thread pool, where the log's writes would wait behind them. */
 const quickMsMax = 100;
-/** A heavy database's read is slow above this. */
-const heavyReadMsMax = 2;
 /** Scans of stored records take their turns together. */
 const noDatabase = -1;
 
 export class ScanScheduler {
   readonly #clock: Clock;
-  readonly #isHeavy: (database: number) => boolean;
-  /** Only counts. */
-  readonly #reading = new FairShare(Infinity);
+  #readingCount = 0;
   /** Each small and quick read adds a slot, and any other takes all added ones away. */
   #slots: number = scansAtOnceMax;
-  readonly #resting = new Set<number>();
   #turnEnd: Promise<void> | undefined;
   /** By database, in the order of their turns. No queue is empty. Bounded by the number of open views. */
   readonly #waiting = new Map<number, (() => void)[]>();
 
-  constructor(clock: Clock, isHeavy: (database: number) => boolean = () => false) {
-    this.#isHeavy = isHeavy;
+  constructor(clock: Clock) {
     this.#clock = clock;
   }
 
@@ -55,26 +47,24 @@ export class ScanScheduler {
     const requeue = async (): Promise<void> => {
       this.#slots = scansAtOnceMax;
       const turn = this.#awaitTurn(database);
-      this.#releaseSlot(database);
+      this.#releaseSlot();
       await turn;
     };
     return {
       next: async (limit) => {
-        if (!this.#waiting.has(database) && this.#hasSlot(database)) this.#reading.add(database, 1);
+        if (this.#waiting.size === 0 && this.#readingCount < this.#slots) this.#readingCount += 1;
         else await this.#awaitTurn(database);
         try {
           const startedAt = this.#clock.monotonic();
           const entries = await scan.next(limit, requeue);
-          if (!this.#resting.has(database) && this.#isHeavy(database))
-            this.#rest(database, startedAt);
           this.#slots =
             isSmall(entries) && this.#clock.monotonic() < startedAt + quickMsMax
               ? Math.min(this.#slots + 1, smallReadsPerSlot * scansAtOnceMax)
               : scansAtOnceMax;
-          if (this.#reading.total > scansAtOnceMax) await this.#endOfTurn();
+          if (this.#readingCount > scansAtOnceMax) await this.#endOfTurn();
           return entries;
         } finally {
-          this.#releaseSlot(database);
+          this.#releaseSlot();
         }
       },
       close: async () => {
@@ -92,26 +82,6 @@ export class ScanScheduler {
     }));
   }
 
-  /** A read is timed to the end of the turn, which includes encoding and sending its entries. */
-  #rest(database: number, startedAt: number): void {
-    const clock = this.#clock;
-    const resume = (): void => {
-      this.#resting.delete(database);
-      this.#passSlots();
-    };
-    this.#resting.add(database);
-    clock.soon(() => {
-      const excessMs = clock.monotonic() - startedAt - heavyReadMsMax;
-      if (excessMs > 0) clock.after(restMsOf(excessMs), resume);
-      else resume();
-    });
-  }
-
-  #hasSlot(database: number): boolean {
-    if (this.#reading.total >= this.#slots || this.#resting.has(database)) return false;
-    return this.#reading.heldBy(database) === 0 || !this.#isHeavy(database);
-  }
-
   #awaitTurn(database: number): Promise<void> {
     return new Promise((resolve) => {
       const queue = this.#waiting.get(database);
@@ -120,18 +90,13 @@ export class ScanScheduler {
     });
   }
 
-  #releaseSlot(database: number): void {
-    this.#reading.add(database, -1);
-    this.#passSlots();
-  }
-
   /** Passes free slots directly to the waiters, so that a later scan cannot take them. */
-  #passSlots(): void {
+  #releaseSlot(): void {
+    this.#readingCount -= 1;
     // The loop also visits the queues that it moves to the end.
     for (const [database, queue] of this.#waiting) {
-      if (this.#reading.total >= this.#slots) return;
-      if (!this.#hasSlot(database)) continue;
-      this.#reading.add(database, 1);
+      if (this.#readingCount >= this.#slots) return;
+      this.#readingCount += 1;
       queue.shift()?.();
       this.#waiting.delete(database);
       if (queue.length > 0) this.#waiting.set(database, queue);

@@ -33,7 +33,7 @@ export const writeCosts: Record<TaskName, Cost> = {
   moves: none,
 };
 
-export function storedBytes(command: ClientCommand): number {
+function storedBytes(command: ClientCommand): number {
   if (command.kind === 'writeBlob') return command.data.length;
   if (command.kind !== 'atomic') return 0;
   let bytes = sumOf(command, (each) =>

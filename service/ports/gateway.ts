@@ -123,8 +123,6 @@ export interface ClientReads {
 
 export interface Gateway {
   readonly reads: ClientReads;
-  /** True while the database does far more work than another on this node, and so should make way. */
-  isHeavy(database: number): boolean;
   /**
    * Commits the command through the leader and returns its result. Rejects with a `KvorumError`, whose `outcome` says
    * whether the command may still have been applied.

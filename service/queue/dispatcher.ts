@@ -106,8 +106,6 @@ export type DispatcherDeps = {
   readonly catalog: () => Pick<CatalogReads, 'directory' | 'slots'>;
   /** No consumer outlives this node, so a new leader has none to wait for. */
   readonly isEmbedded?: boolean | undefined;
-  /** See `Gateway.isHeavy`. */
-  readonly isHeavy?: (database: number) => boolean;
   /** Returns the current term if this node is the leader. */
   readonly leaderTerm: () => Term | undefined;
   /** Proposes a command that is valid only in `term`. Calls `settle` once, with whether it was applied. */
@@ -135,7 +133,7 @@ export class Dispatcher {
   #tickCount = 0;
   #isTurnDue = false;
   #isStopped = false;
-  readonly #due: Turns<DispatchedQueue>;
+  readonly #due = new Turns<DispatchedQueue>();
   /** Queues that wait for a grace period, or for claims to end. Each tick tries them again. */
   readonly #paused = new Set<DispatchedQueue>();
   /** The slots that a move has frozen. */
@@ -145,7 +143,6 @@ export class Dispatcher {
 
   constructor(deps: DispatcherDeps) {
     this.#deps = deps;
-    this.#due = new Turns((slot) => deps.isHeavy?.(deps.catalog().slots.ownerOf(slot)) === true);
   }
 
   get claimCount(): number {

@@ -55,7 +55,7 @@ const gapMsMin = 1;
 
 export type ChangesHubDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads' | 'isHeavy'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
   readonly watchedRanges: WatchedRanges;
   readonly changes: () => ChangeReads;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
@@ -94,10 +94,9 @@ export class ChangesHub implements ChangesPort {
   #lastRead: SharedRead | undefined;
 
   constructor(deps: ChangesHubDeps) {
-    const { clock, catalog, watchedRanges, gateway } = deps;
+    const { clock, catalog, watchedRanges } = deps;
     this.#deps = deps;
-    const isHeavy = (database: number): boolean => gateway.isHeavy(database);
-    this.#queue = new WaitQueue({ clock, catalog, isHeavy, onTurn: () => undefined });
+    this.#queue = new WaitQueue({ clock, catalog, onTurn: () => undefined });
     this.#matchedUpTo = deps.changes().newest;
     watchedRanges.onMarked(() => this.#matchSoon());
   }

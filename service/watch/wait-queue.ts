@@ -36,8 +36,6 @@ export type Waiter = {
 export type WaitQueueDeps = {
   readonly clock: Clock;
   readonly catalog: () => Pick<CatalogReads, 'version'>;
-  /** See `Gateway.isHeavy`. */
-  readonly isHeavy?: (database: number) => boolean;
   /** Called at the start of each turn, to mark waiters as due. */
   readonly onTurn: () => void;
 };
@@ -45,7 +43,7 @@ export type WaitQueueDeps = {
 export class WaitQueue {
   readonly #deps: WaitQueueDeps;
   readonly #waiters = new Set<Waiter>();
-  readonly #queue: Turns<Waiter>;
+  readonly #queue = new Turns<Waiter>();
   /** The catalog, and its version, at the last `onApplied`. */
   #catalog: Pick<CatalogReads, 'version'>;
   #catalogVersion: number;
@@ -54,7 +52,6 @@ export class WaitQueue {
 
   constructor(deps: WaitQueueDeps) {
     this.#deps = deps;
-    this.#queue = new Turns(deps.isHeavy);
     this.#catalog = deps.catalog();
     this.#catalogVersion = this.#catalog.version;
   }

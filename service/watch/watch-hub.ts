@@ -70,7 +70,7 @@ type Shared = {
 
 export type WatchHubDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads' | 'isHeavy'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
   readonly watchedKeys: WatchedKeys;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
 };
@@ -96,8 +96,7 @@ export class WatchHub implements WatchPort {
       this.#lastRead = undefined;
       watchedKeys.takeMarks();
     };
-    const isHeavy = (database: number): boolean => gateway.isHeavy(database);
-    this.#queue = new WaitQueue({ clock, catalog, onTurn, isHeavy });
+    this.#queue = new WaitQueue({ clock, catalog, onTurn });
     this.#shared = {
       clock,
       queue: this.#queue,

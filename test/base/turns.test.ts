@@ -49,11 +49,3 @@ test('`shareBeside` is the most that is within the share', () => {
     expect([isWithin(most), isWithin(most + 1)]).toEqual([true, false]);
   }
 });
-
-test('a run of a heavy owner is shorter', () => {
-  const turns = new Turns<number>(() => true);
-  for (let item = 0; item < 100; item += 1) turns.add(1, item);
-  const served: number[] = [];
-  turns.run(64, (item) => Math.sign(served.push(item)));
-  expect(served).toHaveLength(8);
-});

@@ -8,6 +8,7 @@ export const backupCommands: Definitions<'setBackup' | 'recordBackup'> = {
   setBackup: {
     since: 2,
     storesMore: false,
+    cost: () => 'exempt',
     encode: ({ setting }) => ({ setting: setting && encodeSetting(setting) }),
     decode: ({ setting }) => ({ kind: 'setBackup', setting: setting && decodeSetting(setting) }),
     touches: () => nothing,

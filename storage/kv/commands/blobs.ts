@@ -13,6 +13,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   beginBlob: {
     since: 2,
     storesMore: true,
+    cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,
     decode: (wire) => ({ kind: 'beginBlob', ...wire }),
     touches: () => nothing,
@@ -21,6 +22,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   writeBlob: {
     since: 2,
     storesMore: true,
+    cost: ({ data }) => ({ writes: 0, checks: 0, bytes: data.length }),
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
     decode: (wire) => ({ kind: 'writeBlob', ...wire, blob: decodeCount(wire.blob) }),
     touches: () => nothing,
@@ -29,6 +31,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   abortBlob: {
     since: 2,
     storesMore: false,
+    cost: () => 'exempt',
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
     decode: (wire) => ({ kind: 'abortBlob', ...wire, blob: decodeCount(wire.blob) }),
     touches: () => nothing,

@@ -29,6 +29,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   createDatabase: {
     since: 1,
     storesMore: true,
+    cost: () => 'exempt',
     encode: ({ id, name }) => ({ id: bytesOfUuid(id), name }),
     decode: ({ id, name }) => ({ kind: 'createDatabase', id: uuidOf(id), name }),
     touches: () => nothing,
@@ -37,6 +38,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   loadDatabase: {
     since: 2,
     storesMore: true,
+    cost: () => 'exempt',
     encode: encodeLoad,
     decode: decodeLoad,
     // The database is not live yet.
@@ -46,6 +48,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   dropDatabase: {
     since: 1,
     storesMore: false,
+    cost: () => 'exempt',
     encode: ({ id }) => ({ id: bytesOfUuid(id) }),
     decode: ({ id }) => ({ kind: 'dropDatabase', id: uuidOf(id) }),
     touches({ id }, { catalog }) {
@@ -57,6 +60,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   replaceDatabase: {
     since: 3,
     storesMore: false,
+    cost: () => 'exempt',
     encode: ({ id, copyId, keptId, keptName }) => ({
       id: id === '' ? undefined : bytesOfUuid(id),
       copyId: bytesOfUuid(copyId),
@@ -101,6 +105,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   createToken: {
     since: 1,
     storesMore: true,
+    cost: () => 'exempt',
     encode: ({ id, hash, tokenKind, database, label, scope, salt }) => ({
       id: bytesOfHex(id, tokenIdBytes),
       hash: bytesOfHex(hash, hashBytes),
@@ -137,6 +142,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   revokeToken: {
     since: 1,
     storesMore: false,
+    cost: () => 'exempt',
     encode: ({ id }) => ({ id: bytesOfHex(id, tokenIdBytes) }),
     decode: ({ id }) => ({ kind: 'revokeToken', id: hexOf(id, tokenIdBytes) }),
     // It changes who may read.

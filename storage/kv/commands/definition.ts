@@ -26,11 +26,26 @@ export type Behavior<Value, Input, Decoded> = {
   apply(command: Value, at: ApplyPosition, state: Executor): Effects;
 };
 
+/** What a client's command takes of its database's rate limit, and of its turns on the leader. */
+export type Cost =
+  | {
+      /** Counts toward `Quota.writesPerSecond`. */
+      readonly writes: number;
+      readonly checks: number;
+      readonly bytes: number;
+    }
+  /** Passes every rate limit. Only for administration, sessions, and commands that end work which was paid for. */
+  | 'exempt';
+
+export type Costed<Value> = { cost(command: Value): Cost };
+
 export type Definitions<Kinds extends CommandKind = CommandKind> = {
   readonly [Kind in Kinds]: Behavior<
     Extract<Command, { readonly kind: Kind }>,
     NonNullable<storageWire.ICommand[Kind]>,
     NonNullable<storageWire.Command[Kind]>
   > &
-    (Kind extends ClientCommand['kind'] ? Admission : unknown);
+    (Kind extends ClientCommand['kind']
+      ? Admission & Costed<Extract<Command, { readonly kind: Kind }>>
+      : unknown);
 };

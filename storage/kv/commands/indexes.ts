@@ -10,6 +10,7 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
   createIndex: {
     since: 3,
     storesMore: true,
+    cost: () => 'exempt',
     encode: (command) => command,
     decode: (wire) => ({ kind: 'createIndex', ...wire }),
     touches: ({ database }) => wholeDatabase(database),
@@ -29,6 +30,7 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
   dropIndex: {
     since: 3,
     storesMore: false,
+    cost: () => 'exempt',
     encode: (command) => command,
     decode: (wire) => ({ kind: 'dropIndex', ...wire }),
     touches: ({ database }) => wholeDatabase(database),

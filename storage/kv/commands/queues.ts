@@ -17,6 +17,7 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
   settleMessages: {
     since: 1,
     storesMore: false,
+    cost: () => 'exempt',
     encode: (command) => command,
     decode: ({ errors, ...wire }) => ({
       kind: 'settleMessages',
@@ -29,6 +30,7 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
   changeDeadLetters: {
     since: 1,
     storesMore: false,
+    cost: () => 'exempt',
     encode: ({ database, topic, numbers, isRetry }) => ({
       database,
       topic,

@@ -8,6 +8,7 @@ export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'e
   setSchedule: {
     since: 3,
     storesMore: true,
+    cost: ({ payload }) => ({ writes: 1, checks: 0, bytes: payload.length }),
     encode: (command) => command,
     decode: (wire) => ({ kind: 'setSchedule', ...wire, topic: topicOf(wire.topic) }),
     touches: () => nothing,
@@ -16,6 +17,7 @@ export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'e
   deleteSchedule: {
     since: 3,
     storesMore: false,
+    cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,
     decode: (wire) => ({ kind: 'deleteSchedule', ...wire }),
     touches: () => nothing,

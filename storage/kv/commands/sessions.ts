@@ -8,6 +8,7 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
     since: 1,
     // Sessions expire automatically, and a client that deletes may need one.
     storesMore: false,
+    cost: () => 'exempt',
     encode: (command) => ({ ttlMs: encodeCount(command.ttlMs), ...ofDatabase(command) }),
     decode: (wire) => ({
       kind: 'openSession',
@@ -23,6 +24,7 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
   closeSession: {
     since: 1,
     storesMore: false,
+    cost: () => 'exempt',
     encode: (command) => ({ session: encodeCount(command.session), ...ofDatabase(command) }),
     decode: (wire) => ({
       kind: 'closeSession',

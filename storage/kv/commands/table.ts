@@ -2,12 +2,12 @@
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { needsVersion3 } from '../load/load-version.ts';
-import type { ClientCommand, Command } from '../model/command.ts';
+import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { backupCommands } from './backup.ts';
 import { blobCommands } from './blobs.ts';
 import { catalogCommands } from './catalog.ts';
-import type { Behavior, CommandKind, Definitions } from './definition.ts';
+import type { Behavior, CommandKind, Cost, Costed, Definitions } from './definition.ts';
 import { indexCommands } from './indexes.ts';
 import { maintenanceCommands } from './maintenance.ts';
 import { commitStoresMore, mutationOf } from './mutations.ts';
@@ -69,4 +69,22 @@ export function clusterVersionOf(command: ClientCommand): number {
 export function storesMore(command: ClientCommand): boolean {
   if (command.kind !== 'atomic') return commands[command.kind].storesMore;
   return commitStoresMore(command);
+}
+
+export function costOf(command: ClientCommand): Cost {
+  if (command.kind === 'atomic') return costOfCommit(command);
+  const definition: Costed<ClientCommand> = commands[command.kind];
+  return definition.cost(command);
+}
+
+/** A commit without mutations is a log entry too, so it counts as a write unless it only acknowledges messages. */
+function costOfCommit({ checks, mutations, enqueues = [], acknowledgements }: AtomicCommand): Cost {
+  const writes = mutations.length + enqueues.length;
+  if (acknowledgements !== undefined && writes + checks.length === 0) return 'exempt';
+  let bytes = 0;
+  for (const { key } of checks) bytes += key.length;
+  for (const each of mutations)
+    bytes += each.key.length + ('value' in each ? each.value.bytes.length : 0);
+  for (const { payload } of enqueues) bytes += payload.length;
+  return { writes: Math.max(1, writes), checks: checks.length, bytes };
 }

@@ -17,6 +17,7 @@ export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> 
     since: usageClusterVersion,
     // A limit may be what saves a full disk.
     storesMore: false,
+    cost: () => 'exempt',
     encode: ({ database, quota }) => ({ database, ...mapLimits(quota, encodeCount) }),
     decode: (wire) => ({
       kind: 'setQuota',
@@ -33,6 +34,7 @@ export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> 
   addReads: {
     since: usageClusterVersion,
     storesMore: false,
+    cost: () => 'exempt',
     encode({ reads }) {
       invariant(reads.length <= readCountsMax, 'too many databases in one command');
       return {

@@ -49,13 +49,3 @@ test("a reader does not wait for another owner's many connections", () => {
   arrive('other', 1, 2);
   expect(Array.from({ length: 4 }, endTurn).flat().indexOf('other')).toBe(2);
 });
-
-test("a turn starts an eighth as many of a heavy owner's requests", () => {
-  const counts = [1, 2, undefined].map((owner) => {
-    const scheduler = new ReadScheduler({ soon: () => undefined }, (heavy) => heavy === 1);
-    let count = 0;
-    for (; scheduler.mayRead; count += 1) scheduler.onRequest(scheduler.costOf(owner));
-    return count;
-  });
-  expect(counts).toEqual([requestsPerTurn / 8, requestsPerTurn, requestsPerTurn]);
-});

@@ -47,10 +47,6 @@ export class FakeGateway implements Gateway {
     add: (_database, count) => void (this.readCount += Math.max(0, count)),
   };
 
-  isHeavy(): boolean {
-    return false;
-  }
-
   put(key: Uint8Array, value: Value, versionstamp: Uint8Array = stamp(1)): void {
     this.entries.set(hex(key), { key, value, versionstamp });
   }

@@ -66,7 +66,6 @@ function open(
     },
     load,
     databaseOf: () => 0,
-    isHeavy: () => false,
     isAuthenticated: () => isAuthenticated,
     toFailure: (error) => describeFailure(error, undefined),
     toCallFailure: (error) => {

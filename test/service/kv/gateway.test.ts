@@ -690,3 +690,57 @@ it('a slowed write is proposed before the leader reports the end of its log', as
   expect(proposals).toHaveLength(0);
   expect(await gateway.logEnd()).toMatchObject({ index: 1 });
 });
+
+describe('a write that fills a round', () => {
+  const checks = Array.from({ length: 600 }, () => ({
+    key: Uint8Array.of(2, 0),
+    versionstamp: undefined,
+  }));
+  const large: ClientCommand = { ...command, checks };
+  const origin = { nodeId: leader, incarnation: 1, requestId: 1 };
+
+  it('stops counting at its deadline', async () => {
+    const { clock, gateway, leadership, proposals, write } = makeGateway();
+    leadership.role = 'leader';
+    const deadline = asMonotonicMs(clock.monotonic() + 100);
+    const failed = gateway.write(large, { deadline }).catch((error: unknown) => error);
+    await clock.advance(200);
+    expect(await failed).toMatchObject({ code: 'OUTCOME_UNKNOWN' });
+    write();
+    expect(proposals).toHaveLength(2);
+  });
+
+  it.each<ProposalOutcome<Applied>>([
+    { kind: 'lost' },
+    { kind: 'unknown' },
+    { kind: 'refused', reason: 'notLeader' },
+  ])('stops counting when it was forwarded and is $kind', (outcome) => {
+    const { gateway, leadership, proposals, write } = makeGateway();
+    leadership.role = 'leader';
+    void gateway.proposeForwarded(asTerm(5), encodeCommand({ ...large, origin }));
+    proposals[0]?.(outcome);
+    write();
+    expect(proposals).toHaveLength(2);
+  });
+
+  it('delays the next write by a turn, and not until its commit', async () => {
+    const { clock, gateway, leadership, proposals, write } = makeGateway();
+    leadership.role = 'leader';
+    void gateway.proposeForwarded(asTerm(5), encodeCommand({ ...large, origin }));
+    write();
+    expect(proposals).toHaveLength(1);
+    await clock.run();
+    expect(proposals).toHaveLength(2);
+  });
+});
+
+it('a leader that steps down forwards its waiting writes', async () => {
+  const { clock, gateway, leadership, forwarded } = makeGateway();
+  leadership.role = 'leader';
+  gateway.throttle.allow('sessions', 0);
+  void gateway.write({ kind: 'openSession', ttlMs: 9000 }, { deadline: asMonotonicMs(9000) });
+  leadership.role = 'follower';
+  gateway.onEvent({ kind: 'roleChanged', role: 'follower', term: asTerm(5), leader, reason: '' });
+  await clock.run();
+  expect(forwarded).toHaveLength(1);
+});

@@ -75,31 +75,14 @@ test.each([
   expect(await endAll()).toBe(scansAtOnceMax);
 });
 
-test.each([
-  ['databases take turns', false, [0, 1, 2, 3, 4, 8]],
-  ['a heavy database has one read at a time', true, [0, 8, 1]],
-])('%s', async (_, isHeavy, order) => {
+test('databases take turns', async () => {
   const clock = new ManualClock();
   const reading: Reading[] = [];
-  const scheduler = new ScanScheduler(clock, (database) => isHeavy && database === 0);
+  const scheduler = new ScanScheduler(clock);
   const view = scheduler.wrap(viewOf(reading, [{ key: 'k', record: 'x'.repeat(65_536) }]));
   for (let scan = 0; scan < 8; scan += 1) void view.scan(range).next(limit);
   void view.scan({ ...range, database: 1 }).next(limit);
   for (const { end } of reading.slice(0, 2)) end();
   await clock.run();
-  expect(reading.map(({ scan }) => scan)).toEqual(order);
-});
-
-test('a heavy database rests after a slow read', async () => {
-  const clock = new ManualClock();
-  const reading: Reading[] = [];
-  const view = new ScanScheduler(clock, () => true).wrap(viewOf(reading));
-  for (let scan = 0; scan < 2; scan += 1) void view.scan(range).next(limit);
-  await clock.advance(12);
-  reading[0]?.end();
-  await clock.run();
-  await clock.advance(29);
-  expect(reading).toHaveLength(1);
-  await clock.advance(1);
-  expect(reading).toHaveLength(2);
+  expect(reading.map(({ scan }) => scan)).toEqual([0, 1, 2, 3, 4, 8]);
 });

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { RateLimitedError } from '../../../api/errors.ts';
-import { Activity } from '../../../service/usage/activity.ts';
 import { ReadMeter } from '../../../service/usage/read-meter.ts';
 import { WriteGate } from '../../../service/usage/write-gate.ts';
 import type { ClientCommand } from '../../../storage/index.ts';
@@ -18,23 +17,20 @@ function open(perSecond: number) {
     },
     hasIdempotencyKey: (_database: number, key: Uint8Array) => key[0] === 1,
   };
-  const activity = new Activity(clock);
-  const isHeavy = (database: number) => activity.isHeavy(database);
-  const gate = new WriteGate({ clock, state, activity, isHeavy });
-  const reads = new ReadMeter({ clock, state, activity });
+  const gate = new WriteGate({ clock, state });
+  const reads = new ReadMeter({ clock, state });
   /** Commits `commitMs` after it has entered. */
   const write = async (command: ClientCommand, commitMs = 1): Promise<void> => {
     const gated = gate.weigh(command);
-    if (gated === undefined) return;
     if (!gate.tryEnter(gated)) {
       await new Promise<void>((resolve, reject) => {
         gate.wait(gated, Infinity, (refusal) => (refusal ? reject(refusal) : resolve()));
       });
     }
     await new Promise<void>((resolve) => clock.after(commitMs, resolve));
-    gate.leave(gated, true);
+    gate.leave(gated);
   };
-  return { clock, quota, activity, gate, reads, write };
+  return { clock, quota, gate, reads, write };
 }
 
 function sets(database: number, count = 1, valueBytes = 1) {
@@ -70,14 +66,24 @@ test('a large write passes, and later ones pay for it, except those that never w
     ...sets(1),
     idempotency: { key: Uint8Array.of(key), deadlineMs: 0 },
   });
-  expect(gate.weigh(keyed(1))).toBeUndefined();
-  expect(gate.weigh(keyed(2))).toBeDefined();
-  expect(gate.weigh({ ...sets(1, 0), acknowledgements: [Uint8Array.of(1)] })).toBeUndefined();
-  expect(gate.weigh({ kind: 'openSession', ttlMs: 1, database: 1 })).toBeUndefined();
+  expect(gate.weigh(keyed(1)).tokens).toBeUndefined();
+  expect(gate.weigh(keyed(2)).tokens).toBe(1);
+  expect(
+    gate.weigh({ ...sets(1, 0), acknowledgements: [Uint8Array.of(1)] }).tokens,
+  ).toBeUndefined();
+  expect(gate.weigh({ kind: 'openSession', ttlMs: 1, database: 1 }).tokens).toBeUndefined();
   expect(await later).toBeInstanceOf(RateLimitedError);
   expect(await later).toHaveProperty('message', expect.stringContaining('100 writes per second'));
   expect([gate.rate.refusedCount(1), gate.rate.refusedCount(2)]).toEqual([1, 0]);
   expect(gate.rate.delayMs(1)).toBe(9010);
+});
+
+test('the deletion of a schedule counts toward the rate', async () => {
+  const { write } = open(100);
+  void write(sets(1, 1000));
+  await expect(write({ kind: 'deleteSchedule', database: 1, name: 'daily' })).rejects.toThrow(
+    RateLimitedError,
+  );
 });
 
 test('a flush lets the waiting writes in before it returns, in order', () => {
@@ -85,7 +91,8 @@ test('a flush lets the waiting writes in before it returns, in order', () => {
   const entered: number[] = [];
   for (const count of [10, 2, 3]) {
     const gated = gate.weigh(sets(1, count));
-    if (gated) gate.wait(gated, Infinity, () => entered.push(count));
+    if (gate.tryEnter(gated)) entered.push(count);
+    else gate.wait(gated, Infinity, () => entered.push(count));
   }
   expect(entered).toEqual([10]);
   gate.flush();
@@ -96,97 +103,46 @@ test("a database with its share of the uncommitted bytes waits, and another's wr
   const { clock, gate, write } = open(0);
   const large = sets(2, 1, 1019 * 1024);
   const writes = Array.from({ length: 49 }, async () => await write(large, 100));
+  await clock.run();
   const [own, other] = [gate.weigh(sets(2)), gate.weigh(sets(3))];
-  expect([own && gate.tryEnter(own), other && gate.tryEnter(other)]).toEqual([false, true]);
+  expect([gate.tryEnter(own), gate.tryEnter(other)]).toEqual([false, true]);
   await clock.advance(100);
   await clock.advance(100);
   await Promise.all(writes);
 });
 
 test.each([
-  ['alone, it is not held back', false, (queued: number) => 1 + queued, 100, 100],
-  ['beside a quiet one, it keeps the queue short', true, (queued: number) => 1 + queued, 1, 6],
-  ['a long round trip does not hold it back', true, () => 20, 100, 100],
-])('a flood: %s', async (_, hasNeighbor, commitMsOf, peakMin, peakMax) => {
-  const { clock, gate, activity } = open(0);
-  let queued = 0;
-  let peak = 0;
-  const command = sets(2, 16);
-  const call = async () => {
-    if (hasNeighbor && clock.monotonic() % 50 === 0) activity.add(3, 0);
-    const gated = gate.weigh(command);
-    if (gated === undefined) return;
-    if (!gate.tryEnter(gated)) await new Promise((resolve) => gate.wait(gated, Infinity, resolve));
-    const commitMs = commitMsOf(queued);
-    peak = Math.max(peak, ++queued);
-    await new Promise<void>((resolve) => clock.after(commitMs, resolve));
-    queued -= 1;
-    gate.leave(gated, true);
-  };
-  activity.add(2, 20_000);
-  if (hasNeighbor) activity.add(3, 1);
-  await countCalls(clock, 100, 600, call);
-  expect(peak).toBeGreaterThanOrEqual(peakMin);
-  expect(peak).toBeLessThanOrEqual(peakMax);
-});
+  { load: 'small commits', command: sets(2, 2), commitMs: 2 },
+  { load: 'large commits', command: sets(2, 500), commitMs: 10 },
+  { load: 'large values', command: sets(2, 10, 65_536), commitMs: 10 },
+  { load: 'a distant quorum', command: sets(2, 100), commitMs: 50 },
+])(
+  'with $load, a busy database loses no time, alone or beside a quiet one',
+  async ({ command, commitMs }) => {
+    for (const hasNeighbor of [false, true]) {
+      const { clock, write } = open(0);
+      // The neighbor's commit is faster, which must not be taken for congestion.
+      if (hasNeighbor) void write(sets(3), 0);
+      const count = await countCalls(clock, 64, 10 * commitMs, () => write(command, commitMs));
+      expect(count).toBe(640);
+    }
+  },
+);
 
-/** Returns a function that floods database 2 beside a quiet one, and resolves to its writes in flight at the end. */
-function openFloods() {
-  const { clock, gate, activity } = open(0);
-  const flood = async (callers: number, ms: number, commitMsOf: (queued: number) => number) => {
-    let queued = 0;
-    await countCalls(clock, callers, ms, async () => {
-      activity.add(2, 20_000);
-      activity.add(3, 1);
-      const gated = gate.weigh(sets(2));
-      if (gated === undefined) return;
-      await new Promise((resolve) => gate.wait(gated, Infinity, resolve));
-      await new Promise<void>((resolve) => clock.after(commitMsOf(queued++), resolve));
-      queued -= 1;
-      gate.leave(gated, true);
-    });
-    return queued;
-  };
-  return { clock, flood };
-}
-
-test('slow commits shrink a window that the flood does not fill', async () => {
-  const { clock, flood } = openFloods();
-  expect(await flood(200, 203, () => 5)).toBe(200);
-  await clock.advance(10);
-  expect(await flood(64, 500, (queued) => 5 + queued)).toBeLessThan(16);
-});
-
-test('a flood does not start with the window of one that ended long ago', async () => {
-  const { clock, flood } = openFloods();
-  expect(await flood(200, 203, () => 5)).toBe(200);
-  await clock.advance(10);
-  await clock.advance(2000);
-  expect(await flood(64, 1, () => 5)).toBe(6);
-});
-
-test('an enqueue counts as more work than a set, because its message will be delivered', () => {
-  const { activity, write } = open(0);
-  const payload = Uint8Array.of(1);
-  const enqueues = [{ payload, deadlineMs: 0, delayMs: 0, keysIfUndelivered: [], backoffMs: [] }];
-  activity.add(4, 1);
-  for (let count = 0; count < 64; count += 1) {
-    void write({ ...sets(2, 0), enqueues });
-    void write(sets(3));
+test('busy databases get equal cost in each round, and a quiet one does not wait', async () => {
+  const { clock, gate } = open(0);
+  const entered: number[] = [];
+  // 1,024 and 256 units, which are two rounds and half a round.
+  for (const command of [sets(2, 1, 1019 * 1024), sets(3, 1, 251 * 1024)]) {
+    for (let count = 0; count < 8; count += 1)
+      gate.wait(gate.weigh(command), Infinity, () => entered.push(command.database));
   }
-  expect([activity.isHeavy(2), activity.isHeavy(3)]).toEqual([true, false]);
-});
-
-test('a database is heavy only beside a far lighter one that was active lately', async () => {
-  const { clock, activity } = open(0);
-  activity.add(1, 30_000);
-  activity.add(2, 15_000);
-  expect([activity.isHeavy(1), activity.isHeavy(2)]).toEqual([false, false]);
-  activity.add(3, 1);
-  expect([1, 2, 3].map((database) => activity.isHeavy(database))).toEqual([true, true, false]);
-  await clock.advance(2000);
-  activity.add(1, 30_000);
-  expect(activity.isHeavy(1)).toBe(false);
+  expect([2, 4].map((database) => gate.tryEnter(gate.weigh(sets(database))))).toEqual([
+    false,
+    true,
+  ]);
+  await clock.run();
+  expect(entered.join('')).toBe('3323333233222222');
 });
 
 test('a read waits for a token within half its time, and other databases do not', async () => {

@@ -39,7 +39,6 @@ async function setUp(options: Parameters<typeof openMachine>[2] = {}) {
     isFenced: false,
     lacksState: false,
     reads,
-    isHeavy: () => false,
   };
   const hub = new ChangesHub({
     clock,

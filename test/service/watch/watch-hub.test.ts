@@ -57,7 +57,6 @@ async function setUp() {
       addAdmitted: () => undefined,
       admit: () => undefined,
     },
-    isHeavy: () => false,
   };
   const hub = new WatchHub({ clock, gateway, watchedKeys, catalog: () => machine.catalog });
   const write = (mutations: readonly Mutation[]): void => {

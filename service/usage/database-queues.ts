@@ -1,0 +1,183 @@
+/**
+ * One FIFO queue of requests for each database. A request has one deadline, whatever it waits for.
+ *
+ * The queues are served by deficit round robin (Shreedhar and Varghese, 1995), one round in each turn of the event loop.
+ * So a busy node does other work between rounds, and a node that only waits for a disk or a peer runs them back to back.
+ */
+import { writesInFlightMax } from '../../api/index.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
+import type { RateLimit } from './rate-limit.ts';
+
+/** What a database may start in one round. */
+export const unitsPerRound = 512;
+/** Shorter than a client's attempt, whose deadline a forwarded write does not carry. */
+const waitMsMax = 1500;
+/** The waiters of one database: a leader's own writes, and as many forwarded ones. */
+const waitersMax = 2 * writesInFlightMax;
+
+export type Waiter = {
+  /** What it takes of the rate limit. Undefined if it is exempt, and waits only for a backlog. */
+  readonly tokens: number | undefined;
+  /** What it takes of a round. */
+  readonly units: number;
+  /** `capacity` holds up the queue until `onCapacity`. `backlog` holds up only this request, until `onBacklogStep`. */
+  readonly findObstacle?: () => 'capacity' | 'backlog' | undefined;
+  /** Exactly one of these two is called, perhaps before `add` returns. */
+  readonly start: () => void;
+  readonly refuse: (isOverRate: boolean) => void;
+};
+
+type Queue = {
+  readonly database: number;
+  /** All waiters with their timeouts, in order of arrival. Never empty. */
+  readonly waiters: Map<Waiter, Timer>;
+  /** The waiters that no backlog is known to hold up. */
+  readonly eligible: Set<Waiter>;
+  /** Of all waiters. */
+  tokens: number;
+  /** The units saved up for the first eligible waiter. */
+  deficit: number;
+  rateTimer: Timer | undefined;
+};
+
+export class DatabaseQueues {
+  readonly #clock: Clock;
+  readonly #rate: RateLimit;
+  /** The queue that was served longest ago comes first. */
+  readonly #queues = new Map<number, Queue>();
+  readonly #share = new FairShare(waitersMax);
+  #isRoundDue = false;
+  #lacksCapacity = false;
+
+  constructor(clock: Clock, rate: RateLimit) {
+    this.#clock = clock;
+    this.#rate = rate;
+  }
+
+  /** True if a new request must wait behind others, or for the rate limit. */
+  mustWait(database: number): boolean {
+    return (this.#queues.get(database)?.eligible.size ?? 0) > 0 || this.#rate.delayMs(database) > 0;
+  }
+
+  add(database: number, deadline: number, waiter: Waiter): void {
+    // The other half of the time is for the request itself.
+    const waitMs = Math.max(0, Math.min(waitMsMax, (deadline - this.#clock.monotonic()) / 2));
+    const queue = this.#queues.get(database) ?? emptyQueue(database);
+    const rateMs = this.#rateDelayMs(queue, waiter, queue.tokens);
+    // A hopeless wait could outlast the deadline of a forwarded write, whose outcome would then be unknown.
+    if (waitMs <= rateMs || !this.#share.hasRoom(database)) {
+      waiter.refuse(rateMs > 0);
+      return;
+    }
+    const timeout = this.#clock.after(waitMs, () => {
+      this.#remove(queue, waiter);
+      waiter.refuse(this.#rateDelayMs(queue, waiter, queue.tokens) > 0);
+      this.#serve(queue, 0);
+    });
+    this.#queues.set(database, queue);
+    this.#share.add(database, 1);
+    queue.waiters.set(waiter, timeout);
+    if (waiter.tokens === undefined) return;
+    queue.tokens += waiter.tokens;
+    queue.eligible.add(waiter);
+    if (queue.eligible.size === 1) this.#serve(queue, 0);
+  }
+
+  /** Starts nothing before it returns. */
+  onCapacity(): void {
+    if (this.#lacksCapacity) this.#scheduleRound();
+  }
+
+  onBacklogStep(): void {
+    for (const { waiters, eligible } of this.#queues.values()) {
+      eligible.clear();
+      // An exempt request must not wait behind a request that is over the rate.
+      for (const waiter of waiters.keys()) if (waiter.tokens === undefined) eligible.add(waiter);
+      for (const waiter of waiters.keys()) eligible.add(waiter);
+    }
+    this.#runRound();
+  }
+
+  /** Starts every waiter, before it returns. */
+  flush(): void {
+    for (const queue of this.#queues.values()) {
+      for (const waiter of queue.waiters.keys()) {
+        this.#remove(queue, waiter);
+        waiter.start();
+      }
+    }
+  }
+
+  #scheduleRound(): void {
+    if (this.#isRoundDue) return;
+    this.#isRoundDue = true;
+    this.#clock.soon(() => {
+      this.#isRoundDue = false;
+      this.#runRound();
+    });
+  }
+
+  #runRound(): void {
+    this.#lacksCapacity = false;
+    // A copy, because serving a queue moves it to the end.
+    for (const queue of Array.from(this.#queues.values())) this.#serve(queue, unitsPerRound);
+  }
+
+  #serve(queue: Queue, units: number): void {
+    let deficit = queue.deficit + units;
+    queue.deficit = 0;
+    for (const waiter of queue.eligible) {
+      const rateMs = this.#rateDelayMs(queue, waiter, 0);
+      if (rateMs > 0) {
+        queue.rateTimer?.cancel();
+        queue.rateTimer = this.#clock.after(rateMs, () => this.#serve(queue, unitsPerRound));
+        return;
+      }
+      const obstacle = waiter.findObstacle?.();
+      if (obstacle === 'capacity') {
+        this.#lacksCapacity = true;
+        return;
+      }
+      if (obstacle === 'backlog') {
+        queue.eligible.delete(waiter);
+        continue;
+      }
+      if (waiter.units > deficit) {
+        queue.deficit = deficit;
+        this.#scheduleRound();
+        return;
+      }
+      deficit -= waiter.units;
+      this.#remove(queue, waiter);
+      if (this.#queues.delete(queue.database)) this.#queues.set(queue.database, queue);
+      waiter.start();
+    }
+  }
+
+  #rateDelayMs({ database }: Queue, { tokens }: Waiter, tokensAhead: number): number {
+    return tokens === undefined ? 0 : this.#rate.delayMs(database, tokensAhead);
+  }
+
+  #remove(queue: Queue, waiter: Waiter): void {
+    queue.waiters.get(waiter)?.cancel();
+    queue.waiters.delete(waiter);
+    queue.eligible.delete(waiter);
+    queue.tokens -= waiter.tokens ?? 0;
+    this.#share.add(queue.database, -1);
+    if (queue.waiters.size > 0) return;
+    queue.rateTimer?.cancel();
+    this.#queues.delete(queue.database);
+  }
+}
+
+function emptyQueue(database: number): Queue {
+  return {
+    database,
+    waiters: new Map(),
+    eligible: new Set(),
+    tokens: 0,
+    deficit: 0,
+    rateTimer: undefined,
+  };
+}
