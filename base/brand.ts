@@ -19,6 +19,10 @@ export type LogIndex = Branded<number, 'LogIndex'>;
 export type MonotonicMs = Branded<number, 'MonotonicMs'>;
 /** Whole milliseconds since 1970. Never used for a protocol timeout (T-2). */
 export type WallMs = Branded<number, 'WallMs'>;
+/** Names a database for its whole life, in tokens, sessions and clients' commands. */
+export type DatabaseNumber = Branded<number, 'DatabaseNumber'>;
+/** Where a database's data is stored. It differs from the database's number after a replacement. */
+export type Slot = Branded<number, 'Slot'>;
 
 export function asNodeId(value: string): NodeId {
   invariant(isNodeId(value), () => `not a node id: ${value}`);
@@ -56,6 +60,16 @@ export function asMonotonicMs(value: number): MonotonicMs {
 export function asWallMs(value: number): WallMs {
   invariant(isCount(value), () => `not a wall time: ${value}`);
   return value as WallMs;
+}
+
+export function asDatabaseNumber(value: number): DatabaseNumber {
+  invariant(Number.isInteger(value), 'a database number is an integer');
+  return value as DatabaseNumber;
+}
+
+export function asSlot(value: number): Slot {
+  invariant(Number.isInteger(value), 'a slot is an integer');
+  return value as Slot;
 }
 
 /** True for a u64 value that JavaScript represents exactly. */

@@ -109,6 +109,7 @@ export { findLoadProblem } from './kv/load/load-checks.ts';
 export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { countOverdue, readForLoad } from './kv/load/load-source.ts';
 export type { EngineDirectory } from './engine/engine-directory.ts';
+export { recordKinds } from './kv/records/kinds.ts';
 export { keysPerRange } from './kv/ranges/reclaim.ts';
 export { startSweepers } from './kv/sweepers.ts';
 export type {

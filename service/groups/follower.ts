@@ -94,9 +94,10 @@ export class DirectoryFollower {
   }
 
   async #isEmpty(): Promise<boolean> {
+    const address = this.#context.deps.machine.catalog.slots.addressOf(0);
     const request = { after: '', countMax: 1, bytesMax: 1, headsOnly: true };
     const { records } = await this.#context.read(
-      async (view) => await new DatabaseRecords(0, 0).readPage(view, request),
+      async (view) => await new DatabaseRecords(address).readPage(view, request),
     );
     return (
       !this.#context.deps.machine.catalog.hasHadDatabases &&

@@ -185,7 +185,7 @@ export class Mover {
   ): Promise<void> {
     const context = this.#context;
     const { machine, logger } = context.deps;
-    const records = new DatabaseRecords(database, machine.catalog.slots.of(database));
+    const records = new DatabaseRecords(machine.catalog.slots.addressOf(database));
     const group = context.directory.groups.get(target);
     if (!isCancelled && (group === undefined || !isInRegion(group, region)))
       throw new GroupConflictError(`the target has a node outside region ${region}`);
@@ -244,7 +244,7 @@ export class Mover {
   async #clear(database: number, commit: (step: wire.IMoveStep) => Promise<void>): Promise<void> {
     const context = this.#context;
     const { machine, limits, clock } = context.deps;
-    const records = new DatabaseRecords(database, machine.catalog.slots.of(database));
+    const records = new DatabaseRecords(machine.catalog.slots.addressOf(database));
     let after = '';
     do {
       const startedAt = clock.monotonic();

@@ -32,7 +32,7 @@ export async function receiveStep(
 
 export async function compareCopy(context: GroupContext, request: wire.Compare): Promise<string> {
   const { machine, limits } = context.deps;
-  const records = new DatabaseRecords(request.database, machine.catalog.slots.of(request.database));
+  const records = new DatabaseRecords(machine.catalog.slots.addressOf(request.database));
   const skipped = new Set(request.skipped.map(textOfBytes));
   const found = new Map<string, string>();
   let [after, bytes] = [textOfBytes(request.after), 0];

@@ -1,41 +1,38 @@
 /** Reads past the damaged records of a state's last copy, and remembers which they are. */
 import type { Logger } from '../../base/logger.ts';
+import { Group } from '../../protos/gen/groups.ts';
 import { DamagedRecordError } from '../errors.ts';
-import { blobKey, encodeBlob, idOfTimerKey } from './blobs/blob-record.ts';
+import { encodeBlob, idOfBlobKey } from './blobs/blob-record.ts';
+import { encodeMessage } from './groups/group-records.ts';
 import type { KeyText } from './model/keyspace.ts';
-import {
-  changeLogPrefix,
-  databasesPrefix,
-  isQueuesKey,
-  metaAppliedKey,
-  metaBlobsKey,
-  metaCatalogKey,
-  metaExpiringKey,
-  metaIndexesKey,
-  metaVersionKey,
-  queuesPrefixBytes,
-  slotsPrefix,
-  tokensPrefix,
-} from './model/keyspace.ts';
+import { queuesPrefixBytes, wordAt, groupsPrefix } from './model/keyspace.ts';
 import { queueSummaryKey } from './queue/queue-keys.ts';
 import { emptySummary, encodeQueueSummary } from './queue/queue-records.ts';
+import { kindOf, type ByKind } from './records/kinds.ts';
 
 /** Keys that are remembered. The log names all. */
 const lostMax = 1000;
-/** Never skipped: without its admin token the node would accept anyone, and a damaged change log is dropped whole. */
-const essentialPrefixes = [
-  metaAppliedKey,
-  metaVersionKey,
-  metaCatalogKey,
-  databasesPrefix,
-  slotsPrefix,
-  tokensPrefix,
-  changeLogPrefix,
-];
-/** Stands in for a count, which apply must not take below 0. */
+/** Stands in for a count: apply must not take it below 0, or give out an id that is in use. */
 const many = 2 ** 30;
-const blobRecordsPrefix = blobKey(0).slice(0, -8);
 const summaryType = queueSummaryKey({ database: 0, topic: '' }).charAt(queuesPrefixBytes);
+
+const standIns: ByKind<'salvage', 'standIn', (key: KeyText) => string | undefined> = {
+  // A blob whose content is gone.
+  blob(key) {
+    const size = { bytes: 1, chunkCount: 0, chunkEnd: 0 };
+    return encodeBlob({ id: idOfBlobKey(key), state: 'owned', database: 0, removeAt: 0, ...size });
+  },
+  // A group without members. A node that knows of only one group takes every database for its own.
+  group: (key) =>
+    encodeMessage(Group, { number: wordAt(key, groupsPrefix.length), name: 'damaged' }),
+  // The key alone keeps a token file from reviving the revoked token.
+  retiredToken: () => '0',
+  // Only a summary has counts that other records depend on.
+  queue: (key) =>
+    key.charAt(queuesPrefixBytes) === summaryType
+      ? encodeQueueSummary({ ...emptySummary, messages: many, takenKeys: many })
+      : undefined,
+};
 
 export class Salvage {
   readonly #lost = new Set<KeyText>();
@@ -51,17 +48,11 @@ export class Salvage {
 
   /** Returns what to read instead of a damaged record: nothing, unless intact records depend on it. */
   readonly skip = (key: KeyText): string | undefined => {
-    if (essentialPrefixes.some((prefix) => key.startsWith(prefix)))
-      throw new DamagedRecordError(key);
+    const kind = kindOf(key);
+    if (kind?.salvage === 'stop') throw new DamagedRecordError(key);
     if (!this.#lost.has(key)) this.#logger.warn({ key }, 'salvaging: skipped a damaged entry');
     if (this.#lost.size < lostMax) this.#lost.add(key);
-    if (key === metaExpiringKey || key === metaBlobsKey || key === metaIndexesKey)
-      return String(many);
-    if (isQueuesKey(key) && key.charAt(queuesPrefixBytes) === summaryType)
-      return encodeQueueSummary({ ...emptySummary, messages: many, takenKeys: many });
-    if (!key.startsWith(blobRecordsPrefix)) return undefined;
-    // A blob whose content is gone.
-    const size = { bytes: 1, chunkCount: 0, chunkEnd: 0 };
-    return encodeBlob({ id: idOfTimerKey(key), state: 'owned', database: 0, removeAt: 0, ...size });
+    if (kind?.salvage === 'count') return String(many);
+    return kind?.salvage === 'standIn' ? standIns[kind.name](key) : undefined;
   };
 }

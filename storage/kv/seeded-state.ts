@@ -12,14 +12,13 @@ import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoin
 import {
   bytesOfText,
   fenceMarkerKey,
-  journalPrefix,
   metaAppliedKey,
   metaBackupKey,
-  sessionsPrefix,
   snapshotMarkerKey,
   textOfBytes,
 } from './model/keyspace.ts';
 import { forEachRecord } from './read/engine-scan.ts';
+import { recordKinds } from './records/kinds.ts';
 import { noTotals } from './snapshot/snapshot-format.ts';
 import type { SnapshotRecord } from './snapshot/snapshot-format.ts';
 import { putSnapshotMarker } from './snapshot/snapshot-marker.ts';
@@ -50,8 +49,8 @@ export async function detachState(
   const offsets = await removeOffsets(engine);
   const index = options.indexAfter(asLogIndex(mark.index + offsets.highest));
   const keys = [fenceMarkerKey, snapshotMarkerKey, ...(options.stopsBackup ? [metaBackupKey] : [])];
-  for (const prefix of [journalPrefix, sessionsPrefix]) {
-    await forEachRecord(engine, prefix, (key) => keys.push(key));
+  for (const { prefix, restore } of recordKinds) {
+    if (restore === 'delete') await forEachRecord(engine, prefix, (key) => keys.push(key));
   }
   const deletes = keys.map((key) => ({ kind: 'delete', key }) as const);
   // The new index may be one at which nodes compare hashes. A node that joins later knows only `compared` for it.

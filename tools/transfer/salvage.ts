@@ -1,5 +1,6 @@
 /** Exports what is intact on a node that is being salvaged, and names the rest. */
 import { KvorumCallError } from '../../client/core/index.ts';
+import { kindOf, type ByKind } from '../../storage/kv/records/index.ts';
 import { readDatabase } from './database.ts';
 import type { Database } from './database.ts';
 import { asBuffer, describe } from './item.ts';
@@ -7,12 +8,14 @@ import type { Notes, Pages } from './item.ts';
 
 /** The node has no leader unless it is the only voter. */
 const eventual = { consistency: 'eventual' } as const;
-/** A storage key begins with its key space and, for entries and messages, the number of its database. */
-const prefixBytes = 5;
-const lossOfKeySpace: Readonly<Record<string, string>> = {
-  n: 'the definition of an index',
-  q: 'a message or another record of a queue',
-  r: 'a range deletion, whose entries may be back',
+const slotBytes = 4;
+
+/** `rest` is what follows the slot in the storage key, and `hex` is the whole key. */
+const losses: ByKind<'export', 'note', (key: { rest: Buffer; hex: string }) => string> = {
+  entry: ({ rest }) => describe({ key: rest }),
+  index: ({ hex }) => `the definition of an index (0x${hex})`,
+  queue: ({ hex }) => `a message or another record of a queue (0x${hex})`,
+  tombstone: ({ hex }) => `a range deletion, whose entries may be back (0x${hex})`,
 };
 
 /** Like `readDatabase`, and tolerates damage if the node is being salvaged. */
@@ -46,12 +49,12 @@ export async function* readIntact(database: Database, prefix: Uint8Array, notes:
   }
 }
 
-/** Other key spaces hold blobs, which are named by their keys, or nothing that an export has. */
-function noteLoss(key: Buffer, notes: Notes): void {
-  const space = key.toString('latin1', 0, 1);
-  const loss = space === 'd' ? describe({ key: key.subarray(prefixBytes) }) : lossOfKeySpace[space];
-  if (loss === undefined || key.length < prefixBytes) return;
-  const number = key.readUInt32BE(1);
-  const where = number === 0 ? '' : ` in database slot ${number}`;
-  notes.add(`lost to damage${where}: ${loss}${space === 'd' ? '' : ` (0x${key.toString('hex')})`}`);
+/** Adds a note if the export lacks something because the record under this storage key is damaged. */
+export function noteLoss(key: Buffer, notes: Pick<Notes, 'add'>): void {
+  const kind = kindOf(key.toString('latin1'));
+  if (kind?.export !== 'note' || key.length < kind.prefix.length + slotBytes) return;
+  const slot = key.readUInt32BE(kind.prefix.length);
+  const rest = key.subarray(kind.prefix.length + slotBytes);
+  const where = slot === 0 ? '' : ` in database slot ${slot}`;
+  notes.add(`lost to damage${where}: ${losses[kind.name]({ rest, hex: key.toString('hex') })}`);
 }

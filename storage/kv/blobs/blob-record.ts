@@ -9,9 +9,15 @@
 import { CorruptionError } from '../../errors.ts';
 import type { FindRecord } from '../effects.ts';
 import { type KeyText, wordAt } from '../model/keyspace.ts';
-import { asBuffer, blobsPrefix, bytesOfText, textOfIndex, textOfWord } from '../model/keyspace.ts';
+import { asBuffer, bytesOfText, textOfIndex, textOfWord } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { Span } from '../read/range-scan.ts';
+import { prefixOf } from '../records/kinds.ts';
+
+const blobPrefix = prefixOf('blob');
+const chunkPrefix = prefixOf('blobChunk');
+const ownerPrefix = prefixOf('blobOwner');
+const timerPrefix = prefixOf('blobTimer');
 
 const states = ['uploading', 'owned', 'released'] as const;
 
@@ -28,15 +34,19 @@ export type BlobRecord = {
 };
 
 export function blobKey(id: number): KeyText {
-  return `${blobsPrefix}b${textOfIndex(id)}`;
+  return `${blobPrefix}${textOfIndex(id)}`;
 }
 
 export function chunkKey(id: number, chunk: number): KeyText {
-  return `${blobsPrefix}c${textOfIndex(id)}${textOfWord(chunk)}`;
+  return `${chunkPrefix}${textOfIndex(id)}${textOfWord(chunk)}`;
+}
+
+export function isBlobRecordKey(key: KeyText): boolean {
+  return key.startsWith(blobPrefix);
 }
 
 export function isChunkKey(key: KeyText): boolean {
-  return key.startsWith(`${blobsPrefix}c`);
+  return key.startsWith(chunkPrefix);
 }
 
 /** For the key of a blob or of a chunk. */
@@ -45,11 +55,11 @@ export function idOfBlobKey(key: KeyText): number {
 }
 
 export function ownerKey(dataKey: KeyText): KeyText {
-  return `${blobsPrefix}o${dataKey.slice(1)}`;
+  return `${ownerPrefix}${dataKey.slice(1)}`;
 }
 
 export function timerKey({ removeAt, id }: Pick<BlobRecord, 'removeAt' | 'id'>): KeyText {
-  return `${blobsPrefix}t${textOfIndex(removeAt)}${textOfIndex(id)}`;
+  return `${timerPrefix}${textOfIndex(removeAt)}${textOfIndex(id)}`;
 }
 
 /** Returns the keys of the timers that are due at `now`. */

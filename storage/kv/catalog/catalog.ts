@@ -21,6 +21,8 @@ import type {
   ClearDatabaseCommand,
 } from '../model/catalog-command.ts';
 import { loadIdleMs, type Replacement } from '../../../api/model/index.ts';
+import { kindOf } from '../records/kinds.ts';
+import { belongsTo } from '../records/owners.ts';
 import {
   decodeAssignment,
   decodeCounter,
@@ -39,7 +41,6 @@ import { noWrites } from '../effects.ts';
 import { type KeyText, wordAt } from '../model/keyspace.ts';
 import {
   databaseKey,
-  databasePrefixes,
   databasesPrefix,
   idOfTokenKey,
   metaCatalogKey,
@@ -406,11 +407,11 @@ export class Catalog implements CatalogReads {
       return this.#dropDatabase(found.id);
     if (term !== at.term || found?.isDropped !== true) return effectsOf('notFound', '');
     const writes = new Map<KeyText, RecordText | undefined>();
-    const prefixes = databasePrefixes(this.#slots.of(database));
+    const address = this.#slots.addressOf(database);
     for (const key of keys) {
       const token = key.startsWith(tokensPrefix) ? this.#tokens.get(idOfTokenKey(key)) : undefined;
       if (token?.database === database) this.#removeToken(token);
-      else if (!prefixes.some((prefix) => key.startsWith(prefix))) continue;
+      else if (kindOf(key)?.drop !== 'scan' || !belongsTo(address, key, () => undefined)) continue;
       writes.set(key, undefined);
     }
     if (isLast) {

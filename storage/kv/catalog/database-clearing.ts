@@ -2,11 +2,14 @@
  * Deletes a dropped database in bounded steps: the leader scans for keys, and its sweeper proposes deleting them. A
  * deposed leader's step is harmless, because it carries its term (X-7) and a dropped database gains no new keys.
  */
+import type { Slot } from '../../../base/brand.ts';
 import { ViewEndedError } from '../../errors.ts';
 import type { FindRecord } from '../effects.ts';
-import { databasePrefixes } from '../model/keyspace.ts';
+import { textOfWord } from '../model/keyspace.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { StateView } from '../read/reader.ts';
+import { recordKinds } from '../records/kinds.ts';
+import { readPage } from '../records/pager.ts';
 
 /** Limits of one step. The bytes count keys and records, so a step is read in a few milliseconds. */
 const stepKeysMax = 1000;
@@ -20,7 +23,7 @@ export type ClearingStep = {
 };
 
 type Source = {
-  readonly slot: number;
+  readonly slot: Slot;
   readonly view: Pick<StateView, 'scanStored'>;
   readonly find: FindRecord;
   readonly tokenKeysOf: (countMax: number) => readonly KeyText[];
@@ -64,21 +67,15 @@ export class DatabaseClearing {
 }
 
 async function findKeys(
-  slot: number,
+  slot: Slot,
   after: KeyText,
   view: Source['view'],
 ): Promise<readonly KeyText[]> {
-  for (const prefix of databasePrefixes(slot)) {
-    // The prefix is never a key itself, and keys are latin1.
-    const span = { start: `${after > prefix ? after : prefix}\0`, end: `${prefix}\u0100` };
-    if (span.start >= span.end) continue;
-    const scan = view.scanStored({ ...span, headsOnly: true });
-    try {
-      const entries = await scan.next({ countMax: stepKeysMax, bytesMax: stepBytesMax });
-      if (entries.length > 0) return entries.map(({ key }) => key);
-    } finally {
-      await scan.close();
-    }
+  const request = { after, countMax: stepKeysMax, bytesMax: stepBytesMax, headsOnly: true };
+  for (const { drop, prefix } of recordKinds) {
+    if (drop !== 'scan') continue;
+    const { records } = await readPage(view, [prefix + textOfWord(slot)], request);
+    if (records.size > 0) return [...records.keys()];
   }
   return [];
 }

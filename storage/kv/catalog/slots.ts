@@ -4,6 +4,7 @@
  * (model/catalog-command.ts) moves slots between databases. A command finds its slot when it is applied, and a read in
  * the state that it reads, so neither can reach replaced data.
  */
+import { asDatabaseNumber, asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 
 /** `since` is the log index of the replacement, or of the arrival from another group. */
 export type Assignment = {
@@ -11,6 +12,9 @@ export type Assignment = {
   readonly since: number;
   readonly offset?: number;
 };
+
+/** Both ways in which a stored record can name its database. */
+export type DatabaseAddress = { readonly database: DatabaseNumber; readonly slot: Slot };
 
 /** Never assigned, as a slot or as a number. */
 const none = 0xff_ff_ff_fe;
@@ -29,13 +33,19 @@ export class Slots {
   }
 
   /** A database that no longer exists gets an empty slot, since another may hold its first one. */
-  of(database: number): number {
-    if (this.#owners.size === 0) return database;
-    return this.#assignments.get(database)?.slot ?? (this.#owners.has(database) ? none : database);
+  of(database: number): Slot {
+    if (this.#owners.size === 0) return asSlot(database);
+    return asSlot(
+      this.#assignments.get(database)?.slot ?? (this.#owners.has(database) ? none : database),
+    );
   }
 
-  ownerOf(slot: number): number {
-    return this.#owners.get(slot) ?? (this.#assignments.has(slot) ? none : slot);
+  addressOf(database: number): DatabaseAddress {
+    return { database: asDatabaseNumber(database), slot: this.of(database) };
+  }
+
+  ownerOf(slot: number): DatabaseNumber {
+    return asDatabaseNumber(this.#owners.get(slot) ?? (this.#assignments.has(slot) ? none : slot));
   }
 
   /** Returns the log index at which the database last got other data; 0 if it never did. */

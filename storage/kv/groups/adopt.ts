@@ -5,51 +5,53 @@
 import { idOfBlobKey } from '../blobs/blob-record.ts';
 import { noWrites, type FindRecord, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
-import {
-  idempotencyPrefix,
-  idOfSessionKey,
-  indexesPrefix,
-  isQueuesKey,
-  isUserDataKey,
-  sessionsPrefix,
-  tombstonesPrefix,
-  type KeyText,
-} from '../model/keyspace.ts';
+import { idOfSessionKey, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { timerOf } from '../queue/queue-timers.ts';
+import { kindOf } from '../records/kinds.ts';
+import { belongsTo } from '../records/owners.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { isBlobRecordKey } from '../usage/record-size.ts';
-import { DatabaseRecords } from './database-records.ts';
+import { isMoved, type MovedKind } from './database-records.ts';
+
+type Derive = (
+  key: KeyText,
+  record: RecordText | undefined,
+  state: Executor,
+  at: ApplyPosition,
+) => Writes;
+
+/** Updates what is mirrored in memory, and returns the derived records. */
+const derive: Readonly<Record<MovedKind['name'], Derive>> = {
+  blob: (key, record, state) => state.blobs.adopt(idOfBlobKey(key), record),
+  blobChunk: () => noWrites,
+  blobOwner: () => noWrites,
+  entry: (key, record, state) => state.expiries.adopt(key, record),
+  idempotency: (key, record, state) => state.expiries.adopt(key, record),
+  index: (key, record, state) => state.indexes.adopt(key, state.find(key), record),
+  pointer: () => noWrites,
+  queue: (key, record, state) => moveTimer(key, state.findUncached(key), record),
+  tombstone(key, record, state) {
+    state.deletedRanges.adopt(key, record);
+    return noWrites;
+  },
+  session: (key, record, state, at) => state.sessions.adopt(idOfSessionKey(key), record, at),
+};
 
 /** Returns `given` with what follows from it, without the records of other databases. */
 export function adopt(database: number, given: Writes, at: ApplyPosition, state: Executor): Writes {
-  const records = new DatabaseRecords(database, state.catalog.slots.of(database));
+  const address = state.catalog.slots.addressOf(database);
   const find: FindRecord = (key) => state.find(key) ?? given.get(key);
   const writes = new Map<KeyText, RecordText | undefined>();
   // Sessions of one entry must be in the order in which a restart reads them.
   for (const key of [...given.keys()].toSorted()) {
-    if (!records.includes(key, find)) continue;
+    const kind = kindOf(key);
+    if (!isMoved(kind) || !belongsTo(address, key, find)) continue;
     const record = given.get(key);
     writes.set(key, record);
-    for (const [other, derived] of derive(key, record, at, state)) writes.set(other, derived);
+    for (const [other, derived] of derive[kind.name](key, record, state, at))
+      writes.set(other, derived);
   }
   return writes;
-}
-
-function derive(
-  key: KeyText,
-  record: RecordText | undefined,
-  at: ApplyPosition,
-  state: Executor,
-): Writes {
-  if (isUserDataKey(key) || key.startsWith(idempotencyPrefix))
-    return state.expiries.adopt(key, record);
-  if (isQueuesKey(key)) return moveTimer(key, state.findUncached(key), record);
-  if (isBlobRecordKey(key)) return state.blobs.adopt(idOfBlobKey(key), record);
-  if (key.startsWith(sessionsPrefix)) return state.sessions.adopt(idOfSessionKey(key), record, at);
-  if (key.startsWith(indexesPrefix)) return state.indexes.adopt(key, state.find(key), record);
-  if (key.startsWith(tombstonesPrefix)) state.deletedRanges.adopt(key, record);
-  return noWrites;
 }
 
 function moveTimer(

@@ -3,30 +3,17 @@ import type * as wire from '../../../protos/gen/groups.ts';
 import { CorruptionError } from '../../errors.ts';
 import { Digest, formatDigest } from '../digest.ts';
 import type { Writes } from '../effects.ts';
-import {
-  asBuffer,
-  bytesOfText,
-  databasesPrefix,
-  groupsPrefix,
-  metaCatalogKey,
-  residencesPrefix,
-  textOfBytes,
-  tokensPrefix,
-  type KeyText,
-} from '../model/keyspace.ts';
+import { asBuffer, bytesOfText, textOfBytes, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import { kindOf, recordKinds } from '../records/kinds.ts';
 
 /** In key order: the records that the first group writes and every other copies (Z-2). */
-export const directoryPrefixes = [
-  metaCatalogKey,
-  databasesPrefix,
-  groupsPrefix,
-  residencesPrefix,
-  tokensPrefix,
-];
+export const directoryPrefixes: readonly KeyText[] = recordKinds
+  .filter(({ scope }) => scope === 'cluster')
+  .map(({ prefix }) => prefix);
 
 export function isDirectoryKey(key: KeyText): boolean {
-  return directoryPrefixes.some((prefix) => key.startsWith(prefix));
+  return kindOf(key)?.scope === 'cluster';
 }
 
 export function encodeMessage<Input>(

@@ -1,8 +1,9 @@
 /** What the services of groups need of the state machine. */
 export * as groupWire from '../../../protos/gen/groups.ts';
+export { readPage } from '../records/pager.ts';
+export type { RecordPage } from '../records/pager.ts';
 export type { ChangedKeys } from './changed-keys.ts';
-export { chunkKeysOf, DatabaseRecords, isCompared, readPage } from './database-records.ts';
-export type { RecordPage } from './database-records.ts';
+export { chunkKeysOf, DatabaseRecords, isCompared } from './database-records.ts';
 export { takesDatabases } from './directory-changes.ts';
 export type { DirectoryReads } from './directory.ts';
 export { groupNumbersMax } from './group-ids.ts';

@@ -5,8 +5,9 @@ import { noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { decodeExpiryKey, expiryKeyOfWire } from '../expiry/expiry-key.ts';
 import type { Command } from '../model/command.ts';
-import { idempotencyPrefix, wordAt, type KeyText } from '../model/keyspace.ts';
+import { wordAt, type KeyText } from '../model/keyspace.ts';
 import { decodeTimerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
+import { kindOf } from '../records/kinds.ts';
 
 export const notOwner: Effects = { result: { kind: 'notOwner' }, writes: noWrites };
 
@@ -14,10 +15,11 @@ export function isFrozenSlot({ directory, slots }: Catalog, slot: number): boole
   return directory.isFrozen(slots.ownerOf(slot));
 }
 
-/** For a storage key with a slot after its first byte, or an idempotency key. */
+/** For a storage key with a slot or a database number after its prefix. */
 export function isFrozenKey(catalog: Catalog, key: KeyText): boolean {
-  const number = wordAt(key, 1);
-  return key.startsWith(idempotencyPrefix)
+  const kind = kindOf(key);
+  const number = wordAt(key, kind?.prefix.length ?? 1);
+  return kind?.owner === 'number'
     ? catalog.directory.isFrozen(number)
     : isFrozenSlot(catalog, number);
 }

@@ -30,6 +30,7 @@ import {
 import { decodeDeadLetter, decodeQueueSummary, decodeReservation } from '../queue/queue-records.ts';
 import type { QueuedMessage } from '../queue/queued-message.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
+import { kindOf, type ByKind } from '../records/kinds.ts';
 import { findScheduleProblem } from '../schedule/cron.ts';
 import {
   decodeSchedule,
@@ -53,6 +54,16 @@ const listLengthMax = 10;
 const numberMax = 2 ** 52;
 const attemptsMax = 2 ** 31;
 
+/** Records travel as those of database 0. A check may throw `CorruptionError`. */
+const isValid: ByKind<'load', 'first' | 'records', (key: KeyText, record: RecordText) => boolean> =
+  {
+    entry: (key, record) => key.startsWith(userDataPrefix(0)) && isEntry(key, record),
+    slot: (key, record) =>
+      isFloor([key, record]) && /^\d{1,16}$/.test(record) && Number(record) < numberMax,
+    index: (key, record) => isValidDefinition([key, record]),
+    queue: (key, record) => key.startsWith(queuesPrefix(0)) && isQueueRecord(key, record),
+  };
+
 /** Returns what is wrong with the step's content, if anything. */
 export function findLoadProblem(action: LoadAction): string | undefined {
   if (action.kind === 'blobChunk') {
@@ -67,10 +78,11 @@ export function findLoadProblem(action: LoadAction): string | undefined {
   if (typeof decoded === 'string' || decoded.kind !== 'records') return 'the records are malformed';
   const { records } = decoded;
   if (records.length > loadRecordsMax) return `a step has at most ${loadRecordsMax} records`;
-  const others = records.filter((record) => !isFloor(record));
-  if (records.some(isFloor) && !others.every(isDefinition))
+  const hasLater = records.some(([key]) => kindOf(key)?.load !== 'first');
+  if (hasLater && records.some(isFloor))
     return 'a step with a floor has no entries or queue records';
-  if (others.some(isDefinition) && !(others.every(isDefinition) && others.length <= indexesMax))
+  const indexCount = records.filter(isDefinition).length;
+  if (indexCount > (hasLater ? 0 : indexesMax))
     return `a step with indexes has at most ${indexesMax}, and no other records`;
   const position = records.findIndex(([key, record]) => !isRecord(key, record));
   return position === -1
@@ -79,11 +91,10 @@ export function findLoadProblem(action: LoadAction): string | undefined {
 }
 
 function isRecord(key: KeyText, record: RecordText): boolean {
+  const kind = kindOf(key);
+  if (kind?.load !== 'first' && kind?.load !== 'records') return false;
   try {
-    if (key.startsWith(userDataPrefix(0))) return isEntry(key, record);
-    if (isFloor([key, record])) return /^\d{1,16}$/.test(record) && Number(record) < numberMax;
-    if (isDefinition([key, record])) return isValidDefinition([key, record]);
-    return key.startsWith(queuesPrefix(0)) && isQueueRecord(key, record);
+    return isValid[kind.name](key, record);
   } catch (error) {
     if (error instanceof CorruptionError) return false;
     throw error;

@@ -1,8 +1,10 @@
 /** Reads a state that no longer changes, for a restore. */
 import { invariant } from '../../../base/invariant.ts';
 import { ownerKey } from '../blobs/blob-record.ts';
+import type { DatabaseAddress } from '../catalog/slots.ts';
 import { decodeExpiryKey, expiryKey, isOfIdempotencyRecord } from '../expiry/expiry-key.ts';
 import type { LoadAction } from '../../../api/model/index.ts';
+import type { StoredIndex } from '../indexes/index-record.ts';
 import {
   asBuffer,
   bytesOfText,
@@ -14,7 +16,8 @@ import {
 } from '../model/keyspace.ts';
 import type { ListedEntry, RangeScan } from '../read/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
-import { encodeRecords } from '../snapshot/snapshot-format.ts';
+import type { ByKind } from '../records/kinds.ts';
+import { encodeRecords, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
 import type { KvStateMachine } from '../state-machine.ts';
 import { loadRecordsMax } from './load-checks.ts';
 import { toFloor } from './load-floor.ts';
@@ -26,6 +29,30 @@ const pageBytes = 256 * 1024;
 /** An action, and the number of entries that it adds. */
 export type LoadPart = { readonly action: LoadAction; readonly entries: number };
 
+type Source = DatabaseAddress & {
+  readonly machine: KvStateMachine;
+  readonly view: ReadView;
+  readonly indexes: readonly StoredIndex[];
+  readonly floor: number | undefined;
+};
+
+/** A load sends the kinds of these two tables in the order in which they stand here. */
+const firstStep: ByKind<'load', 'first', (source: Source) => readonly SnapshotRecord[]> = {
+  slot: ({ floor }) => (floor === undefined ? [] : [toFloor(floor)]),
+  index: ({ indexes }) => indexes.map(toDefinition),
+};
+const laterSteps: ByKind<
+  'load',
+  'records' | 'chunks',
+  (source: Source) => AsyncGenerator<LoadPart>
+> = {
+  entry: readEntries,
+  async *blobChunk(source) {
+    for await (const action of readBlobs(source)) yield { action, entries: 0 };
+  },
+  queue: readQueues,
+};
+
 /** Yields the actions that copy a database into a staged one: its indexes, visible entries, blobs and queues. */
 export async function* readForLoad(
   machine: KvStateMachine,
@@ -34,28 +61,12 @@ export async function* readForLoad(
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
-    const slot = machine.catalog.slots.of(database);
-    const indexes = machine.indexes.of(slot);
-    const first = [...(floor === undefined ? [] : [toFloor(floor)]), ...indexes.map(toDefinition)];
+    const address = machine.catalog.slots.addressOf(database);
+    const source = { machine, view, floor, indexes: machine.indexes.of(address.slot), ...address };
+    const first = Object.values(firstStep).flatMap((read) => read(source));
     if (first.length > 0)
       yield { action: { kind: 'records', chunk: encodeRecords(first) }, entries: 0 };
-    const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
-    for await (const page of pagesOf(view.scan({ database, ...everything }))) {
-      for (const part of splitForIndexes(page, indexes)) {
-        const chunk = encodeRecords(
-          part.map(({ key, record }) => [userDataPrefix(0) + key, record]),
-        );
-        yield { action: { kind: 'records', chunk }, entries: part.length };
-      }
-    }
-    for await (const action of readBlobs(machine, view, database)) yield { action, entries: 0 };
-    const queues = { start: queuesPrefix(slot), end: queuesPrefix(slot + 1) };
-    for await (const page of pagesOf(view.scanStored(queues))) {
-      const chunk = encodeRecords(
-        page.map(({ key, record }) => [queuesPrefix(0) + key.slice(queuesPrefixBytes), record]),
-      );
-      yield { action: { kind: 'records', chunk }, entries: 0 };
-    }
+    for (const read of Object.values(laterSteps)) yield* read(source);
   } finally {
     view.close();
   }
@@ -87,12 +98,27 @@ export async function countOverdue(
   }
 }
 
-async function* readBlobs(
-  machine: KvStateMachine,
-  view: ReadView,
-  database: number,
-): AsyncGenerator<LoadAction> {
-  const slot = machine.catalog.slots.of(database);
+async function* readEntries({ view, database, indexes }: Source): AsyncGenerator<LoadPart> {
+  const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
+  for await (const page of pagesOf(view.scan({ database, ...everything }))) {
+    for (const part of splitForIndexes(page, indexes)) {
+      const chunk = encodeRecords(part.map(({ key, record }) => [userDataPrefix(0) + key, record]));
+      yield { action: { kind: 'records', chunk }, entries: part.length };
+    }
+  }
+}
+
+async function* readQueues({ view, slot }: Source): AsyncGenerator<LoadPart> {
+  const queues = { start: queuesPrefix(slot), end: queuesPrefix(slot + 1) };
+  for await (const page of pagesOf(view.scanStored(queues))) {
+    const chunk = encodeRecords(
+      page.map(({ key, record }) => [queuesPrefix(0) + key.slice(queuesPrefixBytes), record]),
+    );
+    yield { action: { kind: 'records', chunk }, entries: 0 };
+  }
+}
+
+async function* readBlobs({ machine, view, database, slot }: Source): AsyncGenerator<LoadAction> {
   const [start, end] = [ownerKey(userDataPrefix(slot)), ownerKey(userDataPrefix(slot + 1))];
   for await (const page of pagesOf(view.scanStored({ start, end }))) {
     for (const owner of page) {

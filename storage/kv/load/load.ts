@@ -13,23 +13,37 @@ import type { CatalogOutcome } from '../model/catalog-command.ts';
 import { formatVersionstamp, versionstampWithin } from '../../../api/model/index.ts';
 import type { LoadAction, LoadCommand } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import {
-  isUserDataKey,
-  queuesPrefix,
-  textOfBytes,
-  userDataPrefix,
-  userDataPrefixBytes,
-} from '../model/keyspace.ts';
+import { textOfBytes, userDataPrefix, textOfWord } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { encodeRecord } from '../model/record.ts';
 import { timerOf } from '../queue/queue-timers.ts';
+import { kindOf, type ByKind } from '../records/kinds.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { decodeChunk, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
-import { isFloor, loadFloor } from './load-floor.ts';
+import { loadFloor } from './load-floor.ts';
 import { indexBlobHeader, isDefinition, loadDefinitions } from './load-indexes.ts';
 
 /** No entry has this many commits, so no commit of any cluster has a versionstamp that ends like this. */
 const loadedOrder = 0xff_ff;
+
+type LoadFirst = (
+  records: readonly SnapshotRecord[],
+  database: StagedDatabase,
+  at: ApplyPosition,
+  state: Executor,
+) => { readonly writes: Writes; readonly isComplete: boolean };
+
+/** Applied in this order, because the floor raises the versionstamps of the indexes. */
+const firstStep: ByKind<'load', 'first', LoadFirst> = {
+  slot: (records, database, _, { catalog }) => ({
+    writes: loadFloor(records, database, catalog),
+    isComplete: true,
+  }),
+  index(records, { number }, at, state) {
+    const place = { slot: number, createdAt: state.stamped(at, number).index };
+    return loadDefinitions(records.filter(isDefinition), place, state);
+  },
+};
 
 export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Executor): Effects {
   const { id, step, action } = command;
@@ -49,14 +63,15 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
   if (step !== database.load.nextStep) return end('notFound');
   if (action.kind === 'publish') return catalog.publish(database);
   const records = action.kind === 'records' ? recordsOf(action.chunk) : [];
-  if (records.some(isDefinition) || records.some(isFloor)) {
+  if (records.some(([key]) => kindOf(key)?.load === 'first')) {
     // After any other step, there may be entries that an index would lack, or below the floor.
     if (step > 1) return end('limit');
-    const raised = loadFloor(records, database, catalog);
-    const place = { slot: database.number, createdAt: state.stamped(at, database.number).index };
-    const defined = loadDefinitions(records.filter(isDefinition), place, state);
-    const writes = joinWrites(raised, defined.writes);
-    if (!defined.isComplete) return end('limit', writes);
+    let writes = noWrites;
+    for (const load of Object.values(firstStep)) {
+      const loaded = load(records, database, at, state);
+      writes = joinWrites(writes, loaded.writes);
+      if (!loaded.isComplete) return end('limit', writes);
+    }
     return end('done', joinWrites(writes, catalog.countStep(database, at)));
   }
   const writes =
@@ -87,21 +102,25 @@ function loadRecords(
 ): Writes {
   const { expiries, blobs, indexes, find } = state;
   const versionstamp = versionstampOf(database, state);
-  const [entries, queues] = [userDataPrefix(database.number), queuesPrefix(database.number)];
   const writes = new Map<KeyText, RecordText | undefined>();
+  const store: ByKind<'load', 'records', (key: KeyText, record: RecordText) => void> = {
+    entry(key, record) {
+      writes.set(key, record.charAt(0) + versionstamp + record.slice(1 + versionstamp.length));
+    },
+    queue(key, record) {
+      const before = writes.get(key) ?? find(key);
+      const [replaced, timer] = [before && timerOf(key, before), timerOf(key, record)];
+      if (replaced !== undefined) writes.set(replaced, undefined);
+      if (timer !== undefined) writes.set(timer, '');
+      writes.set(key, record);
+    },
+  };
+  const slot = textOfWord(database.number);
   for (const [given, record] of records) {
-    const rest = given.slice(userDataPrefixBytes);
-    if (isUserDataKey(given)) {
-      const value = record.slice(1 + versionstamp.length);
-      writes.set(entries + rest, record.charAt(0) + versionstamp + value);
-      continue;
-    }
-    const key = queues + rest;
-    const before = writes.get(key) ?? find(key);
-    const [replaced, timer] = [before && timerOf(key, before), timerOf(key, record)];
-    if (replaced !== undefined) writes.set(replaced, undefined);
-    if (timer !== undefined) writes.set(timer, '');
-    writes.set(key, record);
+    const kind = kindOf(given);
+    if (kind?.load !== 'records') throw unknown('a record that cannot be loaded');
+    const prefix = kind.prefix + slot;
+    store[kind.name](prefix + given.slice(prefix.length), record);
   }
   const pointers = indexes.load(database.number, writes, state.sourceAt(now));
   return joinWrites(joinWrites(expiries.track(writes), blobs.track(writes.keys(), now)), pointers);

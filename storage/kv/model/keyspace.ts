@@ -1,30 +1,16 @@
 /**
- * The layout of storage keys: one byte for the key space, then, for per-database data, the database's slot (4 bytes,
- * big-endian). docs/internals/formats.md has the table.
+ * The layout of storage keys: the prefix of the record's kind (records/kinds.ts), then, for most data of a database,
+ * its slot (4 bytes, big-endian). docs/internals/formats.md has the stored forms.
  *
  * Keys are latin1 strings, one character per byte: they compare like the bytes and can be `Map` keys.
  */
 import { isCount } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
+import { kindOf, prefixOf } from '../records/kinds.ts';
 
-/** The first byte of a storage key. A letter is never reassigned. */
-const prefix = {
-  blobs: 'b',
-  userData: 'd',
-  expiry: 'e',
-  idempotency: 'i',
-  indexes: 'n',
-  pointers: 'p',
-  queue: 'q',
-  tombstones: 'r',
-  queueTimers: 't',
-  changeLog: 'w',
-  sessions: 's',
-  meta: 'm',
-  journal: 'j',
-  local: 'l',
-} as const;
+const entryPrefix = prefixOf('entry');
+const queuePrefix = prefixOf('queue');
 
 /** A storage key as latin1 text. */
 export type KeyText = string;
@@ -36,27 +22,27 @@ export function userDataPrefix(database: number): KeyText {
     Number.isInteger(database) && database > 0 && database <= 0xff_ff_ff_ff,
     () => `not a database id: ${database}`,
   );
-  return prefix.userData + textOfWord(database);
+  return entryPrefix + textOfWord(database);
 }
 
 /** Returns the prefix of all queue keys in `database`; see queue/queue-keys.ts. */
 export function queuesPrefix(database: number): KeyText {
   invariant(database >>> 0 === database, () => `not a database id: ${database}`);
-  return prefix.queue + textOfWord(database);
+  return queuePrefix + textOfWord(database);
 }
 
 export function isQueuesKey(key: KeyText): boolean {
-  return key.startsWith(prefix.queue);
+  return key.startsWith(queuePrefix);
 }
 
 export const queuesPrefixBytes = 5;
 
 /** See queue/queue-timers.ts. */
-export const queueTimersPrefix = prefix.queueTimers;
+export const queueTimersPrefix = prefixOf('queueTimer');
 
 /** Returns the queue key for the tail of a timer key: the database number and what follows it. */
 export function queueKeyOfTimer(rest: string): KeyText {
-  return prefix.queue + rest;
+  return queuePrefix + rest;
 }
 
 /** Encodes the low 32 bits as 4 big-endian bytes. */
@@ -70,71 +56,68 @@ export function wordAt(text: string, at: number): number {
   return high * 0x1_0000 + ((text.charCodeAt(at + 2) << 8) | text.charCodeAt(at + 3));
 }
 
-const defaultDatabasePrefix = `${prefix.userData}\0\0\0\0`;
+const defaultDatabasePrefix = `${entryPrefix}\0\0\0\0`;
 
 export const userDataPrefixBytes = 5;
 
 /** The checkpoint mark. */
-export const metaAppliedKey = `${prefix.meta}applied`;
+export const metaAppliedKey = prefixOf('checkpointMark');
 
 /** The number of records with a deadline; absent if 0. */
-export const metaExpiringKey = `${prefix.meta}expiring`;
+export const metaExpiringKey = prefixOf('expiringCount');
 
 /** The number of remembered idempotency keys; absent if 0. */
-export const metaIdempotencyKey = `${prefix.meta}idempotency`;
+export const metaIdempotencyKey = prefixOf('idempotencyCount');
 
 /** See session/idempotency.ts. */
-export const idempotencyPrefix = prefix.idempotency;
+export const idempotencyPrefix = prefixOf('idempotency');
 
 /** The number of uploaded blobs; absent if 0. */
-export const metaBlobsKey = `${prefix.meta}blobs`;
+export const metaBlobsKey = prefixOf('blobCount');
 
 /** The setting and progress of continuous backup; absent while it is off. */
-export const metaBackupKey = `${prefix.meta}backup`;
-
-/** See blobs/blob-record.ts. */
-export const blobsPrefix = prefix.blobs;
+export const metaBackupKey = prefixOf('backup');
 
 /** The number of indexes ever created; absent if 0. */
-export const metaIndexesKey = `${prefix.meta}indexes`;
+export const metaIndexesKey = prefixOf('newestIndex');
 
 /** See indexes/index-record.ts. */
-export const indexesPrefix = prefix.indexes;
-export const pointersPrefix = prefix.pointers;
+export const indexesPrefix = prefixOf('index');
+export const pointersPrefix = prefixOf('pointer');
 
 /** See ranges/tombstone.ts. */
-export const tombstonesPrefix = prefix.tombstones;
+export const tombstonesPrefix = prefixOf('tombstone');
 
 /** The cluster version in decimal; absent for version 1. */
-export const metaVersionKey = `${prefix.meta}version`;
+export const metaVersionKey = prefixOf('clusterVersion');
 
 /** The number of databases ever created. */
-export const metaCatalogKey = `${prefix.meta}catalog`;
+export const metaCatalogKey = prefixOf('newestDatabase');
 
 /** Followed by the database number. */
-export const databasesPrefix = `${prefix.meta}d`;
+export const databasesPrefix = prefixOf('database');
 
 /** Followed by the database number; see usage/account.ts. */
-export const usagePrefix = `${prefix.meta}u`;
+export const usagePrefix = prefixOf('usage');
 
 /** Followed by the 8-byte token id. */
-export const tokensPrefix = `${prefix.meta}t`;
+export const tokensPrefix = prefixOf('token');
 
 /** See groups/directory.ts. The three prefixes are followed by the number of a group or database. */
-export const metaIdentityKey = `${prefix.meta}self`;
-export const groupsPrefix = `${prefix.meta}g`;
-export const residencesPrefix = `${prefix.meta}p`;
-export const holdingsPrefix = `${prefix.meta}h`;
+export const metaIdentityKey = prefixOf('identity');
+export const groupsPrefix = prefixOf('group');
+export const residencesPrefix = prefixOf('residence');
+export const holdingsPrefix = prefixOf('holding');
 
 /** See groups/group-ids.ts. */
-export const metaIdsKey = `${prefix.meta}next`;
+export const metaIdsKey = prefixOf('idCount');
 
 export function databaseKey(database: number): KeyText {
   return databasesPrefix + textOfWord(database);
 }
 
 /** Followed by the database number; see catalog/slots.ts. */
-export const slotsPrefix = `${prefix.meta}slot`;
+export const slotsPrefix = prefixOf('slot');
 
 export function slotKey(database: number): KeyText {
   return slotsPrefix + textOfWord(database);
@@ -147,53 +130,47 @@ export function tokenKey(id: string): KeyText {
 
 /** Returns the key that bars `id` from reuse; see catalog/catalog.ts. */
 export function retiredTokenKey(id: string): KeyText {
-  return `${prefix.meta}r${Buffer.from(id, 'hex').toString('latin1')}`;
+  return prefixOf('retiredToken') + Buffer.from(id, 'hex').toString('latin1');
 }
 
 export function idOfTokenKey(key: KeyText): string {
   return Buffer.from(key.slice(tokensPrefix.length), 'latin1').toString('hex');
 }
 
-/** Returns the prefixes of the database's keys, in key order. Its expiry index keys and blobs go with their records. */
-export function databasePrefixes(database: number): readonly KeyText[] {
-  const { userData, queue } = prefix;
-  return [userData, queue].map((first) => first + textOfWord(database));
-}
-
 export function isUserDataKey(key: KeyText): boolean {
-  return key[0] === prefix.userData;
+  return key[0] === entryPrefix;
 }
 
 /** The apply journal. Followed by a checkpoint's first log index. */
-export const journalPrefix = prefix.journal;
-export const journalEnd = String.fromCharCode(prefix.journal.charCodeAt(0) + 1);
+export const journalPrefix = prefixOf('journal');
+export const journalEnd = String.fromCharCode(journalPrefix.charCodeAt(0) + 1);
 
 /** The markers below. */
-export const localPrefix = prefix.local;
+export const localPrefix = prefixOf('marker');
 
 /** The snapshot that is staged or was installed last; see snapshot/snapshot-marker.ts. */
-export const snapshotMarkerKey = `${prefix.local}snapshot`;
+export const snapshotMarkerKey = `${localPrefix}snapshot`;
 
 /** Present if the state has diverged from the quorum's; see fence-marker.ts. */
-export const fenceMarkerKey = `${prefix.local}fence`;
+export const fenceMarkerKey = `${localPrefix}fence`;
 
 /** The next key to migrate to format 5; absent once the migration is complete. */
-export const migrationMarkerKey = `${prefix.local}migration`;
+export const migrationMarkerKey = `${localPrefix}migration`;
 
 /** Shows that lookups in a format 4 state can be trusted; see lookup-marker.ts. */
-export const lookupMarkerKey = `${prefix.local}lookups`;
+export const lookupMarkerKey = `${localPrefix}lookups`;
 
 /** The change log is local and sorts last, so a scan of everything else can stop here. */
-export const changeLogPrefix = prefix.changeLog;
+export const changeLogPrefix = prefixOf('changeLog');
 
 /** The range of indexes that the change log covers. */
-export const changeWindowKey = `${prefix.changeLog}b`;
+export const changeWindowKey = `${changeLogPrefix}b`;
 
 /** Chunk metadata. Followed by the chunk's first log index. */
-export const changeChunksPrefix = `${prefix.changeLog}p`;
+export const changeChunksPrefix = `${changeLogPrefix}p`;
 
 /** The aliases of the change log's large values. They sort last, and their checksums cover the values' own keys. */
-export const changeValuesPrefix = `${prefix.changeLog}v`;
+export const changeValuesPrefix = `${changeLogPrefix}v`;
 
 /** `ordinal` counts the large user values of the entry at `index`. */
 export function changeValueKey(index: number, ordinal: number): KeyText {
@@ -202,9 +179,9 @@ export function changeValueKey(index: number, ordinal: number): KeyText {
 
 /** Keys of the legacy change log layout, which kept the texts in the engine. */
 export const legacyChangeKeys = {
-  window: `${prefix.changeLog}a`,
-  chunks: `${prefix.changeLog}i`,
-  texts: `${prefix.changeLog}t`,
+  window: `${changeLogPrefix}a`,
+  chunks: `${changeLogPrefix}i`,
+  texts: `${changeLogPrefix}t`,
 } as const;
 
 export function changeChunkKey(first: number): KeyText {
@@ -219,18 +196,13 @@ export function textOfIndex(index: number): string {
 /** Above every storage key. */
 export const keysEnd = '\x7f';
 
-/**
- * Returns true for keys that are identical on all nodes and sent in snapshots. The checkpoint mark travels in the
- * snapshot header; the journal, markers and change log are local.
- */
+/** Returns true for keys that are identical on all nodes and sent in snapshots. */
 export function isReplicatedKey(key: KeyText): boolean {
-  const first = key.charAt(0);
-  if (first === prefix.journal || first === prefix.local) return false;
-  return first !== prefix.changeLog && key !== metaAppliedKey;
+  return kindOf(key)?.scope !== 'node';
 }
 
 /** Followed by the session id. */
-export const sessionsPrefix = prefix.sessions;
+export const sessionsPrefix = prefixOf('session');
 export function sessionKey(id: number): KeyText {
   return sessionsPrefix + textOfIndex(id);
 }
@@ -244,12 +216,12 @@ export function idOfSessionKey(key: KeyText): number {
 }
 
 /** See expiry/expiry-key.ts. */
-export const expiryPrefix = prefix.expiry;
-export const expiryEnd = String.fromCharCode(prefix.expiry.charCodeAt(0) + 1);
+export const expiryPrefix = prefixOf('expiry');
+export const expiryEnd = String.fromCharCode(expiryPrefix.charCodeAt(0) + 1);
 
 /** `rest` is the database number and the user key. */
 export function userDataKey(rest: string): KeyText {
-  return prefix.userData + rest;
+  return entryPrefix + rest;
 }
 
 export function textOfBytes(bytes: Uint8Array): string {

@@ -1,9 +1,10 @@
 /** Remembers the last entry that changed each database, so that an idle one is not measured again. Not replicated. */
+import { isBlobRecordKey } from '../blobs/blob-record.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { FindRecord } from '../effects.ts';
 import type { Command } from '../model/command.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { isBlobRecordKey, slotOfRecord } from './record-size.ts';
+import { slotOfRecord } from './record-size.ts';
 
 export class LastWrites {
   readonly #catalog: Catalog;

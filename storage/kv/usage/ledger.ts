@@ -10,6 +10,7 @@
  */
 import type { Quota, Refusal } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { isBlobRecordKey } from '../blobs/blob-record.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Digest } from '../digest.ts';
 import type { Writes } from '../effects.ts';
@@ -23,7 +24,7 @@ import { forEachRecord } from '../read/engine-scan.ts';
 import type { Account, Counts, TrackedSize } from './account.ts';
 import { decodeAccount, encodeAccount, newAccount, noQuota, unmeasuredSize } from './account.ts';
 import type { CutRecord } from './record-size.ts';
-import { isBlobRecordKey, sizeOfRecord, slotOfRecord } from './record-size.ts';
+import { sizeOfRecord, slotOfRecord } from './record-size.ts';
 
 export const usageClusterVersion = 3;
 

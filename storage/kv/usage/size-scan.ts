@@ -1,18 +1,13 @@
 /** Adds up the records of one database in bounded steps. It reads only the head of a large value. */
-import type { WallMs } from '../../../base/brand.ts';
+import type { Slot, WallMs } from '../../../base/brand.ts';
 import { blobKey, dueTimers, idOfTimerKey, ownerKey } from '../blobs/blob-record.ts';
-import {
-  isUserDataKey,
-  pointersPrefix,
-  queuesPrefix,
-  textOfWord,
-  userDataPrefix,
-} from '../model/keyspace.ts';
+import { isUserDataKey, textOfWord, userDataPrefix } from '../model/keyspace.ts';
 import { isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden } from '../ranges/tombstone.ts';
 import { spanOfPrefix, type ListedEntry, type Span } from '../read/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
+import { recordKinds, type ByKind } from '../records/kinds.ts';
 import { sizeOfRecord, slotOfRecord } from './record-size.ts';
 
 /** A view, and the log time and tombstones at its index. */
@@ -27,12 +22,20 @@ type Part = Span & {
   readonly blobOf?: (entry: ListedEntry) => number;
 };
 
+/** A blob has either an owner or a timer. */
+const blobParts: ByKind<'size', 'blob', (slot: Slot) => readonly Part[]> = {
+  blob: (slot) => [
+    { ...spanOfPrefix(ownerKey(userDataPrefix(slot))), blobOf: ({ record }) => Number(record) },
+    { ...dueTimers(Number.MAX_SAFE_INTEGER - 1), blobOf: ({ key }) => idOfTimerKey(key) },
+  ],
+};
+
 const recordsPerStep = 1000;
 const blobsPerStep = 32;
 const bytesPerStep = 256 * 1024;
 
 export class SizeScan {
-  readonly slot: number;
+  readonly slot: Slot;
   /** Those that a list would return. */
   entries = 0;
   /** Includes expired and deleted entries until they are removed. */
@@ -40,14 +43,13 @@ export class SizeScan {
   /** What is left to scan. */
   readonly #parts: Part[];
 
-  constructor(slot: number) {
+  constructor(slot: Slot) {
     this.slot = slot;
     this.#parts = [
-      spanOfPrefix(userDataPrefix(slot)),
-      spanOfPrefix(queuesPrefix(slot)),
-      spanOfPrefix(pointersPrefix + textOfWord(slot)),
-      { ...spanOfPrefix(ownerKey(userDataPrefix(slot))), blobOf: ({ record }) => Number(record) },
-      { ...dueTimers(Number.MAX_SAFE_INTEGER - 1), blobOf: ({ key }) => idOfTimerKey(key) },
+      ...recordKinds
+        .filter(({ size }) => size === 'value' || size === 'record')
+        .map(({ prefix }) => spanOfPrefix(prefix + textOfWord(slot))),
+      ...recordKinds.flatMap((kind) => (kind.size === 'blob' ? blobParts[kind.name](slot) : [])),
     ];
   }
 

@@ -1,11 +1,21 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { encodeKey } from '../../../api/model/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
-import { CorruptionError } from '../../../storage/errors.ts';
+import { CorruptionError, DamagedRecordError } from '../../../storage/errors.ts';
 import { CheckedEngine } from '../../../storage/kv/checked-engine.ts';
 import { metaAppliedKey } from '../../../storage/kv/model/keyspace.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
+import {
+  neighbour,
+  openEmpty,
+  openGroups,
+  salvage,
+  storeOf,
+  sweep,
+  tokenOf,
+} from '../../support/storage/every-record.ts';
 import { applyHistory, entriesOf, LAST } from '../../support/storage/format-5.ts';
 import { openLevelEngine } from '../../support/storage/level-directory.ts';
 import { metaOf, readAll } from '../../support/storage/machine-snapshots.ts';
@@ -80,3 +90,41 @@ test('a salvage applies further entries over damaged ones', async () => {
     { isSalvaged: true },
   );
 });
+
+test('a salvage replays the expiry of idempotency keys whose count is damaged', async () => {
+  const { owner } = await openGroups();
+  const salvaged = await salvage(await storeOf(owner), 'midempotency');
+  await sweep(salvaged);
+  expect(salvaged.machine.hasIdempotencyKey(neighbour.database, Buffer.from('once'))).toBe(false);
+});
+
+test('a new upload does not replace a blob when the count of ids is damaged', async () => {
+  const { owner } = await openGroups();
+  const salvaged = await salvage(await storeOf(owner), 'mnext');
+  salvaged.apply({ kind: 'beginBlob', database: neighbour.database });
+  expect(salvaged.machine.findBlob(neighbour.database, encodeKey(['blob']))?.bytes).toBe(5);
+});
+
+test('a revoked token stays revoked when the record of its id is damaged', async () => {
+  const [driven, token] = [await openEmpty(), tokenOf(4, 0)];
+  driven.apply(token);
+  driven.apply({ kind: 'revokeToken', id: token.id });
+  const salvaged = await salvage(await storeOf(driven), `mr${'\x44'.repeat(8)}`);
+  salvaged.apply(token);
+  expect(salvaged.machine.catalog.findToken(token.hash)).toBeUndefined();
+});
+
+test('a group whose record is damaged still counts, so its databases are not taken for local ones', async () => {
+  const { first } = await openGroups();
+  const { machine } = await salvage(await storeOf(first), 'mg\0\0\0\x01');
+  expect([...machine.catalog.directory.groups.keys()]).toEqual([0, 1]);
+});
+
+test.each(['mself', 'mh\0\0\0\x02', 'mp\0\0\0\x03'])(
+  'a salvage does not guess which databases its group owns when %j is damaged',
+  async (key) => {
+    const { owner } = await openGroups();
+    const opening = salvage(await storeOf(owner), key).then(() => 'opened');
+    await expect(opening).rejects.toThrow(DamagedRecordError);
+  },
+);

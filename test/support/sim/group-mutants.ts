@@ -71,8 +71,8 @@ export const groupMutants: readonly SimMutant[] = [
   {
     rule: 'Z-8: idempotency keys stay behind',
     file: 'storage/kv/groups/database-records',
-    find: `idempotencyPrefix + textOfWord(database),`,
-    replace: ``,
+    find: `kind.move !== 'stay'`,
+    replace: `kind.move !== 'stay' && kind.name !== 'idempotency'`,
     groups: true,
     seedsMax: 100,
     knownSeed: 1,
@@ -89,8 +89,8 @@ export const groupMutants: readonly SimMutant[] = [
   {
     rule: 'Z-9: messages stay behind',
     file: 'storage/kv/groups/database-records',
-    find: `queuesPrefix(slot),`,
-    replace: ``,
+    find: `kind.move !== 'stay'`,
+    replace: `kind.move !== 'stay' && kind.name !== 'queue'`,
     groups: true,
     seedsMax: 100,
     knownSeed: 3,

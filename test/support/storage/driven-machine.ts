@@ -15,7 +15,7 @@ export class DrivenMachine {
   machine: KvStateMachine;
   directory: EngineDirectory;
 
-  private constructor(machine: KvStateMachine, directory: EngineDirectory) {
+  constructor(machine: KvStateMachine, directory: EngineDirectory) {
     this.machine = machine;
     this.directory = directory;
   }

@@ -1,4 +1,5 @@
 /** One run with several Raft groups: databases move under load and faults, and after healing everything must settle. */
+import { recordKinds } from '../../../storage/index.ts';
 import { Cluster } from '../cluster.ts';
 import { outageMs } from '../faults/group-faults.ts';
 import { FaultSchedule } from '../faults/schedule.ts';
@@ -24,8 +25,12 @@ const settleMsMax = 90_000;
 const pollMs = 100;
 /** Between two operations of all clients together. */
 const operationMs = 160;
-/** The key spaces of docs/internals/formats.md that hold records of databases. */
-const keySpaces = 'bdeinpqrst';
+/** The key spaces with data of databases, whatever the table says of moving them. The catalog, in `m`, stays. */
+const keySpaces = new Set(
+  recordKinds
+    .filter(({ owner, prefix }) => owner !== 'none' && !prefix.startsWith('m'))
+    .map(({ prefix }) => prefix.charAt(0)),
+);
 
 export class GroupRun {
   readonly #options: RunChoice;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { asTerm } from '../../../../base/brand.ts';
+import { asTerm, asSlot } from '../../../../base/brand.ts';
 import { Scheduler } from '../../../../base/scheduler.ts';
 import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
 import { ViewEndedError } from '../../../../storage/errors.ts';
@@ -77,7 +77,7 @@ test('a view that ends during the scan yields no step', async () => {
       throw new ViewEndedError('a snapshot was installed');
     },
   };
-  const found = { view, find: () => undefined, slot: 1, tokenKeysOf: () => [] };
+  const found = { view, find: () => undefined, slot: asSlot(1), tokenKeysOf: () => [] };
   expect(await new DatabaseClearing().findStep(1, found)).toBeUndefined();
 });
 
@@ -95,7 +95,7 @@ test('each step resumes after the last one that was applied', async () => {
     close: async () => await Promise.resolve(),
   });
   const find = (key: string) => (live.has(key) ? '' : undefined);
-  const source = { view: { scanStored }, find, slot: 1, tokenKeysOf: () => [] };
+  const source = { view: { scanStored }, find, slot: asSlot(1), tokenKeysOf: () => [] };
   const clearing = new DatabaseClearing();
   for (;;) {
     const step = await clearing.findStep(1, source);

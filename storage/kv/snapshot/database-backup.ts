@@ -1,0 +1,83 @@
+/** Chooses the records for a backup of one database, so that they make a valid state by themselves. */
+import { chunkKey, findBlobRecord, idOfBlobKey } from '../blobs/blob-record.ts';
+import { decodeToken, encodeAssignment, encodeCounter } from '../catalog/catalog-record.ts';
+import type { Slots } from '../catalog/slots.ts';
+import { isOfIdempotencyRecord } from '../expiry/expiry-key.ts';
+import { slotKey } from '../model/keyspace.ts';
+import { recordExpiresAt } from '../model/record.ts';
+import { spanOfPrefix, type Span } from '../read/range-scan.ts';
+import { prefixOf, recordKinds, type ByKind, type RecordKind } from '../records/kinds.ts';
+import { belongsTo, prefixIn } from '../records/owners.ts';
+import type { SnapshotRecord } from './snapshot-format.ts';
+
+type Batch = readonly SnapshotRecord[];
+type Keep = (record: SnapshotRecord) => boolean;
+export type Batches = AsyncGenerator<Batch, void>;
+export type Scan = (span: Span, keep?: Keep) => Batches;
+
+/** Yields the records in key order. Admin tokens, and blobs that no key owns, belong to the old cluster. */
+export async function* databaseRecords(database: number, slots: Slots, scan: Scan): Batches {
+  const address = slots.addressOf(database);
+  const { slot } = address;
+  const isOwn: Keep = ([key, record]) => belongsTo(address, key, () => record);
+  const all = ({ prefix }: RecordKind, keep?: Keep): Batches => scan(spanOfPrefix(prefix), keep);
+  const own = (kind: RecordKind): Batches =>
+    kind.owner === 'content' ? all(kind, isOwn) : scan(spanOfPrefix(prefixIn(address, kind)));
+  const blobs = (): Batches =>
+    scan(spanOfPrefix(prefixOf('blob')), ([key, record]) => {
+      const blob = findBlobRecord(idOfBlobKey(key), () => record);
+      return blob?.database === slot && blob.state === 'owned';
+    });
+  const newest = Math.max(database, slot);
+  // A count sorts after the records that it counts.
+  let blobCount = 0;
+  let expiringCount = 0;
+
+  const custom: ByKind<'backupOfOne', 'custom', (kind: RecordKind) => Batches | readonly Batch[]> =
+    {
+      blob: blobs,
+      async *blobChunk() {
+        for await (const batch of blobs()) {
+          blobCount += batch.length;
+          for (const [key] of batch)
+            yield* scan(spanOfPrefix(chunkKey(idOfBlobKey(key), 0).slice(0, -4)));
+        }
+      },
+      async *entry(kind) {
+        for await (const batch of own(kind)) {
+          for (const [, record] of batch)
+            if (recordExpiresAt(record) !== undefined) expiringCount += 1;
+          yield batch;
+        }
+      },
+      expiry: (kind) => all(kind, (stored) => isOwn(stored) && !isOfIdempotencyRecord(stored[0])),
+      blobCount: (kind) => counted(kind, blobCount),
+      newestDatabase: (kind) => counted(kind, newest, encodeCounter),
+      expiringCount: (kind) => counted(kind, expiringCount),
+      // They keep a token file from reviving a revoked token, and token files are for the default database.
+      retiredToken: (kind) => (database === 0 ? all(kind) : []),
+      async *slot(kind) {
+        // The default database exists in every state, and needs another slot if this one has taken its first.
+        if (slot === 0 && database > 0)
+          yield [[slotKey(0), encodeAssignment({ slot: database, since: slots.replacedAt(0) })]];
+        yield* own(kind);
+      },
+      token: (kind) =>
+        all(kind, (stored) => isOwn(stored) && decodeToken(...stored).tokenKind !== 'admin'),
+    };
+
+  for (const kind of recordKinds) {
+    if (kind.backupOfOne === 'own') yield* own(kind);
+    else if (kind.backupOfOne === 'all') yield* all(kind);
+    else if (kind.backupOfOne === 'custom') yield* custom[kind.name](kind);
+  }
+}
+
+/** A count of 0 is not stored. */
+function counted(
+  { prefix }: RecordKind,
+  count: number,
+  encode: (count: number) => string = String,
+): readonly Batch[] {
+  return count === 0 ? [] : [[[prefix, encode(count)]]];
+}
