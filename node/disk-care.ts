@@ -1,7 +1,14 @@
 /** The background work that looks after a node's disk space. */
 import type { CompactionPort } from '../service/index.ts';
-import { Compactor, DiskMonitor, MassDeletion, stateDirectory } from '../storage/index.ts';
+import {
+  budgetForData,
+  Compactor,
+  DiskMonitor,
+  MassDeletion,
+  stateDirectory,
+} from '../storage/index.ts';
 import type { DiskStatus } from '../base/node-state.ts';
+import { shrinkAtClose } from './data-budget.ts';
 import { heldFilesTask } from './held-files.ts';
 import { cutLogs, historyTask, logTask } from './log-budget.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
@@ -12,12 +19,17 @@ const measurementsMax = 5;
 /** Must be started after everything that may wait for space when it closes. */
 export function startDiskCare(
   settings: NodeSettings,
-  { dataDir, clock, logger, stats, opened, onFatal }: NodePorts,
-  { node, stores, scheduler }: CoreParts,
+  ports: NodePorts,
+  parts: CoreParts,
 ): { readonly status: () => DiskStatus; readonly compaction: CompactionPort } {
+  const { dataDir, clock, logger, stats, opened, onFatal } = ports;
+  const { node, stores, scheduler } = parts;
   const { directory, disk, room } = dataDir;
   const { log, stateMachine } = stores;
   const { isChangeLogSizeFixed } = settings;
+  const followsData = settings.followsData === true && !dataDir.isSalvaged;
+  /** Limits nothing on a server, or before the first measurement. */
+  let liveBytes = Infinity;
   const logs = { ...stores, room, node };
   for (const taskOf of [logTask, historyTask]) opened.add(scheduler.start(taskOf(logs)).stop);
   room.endStart();
@@ -28,7 +40,7 @@ export function startDiskCare(
     logger,
     onChange: (isLow) => node.onDiskSpace(isLow),
     onMeasured: (sizes) => {
-      room.budget = sizes.budget;
+      room.budget = budgetForData(sizes.budget, liveBytes);
       room.fillBallast({ ...sizes, logBytes: log.sizeBytes });
     },
   });
@@ -50,7 +62,15 @@ export function startDiskCare(
     engine: () => dataDir.generations.engine,
     writeMark: () => stateMachine.durableIndex,
     onTableBytes: async (bytes) => {
-      if (isChangeLogSizeFixed !== true && massDeletion.isRecent(bytes) && (await room.hasRoom(0)))
+      if (followsData) {
+        liveBytes = bytes;
+        const { historyBytes } = budgetForData(room.budget, bytes);
+        stateMachine.history.shrinkTo(historyBytes, Math.max(clock.wall(), stateMachine.now));
+      } else if (
+        isChangeLogSizeFixed !== true &&
+        massDeletion.isRecent(bytes) &&
+        (await room.hasRoom(0))
+      )
         stateMachine.history.shrink(bytes, Math.max(clock.wall(), stateMachine.now));
     },
     cutLogs: async () => await cutLogs(settings, logs),
@@ -63,7 +83,10 @@ export function startDiskCare(
   });
   opened.add(async () => {
     monitor.close();
-    await Promise.all([room.close(), compactor.close()]);
+    await Promise.all([
+      room.close(),
+      followsData ? shrinkAtClose(ports, parts, compactor) : compactor.close(),
+    ]);
   });
   return { status: () => monitor.status, compaction: compactor };
 }

@@ -12,7 +12,7 @@ import type { ClientConnection } from '../net/index.ts';
 import { isStateDamage } from '../storage/index.ts';
 import { latestClusterVersion } from '../api/model/index.ts';
 import { startNode } from './node.ts';
-import type { NodePorts, NodeSettings } from './ports.ts';
+import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 
 /**
  * The defaults of `kvorum start --name n1`, so that a server can use the directory later. Nothing listens on these
@@ -64,11 +64,18 @@ type ServicesDeps = Pick<
   readonly end: (cause: unknown) => void;
 };
 
+type Services = {
+  readonly server: InProcessServer;
+  readonly parts: CoreParts;
+  /** Throws `NodeEndedError` after a fatal error. */
+  readonly requireRunning: () => void;
+};
+
 /** Starts the node. If it rejects, the caller must close `deps.opened`. */
 export async function startServices(
   overrides: Partial<NodeSettings>,
   deps: ServicesDeps,
-): Promise<InProcessServer> {
+): Promise<Services> {
   const { dataDir, clock, logger, opened } = deps;
   let failure: ((outcome: WriteOutcome) => NodeEndedError) | undefined;
   let server: InProcessServer | undefined;
@@ -82,8 +89,9 @@ export async function startServices(
     server?.end(failure);
     deps.end(cause);
   };
-  const ports = { ...deps, onFatal, dialer: noDialer };
-  const { gateway, requests, streams } = await startNode({ ...settings, ...overrides }, ports);
+  const ports = { ...deps, onFatal, hasFailed: () => failure !== undefined, dialer: noDialer };
+  const parts = await startNode({ ...settings, ...overrides }, ports);
+  const { gateway, requests, streams } = parts;
   const { watches: watch, changes, queues } = streams;
   // A process that can open the directory has full access, regardless of tokens.
   const guard = { admit: () => defaultAccess, isAuthenticated: () => true };
@@ -98,9 +106,12 @@ export async function startServices(
     onBug: onFatal,
   });
   server = new InProcessServer({ clock, handlers: services.handlers });
-  if (failure !== undefined) throw failure('not-applied');
+  const requireRunning = (): void => {
+    if (failure !== undefined) throw failure('not-applied');
+  };
+  requireRunning();
   opened.add(() => streams.stop());
-  return server;
+  return { server, parts, requireRunning };
 }
 
 export function loggerOf(log: EmbeddedLog, own: LogFields = {}): Logger {

@@ -8,6 +8,7 @@ import { NodeEndedError } from '../api/index.ts';
 import { isStateDamage, LockedError, NodeDisk, realPathOf } from '../storage/index.ts';
 import type { CorruptionError, Disk } from '../storage/index.ts';
 import { firstClusterVersion } from '../api/model/index.ts';
+import { isOvergrown, whenReplayed } from './data-budget.ts';
 import { DataDirectory } from './data-directory.ts';
 import type { DataDirectoryDeps } from './data-directory.ts';
 import { systemStats } from './disk-usage.ts';
@@ -23,7 +24,10 @@ export type EmbeddedDeps = {
   readonly log?: EmbeddedLog | undefined;
   /** Default: the real file system. */
   readonly disk?: Disk;
-  /** Does not raise the cluster version, so that the release that wrote the directory can still open it. */
+  /**
+   * Does not raise the cluster version, so that the release that wrote the directory can still open it.
+   * Also keeps a server's limits on the log and the history.
+   */
   readonly keepsVersion?: boolean;
 };
 
@@ -41,7 +45,9 @@ export async function openEmbeddedNode(path: string, deps: EmbeddedDeps): Promis
   await disk.makeDirectory(absolute);
   const directory = await realPathOf(absolute);
   while (inProcess.get(directory)?.stopped !== undefined) await inProcess.get(directory)?.stopped;
-  const overrides = keepsVersion ? { maxClusterVersion: firstClusterVersion } : {};
+  const overrides = keepsVersion
+    ? { maxClusterVersion: firstClusterVersion }
+    : { followsData: true };
   const node =
     inProcess.get(directory) ?? new SharedNode(directory, overrides, { clock, random, disk });
   inProcess.set(directory, node);
@@ -125,21 +131,31 @@ class SharedNode {
     }
   }
 
-  async #tryStart(): Promise<InProcessServer> {
+  async #tryStart({
+    mayShrink = this.#overrides.followsData === true,
+  } = {}): Promise<InProcessServer> {
     const deps = { ...this.#deps, opened: this.#opened };
     let isOpen = false;
     const end = (cause: unknown): void => {
-      // During start-up `startServices` rejects instead.
+      // During start-up the open rejects instead.
       if (isOpen) this.#stop(isStateDamage(cause) ? cause : undefined);
     };
     const dataDir = await DataDirectory.open(this.#where, deps);
     this.lockFile = lockFileOf(this.#where.directory);
-    const server = await startServices(this.#overrides, {
+    const { server, parts, requireRunning } = await startServices(this.#overrides, {
       ...deps,
       dataDir,
       stats: systemStats,
       end,
     });
+    if (mayShrink && (await isOvergrown(dataDir, parts))) {
+      // Closing shrinks the directory, and this run may not close either.
+      await whenReplayed(parts, deps.clock);
+      await this.#closeResources();
+      requireRunning();
+      return await this.#tryStart({ mayShrink: false });
+    }
+    requireRunning();
     isOpen = true;
     return server;
   }

@@ -89,6 +89,14 @@ export function historyTask({ stateMachine, room }: Parts): Task {
   };
 }
 
+/** Deletes the history's whole excess, unless a checkpoint intervenes. */
+export async function trimAllHistory(stateMachine: Parts['stateMachine']): Promise<void> {
+  for (let left = Infinity; stateMachine.history.excessBytes < left;) {
+    left = stateMachine.history.excessBytes;
+    if (left > 0) await stateMachine.trimHistory();
+  }
+}
+
 /** For `kvorum compact`: keeps only the log that a member or the backup needs, and a short history. */
 export async function cutLogs(
   { isChangeLogSizeFixed }: NodeSettings,
@@ -98,10 +106,7 @@ export async function cutLogs(
     // The state machine reports its own failure.
     await stateMachine.checkpoint().catch(() => undefined);
     if (isChangeLogSizeFixed !== true) stateMachine.history.shrink(0);
-    for (let left = Infinity; stateMachine.history.excessBytes < left;) {
-      left = stateMachine.history.excessBytes;
-      if (left > 0) await stateMachine.trimHistory();
-    }
+    await trimAllHistory(stateMachine);
   }
   // Space comes back in whole segments.
   if (log.segments.length > 1) await node.compactLog({ compactAfterBytes: 0, trailingEntries: 0 });

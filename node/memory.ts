@@ -39,7 +39,7 @@ export async function openMemoryNode(deps: Omit<EmbeddedDeps, 'disk'>): Promise<
     );
     const stats = { ...systemStats, directoryBytes: () => Promise.resolve(0) };
     const end = (): void => void close();
-    const server = await startServices(settings, { ...shared, dataDir, stats, end });
+    const { server } = await startServices(settings, { ...shared, dataDir, stats, end });
     return { connect: () => server.connect(), close };
   } catch (error) {
     await close();

@@ -42,6 +42,8 @@ export type NodeSettings = {
   readonly name: string;
   /** The node runs in the process of its only clients. */
   readonly isEmbedded?: boolean;
+  /** The disk budget follows the size of the live data; see data-budget.ts. */
+  readonly followsData?: boolean;
   /** The program version that `status` reports. */
   readonly version: string;
   /** The advertised host:port for peers. */
@@ -141,6 +143,8 @@ export type NodePorts = {
   readonly signal?: AbortSignal;
   /** The node cannot continue. The outcome of every write that it has not acknowledged is unknown. */
   readonly onFatal: (error: unknown) => void;
+  /** Returns true once `onFatal` was called. For a process that outlives its node. */
+  readonly hasFailed?: () => boolean;
   /** The node's readiness to serve may have changed. */
   readonly onHealthChange?: () => void;
   /** This read replica was removed or has diverged, and is no longer ready. The caller should close it. */

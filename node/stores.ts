@@ -27,10 +27,12 @@ export async function openNodeStores(
           settings.isChangeLogSizeFixed ? Infinity : room.budget.historyBytes,
         ),
         changeLogAgeMsMax: settings.changeLogAgeMsMax,
+        scalesFiles: settings.followsData,
         isSalvaged: dataDir.isSalvaged,
         ...limits?.stateMachine,
       },
       segmentBytes: room.budget.fileBytes,
+      scalesSegments: settings.followsData,
       ...limits?.wal,
     },
     {

@@ -23,6 +23,14 @@ export class Ballast {
     return name !== undefined;
   }
 
+  /** Removes the files that `fill` would not add for `bytes`. */
+  async trim(bytes: number): Promise<void> {
+    for (const name of await this.#disk.list(this.#directory)) {
+      if ((Number(name) + 1) * ballastFileBytes > bytes)
+        await this.#disk.remove(`${this.#directory}/${name}`);
+    }
+  }
+
   /** Adds files until it holds `bytes` or `mayAdd` returns false. Returns true if it holds them. */
   async fill(bytes: number, mayAdd: () => boolean): Promise<boolean> {
     try {

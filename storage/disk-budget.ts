@@ -53,3 +53,19 @@ export function diskBudget(totalBytes: number, pressure: DiskPressure = 'none'):
     releasedBlobBytes: shrunk(part(24, Infinity)),
   };
 }
+
+/** The budget of an embedded database: the log, the history and the garbage also follow the size of the live data. */
+export function budgetForData(
+  volume: Pick<DiskBudget, 'totalBytes' | 'pressure'>,
+  liveBytes: number,
+): DiskBudget {
+  const budget = diskBudget(volume.totalBytes, volume.pressure);
+  const following = (bytesMax: number, mibMin: number): number =>
+    Math.min(bytesMax, Math.max(mibMin * mib, 2 * liveBytes));
+  return {
+    ...budget,
+    logBytes: following(budget.logBytes, 4),
+    historyBytes: following(budget.historyBytes, 2),
+    garbageBytes: following(budget.garbageBytes, 2),
+  };
+}

@@ -138,14 +138,18 @@ export class DiskRoom {
       spareBytes -= ballastFileBytes;
       return spareBytes >= 0 && this.#phase === 'running' && !this.isWaiting;
     };
-    const neededBytes =
-      ballastBytesMin + Math.min(2 * logBytes, this.budget.fileBytes + startTableBytes);
     this.#filling ??= this.#ballast
-      ?.fill(Math.min(neededBytes, ballastFraction * totalBytes), mayAdd)
+      ?.fill(Math.min(this.#ballastBytesFor(logBytes), ballastFraction * totalBytes), mayAdd)
       .then((isWhole) => {
         if (isWhole) this.#takenCount = 0;
         this.#filling = undefined;
       });
+  }
+
+  /** Shrinks the ballast to what a start with this log needs. LevelDB's own log must have been flushed. */
+  async trimBallast(logBytes: number): Promise<void> {
+    await this.#filling;
+    await this.#ballast?.trim(this.#ballastBytesFor(logBytes));
   }
 
   /** Fails the writes that wait, so that the node can stop. Idempotent. */
@@ -153,6 +157,10 @@ export class DiskRoom {
     this.#phase = 'closed';
     for (const wake of this.#sleepers) wake();
     await this.#filling;
+  }
+
+  #ballastBytesFor(logBytes: number): number {
+    return ballastBytesMin + Math.min(2 * logBytes, this.budget.fileBytes + startTableBytes);
   }
 
   async #takeBallast(isUrgent: boolean): Promise<boolean> {

@@ -19,7 +19,7 @@ export { makePrivate } from './disk/private-directory.ts';
 export { idOfSharedToken } from './kv/catalog/catalog-record.ts';
 export { Compactor } from './compaction/compactor.ts';
 export { DiskRoom } from './disk-room.ts';
-export type { DiskBudget } from './disk-budget.ts';
+export { budgetForData, type DiskBudget } from './disk-budget.ts';
 export { DiskMonitor } from './disk-monitor.ts';
 export {
   CorruptionError,
@@ -83,6 +83,7 @@ export type { Engine, EngineSnapshot, EngineWrite } from './engine/engine.ts';
 export { Generations } from './engine/generations.ts';
 export { checkLevelFiles } from './engine/level-files.ts';
 export { requireLevelClosed } from './engine/level-lock.ts';
+export { measureLiveBytes } from './compaction/live-bytes.ts';
 export { collectValueGarbage } from './compaction/value-garbage.ts';
 export { isValueFile } from './engine/value-log/value-files.ts';
 export { openDiskEngine } from './engine/value-log/value-log-engine.ts';

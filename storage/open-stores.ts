@@ -44,6 +44,7 @@ export async function openStores(
     readonly replaysLog?: boolean;
     /** As in `WalOptions`. */
     readonly segmentBytes?: number;
+    readonly scalesSegments?: boolean | undefined;
     readonly bulkWriteBytes?: number | undefined;
   },
   deps: KvStateMachineDeps & { readonly disk: Disk },

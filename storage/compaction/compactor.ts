@@ -124,9 +124,9 @@ export class Compactor {
     this.#wake();
   }
 
-  /** Resolves when the current step has ended. Idempotent. */
-  async close(): Promise<void> {
-    this.#closing ??= this.#close().catch(this.#deps.onFatal);
+  /** Resolves when the current step has ended. A thorough close also flushes and compacts the tables. Idempotent. */
+  async close({ isThorough = false } = {}): Promise<void> {
+    this.#closing ??= this.#close(isThorough).catch(this.#deps.onFatal);
     await this.#closing;
   }
 
@@ -165,12 +165,14 @@ export class Compactor {
     this.#survey = this.#newSurvey();
   }
 
-  async #close(): Promise<void> {
+  async #close(isThorough: boolean): Promise<void> {
     this.#isInterrupted = true;
     await Promise.all(this.#tasks.map(async (task) => await task.stop()));
-    if (!this.#canCompact || this.#hasFailed || this.#tickCount >= shortLifeTicks) return;
+    if (!this.#canCompact || this.#hasFailed) return;
+    if (!isThorough && this.#tickCount >= shortLifeTicks) return;
     this.#isInterrupted = false;
     this.#followEngine();
+    if (isThorough) await this.#engine.compact?.(noKeys);
     await this.#compactBeforeClose().catch((error: unknown) => {
       if (!(error instanceof Interrupted)) throw error;
     });

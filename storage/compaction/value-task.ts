@@ -99,7 +99,10 @@ export class ValueTask implements Task {
     if (bytes > leadFraction * limitBytes) return files;
     const load = clock.monotonic() - this.#lastWrite.seenAt >= quietMs ? 'quiet' : 'busy';
     const due = withGarbage(files, dueShares[room.budget.pressure === 'full' ? 'full' : load]);
-    if (load === 'quiet') return [...due, ...withGarbage(expiring, cheapShare)];
+    // A small database has a single file, whose history never expires as a whole.
+    const sparedBytesMax = Math.max(room.budget.garbageBytes, cheapShare * log.valueBytes);
+    if (load === 'quiet' || garbageBytesOf(expiring) > sparedBytesMax)
+      return [...due, ...withGarbage(expiring, cheapShare)];
     return garbageBytesOf(due) >= worthBytes ? due : [];
   }
 }

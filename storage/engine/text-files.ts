@@ -24,8 +24,12 @@ type TextFilesOptions = {
   readonly directory: string;
   /** A new file begins once the current one reaches this size. */
   readonly fileBytesMax: number;
+  /** While there are few files, a new file begins earlier. */
+  readonly scalesFiles?: boolean | undefined;
 };
 
+/** With `scalesFiles`, each existing file lets the current file grow by this much. */
+const fileBytesStep = 256 * 1024;
 /** Bytes per sync. Kept small because WAL writes, and so all client writes, wait for the disk meanwhile. */
 const syncBytes = 192 * 1024;
 /** Each sync takes turns of a busy event loop, so small ones cannot keep up with large values. */
@@ -104,7 +108,7 @@ export class TextFiles {
       unwrittenBytes = 0;
     };
     for (const { bytes, before } of texts) {
-      if (before === undefined && this.#end.position >= this.#options.fileBytesMax) {
+      if (before === undefined && this.#end.position >= this.#fileBytesMax) {
         await flush();
         await this.#beginFile(this.#end.file + 1);
       }
@@ -159,6 +163,11 @@ export class TextFiles {
   /** Idempotent. */
   async close(): Promise<void> {
     for (const file of this.#files.values()) await file.close();
+  }
+
+  get #fileBytesMax(): number {
+    const { fileBytesMax, scalesFiles = false } = this.#options;
+    return scalesFiles ? Math.min(fileBytesMax, this.#files.size * fileBytesStep) : fileBytesMax;
   }
 
   async #beginFile(number: number): Promise<void> {

@@ -17,6 +17,20 @@ const SYNC_BYTES = 1024 * 1024;
 const CHUNK_BYTES = 64 * 1024;
 const ZEROS = new Uint8Array(SYNC_BYTES);
 
+/** A scaled segment takes this fraction of the log, in whole units. */
+const SCALED_FRACTION = 1 / 4;
+const SCALED_UNIT_BYTES = 1024 * 1024;
+
+/** As in `WalOptions`. */
+export type SegmentSizing = { readonly segmentBytes: number; readonly scalesSegments: boolean };
+
+/** Returns the size at which a segment is full, in a log of `logBytes`. */
+export function segmentBytesOf(sizing: SegmentSizing, logBytes: number): number {
+  if (!sizing.scalesSegments) return sizing.segmentBytes;
+  const units = Math.max(1, Math.floor((SCALED_FRACTION * logBytes) / SCALED_UNIT_BYTES));
+  return Math.min(sizing.segmentBytes, units * SCALED_UNIT_BYTES);
+}
+
 /** Creates an empty `name.tmp`, replacing any left by a crash. */
 export async function createTemporary(
   disk: Disk,

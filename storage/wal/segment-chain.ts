@@ -27,7 +27,14 @@ import {
 } from './frame.ts';
 import type { Batch, FramePlace } from './frame.ts';
 import { LatencyRing } from './latency-ring.ts';
-import { FIRST_SEGMENT_BYTES, createTemporary, fillWithZeros, publish } from './preparation.ts';
+import {
+  FIRST_SEGMENT_BYTES,
+  createTemporary,
+  fillWithZeros,
+  publish,
+  segmentBytesOf,
+} from './preparation.ts';
+import type { SegmentSizing } from './preparation.ts';
 import type { ActiveSegment } from './rewrite.ts';
 import {
   SEGMENT_HEADER_BYTES,
@@ -60,10 +67,9 @@ export type PlannedFrame = {
   ) => number;
 };
 
-type ChainOptions = {
+type ChainOptions = SegmentSizing & {
   readonly directory: string;
   readonly owner: LogOwner;
-  readonly segmentBytes: number;
   readonly bulkWriteBytes: number;
   readonly incarnation: number;
 };
@@ -175,7 +181,7 @@ export class SegmentChain {
   /** Returns true if frames totalling `length` bytes fit in one write to the active segment. */
   fits(length: number): boolean {
     const { capacity, position } = this.#active;
-    const end = this.#mayGrow ? Math.max(capacity, this.#options.segmentBytes) : capacity;
+    const end = this.#mayGrow ? Math.max(capacity, this.#segmentBytes) : capacity;
     const freeBytes = end - position - SEGMENT_END_BYTES;
     return length <= Math.min(freeBytes, GROUP_BYTES_MAX);
   }
@@ -238,11 +244,18 @@ export class SegmentChain {
       await file.close();
     }
     await this.#hint.close();
+    // Otherwise the next start removes the spare.
+    if (isHealthy && this.#options.scalesSegments && spare !== undefined)
+      await this.#deps.disk.remove(spare.file.path);
+  }
+
+  get #segmentBytes(): number {
+    return segmentBytesOf(this.#options, this.sizeBytes);
   }
 
   /** The log always has half a segment of zeros for a full disk, once its segments have reached their size. */
   get #mayGrow(): boolean {
-    return this.#bulkScore > 0 && this.#spareBytes >= this.#options.segmentBytes / 2;
+    return this.#bulkScore > 0 && this.#spareBytes >= this.#segmentBytes / 2;
   }
 
   /** Writes frames past the zeros (W-3). Returns undefined if they must go to the spare instead. */
@@ -251,9 +264,8 @@ export class SegmentChain {
     length: number,
     carried: Carried,
   ): Promise<Written | undefined> {
-    const { segmentBytes } = this.#options;
     const neededBytes = length + SEGMENT_END_BYTES;
-    if (this.#active.position + neededBytes > segmentBytes) {
+    if (this.#active.position + neededBytes > this.#segmentBytes) {
       if (this.#blank === undefined) return undefined;
       await this.#switchSegment(this.#blank, carried);
     }
@@ -422,12 +434,12 @@ export class SegmentChain {
   }
 
   async #makeSpare(): Promise<Spare> {
-    const { directory, segmentBytes } = this.#options;
+    const { directory } = this.#options;
     const freeBytes = (await measureSpace(this.#deps.disk, directory))?.freeBytes ?? Infinity;
     const affordable =
       Math.floor((freeBytes * freeFraction) / FIRST_SEGMENT_BYTES) * FIRST_SEGMENT_BYTES;
     const capacity = Math.min(
-      segmentBytes,
+      this.#segmentBytes,
       Math.max(Math.min(2 * this.#active.capacity, affordable), FIRST_SEGMENT_BYTES),
     );
     const file = await createTemporary(this.#deps.disk, directory, 'spare');

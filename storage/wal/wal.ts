@@ -37,7 +37,7 @@ import {
   paddedLength,
 } from './frame.ts';
 import type { Batch } from './frame.ts';
-import { FIRST_SEGMENT_BYTES, createTemporary, publish } from './preparation.ts';
+import { FIRST_SEGMENT_BYTES, createTemporary, publish, segmentBytesOf } from './preparation.ts';
 import { recoverLog } from './recovery.ts';
 import type { RecoveredLog } from './recovery.ts';
 import { rewriteSegment } from './rewrite.ts';
@@ -64,6 +64,8 @@ export type WalOptions = {
   readonly incarnation: number;
   /** Maximum segment size. The first segment has at most 4 MiB. */
   readonly segmentBytes?: number;
+  /** A short log has smaller segments, and a closed log keeps no spare. */
+  readonly scalesSegments?: boolean | undefined;
   /** While writes average more than this, they extend the file instead of replacing zeros (W-3). */
   readonly bulkWriteBytes?: number | undefined;
 };
@@ -143,6 +145,8 @@ export class Wal implements LogStore {
       clusterId,
       nodeId,
       incarnation,
+      segmentBytes = SEGMENT_BYTES,
+      scalesSegments = false,
       bulkWriteBytes = BULK_WRITE_BYTES,
     } = options;
     const { disk, logger } = deps;
@@ -159,10 +163,12 @@ export class Wal implements LogStore {
     const last = log.segments.at(-1);
     invariant(last !== undefined, 'recovery found no segment and no error');
     const { lastFrame, hardState } = log;
-    const segmentBytes = options.segmentBytes ?? SEGMENT_BYTES;
+    const sizing = { segmentBytes, scalesSegments };
+    const logBytes = log.segments.reduce((sum, { end }) => sum + end, 0);
+    const fullBytes = segmentBytesOf(sizing, logBytes);
     // A full segment gets space only for its end frame, or frequent restarts would grow it without bound.
     const zeroFillBytes =
-      last.end < segmentBytes ? Math.min(segmentBytes, FIRST_SEGMENT_BYTES) : SEGMENT_END_BYTES;
+      last.end < fullBytes ? Math.min(fullBytes, FIRST_SEGMENT_BYTES) : SEGMENT_END_BYTES;
     const source = { directory, segment: last, lastFrame, hardState, zeroFillBytes, incarnation };
     // Unpublished files take space that the copy may need.
     for (const name of await disk.list(directory)) {
@@ -183,7 +189,7 @@ export class Wal implements LogStore {
     log.index.renameSegment(last.header.number, active.number);
     const baseSegment = log.baseSegment === last.header.number ? active.number : log.baseSegment;
     const opened = new Wal(deps, { ...log, baseSegment }, (chainDeps) => {
-      const chainOptions = { directory, owner, segmentBytes, bulkWriteBytes, incarnation };
+      const chainOptions = { directory, owner, bulkWriteBytes, incarnation, ...sizing };
       return new SegmentChain(chainOptions, chainDeps, {
         active,
         files,

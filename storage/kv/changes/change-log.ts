@@ -45,6 +45,8 @@ export type ChangeLogOptions = {
   readonly changeLogBytesMax: number;
   /** In log time. */
   readonly changeLogAgeMsMax: number;
+  /** A short history has small files. */
+  readonly scalesFiles?: boolean | undefined;
 };
 
 export type ChangesRead =
@@ -172,7 +174,8 @@ export class ChangeLog implements ChangeReads {
     const chunks = await readChunks(engine);
     const fileBytesMax = Math.max(fileBytesMin, options.changeLogBytesMax * fileFraction);
     const legacyDeletes = await deleteLegacyChunks(engine);
-    const files = await TextFiles.open({ directory, fileBytesMax }, disk, chunks);
+    const { scalesFiles } = options;
+    const files = await TextFiles.open({ directory, fileBytesMax, scalesFiles }, disk, chunks);
     const isOn = options.changeLogBytesMax > 0 && options.changeLogAgeMsMax > 0;
     const oldest = isOn && window?.last === applied ? window.after : applied;
     const count = chunks.findIndex(({ first }) => first > oldest);
@@ -238,13 +241,14 @@ export class ChangeLog implements ChangeReads {
     return this.#trimmedBytes + Math.max(0, this.#chunkBytes - bytesMax);
   }
 
-  /** Like `shrinkTo`, to a size in proportion to the state's. With `now`, the last minute stays. */
+  /** Like `shrinkTo`, to a size in proportion to the state's. */
   shrink(stateBytes: number, now = Infinity): void {
-    this.shrinkTo(Math.max(shrunkBytesMin, stateFraction * stateBytes), now - recentMs);
+    this.shrinkTo(Math.max(shrunkBytesMin, stateFraction * stateBytes), now);
   }
 
-  /** Has the next checkpoints trim to `bytesMax`, but nothing from the log time `keptFrom` on. */
-  shrinkTo(bytesMax: number, keptFrom = Infinity): void {
+  /** Has the next checkpoints trim to `bytesMax`. With the log time `now`, the last minute stays. */
+  shrinkTo(bytesMax: number, now = Infinity): void {
+    const keptFrom = now - recentMs;
     const isTrimmable = this.#chunkBytes > bytesMax && (this.#chunks[0]?.at ?? 0) < keptFrom;
     if (isTrimmable) this.#goal = { bytesMax, keptFrom };
   }
