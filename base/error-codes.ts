@@ -32,6 +32,8 @@ type Exit =
 /** 401 is kept for the console's own login. */
 type ConsoleStatus = 400 | 403 | 404 | 409 | 413 | 502 | 503 | 504 | 507;
 type KvConnectStatus = 400 | 401 | 403 | 404 | 409 | 429 | 503;
+/** The JSON API reports every unknown outcome as 504, so with `either` this is the status of the other outcome. */
+type JsonStatus = KvConnectStatus | 413 | 422 | 504 | 507;
 
 /** With `either`, each error states its own outcome. */
 type Row = readonly [outcome: 'not-applied' | 'unknown' | 'either', retry: 'retry' | 'final'];
@@ -41,6 +43,7 @@ type RequestRow = readonly [
   ...Row,
   exit: Exit,
   grpc: keyof typeof grpcCodes,
+  json: JsonStatus,
   kvConnect: KvConnectStatus,
   console: ConsoleStatus,
 ];
@@ -53,103 +56,103 @@ type RequestRow = readonly [
  */
 const requestErrors = {
   /** The request is malformed. */
-  INVALID_REQUEST: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 400],
+  INVALID_REQUEST: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 400, 400],
   /** It exceeds a limit. */
-  LIMIT_EXCEEDED: ['not-applied', 'final', 'limit', 'INVALID_ARGUMENT', 400, 413],
+  LIMIT_EXCEEDED: ['not-applied', 'final', 'limit', 'INVALID_ARGUMENT', 413, 400, 413],
   /** A mutation does not fit the stored value or an index, or the database was just dropped. */
-  MUTATION_REJECTED: ['not-applied', 'final', 'otherError', 'INVALID_ARGUMENT', 400, 400],
+  MUTATION_REJECTED: ['not-applied', 'final', 'otherError', 'INVALID_ARGUMENT', 400, 400, 400],
   /** Another entry has that value in the unique index that the message names. */
-  UNIQUE_VIOLATION: ['not-applied', 'final', 'otherError', 'ALREADY_EXISTS', 400, 409],
+  UNIQUE_VIOLATION: ['not-applied', 'final', 'otherError', 'ALREADY_EXISTS', 409, 400, 409],
   /** The index is still building, or its build failed. See `kvorum index list`. */
-  INDEX_NOT_READY: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 409],
+  INDEX_NOT_READY: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 400, 409],
   /** No index has that name. */
-  INDEX_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404],
+  INDEX_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** The index cannot be created or built, because of other indexes or of entries. Follow the message. */
-  INDEX_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 409],
+  INDEX_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 400, 409],
   /** No leader responded in time, also to verify an unknown token. Try any node; if it persists, see the runbook. */
-  NO_LEADER: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
+  NO_LEADER: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The node is stopping or was removed. Use another. */
-  STOPPING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
+  STOPPING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** A list lost its view to a snapshot install or the memory limit. Resume from the cursor. */
-  VIEW_ENDED: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
+  VIEW_ENDED: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The node is behind the read's bound, or is waiting for a snapshot. Use another, or relax the bound. */
-  TOO_STALE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
+  TOO_STALE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The node is at a capacity limit, or its background work is behind. Back off. */
-  OVERLOADED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 503, 503],
+  OVERLOADED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 503, 503, 503],
   /** Too many disks are nearly full. Free some space on the named nodes. Reads and deletes still work. */
-  DISK_FULL: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 429, 507],
+  DISK_FULL: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 507, 429, 507],
   /** The database has reached its limit on size. Delete some data, or raise the limit. Reads and deletes still work. */
-  QUOTA_EXCEEDED: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 429, 507],
+  QUOTA_EXCEEDED: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 507, 429, 507],
   /** The database is over its limit on reads or writes per second. Back off, or raise the limit. */
-  RATE_LIMITED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 429, 503],
+  RATE_LIMITED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 429, 429, 503],
   /** The response would exceed 8 MiB. Get or watch fewer keys. */
-  ANSWER_TOO_LARGE: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 502],
+  ANSWER_TOO_LARGE: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 400, 502],
   /** A stream was read too slowly. Resume it. */
-  SLOW_READER: ['not-applied', 'retry', 'unavailable', 'RESOURCE_EXHAUSTED', 503, 503],
+  SLOW_READER: ['not-applied', 'retry', 'unavailable', 'RESOURCE_EXHAUSTED', 503, 503, 503],
   /** The node's state differs from the quorum's. Use another. */
-  DIVERGED: ['not-applied', 'final', 'unavailable', 'FAILED_PRECONDITION', 503, 502],
+  DIVERGED: ['not-applied', 'final', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 502],
   /** An embedded node failed. Fix the cause and reopen it. */
-  NODE_ENDED: ['either', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 502],
+  NODE_ENDED: ['either', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 409, 502],
   /** The node has no change log. Use another. */
-  CHANGES_OFF: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 502],
+  CHANGES_OFF: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 502],
   /** A node cannot write to the target of continuous backup. The message has the cause. */
-  BACKUP_TARGET: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 502],
+  BACKUP_TARGET: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 502],
   /** The request needs a newer node or cluster version. Finish the upgrade. */
-  UPGRADE_REQUIRED: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 409],
+  UPGRADE_REQUIRED: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 409],
   /** The key holds an ordinary value, or a small blob with an overwritten chunk. */
-  NOT_A_BLOB: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400],
+  NOT_A_BLOB: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 400],
   /** The upload was aborted or idle for 30 s, or the blob being read was removed over a minute ago. Start again. */
-  BLOB_GONE: ['not-applied', 'final', 'otherError', 'ABORTED', 400, 502],
+  BLOB_GONE: ['not-applied', 'final', 'otherError', 'ABORTED', 400, 400, 502],
   /** The session expired, was closed or was evicted. Open a new one. This attempt was not applied, but an earlier one may have been. */
-  SESSION_EXPIRED: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 502],
+  SESSION_EXPIRED: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 504, 409, 502],
   /** `acked_up_to` has discarded this write's result. */
-  SESSION_STALE: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 502],
+  SESSION_STALE: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 504, 409, 502],
   /** `seq` was reused or is too far ahead. */
-  SESSION_MISUSE: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 502],
+  SESSION_MISUSE: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 400, 502],
   /** The idempotency key was used for a different request. Use a new key for each write. */
-  IDEMPOTENCY_KEY_REUSED: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 409],
+  IDEMPOTENCY_KEY_REUSED: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 422, 400, 409],
   /** The deadline passed. */
-  DEADLINE_EXCEEDED: ['either', 'final', 'unavailable', 'DEADLINE_EXCEEDED', 409, 504],
+  DEADLINE_EXCEEDED: ['either', 'final', 'unavailable', 'DEADLINE_EXCEEDED', 503, 409, 504],
   /** The leader or node was lost mid-write. Read before you retry. */
-  OUTCOME_UNKNOWN: ['unknown', 'final', 'outcomeUnknown', 'UNKNOWN', 409, 502],
+  OUTCOME_UNKNOWN: ['unknown', 'final', 'outcomeUnknown', 'UNKNOWN', 504, 409, 502],
   /** Call the leader named in the details. */
-  NOT_LEADER: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503],
+  NOT_LEADER: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 503],
   /** The endpoint leads to another cluster. Fix the endpoints, or reopen if the cluster was replaced. */
-  WRONG_CLUSTER: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503],
+  WRONG_CLUSTER: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 503],
   /** Another change is running, or the leader is new. */
-  MEMBERSHIP_BUSY: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
+  MEMBERSHIP_BUSY: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** `based_on` is outdated. Review the members. */
-  MEMBERSHIP_CHANGED: ['not-applied', 'final', 'otherError', 'ABORTED', 400, 502],
+  MEMBERSHIP_CHANGED: ['not-applied', 'final', 'otherError', 'ABORTED', 400, 400, 502],
   /** Too few of the new voters are reachable. Start them, or force the change. */
-  WOULD_LOSE_QUORUM: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 502],
+  WOULD_LOSE_QUORUM: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 502],
   /** No member has that name or id. */
-  MEMBER_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404],
+  MEMBER_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** Wait until the learner has caught up. */
-  LEARNER_BEHIND: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503],
+  LEARNER_BEHIND: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 503],
   /** Start the new node with `--join`. */
-  NODE_UNREACHABLE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
+  NODE_UNREACHABLE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The target did not take over. Check who leads. */
-  TRANSFER_FAILED: ['either', 'final', 'otherError', 'ABORTED', 409, 502],
+  TRANSFER_FAILED: ['either', 'final', 'otherError', 'ABORTED', 409, 409, 502],
   /** The token is missing, wrong, expired or revoked. */
-  UNAUTHENTICATED: ['not-applied', 'final', 'notAllowed', 'UNAUTHENTICATED', 401, 403],
+  UNAUTHENTICATED: ['not-applied', 'final', 'notAllowed', 'UNAUTHENTICATED', 401, 401, 403],
   /** The token does not allow this. */
-  PERMISSION_DENIED: ['not-applied', 'final', 'notAllowed', 'PERMISSION_DENIED', 403, 403],
+  PERMISSION_DENIED: ['not-applied', 'final', 'notAllowed', 'PERMISSION_DENIED', 403, 403, 403],
   /** No such database. */
-  DATABASE_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404],
+  DATABASE_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** No token has that id. */
-  TOKEN_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404],
+  TOKEN_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** The name, id or token is taken, or was revoked. */
-  ALREADY_EXISTS: ['not-applied', 'final', 'otherError', 'ALREADY_EXISTS', 400, 409],
+  ALREADY_EXISTS: ['not-applied', 'final', 'otherError', 'ALREADY_EXISTS', 400, 400, 409],
   /** The database is changing groups, or no group owns it. Nodes retry this themselves; if it persists, see `kvorum group list`. */
-  DATABASE_MOVING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
+  DATABASE_MOVING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The groups in the message did not confirm a change. Repeat the command when they are back. */
-  GROUP_UNAVAILABLE: ['unknown', 'final', 'unavailable', 'ABORTED', 409, 502],
+  GROUP_UNAVAILABLE: ['unknown', 'final', 'unavailable', 'ABORTED', 504, 409, 502],
   /** No group has that name. */
-  GROUP_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404],
+  GROUP_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** The state of a group or a move rules this out. Follow the message. */
-  GROUP_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 409],
+  GROUP_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 409],
   /** Too many databases or tokens. Drop or revoke some. */
-  CATALOG_FULL: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 409],
+  CATALOG_FULL: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 400, 409],
 } as const satisfies Record<string, RequestRow>;
 
 const clientErrors = {
@@ -213,6 +216,7 @@ export type ErrorCode = keyof typeof errorCodes;
 
 type Statuses = {
   readonly grpc?: keyof typeof grpcCodes;
+  readonly json?: JsonStatus;
   readonly kvConnect?: KvConnectStatus;
   readonly console?: ConsoleStatus;
   /** Of a command that fails with it. */
@@ -231,6 +235,6 @@ export function statusesOf(code: string): Statuses {
   if (row === undefined || row.length === 2) return {};
   if (row.length === 3) return { nodeExit: row[2] };
   if (row.length === 4) return { exit: row[2], console: row[3] };
-  const [, , exit, grpc, kvConnect, console] = row;
-  return { exit, grpc, kvConnect, console };
+  const [, , exit, grpc, json, kvConnect, console] = row;
+  return { exit, grpc, json, kvConnect, console };
 }

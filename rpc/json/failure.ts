@@ -8,18 +8,6 @@ import type { BufferedResponse } from '../http/http-port.ts';
 /** A message may quote the input, and must stay a small response. */
 const messageCharactersMax = 400;
 
-/** Where HTTP has a better status than the one that KV Connect's clients need. */
-const statuses: Readonly<Record<string, number>> = {
-  UNIQUE_VIOLATION: 409,
-  INDEX_NOT_READY: 409,
-  INDEX_CONFLICT: 409,
-  LIMIT_EXCEEDED: 413,
-  IDEMPOTENCY_KEY_REUSED: 422,
-  DEADLINE_EXCEEDED: 503,
-  DISK_FULL: 507,
-  QUOTA_EXCEEDED: 507,
-};
-
 type Details = {
   readonly outcome?: WriteOutcome;
   readonly retryable?: boolean;
@@ -36,8 +24,7 @@ export class Failure {
     const detail = details && decodeFailureDetail(details);
     const { code = 'INTERNAL', outcome = 'unknown', retryable = false } = detail ?? {};
     // A proxy's 504 means the same, so one rule serves a client for both.
-    const status =
-      outcome === 'unknown' ? 504 : (statuses[code] ?? statusesOf(code).kvConnect ?? 500);
+    const status = outcome === 'unknown' ? 504 : (statusesOf(code).json ?? 500);
     return new Failure(status, code, message, { outcome, retryable });
   }
 

@@ -11,7 +11,9 @@ import { KvorumCallError } from '../../client/core/errors.ts';
 import { describeFailure } from '../../cmd/common/errors.ts';
 import { exitCodeOfNode } from '../../cmd/exit-codes.ts';
 import { decodeFailureDetail, encodeFailure } from '../../api/wire/index.ts';
+import { Failure } from '../../rpc/json/failure.ts';
 import { toErrorResponse } from '../../rpc/kvconnect/failures.ts';
+import { failureOf } from '../../rpc/relay/failures.ts';
 import { expectGenerated } from '../support/generated-docs.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -67,6 +69,8 @@ test('the page gives the status, outcome, retry flag and exit code of every erro
   await expectGenerated(page, {
     requestErrors: tableOf('requestErrors', {
       'gRPC status': grpcStatusOf,
+      'JSON status': (error) => Failure.of(failureOf(error)).status,
+      'KV Connect status': (error) => toErrorResponse(error)?.response.status,
       Outcome: (error) => received(error).outcome,
       Retry: (error) => (received(error).retryable ? 'yes' : 'no'),
       Exit: (error) => exitOf(received(error)),
