@@ -11,9 +11,11 @@ const forms = {
   versionstamp: /versionstamp$|^since$/,
   text: /^(?:idempotency|deduplication)_key$/,
 };
+/** The `bytes` fields that stay bytes: cursors, ids of messages and deliveries, and the chunks of blobs. */
+const opaque = /^(?:cursor|id|delivery|deliveries|acknowledge|reject|held|after|data)$/;
 const notes = { key: 'path', prefix: 'path', bound: 'path', versionstamp: 'hex', text: 'any text' };
 
-/** Returns the schema, and the form of each converted field by its name in JavaScript. */
+/** Returns the schema, and the form of each converted field by its name in JavaScript. Throws for an unclassified field. */
 export function jsonSchemaOf(file, source) {
   const fields = {};
   const schema = source
@@ -26,10 +28,15 @@ export function jsonSchemaOf(file, source) {
       /^\n\w+ (?:(?:Pipeline|Identify|Value)\w*|StatusDetails|DetailAny) \{(?:[^]*?\n)??\}\n/gm,
       '',
     )
-    .replaceAll(/(repeated |optional )?\b(bytes|Value) (\w+)( = \d+;)/g, (line, ...groups) => {
+    .replaceAll(/(repeated |optional )?\b(bytes|Value) (\w+)( = \d+[^;]*;)/g, (line, ...groups) => {
       const [label, type, name, number] = groups;
       const form = Object.keys(forms).find((each) => forms[each].test(name));
-      if (form === undefined) return line;
+      if (form === undefined) {
+        if (type === 'bytes' && opaque.test(name)) return line;
+        throw new Error(
+          `${file}: the field "${type} ${name}" has no JSON form: add it to "forms" or "opaque" in scripts/lib/json-protos.mjs`,
+        );
+      }
       fields[name.replaceAll(/_(.)/g, (_, letter) => letter.toUpperCase())] = form;
       return `${label ?? (type === 'Value' ? 'optional ' : '')}string ${name}${number} // ${notes[form] ?? 'JSON'}`;
     });
