@@ -2,6 +2,7 @@
  * The connection to one endpoint: dialed on demand and redialed with backoff. A host whose packets are dropped closes
  * nothing, so the link pings while calls are pending and drops a silent connection within 4 s.
  */
+import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import {
@@ -38,7 +39,7 @@ export class Link {
   #attempt: Promise<boolean> | undefined;
   #abortDial: AbortController | undefined;
   #dialWaiters = 0;
-  #backoffMs = 0;
+  readonly #backoff = new Backoff(reconnectMs);
   #redialAtMs = -Infinity;
   /** Connections with calls in flight: the current one, and those that are draining. */
   readonly #pingTimers = new Map<ClientConnection, Timer>();
@@ -145,7 +146,7 @@ export class Link {
     try {
       const connection = await this.#dial(abortDial.signal);
       this.#connection = connection;
-      this.#backoffMs = 0;
+      this.#backoff.reset();
       this.#connectError = undefined;
       if (this.#isClosed) connection.close();
       return connection.isOpen;
@@ -156,8 +157,7 @@ export class Link {
         error instanceof ForeignEndpointError ||
         error instanceof UnservedEndpointError;
       this.#connectError = isReported ? error : undefined;
-      this.#backoffMs = Math.min(Math.max(reconnectMs.first, 2 * this.#backoffMs), reconnectMs.max);
-      this.#redialAtMs = this.#clock.monotonic() + this.#backoffMs;
+      this.#redialAtMs = this.#clock.monotonic() + this.#backoff.next();
       return false;
     } finally {
       this.#attempt = undefined;

@@ -1,4 +1,5 @@
 /** Finds a node of the group that owns the client's database (Z-3). No call waits for it: any node relays meanwhile. */
+import { Backoff } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ClientChannel } from '../core/transport.ts';
 import { probe } from './nearest/probe.ts';
@@ -19,7 +20,7 @@ export class OwnerSearch {
   readonly #deps: OwnerSearchDeps;
   /** The owner's nodes as last reported. They are tried first, so the client does not depend on another group (Z-2). */
   #owners: readonly string[] = [];
-  #pauseMs = pauseMs.first;
+  readonly #backoff = new Backoff(pauseMs);
   /** Infinite during a search. */
   #nextAt = -Infinity;
   #isClosed = false;
@@ -42,8 +43,9 @@ export class OwnerSearch {
   async #run(endpoints: readonly string[]): Promise<void> {
     this.#nextAt = Infinity;
     const found = await this.#find(endpoints);
-    this.#pauseMs = found === undefined ? Math.min(2 * this.#pauseMs, pauseMs.max) : pauseMs.first;
-    this.#nextAt = this.#deps.clock.monotonic() + this.#pauseMs;
+    if (found === undefined) this.#backoff.next();
+    else this.#backoff.reset();
+    this.#nextAt = this.#deps.clock.monotonic() + this.#backoff.ms;
     if (found !== undefined) this.#deps.onFound(found);
   }
 

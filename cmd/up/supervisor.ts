@@ -9,6 +9,7 @@
  *
  * A process that was killed on purpose stays dead until it is healed; a paused one until it is resumed.
  */
+import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { reasonOf } from '../../base/errors.ts';
 import type { NodePlan, ProcessExit, Routes } from '../../tools/launcher/index.ts';
@@ -39,8 +40,7 @@ export type SupervisorEvent =
 
 export type NodeState = 'running' | 'paused' | 'killed' | 'backingOff' | 'failed' | 'stopped';
 
-const firstBackoffMs = 500;
-const backoffMsMax = 10_000;
+const restartMs = { first: 500, max: 10_000 };
 /** A process that ran this long counts as healthy, which resets the backoff. */
 const healthyAfterMs = 30_000;
 /** Grace period before SIGKILL. The node's own stop timeout is a little shorter. */
@@ -51,7 +51,7 @@ type Supervised = {
   state: NodeState;
   process: NodeProcess | undefined;
   startedAt: number;
-  failures: number;
+  readonly backoff: Backoff;
   timer: Timer | undefined;
 };
 
@@ -79,7 +79,7 @@ export class Supervisor {
       state: 'stopped',
       process: undefined,
       startedAt: 0,
-      failures: 0,
+      backoff: new Backoff(restartMs),
       timer: undefined,
     }));
   }
@@ -210,9 +210,8 @@ export class Supervisor {
 
   #restartLater(node: Supervised, exit: ProcessExit): void {
     const ranMs = this.#clock.monotonic() - node.startedAt;
-    node.failures = ranMs >= healthyAfterMs ? 0 : node.failures;
-    const restartInMs = Math.min(firstBackoffMs * 2 ** node.failures, backoffMsMax);
-    node.failures++;
+    if (ranMs >= healthyAfterMs) node.backoff.reset();
+    const restartInMs = node.backoff.next();
     node.state = 'backingOff';
     this.#report({ kind: 'died', node: node.plan, exit, restartInMs });
     node.timer = this.#clock.after(restartInMs, () => {

@@ -9,6 +9,7 @@
  * keeps LevelDB from dropping old versions. The age doubles after each expiry, or a very large state would never
  * arrive. If the state machine drops a view, the next attempt opens a new one.
  */
+import { Backoff } from '../../base/backoff.ts';
 import type { LogIndex, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -19,13 +20,11 @@ const sendingMax = 2;
 const lingerMs = 30_000;
 const offerAgainMs = 1000;
 /** The pause after a repeated failure doubles between these. */
-const retryMsMin = 100;
-const retryMsMax = 3000;
+const retryMs = { first: 100, max: 3000 };
 /** Unless a transfer failed, only long enough for the next offer: the view pins the log and old values. */
 const shortLingerMs = 3 * offerAgainMs;
 /** The initial maximum age of a view, and the cap on its doubling. */
-const viewAgeMsFirst = 15 * 60_000;
-const viewAgeMsMax = 4 * 60 * 60_000;
+const viewAgeMs = { first: 15 * 60_000, max: 4 * 60 * 60_000 };
 
 export type SnapshotSendingDeps = {
   readonly sender: SnapshotSender;
@@ -58,9 +57,9 @@ export class SnapshotSending {
   readonly #running = new Map<NodeId, Request & { readonly controller: AbortController }>();
   readonly #deferred = new Set<Timer>();
   /** The pause after each peer's next failure. */
-  readonly #retryMs = new Map<NodeId, number>();
+  readonly #backoffs = new Map<NodeId, Backoff>();
   #view: View | undefined;
-  #viewAgeMs = viewAgeMsFirst;
+  readonly #viewAge = new Backoff(viewAgeMs);
 
   constructor(deps: SnapshotSendingDeps) {
     this.#deps = deps;
@@ -80,7 +79,7 @@ export class SnapshotSending {
   /** Cancels running and queued transfers to non-members. */
   keepOnly(members: { has(peer: NodeId): boolean }): void {
     this.#waiting = this.#waiting.filter(({ peer }) => members.has(peer));
-    for (const peer of this.#retryMs.keys()) if (!members.has(peer)) this.#retryMs.delete(peer);
+    for (const peer of this.#backoffs.keys()) if (!members.has(peer)) this.#backoffs.delete(peer);
     for (const [peer, { controller }] of this.#running) if (!members.has(peer)) controller.abort();
   }
 
@@ -119,14 +118,14 @@ export class SnapshotSending {
     this.#leave(view, outcome.kind === 'failed' ? lingerMs : shortLingerMs);
     if (outcome.kind === 'installed') {
       view.served.add(peer);
-      this.#viewAgeMs = viewAgeMsFirst;
+      this.#viewAge.reset();
     }
     const hasFailed = outcome.kind === 'failed' && !controller.signal.aborted;
-    const retryMs = this.#retryMs.get(peer) ?? 0;
-    if (hasFailed) this.#retryMs.set(peer, Math.min(2 * retryMs || retryMsMin, retryMsMax));
-    else this.#retryMs.delete(peer);
+    const backoff = this.#backoffs.get(peer);
+    if (hasFailed) this.#backoffs.set(peer, backoff ?? new Backoff(retryMs));
+    else this.#backoffs.delete(peer);
     if (outcome.kind === 'deferred') this.#offerLater(peer, offerAgainMs);
-    else if (hasFailed && retryMs > 0) this.#offerLater(peer, retryMs);
+    else if (hasFailed && backoff !== undefined) this.#offerLater(peer, backoff.next());
     else onSent(peer, outcome.kind === 'installed' ? last.index : undefined);
     this.#next();
   }
@@ -166,7 +165,7 @@ export class SnapshotSending {
     // Neither the leader's log nor the peer's may begin after the snapshot. A peer that asks again needs a newer one.
     if (last?.users === 0 && (last.source.meta.last.index < logBase() || last.served.has(peer)))
       this.#closeView();
-    const closesAt = now + this.#viewAgeMs;
+    const closesAt = now + this.#viewAge.ms;
     this.#view ??= {
       source: open(),
       closesAt,
@@ -179,7 +178,7 @@ export class SnapshotSending {
     view.users += 1;
     view.timer?.cancel();
     view.timer = clock.after(view.closesAt - now, () => {
-      this.#viewAgeMs = Math.min(2 * this.#viewAgeMs, viewAgeMsMax);
+      this.#viewAge.next();
       for (const { controller } of this.#running.values()) controller.abort();
       this.#closeView();
     });

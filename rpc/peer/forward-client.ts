@@ -5,6 +5,7 @@
  * An outcome is `refused` only if the command never left this process or the leader rejected it. It is `unknown` if the
  * stream ended between sending and the response. No command is sent twice.
  */
+import { Backoff } from '../../base/backoff.ts';
 import type { NodeId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -140,7 +141,7 @@ export class ForwardStream {
   #state: StreamState = { kind: 'idle' };
   #attempt = 0;
   #nextId = 1;
-  #cooldownMs: number = cooldownMs.first;
+  readonly #cooldown = new Backoff(cooldownMs);
   /** Commands that were definitely not sent. */
   #queued: (NumberedCommand & Sender)[] = [];
   /** Commands written to the current stream, by id. */
@@ -267,7 +268,7 @@ export class ForwardStream {
         this.#resolveLogEnd = undefined;
         this.#state.timeout.cancel();
         this.#state = { kind: 'open', stream: this.#state.stream };
-        this.#cooldownMs = cooldownMs.first;
+        this.#cooldown.reset();
         for (const resolve of this.#whenConnected.splice(0)) resolve();
         this.#flush();
         return;
@@ -292,11 +293,10 @@ export class ForwardStream {
     this.#state = {
       kind: 'cooldown',
       reason,
-      timer: this.#deps.clock.after(this.#cooldownMs, () => {
+      timer: this.#deps.clock.after(this.#cooldown.next(), () => {
         this.#state = { kind: 'idle' };
       }),
     };
-    this.#cooldownMs = Math.min(2 * this.#cooldownMs, cooldownMs.max);
     this.#deps.logger.debug({ reason }, 'the stream to the leader ended');
     this.#settleAll(reason);
   }

@@ -2,6 +2,7 @@
  * A client's call at its entry node. It makes one attempt after another until the owner responds. A write is repeated only
  * after a refusal that proves that it was not applied.
  */
+import { Backoff } from '../../base/backoff.ts';
 import {
   DatabaseMovingError,
   DeadlineExceededError,
@@ -56,7 +57,7 @@ export class RoutedCall implements Outcomes, RequestSink {
   /** The groups of this round; the last is being asked. */
   #asked: Group[] = [];
   #timer: Timer | undefined;
-  #pauseMs = pauseMsMin;
+  readonly #backoff = new Backoff({ first: pauseMsMin, max: pauseMsMax });
   #waitsSince: number | undefined;
   #unavailableSince: number | undefined;
   #leaveStalled: (() => void) | undefined;
@@ -270,15 +271,14 @@ export class RoutedCall implements Outcomes, RequestSink {
     const now = clock.monotonic();
     const waitMs = Math.min(this.#allowedMs, this.#method.waitMsMax ?? Infinity);
     // An attempt that runs out of time would turn a known outcome into an unknown one.
-    const neededMs = this.#pauseMs + Math.min(2 * limits.deadlineMarginMs, waitMs / 5);
+    const neededMs = this.#backoff.ms + Math.min(2 * limits.deadlineMarginMs, waitMs / 5);
     const isLong = now - (this.#waitsSince ??= now) >= limits.electionHoldMs;
     if (this.#leftOf(waitMs) <= neededMs || (isLong && !this.#tryStalling())) {
       this.#refuse(error());
       return;
     }
     paused.add(this);
-    this.#timer = clock.after(this.#pauseMs, () => this.resume());
-    this.#pauseMs = Math.min(2 * this.#pauseMs, pauseMsMax);
+    this.#timer = clock.after(this.#backoff.next(), () => this.resume());
   }
 
   /** Ends the call if the client has left or the node is stopping. */
@@ -331,7 +331,7 @@ export class RoutedCall implements Outcomes, RequestSink {
     this.#leaveStalled = undefined;
     this.#waitsSince = undefined;
     this.#unavailableSince = undefined;
-    this.#pauseMs = pauseMsMin;
+    this.#backoff.reset();
     if (this.#method.isResumable !== true) this.#request = undefined;
   }
 

@@ -5,6 +5,7 @@
  * Only committed entries are shipped, and progress is recorded only after the store has them. So the segments of a
  * deposed leader may overlap its successor's, but never contradict them.
  */
+import { Backoff } from '../../base/backoff.ts';
 import { BackupTargetError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
@@ -113,7 +114,7 @@ export class Shipper {
   async #repeat(task: string, step: () => Promise<'again' | 'rest' | 'done'>): Promise<void> {
     const { limits, signal } = this.#deps;
     const isOver = (): boolean => signal.aborted || this.#recorder.isFinal;
-    let backoffMs = limits.intervalMs;
+    const backoff = new Backoff({ first: limits.intervalMs, max: limits.backoffMsMax });
     while (!isOver()) {
       const next = await step().catch((error: unknown) => {
         if (error instanceof BackupTargetError) return error;
@@ -123,8 +124,9 @@ export class Shipper {
       const hasFailed = next instanceof BackupTargetError;
       this.#recorder.report(task, hasFailed ? next.message : undefined);
       if (next === 'done') return;
-      if (next !== 'again') await this.#pause(hasFailed ? backoffMs : limits.intervalMs);
-      backoffMs = hasFailed ? Math.min(2 * backoffMs, limits.backoffMsMax) : limits.intervalMs;
+      if (next !== 'again') await this.#pause(hasFailed ? backoff.ms : limits.intervalMs);
+      if (hasFailed) backoff.next();
+      else backoff.reset();
     }
   }
 

@@ -4,6 +4,7 @@
  *
  * A delivery ends when this node applies its settlement (`QueueChanges`), regardless of who settled it.
  */
+import { Backoff } from '../../base/backoff.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -70,7 +71,7 @@ export class QueueHub {
   #nextId = 1;
   #link: { readonly term: Term; readonly link: DispatchLink } | undefined;
   #retry: Timer | undefined;
-  #retryMs: number = retryMs.first;
+  readonly #backoff = new Backoff(retryMs);
   #catalog: { readonly catalog: object; readonly version: number };
   #isStopped = false;
   /** On the monotonic clock; undefined while this node knows a leader. */
@@ -205,7 +206,7 @@ export class QueueHub {
 
   /** Call when this node's role or leader may have changed, or a node has diverged. */
   onEvent(): void {
-    this.#retryMs = retryMs.first;
+    this.#backoff.reset();
     this.#deps.dispatcher.check();
     if (this.#link !== undefined && this.#link.term !== this.#deps.leadership().term) {
       const { link } = this.#link;
@@ -268,7 +269,7 @@ export class QueueHub {
         if (this.#link !== opened) return;
         this.#link = undefined;
         this.#connectLater();
-        this.#retryMs = Math.min(2 * this.#retryMs, retryMs.max);
+        this.#backoff.next();
       },
     };
     const link =
@@ -291,11 +292,11 @@ export class QueueHub {
 
   #connectLater(): void {
     this.#retry?.cancel();
-    this.#retry = this.#deps.clock.after(this.#retryMs, () => this.#connect());
+    this.#retry = this.#deps.clock.after(this.#backoff.ms, () => this.#connect());
   }
 
   #onDispatched(event: DispatchEvent, from: object): void {
-    this.#retryMs = retryMs.first;
+    this.#backoff.reset();
     if (event.kind === 'extended') {
       this.#extensions.get(event.request)?.settle(event.failed);
       return;

@@ -5,6 +5,7 @@
  *
  * A deposed leader's command is harmless: it is appended only in its own term and ignored in any other (X-7).
  */
+import { Backoff } from '../../base/backoff.ts';
 import type { Term, WallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Backlog, RunningTask, Scheduler, Step, TaskName } from '../../base/scheduler.ts';
@@ -17,8 +18,7 @@ const paceMax = 8;
  * A command that comes up again has changed nothing, as when the leader holds log time behind its wall clock (N-2). The
  * pause then doubles, from the first value to the second.
  */
-const backoffMsMin = 10;
-const backoffMsMax = 1000;
+const repeatPauseMs = { first: 10, max: 1000 };
 
 /** A step whose work has `onSettled` ends once fewer commands than this are in flight. */
 const inFlightMax = 8;
@@ -78,6 +78,7 @@ export class Sweeper {
   #dueSince: number | undefined;
   /** The first proposal that has settled since the last step. */
   #last: { readonly bytes: Uint8Array; readonly progress: number | undefined } | undefined;
+  readonly #backoff = new Backoff(repeatPauseMs);
   #backoffMs = 0;
   #isFinishing = false;
 
@@ -150,9 +151,8 @@ export class Sweeper {
     const progress = this.#sweep.progress?.();
     const isRepeat =
       last !== undefined && last.progress === progress && Buffer.compare(last.bytes, bytes) === 0;
-    this.#backoffMs = isRepeat
-      ? Math.min(Math.max(2 * this.#backoffMs, backoffMsMin), backoffMsMax)
-      : 0;
+    if (!isRepeat) this.#backoff.reset();
+    this.#backoffMs = isRepeat ? this.#backoff.next() : 0;
     this.#last = undefined;
     this.#inFlightCount += encoded.length;
     let pending = encoded.length;

@@ -1,4 +1,5 @@
 /** Admin calls for Raft groups and moves, which any node serves. All are idempotent, and reject with `KvorumCallError`. */
+import { Backoff } from '../../../base/backoff.ts';
 import { adminMethods, type GroupsOverview, type Method } from '../../../api/index.ts';
 import { pause, type Clock } from '../../../base/clock.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
@@ -15,8 +16,7 @@ export type GroupWait = {
   readonly onFailure?: (error: KvorumCallError) => void;
 };
 
-const pollMsMin = 50;
-const pollMsMax = 500;
+const pollMs = { first: 50, max: 500 };
 /** A wait fails after this long without a response. */
 const outageMsMax = 60_000;
 /** A node's copy of the directory may lack a change that was just acknowledged, so a setback must last this long. */
@@ -99,7 +99,8 @@ export class GroupClient {
     const clock = this.#clock;
     let respondedAt = clock.monotonic();
     let undecidedAt = respondedAt;
-    for (let pauseMs = pollMsMin; ; pauseMs = Math.min(2 * pauseMs, pollMsMax)) {
+    const backoff = new Backoff(pollMs);
+    for (;;) {
       signal?.throwIfAborted();
       try {
         const overview = await this.list();
@@ -118,7 +119,7 @@ export class GroupClient {
         if (!mayPass(error) || clock.monotonic() - respondedAt >= outageMsMax) throw error;
         onFailure?.(error);
       }
-      await pause(clock, pauseMs);
+      await pause(clock, backoff.next());
     }
   }
 

@@ -1,4 +1,5 @@
 /** Failover for watches and change feeds: if a node fails, goes silent or is partitioned, the next one takes over. */
+import { Backoff } from '../../../base/backoff.ts';
 import { watchKeepAliveMs } from '../../../api/limits.ts';
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -53,7 +54,7 @@ export async function* resumableStream<Value>(
 ): AsyncGenerator<Value, void, undefined> {
   const { timeoutMs, signal } = call;
   let servedAt = clock.monotonic();
-  let backoffMs = firstBackoffMs;
+  const backoff = new Backoff({ first: firstBackoffMs, max: backoffMsMax });
   let failoverCount = 0;
   const isAborted = (): boolean => signal?.aborted === true;
   while (!isAborted()) {
@@ -92,13 +93,12 @@ export async function* resumableStream<Value>(
     }
     // The time spent detecting a silent node does not count, because the others have not been tried yet.
     if (servedAt >= beganAt) servedAt = clock.monotonic();
-    if (clock.monotonic() - servedAt + backoffMs >= timeoutMs) throw failure;
+    if (clock.monotonic() - servedAt + backoff.ms >= timeoutMs) throw failure;
     endpoints.moveOn();
     failoverCount += 1;
-    if (servedAt - beganAt > backoffMsMax) backoffMs = firstBackoffMs;
+    if (servedAt - beganAt > backoffMsMax) backoff.reset();
     // Back off even if nodes accept the stream and then fail immediately.
-    await pause(clock, backoffMs);
-    backoffMs = Math.min(2 * backoffMs, backoffMsMax);
+    await pause(clock, backoff.next());
   }
 }
 

@@ -2,6 +2,7 @@
  * Exponential backoff between an unhealthy leader's attempts to transfer leadership, because each attempt blocks
  * writes. It spans terms, since a failed attempt ends one (Q-8).
  */
+import { Backoff } from '../../../base/backoff.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 
 /** Election timeouts between attempts. */
@@ -9,12 +10,14 @@ const pauseTimeoutsMin = 10;
 const pauseTimeoutsMax = 160;
 
 export class TransferBackoff {
-  readonly #electionTimeoutMs: number;
-  #pauseTimeouts = pauseTimeoutsMin;
+  readonly #pause: Backoff;
   #nextAttemptAt = -Infinity;
 
   constructor({ electionTimeoutMs }: { readonly electionTimeoutMs: number }) {
-    this.#electionTimeoutMs = electionTimeoutMs;
+    this.#pause = new Backoff({
+      first: pauseTimeoutsMin * electionTimeoutMs,
+      max: pauseTimeoutsMax * electionTimeoutMs,
+    });
   }
 
   isDue(now: MonotonicMs): boolean {
@@ -22,11 +25,10 @@ export class TransferBackoff {
   }
 
   onAttempt(now: MonotonicMs): void {
-    this.#nextAttemptAt = now + this.#pauseTimeouts * this.#electionTimeoutMs;
-    this.#pauseTimeouts = Math.min(2 * this.#pauseTimeouts, pauseTimeoutsMax);
+    this.#nextAttemptAt = now + this.#pause.next();
   }
 
   reset(): void {
-    this.#pauseTimeouts = pauseTimeoutsMin;
+    this.#pause.reset();
   }
 }
