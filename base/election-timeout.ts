@@ -2,9 +2,6 @@
 
 export const electionTimeoutMsMax = 60_000;
 
-/** The cluster version from which members may have different election timeouts (Q-13). */
-export const mixedTimeoutsVersion = 3;
-
 /** Returns the leader's lease, which must end before the followers' promise (E-10). No read lease is longer. */
 export function leaseMsOf(electionTimeoutMs: number): number {
   return Math.floor(electionTimeoutMs * 0.9);

@@ -125,7 +125,6 @@ export type {
 export { bytesOfText, isReplicatedKey, textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
 export { QueueChanges } from './kv/queue/queue-changes.ts';
 export type { QueueChange } from './kv/queue/queue-changes.ts';
-export { queueErrorsClusterVersion } from './kv/model/queue-command.ts';
 export type { QueueCommand } from './kv/model/queue-command.ts';
 export {
   decodeDelivery,
@@ -196,7 +195,6 @@ export {
   setAsideMax,
 } from './set-aside.ts';
 export { UsageMeter } from './kv/usage/usage-meter.ts';
-export { usageClusterVersion } from './kv/usage/ledger.ts';
 export * from './kv/groups/index.ts';
 export type { Writes } from './kv/effects.ts';
 export type { CatalogResult } from './kv/model/catalog-command.ts';

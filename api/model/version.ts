@@ -1,14 +1,46 @@
-/**
- * The cluster versions that this build supports.
- *
- * 1: release 0.1.0.
- * 2: state format 5; revoked tokens are remembered; range deletion, `setExpiry` and uploaded blobs.
- * 3: a database's data can be replaced; backup histories.
- * 4: release 0.4.0.
- */
+/** The cluster versions that this build supports. Versions 1 to 4 came with releases 0.1.0 to 0.4.0. */
 
 /** The version of a new cluster, and of one whose state has no version record. */
 export const firstClusterVersion = 1;
 
 /** The highest version that this build supports. */
 export const latestClusterVersion = 4;
+
+/** The first cluster version of each feature (N-6). A released number never changes. */
+export const featureVersions = {
+  continuousBackup: 2,
+  deleteRange: 2,
+  /** Every member states its cluster to clients. */
+  identify: 2,
+  loadDatabase: 2,
+  /** Older nodes reject a membership with locations, replicas or a placement. */
+  regions: 2,
+  /** Revoked tokens are remembered. */
+  retiredTokens: 2,
+  setExpiry: 2,
+  stateFormat5: 2,
+  uploadedBlobs: 2,
+
+  /** A backup repository may hold more than one history. */
+  backupHistories: 3,
+  /** The database with the most sessions loses a session first. */
+  fairSessionEviction: 3,
+  fileSnapshots: 3,
+  groups: 3,
+  idempotencyKeys: 3,
+  increment: 3,
+  indexes: 3,
+  /** Members may have different election timeouts (Q-13). */
+  mixedTimeouts: 3,
+  narrowedTokens: 3,
+  /** Below this version, a rejection is proposed without its `errors`: it must work during an upgrade. */
+  queueErrors: 3,
+  replaceDatabase: 3,
+  schedules: 3,
+  /** Counts and quotas for each database. */
+  usage: 3,
+  /** The change log and the state hash take a stub in place of a large value. */
+  valueStubs: 3,
+  /** A restored database may have versionstamps ahead of the log. */
+  versionstampOffsets: 3,
+} as const;

@@ -3,6 +3,7 @@
  * the token or a request, because a port forward or a restart can put another cluster at an address. This guards
  * against mistakes; only TLS guards against a malicious server.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import { adminMethods, kvMethods, type Method } from '../../api/methods.ts';
 import { isClusterId } from '../../base/brand.ts';
 import { ConnectError, Connection } from '../../net/index.ts';
@@ -135,7 +136,7 @@ export class ClusterPin {
     if (this.#configured.has(endpoint)) this.#pinned ??= { clusterId, endpoint };
     const pinned = this.#pinned;
     if (pinned?.clusterId === clusterId) {
-      this.#allMembersIdentify ||= (clusterVersion ?? 1) >= 2;
+      this.#allMembersIdentify ||= (clusterVersion ?? 1) >= featureVersions.identify;
       return;
     }
     throw new ForeignEndpointError(

@@ -7,7 +7,7 @@ import { isClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { parseEndpoint } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
-import { defaultDatabaseId } from '../../api/model/index.ts';
+import { featureVersions, defaultDatabaseId } from '../../api/model/index.ts';
 import { firstBackoffMs, retry } from '../core/attempt.ts';
 import { Channel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
@@ -107,7 +107,8 @@ class Router {
     const known = { clusterId, endpoint: this.#url.href };
     const strict = new ClusterPin(this.#grpc, { known });
     // During an upgrade, a named node may be unable to identify itself. It serves for failover, but never comes first.
-    const mayHaveOldMembers = clusterVersion < 2 && this.#options.named !== undefined;
+    const mayHaveOldMembers =
+      clusterVersion < featureVersions.identify && this.#options.named !== undefined;
     const pin = new ClusterPin(this.#grpc, { known, mayHaveOldMembers });
     if (dataPath === undefined) {
       const reason = `${this.#url.href} needs a token: open it with { endpoints: [url], token }`;

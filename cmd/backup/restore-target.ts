@@ -1,5 +1,6 @@
 /** Where a restore puts its result. Everything here fails before the backup is read. */
 import { resolve } from 'node:path';
+import { featureVersions } from '../../api/model/index.ts';
 import { UpgradeRequiredError } from '../../api/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { requireEmptyDirectory } from '../../node/index.ts';
@@ -77,7 +78,8 @@ async function planReplacement(
 
 export async function requireVersion3(context: BackupContext): Promise<void> {
   const { clusterVersion = 1 } = await findStatus(context);
-  if (clusterVersion < 3) throw new UpgradeRequiredError(3, clusterVersion);
+  if (clusterVersion < featureVersions.replaceDatabase)
+    throw new UpgradeRequiredError(featureVersions.replaceDatabase, clusterVersion);
 }
 
 /** Any node will do: its commit index and cluster version are lower bounds of the cluster's. */

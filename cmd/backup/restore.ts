@@ -1,5 +1,6 @@
 /** The action of `backup restore`. */
 import { randomUUID } from 'node:crypto';
+import { featureVersions } from '../../api/model/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { BackupError, readRepository } from '../../storage/backup/index.ts';
 import { loadDatabase } from '../../storage/backup/restore/index.ts';
@@ -137,7 +138,7 @@ export async function restore(
 }
 
 function hasOffsets(status: NodeStatus | undefined): boolean {
-  return (status?.clusterVersion ?? 1) >= 3;
+  return (status?.clusterVersion ?? 1) >= featureVersions.versionstampOffsets;
 }
 
 async function intoDirectory(

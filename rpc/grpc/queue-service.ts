@@ -1,4 +1,5 @@
 /** The handlers of the Queue service. */
+import { featureVersions } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -20,7 +21,6 @@ import {
   decodeQueuedMessage,
   decodeQueueKey,
   encodeDelivery,
-  queueErrorsClusterVersion,
   readDeadLetters,
   readMessages,
   readSummaries,
@@ -391,7 +391,7 @@ export class QueueService {
   ): Promise<wire.Settled> {
     const { gateway, sizeOfRejection } = this.#deps;
     const hasErrors =
-      errors.length > 0 && gateway.state.clusterVersion >= queueErrorsClusterVersion;
+      errors.length > 0 && gateway.state.clusterVersion >= featureVersions.queueErrors;
     const rejected = reject.map((bytes) => decodeDelivery(this.#deps.slots().of(database), bytes));
     const failedAcknowledge: number[] = [];
     const failedReject: number[] = [];

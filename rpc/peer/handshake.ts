@@ -5,9 +5,12 @@
  */
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isClusterId, isCount, isNodeId } from '../../base/brand.ts';
-import { mixedTimeoutsVersion } from '../../base/election-timeout.ts';
 import type * as raftWire from '../../protos/gen/raft.ts';
-import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
+import {
+  featureVersions,
+  firstClusterVersion,
+  latestClusterVersion,
+} from '../../api/model/index.ts';
 import type { PeerStart, PeerStarts } from '../../storage/index.ts';
 import { PeerProtocolError } from '../../api/index.ts';
 import { addressPattern, findVersionMismatch } from '../../service/index.ts';
@@ -85,7 +88,7 @@ export class HandshakeChecker {
     if (context.isRemoved(handshake.from)) {
       return `the caller ${handshake.from} was removed from cluster ${context.clusterId}; it can rejoin only with an empty data directory`;
     }
-    const needsEqual = handshake.maxClusterVersion < mixedTimeoutsVersion;
+    const needsEqual = handshake.maxClusterVersion < featureVersions.mixedTimeouts;
     if (needsEqual && handshake.electionTimeoutMs !== context.electionTimeoutMs) {
       return (
         `the election timeout of this node is ${context.electionTimeoutMs} ms, ` +

@@ -2,11 +2,11 @@
  * Records the members' regions and zones in the membership, while this node leads. Members repeat where they are every
  * second, so an attempt that fails needs no retry here.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import type { NodeId } from '../../base/brand.ts';
 import { isSameLocation } from '../../raft/index.ts';
 import type { Location, Membership, RaftNode } from '../../raft/index.ts';
 import type { AuditLog } from './audit-log.ts';
-import { regionsClusterVersion } from './placement-check.ts';
 
 export type LocationKeeperDeps = {
   readonly node: () => Pick<RaftNode<unknown>, 'leaderTerm' | 'status' | 'changeMembership'>;
@@ -31,7 +31,7 @@ export class LocationKeeper {
   /** The node `id`, which may be this one, says where it is. */
   onAnnounced(id: NodeId, location: Location): void {
     const { node, membership, clusterVersion } = this.#deps;
-    if (node().leaderTerm === undefined || clusterVersion() < regionsClusterVersion) return;
+    if (node().leaderTerm === undefined || clusterVersion() < featureVersions.regions) return;
     if (membership().members.has(id)) this.#waiting.set(id, location);
     this.#propose();
   }

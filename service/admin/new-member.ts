@@ -1,5 +1,5 @@
 /** What an operator's `add` and a node's own join request have in common. */
-import { mixedTimeoutsVersion } from '../../base/election-timeout.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import type { NodeId } from '../../base/brand.ts';
 import { votersMax } from '../../raft/index.ts';
 import type { Member, Membership, MembershipChange } from '../../raft/index.ts';
@@ -15,7 +15,7 @@ export function findIncompatibility(
 ): string | undefined {
   const mismatch = findVersionMismatch(node.maxClusterVersion, requiredVersion());
   if (mismatch !== undefined) return mismatch;
-  if (requiredVersion() >= mixedTimeoutsVersion) return undefined;
+  if (requiredVersion() >= featureVersions.mixedTimeouts) return undefined;
   // An older version reports 0 and checks the timeout itself.
   if ([0, electionTimeoutMs].includes(node.electionTimeoutMs)) return undefined;
   return (

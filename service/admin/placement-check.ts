@@ -1,4 +1,5 @@
 /** What the leader checks before it proposes a placement. */
+import { featureVersions } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -7,9 +8,6 @@ import { regionOf } from '../../base/region.ts';
 import { InvalidRequestError, UpgradeRequiredError, upgradeWaitMs } from '../../api/index.ts';
 import type { PlacementChange } from '../../api/index.ts';
 import type { Membership } from '../../raft/index.ts';
-
-/** Older nodes reject a membership with locations, replicas or a placement (N-6). */
-export const regionsClusterVersion = 2;
 
 const retryMs = 100;
 
@@ -41,8 +39,8 @@ export async function awaitPlacementAllowed(
 }
 
 function findOldVersion(current: number): KvorumError | undefined {
-  if (current >= regionsClusterVersion) return undefined;
-  return new UpgradeRequiredError(regionsClusterVersion, current, 'placement by region');
+  if (current >= featureVersions.regions) return undefined;
+  return new UpgradeRequiredError(featureVersions.regions, current, 'placement by region');
 }
 
 /**

@@ -2,6 +2,7 @@
  * The leader's care of read replicas (M-12): it admits them, and removes those that leave, die or are displaced. Replicas
  * that are due at the same time go in one change.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import type { ClusterId, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
@@ -11,7 +12,6 @@ import { unlessFailed } from './admin-node.ts';
 import type { AuditLog } from './audit-log.ts';
 import { canCommitWithout } from './healing.ts';
 import { isRival, nameOf } from './member-names.ts';
-import { regionsClusterVersion } from './placement-check.ts';
 
 const defaultReplicaTimeoutMs = 60_000;
 const checkMs = 500;
@@ -125,7 +125,7 @@ export class ReplicaKeeper {
   /** A new cluster raises its version within seconds, so a replica is refused only if a member prevents that. */
   async #requireVersion({ membership }: CoreStatus): Promise<void> {
     const version = this.#deps.clusterVersion();
-    if (version >= regionsClusterVersion) return;
+    if (version >= featureVersions.regions) return;
     const others = [...membership.members].filter(([id]) => id !== this.#options.nodeId);
     await Promise.all(
       others.map(async ([, { name, peerAddress }]) => {
@@ -134,7 +134,7 @@ export class ReplicaKeeper {
       }),
     );
     throw new PeerUnreachableError(
-      `read replicas need cluster version ${regionsClusterVersion}; it rises from ${version} once every member responds`,
+      `read replicas need cluster version ${featureVersions.regions}; it rises from ${version} once every member responds`,
     );
   }
 
@@ -189,9 +189,9 @@ export class ReplicaKeeper {
 /** Throws `PeerRefusedError` if this member keeps the cluster at a version without replicas. */
 export function requireReplicaSupport(member: Pick<PeerInfo, 'name' | 'maxClusterVersion'>): void {
   const { name, maxClusterVersion } = member;
-  if (maxClusterVersion >= regionsClusterVersion) return;
+  if (maxClusterVersion >= featureVersions.regions) return;
   throw new PeerRefusedError(
-    `read replicas need cluster version ${regionsClusterVersion}, but ${name} allows only ${maxClusterVersion}: ` +
+    `read replicas need cluster version ${featureVersions.regions}, but ${name} allows only ${maxClusterVersion}: ` +
       'upgrade every member, and remove its max-cluster-version',
   );
 }

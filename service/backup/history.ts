@@ -10,9 +10,6 @@ import { holdsFull } from './progress.ts';
 import { entryAt } from './read-segment.ts';
 import type { ListObjects, StoredObject } from '../../storage/backup/continuous/index.ts';
 
-/** The first cluster version whose nodes know more than one history. */
-export const historiesClusterVersion = 3;
-
 /** Segments that are listed at a time. */
 const pageMax = 10_000;
 

@@ -5,12 +5,13 @@
  * Only committed entries are shipped, and progress is recorded only after the store has them. So the segments of a
  * deposed leader may overlap its successor's, but never contradict them.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { BackupTargetError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
 import type { BackupSetting } from '../../api/model/index.ts';
-import { hasDiverged, historiesClusterVersion, readTargetEnd } from './history.ts';
+import { hasDiverged, readTargetEnd } from './history.ts';
 import type { OwnLog, TargetEnd } from './history.ts';
 import { LogShipper } from './log-shipper.ts';
 import { ProgressRecorder } from './progress-recorder.ts';
@@ -170,7 +171,7 @@ export class Shipper {
         return end;
       }
     }
-    if (stateMachine.clusterVersion < historiesClusterVersion) {
+    if (stateMachine.clusterVersion < featureVersions.backupHistories) {
       throw new BackupTargetError(
         `${this.#setting.target} holds another history of this cluster; upgrade every node, or choose another target`,
       );

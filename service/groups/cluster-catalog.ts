@@ -1,4 +1,5 @@
 /** An administrator's requests on any node of any group. Each goes to the leader of the group that decides it. */
+import { featureVersions } from '../../api/model/index.ts';
 import {
   GroupConflictError,
   NoLeaderError,
@@ -16,7 +17,7 @@ import {
   type groupWire as wire,
 } from '../../storage/index.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
-import { groupsClusterVersion, type GroupContext } from './context.ts';
+import type { GroupContext } from './context.ts';
 import { detachedError, type GroupLinks } from './links.ts';
 import type { Routing } from './routing.ts';
 import { describeGroups, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
@@ -58,7 +59,7 @@ export class ClusterCatalog {
     deadline: MonotonicMs,
   ): Promise<wire.GroupResponse> {
     this.#requireEnlisted();
-    await awaitClusterVersion(groupsClusterVersion, { deadline }, this.#context.deps);
+    await awaitClusterVersion(featureVersions.groups, { deadline }, this.#context.deps);
     return await this.#links.call(0, request, deadline);
   }
 

@@ -22,8 +22,6 @@ import { refusals } from '../kv/proposal-outcomes.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 
-export const groupsClusterVersion = 3;
-
 export const groupDefaults = {
   /** The records of one batch of a move. */
   batchRecords: 2000,

@@ -1,4 +1,5 @@
 /** Serves the calls of other groups, and of this group's followers, while this node leads. */
+import { featureVersions } from '../../api/model/index.ts';
 import {
   GroupConflictError,
   InvalidRequestError,
@@ -9,7 +10,7 @@ import { KvorumError } from '../../base/errors.ts';
 import { encodeCommandResult, type groupWire as wire } from '../../storage/index.ts';
 import { decodeForwarded } from '../kv/proposal-outcomes.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
-import { groupsClusterVersion, ignoreUnlessDamage, type GroupContext } from './context.ts';
+import { ignoreUnlessDamage, type GroupContext } from './context.ts';
 import type { DatabaseAdmin } from './database-admin.ts';
 import { servePull } from './directory-copy.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
@@ -59,7 +60,7 @@ export async function serveGroupCall(
   try {
     await (request.kind === 'report'
       ? gateway.readBarrier({ deadline })
-      : awaitClusterVersion(groupsClusterVersion, { deadline }, context.deps));
+      : awaitClusterVersion(featureVersions.groups, { deadline }, context.deps));
     context.requireTerm(term);
     return await serve(parts, request, { term, deadline });
   } catch (error) {

@@ -13,6 +13,7 @@
  * acknowledgements before that. It then gives consumers a grace period to report what they hold. Messages of its
  * own term need none, since no earlier leader can have delivered them.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import { asTerm } from '../../base/brand.ts';
 import type { LogIndex, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -30,7 +31,6 @@ import {
   decodeDelivery,
   encodeCommand,
   encodeDelivery,
-  queueErrorsClusterVersion,
   queueNameOf,
 } from '../../storage/index.ts';
 import type { ConsumerEnd, DispatchHandlers, DispatchLink } from '../ports/dispatch.ts';
@@ -520,7 +520,7 @@ export class Dispatcher {
     const batch = claims.slice(start, end);
     const deliveries = batch.map(encodeDelivery);
     const errors =
-      state.clusterVersion < queueErrorsClusterVersion ? [] : batch.map(({ error }) => error);
+      state.clusterVersion < featureVersions.queueErrors ? [] : batch.map(({ error }) => error);
     const command: InternalCommand = { kind: 'rejectMessages', term, database, deliveries, errors };
     propose(term, encodeCommand(command), (isApplied) => {
       if (term !== this.#term) return;

@@ -5,6 +5,7 @@
  * Apply is a pure function of state and entry (N-1): no clock, randomness or configuration. It uses "log time", the
  * highest leader timestamp applied so far (N-2). Checkpoint timing affects what is durable, never what is visible.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
 import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -43,7 +44,7 @@ import type { IndexSet } from './indexes/index-set.ts';
 import { pointerKeyOfName, targetOf } from './indexes/pointers.ts';
 import { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { readCount } from './read/engine-scan.ts';
-import { beginMigration, format5ClusterVersion, FormatMigration } from './format-migration.ts';
+import { beginMigration, FormatMigration } from './format-migration.ts';
 import type { KeyText } from './model/keyspace.ts';
 import {
   bytesOfText,
@@ -58,7 +59,6 @@ import type { EncodedList, ListLimit } from './read/list-cache.ts';
 import { ListCache } from './read/list-cache.ts';
 import type { ListEncoding } from './read/list-page.ts';
 import { putLookupMarker } from './lookup-marker.ts';
-import { stubsClusterVersion } from './memtable/large-record.ts';
 import { ValueChecksums } from './memtable/value-checksums.ts';
 import { Memtable } from './memtable/memtable.ts';
 import type { CacheWriter } from './read/caching-scan.ts';
@@ -268,7 +268,7 @@ export class AppliedState {
 
   /** True if the cluster version requires format 5. The engine switches at the next checkpoint. */
   get hasFormat5(): boolean {
-    return this.clusterVersion >= format5ClusterVersion;
+    return this.clusterVersion >= featureVersions.stateFormat5;
   }
 
   /** Starts a block checksum check of the engine's current tables. */
@@ -296,7 +296,7 @@ export class AppliedState {
     const now = laterOf(stampedAt, this.#applied.now);
     const command = commandOf(entry);
     const writes = this.#writes;
-    const hasStubs = this.clusterVersion >= stubsClusterVersion;
+    const hasStubs = this.clusterVersion >= featureVersions.valueStubs;
     writes.clear(this.hasFormat5, hasStubs ? new ValueChecksums(entry) : undefined);
     const indexes = this.executor.indexes.set;
     const effects =

@@ -18,7 +18,12 @@ import { wholeRecord } from './memtable/large-record.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
-import { formatVersionstamp, versionstampAt, type Refusal } from '../../api/model/index.ts';
+import {
+  featureVersions,
+  formatVersionstamp,
+  versionstampAt,
+  type Refusal,
+} from '../../api/model/index.ts';
 import { commitBulkOfSets, isBulkOfSets } from './load/bulk-sets.ts';
 import type { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
@@ -28,7 +33,7 @@ import { executeIdempotent } from './session/idempotency.ts';
 import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
-import { usageClusterVersion, type Ledger } from './usage/ledger.ts';
+import type { Ledger } from './usage/ledger.ts';
 
 /** What is loaded from the engine on open. */
 export type ExecutorState = {
@@ -132,7 +137,7 @@ export class Executor {
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
     const outcome = this.#execute(command, this.stamped(at, command.database));
     const { result, writes } = outcome;
-    if (result.kind === 'committed' && this.version.current >= usageClusterVersion) {
+    if (result.kind === 'committed' && this.version.current >= featureVersions.usage) {
       const count = command.mutations.length - (result.refusals?.length ?? 0);
       this.usage.countWrites(command.database, count, command.enqueues && writes);
     }
@@ -167,7 +172,7 @@ export class Executor {
     if (refusal !== undefined) return refused(refusal);
     const writes = joinWrites(outcome.writes, pointers?.writes);
     if (deletedRanges === undefined) return { result, writes: this.track(writes, now, blobOwners) };
-    const owner = this.version.current >= usageClusterVersion ? inSlot.database : undefined;
+    const owner = this.version.current >= featureVersions.usage ? inSlot.database : undefined;
     if (!this.deletedRanges.canAdd(deletedRanges.length, owner)) return tooManyRanges;
     const tombstones = this.deletedRanges.add(deletedRanges, formatVersionstamp(versionstamp));
     return {

@@ -10,9 +10,6 @@ import type { CheckedEngine } from './checked-engine.ts';
 import { changeValuesPrefix, lookupMarkerKey, migrationMarkerKey } from './model/keyspace.ts';
 import { inRawForm } from './model/record.ts';
 
-/** The first cluster version that uses format 5. */
-export const format5ClusterVersion = 2;
-
 /** Records read per turn of the event loop. */
 const recordsPerTurn = 500;
 /** Approximate memory per record besides its text. */

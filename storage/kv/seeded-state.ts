@@ -1,10 +1,10 @@
 /** Edits of a state that no node has open, which turn it into the first state of a new cluster. */
+import { featureVersions } from '../../api/model/index.ts';
 import { type LogIndex, asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Membership } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { CheckedEngine } from './checked-engine.ts';
-import { format5ClusterVersion } from './format-migration.ts';
 import { putLookupMarker } from './lookup-marker.ts';
 import { journalOfSnapshot } from './memtable/apply-journal.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
@@ -31,7 +31,7 @@ export async function writeState(
   batches: AsyncIterable<readonly SnapshotRecord[]>,
 ): Promise<void> {
   const engine = new CheckedEngine(stored, metaAppliedKey);
-  if (clusterVersion >= format5ClusterVersion) engine.advanceTo('checked');
+  if (clusterVersion >= featureVersions.stateFormat5) engine.advanceTo('checked');
   for await (const records of batches) {
     if (records.length === 0) continue;
     await engine.write(records.map(([key, value]) => ({ kind: 'put', key, value })));

@@ -11,12 +11,11 @@ import type { Random } from '../../../base/random.ts';
 import {
   defaultDatabaseName,
   isUuid,
-  usageClusterVersion,
   type CatalogResult,
   type CommandResult,
 } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
-import { defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
+import { featureVersions, defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
 import type { Quota, Usage } from '../../../api/model/index.ts';
 import { LocalReads, type Gateway, type ClusterCatalog } from '../../../service/index.ts';
 import {
@@ -254,7 +253,7 @@ export class CatalogService {
     const all = own.name > after ? [...found, own] : [...found];
     all.sort((left, right) => (left.name < right.name ? -1 : 1));
     const page = all.slice(0, catalogPageMax);
-    const hasUsage = withUsage && gateway.state.clusterVersion >= usageClusterVersion;
+    const hasUsage = withUsage && gateway.state.clusterVersion >= featureVersions.usage;
     const usage = hasUsage ? this.#deps.usage : undefined;
     const [numbers, waitMs] = [page.map(({ number }) => number), this.#measureMs(deadline)];
     const [measured = []] = await Promise.all([

@@ -20,7 +20,7 @@ import type {
   CatalogResult,
   ClearDatabaseCommand,
 } from '../model/catalog-command.ts';
-import { loadIdleMs, type Replacement } from '../../../api/model/index.ts';
+import { featureVersions, loadIdleMs, type Replacement } from '../../../api/model/index.ts';
 import { kindOf } from '../records/kinds.ts';
 import { belongsTo } from '../records/owners.ts';
 import {
@@ -567,7 +567,7 @@ function retire(
   { now }: ApplyPosition,
   { clusterVersion, find }: Stored,
 ): Map<KeyText, RecordText | undefined> {
-  const keys = clusterVersion >= 2 ? ids.map(retiredTokenKey) : [];
+  const keys = clusterVersion >= featureVersions.retiredTokens ? ids.map(retiredTokenKey) : [];
   return new Map(keys.filter((key) => find(key) === undefined).map((key) => [key, String(now)]));
 }
 

@@ -1,3 +1,4 @@
+import { featureVersions } from '../../../api/model/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { decodeProgress, decodeSetting, encodeSetting } from '../backup/backup-codec.ts';
 import { decodeCount, decodeTerm } from '../codec-fields.ts';
@@ -6,7 +7,7 @@ import type { Definitions } from './definition.ts';
 
 export const backupCommands: Definitions<'setBackup' | 'recordBackup'> = {
   setBackup: {
-    since: 2,
+    since: featureVersions.continuousBackup,
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ setting }) => ({ setting: setting && encodeSetting(setting) }),

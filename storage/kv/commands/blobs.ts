@@ -1,4 +1,5 @@
 /** These touch no read: they write only to blobs that no key owns. */
+import { featureVersions } from '../../../api/model/index.ts';
 import { refused } from '../atomic.ts';
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
 import type { Effects } from '../effects.ts';
@@ -11,7 +12,7 @@ import { withNewId } from '../groups/group-ids.ts';
 
 export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   beginBlob: {
-    since: 2,
+    since: featureVersions.uploadedBlobs,
     storesMore: true,
     cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,
@@ -20,7 +21,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
     apply,
   },
   writeBlob: {
-    since: 2,
+    since: featureVersions.uploadedBlobs,
     storesMore: true,
     cost: ({ data }) => ({ writes: 0, checks: 0, bytes: data.length }),
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
@@ -29,7 +30,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
     apply,
   },
   abortBlob: {
-    since: 2,
+    since: featureVersions.uploadedBlobs,
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),

@@ -1,3 +1,4 @@
+import { featureVersions } from '../../../api/model/index.ts';
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
@@ -36,7 +37,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   loadDatabase: {
-    since: 2,
+    since: featureVersions.loadDatabase,
     storesMore: true,
     cost: () => 'exempt',
     encode: encodeLoad,
@@ -58,7 +59,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   replaceDatabase: {
-    since: 3,
+    since: featureVersions.replaceDatabase,
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ id, copyId, keptId, keptName }) => ({

@@ -1,3 +1,4 @@
+import { featureVersions } from '../../../api/model/index.ts';
 import { databaseNotFound, refused } from '../atomic.ts';
 import { decodeTerm } from '../codec-fields.ts';
 import { noWrites } from '../effects.ts';
@@ -8,7 +9,7 @@ import type { Definitions } from './definition.ts';
 
 export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIndex'> = {
   createIndex: {
-    since: 3,
+    since: featureVersions.indexes,
     storesMore: true,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -28,7 +29,7 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     },
   },
   dropIndex: {
-    since: 3,
+    since: featureVersions.indexes,
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,

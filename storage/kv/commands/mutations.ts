@@ -5,7 +5,12 @@ import { encodeCount, unknown } from '../codec-fields.ts';
 import { inlineChunkSuffixes } from '../commit-draft.ts';
 import type { Digest } from '../digest.ts';
 import type { Admission, AtomicCommand } from '../model/command.ts';
-import { formatVersionstamp, versionstampAt, type Mutation } from '../../../api/model/index.ts';
+import {
+  featureVersions,
+  formatVersionstamp,
+  versionstampAt,
+  type Mutation,
+} from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import type { Span } from '../read/range-scan.ts';
@@ -175,11 +180,11 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
       kinds.MUTATION_KIND_INCREMENT,
       kinds.MUTATION_KIND_INCREMENT_EXPIRING,
     ),
-    since: 3,
+    since: featureVersions.increment,
     apply: executeIncrement,
   },
   deleteRange: {
-    since: 2,
+    since: featureVersions.deleteRange,
     storesMore: false,
     digestTag: 100,
     digest: ({ end }, digest) => digest.addBytes(end),
@@ -193,7 +198,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   setExpiry: {
-    since: 2,
+    since: featureVersions.setExpiry,
     storesMore: true,
     digestTag: 101,
     digest: ({ expiry }, digest) => addExpiry(digest, expiry),
@@ -218,7 +223,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   setBlob: {
-    since: 2,
+    since: featureVersions.uploadedBlobs,
     storesMore: true,
     digestTag: 102,
     digest({ blob, bytes, expiry }, digest) {

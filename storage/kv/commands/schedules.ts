@@ -1,3 +1,4 @@
+import { featureVersions } from '../../../api/model/index.ts';
 import { decodeCount, decodeTerm } from '../codec-fields.ts';
 import { topicOf } from '../queue/queue-codec.ts';
 import { deleteSchedule, enqueueTicks, setSchedule } from '../schedule/schedules.ts';
@@ -6,7 +7,7 @@ import type { Definitions } from './definition.ts';
 
 export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'enqueueTicks'> = {
   setSchedule: {
-    since: 3,
+    since: featureVersions.schedules,
     storesMore: true,
     cost: ({ payload }) => ({ writes: 1, checks: 0, bytes: payload.length }),
     encode: (command) => command,
@@ -15,7 +16,7 @@ export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'e
     apply: setSchedule,
   },
   deleteSchedule: {
-    since: 3,
+    since: featureVersions.schedules,
     storesMore: false,
     cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,

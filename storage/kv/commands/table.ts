@@ -1,4 +1,5 @@
 /** All log commands. The compiler rejects a kind without a complete definition. */
+import { featureVersions } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { needsVersion3 } from '../load/load-version.ts';
@@ -57,10 +58,11 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
 
 /** Returns the lowest cluster version at which `command` may be proposed. */
 export function clusterVersionOf(command: ClientCommand): number {
-  if (command.kind === 'createToken' && 'scope' in command && command.scope !== undefined) return 3;
+  if (command.kind === 'createToken' && 'scope' in command && command.scope !== undefined)
+    return featureVersions.narrowedTokens;
   if (command.kind === 'loadDatabase' && needsVersion3(command.action)) return 3;
   if (command.kind !== 'atomic') return commands[command.kind].since;
-  let version = command.idempotency === undefined ? 1 : 3;
+  let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
   return version;
 }

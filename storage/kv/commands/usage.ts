@@ -1,11 +1,11 @@
 /** These touch no read: they change only what usage/ledger.ts keeps. */
+import { featureVersions } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { decodeCount, decodeTerm, encodeCount, unknown } from '../codec-fields.ts';
 import { noWrites, type Effects } from '../effects.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
 import { readCountsMax } from '../model/usage-command.ts';
 import { nothing } from '../touches/touches.ts';
-import { usageClusterVersion } from '../usage/ledger.ts';
 import type { Definitions } from './definition.ts';
 
 const limits = ['bytes', 'readsPerSecond', 'writesPerSecond'] as const;
@@ -14,7 +14,7 @@ type Limits = { [Name in (typeof limits)[number]]?: number };
 
 export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> = {
   setQuota: {
-    since: usageClusterVersion,
+    since: featureVersions.usage,
     // A limit may be what saves a full disk.
     storesMore: false,
     cost: () => 'exempt',
@@ -32,7 +32,7 @@ export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> 
     },
   },
   addReads: {
-    since: usageClusterVersion,
+    since: featureVersions.usage,
     storesMore: false,
     cost: () => 'exempt',
     encode({ reads }) {

@@ -11,7 +11,6 @@ import { isUserDataKey, textOfBytes, type KeyText } from '../model/keyspace.ts';
 import { hasLargeValue, isRawHeader, type RecordText } from '../model/record.ts';
 import { envelopeLength } from '../record-checksum.ts';
 
-export const stubsClusterVersion = 3;
 export const stubOrdinalAt = envelopeLength + 4;
 export const stubLength = stubOrdinalAt + 3;
 /** For chunks of blobs and queued messages. Affects the state hash, so changing it needs a new cluster version. */

@@ -1,9 +1,6 @@
 /** Queue commands other than atomic operations, and their results. */
 import type { Origin } from './origin.ts';
 
-/** Below it, a rejection is proposed without its `errors`: it must work during an upgrade. */
-export const queueErrorsClusterVersion = 3;
-
 export type QueueCommand =
   | {
       /** Settles each delivery independently. A stale delivery has no effect (N-4). */

@@ -1,4 +1,5 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
+import { featureVersions } from '../../../api/model/index.ts';
 import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Entry, Fence, SnapshotMeta } from '../../../raft/index.ts';
 import { laterOf, type AppliedState } from '../applied-state.ts';
@@ -28,7 +29,6 @@ import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
 import type { Touches } from '../touches/touches.ts';
 import { touchesOf } from '../touches/entry-touches.ts';
 import type { UsageReads } from '../usage/ledger.ts';
-import { usageClusterVersion } from '../usage/ledger.ts';
 import { ChangedKeys } from '../groups/changed-keys.ts';
 import type { DatabaseRecords } from '../groups/database-records.ts';
 
@@ -123,7 +123,7 @@ export abstract class StateQueries {
 
   /** If true, the database's further range deletions should wait. */
   mustAwaitReclaim(database: number): boolean {
-    const isShared = this.state.clusterVersion >= usageClusterVersion;
+    const isShared = this.state.clusterVersion >= featureVersions.usage;
     const slot = isShared ? this.catalog.slots.of(database) : undefined;
     return this.state.executor.deletedRanges.isBehind(slot);
   }

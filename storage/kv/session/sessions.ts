@@ -6,6 +6,7 @@
  * An expired session stays usable until an entry sweeps it, so execution depends only on the log. Changing a limit on
  * sessions, responses or sweeps changes the log format (N-6).
  */
+import { featureVersions } from '../../../api/model/index.ts';
 import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { AtomicCommand, SessionRefusal } from '../model/command.ts';
@@ -86,7 +87,10 @@ export class Sessions {
   ): Effects {
     const writes = new Map<KeyText, RecordText | undefined>();
     if (this.#index.size >= this.#countMax) {
-      const evicted = clusterVersion >= 3 ? this.#index.oldestOfLargest() : this.#index.oldest();
+      const evicted =
+        clusterVersion >= featureVersions.fairSessionEviction
+          ? this.#index.oldestOfLargest()
+          : this.#index.oldest();
       if (evicted !== undefined) this.#remove(evicted, writes);
     }
     const used = { lastUse: at.now, lastUseIndex: at.index, ackedUpTo: 0 };

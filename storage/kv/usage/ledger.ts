@@ -8,6 +8,7 @@
  * quarters the leader measures a size that has blind parts. So a quarter of the limit is written between two scans.
  * Overwrites alone never get that far, so the leader also measures such a size from half on, when it has time.
  */
+import { featureVersions } from '../../../api/model/index.ts';
 import type { Quota, Refusal } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { isBlobRecordKey } from '../blobs/blob-record.ts';
@@ -25,8 +26,6 @@ import type { Account, Counts, TrackedSize } from './account.ts';
 import { decodeAccount, encodeAccount, newAccount, noQuota, unmeasuredSize } from './account.ts';
 import type { CutRecord } from './record-size.ts';
 import { sizeOfRecord, slotOfRecord } from './record-size.ts';
-
-export const usageClusterVersion = 3;
 
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;
@@ -65,7 +64,7 @@ export class Ledger implements UsageReads {
 
   static async read(engine: Engine, catalog: Catalog, clusterVersion: number): Promise<Ledger> {
     const ledger = new Ledger(catalog);
-    if (clusterVersion < usageClusterVersion) return ledger;
+    if (clusterVersion < featureVersions.usage) return ledger;
     await forEachRecord(engine, usagePrefix, (key, record) => {
       const account = decodeAccount(wordAt(key, usagePrefix.length), record);
       ledger.#accounts.set(account.database, account);

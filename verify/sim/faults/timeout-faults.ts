@@ -1,5 +1,5 @@
 /** Restarts with another election timeout, while leases run that rest on the old one (E-12, Q-13). */
-import { mixedTimeoutsVersion } from '../../../base/election-timeout.ts';
+import { featureVersions } from '../../../api/model/index.ts';
 import { between, chance, pick } from '../seeded-random.ts';
 import { longestFactor } from '../timeouts.ts';
 import type { Host } from '../world/host.ts';
@@ -56,7 +56,8 @@ export const timeoutFaults: readonly FaultKind[] = [
 function mayDiffer({ cluster }: FaultContext): boolean {
   return cluster.hosts.some(
     ({ number }) =>
-      (cluster.processOn(number)?.stateMachine.clusterVersion ?? 0) >= mixedTimeoutsVersion,
+      (cluster.processOn(number)?.stateMachine.clusterVersion ?? 0) >=
+      featureVersions.mixedTimeouts,
   );
 }
 

@@ -5,6 +5,7 @@
  * After any failure of this form, snapshots are sent as records for a while. Those need no links, leave out garbage,
  * and find and repair damage here.
  */
+import { featureVersions } from '../../../../api/model/index.ts';
 import type { LogIndex } from '../../../../base/brand.ts';
 import type { Clock } from '../../../../base/clock.ts';
 import { KvorumError } from '../../../../base/errors.ts';
@@ -20,7 +21,6 @@ import { sealChunk } from '../snapshot-format.ts';
 import { chunkBytesMax } from '../staging-sink.ts';
 import { FileLayout } from './file-layout.ts';
 
-const filesClusterVersion = 3;
 const fallbackMs = 10 * 60_000;
 /** Beyond this, the live records arrive sooner than the files. */
 const garbageShareMax = 3 / 4;
@@ -55,7 +55,7 @@ export class FileSources {
     const { directory, clock, room } = this.#deps;
     const { engine } = directory;
     if (engine.linkFiles === undefined || engine.tables === undefined) return undefined;
-    if (state.clusterVersion < filesClusterVersion || state.engine.format !== 'checked')
+    if (state.clusterVersion < featureVersions.fileSnapshots || state.engine.format !== 'checked')
       return undefined;
     // On a full disk the checkpoint would wait.
     if (room?.isWaiting === true || room?.budget.pressure === 'full') return undefined;
