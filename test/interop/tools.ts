@@ -4,14 +4,9 @@ import { promisify } from 'node:util';
 
 const msMax = 60_000;
 
-/** Returns whether `command` succeeds, which shows that the tool is installed. */
-export function succeeds(command: string, args: readonly string[]): boolean {
-  return spawnSync(command, args).status === 0;
-}
-
 /** Returns whether to skip tests because the Debian `packages` are missing. Throws in CI, which installs them. */
 export function isMissing(packages: string, command: string, args: readonly string[]): boolean {
-  const isThere = succeeds(command, args);
+  const isThere = spawnSync(command, args).status === 0;
   if (!isThere && process.env['CI'] !== undefined) throw new Error(`install ${packages}`);
   return !isThere;
 }
