@@ -42,10 +42,18 @@ const withProcesses = {
   expect: { poll: { timeout: 30_000, interval: 50 } },
   maxWorkers: 2,
   maxConcurrency: 3,
+  // See test/support/cluster/late-optimizer.ts.
+  env: { TESTS_OPTIMIZE_LATE: 'yes' },
   sequence: { groupOrder: 1 },
 };
 
-const oneAtATime = { ...withProcesses, isolate: true, maxWorkers: 1, sequence: { groupOrder: 2 } };
+const oneAtATime = {
+  ...withProcesses,
+  env: {},
+  isolate: true,
+  maxWorkers: 1,
+  sequence: { groupOrder: 2 },
+};
 /** In CI these get only the CPU time that the process tests leave. */
 const lowPriority = { ...inProcess, testTimeout: 1_800_000, hookTimeout: 1_800_000 };
 

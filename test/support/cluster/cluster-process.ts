@@ -16,6 +16,7 @@ import {
 import type { NodePlan } from '../../../tools/launcher/index.ts';
 import { TestClient } from './cluster-client.ts';
 import type { NodeStatus } from './cluster-client.ts';
+import { lateOptimizer } from './late-optimizer.ts';
 import { freePorts } from '../free-ports.ts';
 import { waitFor } from '../wait-for.ts';
 
@@ -71,7 +72,7 @@ export class TestProcess {
       kind: 'captured',
       cwd: options.cwd ?? root,
       // With this variable, Node.js parses all its CAs at start-up, which takes 0.1 s.
-      environment: { NODE_EXTRA_CA_CERTS: undefined },
+      environment: { NODE_EXTRA_CA_CERTS: undefined, ...lateOptimizer() },
       onOutput,
     });
     this.exited = this.#child.exited.then((exit) => {
