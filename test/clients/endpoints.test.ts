@@ -4,9 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { waitFor } from '../support/cluster/cluster-process.ts';
-import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { DroppingProxy } from '../support/net/dropping-proxy.ts';
-import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { shareCluster } from '../support/cluster/shared-cluster.ts';
 import { MetadataServer } from '../support/net/metadata-server.ts';
 import type { Client } from './case.ts';
 import { InteractiveClient } from './dialogue/interactive-client.ts';
@@ -15,10 +14,11 @@ import type { Reply } from './dialogue/command.ts';
 /** Deno retries about every 250 ms. */
 const triesWanted = 5;
 
+const newDatabase = shareCluster();
+
 /** Reads through the first of two strong endpoints, closes it, starts another read, and calls `check`. */
 async function loseFirst(
   name: Client,
-  cluster: TestCluster,
   check: (lost: {
     readonly client: InteractiveClient;
     readonly reply: Promise<Reply>;
@@ -26,6 +26,7 @@ async function loseFirst(
     readonly second: string;
   }) => Promise<void>,
 ): Promise<void> {
+  const { cluster, token } = await newDatabase();
   const [near, far] = cluster.nodes.map(({ httpUrl }) => httpUrl);
   const proxy = await DroppingProxy.open({
     host: '127.0.0.1',
@@ -33,11 +34,11 @@ async function loseFirst(
   });
   const first = `http://127.0.0.1:${proxy.port}/v2`;
   const second = `${far ?? ''}/v2`;
-  await using metadata = await MetadataServer.open(near ?? '', clusterToken, [
+  await using metadata = await MetadataServer.open(near ?? '', token, [
     { url: first, consistency: 'strong' },
     { url: second, consistency: 'strong' },
   ]);
-  await using client = new InteractiveClient(name, { path: metadata.url, token: clusterToken });
+  await using client = new InteractiveClient(name, { path: metadata.url, token });
   expect(await client.send({ kind: 'get', key: 'k' })).toMatchObject({ versionstamp: null });
   await proxy[Symbol.asyncDispose]();
   const reply = client.send({ kind: 'get', key: 'k' });
@@ -47,8 +48,7 @@ async function loseFirst(
 }
 
 test('Deno does not fail over to a second strong endpoint', async () => {
-  await using cluster = await startKvCluster();
-  await loseFirst('deno', cluster, async ({ client, first, second }) => {
+  await loseFirst('deno', async ({ client, first, second }) => {
     await waitFor('Deno to retry the same endpoint', () =>
       client.errors.split(`${first}/snapshot_read`).length > triesWanted ? true : undefined,
     );
@@ -57,8 +57,7 @@ test('Deno does not fail over to a second strong endpoint', async () => {
 });
 
 test('@deno/kv does not fail over to a second strong endpoint', async () => {
-  await using cluster = await startKvCluster();
-  await loseFirst('npm', cluster, async ({ reply }) => {
+  await loseFirst('npm', async ({ reply }) => {
     expect(await reply).toEqual({ error: 'fetch failed' });
   });
 });

@@ -5,20 +5,23 @@
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../api/model/index.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
-import type { TestCluster } from '../support/cluster/cluster-process.ts';
+import type { TestClient } from '../support/cluster/cluster-client.ts';
 import { DroppingProxy } from '../support/net/dropping-proxy.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { shareCluster } from '../support/cluster/shared-cluster.ts';
 import type { Client } from './case.ts';
 import { InteractiveClient } from './dialogue/interactive-client.ts';
 import type { KeyCommand, Reply } from './dialogue/command.ts';
 
+const newDatabase = shareCluster();
+
 /** Drops the first response to `command` after it commits, and returns what the client then reports. */
 async function loseResponse(
   {
-    cluster,
+    observer,
     client,
     proxy,
-  }: { cluster: TestCluster; client: InteractiveClient; proxy: DroppingProxy },
+  }: { observer: TestClient; client: InteractiveClient; proxy: DroppingProxy },
   command: KeyCommand,
 ): Promise<Reply> {
   // Establishes the connection, and the session if the client has one, before responses are dropped.
@@ -26,9 +29,8 @@ async function loseResponse(
   proxy.dropResponses();
   const reply = client.send(command);
   await waitFor(`the commit of ${command.kind}`, async () => {
-    const [node] = cluster.nodes;
-    const result = await node?.client.get([encodeKey([command.key])]);
-    const value = result?.kind === 'read' ? result.entries[0]?.value : undefined;
+    const result = await observer.get([encodeKey([command.key])]);
+    const value = result.kind === 'read' ? result.entries[0]?.value : undefined;
     return value ?? undefined;
   });
   proxy.closeConnections();
@@ -51,13 +53,14 @@ test.each<readonly [Client, readonly (Reply | object)[], bigint]>([
   // Kvorum's client retries within its session and gets the first attempt's result.
   ['kvorum', Array.from({ length: 3 }, () => ({ versionstamp: expect.any(String) as string })), 1n],
 ])('%s handles a lost commit response as documented', async (name, replies, count) => {
-  await using cluster = await startKvCluster();
+  const { cluster, token, connect } = await newDatabase();
+  const observer = connect(cluster.node('n1'));
   const { httpUrl, endpoint } = await cluster.waitForFollower();
   const { hostname, port } = new URL(name === 'kvorum' ? `http://${endpoint}` : httpUrl);
   await using proxy = await DroppingProxy.open({ host: hostname, port: Number(port) });
   const path = `http://127.0.0.1:${proxy.port}`;
-  await using client = new InteractiveClient(name, { path, token: clusterToken });
-  const setup = { cluster, client, proxy };
+  await using client = new InteractiveClient(name, { path, token });
+  const setup = { observer, client, proxy };
   const actual = [
     await loseResponse(setup, { kind: 'set', key: 'set', value: 'v' }),
     await loseResponse(setup, { kind: 'checked set', key: 'new', versionstamp: null, value: 'v' }),
@@ -67,9 +70,8 @@ test.each<readonly [Client, readonly (Reply | object)[], bigint]>([
   for (const key of ['set', 'new']) {
     expect(await client.send({ kind: 'get', key })).toMatchObject({ value: 'v' });
   }
-  const [node] = cluster.nodes;
-  const result = await node?.client.get([encodeKey(['sum'])]);
-  const bytes = result?.kind === 'read' ? result.entries[0]?.value?.data : undefined;
+  const result = await observer.get([encodeKey(['sum'])]);
+  const bytes = result.kind === 'read' ? result.entries[0]?.value?.data : undefined;
   expect(Buffer.from(bytes ?? []).readBigUInt64LE()).toBe(count);
 });
 

@@ -1,9 +1,10 @@
 /** Tests queues on real processes: through any node, and across the loss of leaders and consumers. */
-import { expect, onTestFailed, test } from 'vitest';
+import { describe, expect, onTestFailed, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import { stringKey } from '../support/cluster/cluster-client.ts';
 import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
+import { shareCluster } from '../support/cluster/shared-cluster.ts';
 import { QueueClient } from '../support/cluster/queue-client.ts';
 import type { Listening, QueueMessage } from '../support/cluster/queue-client.ts';
 import { runQueueLoop } from '../support/cluster/chaos-presets.ts';
@@ -32,64 +33,88 @@ async function leaderAndFollowers(
   return [leader, first, second];
 }
 
-test('consumers on all nodes share 300 messages, and each message is delivered once', async () => {
-  await using cluster = await startCluster();
-  const nodes = await leaderAndFollowers(cluster);
-  const clients = nodes.map(({ endpoint }) => new QueueClient(endpoint));
-  const all = clients.map((client) => client.listen({ max_in_flight: 5 }, acknowledge));
-  for (let sent = 0; sent < 300; sent += 10) {
-    const enqueues = Array.from({ length: 10 }, (_, at) => ({
-      payload: Buffer.from(`${sent + at}`),
-    }));
-    await clients[(sent / 10) % 3]?.atomic({ enqueues });
-  }
-  const count = (): number => all.reduce((sum, { messages }) => sum + messages.length, 0);
-  await waitFor('all messages', () => (count() >= 300 ? true : undefined));
-  const texts = all.flatMap(({ messages }) => messages.map(textOf));
-  expect(texts.map(Number).toSorted((a, b) => a - b)).toEqual(texts.map((_, at) => at));
-  for (const { messages } of all) expect(messages.every(({ attempt }) => attempt === 1)).toBe(true);
-  await waitFor('all to be settled', () =>
-    all.every((one) => one.settled.length === one.messages.length) ? true : undefined,
-  );
-  expect(await clients[1]?.ask('Stats', {})).toMatchObject({ queues: [] });
-  for (const client of clients) client.close();
-});
+describe('without faults', () => {
+  const newDatabase = shareCluster();
 
-test('a rejected message is redelivered, becomes a dead letter, and can be retried', async () => {
-  await using cluster = await startCluster();
-  const [, other, third] = await leaderAndFollowers(cluster);
-  const client = new QueueClient(other.endpoint);
-  const listening = client.listen({ topic: 'mail' }, ({ delivery }, { stream }) => {
-    stream.write({ settle: { reject: [delivery] } });
+  test('consumers on all nodes share 300 messages, and each message is delivered once', async () => {
+    const { cluster, database } = await newDatabase();
+    const nodes = await leaderAndFollowers(cluster);
+    const clients = nodes.map(({ endpoint }) => new QueueClient(endpoint, database));
+    const all = clients.map((client) => client.listen({ max_in_flight: 5 }, acknowledge));
+    for (let sent = 0; sent < 300; sent += 10) {
+      const enqueues = Array.from({ length: 10 }, (_, at) => ({
+        payload: Buffer.from(`${sent + at}`),
+      }));
+      await clients[(sent / 10) % 3]?.atomic({ enqueues });
+    }
+    const count = (): number => all.reduce((sum, { messages }) => sum + messages.length, 0);
+    await waitFor('all messages', () => (count() >= 300 ? true : undefined));
+    const texts = all.flatMap(({ messages }) => messages.map(textOf));
+    expect(texts.map(Number).toSorted((a, b) => a - b)).toEqual(texts.map((_, at) => at));
+    for (const { messages } of all)
+      expect(messages.every(({ attempt }) => attempt === 1)).toBe(true);
+    await waitFor('all to be settled', () =>
+      all.every((one) => one.settled.length === one.messages.length) ? true : undefined,
+    );
+    expect(await clients[1]?.ask('Stats', {})).toMatchObject({ queues: [] });
+    for (const client of clients) client.close();
   });
-  await client.atomic({
-    enqueues: [
-      {
-        payload: Buffer.from('x'),
-        topic: 'mail',
-        backoff_schedule: { intervals_ms: [50, 100] },
-        keys_if_undelivered: [stringKey('lost')],
-      },
-    ],
+
+  test('a rejected message is redelivered, becomes a dead letter, and can be retried', async () => {
+    const { cluster, database, connect } = await newDatabase();
+    const [, other, third] = await leaderAndFollowers(cluster);
+    const client = new QueueClient(other.endpoint, database);
+    const reader = connect(third);
+    const listening = client.listen({ topic: 'mail' }, ({ delivery }, { stream }) => {
+      stream.write({ settle: { reject: [delivery] } });
+    });
+    await client.atomic({
+      enqueues: [
+        {
+          payload: Buffer.from('x'),
+          topic: 'mail',
+          backoff_schedule: { intervals_ms: [50, 100] },
+          keys_if_undelivered: [stringKey('lost')],
+        },
+      ],
+    });
+    await waitFor('the third attempt', () => listening.messages[2]);
+    expect(
+      await waitFor(
+        'the undelivered payload to be stored',
+        async () => await reader.getText('lost'),
+      ),
+    ).toBe('x');
+    expect(listening.messages.map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
+    const ids = new Set(listening.messages.map(({ id }) => id.toString('hex')));
+    expect(ids.size).toBe(1);
+    const topic = 'mail';
+    expect(await client.ask('ListDeadLetters', { topic })).toMatchObject({
+      dead_letters: [{ number: 1, attempts: 3, payload: Buffer.from('x') }],
+    });
+    listening.stream.cancel();
+    expect(await client.ask('RetryDeadLetters', { topic, numbers: [1] })).toEqual({ count: 1 });
+    expect(await client.ask('Peek', { topic })).toMatchObject({ messages: [{ attempt: 1 }] });
+    client.close();
   });
-  await waitFor('the third attempt', () => listening.messages[2]);
-  expect(
-    await waitFor(
-      'the undelivered payload to be stored',
-      async () => await third.client.getText('lost'),
-    ),
-  ).toBe('x');
-  expect(listening.messages.map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
-  const ids = new Set(listening.messages.map(({ id }) => id.toString('hex')));
-  expect(ids.size).toBe(1);
-  const topic = 'mail';
-  expect(await client.ask('ListDeadLetters', { topic })).toMatchObject({
-    dead_letters: [{ number: 1, attempts: 3, payload: Buffer.from('x') }],
+
+  test('the command line cancels a message, and purges only after confirmation', async () => {
+    const { cluster, database } = await newDatabase();
+    const { endpoint } = await cluster.waitForLeader();
+    await using kv = await openKv({ endpoints: [endpoint], database });
+    const { id } = await kv.enqueue('a');
+    await kv.enqueue('b');
+    const target = ['--endpoint', endpoint, '--db', database];
+    const run = async (...args: readonly string[]): Promise<unknown> => {
+      const { code } = await new TestProcess(['queue', ...args, ...target]).exited;
+      return [code, await kv.queue().length()];
+    };
+    expect(await run('cancel', ` ${id.toUpperCase()}\r`)).toEqual([0, 1]);
+    expect(await run('cancel', id)).toEqual([3, 1]);
+    expect(await run('purge')).toEqual([2, 1]);
+    expect(await run('purge', '--yes')).toEqual([0, 0]);
+    expect(cluster.logs()).toMatch(/queue\.cancel.*queue\.purge/s);
   });
-  listening.stream.cancel();
-  expect(await client.ask('RetryDeadLetters', { topic, numbers: [1] })).toEqual({ count: 1 });
-  expect(await client.ask('Peek', { topic })).toMatchObject({ messages: [{ attempt: 1 }] });
-  client.close();
 });
 
 test('the queue commands send, handle and show messages', async () => {
@@ -147,21 +172,4 @@ test('a failover ends the leases of a stateless consumer, and the first to settl
   const [again] = await second.queue().receiveMany(options);
   expect(again).toMatchObject({ id, attempt: 1 });
   expect([await held?.accept(), await again?.accept()]).toEqual([true, false]);
-});
-
-test('the command line cancels a message, and purges only after confirmation', async () => {
-  await using cluster = await TestCluster.start(1);
-  const { endpoint } = await cluster.waitForLeader();
-  await using kv = await openKv({ endpoints: [endpoint] });
-  const { id } = await kv.enqueue('a');
-  await kv.enqueue('b');
-  const run = async (...args: readonly string[]): Promise<unknown> => {
-    const { code } = await new TestProcess(['queue', ...args, '--endpoint', endpoint]).exited;
-    return [code, await kv.queue().length()];
-  };
-  expect(await run('cancel', ` ${id.toUpperCase()}\r`)).toEqual([0, 1]);
-  expect(await run('cancel', id)).toEqual([3, 1]);
-  expect(await run('purge')).toEqual([2, 1]);
-  expect(await run('purge', '--yes')).toEqual([0, 0]);
-  expect(cluster.logs()).toMatch(/queue\.cancel.*queue\.purge/s);
 });

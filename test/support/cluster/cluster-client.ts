@@ -3,8 +3,8 @@
  * with the server. A failed write has an unknown outcome unless there is proof that it was not applied.
  */
 import { join } from 'node:path';
-import { credentials, loadPackageDefinition, Metadata } from '@grpc/grpc-js';
-import type { ServiceError } from '@grpc/grpc-js';
+import { credentials, InterceptingCall, loadPackageDefinition, Metadata } from '@grpc/grpc-js';
+import type { Interceptor, ServiceError } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import * as wire from '../../../protos/gen/kv.ts';
 
@@ -111,17 +111,34 @@ const channelOptions = {
   'grpc.use_local_subchannel_pool': 1,
 };
 
+/** Returns the options of a grpc-js client whose calls go to `database`, or else to the default database. */
+export function inDatabase(database: string | undefined): object {
+  if (database === undefined) return {};
+  const addHeader: Interceptor = (options, nextCall) =>
+    new InterceptingCall(nextCall(options), {
+      start(metadata, listener, next) {
+        metadata.set('kvorum-database', database);
+        next(metadata, listener);
+      },
+    });
+  return { interceptors: [addHeader] };
+}
+
 export class TestClient {
   readonly #kv: DynamicKv;
   readonly #admin: DynamicClient;
 
   /** With `ca`, connects over TLS. */
-  constructor(endpoint: string, ca?: Buffer) {
+  constructor(
+    endpoint: string,
+    { ca, database }: { readonly ca?: Buffer | undefined; readonly database?: string } = {},
+  ) {
     const credential = ca === undefined ? credentials.createInsecure() : credentials.createSsl(ca);
     // grpc-js would send the IP address as the server name, which Node.js warns about.
-    const options = { ...channelOptions, 'grpc.ssl_target_name_override': 'localhost' };
-    this.#kv = new KV(endpoint, credential, ca === undefined ? channelOptions : options);
-    this.#admin = new Admin(endpoint, credential, ca === undefined ? channelOptions : options);
+    const serverName = ca && { 'grpc.ssl_target_name_override': 'localhost' };
+    const options = { ...channelOptions, ...serverName, ...inDatabase(database) };
+    this.#kv = new KV(endpoint, credential, options);
+    this.#admin = new Admin(endpoint, credential, options);
   }
 
   close(): void {

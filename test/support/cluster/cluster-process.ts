@@ -172,7 +172,7 @@ export class TestNode {
 
   /** One connection, kept across restarts of the node. */
   get client(): TestClient {
-    this.#client ??= new TestClient(this.endpoint, this.#ca);
+    this.#client ??= new TestClient(this.endpoint, { ca: this.#ca });
     return this.#client;
   }
 

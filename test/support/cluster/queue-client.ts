@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { credentials, loadPackageDefinition, Metadata } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
+import { inDatabase } from './cluster-client.ts';
 
 export type QueueMessage = {
   readonly delivery: Buffer;
@@ -53,7 +54,7 @@ const packages = loadPackageDefinition(definition) as unknown as {
     readonly queue: { readonly v1: { readonly Queue: Constructor } };
   };
 };
-const options = {
+const channelOptions = {
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 100,
   'grpc.use_local_subchannel_pool': 1,
@@ -74,7 +75,8 @@ export class QueueClient {
   readonly #kv: Client;
   readonly #queue: Client;
 
-  constructor(endpoint: string) {
+  constructor(endpoint: string, database?: string) {
+    const options = { ...channelOptions, ...inDatabase(database) };
     this.#kv = new packages.kvorum.kv.v1.KV(endpoint, credentials.createInsecure(), options);
     this.#queue = new packages.kvorum.queue.v1.Queue(
       endpoint,
