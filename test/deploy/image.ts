@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { root as checkout } from '../clients/client-process.ts';
+import { lightenBuild } from '../clients/install/lighter-build.ts';
 import { npm } from '../clients/install/tarball.ts';
 import { createRoot, outputOf, run } from './container.ts';
 import type { ContainerSpec } from './container.ts';
@@ -22,6 +23,7 @@ export async function buildImage(directory: string): Promise<Image> {
     recursive: true,
     filter: (path) => !isIgnored(relative(checkout, path)),
   });
+  lightenBuild(context);
   const mounts = [{ source: await npm(checkout, 'config', 'get', 'cache'), target: '/root/.npm' }];
   const environment = {
     npm_config_registry: await npm(checkout, 'config', 'get', 'registry'),

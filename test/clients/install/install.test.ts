@@ -26,6 +26,7 @@ import { expectCorrectRun } from '../../support/cluster/chaos-record.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { freeBasePort } from '../../support/free-ports.ts';
 import { denoPath, root } from '../client-process.ts';
+import { lightenBuild } from './lighter-build.ts';
 import { npm } from './tarball.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'kvorum-install-'));
@@ -94,6 +95,7 @@ beforeAll(async () => {
     .filter((each) => each !== '' && existsSync(join(root, each)))) {
     cpSync(join(root, path), join(checkout, path));
   }
+  lightenBuild(checkout);
   await run(checkout, 'git', 'init');
   await run(checkout, 'git', 'add', '.');
   await run(
@@ -220,8 +222,10 @@ test(
   { timeout: buildMs },
   async () => {
     symlinkSync(join(root, 'node_modules'), join(checkout, 'node_modules'));
-    mkdirSync(join(checkout, 'dist'));
-    writeFileSync(join(checkout, 'dist', 'stale.js'), '');
+    // The git install ran the real build script. Here it is enough that npm runs the script, without the old dist/.
+    await npm(checkout, 'pkg', 'set', `scripts.build=cp -R '${join(root, 'dist')}' .`);
+    mkdirSync(join(checkout, 'dist', 'bundle'), { recursive: true });
+    writeFileSync(join(checkout, 'dist', 'bundle', 'stale.js'), '');
     await run(checkout, 'tar', '-xzf', await npm(checkout, 'pack', '--silent'), '-C', directory);
     expect(filesIn(join(directory, 'package'))).toEqual(filesIn(installed));
   },

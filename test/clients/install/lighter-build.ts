@@ -1,0 +1,23 @@
+/** For the tests that must install and build a copy of the checkout, because that is what they test. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Only tests use these runtimes, which are over half of node_modules. */
+const runtimes = new Set(['bun', 'deno', 'workerd']);
+
+/** Spares the copy in `folder` two steps that `npm ci` has passed in the checkout, and that change no built file. */
+export function lightenBuild(folder: string): void {
+  editSection(join(folder, 'package.json'), 'devDependencies', (packages) =>
+    Object.fromEntries(Object.entries(packages).filter(([name]) => !runtimes.has(name))),
+  );
+  editSection(join(folder, 'tsconfig.build.json'), 'compilerOptions', (options) => ({
+    ...options,
+    noCheck: true,
+  }));
+}
+
+function editSection(path: string, name: string, edit: (section: object) => object): void {
+  const text = readFileSync(path, 'utf8').replaceAll(/^ *\/\/.*$/gm, '');
+  const file = JSON.parse(text) as Record<string, object>;
+  writeFileSync(path, JSON.stringify({ ...file, [name]: edit(file[name] ?? {}) }));
+}
