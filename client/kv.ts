@@ -1,3 +1,4 @@
+import { anySignal } from '../base/any-signal.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
@@ -282,8 +283,7 @@ export class Kv {
   ): Promise<void> {
     const { closing } = this.#calls;
     if (closing.aborted) throw new Error('Queue already closed');
-    const signal =
-      options.signal === undefined ? closing : AbortSignal.any([closing, options.signal]);
+    const signal = options.signal === undefined ? closing : anySignal([closing, options.signal]);
     const params = { handler, options, signal };
     const listening = listenToQueue(this.#calls, params, (...delivery) =>
       this.#acknowledging(...delivery),

@@ -1,3 +1,4 @@
+import { anySignal } from '../base/any-signal.ts';
 import type { Timer } from '../base/clock.ts';
 import { isError } from '../base/realms.ts';
 import type { Calls } from './internal/calls.ts';
@@ -69,7 +70,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
    */
   get #end(): AbortSignal {
     if (this.#anyEnd === undefined) {
-      this.#anyEnd = AbortSignal.any(this.#ends);
+      this.#anyEnd = anySignal(this.#ends);
       this.#anyEnd.addEventListener('abort', () => this.#onClose());
     }
     return this.#anyEnd;

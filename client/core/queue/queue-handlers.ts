@@ -3,6 +3,7 @@
  * and the consumer reports its deliveries and their outcomes to the next node. A stopping consumer takes no new
  * messages, releases those that it has not started, and settles the rest.
  */
+import { anySignal } from '../../../base/any-signal.ts';
 import { errorBytesMax } from '../../../api/queue-limits.ts';
 import { ListenCall } from './listen-call.ts';
 import type {
@@ -91,7 +92,7 @@ export class QueueHandlers {
 
   constructor(options: ListenOptions) {
     this.#options = options;
-    this.signal = AbortSignal.any([options.signal, this.#failed.signal]);
+    this.signal = anySignal([options.signal, this.#failed.signal]);
   }
 
   /** Returns true once the consumer is stopping and every delivery is settled. */
