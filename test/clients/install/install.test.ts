@@ -223,7 +223,12 @@ test(
   async () => {
     symlinkSync(join(root, 'node_modules'), join(checkout, 'node_modules'));
     // The git install ran the real build script. Here it is enough that npm runs the script, without the old dist/.
-    await npm(checkout, 'pkg', 'set', `scripts.build=cp -R '${join(root, 'dist')}' .`);
+    const build = [
+      `cp -R '${join(root, 'dist')}' .`,
+      // This folder is shipped whole, and a working copy keeps the output of deleted sources there.
+      `rm -r dist/protos && cp -R '${join(installed, 'dist/protos')}' dist`,
+    ];
+    await npm(checkout, 'pkg', 'set', `scripts.build=${build.join(' && ')}`);
     mkdirSync(join(checkout, 'dist', 'bundle'), { recursive: true });
     writeFileSync(join(checkout, 'dist', 'bundle', 'stale.js'), '');
     await run(checkout, 'tar', '-xzf', await npm(checkout, 'pack', '--silent'), '-C', directory);
