@@ -6,7 +6,7 @@ import type { KvStateMachine } from '../../storage/index.ts';
 import type { OwnLog } from './history.ts';
 import type { ProgressRecorder, RecorderDeps } from './progress-recorder.ts';
 import { withOpenGap } from './progress.ts';
-import { entryAt, isProgress, readSegment } from './read-segment.ts';
+import { canWait, entryAt, readSegment } from './read-segment.ts';
 import type { LogSegment } from '../../storage/backup/continuous/index.ts';
 import { SegmentSize } from './segment-size.ts';
 
@@ -25,7 +25,7 @@ type Cursor = {
 type LogShipperDeps = RecorderDeps & {
   readonly limits: Readonly<Record<'segmentBytesMax' | 'segmentEntriesMax' | 'timeoutMs', number>>;
   readonly log: OwnLog['log'];
-  readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'hashAt'>;
+  readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'hashAt' | 'now'>;
   readonly recorder: ProgressRecorder;
   readonly put: (segment: LogSegment) => Promise<void>;
 };
@@ -77,7 +77,7 @@ export class LogShipper {
     const last = asLogIndex(Math.min(committed, first + limits.segmentEntriesMax - 1));
     let entries = await readSegment({ first, last, bytesMax: this.#size.bytesMax }, this.#deps);
     const isAll = entries.at(-1)?.index === committed;
-    if (isAll && entries.every(isProgress)) {
+    if (isAll && canWait(entries, stateMachine.now)) {
       // Shipping them would cause further ones. Only join the log to the last full backup.
       const fullIndex = recorder.progress.full?.index ?? 0;
       entries = entries.filter(({ index }) => index <= fullIndex);

@@ -7,6 +7,10 @@ import { decodeCommand } from '../../storage/index.ts';
 
 const sliceBytesMax = 1024 * 1024;
 const sliceEntriesMax = 2048;
+/** Entries that wait are read again every second. */
+const waitingEntriesMax = 1024;
+/** The alert KvorumBackupStale fires if a cluster commits entries, and has shipped none for an hour. */
+const waitMsMax = 30 * 60_000;
 
 /**
  * Returns the entries from `first` to at most `last`, ending with the slice that reaches `bytesMax`. Returns fewer,
@@ -45,7 +49,17 @@ export function entryAt(
   return log.entries({ start: index, end: asLogIndex(index + 1), bytesMax: 1 })[0];
 }
 
-/** Returns true for an entry that only records the progress of the backup itself. */
-export function isProgress({ kind, command }: Entry): boolean {
-  return kind === 'internal' && decodeCommand(command).kind === 'recordBackup';
+/**
+ * True if the entries are not worth a segment at the log time `now`: they only record the progress of the backup itself,
+ * or recent counts of reads.
+ */
+export function canWait(entries: readonly Entry[], now: number): boolean {
+  return (
+    entries.length <= waitingEntriesMax &&
+    entries.every((entry) => {
+      if (entry.kind !== 'internal' && entry.kind !== 'normal') return false;
+      const { kind } = decodeCommand(entry.command);
+      return kind === 'recordBackup' || (kind === 'addReads' && now - entry.stampedAt < waitMsMax);
+    })
+  );
 }

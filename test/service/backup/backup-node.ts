@@ -88,6 +88,10 @@ export class BackupNode {
     return this.entries.length;
   }
 
+  reportReads(): void {
+    this.#commit('normal', encodeCommand({ kind: 'addReads', reads: [{ database: 0, count: 1 }] }));
+  }
+
   /** A new process leads a new term, with the same state. */
   failOver(clusterDigit = 'a'): void {
     this.backup.close();

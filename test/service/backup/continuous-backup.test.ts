@@ -42,6 +42,33 @@ describe('shipping', () => {
     expect([node.entries.length, node.objects.length]).toEqual(counts);
   });
 
+  test('counts of reads cause no backup, and are shipped with the next write', async () => {
+    const node = await BackupNode.start({ everyMs: 5000 });
+    for (let second = 0; second < 12; second += 1) {
+      node.reportReads();
+      await node.clock.advance(1000);
+    }
+    expect([node.names('full'), node.names('log')]).toEqual([['2-2'], []]);
+    const index = node.write();
+    await node.clock.advance(1000);
+    expect(node.names('log')).toEqual([`3-${index}`]);
+  });
+
+  test.each([
+    ['after half an hour, before the alert for a stale backup fires', 1, hourMs / 2],
+    ['once they are many', 1024, 0],
+  ])('counts of reads are shipped %s', async (_, count, waitMs) => {
+    const intervalMs = 300_000;
+    const node = await BackupNode.start({}, { intervalMs });
+    node.reportReads();
+    await node.clock.advance(waitMs);
+    expect(node.names('log')).toEqual([]);
+    for (let report = 0; report < count; report += 1) node.reportReads();
+    const index = node.entries.length;
+    await node.clock.advance(intervalMs);
+    expect(node.backup.status?.restorable?.index).toBe(index);
+  });
+
   test('nothing is shipped or kept after a stop', async () => {
     const node = await BackupNode.start();
     node.set(undefined);

@@ -29,7 +29,7 @@ export const backupMutants: readonly SimMutant[] = [
   {
     rule: 'backup: progress entries are shipped for ever',
     file: 'service/backup/log-shipper',
-    find: `entries.every(isProgress)`,
+    find: `canWait(entries, stateMachine.now)`,
     replace: `false`,
     seedsMax: 40,
     knownSeed: 3,

@@ -29,7 +29,7 @@ export class BackupChecker implements StoreWatcher {
   #firstClaim = Infinity;
   /** A node may lack the entries up to this index through no fault of its own. */
   #mayLackUpTo = 0;
-  /** The last entry that does not merely record progress. */
+  /** The last entry that does not merely record progress or count reads. */
   #lastChange = 0;
   /** Objects and progress entries so far. */
   writeCount = 0;
@@ -119,7 +119,7 @@ export class BackupChecker implements StoreWatcher {
       this.excuseUpTo(entry.index);
     }
     if (command?.kind !== 'recordBackup') {
-      this.#lastChange = entry.index;
+      if (command?.kind !== 'addReads') this.#lastChange = entry.index;
       return;
     }
     this.writeCount += 1;

@@ -4,6 +4,7 @@ import type { BackupLimits } from '../../../service/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { BackupChecker } from '../oracle/backup-checker.ts';
 import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
+import { usesQuotas } from '../usage/quota-user.ts';
 import type { Findings } from '../world/findings.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 
@@ -18,16 +19,19 @@ const quietMs = 1200;
 /** Small enough for backlogs of several segments, calls that time out, and in some runs gaps. */
 export function drawBackupLimits(seed: number): BackupLimits {
   const random = streamOf(seed, 'backup limits');
+  // Counts of reads never cease, and would fill a small segment before the backup has come to rest.
+  const draw = (small: number, large: number): number =>
+    usesQuotas(seed) ? large : pick(random, [small, large]);
   return {
     intervalMs: 300,
     backoffMsMax: 1000,
     timeoutMs: 500,
     checkMs: 1000,
     logCheckMs: 2000,
-    segmentBytesMax: pick(random, [1024, 65_536]),
-    segmentEntriesMax: pick(random, [8, 1000]),
+    segmentBytesMax: draw(1024, 65_536),
+    segmentEntriesMax: draw(8, 1000),
     keptBytesMax: Infinity,
-    keptEntriesMax: pick(random, [20, Infinity]),
+    keptEntriesMax: draw(20, Infinity),
   };
 }
 
