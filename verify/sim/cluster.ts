@@ -524,6 +524,7 @@ export class Cluster {
       );
       const isHeldBack =
         member !== undefined && process.stateMachine.clusterVersion === firstClusterVersion;
+      if (isHeldBack) this.trace(undefined, () => 'a lost member holds back the cluster version');
       const step = isHeldBack ? ({ kind: 'remove', member } as const) : change;
       this.request(async () => await process.changeCluster(step, operatorTimeoutMs));
     });

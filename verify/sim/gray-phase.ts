@@ -13,6 +13,7 @@ import { hungDisk, slowSync } from './faults/gray-faults.ts';
 import type { GrayFailure } from './faults/gray-faults.ts';
 import { findFalseAlarm } from './oracle/false-alarm.ts';
 import { between, chance, pick } from './seeded-random.ts';
+import type { GrayStage } from './stage.ts';
 import type { Users } from './workload/users.ts';
 import type { Findings } from './world/findings.ts';
 import type { Host } from './world/host.ts';
@@ -38,6 +39,7 @@ export type GrayPhaseDeps = {
   readonly findings: Findings;
   readonly users: Users;
   readonly random: Random;
+  readonly grayStage: GrayStage | undefined;
   /** Advances virtual time until `holds`. Returns false after `boundMs`, or a violation. */
   readonly until: (boundMs: number, holds: () => boolean) => Promise<boolean>;
 };
@@ -64,11 +66,12 @@ export class GrayPhase {
   constructor(failure: GrayFailure, deps: GrayPhaseDeps) {
     this.#failure = failure;
     this.#deps = deps;
-    const { cluster, random } = deps;
-    const host =
-      (chance(random, 0.5) ? cluster.leader : undefined) ?? pick(random, cluster.healthyMembers);
-    this.#victim = chance(random, 0.5) && cluster.canLose(host) ? host : undefined;
-    this.#restarted = pick(random, ['nothing', 'nothing', 'the leader', 'every node'] as const);
+    const { cluster, random, grayStage } = deps;
+    const host = grayStage ? findVictim(cluster, grayStage) : drawVictim(cluster, random);
+    this.#victim = host !== undefined && cluster.canLose(host) ? host : undefined;
+    this.#restarted =
+      grayStage?.restarted ??
+      pick(random, ['nothing', 'nothing', 'the leader', 'every node'] as const);
     this.#isDisk = failure === slowSync || failure === hungDisk;
     const isUniform = this.#isDisk && this.#victim === undefined && this.#restarted === 'nothing';
     this.#term = isUniform ? this.#leaderTerm : undefined;
@@ -209,4 +212,20 @@ export class GrayPhase {
   #report(rule: string, message: string): void {
     this.#deps.findings.report(rule, `${message} (${this.#situation})`);
   }
+}
+
+function drawVictim(cluster: Cluster, random: Random): Host | undefined {
+  const host =
+    (chance(random, 0.5) ? cluster.leader : undefined) ?? pick(random, cluster.healthyMembers);
+  return chance(random, 0.5) ? host : undefined;
+}
+
+function findVictim(cluster: Cluster, { victim }: GrayStage): Host | undefined {
+  const { leader, holders, healthyMembers, replicas } = cluster;
+  return {
+    'the leader': leader,
+    'a follower': [...holders, ...healthyMembers].find((host) => host !== leader),
+    'a replica': replicas[0],
+    'all hosts': undefined,
+  }[victim];
 }

@@ -9,7 +9,14 @@
  *   groups/           a run of its own, with several Raft groups
  *   linearizability/  the history checker, also used by verify/chaos/
  */
-export { chooseFaults, parseFaults, parseNumbers, noChoice, secondsDefault } from './options.ts';
+export {
+  chooseFaults,
+  parseFaults,
+  parseNumbers,
+  noChoice,
+  replayLine,
+  secondsDefault,
+} from './options.ts';
 export type { RunChoice } from './options.ts';
 export { describeFailure, describeStats } from './report.ts';
 export { simulate } from './run.ts';

@@ -103,11 +103,9 @@ export function drawPlan(seed: number): Plan {
       core: pick(random, [defaultCoreConfig, uncached, narrow(1), narrow(3)]),
       compaction: pick(random, [often, soon, soon, soon, seldom]),
       segmentBytes: pick(random, [1, 4, 16, 64]) * 1024,
-      // Near the size of the run's writes, so that bulk loads begin and end. Tests name the seeds up to 50.
+      // Near the size of the run's writes, so that bulk loads begin and end.
       bulkWriteBytes:
-        seed > 50 && seed % 5 === 0
-          ? pick(streamOf(seed, 'bulk writes'), [16, 128, 256])
-          : undefined,
+        seed % 5 === 0 ? pick(streamOf(seed, 'bulk writes'), [16, 128, 256]) : undefined,
       checkpointBytesMax: pick(random, [2, 32]) * 1024,
       checkpointIntervalMs: pick(random, [50, 300, 1000]),
       raftTransport: chance(random, 0.65) ? ('datagrams' as const) : ('streams' as const),
@@ -127,8 +125,7 @@ export function drawPlan(seed: number): Plan {
   const sessionCount = pick(random, [1, 2, 4]);
   return {
     ...plan,
-    // Tests name none of these seeds.
-    node: seed > 50 && seed % 8 === 3 ? withLogSkips(plan.node, seed) : plan.node,
+    node: seed % 8 === 3 ? withLogSkips(plan.node, seed) : plan.node,
     // Large enough to be stored raw from cluster version 2 on.
     valueBytes: chance(streamOf(seed, 'raw values'), 0.1) ? 2100 : plan.valueBytes,
     upgradeAtMs: usesQuotas(seed)

@@ -20,6 +20,7 @@ import { modelValue, splitModelKey, textOf } from './oracle/model/model-key.ts';
 import { findMisplacement } from './oracle/misplacement.ts';
 import { RacePhase } from './race-phase.ts';
 import { between, chance, isWorkloadEnabled, pick, streamOf } from './seeded-random.ts';
+import type { GrayStage } from './stage.ts';
 import { expireInMsMax } from './workload/expiry-script.ts';
 import type { OperationResult, Operation } from './workload/operation.ts';
 import type { QueueUsers } from './workload/queue-users.ts';
@@ -57,6 +58,7 @@ const breakMsMax = 400;
 
 export type RecoveryDeps = {
   readonly seed: number;
+  readonly grayStage: GrayStage | undefined;
   readonly cluster: Cluster;
   readonly findings: Findings;
   readonly oracle: ClientOracle;
@@ -241,6 +243,8 @@ export class Recovery {
     const { cluster, findings, oracle } = this.#deps;
     const { expiries, blobs } = oracle.model;
     const alive = (): readonly Host[] => cluster.hosts.filter(({ isAlive }) => isAlive);
+    const { storedCount } = expiries;
+    cluster.trace(undefined, () => `waiting for ${storedCount} entries to expire`);
     const isExpired = await this.#until(this.#expiryMs(alive()), () => expiries.storedCount === 0);
     findings.require(
       isExpired,
@@ -279,17 +283,21 @@ export class Recovery {
   }
 
   async #findLeftovers(hosts: readonly Host[]): Promise<readonly string[]> {
+    this.#deps.cluster.trace(undefined, () => 'the scan for leftovers begins');
     const found = new Map<Host, readonly string[]>();
     for (const host of hosts) {
       const [machine] = this.#machinesOn([host]);
       if (machine === undefined) continue;
       host.enter(0, () => {
-        void findLeftovers(machine, this.#deps.oracle.model).then((each) => found.set(host, each));
+        findLeftovers(machine, this.#deps.oracle.model).then(
+          (each) => found.set(host, each),
+          (error: unknown) => found.set(host, [`a state that cannot be read: ${String(error)}`]),
+        );
       });
     }
     await this.#until(serviceMs, () => found.size === hosts.length);
     return hosts.flatMap((host) =>
-      (found.get(host) ?? ['a state that cannot be read']).map(
+      (found.get(host) ?? ['a state whose scan never ends']).map(
         (what) => `${host.name} has ${what}`,
       ),
     );
@@ -316,8 +324,10 @@ export class Recovery {
 
   /** Waits until every queue message has been handled, then stops the consumers. */
   async #drain(queueUsers: QueueUsers, healthy: readonly Host[]): Promise<void> {
-    const { findings, oracle } = this.#deps;
+    const { cluster, findings, oracle } = this.#deps;
     const { model } = oracle.queues;
+    const { leftCount } = queueUsers;
+    cluster.trace(undefined, () => `waiting for ${leftCount} queue messages`);
     // A single serial consumer may have over a hundred messages left, so require progress instead of a total time.
     let before = Infinity;
     while (queueUsers.leftCount > 0 && queueUsers.leftCount < before) {

@@ -30,6 +30,7 @@ import { Recovery } from './recovery.ts';
 import { drawRegionPlan } from './region-plan.ts';
 import { chance, pick, streamOf } from './seeded-random.ts';
 import type { RunResult } from './result.ts';
+import type { Stage } from './stage.ts';
 import { Users } from './workload/users.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
 import { Findings } from './world/findings.ts';
@@ -52,6 +53,8 @@ export type RunOptions = RunChoice & {
   readonly upgradeAtMs?: number;
   /** Overrides whether the run has the index workload. */
   readonly indexes?: boolean;
+  /** A run with groups takes only its script. */
+  readonly stage?: Stage | undefined;
   /** Receives each trace line as it happens. */
   readonly onTraceLine?: (line: string) => void;
 };
@@ -90,7 +93,8 @@ class Run implements NodeProbe {
   constructor(options: RunOptions) {
     this.#options = options;
     const { seed, onTraceLine } = options;
-    this.#plan = options.regions === true ? drawRegionPlan(seed) : drawPlan(seed);
+    const drawn = options.regions === true ? drawRegionPlan(seed) : drawPlan(seed);
+    this.#plan = options.stage?.plan?.(drawn) ?? drawn;
     this.#trace = new Trace(onTraceLine);
     const { node, regions } = this.#plan;
     const { upgradeAtMs = this.#plan.upgradeAtMs, indexes = hasIndexes(seed, upgradeAtMs) } =
@@ -132,7 +136,7 @@ class Run implements NodeProbe {
   }
 
   async run(): Promise<RunResult> {
-    const { seed, seconds } = this.#options;
+    const { seed, seconds, stage } = this.#options;
     const cluster = this.#cluster;
     const first = await cluster.bootstrap();
     this.#memberships.onCommitted(first.index, cluster.view.membership);
@@ -150,10 +154,11 @@ class Run implements NodeProbe {
       this.#readLeases = new ReadLeaseChecker(cluster.timeouts, this.#protocol, this.#findings);
     }
     for (const host of cluster.hosts) cluster.start(host);
+    stage?.script?.(cluster);
     this.#pollHealth();
     await this.#warmUp();
     this.#users.start();
-    const faults = new FaultSchedule(seed, this.#options.faults, cluster);
+    const faults = new FaultSchedule(seed, this.#options.faults, cluster, stage?.faults);
     faults.start();
     await this.#runFor(seconds * 1000);
     faults.end();
@@ -301,9 +306,10 @@ class Run implements NodeProbe {
   }
 
   async #recover(): Promise<void> {
-    const { seed } = this.#options;
+    const { seed, stage } = this.#options;
     const deps = {
       seed,
+      grayStage: stage?.gray,
       cluster: this.#cluster,
       findings: this.#findings,
       oracle: this.#oracle,
@@ -316,7 +322,8 @@ class Run implements NodeProbe {
     // Most of the rules for slowness are about syncs.
     const gray = pick(random, [...grayFailures, slowSync, slowSync]);
     const isGray = chance(random, grayShare) && !this.#options.faults.without.has(gray.name);
-    await recovery.wholeCluster(isGray ? gray : undefined);
+    const staged = grayFailures.find(({ name }) => name === stage?.gray?.failure);
+    await recovery.wholeCluster(staged ?? (isGray ? gray : undefined));
     await recovery.stageRaces();
   }
 

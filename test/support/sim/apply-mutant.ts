@@ -1,10 +1,12 @@
 /**
- * Applies a mutant to a copy of the tree, and simulates the copy. A mutant replaces a text that occurs exactly once in one
+ * Applies a mutant to a copy of the code, and simulates the copy. A mutant replaces a text that occurs exactly once in one
  * file and survives compilation unchanged, so it applies to the sources and to a build alike.
  */
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { build } from 'esbuild';
 import type { RunChoice, RunResult, simulate } from '../../../verify/sim/index.ts';
+import type { Stage } from '../../../verify/sim/stage.ts';
 
 export type SimMutant = {
   /** The rule that is broken, and how. */
@@ -21,6 +23,8 @@ export type SimMutant = {
   readonly groups?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
   readonly indexes?: true;
+  /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
+  readonly stage?: Stage;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
   readonly seedsMax: number;
   /** A seed that catches it, until the simulator's draws change. `npm run mutants -- sim` prints the current one. */
@@ -37,22 +41,8 @@ export type Simulate = (choice: RunChoice) => Promise<RunResult>;
 /** What a mutant throws when a rename has outdated its `replace`. That is a defect of the mutant, not a detection. */
 const brokenMutantPattern = /\b(?:Reference|Syntax|Type)Error\b/;
 
-const parts = [
-  'base',
-  'raft',
-  'storage',
-  'api',
-  'net',
-  'service',
-  'rpc',
-  'node',
-  'client',
-  'protos',
-  'verify/sim',
-];
-
 /**
- * Copies the tree at `root` (sources or build) to `folder`, applies the mutant, and loads the simulator from there. The
+ * Bundles the simulator at `root` (sources or build) with the mutant into `folder`, and loads it. The
  * returned function rejects if the mutated code crashes with a programming error.
  */
 export async function loadSimMutant(
@@ -61,15 +51,40 @@ export async function loadSimMutant(
 ): Promise<Simulate> {
   const { root, folder } = place;
   const ending = existsSync(join(root, 'verify/sim/index.ts')) ? '.ts' : '.js';
-  mkdirSync(folder, { recursive: true });
-  for (const part of parts) cpSync(join(root, part), join(folder, part), { recursive: true });
-  applyMutant(mutant, { folder, ending });
-  const loaded = (await import(join(folder, `verify/sim/index${ending}`))) as {
+  const mutated = mutatedFiles(mutant, root, ending);
+  const outfile = join(folder, 'sim.mjs');
+  await build({
+    entryPoints: [join(root, `verify/sim/index${ending}`)],
+    outfile,
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    logLevel: 'error',
+    plugins: [
+      {
+        name: 'mutant',
+        setup: (bundler) => {
+          for (const [path, contents] of mutated) {
+            const filter = new RegExp(`${relative(root, path)}$`);
+            bundler.onLoad({ filter }, () => ({ contents, loader: 'default' }));
+          }
+        },
+      },
+    ],
+  });
+  const loaded = (await import(outfile)) as {
     readonly simulate: typeof simulate;
   };
   const overrides = mutant.indexes ? { indexes: true, upgradeAtMs: 0 } : { indexes: false };
   return async (choice) => {
-    const result = await loaded.simulate({ ...choice, ...overrides, groups: mutant.groups });
+    const result = await loaded.simulate({
+      ...choice,
+      ...overrides,
+      groups: mutant.groups,
+      stage: mutant.stage,
+    });
     const message = result.finding?.message ?? '';
     if (brokenMutantPattern.test(message)) throw new Error(`seed ${choice.seed}: ${message}`);
     return result;
@@ -81,11 +96,17 @@ export function applyMutant(
   mutant: SimMutant,
   { folder, ending }: { readonly folder: string; readonly ending: '.ts' | '.js' },
 ): void {
+  for (const [path, text] of mutatedFiles(mutant, folder, ending)) writeFileSync(path, text);
+}
+
+function mutatedFiles(mutant: SimMutant, root: string, ending: string): Map<string, string> {
+  const texts = new Map<string, string>();
   for (const { file, find, replace } of mutant.also ? [mutant, mutant.also] : [mutant]) {
-    const path = join(folder, `${file}${ending}`);
-    const around = readFileSync(path, 'utf8').split(find);
+    const path = join(root, `${file}${ending}`);
+    const around = (texts.get(path) ?? readFileSync(path, 'utf8')).split(find);
     if (around.length !== 2)
       throw new Error(`${mutant.rule}: ${around.length - 1} matches in ${file}`);
-    writeFileSync(path, around.join(replace));
+    texts.set(path, around.join(replace));
   }
+  return texts;
 }

@@ -1,5 +1,6 @@
 /** The part of mutants.ts for slowness, changed timeouts, health and healing. */
 import type { SimMutant } from './apply-mutant.ts';
+import { slowPreferredLeader, underFaults, underGray } from './stages.ts';
 
 export const grayMutants: readonly SimMutant[] = [
   {
@@ -8,7 +9,8 @@ export const grayMutants: readonly SimMutant[] = [
     find: `Math.max(config.electionTimeoutMs, promisedMs)`,
     replace: `config.electionTimeoutMs`,
     seedsMax: 800,
-    knownSeed: 3,
+    stage: underFaults(['new-timeout']),
+    knownSeed: 2,
   },
   {
     rule: "Q-13: the lease ignores a peer's shorter promise",
@@ -16,7 +18,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `this.#deps.rounds.promiseMsMin`,
     replace: `Infinity`,
     seedsMax: 1500,
-    knownSeed: 57,
+    stage: underFaults(['short-promises']),
   },
   {
     rule: 'Q-10: a leader steps down although no voter would do better',
@@ -24,7 +26,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `!this.#role.delaysQuorum(now)`,
     replace: `false`,
     seedsMax: 600,
-    knownSeed: 6,
+    stage: underGray('slow-sync', 'all hosts'),
   },
   {
     rule: 'Q-10: a leader with a stalled disk stays',
@@ -32,7 +34,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `!this.#role.delaysQuorum(now)`,
     replace: `true`,
     seedsMax: 600,
-    knownSeed: 5,
+    stage: underGray('hung-disk', 'the leader'),
   },
   {
     rule: 'Q-12: leadership stays on a much slower disk',
@@ -40,7 +42,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `this.#transfer.checkSpeed(now);`,
     replace: ``,
     seedsMax: 2000,
-    knownSeed: 87,
+    stage: underGray('slow-sync', 'the leader'),
   },
   {
     rule: 'Q-12: leadership returns to a slow disk in the preferred region',
@@ -49,7 +51,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: ``,
     regions: true,
     seedsMax: 4000,
-    knownSeed: 2312,
+    stage: slowPreferredLeader,
   },
   {
     rule: 'E-19: the election timer ignores slow syncs and failed attempts',
@@ -57,7 +59,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `if (this.#attempts > 0) {`,
     replace: `if (false) {`,
     seedsMax: 1000,
-    knownSeed: 57,
+    stage: underGray('slow-sync', 'all hosts', 'every node'),
   },
   {
     rule: 'G-9: a holder with a much slower disk keeps its lease',
@@ -71,7 +73,7 @@ export const grayMutants: readonly SimMutant[] = [
     },
     regions: true,
     seedsMax: 2000,
-    knownSeed: 124,
+    stage: underGray('slow-sync', 'a follower'),
   },
   {
     rule: 'connections: the timeout for an accept never grows',
@@ -79,7 +81,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `setup.grow(this.#address, timeoutMs);`,
     replace: ``,
     seedsMax: 1000,
-    knownSeed: 10,
+    stage: underGray('slow-accept', 'all hosts'),
   },
   {
     rule: 'health: a node does not notice that its disk hangs',
@@ -87,7 +89,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `stalledMs > limitMs`,
     replace: `false`,
     seedsMax: 200,
-    knownSeed: 36,
+    stage: underGray('hung-disk', 'a follower'),
   },
   {
     rule: 'health: a slow disk counts as stalled',

@@ -11,6 +11,7 @@ import { groupMutants } from './group-mutants.ts';
 import { indexMutants } from './index-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
+import { snapshotDuringChange, underFaults } from './stages.ts';
 
 export const simMutants: readonly SimMutant[] = [
   {
@@ -91,7 +92,8 @@ export const simMutants: readonly SimMutant[] = [
     find: `return candidate.term > own.term;`,
     replace: `return candidate.index >= own.index;`,
     seedsMax: 2400,
-    knownSeed: 79,
+    stage: underFaults(['succession']),
+    knownSeed: 1,
   },
   {
     rule: 'E-7: a second vote is given in a term',
@@ -147,7 +149,8 @@ export const simMutants: readonly SimMutant[] = [
     find: `return quorumSentAt !== undefined && now < quorumSentAt + leaseMs;`,
     replace: `return quorumSentAt !== undefined;`,
     seedsMax: 1000,
-    knownSeed: 57,
+    stage: underFaults(['pause', 'isolate']),
+    knownSeed: 3,
   },
   {
     rule: 'Q-8: a transfer leaves the lease in force',
@@ -360,7 +363,8 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#core.suspectPause(clock.monotonic());`,
     replace: ``,
     seedsMax: 4000,
-    knownSeed: 118,
+    stage: underFaults(['freeze']),
+    knownSeed: 2,
   },
   {
     rule: 'L-1: checksums of received entries are not verified',
@@ -416,7 +420,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `membership: this.#core.membershipAt(index),`,
     replace: `membership: this.#core.membershipAt(2 ** 50),`,
     seedsMax: 1370,
-    knownSeed: 593,
+    stage: snapshotDuringChange,
   },
   {
     rule: 'M-10: a compacted log keeps a later membership',
@@ -432,7 +436,8 @@ export const simMutants: readonly SimMutant[] = [
     find: ` state.isProvable = false;`,
     replace: ` void state;`,
     seedsMax: 800,
-    knownSeed: 184,
+    stage: underFaults(['left-behind', 'cut-one-way']),
+    knownSeed: 5,
   },
   {
     rule: 'watch: a write is missed while the reader is busy',
@@ -637,7 +642,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isRolledBack = seen.isRolledBack || isRepeated;`,
     replace: `const isRolledBack = false;`,
     seedsMax: 400,
-    knownSeed: 66,
+    stage: underFaults(['old-image'], { node: { raftTransport: 'streams' } }),
   },
   ...rangeAndBlobMutants,
   ...readLeaseMutants,

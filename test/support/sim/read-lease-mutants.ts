@@ -1,5 +1,6 @@
 /** The part of mutants.ts for runs with regions. */
 import type { SimMutant } from './apply-mutant.ts';
+import { underFaults } from './stages.ts';
 
 const mutants: readonly SimMutant[] = [
   {
@@ -48,7 +49,7 @@ const mutants: readonly SimMutant[] = [
     find: `this.state.revokeLease();`,
     replace: `this.state.revokeLease(); const next = this.#findSuccessor(now); if (next) this.#sendTimeoutNow(next);`,
     seedsMax: 1000,
-    knownSeed: 133,
+    stage: underFaults(['holder-at-step-down']),
   },
   {
     rule: 'G-3: a sole voter that restarts leads at once',
@@ -152,7 +153,7 @@ const mutants: readonly SimMutant[] = [
     find: `role.holder.drop();`,
     replace: `void role;`,
     seedsMax: 1000,
-    knownSeed: 50,
+    stage: underFaults(['holder-paused']),
   },
   {
     rule: 'placement: leadership never returns to the preferred region',

@@ -91,7 +91,8 @@ export class FaultSchedule {
   #hasEnded = false;
   readonly injections: Injection[] = [];
 
-  constructor(seed: number, choice: FaultChoice, cluster: Cluster) {
+  /** `staged` names the kinds to use instead of those that the seed draws. */
+  constructor(seed: number, choice: FaultChoice, cluster: Cluster, staged?: readonly string[]) {
     this.#seed = seed;
     this.#choice = choice;
     this.#cluster = cluster;
@@ -106,8 +107,8 @@ export class FaultSchedule {
     );
     // Each run uses only some kinds, because all at once would hide bugs that need a quiet moment.
     const share = pick(random, [0.15, 0.4, 0.7]);
-    const some = kinds.filter(() => chance(random, share));
-    this.#kinds = some.length > 0 ? some : kinds;
+    const some = kinds.filter(({ name }) => staged?.includes(name) ?? chance(random, share));
+    this.#kinds = some.length > 0 || staged !== undefined ? some : kinds;
   }
 
   /** Injects faults until `end`, which also cancels the pending steps of earlier faults. */
@@ -121,7 +122,7 @@ export class FaultSchedule {
         next();
       });
     };
-    next();
+    if (this.#kinds.length > 0) next();
   }
 
   end(): void {

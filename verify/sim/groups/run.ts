@@ -5,8 +5,10 @@ import { outageMs } from '../faults/group-faults.ts';
 import { FaultSchedule } from '../faults/schedule.ts';
 import { noProbe, type NodeProbe } from '../node/probe.ts';
 import type { RunChoice } from '../options.ts';
+import { readWhole } from '../oracle/read-whole.ts';
 import type { RunResult } from '../result.ts';
 import { chance, pick, streamOf } from '../seeded-random.ts';
+import type { Stage } from '../stage.ts';
 import { zeroStats } from '../stats.ts';
 import { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
@@ -32,8 +34,10 @@ const keySpaces = new Set(
     .map(({ prefix }) => prefix.charAt(0)),
 );
 
+type GroupRunOptions = RunChoice & { readonly stage?: Pick<Stage, 'script'> | undefined };
+
 export class GroupRun {
-  readonly #options: RunChoice;
+  readonly #options: GroupRunOptions;
   readonly #plan: GroupPlan;
   readonly #trace: Trace;
   readonly #counts: Partial<Record<Counter, number>> = {};
@@ -44,7 +48,7 @@ export class GroupRun {
   readonly #faults: FaultSchedule;
   #ambush: Ambush | undefined;
 
-  constructor(options: RunChoice, onTraceLine?: (line: string) => void) {
+  constructor(options: GroupRunOptions, onTraceLine?: (line: string) => void) {
     const { seed } = options;
     const scheduler = new Scheduler();
     const findings = new Findings(() => scheduler.now);
@@ -80,6 +84,7 @@ export class GroupRun {
     for (const group of cluster.groups.keys()) await cluster.bootstrap(group);
     this.#setClocks();
     for (const host of cluster.hosts) cluster.start(host);
+    this.#options.stage?.script?.(cluster);
     await this.#finish('the groups do not form a cluster', this.#operator.form(this.#plan));
     if (findings.first === undefined) await this.#runFaults();
     if (findings.first === undefined) await this.#recover();
@@ -140,6 +145,7 @@ export class GroupRun {
     const last = cluster.groupOf(pick(streamOf(seed, 'last owner'), cluster.working));
     await this.#finish('a move is refused', this.#operator.gather(last));
     await this.#until(() => this.#findUnsettled() ?? this.#findLagging());
+    cluster.trace(undefined, () => 'the final checks begin');
     await this.#finish(
       'a read fails, or an entry does not expire',
       Promise.all(this.#tenants.map(async (tenant) => await tenant.audit())),
@@ -191,15 +197,19 @@ export class GroupRun {
 
   async #requireEmpty({ name, number }: Host): Promise<void> {
     const { cluster, findings } = this.#world;
-    const view = cluster.processOn(number)?.stateMachine.openView();
-    if (view === undefined) throw new Error(`${name} is down`);
-    for (const start of keySpaces) {
-      const scan = view.scanStored({ start, end: `${start}\xff` });
-      for (const { key } of await scan.next({ countMax: 1, bytesMax: Infinity }))
-        findings.report('leftovers', `${name} owns no database, and stores ${JSON.stringify(key)}`);
-      await scan.close();
-    }
-    view.close();
+    const machine = cluster.processOn(number)?.stateMachine;
+    if (machine === undefined) throw new Error(`${name} is down`);
+    await readWhole(machine, async (view) => {
+      for (const start of keySpaces) {
+        const scan = view.scanStored({ start, end: `${start}\xff` });
+        for (const { key } of await scan.next({ countMax: 1, bytesMax: Infinity }))
+          findings.report(
+            'leftovers',
+            `${name} owns no database, and stores ${JSON.stringify(key)}`,
+          );
+        await scan.close();
+      }
+    });
   }
 
   #statesOn({ number }: Host): readonly (string | undefined)[] {

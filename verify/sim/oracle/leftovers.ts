@@ -1,6 +1,7 @@
 /** Counts a node's stored records, to find what cleanup has missed and no read would show. */
 import type { KvStateMachine } from '../../../storage/index.ts';
 import type { KvModel } from './model/kv-model.ts';
+import { readWhole } from './read-whole.ts';
 
 type KeySpace = { readonly name: string; readonly prefix: string; readonly expected: number };
 
@@ -42,9 +43,8 @@ export async function findLeftovers(
   machine: Pick<KvStateMachine, 'openView'>,
   model: KvModel,
 ): Promise<readonly string[]> {
-  const view = machine.openView();
-  const found: string[] = [];
-  try {
+  return await readWhole(machine, async (view) => {
+    const found: string[] = [];
     for (const { name, prefix, expected } of keySpacesOf(model, view.appliedIndex)) {
       const scan = view.scanStored({ start: prefix, end: `${prefix}\xff` });
       const { length } = await scan.next({ countMax: Infinity, bytesMax: Infinity });
@@ -52,7 +52,5 @@ export async function findLeftovers(
       if (length !== expected) found.push(`${length} ${name} instead of ${expected}`);
     }
     return found;
-  } finally {
-    view.close();
-  }
+  });
 }

@@ -16,9 +16,8 @@ const keys = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => encodeKey([name]));
 
 type Deps = { readonly cluster: Cluster; readonly oracle: ClientOracle };
 
-/** Other mutants name none of these seeds. */
 export function usesQuotas(seed: number): boolean {
-  return seed > 50 && seed % 10 === 0;
+  return seed % 10 === 0;
 }
 
 export class QuotaUser {

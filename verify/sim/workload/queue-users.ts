@@ -260,7 +260,7 @@ export class QueueUsers {
 }
 
 /** Returns a unique V8-serialized string. */
-function payloadOf(number: number): Uint8Array {
+export function payloadOf(number: number): Uint8Array {
   const text = `message ${number}`;
   return Uint8Array.from([0xff, 0x0f, 0x22, text.length, ...Buffer.from(text, 'latin1')]);
 }

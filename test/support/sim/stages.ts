@@ -1,0 +1,74 @@
+/** Stages for mutants and scenarios that few seeds reach by chance. */
+import type { Plan } from '../../../verify/sim/plan.ts';
+import type { GrayStage, Stage } from '../../../verify/sim/stage.ts';
+
+type Changes = Partial<Omit<Plan, 'node' | 'regions'>> & {
+  readonly node?: Partial<Plan['node']>;
+  readonly regions?: Partial<Plan['regions']>;
+};
+
+/** Three voters at the latest cluster version, with `changes`. */
+export function planWith({ node, regions, ...changes }: Changes = {}): (drawn: Plan) => Plan {
+  return (drawn) => ({
+    ...drawn,
+    initialCount: 3,
+    upgradeAtMs: 0,
+    ...changes,
+    node: { ...drawn.node, ...node },
+    ...(drawn.regions && { regions: { ...drawn.regions, ...regions } }),
+  });
+}
+
+/** Only these faults, under clients that call often. */
+export function underFaults(faults: readonly string[], changes: Changes = {}): Stage {
+  return { faults, plan: planWith({ thinkMs: 100, ...changes }) };
+}
+
+/** Only this gray failure. */
+export function underGray(
+  failure: string,
+  victim: GrayStage['victim'],
+  restarted: GrayStage['restarted'] = 'nothing',
+): Stage {
+  return { faults: [], gray: { failure, victim, restarted }, plan: planWith({ thinkMs: 900 }) };
+}
+
+/** A voter in each of three regions with read leases. The region of n1 is preferred for the leader. */
+export function inThreeRegions(changes: Changes = {}): (drawn: Plan) => Plan {
+  return (drawn) => {
+    const names = ['us', 'eu', 'asia'];
+    const geography = {
+      regions: names,
+      positions: drawn.clockRates.map((_, host) => host % names.length),
+      roundTripsMs: names.map((from) => names.map((to) => (from === to ? 0 : 10))),
+    };
+    const placement = { leaderRegions: ['us'], readLeaseRegions: names };
+    const regions = { geography, placement, replicaCount: 0 };
+    return planWith({ thinkMs: 900, ...changes, regions })(drawn);
+  };
+}
+
+export const slowPreferredLeader: Stage = {
+  ...underGray('slow-sync', 'the leader'),
+  plan: inThreeRegions(),
+};
+
+/** A follower returns and needs a snapshot, while a change of the membership cannot commit without it. */
+export const snapshotDuringChange: Stage = {
+  ...underFaults([], { node: { replaceDeadAfterMs: undefined } }),
+  script: async (cluster) => {
+    const { scheduler, hosts, view } = cluster;
+    await scheduler.sleep(3000);
+    const { leader } = cluster;
+    const [away, hung] = hosts.filter((host) => host !== leader);
+    cluster.crash(away, 'process crash', 0);
+    await scheduler.sleep(4000);
+    hung.hangDisk();
+    const nodes = view.membership.voters.filter((id) => view.numberOf(id) === hung.number);
+    const process = cluster.processOn(leader.number);
+    cluster.request(async () => await process.changeMembership({ kind: 'demote', nodes }));
+    cluster.start(away);
+    await scheduler.sleep(2000);
+    hung.resumeDisk();
+  },
+};
