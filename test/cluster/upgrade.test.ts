@@ -35,6 +35,7 @@ const releases = [
     refusal: /has format version \d+, this version of Kvorum knows/,
   },
   { version: '0.2.0', supported: 2, refusal: /this build of Kvorum supports at most 2/ },
+  { version: '0.3.0', supported: 3, refusal: /this build of Kvorum supports at most 3/ },
 ] as const;
 
 // A build blocks the process, so none may run beside a test.
@@ -170,7 +171,7 @@ function startLoad(kvs: readonly Kv[]) {
   return { stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
 
-// Both mostly wait for timers, so they run side by side.
+// They mostly wait for timers, so they run side by side.
 test.concurrent.for(releases)(
   'a rolling upgrade from $version keeps all data and every acknowledged write',
   { timeout: 900_000 },

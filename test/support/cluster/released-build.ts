@@ -10,6 +10,7 @@ import { buildRoot } from '../../../tools/launcher/index.ts';
 const commits = {
   '0.1.0': '5da8aa4d3054f60a33368d96c61687311c1b774b',
   '0.2.0': '2da3e29e525ad0b8103a3ec3fa243e99cbc490e3',
+  '0.3.0': 'cff0040e891fca9a9bac6106107d5f52157f92c6',
 };
 const root = join(buildRoot, '..');
 const cache = join(homedir(), '.cache', 'kvorum-tests');
@@ -69,6 +70,13 @@ function buildCommit(commit: string, folder: string): void {
     '--no-audit',
   ]);
   // The steps of its build that the tests need. Its types were checked when it was released.
+  const runScripts = (...names: string[]): void => {
+    for (const path of names.map((name) => `scripts/${name}.mjs`))
+      run(folder, process.execPath, [path]);
+  };
+  // From 0.3.0 on, generated code is not committed, and the command is a bundle.
+  const isBundled = !existsSync(join(folder, 'scripts/copy-protos.mjs'));
+  if (isBundled) runScripts('gen-protos', 'gen-consumer-thread');
   run(folder, 'npx', [
     '--no',
     '--',
@@ -77,9 +85,10 @@ function buildCommit(commit: string, folder: string): void {
     'tsconfig.build.json',
     '--noCheck',
     '--declaration',
-    'false',
+    String(isBundled),
   ]);
-  run(folder, process.execPath, ['scripts/copy-protos.mjs']);
+  if (isBundled) runScripts('bundle', 'build-web', 'build-package');
+  else runScripts('copy-protos');
 }
 
 function run(cwd: string, command: string, args: readonly string[]): string {

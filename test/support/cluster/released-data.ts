@@ -23,6 +23,7 @@ const databases = ['default', 'shop'] as const;
 const topics = ['', 'mail', 'failing'];
 const timeoutMs = 30_000;
 const hourMs = 3_600_000;
+const quota = { bytes: 2 ** 30, writesPerSecond: 10_000 };
 const prefix = ['data'];
 const blob = Uint8Array.from({ length: 700_000 }, (_, at) => at % 251);
 const none = new Uint8Array();
@@ -58,6 +59,7 @@ export class ReleasedData {
     await using shop = await this.open({ database: 'shop' });
     await this.#fillEntries(shop);
     await this.#fillQueues(kv);
+    if ('createIndex' in shop) await this.#fillVersion3(shop);
     const [first = ''] = this.#endpoints;
     const opened = await this.#call(
       first,
@@ -82,6 +84,7 @@ export class ReleasedData {
     deepStrictEqual(await this.#readAll(endpoint, versionstamp), this.#stored);
     await using full = await this.open({ endpoints: [endpoint], token: 'the-full-token' });
     await full.set(['verified'], true);
+    if ('createIndex' in full) await this.#verifyVersion3(full, endpoint);
     await using readOnly = await this.open({ endpoints: [endpoint], token: 'the-read-only-token' });
     expect((await readOnly.get(['verified'])).value).toBe(true);
     await expect(readOnly.set(['verified'], false)).rejects.toMatchObject({
@@ -191,6 +194,38 @@ export class ReleasedData {
       found.map(({ key, value }) => [key, value]),
       written,
     );
+  }
+
+  /** What release 0.3.0 added. */
+  async #fillVersion3(shop: Kv): Promise<void> {
+    await shop.set(['users', 'ada'], { name: 'Ada' });
+    await shop.createIndex('by_name', { on: ['users'], fields: ['name'], unique: true });
+    await shop.schedule('report', '0 0 29 2 *', 'leap day');
+    await shop.increment([...prefix, 'counter'], 5, { expireIn: hourMs });
+    await this.#withAdmin(this.#endpoints, async ({ catalog }) => {
+      await catalog.setQuota(uuidOf(1), quota);
+      await catalog.createToken({
+        id: tokenIdOf(9),
+        hash: hashOf('the-narrowed-token'),
+        tokenKind: 'full',
+        database: 'shop',
+        label: 'narrowed',
+        scope: { prefixes: [encodeKey(['users'])], expiresMs: Date.now() + hourMs },
+      });
+    });
+  }
+
+  async #verifyVersion3(shop: Kv, endpoint: string): Promise<void> {
+    expect((await shop.get(['by_name', 'Ada'])).value).toEqual({ name: 'Ada' });
+    await expect(shop.set(['users', 'other'], { name: 'Ada' })).rejects.toThrow('by_name');
+    expect(await shop.schedules()).toMatchObject([{ name: 'report' }]);
+    await using narrowed = await this.open({ endpoints: [endpoint], token: 'the-narrowed-token' });
+    expect((await narrowed.get(['users', 'ada'])).value).toEqual({ name: 'Ada' });
+    await expect(narrowed.get(['blob'])).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    await this.#withAdmin([endpoint], async ({ catalog }) => {
+      const listed = await catalog.databases({ withUsage: true });
+      expect(listed.find(({ name }) => name === 'shop')).toMatchObject({ quota });
+    });
   }
 
   async #fillQueues(kv: Kv): Promise<void> {
