@@ -17,6 +17,7 @@ import {
   describeFailure,
   describeStats,
   noChoice,
+  replayLine,
   zeroStats,
   secondsDefault,
   simulate,
@@ -35,12 +36,14 @@ type Slice = {
   readonly seconds: number;
   readonly regions: boolean;
   readonly groups: boolean;
+  readonly mixed: boolean;
 };
 
 const usage =
-  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions | --groups] [--keep-going]\n' +
+  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions | --groups | --mixed] [--keep-going]\n' +
   `Simulates N seeds (1000) from S (1), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).\n` +
-  'With --regions, each cluster spans regions and has read leases on. With --groups, databases move between Raft groups.';
+  'With --regions, each cluster spans regions and has read leases on. With --groups, databases move between Raft groups.\n' +
+  'With --mixed, a third of the seeds have regions, and a seventh of the others groups.';
 
 /** A worker's message about one seed, sent as JSON. */
 type SeedResult =
@@ -65,6 +68,7 @@ async function main(): Promise<number> {
       workers: { type: 'string', default: workersDefault },
       regions: { type: 'boolean', default: false },
       groups: { type: 'boolean', default: false },
+      mixed: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
       worker: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
@@ -83,7 +87,8 @@ async function main(): Promise<number> {
   const areCounts = [seeds, first, workers].every(
     (value) => Number.isSafeInteger(value) && value > 0,
   );
-  if (!areCounts || !(seconds > 0) || (values.regions && values.groups)) {
+  const modes = [values.regions, values.groups, values.mixed].filter(Boolean);
+  if (!areCounts || !(seconds > 0) || modes.length > 1) {
     print(usage);
     return 2;
   }
@@ -93,6 +98,7 @@ async function main(): Promise<number> {
     seconds,
     regions: values.regions,
     groups: values.groups,
+    mixed: values.mixed,
   };
   if (values.worker) return await work({ ...runs, step: workers });
   return await new Soak({ ...runs, workers, keepsGoing: values['keep-going'] }).run();
@@ -123,7 +129,7 @@ class Soak {
   }
 
   async run(): Promise<number> {
-    const { first, end, seconds, regions, groups, workers } = this.#options;
+    const { first, end, seconds, regions, groups, mixed, workers } = this.#options;
     const ends: Promise<void>[] = [];
     this.#children = Array.from({ length: Math.min(workers, end - first) }, (_, position) => {
       const numbers = {
@@ -135,6 +141,7 @@ class Soak {
       const args = Object.entries(numbers).map(([name, value]) => `--${name}=${value}`);
       if (regions) args.push('--regions');
       if (groups) args.push('--groups');
+      if (mixed) args.push('--mixed');
       const child = fork(fileURLToPath(import.meta.url), ['--worker', ...args], { execArgv });
       child.on('message', (message) => this.#onResult(parseResult(message)));
       ends.push(
@@ -220,20 +227,31 @@ function leave(): void {
 }
 
 /** The worker: runs and reports every seed of its slice. */
-async function work({ first, end, step, seconds, regions, groups }: Slice): Promise<number> {
+async function work(slice: Slice): Promise<number> {
+  const { first, end, step, seconds, mixed } = slice;
   process.once('disconnect', leave);
+  const rejections: unknown[] = [];
+  process.on('unhandledRejection', (error) => rejections.push(error));
   for (let seed = first; seed < end; seed += step) {
+    const regions = mixed ? seed % 3 === 0 : slice.regions;
+    const groups = mixed ? !regions && seed % 7 === 0 : slice.groups;
+    const choice = { seed, seconds, faults: noChoice, regions, groups };
     let outcome: SeedResult;
+    rejections.length = 0;
     try {
-      const result = await simulate({ seed, seconds, faults: noChoice, regions, groups });
+      const result = await simulate(choice);
       const { finding, stats, counts } = result;
+      // Node.js reports a run's unhandled rejections only when the event loop runs again.
+      await turn();
+      if (finding === undefined && rejections.length > 0) throw rejections[0];
       outcome =
         finding === undefined
           ? { kind: 'passed', seed, stats, counts }
           : { kind: 'failed', seed, report: describeFailure(result, findBuild()) };
     } catch (error) {
       const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
-      outcome = { kind: 'failed', seed, report: `seed ${seed}: the simulator crashed: ${reason}` };
+      const report = `seed ${seed}: the simulator crashed: ${reason}\nReplay: ${replayLine(choice)}`;
+      outcome = { kind: 'failed', seed, report };
     }
     process.send?.(JSON.stringify(outcome), undefined, undefined, (error) => {
       if (error !== null) leave();

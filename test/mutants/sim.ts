@@ -16,14 +16,14 @@ import { simMutants } from '../support/sim/mutants.ts';
 import { loadSimMutant, seedsOf } from '../support/sim/apply-mutant.ts';
 import type { SimMutant } from '../support/sim/apply-mutant.ts';
 import { execArgv } from '../../scripts/sim-flags.ts';
-import { shareOf } from '../support/share.ts';
+import { share, shareOf } from '../support/share.ts';
 
 const root = join(import.meta.dirname, '../..');
 
 const usage = `usage: npm run mutants -- sim [--only TEXT]... [--first SEED] [--seeds N] [--workers N] [--share]
 Runs the mutants whose name contains a TEXT (default: all), each with up to N seeds (default: its budget)
 from SEED on (default: its known seed, then 1), on N processes (default: 2).
---share runs a few that have a known seed, chosen by the number in TEST_SHARE.`;
+--share runs up to six, chosen by the number in TEST_SHARE.`;
 
 const { values } = parseArgs({
   options: {
@@ -46,11 +46,7 @@ function print(line: string): void {
 async function main(): Promise<number> {
   const counts = [values.first ?? 1, values.seeds ?? 1, values.workers].map(Number);
   const named = simMutants.filter(({ rule }) => values.only.some((part) => rule.includes(part)));
-  // A small budget bounds the search if the known seed is outdated.
-  const quick = named.filter(
-    ({ knownSeed, seedsMax }) => knownSeed !== undefined && seedsMax <= 100,
-  );
-  const chosen = values.share ? shareOf(quick, 6) : named;
+  const chosen = values.share ? shareOf(named, 6) : named;
   if (
     values.help ||
     chosen.length === 0 ||
@@ -103,6 +99,7 @@ async function runAll(mutants: readonly SimMutant[]): Promise<number> {
     rmSync(folder, { recursive: true, force: true });
   }
   print(`${caught} of ${mutants.length} mutants caught`);
+  if (values.share) print(`Repeat: TEST_SHARE=${share ?? 0} npm run mutants -- sim --share`);
   return interrupted ?? (caught === mutants.length ? 0 : 10);
 }
 

@@ -5,9 +5,11 @@
 import { expect, it } from 'vitest';
 import { RaftCore } from '../../raft/core/core.ts';
 import { walk, walkSteps } from '../support/raft/walk.ts';
-import { scaled } from '../support/share.ts';
+import { firstSeed, scaled } from '../support/share.ts';
 
-const seeds = Array.from({ length: scaled(64) }, (_, position) => position + 1);
+const freshSeeds = Array.from({ length: scaled(64) }, (_, position) => firstSeed + position);
+/** Means are taken over fixed seeds, so that they cannot be too low by chance. */
+const seeds = Array.from({ length: 16 }, (_, position) => position + 1);
 
 const walked = new Map<number, ReturnType<typeof walk>>();
 
@@ -18,12 +20,12 @@ function reportOf(seed: number): ReturnType<typeof walk> {
   return report;
 }
 
-it.each(seeds)('seed %i breaks no rule, and the cluster recovers', (seed) => {
+it.each(freshSeeds)('seed %i breaks no rule, and the cluster recovers', (seed) => {
   expect(reportOf(seed).committed).toBeGreaterThan(1);
 });
 
 it('walks cover enough activity to be meaningful', () => {
-  const reports = seeds.slice(0, 16).map((seed) => reportOf(seed));
+  const reports = seeds.map((seed) => reportOf(seed));
   const mean = (
     field:
       | 'elections'

@@ -30,9 +30,10 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function chosen<Mutant>(mutants: readonly Mutant[]): readonly Mutant[] {
-  const sample = mutants.filter((_, at) => at % 5 === 0);
   // oxlint-disable-next-line node/no-process-env -- set by test/mutants/main.ts
-  return process.env['ALL_MUTANTS'] === '1' ? mutants : shareOf(sample, scaled(sample.length));
+  return process.env['ALL_MUTANTS'] === '1'
+    ? mutants
+    : shareOf(mutants, scaled(mutants.length / 5));
 }
 
 /** Returns the error of the first failing seed up to `seedsMax`. */

@@ -11,8 +11,6 @@ const firstPort = 11_000;
 const blocks = 24;
 /** All blocks end below the ports of `kvorum chaos`, which start at 21,000. */
 const portsPerBlock = 400;
-/** The span of ports that `up` uses for three nodes. */
-const portsOfUp = 23;
 
 /** The first port of the block of this process. */
 let block: Promise<number> | undefined;
@@ -31,10 +29,11 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 }
 
 /** Returns a base port for `up` with up to three nodes, all of whose ports are free now. */
-export async function freeBasePort(): Promise<number> {
-  for (let tried = 0; tried < portsPerBlock; tried += portsOfUp) {
-    const basePort = await take(portsOfUp);
-    const ports = planNodes({ nodes: 3, basePort }, '').flatMap((plan) => plan.ports);
+export async function freeBasePort(nodes = 3): Promise<number> {
+  const span = 1 + Math.max(...planNodes({ nodes, basePort: 0 }, '').flatMap((plan) => plan.ports));
+  for (let tried = 0; tried < portsPerBlock; tried += span) {
+    const basePort = await take(span);
+    const ports = planNodes({ nodes, basePort }, '').flatMap((plan) => plan.ports);
     if (await areFree(ports)) return basePort;
   }
   throw new Error('no block of ports is free');

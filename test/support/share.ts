@@ -5,6 +5,9 @@ export const share = process.env['TEST_SHARE'];
 if (share !== undefined && !/^\d{1,9}$/.test(share))
   throw new Error(`TEST_SHARE must be a number of up to 9 digits, not "${share}"`);
 
+/** Where a sweep over seeds begins. Each share has 200 seeds of its own, within the 31 bits of a seed. */
+export const firstSeed = (Number(share ?? 0) % 10_000_000) * 200 + 1;
+
 /** A number of iterations: a quarter of it in CI. */
 export function scaled(count: number): number {
   return share === undefined ? count : Math.ceil(count / 4);

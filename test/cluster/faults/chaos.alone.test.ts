@@ -1,0 +1,32 @@
+/** A short run of `kvorum chaos` with all its checks. `TEST_SHARE` chooses a few kinds of fault; chaos.long.test.ts runs them all. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFailed, onTestFinished, test } from 'vitest';
+import { parseFaultKinds } from '../../../verify/chaos/index.ts';
+import { TestProcess } from '../../support/cluster/cluster-process.ts';
+import { freeBasePort } from '../../support/free-ports.ts';
+import { share, shareOf } from '../../support/share.ts';
+
+const seed = Number(share ?? 0);
+// The share's low digits choose the faults, and every fault should meet every mode.
+const mode = ['', ' --backup', ' --regions'][Math.floor(seed / 1000) % 3];
+const faults = shareOf(parseFaultKinds('all', { hasRegions: mode === ' --regions' }), 4);
+const command = `chaos --seed ${seed} --minutes 0.5 --faults ${faults.join(',')}${mode}`;
+
+test(`kvorum ${command} passes every check`, { timeout: 600_000 }, async () => {
+  process.stdout.write(`Repeat: npx kvorum ${command}\n`);
+  const folder = mkdtempSync(join(tmpdir(), 'kvorum-chaos-'));
+  const dir = join(folder, 'run');
+  const place = [`--dir=${dir}`, `--base-port=${await freeBasePort(6)}`];
+  const run = new TestProcess([...command.split(' '), ...place]);
+  onTestFinished(async () => await run.kill());
+  onTestFailed(() => void process.stderr.write(run.output));
+  expect((await run.exited).code).toBe(0);
+  const record = JSON.parse(readFileSync(join(dir, 'record.json'), 'utf8'));
+  expect(record.checks.filter(({ passed }) => passed).map(({ name }) => name)).toEqual(
+    expect.arrayContaining(['linearizability', 'availability', 'health reports']),
+  );
+  expect(record.faults.filter(({ endedEarly }) => !endedEarly)).not.toEqual([]);
+  rmSync(folder, { recursive: true });
+});
