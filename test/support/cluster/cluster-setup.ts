@@ -1,14 +1,42 @@
-/** Builds the program once before the process tests, however many Vitest projects need it. */
+/** Brings `dist/` up to date before the tests that run it. */
 import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** An environment variable, because projects share the process but not their modules. */
-const mark = 'TESTS_HAVE_BUILT';
+const root = join(import.meta.dirname, '../../..');
+/** The last step of a build writes this file. */
+const buildStamp = join(root, 'dist/.npmignore');
+const devStamp = join(root, 'dist/test/.built');
+
+function modifiedMs(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+}
+
+/** True if a file at or below `paths` has changed since `stamp` was written. Tests are not built. */
+export function isStale(stamp: string, paths: readonly string[]): boolean {
+  const builtMs = modifiedMs(stamp);
+  const hasChanged = (path: string): boolean =>
+    statSync(path).isDirectory()
+      ? readdirSync(path).some((name) => hasChanged(join(path, name)))
+      : !path.endsWith('.test.ts') && modifiedMs(path) > builtMs;
+  return paths.some(hasChanged);
+}
+
+function sourcePaths(): readonly string[] {
+  const config = readFileSync(join(root, 'tsconfig.json'), 'utf8').replaceAll(/^ *\/\/.*/gm, '');
+  const folders = JSON.parse(config).include.map((path) => path.split('/')[0]);
+  return [...new Set([...folders, ...readdirSync(root).filter((name) => name.endsWith('.json'))])]
+    .filter((name) => !['test', 'examples', 'vitest.config.ts'].includes(name))
+    .map((name) => join(root, name));
+}
 
 export function setup(): void {
-  const options = { cwd: join(import.meta.dirname, '../../..'), stdio: 'inherit' } as const;
-  if (process.env[mark] === undefined) execFileSync('npm', ['run', '--silent', 'build'], options);
+  const options = { cwd: root, stdio: 'inherit' } as const;
+  if (isStale(buildStamp, sourcePaths())) execFileSync('npm', ['run', '--silent', 'build'], options);
   // A build does not include the programs that tests start.
-  if (process.env[mark] !== 'all') execFileSync('npx', ['tsc', '-p', 'tsconfig.dev.json'], options);
-  process.env[mark] = 'all';
+  if (!isStale(devStamp, [buildStamp, join(root, 'test')])) return;
+  const startedAt = new Date();
+  execFileSync('npx', ['tsc', '-p', 'tsconfig.dev.json'], options);
+  writeFileSync(devStamp, '');
+  utimesSync(devStamp, startedAt, startedAt);
 }
