@@ -32,7 +32,8 @@ function sourcePaths(): readonly string[] {
 
 export function setup(): void {
   const options = { cwd: root, stdio: 'inherit' } as const;
-  if (isStale(buildStamp, sourcePaths())) execFileSync('npm', ['run', '--silent', 'build'], options);
+  if (isStale(buildStamp, sourcePaths()))
+    execFileSync('npm', ['run', '--silent', 'build'], options);
   // A build does not include the programs that tests start.
   if (!isStale(devStamp, [buildStamp, join(root, 'test')])) return;
   const startedAt = new Date();

@@ -11,7 +11,7 @@ import { groupMutants } from './group-mutants.ts';
 import { indexMutants } from './index-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
-import { snapshotDuringChange, underFaults } from './stages.ts';
+import { pausedLeaders, snapshotDuringChange, underFaults } from './stages.ts';
 
 export const simMutants: readonly SimMutant[] = [
   {
@@ -125,7 +125,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `now < quorumSentAt + leaseMs;`,
     replace: `now < quorumSentAt + 1.5 * leaseMs;`,
     seedsMax: 480,
-    knownSeed: 199,
+    stage: pausedLeaders,
   },
   {
     rule: 'lease: it is measured from the response instead of the request',

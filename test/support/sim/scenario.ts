@@ -1,5 +1,6 @@
 /** Runs a staged scenario in the simulator, and fails unless the run reaches it. */
 import type { Cluster } from '../../../verify/sim/cluster.ts';
+import { grayFailures } from '../../../verify/sim/faults/gray-faults.ts';
 import { describeFailure, noChoice, simulate } from '../../../verify/sim/index.ts';
 import type { RunOptions } from '../../../verify/sim/run.ts';
 import type { Stage } from '../../../verify/sim/stage.ts';
@@ -50,7 +51,7 @@ export async function isReached(scenario: Scenario, seed: number): Promise<boole
     regions,
     groups,
     indexes: false,
-    faults: noChoice,
+    faults: { ...noChoice, without: new Set(grayFailures.map(({ name }) => name)) },
     stage: { faults: [], plan: planWith(), ...scenario, script },
     onTraceLine: (line) => {
       for (const [pattern, resolve] of awaited)

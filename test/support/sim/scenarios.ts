@@ -85,23 +85,23 @@ export const scenarios: readonly Scenario[] = [
       );
       await line(/waiting for \d{3} queue messages/);
       const since = cluster.scheduler.now;
-      await line(/gray failure|entries to expire/);
+      await line(/entries to expire/);
       return cluster.scheduler.now - since > 35_000;
     },
   },
   {
     name: 'entries expire by the late clock of a leader whose disk is damaged',
     suits: (seed) =>
-      ['expiring entries', 'queue users'].every((name) => isWorkloadEnabled(seed, name)),
-    plan: planWith({ upgradeAtMs: Infinity, thinkMs: 100 }),
+      isWorkloadEnabled(seed, 'expiring entries') && !isWorkloadEnabled(seed, 'queue users'),
+    // A leader whose clock is late hands over, unless it is the only voter.
+    plan: planWith({ initialCount: 1, thinkMs: 100 }),
     play: async (cluster, { line }) => {
+      cluster.addHost({ staysLearner: true, replaces: undefined });
+      await cluster.scheduler.sleep(3000);
+      const { leader } = cluster;
+      leader.wallOffsetMs -= 20_000;
       await line(/all faults have ended/);
-      const { leader, hosts } = cluster;
       cluster.noteDamage(leader);
-      // A leader whose clock differs soon hands over, so the other clocks are late too until the wait begins.
-      for (const host of hosts) host.wallOffsetMs -= 20_000;
-      await line(/waiting for \d+ queue messages/);
-      for (const host of hosts) if (host !== leader) host.wallOffsetMs += 20_000;
       await line(/waiting for [1-9]\d* entries to expire/);
       return cluster.leader === leader;
     },

@@ -72,3 +72,14 @@ export const snapshotDuringChange: Stage = {
     hung.resumeDisk();
   },
 };
+
+/** One leader after another pauses until just after its followers may elect the next. */
+export const pausedLeaders: Stage = {
+  ...underFaults([]),
+  script: (cluster) => {
+    for (let second = 2; second < 14; second += 1)
+      cluster.scheduler.after(second * 1000, () =>
+        cluster.leader?.pause(1.3 * cluster.timeouts.plannedMs),
+      );
+  },
+};
