@@ -6,6 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'esbuild';
 import type { RunChoice, RunResult, simulate } from '../../../verify/sim/index.ts';
+import { isWorkloadEnabled } from '../../../verify/sim/seeded-random.ts';
 import type { Stage } from '../../../verify/sim/stage.ts';
 
 export type SimMutant = {
@@ -25,6 +26,8 @@ export type SimMutant = {
   readonly indexes?: true;
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
   readonly stage?: Stage;
+  /** The search leaves out the seeds that lack one of these optional workloads. */
+  readonly workloads?: readonly string[];
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
   readonly seedsMax: number;
   /** A seed that catches it, until the simulator's draws change. `npm run mutants -- sim` prints the current one. */
@@ -32,8 +35,10 @@ export type SimMutant = {
 };
 
 /** The known seed comes first. If it is outdated, the search costs more time but still succeeds. */
-export function seedsOf({ knownSeed = 1, seedsMax }: SimMutant): readonly number[] {
-  return [...new Set([knownSeed, ...Array.from({ length: seedsMax }, (_, at) => at + 1)])];
+export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant): readonly number[] {
+  return [...new Set([knownSeed, ...Array.from({ length: seedsMax }, (_, at) => at + 1)])].filter(
+    (seed) => workloads.every((name) => isWorkloadEnabled(seed, name)),
+  );
 }
 
 export type Simulate = (choice: RunChoice) => Promise<RunResult>;

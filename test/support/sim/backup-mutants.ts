@@ -16,7 +16,8 @@ export const backupMutants: readonly SimMutant[] = [
     find: `use.kept ?? Infinity`,
     replace: `Infinity`,
     seedsMax: 80,
-    knownSeed: 3,
+    workloads: ['continuous backup'],
+    knownSeed: 7,
   },
   {
     rule: 'backup: a gap is not recorded in the store',
@@ -24,7 +25,8 @@ export const backupMutants: readonly SimMutant[] = [
     find: `hasUnstoredGap: true`,
     replace: `hasUnstoredGap: false`,
     seedsMax: 160,
-    knownSeed: 27,
+    workloads: ['continuous backup'],
+    knownSeed: 7,
   },
   {
     rule: 'backup: progress entries are shipped for ever',

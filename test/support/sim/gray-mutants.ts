@@ -1,6 +1,6 @@
 /** The part of mutants.ts for slowness, changed timeouts, health and healing. */
 import type { SimMutant } from './apply-mutant.ts';
-import { slowPreferredLeader, underFaults, underGray } from './stages.ts';
+import { inThreeRegions, slowPreferredLeader, underFaults, underGray } from './stages.ts';
 
 export const grayMutants: readonly SimMutant[] = [
   {
@@ -73,7 +73,7 @@ export const grayMutants: readonly SimMutant[] = [
     },
     regions: true,
     seedsMax: 2000,
-    stage: underGray('slow-sync', 'a follower'),
+    stage: { ...underGray('slow-sync', 'a follower'), plan: inThreeRegions() },
   },
   {
     rule: 'connections: the timeout for an accept never grows',

@@ -11,7 +11,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `directory.residenceOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
+    knownSeed: 4,
   },
   {
     rule: 'Z-4: the source keeps the sessions',

@@ -2,6 +2,7 @@
  * Mutants that the simulator must catch, each breaking one rule; apply-mutant.ts applies them. `seedsMax` is generous,
  * because the seed that catches a mutant changes with every change to the simulator or the node.
  */
+import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
@@ -246,7 +247,9 @@ export const simMutants: readonly SimMutant[] = [
     find: `else if (this.#matchIndex < lastIndex)`,
     replace: `else if (this.#matchIndex > lastIndex)`,
     seedsMax: 1080,
-    knownSeed: 3,
+    stage: underFaults(['drop'], {
+      node: { core: { ...defaultCoreConfig, inflightMessagesMax: 1 }, raftTransport: 'datagrams' },
+    }),
   },
   {
     rule: 'I-22: appends are sent although the window is full',
@@ -315,7 +318,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `use.durable,`,
     replace: `Number.POSITIVE_INFINITY,`,
     seedsMax: 40,
-    knownSeed: 3,
+    stage: underFaults(['crash'], { node: { checkpointIntervalMs: 1000 } }),
   },
   {
     rule: 'S-17: a peer whose snapshot failed never gets the log',
@@ -388,7 +391,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `membership.votersOld !== undefined && isCommitted && this.#isReady`,
     replace: `membership.votersOld !== undefined && this.#isReady`,
     seedsMax: 40,
-    knownSeed: 7,
+    stage: underFaults(['membership']),
   },
   {
     rule: 'M-1: a follower does not use the membership that it appends',
@@ -538,7 +541,8 @@ export const simMutants: readonly SimMutant[] = [
     find: `return record !== undefined && attemptsOfMessage(record) === attempts;`,
     replace: `return record !== undefined || attempts >= 0;`,
     seedsMax: 100,
-    knownSeed: 7,
+    workloads: ['queue users'],
+    knownSeed: 9,
   },
   {
     rule: 'N-4: messages are delivered before they are due',
@@ -562,7 +566,8 @@ export const simMutants: readonly SimMutant[] = [
     find: `id, message, error }`,
     replace: `id, message }`,
     seedsMax: 340,
-    knownSeed: 34,
+    workloads: ['queue users'],
+    knownSeed: 9,
   },
   {
     rule: 'N-4: a lost consumer keeps its claims',
@@ -578,7 +583,8 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#forfeit(expiredOf(orphan.claims, now));`,
     replace: ``,
     seedsMax: 120,
-    knownSeed: 7,
+    workloads: ['queue users'],
+    knownSeed: 9,
   },
   {
     rule: 'N-4: a drained queue is not scanned again when a message is due',
@@ -586,7 +592,8 @@ export const simMutants: readonly SimMutant[] = [
     find: `wakeAt >= this.#wakeAt`,
     replace: `this.#next !== ''`,
     seedsMax: 40,
-    knownSeed: 1,
+    workloads: ['queue users'],
+    knownSeed: 9,
   },
   {
     rule: 'changes: a reader with pending changes is notified that it missed nothing',

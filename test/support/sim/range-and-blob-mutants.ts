@@ -24,7 +24,8 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `cache.invalidateRange(range);`,
     replace: `void cache;`,
     seedsMax: 120,
-    knownSeed: 4,
+    workloads: ['ranges and blobs', 'races'],
+    knownSeed: 7,
   },
   {
     rule: 'ranges: lists skip separate commits into a deleted range',

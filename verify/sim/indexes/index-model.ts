@@ -113,7 +113,7 @@ export class IndexModel {
       if (value === undefined) continue;
       index.unread.delete(key);
       const isUnfit = key.startsWith(index.root) || keysOf(index, key, value) === undefined;
-      index.failedKeys = isUnfit ? [key] : this.#findDuplicates(index);
+      index.failedKeys = isUnfit ? [key] : this.#findRival(index, key);
       if (index.failedKeys.length === 0) continue;
       index.state = 'failed';
       this.failedCount += 1;
@@ -153,20 +153,24 @@ export class IndexModel {
       if (isUnreadable || this.findByKey(key) !== undefined) return 'MUTATION_REJECTED';
     }
     const after = new Map([...earlier, ...writes]);
-    return maintained.some((index) => this.#findDuplicates(index, after).length > 0)
+    return maintained.some((index) => this.#hasDuplicates(index, after))
       ? 'UNIQUE_VIOLATION'
       : undefined;
   }
 
-  /** Returns the keys of two entries that have the same unique value, or none. */
-  #findDuplicates(index: ModelIndex, overlay?: Overlay): readonly string[] {
-    const owners = new Map<string, string>();
-    for (const [indexKey, key] of index.unique ? this.entriesOf(index, overlay) : []) {
-      const owner = owners.get(indexKey);
-      if (owner !== undefined) return [owner, key];
-      owners.set(indexKey, key);
-    }
-    return [];
+  /** An entry with an array may duplicate several others. A build names the owner of the first value that is taken. */
+  #findRival(index: ModelIndex, key: string): readonly string[] {
+    const entries = index.unique ? this.entriesOf(index) : [];
+    const owners = new Map(entries.filter(([, owner]) => owner !== key));
+    const [rival] = entries.flatMap(([indexKey, owner]) =>
+      owner === key ? (owners.get(indexKey) ?? []) : [],
+    );
+    return rival === undefined ? [] : [rival, key];
+  }
+
+  #hasDuplicates(index: ModelIndex, overlay: Overlay): boolean {
+    const entries = index.unique ? this.entriesOf(index, overlay) : [];
+    return new Map(entries).size < entries.length;
   }
 
   entriesOf(
