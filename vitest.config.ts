@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
+import { omittedSuites, suites } from './test/support/rotation.ts';
 
 /** Starts the files that have a `// Runs early:` comment first. */
 class EarlyFirst extends BaseSequencer {
@@ -17,9 +18,21 @@ class EarlyFirst extends BaseSequencer {
 }
 
 const suffixed = (suffix: string): string => `test/**/*.${suffix}.test.ts`;
-const processes = ['test/{cluster,clients,deploy,interop}/**/*.test.ts', suffixed('browser')];
+const processes = [
+  'test/{cluster,clients,deploy,interop}/**/*.test.ts',
+  suffixed('{browser,realtime}'),
+];
 const otherTiers = suffixed('{slow,alone,long}');
 const smoke = 'test/cluster/smoke.test.ts';
+const omitted = omittedSuites();
+if (omitted.length > 0) process.stdout.write(`Unchanged, and not in turn: ${omitted.join(', ')}\n`);
+
+/** Most code of a test runs too briefly to repay the optimizing compiler of Node.js 20, and most objects die young. */
+const execArgv = [
+  ...(process.version.startsWith('v20.') ? ['--ticks-before-optimization=40'] : []),
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+];
 
 /** Timeouts only end a test that hangs, so they are far longer than a busy machine needs. */
 const inProcess = {
@@ -31,6 +44,7 @@ const inProcess = {
   maxWorkers: '100%',
   // Imports take longer than most tests, so a worker's files share loaded modules.
   isolate: false,
+  execArgv,
 };
 
 /** Two files at a time fill two cores; three are slower. The setup compiles Kvorum. */
@@ -50,6 +64,7 @@ const withProcesses = {
 const oneAtATime = {
   ...withProcesses,
   env: {},
+  execArgv: [],
   isolate: true,
   maxWorkers: 1,
   sequence: { groupOrder: 2 },
@@ -66,7 +81,12 @@ const projects = [
   },
   { ...withProcesses, name: 'smoke', include: [smoke] },
   { ...lowPriority, name: 'slow', include: [suffixed('slow')] },
-  { ...withProcesses, name: 'processes', include: processes, exclude: [smoke, otherTiers] },
+  {
+    ...withProcesses,
+    name: 'processes',
+    include: processes,
+    exclude: [smoke, otherTiers, ...omitted.flatMap((name) => suites[name].tests)],
+  },
   { ...oneAtATime, name: 'alone', include: [suffixed('alone')] },
   { ...oneAtATime, name: 'long', include: [suffixed('long')] },
 ];

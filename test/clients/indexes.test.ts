@@ -15,6 +15,7 @@ import {
   startKvCluster,
 } from '../support/cluster/kv-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+import { isDue } from '../support/rotation.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { denoPath, root } from './client-process.ts';
 
@@ -261,18 +262,21 @@ test('gRPC with JSON has prefixes and primary keys as paths', async ({ onTestFin
   ).toMatchObject({ entries: [{ primaryKey: 'pets/a' }] });
 });
 
-test('the client of release 0.2.0 reads an index, and its batch of sets fails whole', async () => {
-  await using kv = await openKv({ endpoints });
-  await kv.createIndex('plates', { on: ['cars'], fields: ['.'], unique: true });
-  await using old = await (await loadReleasedBuild('0.2.0')).client.openKv({ endpoints });
-  await Promise.all([old.set(['cars', 1], 'A'), old.set(['cars', 2], 'B')]);
-  expect((await old.get(['plates', 'A'])).value).toBe('A');
-  const reason = violationOf('plates');
-  expect(
-    await Promise.allSettled([old.set(['cars', 3], 'C'), old.set(['cars', 4], 'A')]),
-  ).toMatchObject([{ reason }, { reason }]);
-  expect(await old.count({ prefix: ['cars'] })).toBe(2);
-});
+test.runIf(isDue('releases'))(
+  'the client of release 0.2.0 reads an index, and its batch of sets fails whole',
+  async () => {
+    await using kv = await openKv({ endpoints });
+    await kv.createIndex('plates', { on: ['cars'], fields: ['.'], unique: true });
+    await using old = await (await loadReleasedBuild('0.2.0')).client.openKv({ endpoints });
+    await Promise.all([old.set(['cars', 1], 'A'), old.set(['cars', 2], 'B')]);
+    expect((await old.get(['plates', 'A'])).value).toBe('A');
+    const reason = violationOf('plates');
+    expect(
+      await Promise.allSettled([old.set(['cars', 3], 'C'), old.set(['cars', 4], 'A')]),
+    ).toMatchObject([{ reason }, { reason }]);
+    expect(await old.count({ prefix: ['cars'] })).toBe(2);
+  },
+);
 
 test('a set that a node postpones never undoes a later write', async () => {
   await using kv = await openKv({ endpoints, timeoutMs: 60_000 });

@@ -4,7 +4,7 @@ import { kvMethods } from '../../api/methods.ts';
 import { openKv, type Kv } from '../../client/index.ts';
 import { Channel } from '../../client/transport/channel.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
-import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+import { loadReleasedClients } from '../support/cluster/released-build.ts';
 
 /** Records a client's change feed and watch. */
 function follow(kv: Kv) {
@@ -24,16 +24,13 @@ function follow(kv: Kv) {
 }
 
 test('calls go to the owner, and feeds, watches and consumers continue', async () => {
-  const releases = [await loadReleasedBuild('0.1.0'), await loadReleasedBuild('0.2.0')];
+  const releases = [...(await loadReleasedClients()).values()];
   const cluster = await GroupCluster.start(3);
   onTestFinished(() => cluster.close());
   const { token } = await cluster.createDatabase('shop', 'g2');
   const options = { endpoints: [cluster.node('g1').endpoint], token };
   using kv = await openKv(options);
-  const clients = [
-    kv,
-    ...(await Promise.all(releases.map(({ client }) => client.openKv(options)))),
-  ];
+  const clients = [kv, ...(await Promise.all(releases.map((client) => client.openKv(options))))];
   onTestFinished(() => clients.slice(1).forEach((client) => client.close()));
   using unary = vi.spyOn(Channel.prototype, 'unary');
   const calledNodes = async () => {

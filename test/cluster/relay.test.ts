@@ -1,7 +1,7 @@
 /** Every kind of client uses one database through g2, while it moves between three groups and while they fail. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { backupMethods } from '../../api/index.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { openKv, type Kv } from '../../client/index.ts';
@@ -10,7 +10,7 @@ import { Watch } from '../../protos/gen/datapath.ts';
 import { denoPath } from '../clients/client-process.ts';
 import { program } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
-import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+import { loadReleasedClients } from '../support/cluster/released-build.ts';
 import { hashOf } from '../support/rpc/catalog-fixture.ts';
 
 const run = promisify(execFile);
@@ -83,11 +83,13 @@ async function countInJson(): Promise<number> {
 
 test('no call fails, and each write is applied once, across moves and outages of other groups', async () => {
   const options = { endpoints: [cluster.node('g2').endpoint], token };
-  await using first = await (await loadReleasedBuild('0.1.0')).client.openKv(options);
-  await using second = await (await loadReleasedBuild('0.2.0')).client.openKv(options);
+  const released = {};
+  onTestFinished(() => Object.values(released).forEach((kv) => kv.close()));
+  for (const [version, client] of await loadReleasedClients())
+    released[version] = await client.openKv(options);
   await using today = await openKv(options);
   await using web = await openWebKv({ endpoints: [url], token });
-  const clients = Object.entries({ first, second, today, web });
+  const clients = Object.entries({ ...released, today, web });
   const keys = [
     ['json'],
     ...['deno', ...clients.map(([name]) => name)].map((name) => ['counts', name, 0]),
@@ -95,7 +97,9 @@ test('no call fails, and each write is applied once, across moves and outages of
   const read = async () =>
     (await today.getMany(keys)).map(({ value }) => Number(value?.valueOf() ?? 0));
   const messages = new Set<unknown>();
-  const consuming = second.listenQueue((message) => void messages.add(message));
+  const consuming = (released['0.2.0'] ?? today).listenQueue(
+    (message) => void messages.add(message),
+  );
   const counting = Promise.all([
     countInJson(),
     inDeno(`await (${String(count)})(kv, 'deno')`),

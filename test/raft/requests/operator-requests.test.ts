@@ -1,4 +1,4 @@
-/** Most of this class is tested in node-cluster.test.ts. */
+/** Most of this class is tested in node-cluster.slow.test.ts. */
 import { expect, it } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { OperatorRequests } from '../../../raft/requests/operator-requests.ts';

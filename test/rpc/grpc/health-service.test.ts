@@ -1,4 +1,4 @@
-/** Unit tests. `server.test.ts` and `ecosystem.test.ts` use stock clients. */
+/** Unit tests. `server.realtime.test.ts` and `ecosystem.realtime.test.ts` use stock clients. */
 // Runs early: it collects garbage, which is slow once other files have filled the worker's heap.
 import { beforeEach, expect, test } from 'vitest';
 import { HealthService } from '../../../rpc/grpc/health-service.ts';

@@ -1,4 +1,4 @@
-/** The grpc-js adapter and its limits. `server.test.ts` runs the real services on it. */
+/** The grpc-js adapter and its limits. `server.realtime.test.ts` runs the real services on it. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { status } from '@grpc/grpc-js';

@@ -1,4 +1,4 @@
-/** Unit tests. `server.test.ts` and `ecosystem.test.ts` use stock clients. */
+/** Unit tests. `server.realtime.test.ts` and `ecosystem.realtime.test.ts` use stock clients. */
 import descriptor from 'protobufjs/ext/descriptor/index.js';
 import { expect, test } from 'vitest';
 import * as wire from '../../../protos/gen/reflection.ts';

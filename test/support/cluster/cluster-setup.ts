@@ -13,7 +13,7 @@ function modifiedMs(path: string): number {
 }
 
 /** True if a file at or below `paths` has changed since `stamp` was written. Tests are not built. */
-export function isStale(stamp: string, paths: readonly string[]): boolean {
+function isStale(stamp: string, paths: readonly string[]): boolean {
   const builtMs = modifiedMs(stamp);
   const hasChanged = (path: string): boolean =>
     statSync(path).isDirectory()

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type * as Client from '../../../client/index.ts';
 import type * as Rpc from '../../../client/core/index.ts';
 import { buildRoot } from '../../../tools/launcher/index.ts';
+import { isDue } from '../rotation.ts';
 
 const commits = {
   '0.1.0': '5da8aa4d3054f60a33368d96c61687311c1b774b',
@@ -33,6 +34,14 @@ export async function loadReleasedBuild(version: keyof typeof commits): Promise<
     client: (await import(join(folder, 'dist/client/index.js'))) as typeof Client,
     rpc: (await import(join(folder, 'dist/rpc/client/index.js'))) as typeof Rpc,
   };
+}
+
+/** The clients of all releases by version, or none in a run of CI that leaves the releases out. */
+export async function loadReleasedClients(): Promise<ReadonlyMap<string, typeof Client>> {
+  const clients = new Map<string, typeof Client>();
+  for (const version of isDue('releases') ? Object.keys(commits) : [])
+    clients.set(version, (await loadReleasedBuild(version as keyof typeof commits)).client);
+  return clients;
 }
 
 function build(commit: string, folder: string): void {

@@ -4,9 +4,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { buildRoot } from '../../../tools/launcher/index.ts';
+import { setup as build } from '../../support/cluster/cluster-setup.ts';
 import { firstSeed, scaled } from '../../support/share.ts';
+
+beforeAll(build);
 
 async function run(script, options) {
   const args = [join(buildRoot, script), ...options.split(' '), '--workers=1'];

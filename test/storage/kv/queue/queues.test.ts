@@ -1,4 +1,4 @@
-/** Single queue commands; queues-model.test.ts covers the rest. */
+/** Single queue commands; queues-model.slow.test.ts covers the rest. */
 import { beforeEach, expect, test } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';

@@ -1,4 +1,4 @@
-/** The cost of the search on long histories. random-runs.test.ts checks its verdicts. */
+/** The cost of the search on long histories. random-runs.slow.test.ts checks its verdicts. */
 import { expect, test } from 'vitest';
 import { checkHistory } from '../../../../verify/sim/linearizability/checker.ts';
 import { recordRun, seededRandom } from './random-runs.ts';
