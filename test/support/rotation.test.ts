@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { isDue, suites } from './rotation.ts';
 
 const names = Object.keys(suites);
+const exists = (path) => path.includes('*') || existsSync(join(import.meta.dirname, '../..', path));
 
 test('a suite runs in its turn, when an input has changed, and when that is unknown', () => {
   const root = mkdtempSync(join(tmpdir(), 'kvorum-rotation-'));
@@ -27,7 +28,5 @@ test('a suite runs in its turn, when an input has changed, and when that is unkn
 
 test('the paths of the suites exist', () => {
   const paths = Object.values(suites).flatMap(({ tests, inputs }) => tests.concat(inputs));
-  const exists = (path) =>
-    path.includes('*') || existsSync(join(import.meta.dirname, '../..', path));
   expect(paths.filter((path) => !exists(path))).toEqual([]);
 });
