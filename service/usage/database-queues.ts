@@ -71,6 +71,9 @@ export class DatabaseQueues {
       return;
     }
     const timeout = this.#clock.after(waitMs, () => {
+      // After a pause of the process, a request may lack nothing but its round.
+      if (queue.eligible.has(waiter)) this.#serve(queue, waiter.units);
+      if (!queue.waiters.has(waiter)) return;
       this.#remove(queue, waiter);
       waiter.refuse(this.#rateDelayMs(queue, waiter, queue.tokens) > 0);
       this.#serve(queue, 0);
@@ -96,7 +99,9 @@ export class DatabaseQueues {
       for (const waiter of waiters.keys()) if (waiter.tokens === undefined) eligible.add(waiter);
       for (const waiter of waiters.keys()) eligible.add(waiter);
     }
-    this.#runRound();
+    // A step may allow less than one database's round, so the databases start one request each in turn.
+    let queues = Array.from(this.#queues.values());
+    while (queues.length > 0) queues = queues.filter((queue) => this.#serve(queue, Infinity, true));
   }
 
   /** Starts every waiter, before it returns. */
@@ -124,7 +129,8 @@ export class DatabaseQueues {
     for (const queue of Array.from(this.#queues.values())) this.#serve(queue, unitsPerRound);
   }
 
-  #serve(queue: Queue, units: number): void {
+  /** Returns true if it has stopped only because of `isSingle`, which allows one start. */
+  #serve(queue: Queue, units: number, isSingle = false): boolean {
     let deficit = queue.deficit + units;
     queue.deficit = 0;
     for (const waiter of queue.eligible) {
@@ -132,12 +138,12 @@ export class DatabaseQueues {
       if (rateMs > 0) {
         queue.rateTimer?.cancel();
         queue.rateTimer = this.#clock.after(rateMs, () => this.#serve(queue, unitsPerRound));
-        return;
+        break;
       }
       const obstacle = waiter.findObstacle?.();
       if (obstacle === 'capacity') {
         this.#lacksCapacity = true;
-        return;
+        break;
       }
       if (obstacle === 'backlog') {
         queue.eligible.delete(waiter);
@@ -146,13 +152,15 @@ export class DatabaseQueues {
       if (waiter.units > deficit) {
         queue.deficit = deficit;
         this.#scheduleRound();
-        return;
+        break;
       }
       deficit -= waiter.units;
       this.#remove(queue, waiter);
       if (this.#queues.delete(queue.database)) this.#queues.set(queue.database, queue);
       waiter.start();
+      if (isSingle) return true;
     }
+    return false;
   }
 
   #rateDelayMs({ database }: Queue, { tokens }: Waiter, tokensAhead: number): number {

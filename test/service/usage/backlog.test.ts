@@ -63,6 +63,25 @@ test('databases take turns', () => {
   expect(settled).toEqual(['a1', 'b1', 'a2']);
 });
 
+test("a flood does not take a step's whole allowance from a quiet database", () => {
+  const { gate, settled, write } = behindOnExpiry();
+  for (let count = 0; count < 20; count += 1) write('flood');
+  write('quiet', { database: 1 });
+  gate.allow('expiry', 4);
+  expect(settled).toEqual(['flood', 'quiet', 'flood', 'flood']);
+});
+
+test('a write that only waits for its round is not refused after a pause of the process', async () => {
+  const { clock, settled, write } = behindOnExpiry();
+  // After a pause, the timeouts run before the next round.
+  clock.soon = () => undefined;
+  const names = Array.from({ length: 300 }, (_, at) => String(at));
+  for (const name of names) write(name, { mutations: [plain] });
+  expect(settled.length).toBeLessThan(names.length);
+  await clock.advance(1600);
+  expect(settled).toEqual(names);
+});
+
 test('a write larger than an allowance passes, and later steps pay for it', () => {
   const { gate, settled, write } = behindOnExpiry();
   write('large', { mutations: [expiring, expiring, expiring] });
