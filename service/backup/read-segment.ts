@@ -9,8 +9,8 @@ const sliceBytesMax = 1024 * 1024;
 const sliceEntriesMax = 2048;
 /** Entries that wait are read again every second. */
 const waitingEntriesMax = 1024;
-/** The alert KvorumBackupStale fires if a cluster commits entries, and has shipped none for an hour. */
-const waitMsMax = 30 * 60_000;
+/** The alert KvorumBackupStale fires if a cluster that was idle commits entries for half an hour, and ships none. */
+const waitMsMax = 15 * 60_000;
 
 /**
  * Returns the entries from `first` to at most `last`, ending with the slice that reaches `bytesMax`. Returns fewer,

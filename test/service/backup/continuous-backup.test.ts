@@ -55,7 +55,7 @@ describe('shipping', () => {
   });
 
   test.each([
-    ['after half an hour, before the alert for a stale backup fires', 1, hourMs / 2],
+    ['after 15 minutes, before the alert for a stale backup fires', 1, hourMs / 4],
     ['once they are many', 1024, 0],
   ])('counts of reads are shipped %s', async (_, count, waitMs) => {
     const intervalMs = 300_000;
