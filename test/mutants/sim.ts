@@ -11,9 +11,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { noChoice, secondsDefault } from '../../verify/sim/index.ts';
+import { noChoice, secondsDefault, simulate as simulateIntact } from '../../verify/sim/index.ts';
 import { simMutants } from '../support/sim/mutants.ts';
-import { loadSimMutant, seedsOf } from '../support/sim/apply-mutant.ts';
+import { loadSimMutant, runOf, seedsOf } from '../support/sim/apply-mutant.ts';
 import type { SimMutant } from '../support/sim/apply-mutant.ts';
 import { execArgv } from '../../scripts/sim-flags.ts';
 import { share, shareOf } from '../support/share.ts';
@@ -116,6 +116,9 @@ async function search(mutant: SimMutant): Promise<number> {
       const choice = { seed, seconds: secondsDefault, faults: noChoice, regions: mutant.regions };
       const { finding } = await simulate(choice);
       if (finding !== undefined) {
+        // No sweep has shown that the intact code passes a stage.
+        if (mutant.stage && (await simulateIntact(runOf(mutant, choice))).finding)
+          throw new Error(`seed ${seed} fails without the mutant too`);
         print(`caught | ${seed} | ${finding.rule}: ${finding.message.split('\n')[0]}`);
         return 0;
       }

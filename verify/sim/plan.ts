@@ -45,7 +45,7 @@ const often: CompactionConfig = {
   pinEntriesMax: 40,
   pinBytesMax: 8 * 1024 * 1024,
 };
-const soon: CompactionConfig = {
+export const soon: CompactionConfig = {
   ...often,
   compactAfterEntries: 4,
   trailingEntries: 1,
@@ -65,7 +65,7 @@ function narrow(messagesMax: number): CoreConfig {
  * Caches no applied entries, so they are read from disk and vanish with compaction. By default a short run fits in
  * memory.
  */
-const uncached: CoreConfig = { ...defaultCoreConfig, windowBytesMax: 1 };
+export const uncached: CoreConfig = { ...defaultCoreConfig, windowBytesMax: 1 };
 
 /** A peer that was briefly away gets a snapshot instead of the log (S-17). */
 function withLogSkips(node: NodeProcessOptions, seed: number): NodeProcessOptions {

@@ -6,6 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'esbuild';
 import type { RunChoice, RunResult, simulate } from '../../../verify/sim/index.ts';
+import type { RunOptions } from '../../../verify/sim/run.ts';
 import { isWorkloadEnabled } from '../../../verify/sim/seeded-random.ts';
 import type { Stage } from '../../../verify/sim/stage.ts';
 
@@ -39,6 +40,15 @@ export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant):
   return [...new Set([knownSeed, ...Array.from({ length: seedsMax }, (_, at) => at + 1)])].filter(
     (seed) => workloads.every((name) => isWorkloadEnabled(seed, name)),
   );
+}
+
+export function runOf({ indexes, groups, stage }: SimMutant, choice: RunChoice): RunOptions {
+  return {
+    ...choice,
+    groups,
+    stage,
+    ...(indexes ? { indexes, upgradeAtMs: 0 } : { indexes: false }),
+  };
 }
 
 export type Simulate = (choice: RunChoice) => Promise<RunResult>;
@@ -82,14 +92,8 @@ export async function loadSimMutant(
   const loaded = (await import(outfile)) as {
     readonly simulate: typeof simulate;
   };
-  const overrides = mutant.indexes ? { indexes: true, upgradeAtMs: 0 } : { indexes: false };
   return async (choice) => {
-    const result = await loaded.simulate({
-      ...choice,
-      ...overrides,
-      groups: mutant.groups,
-      stage: mutant.stage,
-    });
+    const result = await loaded.simulate(runOf(mutant, choice));
     const message = result.finding?.message ?? '';
     if (brokenMutantPattern.test(message)) throw new Error(`seed ${choice.seed}: ${message}`);
     return result;

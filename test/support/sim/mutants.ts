@@ -424,6 +424,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `membership: this.#core.membershipAt(2 ** 50),`,
     seedsMax: 1370,
     stage: snapshotDuringChange,
+    knownSeed: 6,
   },
   {
     rule: 'M-10: a compacted log keeps a later membership',

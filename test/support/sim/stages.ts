@@ -1,5 +1,5 @@
 /** Stages for mutants and scenarios that few seeds reach by chance. */
-import type { Plan } from '../../../verify/sim/plan.ts';
+import { soon, uncached, type Plan } from '../../../verify/sim/plan.ts';
 import type { GrayStage, Stage } from '../../../verify/sim/stage.ts';
 
 type Changes = Partial<Omit<Plan, 'node' | 'regions'>> & {
@@ -55,7 +55,7 @@ export const slowPreferredLeader: Stage = {
 
 /** A follower returns and needs a snapshot, while a change of the membership cannot commit without it. */
 export const snapshotDuringChange: Stage = {
-  ...underFaults([], { node: { replaceDeadAfterMs: undefined } }),
+  ...underFaults([], { node: { replaceDeadAfterMs: undefined, core: uncached, compaction: soon } }),
   script: async (cluster) => {
     const { scheduler, hosts, view } = cluster;
     await scheduler.sleep(3000);
@@ -64,7 +64,7 @@ export const snapshotDuringChange: Stage = {
     cluster.crash(away, 'process crash', 0);
     await scheduler.sleep(4000);
     hung.hangDisk();
-    const nodes = view.membership.voters.filter((id) => view.numberOf(id) === hung.number);
+    const nodes = view.membership.voters.filter((id) => view.numberOf(id) === away.number);
     const process = cluster.processOn(leader.number);
     cluster.request(async () => await process.changeMembership({ kind: 'demote', nodes }));
     cluster.start(away);

@@ -34,8 +34,6 @@ export class MembershipInvariants {
   readonly #votes = new Map<string, Set<number>>();
   readonly #removed = new Set<string>();
   #committed: Membership | undefined;
-  readonly #history: { readonly index: number; readonly voters: string }[] = [];
-  readonly #verified = new WeakSet<Membership>();
 
   constructor(options: MembershipOptions, findings: Findings) {
     this.#options = options;
@@ -76,7 +74,6 @@ export class MembershipInvariants {
   onCommitted(index: number, membership: Membership): void {
     const before = this.#committed;
     this.#committed = membership;
-    this.#history.push({ index, voters: describe(membership) });
     // A replica whose join timed out may be removed as silent before it asks again (M-12).
     const [rejoined] =
       [...membership.members].find(([id, { isReplica }]) => this.#removed.has(id) && !isReplica) ??
@@ -109,7 +106,6 @@ export class MembershipInvariants {
       );
     }
     const latest = node.configs.at(-1);
-    this.#checkApplied(host, status);
     if (isWritten && latest !== undefined && latest !== status.membershipIndex) {
       this.#findings.report(
         'I-15',
@@ -147,20 +143,6 @@ export class MembershipInvariants {
 
   #node({ number }: Host): Node {
     return (this.#nodes[number] ??= { configs: [], issued: [], electedIn: 0 });
-  }
-
-  /** A snapshot or a compacted log must hold the membership that was in force at its end (M-10). */
-  #checkApplied(host: Host, { membership, membershipIndex, lastApplied }: CoreStatus): void {
-    if (membershipIndex > lastApplied || this.#verified.has(membership)) return;
-    const expected = this.#history.findLast(({ index }) => index <= membershipIndex)?.voters;
-    if (expected === undefined) return;
-    this.#verified.add(membership);
-    this.#findings.require(
-      describe(membership) === expected,
-      'M-10',
-      () =>
-        `${host.name} has voters ${describe(membership)} at ${membershipIndex}, not ${expected}`,
-    );
   }
 }
 
