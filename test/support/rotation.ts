@@ -36,15 +36,19 @@ export const suites = {
   releases: {
     tests: ['test/cluster/upgrade.test.ts'],
     inputs: [
-      'test/support/cluster/released-*',
+      'test/support/cluster',
+      // These have cases that need a release.
+      'test/clients/indexes.test.ts',
+      'test/cluster/groups-client.test.ts',
+      'test/cluster/relay.test.ts',
+      'test/cluster/security/peer-security.test.ts',
+      'package-lock.json',
       'protos',
-      'api/model/version.ts',
-      'rpc/peer',
-      'storage/wal',
-      'storage/kv/commands',
-      'storage/kv/model',
-      'storage/kv/records',
-      'storage/kv/snapshot',
+      'api',
+      'raft',
+      'storage',
+      'rpc',
+      'node',
     ],
   },
   console: {

@@ -12,12 +12,12 @@ function modifiedMs(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
-/** True if a file at or below `paths` has changed since `stamp` was written. Tests are not built. */
+/** True if a file at or below `paths` has changed since `stamp` was written. Tests and generated code are no inputs. */
 function isStale(stamp: string, paths: readonly string[]): boolean {
   const builtMs = modifiedMs(stamp);
   const hasChanged = (path: string): boolean =>
     statSync(path).isDirectory()
-      ? readdirSync(path).some((name) => hasChanged(join(path, name)))
+      ? readdirSync(path).some((name) => name !== 'gen' && hasChanged(join(path, name)))
       : !path.endsWith('.test.ts') && modifiedMs(path) > builtMs;
   return paths.some(hasChanged);
 }
@@ -32,11 +32,14 @@ function sourcePaths(): readonly string[] {
 
 export function setup(): void {
   const options = { cwd: root, stdio: 'inherit' } as const;
-  if (isStale(buildStamp, sourcePaths()))
+  // The stamps get this time, so that a file which is saved during a build counts as changed.
+  const startedAt = new Date();
+  if (isStale(buildStamp, sourcePaths())) {
     execFileSync('npm', ['run', '--silent', 'build'], options);
+    utimesSync(buildStamp, startedAt, startedAt);
+  }
   // A build does not include the programs that tests start.
   if (!isStale(devStamp, [buildStamp, join(root, 'test')])) return;
-  const startedAt = new Date();
   execFileSync('npx', ['tsc', '-p', 'tsconfig.dev.json'], options);
   writeFileSync(devStamp, '');
   utimesSync(devStamp, startedAt, startedAt);
