@@ -43,7 +43,7 @@ await runScenario('bench', {
     () => import('./bench/scenarios/delete-range.ts'),
   ],
   tenants: [
-    "a quiet database's latency while another floods the cluster",
+    'what a flooded database and a quiet one cost each other',
     () => import('./bench/scenarios/tenants.ts'),
   ],
   groups: [

@@ -22,14 +22,12 @@ type Options = {
   readonly floods: string;
   readonly duration: number;
   readonly rate: number;
+  readonly basePort?: number;
   readonly program?: string;
   readonly baseline?: string;
 };
 
 type QuietRun = { readonly latencies: readonly (readonly number[])[]; readonly failures: number };
-
-/** A flood's work in a span of time. */
-type Progress = { readonly ms: number; readonly units: number };
 
 type Result = QuietRun & {
   readonly name: string;
@@ -76,8 +74,8 @@ async function runQuiet(kv: Kv, rate: number, ms: number): Promise<QuietRun> {
   return { latencies, failures: calls.length - latencies.flat().length };
 }
 
-/** Resolves when the flood has started, to a function that returns its progress so far. */
-async function startFlood(args: readonly string[], processes: Processes): Promise<() => Progress> {
+/** Resolves when the flood has started, to a function that returns its units so far. */
+async function startFlood(args: readonly string[], processes: Processes): Promise<() => number> {
   let output = '';
   const program = join(import.meta.dirname, '../load/flood-main.js');
   const child = new LocalProcess([process.execPath, program, ...args], {
@@ -89,8 +87,7 @@ async function startFlood(args: readonly string[], processes: Processes): Promis
   while (!output.includes('progress') && child.exit === undefined) await sleep(5);
   return () => {
     if (child.exit !== undefined) throw new Error(`the flood failed: ${output}`);
-    const [, ms, units] = [...output.matchAll(/progress (\S+) (\d+)\n/g)].at(-1) ?? [];
-    return { ms: Number(ms), units: Number(units) };
+    return Number([...output.matchAll(/progress (\d+)\n/g)].at(-1)?.[1]);
   };
 }
 
@@ -102,12 +99,11 @@ async function measureFlood(
   options: Options,
 ): Promise<Result> {
   await using processes = new Processes();
-  const readProgress = await startFlood([name, flooded, ...endpoints], processes);
+  const readUnits = await startFlood([name, flooded, ...endpoints], processes);
   const rateDuring = async (work: Promise<unknown>): Promise<number> => {
-    const before = readProgress();
-    await work;
-    const after = readProgress();
-    return (1000 * (after.units - before.units)) / (after.ms - before.ms);
+    const before = readUnits();
+    const ms = await timeOf(async () => await work);
+    return (1000 * (readUnits() - before)) / ms;
   };
   const rate = floodNamed(name).hasIdleNeighbor ? idleCallsPerSecond : options.rate;
   const warmUp = await runQuiet(kv, rate, floodWarmUpMs);
@@ -144,7 +140,7 @@ async function measureBuild(
   options: Options,
 ): Promise<readonly Result[]> {
   await using processes = new Processes();
-  const cluster = new BenchCluster('kvorum', { processes, program });
+  const cluster = new BenchCluster('kvorum', { processes, program, basePort: options.basePort });
   const { endpoints } = cluster;
   await using kv = await cluster.openKv();
   const admin = processes.own(new AdminClient({ endpoints, timeoutMs: 10_000 }, { clock }));
@@ -192,6 +188,7 @@ export const command = new Command()
   .option('--floods <names>', 'separated by commas', Object.keys(floods).join(','))
   .option('--duration <time>', 'of each measurement', duration, 5000)
   .option('--rate <n>', "the quiet database's calls per second", integer(), 300)
+  .option('--base-port <port>', 'the start of the range of ports', integer())
   .option('--program <file>', 'measure another build: its bin/kvorum.js')
   .option('--baseline <file>', 'also measure another build, and compare the medians')
   .action(main);
