@@ -4,7 +4,7 @@
  *   - while the database is over `Quota.writesPerSecond`,
  *   - while the database has its share of the uncommitted bytes,
  *   - while the write would add to the backlog of a background task that is behind, and
- *   - for a round, if the database already has a round's worth in flight.
+ *   - for a round, if the database already has a round's worth in flight beside another database's writes.
  */
 import { OverloadedError } from '../../api/index.ts';
 import type { RateLimitedError } from '../../api/index.ts';
@@ -75,8 +75,7 @@ export class WriteGate {
   tryEnter(write: GatedWrite): boolean {
     const { database, tokens } = write;
     const needsTurn =
-      tokens !== undefined &&
-      (this.#queues.mustWait(database) || this.#inFlight.heldBy(database) >= unitsPerRound);
+      tokens !== undefined && (this.#queues.mustWait(database) || this.#crowdsOthers(database));
     if (needsTurn || this.#findObstacle(write) !== undefined) return false;
     this.#enter(write);
     return true;
@@ -123,6 +122,12 @@ export class WriteGate {
   /** Lets every waiting write in, before it returns. */
   flush(): void {
     this.#queues.flush();
+  }
+
+  /** A lone database takes no turns: they would split its batches, which costs throughput on a slow disk. */
+  #crowdsOthers(database: number): boolean {
+    const held = this.#inFlight.heldBy(database);
+    return held >= unitsPerRound && held < this.#inFlight.total;
   }
 
   /** The rate limit must not keep a client from learning that its write was applied. */

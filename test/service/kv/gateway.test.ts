@@ -691,7 +691,7 @@ it('a slowed write is proposed before the leader reports the end of its log', as
   expect(await gateway.logEnd()).toMatchObject({ index: 1 });
 });
 
-describe('a write that fills a round', () => {
+describe('a write that fills a round beside another database', () => {
   const checks = Array.from({ length: 600 }, () => ({
     key: Uint8Array.of(2, 0),
     versionstamp: undefined,
@@ -699,9 +699,19 @@ describe('a write that fills a round', () => {
   const large: ClientCommand = { ...command, checks };
   const origin = { nodeId: leader, incarnation: 1, requestId: 1 };
 
+  function leadBesideNeighbor() {
+    const made = makeGateway();
+    made.leadership.role = 'leader';
+    void made.gateway.proposeForwarded(
+      asTerm(5),
+      encodeCommand({ ...command, database: 1, origin }),
+    );
+    made.proposals.length = 0;
+    return made;
+  }
+
   it('stops counting at its deadline', async () => {
-    const { clock, gateway, leadership, proposals, write } = makeGateway();
-    leadership.role = 'leader';
+    const { clock, gateway, proposals, write } = leadBesideNeighbor();
     const deadline = asMonotonicMs(clock.monotonic() + 100);
     const failed = gateway.write(large, { deadline }).catch((error: unknown) => error);
     await clock.advance(200);
@@ -715,8 +725,7 @@ describe('a write that fills a round', () => {
     { kind: 'unknown' },
     { kind: 'refused', reason: 'notLeader' },
   ])('stops counting when it was forwarded and is $kind', (outcome) => {
-    const { gateway, leadership, proposals, write } = makeGateway();
-    leadership.role = 'leader';
+    const { gateway, proposals, write } = leadBesideNeighbor();
     void gateway.proposeForwarded(asTerm(5), encodeCommand({ ...large, origin }));
     proposals[0]?.(outcome);
     write();
@@ -724,8 +733,7 @@ describe('a write that fills a round', () => {
   });
 
   it('delays the next write by a turn, and not until its commit', async () => {
-    const { clock, gateway, leadership, proposals, write } = makeGateway();
-    leadership.role = 'leader';
+    const { clock, gateway, proposals, write } = leadBesideNeighbor();
     void gateway.proposeForwarded(asTerm(5), encodeCommand({ ...large, origin }));
     write();
     expect(proposals).toHaveLength(1);

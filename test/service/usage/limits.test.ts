@@ -129,6 +129,16 @@ test.each([
   },
 );
 
+test('a database takes turns only while another has a write in flight', () => {
+  const { gate } = open(0);
+  const enterLarge = () => gate.tryEnter(gate.weigh(sets(2, 1000)));
+  const other = gate.weigh(sets(3));
+  expect([enterLarge(), enterLarge(), gate.tryEnter(other)]).toEqual([true, true, true]);
+  expect(enterLarge()).toBe(false);
+  gate.leave(other);
+  expect(enterLarge()).toBe(true);
+});
+
 test('busy databases get equal cost in each round, and a quiet one does not wait', async () => {
   const { clock, gate } = open(0);
   const entered: number[] = [];
