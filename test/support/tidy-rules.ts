@@ -165,7 +165,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'examples/grpc': [],
   scripts: anything,
   test: anything,
-  '.': [],
+  '.': ['test'],
 };
 
 /** npm packages per folder. */
