@@ -5,7 +5,7 @@
  * Much of a small read's cost is waking a thread and writing to a socket. So while reads are small and quick, more of
  * them run at once, and those of one turn respond together.
  *
- * Databases take turns.
+ * Databases take turns by cost: a turn is one read, or several small ones.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { ListedEntry, RangeScan, ReadView } from '../../storage/index.ts';
@@ -18,6 +18,8 @@ const quickMsMax = 100;
 /** Scans of stored records take their turns together. */
 const noDatabase = -1;
 
+type Queue = { readonly reads: (() => void)[]; wasLastReadSmall: boolean };
+
 export class ScanScheduler {
   readonly #clock: Clock;
   #readingCount = 0;
@@ -25,7 +27,7 @@ export class ScanScheduler {
   #slots: number = scansAtOnceMax;
   #turnEnd: Promise<void> | undefined;
   /** By database, in the order of their turns. No queue is empty. Bounded by the number of open views. */
-  readonly #waiting = new Map<number, (() => void)[]>();
+  readonly #waiting = new Map<number, Queue>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -57,10 +59,12 @@ export class ScanScheduler {
         try {
           const startedAt = this.#clock.monotonic();
           const entries = await scan.next(limit, requeue);
-          this.#slots =
-            isSmall(entries) && this.#clock.monotonic() < startedAt + quickMsMax
-              ? Math.min(this.#slots + 1, smallReadsPerSlot * scansAtOnceMax)
-              : scansAtOnceMax;
+          const isCheap = isSmall(entries) && this.#clock.monotonic() < startedAt + quickMsMax;
+          const queue = this.#waiting.get(database);
+          if (queue !== undefined) queue.wasLastReadSmall = isCheap;
+          this.#slots = isCheap
+            ? Math.min(this.#slots + 1, smallReadsPerSlot * scansAtOnceMax)
+            : scansAtOnceMax;
           if (this.#readingCount > scansAtOnceMax) await this.#endOfTurn();
           return entries;
         } finally {
@@ -85,8 +89,9 @@ export class ScanScheduler {
   #awaitTurn(database: number): Promise<void> {
     return new Promise((resolve) => {
       const queue = this.#waiting.get(database);
-      if (queue === undefined) this.#waiting.set(database, [resolve]);
-      else queue.push(resolve);
+      if (queue === undefined)
+        this.#waiting.set(database, { reads: [resolve], wasLastReadSmall: false });
+      else queue.reads.push(resolve);
     });
   }
 
@@ -96,10 +101,13 @@ export class ScanScheduler {
     // The loop also visits the queues that it moves to the end.
     for (const [database, queue] of this.#waiting) {
       if (this.#readingCount >= this.#slots) return;
-      this.#readingCount += 1;
-      queue.shift()?.();
+      const count = queue.wasLastReadSmall && this.#waiting.size > 1 ? smallReadsPerSlot : 1;
+      for (const start of queue.reads.splice(0, count)) {
+        this.#readingCount += 1;
+        start();
+      }
       this.#waiting.delete(database);
-      if (queue.length > 0) this.#waiting.set(database, queue);
+      if (queue.reads.length > 0) this.#waiting.set(database, queue);
     }
   }
 }

@@ -86,3 +86,24 @@ test('databases take turns', async () => {
   await clock.run();
   expect(reading.map(({ scan }) => scan)).toEqual([0, 1, 2, 3, 4, 8]);
 });
+
+test('short lists do not each wait for a full read of another database', async () => {
+  const clock = new ManualClock();
+  const reading: Reading[] = [];
+  const scheduler = new ScanScheduler(clock);
+  const large = scheduler.wrap(viewOf(reading, [{ key: 'k', record: 'x'.repeat(65_536) }]));
+  const small = scheduler.wrap(viewOf(reading));
+  const done = [0, 0];
+  for (const [database, view] of [large, small].entries()) {
+    for (let scan = 0; scan < 100; scan += 1)
+      void view
+        .scan({ ...range, database })
+        .next(limit)
+        .then(() => (done[database] += 1));
+  }
+  while (done[1] < 100) {
+    reading.shift().end();
+    await clock.run();
+  }
+  expect(done[0]).toBeLessThan(40);
+});
