@@ -17,7 +17,7 @@ export const backupMutants: readonly SimMutant[] = [
     replace: `Infinity`,
     seedsMax: 80,
     workloads: ['continuous backup'],
-    knownSeed: 7,
+    knownSeed: 13,
   },
   {
     rule: 'backup: a gap is not recorded in the store',
@@ -26,7 +26,7 @@ export const backupMutants: readonly SimMutant[] = [
     replace: `hasUnstoredGap: false`,
     seedsMax: 160,
     workloads: ['continuous backup'],
-    knownSeed: 7,
+    knownSeed: 28,
   },
   {
     rule: 'backup: progress entries are shipped for ever',

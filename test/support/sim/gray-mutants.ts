@@ -19,6 +19,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `Infinity`,
     seedsMax: 1500,
     stage: underFaults(['short-promises']),
+    knownSeed: 1,
   },
   {
     rule: 'Q-10: a leader steps down although no voter would do better',
@@ -27,6 +28,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `false`,
     seedsMax: 600,
     stage: underGray('slow-sync', 'all hosts'),
+    knownSeed: 2,
   },
   {
     rule: 'Q-10: a leader with a stalled disk stays',
@@ -35,6 +37,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `true`,
     seedsMax: 600,
     stage: underGray('hung-disk', 'the leader'),
+    knownSeed: 1,
   },
   {
     rule: 'Q-12: leadership stays on a much slower disk',
@@ -43,6 +46,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: ``,
     seedsMax: 2000,
     stage: underGray('slow-sync', 'the leader'),
+    knownSeed: 1,
   },
   {
     rule: 'Q-12: leadership returns to a slow disk in the preferred region',
@@ -52,6 +56,7 @@ export const grayMutants: readonly SimMutant[] = [
     regions: true,
     seedsMax: 4000,
     stage: slowPreferredLeader,
+    knownSeed: 1,
   },
   {
     rule: 'E-19: the election timer ignores slow syncs and failed attempts',
@@ -60,6 +65,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `if (false) {`,
     seedsMax: 1000,
     stage: underGray('slow-sync', 'all hosts', 'every node'),
+    knownSeed: 2,
   },
   {
     rule: 'G-9: a holder with a much slower disk keeps its lease',
@@ -74,6 +80,7 @@ export const grayMutants: readonly SimMutant[] = [
     regions: true,
     seedsMax: 2000,
     stage: { ...underGray('slow-sync', 'a follower'), plan: inThreeRegions() },
+    knownSeed: 21,
   },
   {
     rule: 'connections: the timeout for an accept never grows',
@@ -82,6 +89,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: ``,
     seedsMax: 1000,
     stage: underGray('slow-accept', 'all hosts'),
+    knownSeed: 3,
   },
   {
     rule: 'health: a node does not notice that its disk hangs',
@@ -90,6 +98,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `false`,
     seedsMax: 200,
     stage: underGray('hung-disk', 'a follower'),
+    knownSeed: 1,
   },
   {
     rule: 'health: a slow disk counts as stalled',

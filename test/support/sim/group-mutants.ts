@@ -11,7 +11,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `directory.residenceOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 4,
+    knownSeed: 10,
   },
   {
     rule: 'Z-4: the source keeps the sessions',
@@ -38,7 +38,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `mustAsk ? await asked.catch(() => ({ outcome: 'done' })) :`,
     groups: true,
     seedsMax: 1000,
-    knownSeed: 3,
+    knownSeed: 21,
   },
   {
     rule: 'Z-5: the target confirms an abort after it has activated',
@@ -47,7 +47,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `ended('done')`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 2,
+    knownSeed: 3,
   },
   {
     rule: 'Z-6: the database gets no offset',
@@ -102,7 +102,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `false`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 1,
+    knownSeed: 2,
   },
   {
     rule: 'Z-10: a seal touches no read',
@@ -111,6 +111,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `nothing`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 11,
+    knownSeed: 6,
   },
 ];

@@ -127,6 +127,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `now < quorumSentAt + 1.5 * leaseMs;`,
     seedsMax: 480,
     stage: pausedLeaders,
+    knownSeed: 1,
   },
   {
     rule: 'lease: it is measured from the response instead of the request',
@@ -215,7 +216,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `: new OutcomeUnknownError('the deadline passed before the outcome was known')`,
     replace: `: new NoLeaderError()`,
     seedsMax: 80,
-    knownSeed: 4,
+    knownSeed: 2,
   },
   {
     rule: 'outcomes: a write is retried before it is proven lost',
@@ -250,6 +251,7 @@ export const simMutants: readonly SimMutant[] = [
     stage: underFaults(['drop'], {
       node: { core: { ...defaultCoreConfig, inflightMessagesMax: 1 }, raftTransport: 'datagrams' },
     }),
+    knownSeed: 1,
   },
   {
     rule: 'I-22: appends are sent although the window is full',
@@ -319,6 +321,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `Number.POSITIVE_INFINITY,`,
     seedsMax: 40,
     stage: underFaults(['crash'], { node: { checkpointIntervalMs: 1000 } }),
+    knownSeed: 17,
   },
   {
     rule: 'S-17: a peer whose snapshot failed never gets the log',
@@ -392,6 +395,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `membership.votersOld !== undefined && this.#isReady`,
     seedsMax: 40,
     stage: underFaults(['membership']),
+    knownSeed: 2,
   },
   {
     rule: 'M-1: a follower does not use the membership that it appends',
@@ -457,7 +461,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isOld = isBefore(versionstamp, this.#versionstamp);`,
     replace: `const isOld = false;`,
     seedsMax: 50,
-    knownSeed: 11,
+    knownSeed: 17,
   },
   {
     rule: 'watch: a client never leaves a partitioned node',
@@ -543,7 +547,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `return record !== undefined || attempts >= 0;`,
     seedsMax: 100,
     workloads: ['queue users'],
-    knownSeed: 9,
+    knownSeed: 31,
   },
   {
     rule: 'N-4: messages are delivered before they are due',
@@ -568,7 +572,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `id, message }`,
     seedsMax: 340,
     workloads: ['queue users'],
-    knownSeed: 9,
+    knownSeed: 20,
   },
   {
     rule: 'N-4: a lost consumer keeps its claims',
@@ -585,7 +589,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: ``,
     seedsMax: 120,
     workloads: ['queue users'],
-    knownSeed: 9,
+    knownSeed: 20,
   },
   {
     rule: 'N-4: a drained queue is not scanned again when a message is due',
@@ -594,7 +598,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `this.#next !== ''`,
     seedsMax: 40,
     workloads: ['queue users'],
-    knownSeed: 9,
+    knownSeed: 7,
   },
   {
     rule: 'changes: a reader with pending changes is notified that it missed nothing',
@@ -602,7 +606,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isIdle = callee !== undefined && !isDue`,
     replace: `const isIdle = callee !== undefined || isDue`,
     seedsMax: 40,
-    knownSeed: 2,
+    knownSeed: 3,
   },
   {
     rule: 'changes: a client resumes on the next node from its original position',
@@ -651,6 +655,7 @@ export const simMutants: readonly SimMutant[] = [
     replace: `const isRolledBack = false;`,
     seedsMax: 400,
     stage: underFaults(['old-image'], { node: { raftTransport: 'streams' } }),
+    knownSeed: 1,
   },
   ...rangeAndBlobMutants,
   ...readLeaseMutants,

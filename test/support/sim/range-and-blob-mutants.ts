@@ -25,7 +25,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     replace: `void cache;`,
     seedsMax: 120,
     workloads: ['ranges and blobs', 'races'],
-    knownSeed: 7,
+    knownSeed: 14,
   },
   {
     rule: 'ranges: lists skip separate commits into a deleted range',

@@ -50,6 +50,7 @@ const mutants: readonly SimMutant[] = [
     replace: `this.state.revokeLease(); const next = this.#findSuccessor(now); if (next) this.#sendTimeoutNow(next);`,
     seedsMax: 1000,
     stage: underFaults(['holder-at-step-down']),
+    knownSeed: 1,
   },
   {
     rule: 'G-3: a sole voter that restarts leads at once',
@@ -154,6 +155,7 @@ const mutants: readonly SimMutant[] = [
     replace: `void role;`,
     seedsMax: 1000,
     stage: underFaults(['holder-paused']),
+    knownSeed: 1,
   },
   {
     rule: 'placement: leadership never returns to the preferred region',
