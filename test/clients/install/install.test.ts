@@ -115,15 +115,15 @@ beforeAll(async () => {
 }, buildMs);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('the package contains the build, and no tests, scripts or source maps', () => {
+test('the package contains the build, and no tests, scripts or source maps but that of the web client', () => {
   const files = filesIn(installed);
   expect(files).toContain('dist/cmd/kvorum.js');
   expect(
     files.filter((path) => /(?:^|\/)(?:test|scripts)\/|\.map$|(?<!\.d)\.ts$/.test(path)),
-  ).toEqual([]);
+  ).toEqual(['dist/web/index.js.map']);
   expect(
     files.filter((path) => readFileSync(join(installed, path)).includes('sourceMappingURL')),
-  ).toEqual([]);
+  ).toEqual(['dist/web/index.js']);
 });
 
 test('npx kvorum up serves Node.js, the Deno preload and bench', { timeout: 180_000 }, async () => {
