@@ -369,7 +369,7 @@ function componentOf(path: string): string {
 /** Across components, only an index.ts, base, protos, or what a small client needs of api may be imported. */
 export function indexBypasses(tree: Tree): readonly string[] {
   return allImports(tree).flatMap(({ file, folder, kind, target }) => {
-    if (kind !== 'relative' || folder === 'test' || folder === 'scripts') return [];
+    if (kind !== 'relative' || ['test', 'scripts', '.'].includes(folder)) return [];
     const isInside = componentOf(file) === componentOf(target);
     const isPublic =
       /^client\/web\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|methods|wire\/status)\.|\/index\.ts$/.test(

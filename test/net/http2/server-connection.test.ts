@@ -1,4 +1,4 @@
-/** One connection, frame by frame, with a raw client. `server-conformance.test.ts` covers the RFC requirements. */
+/** One connection, frame by frame, with a raw client. `server-conformance.realtime.test.ts` covers the RFC requirements. */
 // Runs early: it collects garbage, which is slow once other files have filled the worker's heap.
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';

@@ -76,7 +76,8 @@ test('a write that only waits for its round is not refused after a pause of the 
   // After a pause, the timeouts run before the next round.
   clock.soon = () => undefined;
   const names = Array.from({ length: 300 }, (_, at) => String(at));
-  for (const name of names) write(name, { mutations: [plain] });
+  // A lone database would take no turns.
+  for (const name of names) write(name, { mutations: [plain], database: name === '0' ? 1 : 0 });
   expect(settled.length).toBeLessThan(names.length);
   await clock.advance(1600);
   expect(settled).toEqual(names);
