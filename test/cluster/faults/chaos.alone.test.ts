@@ -9,9 +9,11 @@ import { freeBasePort } from '../../support/free-ports.ts';
 import { share, shareOf } from '../../support/share.ts';
 
 const seed = Number(share ?? 0);
+/** Regions take six nodes and their proxies, which leave two cores no time for more clients. */
+const regions = ' --regions --clients 3';
 // The share's low digits choose the faults, and every fault should meet every mode.
-const mode = ['', ' --backup', ' --regions'][Math.floor(seed / 1000) % 3];
-const faults = shareOf(parseFaultKinds('all', { hasRegions: mode === ' --regions' }), 4);
+const mode = ['', ' --backup', regions][Math.floor(seed / 1000) % 3];
+const faults = shareOf(parseFaultKinds('all', { hasRegions: mode === regions }), 4);
 const command = `chaos --seed ${seed} --minutes 0.5 --faults ${faults.join(',')}${mode}`;
 
 test(`kvorum ${command} passes every check`, { timeout: 600_000 }, async () => {
