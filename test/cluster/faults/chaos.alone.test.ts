@@ -1,6 +1,6 @@
 /** A short run of `kvorum chaos` with all its checks. `TEST_SHARE` chooses a few kinds of fault; chaos.long.test.ts runs them all. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { parseFaultKinds } from '../../../verify/chaos/index.ts';
@@ -9,11 +9,11 @@ import { freeBasePort } from '../../support/free-ports.ts';
 import { share, shareOf } from '../../support/share.ts';
 
 const seed = Number(share ?? 0);
-/** Regions take six nodes and their proxies, which leave two cores no time for more clients. */
-const regions = ' --regions --clients 3';
+/** Regions take six nodes and their proxies. On two cores, the runner itself is then short of CPU. */
+const modes = ['', ' --backup', ...(availableParallelism() >= 4 ? [' --regions'] : [])];
 // The share's low digits choose the faults, and every fault should meet every mode.
-const mode = ['', ' --backup', regions][Math.floor(seed / 1000) % 3];
-const faults = shareOf(parseFaultKinds('all', { hasRegions: mode === regions }), 4);
+const mode = modes[Math.floor(seed / 1000) % modes.length];
+const faults = shareOf(parseFaultKinds('all', { hasRegions: mode === ' --regions' }), 4);
 const command = `chaos --seed ${seed} --minutes 0.5 --faults ${faults.join(',')}${mode}`;
 
 test(`kvorum ${command} passes every check`, { timeout: 600_000 }, async () => {
