@@ -2,7 +2,6 @@
  * One run: a cluster is bootstrapped, runs under load and faults, is healed, and must recover. The same options give
  * the same run, event by event.
  */
-import { asTerm } from '../../base/brand.ts';
 import { decodeMembership } from '../../raft/index.ts';
 import type { Entry, EntryId, Envelope, LogWrite } from '../../raft/index.ts';
 import type { Applied, Delivery } from '../../storage/index.ts';
@@ -17,13 +16,7 @@ import { ClientOracle } from './oracle/client-oracle.ts';
 import type { RunChoice } from './options.ts';
 import { HealthChecker, healthPollMs } from './oracle/health-checker.ts';
 import { HistoryRecorder } from './oracle/history-recorder.ts';
-import { LogTimeChecker } from './oracle/log-time-checker.ts';
-import { MembershipInvariants } from './oracle/membership-invariants.ts';
-import { ProtocolInvariants } from './oracle/protocol-invariants.ts';
-import { ProgressChecker } from './oracle/progress-checker.ts';
-import { QuorumChecker } from './oracle/quorum-checker.ts';
-import { ReadLeaseChecker } from './oracle/read-lease-checker.ts';
-import { StallChecker } from './oracle/stall-checker.ts';
+import { RaftCheckers } from './oracle/raft-checkers.ts';
 import { drawPlan } from './plan.ts';
 import type { Plan } from './plan.ts';
 import { Recovery } from './recovery.ts';
@@ -39,7 +32,6 @@ import { formatEnvelope } from './world/message-text.ts';
 import { Scheduler } from './world/scheduler.ts';
 import { Trace } from './world/trace.ts';
 
-const noVote = { term: asTerm(0), votedFor: undefined };
 /** The faults begin after this long even if read leases are not on yet. */
 const warmUpMsMax = 15_000;
 const warmUpStepMs = 100;
@@ -61,9 +53,7 @@ export type RunOptions = RunChoice & {
 
 export async function simulate(options: RunOptions): Promise<RunResult> {
   return await withoutEntropy(async () =>
-    options.groups === true
-      ? await new GroupRun(options, options.onTraceLine).run()
-      : await new Run(options).run(),
+    options.groups === true ? await new GroupRun(options).run() : await new Run(options).run(),
   );
 }
 
@@ -77,18 +67,12 @@ class Run implements NodeProbe {
   readonly #oracle = new ClientOracle(
     this.#findings,
     () => this.#scheduler.now,
-    () => this.#protocol?.committedIndex ?? 0,
+    () => this.#raft?.protocol.committedIndex ?? 0,
   );
   readonly #history = new HistoryRecorder();
-  readonly #memberships: MembershipInvariants;
   readonly #health: HealthChecker;
-  readonly #stalls: StallChecker;
-  readonly #quorums: QuorumChecker;
-  readonly #progress: ProgressChecker;
   readonly #users: Users;
-  readonly #logTimes = new LogTimeChecker(this.#findings);
-  #protocol: ProtocolInvariants | undefined;
-  #readLeases: ReadLeaseChecker | undefined;
+  #raft: RaftCheckers | undefined;
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -96,7 +80,7 @@ class Run implements NodeProbe {
     const drawn = options.regions === true ? drawRegionPlan(seed) : drawPlan(seed);
     this.#plan = options.stage?.plan?.(drawn) ?? drawn;
     this.#trace = new Trace(onTraceLine);
-    const { node, regions } = this.#plan;
+    const { regions } = this.#plan;
     const { upgradeAtMs = this.#plan.upgradeAtMs, indexes = hasIndexes(seed, upgradeAtMs) } =
       options;
     this.#cluster = new Cluster(
@@ -122,37 +106,20 @@ class Run implements NodeProbe {
       },
       this.#findings,
     );
-    this.#stalls = new StallChecker(timeouts, this.#findings);
-    this.#quorums = new QuorumChecker(timeouts, this.#findings);
-    this.#progress = new ProgressChecker(node.core.inflightMessagesMax, this.#findings);
-    this.#memberships = new MembershipInvariants(
-      {
-        numberOf: (id) => this.#cluster.view.numberOf(id),
-        committedIndex: () => this.#protocol?.committedIndex ?? 0,
-        durableVoteOf: (host) => this.#protocol?.durableVoteOf(host) ?? noVote,
-      },
-      this.#findings,
-    );
   }
 
   async run(): Promise<RunResult> {
     const { seed, seconds, stage } = this.#options;
     const cluster = this.#cluster;
     const first = await cluster.bootstrap();
-    this.#memberships.onCommitted(first.index, cluster.view.membership);
-    this.#protocol = new ProtocolInvariants(
-      {
-        timeouts: cluster.timeouts,
-        first,
-        bootstrapCount: this.#plan.initialCount,
-        numberOf: (id) => cluster.view.numberOf(id),
-      },
-      cluster.allHosts,
-      this.#findings,
-    );
-    if (this.#plan.regions !== undefined) {
-      this.#readLeases = new ReadLeaseChecker(cluster.timeouts, this.#protocol, this.#findings);
-    }
+    const group = {
+      hosts: cluster.allHosts,
+      first,
+      inflightMessagesMax: this.#plan.node.core.inflightMessagesMax,
+      hasReadLeases: this.#plan.regions !== undefined,
+    };
+    this.#raft = new RaftCheckers(group, cluster, this.#findings);
+    const { protocol, progress } = this.#raft;
     for (const host of cluster.hosts) cluster.start(host);
     stage?.script?.(cluster);
     this.#pollHealth();
@@ -178,14 +145,14 @@ class Run implements NodeProbe {
         simulatedMs: this.#scheduler.now,
         events: this.#scheduler.eventCount,
         injections: faults.injections.length,
-        elections: this.#protocol.electionCount,
+        elections: protocol.electionCount,
         crashes: cluster.crashCount,
-        snapshots: this.#protocol.snapshotCount,
-        logSkips: this.#progress.skipCount,
-        logFallbacks: this.#progress.fallbackCount,
+        snapshots: protocol.snapshotCount,
+        logSkips: progress.skipCount,
+        logFallbacks: progress.fallbackCount,
         membershipChanges: cluster.view.changeCount,
-        transfers: this.#protocol.transferCount,
-        committed: this.#protocol.committedIndex,
+        transfers: protocol.transferCount,
+        committed: protocol.committedIndex,
         checked: this.#oracle.checkedCount,
         entriesExpired: this.#oracle.model.expiries.expiredCount,
         sessionRepeats: this.#oracle.sessions.repeatCount,
@@ -210,27 +177,20 @@ class Run implements NodeProbe {
   }
 
   onStarted(host: Host, started: Parameters<NodeProbe['onStarted']>[1]): void {
-    this.#protocol?.onStarted(host, started);
-    this.#memberships.onStarted(host, started.log);
+    this.#raft?.onStarted(host, started);
   }
 
   onDied(host: Host): void {
-    this.#protocol?.onDied(host);
-    this.#stalls.onDied(host);
-    this.#quorums.onDied(host);
+    this.#raft?.onDied(host);
     this.#health.onDied(host);
   }
 
   onWriteIssued(host: Host, write: LogWrite): void {
-    this.#protocol?.onWriteIssued(host, write);
-    this.#memberships.onWriteIssued(host, write);
-    this.#stalls.onWriteIssued(host);
+    this.#raft?.onWriteIssued(host, write);
   }
 
   onWriteDone(host: Host, write: LogWrite): void {
-    this.#protocol?.onWriteDone(host, write);
-    this.#memberships.onWriteDone(host, write);
-    this.#stalls.onWriteDone(host);
+    this.#raft?.onWriteDone(host, write);
   }
 
   onCompacting(host: Host, index: number): void {
@@ -240,42 +200,35 @@ class Run implements NodeProbe {
   }
 
   onRebased(host: Host, last: EntryId): void {
-    this.#protocol?.onRebased(host, last);
-    this.#memberships.onRebased(host);
+    this.#raft?.onRebased(host, last);
   }
 
   onSnapshotInstalled(host: Host, lastApplied: number): void {
-    this.#protocol?.onSnapshotInstalled(host, lastApplied);
+    this.#raft?.onSnapshotInstalled(host, lastApplied);
     this.#users.backups?.checker?.excuseUpTo(lastApplied);
   }
 
   onSent(host: Host, envelope: Envelope): void {
     const to = `n${this.#cluster.view.numberOf(envelope.to)}`;
     this.#cluster.trace(host, () => formatEnvelope(envelope, to));
-    this.#protocol?.onSent(host, envelope);
-    this.#progress.onSent(envelope);
-    this.#readLeases?.onSent(host, envelope);
+    this.#raft?.onSent(host, envelope);
   }
 
   onReceived(host: Host, envelope: Envelope): void {
-    this.#quorums.onReceived(host, envelope);
+    this.#raft?.onReceived(host, envelope);
     this.#health.onReceived(host, envelope.from);
   }
 
   onApplied(host: Host, entries: readonly Entry[], results: readonly Applied[]): void {
-    this.#protocol?.onApplied(host, entries, results);
+    this.#raft?.onApplied(host, entries, results);
     this.#users.backups?.checker?.onApplied(host, entries, this.#cluster.processOn(host.number));
     entries.forEach((entry, position) => {
-      this.#logTimes.onApplied(entry);
       const applied = results[position];
       const isFirst = entry.index > this.#oracle.model.lastIndex;
       if (applied !== undefined) this.#oracle.onApplied(host.name, entry, applied);
       if (isFirst) this.#users.onApplied();
-      if (entry.kind === 'config') {
-        const membership = decodeMembership(entry.command);
-        const isNew = this.#cluster.view.follow(entry.index, membership);
-        if (isNew) this.#memberships.onCommitted(entry.index, membership);
-      }
+      if (entry.kind === 'config')
+        this.#cluster.view.follow(entry.index, decodeMembership(entry.command));
     });
     const machine = this.#cluster.processOn(host.number)?.stateMachine;
     if (machine !== undefined) this.#oracle.usage.check(host.name, machine);
@@ -346,19 +299,6 @@ class Run implements NodeProbe {
 
   #checkTouched(): void {
     const host = this.#cluster.takeTouched();
-    if (host === undefined) return;
-    const status = this.#protocol?.check(host);
-    this.#cluster.notifyLeading(host);
-    if (status === undefined || this.#protocol === undefined) return;
-    const isWritten = this.#protocol.issuedLengthOf(host) === status.lastIndex;
-    this.#memberships.check(host, status, isWritten);
-    this.#progress.check(host.name, status);
-    this.#readLeases?.check(host, status);
-    const process = this.#cluster.processOn(host.number);
-    if (process !== undefined) this.#logTimes.check(host.name, process.stateMachine);
-    // A node that is shutting down only waits for its disk; it no longer acts as leader.
-    if (process?.isClosing === true) return;
-    this.#stalls.check(host, status);
-    this.#quorums.check(host, status);
+    if (host !== undefined) this.#raft?.check(host);
   }
 }

@@ -5,6 +5,15 @@ const steps = 'storage/kv/groups/move-steps';
 
 export const groupMutants: readonly SimMutant[] = [
   {
+    rule: 'P-3: in a run with groups, an acknowledgement leaves before the entry is durable',
+    file: 'raft/core/follower',
+    find: `persistence.barrierOf(this.#matchIndex)`,
+    replace: `undefined`,
+    groups: true,
+    seedsMax: 40,
+    knownSeed: 2,
+  },
+  {
     rule: 'Z-1: a group applies a write after its seal',
     file: 'storage/kv/groups/ownership',
     find: `directory.serves(command.database ?? 0)`,

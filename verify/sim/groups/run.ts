@@ -1,30 +1,19 @@
 /** One run with several Raft groups: databases move under load and faults, and after healing everything must settle. */
 import { recordKinds } from '../../../storage/index.ts';
-import { Cluster } from '../cluster.ts';
 import { outageMs } from '../faults/group-faults.ts';
-import { FaultSchedule } from '../faults/schedule.ts';
-import { noProbe, type NodeProbe } from '../node/probe.ts';
-import type { RunChoice } from '../options.ts';
 import { readWhole } from '../oracle/read-whole.ts';
 import type { RunResult } from '../result.ts';
 import { chance, pick, streamOf } from '../seeded-random.ts';
 import type { Stage } from '../stage.ts';
-import { zeroStats } from '../stats.ts';
-import { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
-import { Scheduler } from '../world/scheduler.ts';
-import { Trace } from '../world/trace.ts';
 import { Ambush } from './ambush.ts';
-import type { Counter } from './counts.ts';
 import { Ledger } from './ledger.ts';
 import { Operator } from './operator.ts';
 import { drawGroupPlan, type GroupPlan } from './plan.ts';
+import { GroupSimulation, type GroupRunOptions } from './simulation.ts';
 import { Tenant } from './tenant.ts';
-import { nameOfGroup, type World } from './world.ts';
+import { nameOfGroup } from './world.ts';
 
-/** Covers the longest pause between two attempts of a move. */
-const settleMsMax = 90_000;
-const pollMs = 100;
 /** Between two operations of all clients together. */
 const operationMs = 160;
 /** The key spaces with data of databases, whatever the table says of moving them. The catalog, in `m`, stays. */
@@ -34,91 +23,52 @@ const keySpaces = new Set(
     .map(({ prefix }) => prefix.charAt(0)),
 );
 
-type GroupRunOptions = RunChoice & { readonly stage?: Pick<Stage, 'script'> | undefined };
+type Options = GroupRunOptions & { readonly stage?: Pick<Stage, 'script'> | undefined };
 
 export class GroupRun {
-  readonly #options: GroupRunOptions;
+  readonly #options: Options;
   readonly #plan: GroupPlan;
-  readonly #trace: Trace;
-  readonly #counts: Partial<Record<Counter, number>> = {};
-  readonly #world: World;
+  readonly #world: GroupSimulation;
   readonly #ledger: Ledger;
   readonly #tenants: readonly Tenant[];
   readonly #operator: Operator;
-  readonly #faults: FaultSchedule;
   #ambush: Ambush | undefined;
 
-  constructor(options: GroupRunOptions, onTraceLine?: (line: string) => void) {
-    const { seed } = options;
-    const scheduler = new Scheduler();
-    const findings = new Findings(() => scheduler.now);
-    const probe: NodeProbe = {
-      ...noProbe,
+  constructor(options: Options) {
+    this.#options = options;
+    this.#plan = drawGroupPlan(options.seed);
+    const world = new GroupSimulation(options, this.#plan, {
       onWriteIssued: (host, write) => this.#ambush?.onWriteIssued(host, write),
       onApplied: (...applied) => this.#ledger.onApplied(...applied),
-      onSnapshotInstalled: () => world.count('snapshots installed'),
-    };
-    this.#options = options;
-    this.#plan = drawGroupPlan(seed);
-    this.#trace = new Trace(onTraceLine);
-    const world: World = {
-      seed,
-      findings,
-      cluster: new Cluster(this.#plan, { scheduler, findings, probe, trace: this.#trace }),
-      count: (name) => void (this.#counts[name] = (this.#counts[name] ?? 0) + 1),
-      spawn: (task) =>
-        void task.catch((error: unknown) => findings.report('unexpected error', String(error))),
-    };
+    });
     this.#world = world;
     this.#ledger = new Ledger(this.#plan.databaseCount, world, (step, host) =>
       this.#ambush?.onApplied(step, host),
     );
     this.#tenants = this.#ledger.models.map((model) => new Tenant(model, world));
     this.#operator = new Operator(this.#ledger, world);
-    this.#faults = new FaultSchedule(seed, options.faults, world.cluster);
   }
 
   async run(): Promise<RunResult> {
     const { cluster, findings } = this.#world;
-    const { scheduler } = cluster;
-    for (const group of cluster.groups.keys()) await cluster.bootstrap(group);
-    this.#setClocks();
-    for (const host of cluster.hosts) cluster.start(host);
+    await this.#world.start();
     this.#options.stage?.script?.(cluster);
-    await this.#finish('the groups do not form a cluster', this.#operator.form(this.#plan));
+    await this.#world.finish('the groups do not form a cluster', this.#operator.form(this.#plan));
     if (findings.first === undefined) await this.#runFaults();
     if (findings.first === undefined) await this.#recover();
     if (findings.first === undefined) await this.#audit();
-    const { injections } = this.#faults;
-    this.#counts['holder reads'] = cluster.tallies.reduce(
-      (sum, { reads }) => sum + reads.readLease,
-      0,
-    );
-    return {
-      options: this.#options,
-      finding: findings.first,
-      injections,
-      stats: {
-        ...zeroStats,
-        simulatedMs: scheduler.now,
-        events: scheduler.eventCount,
-        injections: injections.length,
-        crashes: cluster.crashCount,
-      },
-      counts: this.#counts,
-      lastLines: this.#trace.last(),
-    };
+    return this.#world.result;
   }
 
   async #runFaults(): Promise<void> {
     const durationMs = this.#options.seconds * 1000;
-    this.#ambush = new Ambush(this.#faults, this.#tenants, this.#world);
+    this.#ambush = new Ambush(this.#world.faults, this.#tenants, this.#world);
     for (const tenant of this.#tenants) tenant.start(operationMs * this.#tenants.length);
     this.#world.spawn(this.#operator.keepMoving(durationMs));
-    this.#faults.start();
-    await this.#runFor(durationMs);
+    this.#world.faults.start();
+    await this.#world.runFor(durationMs);
     this.#ambush = undefined;
-    this.#faults.end();
+    this.#world.faults.end();
     this.#operator.stop();
     for (const tenant of this.#tenants) tenant.stop();
   }
@@ -127,36 +77,36 @@ export class GroupRun {
     const { seed, cluster, count } = this.#world;
     // The faults that are in effect may last, so that a decision on a timeout would show (Z-5).
     const isUndecided = cluster.hosts.some((host) => this.#statesOn(host).includes('sealed'));
-    if (isUndecided && chance(streamOf(seed, 'outage'), 0.5)) await this.#runFor(outageMs);
+    if (isUndecided && chance(streamOf(seed, 'outage'), 0.5)) await this.#world.runFor(outageMs);
     cluster.heal();
-    this.#setClocks();
-    await this.#until(() => this.#findUnsettled());
+    this.#world.setClocks();
+    await this.#world.until(() => this.#findUnsettled());
     for (const [group, hosts] of cluster.groups.entries()) {
       if (!this.#isRemoved(group)) continue;
       count('groups drained');
       for (const host of hosts) cluster.retire(host);
     }
-    await this.#until(() => this.#findLagging());
+    await this.#world.until(() => this.#findLagging());
   }
 
   /** With every database in one group, the others must be empty. That needs no knowledge of whose a record is. */
   async #audit(): Promise<void> {
     const { seed, cluster, findings } = this.#world;
     const last = cluster.groupOf(pick(streamOf(seed, 'last owner'), cluster.working));
-    await this.#finish('a move is refused', this.#operator.gather(last));
-    await this.#until(() => this.#findUnsettled() ?? this.#findLagging());
+    await this.#world.finish('a move is refused', this.#operator.gather(last));
+    await this.#world.until(() => this.#findUnsettled() ?? this.#findLagging());
     cluster.trace(undefined, () => 'the final checks begin');
-    await this.#finish(
+    await this.#world.finish(
       'a read fails, or an entry does not expire',
       Promise.all(this.#tenants.map(async (tenant) => await tenant.audit())),
     );
     for (const host of cluster.working) {
       // A request that a fault has delayed may have begun another move, whose source keeps its copy for a while.
-      await this.#until(() => this.#findUnsettled());
+      await this.#world.until(() => this.#findUnsettled());
       const ownsAny = this.#ledger.models.some(
         ({ number }) => this.#ledger.ownerOf(number) === cluster.groupOf(host),
       );
-      if (!ownsAny) await this.#finish('a scan hangs', this.#requireEmpty(host));
+      if (!ownsAny) await this.#world.finish('a scan hangs', this.#requireEmpty(host));
     }
     if (findings.first === undefined) for (const { calls } of this.#tenants) calls.checkHistory();
   }
@@ -219,39 +169,5 @@ export class GroupRun {
 
   #isRemoved(group: number): boolean {
     return this.#ledger.directory?.groups.get(group)?.isRemoved === true;
-  }
-
-  #setClocks(): void {
-    const { cluster } = this.#world;
-    cluster.skipWallTime(0);
-    for (const host of cluster.hosts)
-      host.wallOffsetMs += this.#plan.offsetsMs[cluster.groupOf(host)] ?? 0;
-  }
-
-  async #finish(problem: string, task: Promise<unknown>): Promise<void> {
-    let isDone = false;
-    this.#world.spawn(task.then(() => (isDone = true)));
-    await this.#until(() => (isDone ? undefined : problem));
-  }
-
-  async #until(findProblem: () => string | undefined): Promise<void> {
-    const { findings } = this.#world;
-    for (let waitedMs = 0; findings.first === undefined; waitedMs += pollMs) {
-      const problem = findProblem();
-      if (problem === undefined) return;
-      if (waitedMs >= settleMsMax) findings.report('liveness', problem);
-      else await this.#runFor(pollMs);
-    }
-  }
-
-  async #runFor(durationMs: number): Promise<void> {
-    const { cluster, findings } = this.#world;
-    const { scheduler } = cluster;
-    if (findings.first === undefined)
-      await scheduler.run(
-        scheduler.now + durationMs,
-        () => undefined,
-        () => findings.first !== undefined,
-      );
   }
 }

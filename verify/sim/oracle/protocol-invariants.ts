@@ -57,7 +57,7 @@ type Committed = Stored & { readonly committedIn: number };
 
 export type ProtocolOptions = {
   readonly timeouts: Timeouts;
-  /** The first log entry of the bootstrap nodes, which have the lowest host numbers. */
+  /** The first log entry of the bootstrap nodes, whose hosts come first. */
   readonly first: Stored;
   readonly bootstrapCount: number;
   readonly numberOf: (nodeId: string) => number;
@@ -93,11 +93,11 @@ export class ProtocolInvariants implements Omit<
     this.#findings = findings;
     const { first } = options;
     this.#committed = [{ ...first, committedIn: first.term }];
-    for (const host of hosts) {
+    for (const [position, host] of hosts.entries()) {
       this.#nodes[host.number] = {
         host,
         mirror:
-          host.number <= options.bootstrapCount
+          position < options.bootstrapCount
             ? new LogMirror([first], { term: first.term, votedFor: undefined })
             : new LogMirror([], { term: asTerm(0), votedFor: undefined }),
         status: undefined,

@@ -1,0 +1,152 @@
+/** What every run with groups has: the cluster, its faults, Raft's checkers on each group, and the passing of time. */
+import { Cluster } from '../cluster.ts';
+import { FaultSchedule } from '../faults/schedule.ts';
+import { noProbe, type NodeProbe } from '../node/probe.ts';
+import type { RunChoice } from '../options.ts';
+import { RaftCheckers } from '../oracle/raft-checkers.ts';
+import type { RunResult } from '../result.ts';
+import { zeroStats } from '../stats.ts';
+import { Findings } from '../world/findings.ts';
+import type { Host } from '../world/host.ts';
+import { Scheduler } from '../world/scheduler.ts';
+import { Trace } from '../world/trace.ts';
+import type { Counter } from './counts.ts';
+import type { GroupPlan } from './plan.ts';
+import type { World } from './world.ts';
+
+/** Covers the longest pause between two attempts of a move. */
+const settleMsMax = 90_000;
+const pollMs = 100;
+
+export type GroupRunOptions = RunChoice & { readonly onTraceLine?: (line: string) => void };
+
+type Observer = Pick<NodeProbe, 'onApplied'> & Partial<Pick<NodeProbe, 'onWriteIssued'>>;
+
+export class GroupSimulation implements World {
+  readonly seed: number;
+  readonly cluster: Cluster;
+  readonly findings: Findings;
+  readonly faults: FaultSchedule;
+  /** Hosts of one group share their checkers. */
+  readonly checkers = new Map<Host, RaftCheckers>();
+  readonly #options: GroupRunOptions;
+  readonly #plan: GroupPlan;
+  readonly #trace: Trace;
+  readonly #counts: Partial<Record<Counter, number>> = {};
+
+  constructor(options: GroupRunOptions, plan: GroupPlan, observer: Observer) {
+    const scheduler = new Scheduler();
+    const findings = new Findings(() => scheduler.now);
+    const probe = this.#probeFor(observer);
+    this.seed = options.seed;
+    this.findings = findings;
+    this.#options = options;
+    this.#plan = plan;
+    this.#trace = new Trace(options.onTraceLine);
+    this.cluster = new Cluster(plan, { scheduler, findings, probe, trace: this.#trace });
+    this.faults = new FaultSchedule(options.seed, options.faults, this.cluster);
+  }
+
+  readonly count = (name: Counter): void => {
+    this.#counts[name] = (this.#counts[name] ?? 0) + 1;
+  };
+
+  readonly spawn = (task: Promise<unknown>): void => {
+    task.catch((error: unknown) => this.findings.report('unexpected error', String(error)));
+  };
+
+  get result(): RunResult {
+    const { scheduler, tallies, crashCount } = this.cluster;
+    const { injections } = this.faults;
+    const holderReads = tallies.reduce((sum, { reads }) => sum + reads.readLease, 0);
+    return {
+      options: this.#options,
+      finding: this.findings.first,
+      injections,
+      stats: {
+        ...zeroStats,
+        simulatedMs: scheduler.now,
+        events: scheduler.eventCount,
+        injections: injections.length,
+        crashes: crashCount,
+      },
+      counts: { ...this.#counts, 'holder reads': holderReads },
+      lastLines: this.#trace.last(),
+    };
+  }
+
+  /** Starts each group as a cluster of its own. */
+  async start(): Promise<void> {
+    const { cluster, findings } = this;
+    const { hasReadLeases, node } = this.#plan;
+    const { inflightMessagesMax } = node.core;
+    for (const [number, hosts] of cluster.groups.entries()) {
+      const first = await cluster.bootstrap(number);
+      const group = { hosts, first, hasReadLeases, inflightMessagesMax };
+      const checkers = new RaftCheckers(group, cluster, findings);
+      for (const host of hosts) this.checkers.set(host, checkers);
+    }
+    this.setClocks();
+    for (const host of cluster.hosts) cluster.start(host);
+  }
+
+  setClocks(): void {
+    const { cluster } = this;
+    cluster.skipWallTime(0);
+    for (const host of cluster.hosts)
+      host.wallOffsetMs += this.#plan.offsetsMs[cluster.groupOf(host)] ?? 0;
+  }
+
+  /** Runs until the task ends, and reports `problem` if that takes too long. */
+  async finish(problem: string, task: Promise<unknown>): Promise<void> {
+    let isDone = false;
+    this.spawn(task.then(() => (isDone = true)));
+    await this.until(() => (isDone ? undefined : problem));
+  }
+
+  async until(findProblem: () => string | undefined): Promise<void> {
+    const { findings } = this;
+    for (let waitedMs = 0; findings.first === undefined; waitedMs += pollMs) {
+      const problem = findProblem();
+      if (problem === undefined) return;
+      if (waitedMs >= settleMsMax) findings.report('liveness', problem);
+      else await this.runFor(pollMs);
+    }
+  }
+
+  async runFor(durationMs: number): Promise<void> {
+    const { cluster, findings } = this;
+    const { scheduler } = cluster;
+    const checkTouched = (): void => {
+      const host = cluster.takeTouched();
+      if (host !== undefined) this.checkers.get(host)?.check(host);
+    };
+    const hasFailed = (): boolean => findings.first !== undefined;
+    if (!hasFailed()) await scheduler.run(scheduler.now + durationMs, checkTouched, hasFailed);
+  }
+
+  #probeFor(observer: Observer): NodeProbe {
+    const { checkers } = this;
+    return {
+      ...noProbe,
+      onStarted: (host, started) => checkers.get(host)?.onStarted(host, started),
+      onDied: (host) => checkers.get(host)?.onDied(host),
+      onWriteDone: (host, write) => checkers.get(host)?.onWriteDone(host, write),
+      onRebased: (host, last) => checkers.get(host)?.onRebased(host, last),
+      onSent: (host, envelope) => checkers.get(host)?.onSent(host, envelope),
+      onReceived: (host, envelope) => checkers.get(host)?.onReceived(host, envelope),
+      onWriteIssued: (host, write) => {
+        checkers.get(host)?.onWriteIssued(host, write);
+        observer.onWriteIssued?.(host, write);
+      },
+      onApplied: (host, entries, results) => {
+        checkers.get(host)?.onApplied(host, entries, results);
+        observer.onApplied(host, entries, results);
+      },
+      onSnapshotInstalled: (host, lastApplied) => {
+        checkers.get(host)?.onSnapshotInstalled(host, lastApplied);
+        this.count('snapshots installed');
+      },
+    };
+  }
+}
