@@ -71,7 +71,7 @@ export type DataDirectoryDeps = {
   readonly opened: OpenResources;
 };
 
-type EngineOptions = Pick<Parameters<typeof Generations.open>[1], 'openEngine'> & {
+type EngineOptions = Pick<Parameters<typeof Generations.open>[1], 'openEngine' | 'random'> & {
   readonly isSalvaged: boolean;
   /** Default: one without ballast. */
   readonly room?: DiskRoom;
@@ -126,7 +126,7 @@ export class DataDirectory {
    * `WrongOwnerError` if it belongs to a node with another name.
    */
   static async open(where: Location, deps: DataDirectoryDeps): Promise<DataDirectory> {
-    const { clock, logger, opened } = deps;
+    const { clock, random, logger, opened } = deps;
     const { directory } = where;
     const room = new DiskRoom({ directory, hasBallast: true }, deps);
     const { disk } = room;
@@ -150,13 +150,13 @@ export class DataDirectory {
       // The scrub and upgrade steps verify the tables that an engine lists, and would stop at the damage.
       return isSalvaged ? Object.defineProperty(engine, 'tables', { value: undefined }) : engine;
     };
-    return await DataDirectory.load(where, { openEngine, isSalvaged, room }, deps);
+    return await DataDirectory.load(where, { openEngine, random, isSalvaged, room }, deps);
   }
 
   /** The part of `open` that needs only the `Disk` port: it takes no lock, and works with any engine. */
   static async load(
     where: Location,
-    { openEngine, isSalvaged, room: given }: EngineOptions,
+    { isSalvaged, room: given, ...engines }: EngineOptions,
     deps: DataDirectoryDeps,
   ): Promise<DataDirectory> {
     const { directory } = where;
@@ -167,7 +167,7 @@ export class DataDirectory {
     await finishSetAside(directory, disk);
     const generations = await Generations.open(
       { directory: stateDirectory(directory) },
-      { disk, openEngine, logger },
+      { ...engines, disk, logger },
     );
     opened.add(async () => {
       await generations.close();

@@ -69,6 +69,7 @@ type Services = {
   readonly parts: CoreParts;
   /** Throws `NodeEndedError` after a fatal error. */
   readonly requireRunning: () => void;
+  readonly onFatal: (cause: unknown) => void;
 };
 
 /** Starts the node. If it rejects, the caller must close `deps.opened`. */
@@ -111,7 +112,7 @@ export async function startServices(
   };
   requireRunning();
   opened.add(() => streams.stop());
-  return { server, parts, requireRunning };
+  return { server, parts, requireRunning, onFatal };
 }
 
 export function loggerOf(log: EmbeddedLog, own: LogFields = {}): Logger {

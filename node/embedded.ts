@@ -1,11 +1,11 @@
 /** Embedded nodes in data directories. A process runs one node per directory, which all its opens share. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { InProcessServer } from '../rpc/index.ts';
 import { NodeEndedError } from '../api/index.ts';
-import { isStateDamage, LockedError, NodeDisk, realPathOf } from '../storage/index.ts';
+import { isStateDamage, LockedError, NodeDisk, PinnedDisk, realPathOf } from '../storage/index.ts';
 import type { CorruptionError, Disk } from '../storage/index.ts';
 import { firstClusterVersion } from '../api/model/index.ts';
 import { isOvergrown, whenReplayed } from './data-budget.ts';
@@ -44,41 +44,40 @@ export async function openEmbeddedNode(path: string, deps: EmbeddedDeps): Promis
   const absolute = resolve(path);
   await disk.makeDirectory(absolute);
   const directory = await realPathOf(absolute);
-  while (inProcess.get(directory)?.stopped !== undefined) await inProcess.get(directory)?.stopped;
+  for (let old = inProcess.get(directory); old !== undefined; old = inProcess.get(directory)) {
+    if (old.isStranded()) {
+      throw new LockedError(
+        `${directory} was removed or replaced while this process has it open; close that database first`,
+      );
+    }
+    if (old.stopped === undefined) break;
+    await old.stopped;
+  }
   const overrides = keepsVersion
     ? { maxClusterVersion: firstClusterVersion }
     : { followsData: true };
   const node =
     inProcess.get(directory) ?? new SharedNode(directory, overrides, { clock, random, disk });
   inProcess.set(directory, node);
-  const joined = await node.join(log);
-  if (node.lockFile === lockFileOf(directory)) return joined;
-  // The node writes to files that no later open would find.
-  await joined.close();
-  throw new LockedError(
-    `${directory} was removed or replaced while this process has it open; close that database first`,
-  );
+  return await node.join(log);
 }
 
 export function isDataDirectory(path: string): boolean {
   return existsSync(`${path}/identity`);
 }
 
-/** Identifies the lock file, whose inode number cannot be reused while a node holds it open. */
-function lockFileOf(directory: string): string | undefined {
-  const stats = statSync(`${directory}/lock/LOCK`, { bigint: true, throwIfNoEntry: false });
-  return stats && `${stats.dev}-${stats.ino}`;
-}
-
 class SharedNode {
-  /** Set as soon as the node starts to stop. Resolves when it has left `inProcess`; never rejects. */
+  /** Set as soon as the node starts to stop. Resolves when it has stopped; never rejects. */
   stopped: Promise<void> | undefined;
-  /** The `lockFileOf` the directory in which the node started. */
-  lockFile: string | undefined;
   readonly #where: { readonly directory: string; readonly name: string };
   readonly #overrides: Partial<NodeSettings>;
   readonly #deps: Omit<DataDirectoryDeps, 'opened'>;
   readonly #users = new Set<{ readonly log: EmbeddedLog | undefined }>();
+  readonly #disk: PinnedDisk;
+  /** The users that have not called `close`. */
+  #openCount = 0;
+  #hasStopped = false;
+  #onFatal: ((cause: unknown) => void) | undefined;
   #opened = new OpenResources();
   #started: Promise<InProcessServer> | undefined;
 
@@ -92,7 +91,13 @@ class SharedNode {
     const logger = loggerOf((...line) => {
       for (const log of new Set([...this.#users].map((user) => user.log))) log?.(...line);
     });
-    this.#deps = { ...deps, logger };
+    this.#disk = new PinnedDisk(directory, deps.disk, (error) => this.#onFatal?.(error));
+    this.#deps = { ...deps, disk: this.#disk, logger };
+  }
+
+  /** Returns true if the directory was replaced under a user that is still open. A replacement also stops the node. */
+  isStranded(): boolean {
+    return this.#disk.isReplaced() && this.#openCount > 0;
   }
 
   /** Starts the node for its first user. */
@@ -100,6 +105,8 @@ class SharedNode {
     const user = { log };
     this.#users.add(user);
     const leave = async (last: Promise<void> | undefined): Promise<void> => {
+      this.#openCount -= 1;
+      this.#unlistIfDone();
       await last?.catch(() => undefined);
       // The last user stays, to receive the log lines of the stop.
       if (this.#users.size > 1) this.#users.delete(user);
@@ -108,6 +115,7 @@ class SharedNode {
     };
     try {
       const server = await (this.#started ??= this.#start());
+      this.#openCount += 1;
       let left: Promise<void> | undefined;
       return { connect: () => server.connect(), close: (last) => (left ??= leave(last)) };
     } catch (error) {
@@ -141,8 +149,7 @@ class SharedNode {
       if (isOpen) this.#stop(isStateDamage(cause) ? cause : undefined);
     };
     const dataDir = await DataDirectory.open(this.#where, deps);
-    this.lockFile = lockFileOf(this.#where.directory);
-    const { server, parts, requireRunning } = await startServices(this.#overrides, {
+    const { server, parts, requireRunning, onFatal } = await startServices(this.#overrides, {
       ...deps,
       dataDir,
       stats: systemStats,
@@ -156,17 +163,29 @@ class SharedNode {
       return await this.#tryStart({ mayShrink: false });
     }
     requireRunning();
+    this.#disk.requireInPlace();
+    this.#onFatal = onFatal;
     isOpen = true;
     return server;
   }
 
   #stop(damage?: CorruptionError): void {
+    this.#onFatal = undefined;
     this.stopped ??= this.#closeResources()
       .then(async () => damage && (await DataDirectory.repair(this.#where, damage, this.#deps)))
       .catch((error: unknown) => {
         this.#deps.logger.error({ err: error }, 'the state cannot be repaired');
       })
-      .then(() => void inProcess.delete(this.#where.directory));
+      .then(() => {
+        this.#hasStopped = true;
+        this.#unlistIfDone();
+      });
+  }
+
+  #unlistIfDone(): void {
+    const { directory } = this.#where;
+    if (this.#hasStopped && inProcess.get(directory) === this && !this.isStranded())
+      inProcess.delete(directory);
   }
 
   async #closeResources(): Promise<void> {

@@ -13,6 +13,7 @@ import { asLogIndex } from '../base/brand.ts';
 import type { LogIndex } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
+import { SystemRandom } from '../base/system.ts';
 import type { Disk, Engine, KvStateMachine } from '../storage/index.ts';
 import {
   detachState,
@@ -99,7 +100,10 @@ export function detachedGroupOf({ catalog }: KvStateMachine): string | undefined
 /** Opens the engine of a state directory that no node uses. */
 export async function openEngines(directory: string, deps: SeedDeps): Promise<Generations> {
   const openEngine = async (path: string): Promise<Engine> => await openDiskEngine({ path }, deps);
-  return await Generations.open({ directory }, { ...deps, openEngine, logger: silentLogger });
+  return await Generations.open(
+    { directory },
+    { ...deps, openEngine, random: new SystemRandom(), logger: silentLogger },
+  );
 }
 
 /** Returns `path` and its parents, as far as they do not exist. */

@@ -15,6 +15,7 @@ export { replaceFile } from './disk/replace-file.ts';
 export { lockDirectory } from './directory-lock.ts';
 export { MemoryDisk } from './disk/memory-disk.ts';
 export { NodeDisk, realPathOf } from './disk/node-disk.ts';
+export { PinnedDisk } from './disk/pinned-disk.ts';
 export { makePrivate } from './disk/private-directory.ts';
 export { idOfSharedToken } from './kv/catalog/catalog-record.ts';
 export { Compactor } from './compaction/compactor.ts';

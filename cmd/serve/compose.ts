@@ -28,6 +28,7 @@ import {
 } from '../../rpc/index.ts';
 import type { HttpRoutes } from '../../rpc/index.ts';
 import { isUnderRepair, NodeDisk } from '../../storage/index.ts';
+import type { Disk } from '../../storage/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { NodeRecovery } from '../recover/node-recovery.ts';
@@ -51,6 +52,8 @@ export type ComposeDeps = {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** Default: the real file system. */
+  readonly disk?: Disk | undefined;
   /** Holds the settings and credentials of the backup store. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   /** The node cannot continue; the process must exit with this error. */
@@ -93,7 +96,7 @@ async function compose(
   const startedAt = clock.monotonic();
   const dataDir = await DataDirectory.open(
     { directory: config.dataDirectory, name: config.name },
-    { disk: new NodeDisk(), clock, random, logger, opened },
+    { disk: deps.disk ?? new NodeDisk(), clock, random, logger, opened },
   );
 
   // At the first scrape, this would stall a node that may lead.

@@ -4,8 +4,8 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { giveUpDirectory, needsNewIdentity, OpenResources, repairState } from '../../node/index.ts';
 import { networkDialer } from '../../rpc/index.ts';
-import { isUnderRepair, lockDirectory, NodeDisk } from '../../storage/index.ts';
-import type { CorruptionError } from '../../storage/index.ts';
+import { isUnderRepair, lockDirectory } from '../../storage/index.ts';
+import type { CorruptionError, Disk } from '../../storage/index.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { admissionOf } from './compose.ts';
 import { startPeerSecurity } from './node-credentials.ts';
@@ -16,6 +16,7 @@ const copiesMax = 64;
 const dayMs = 24 * 60 * 60 * 1000;
 
 type Deps = {
+  readonly disk: Disk;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -60,7 +61,7 @@ export class DamageRepairs {
         autoHeal: config.autoHeal === true,
         copies: this.#copies,
       };
-      const deps = { ...this.#deps, disk: new NodeDisk(), callPeer };
+      const deps = { ...this.#deps, callPeer };
       const giveUp = async (error: unknown): Promise<void> => {
         if (!options.autoHeal || !needsNewIdentity(error)) throw error;
         opened.add(await lockDirectory(options.directory, deps.disk));

@@ -9,8 +9,14 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { needsNewIdentity } from '../../node/index.ts';
-import type { CorruptionError } from '../../storage/index.ts';
-import { isSalvaging, isStateDamage, isUnderRepair, NodeDisk } from '../../storage/index.ts';
+import type { CorruptionError, Disk } from '../../storage/index.ts';
+import {
+  isSalvaging,
+  isStateDamage,
+  isUnderRepair,
+  NodeDisk,
+  PinnedDisk,
+} from '../../storage/index.ts';
 import { openNode } from './compose.ts';
 import type { RunningNode } from './compose.ts';
 import { DamageRepairs } from './damage-repairs.ts';
@@ -45,11 +51,12 @@ export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
   const { clock, random, signal } = deps;
   const logger = deps.logger.child({ node: config.name });
   if (config.join?.isReplica === true) return await serveReplica(config, { ...deps, logger });
-  const disk = new NodeDisk();
-  const repairs = new DamageRepairs({ clock, random, logger, signal });
+  // One for all runs: files that look damaged may be those of a volume that was just mounted.
+  const disk = new PinnedDisk(config.dataDirectory, new NodeDisk(), (error) => run.onFatal(error));
+  const repairs = new DamageRepairs({ disk, clock, random, logger, signal });
   // If the directory is unreadable, opening the node reports why.
   const isSalvaged = await isSalvaging(config.dataDirectory, disk).catch(() => false);
-  let run = new Run(config, { ...deps, logger, isSalvaged, repairs });
+  let run: Run = new Run(config, { ...deps, logger, isSalvaged, repairs, disk });
   // Any uncaught error is fatal, because it may have interrupted a state change.
   deps.onUncaught((error) => run.onFatal(error));
   // The loop terminates, because the number of repairs is limited.
@@ -65,7 +72,7 @@ export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
     }
     const current = await withCurrentTokens(run.config, logger);
     if (signal.aborted) return exitCodes.done;
-    run = new Run(current, { ...deps, logger, isSalvaged, repairs });
+    run = new Run(current, { ...deps, logger, isSalvaged, repairs, disk });
   }
 }
 
@@ -91,7 +98,11 @@ async function serveReplica(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
   return typeof result === 'number' ? result : exitCodes.otherError;
 }
 
-type RunDeps = ServeDeps & { readonly isSalvaged: boolean; readonly repairs?: DamageRepairs };
+type RunDeps = ServeDeps & {
+  readonly isSalvaged: boolean;
+  readonly repairs?: DamageRepairs;
+  readonly disk?: Disk;
+};
 
 /** One run of the node, from its start until it is stopped, finds its state corrupt, or ends as a replica. */
 class Run {
@@ -155,6 +166,7 @@ class Run {
         clock,
         random,
         logger,
+        disk: this.#deps.disk,
         environment: this.#deps.environment,
         onFatal: this.onFatal,
         ...(this.#deps.repairs && { repairs: this.#deps.repairs }),

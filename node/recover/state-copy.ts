@@ -1,6 +1,7 @@
 /** Opens a copy of a survivor's state, because opening LevelDB changes its files and the original must stay as it is. */
 import { copyFile, link } from 'node:fs/promises';
 import { silentLogger } from '../../base/logger.ts';
+import { SystemRandom } from '../../base/system.ts';
 import {
   checkLevelFiles,
   Generations,
@@ -54,7 +55,7 @@ export async function withState<T>(
   const logger = silentLogger;
   const directory = await Generations.open(
     { directory: path },
-    { disk: deps.disk, openEngine, logger },
+    { disk: deps.disk, openEngine, random: new SystemRandom(), logger },
   );
   try {
     const state = await KvStateMachine.open(

@@ -54,4 +54,6 @@ export interface Disk {
   syncDirectory(path: string): Promise<void>;
   /** Measures the file system that holds `path`, which must exist. */
   space(path: string): Promise<DiskSpace>;
+  /** Throws if paths no longer lead to the files that were opened. For code that writes past this interface. */
+  requireInPlace?(): void;
 }

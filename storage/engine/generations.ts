@@ -8,12 +8,16 @@
  *     state/staging/<snapshot id>/    an engine that is receiving a snapshot
  *     state/outgoing-<snapshot id>/   hard links to the files of a snapshot that is being sent
  *
+ * A generation's number is a random prefix and a count. LevelDB creates and deletes files by path in a thread of its own,
+ * so it would destroy a state of the same name that is mounted in its place (W-20).
+ *
  * The current engine's lock excludes older builds that do not use `../directory-lock.ts`. It is released only after the
  * next generation is current and locked, and `open` rereads CURRENT after taking a lock.
  */
 import { isCount } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Random } from '../../base/random.ts';
 import type { Disk } from '../disk/disk.ts';
 import { replaceFile } from '../disk/replace-file.ts';
 import { CorruptionError, LockedError, UnknownFormatError } from '../errors.ts';
@@ -26,13 +30,18 @@ const STAGING = 'staging';
 const OUTGOING = 'outgoing-';
 const CHANGES = 'changes';
 const TITLE = 'kvorum state 1';
-const FIRST_GENERATION = 1;
+const FIRST_COUNT = 1;
+/** Their product is the limit of safe integers, which every release reads. */
+const COUNTS = 2 ** 16;
+const PREFIXES = 2 ** 37;
 
 type GenerationsDeps = {
   readonly disk: Disk;
   /** Opens and locks the engine in an existing directory, creating it if the directory is empty. */
   readonly openEngine: (path: string) => Promise<Engine>;
   readonly logger: Logger;
+  /** Without it the prefix is 0, which suits only a disk that nothing can be mounted on. */
+  readonly random?: Random | undefined;
 };
 
 export class Generations implements EngineDirectory {
@@ -56,10 +65,10 @@ export class Generations implements EngineDirectory {
     const { disk } = deps;
     await disk.makeDirectory(directory);
     const named = await findCurrent(disk, directory);
-    const generation = named ?? FIRST_GENERATION;
+    const generation =
+      named ?? (await findFirst(disk, directory)) ?? drawGeneration(FIRST_COUNT, deps);
     const path = `${directory}/${nameOf(generation)}`;
-    if (named === undefined) await requireNewState(disk, directory);
-    else await requireGeneration(disk, directory, named);
+    if (named !== undefined) await requireGeneration(disk, directory, named);
     await disk.makeDirectory(path);
     const engine = await deps.openEngine(path);
     try {
@@ -210,7 +219,7 @@ export class Generations implements EngineDirectory {
   async #install(staged: string): Promise<void> {
     invariant(this.#retired === undefined, 'install before the previous engine was retired');
     const { disk, openEngine } = this.#deps;
-    const generation = this.#generation + 1;
+    const generation = drawGeneration((this.#generation + 1) % COUNTS, this.#deps);
     const path = this.#path(generation);
     await disk.rename(staged, path);
     await disk.syncDirectory(this.#directory);
@@ -332,16 +341,19 @@ async function storeCurrent(disk: Disk, directory: string, generation: number): 
   await replaceFile(disk, { directory, name: CURRENT }, bytes);
 }
 
-/** Throws unless the node is new. Without CURRENT, only the first generation may exist. */
-async function requireNewState(disk: Disk, directory: string): Promise<void> {
-  const later = (await disk.list(directory)).filter(
-    (name) => (findGeneration(name) ?? FIRST_GENERATION) > FIRST_GENERATION,
-  );
-  if (later.length > 0) {
+function drawGeneration(count: number, { random }: GenerationsDeps): number {
+  return Math.floor((random?.next() ?? 0) * PREFIXES) * COUNTS + count;
+}
+
+/** Returns the generation of an interrupted first start. Without CURRENT, no other may exist. */
+async function findFirst(disk: Disk, directory: string): Promise<number | undefined> {
+  const found = (await disk.list(directory)).flatMap((name) => findGeneration(name) ?? []);
+  if (found.length > 1 || found.some((generation) => generation % COUNTS !== FIRST_COUNT)) {
     throw new CorruptionError(
       `${directory}/${CURRENT} is missing, although the directory holds a state`,
     );
   }
+  return found[0];
 }
 
 /**

@@ -14,6 +14,7 @@ import type { ChainedBatch } from 'classic-level';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
+import type { Disk } from '../disk/disk.ts';
 import { IoError } from '../errors.ts';
 import type { Engine, EngineFile, EngineLinks, EngineSnapshot, EngineWrite } from './engine.ts';
 import { openFailure, readFailure } from './level-errors.ts';
@@ -43,6 +44,7 @@ export type LevelEngineOptions = {
   readonly blockBytes?: number;
 };
 
+type Deps = { readonly clock: Clock; readonly disk?: Disk };
 type Level = ClassicLevel;
 type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
 
@@ -73,6 +75,7 @@ export class LevelEngine implements Engine {
   readonly #options: LevelEngineOptions;
   readonly #path: string;
   readonly #clock: Clock;
+  readonly #disk: Disk | undefined;
   readonly #keys = new Utf8Scratch();
   readonly #values = new Utf8Scratch();
   /** The snapshots that are registered with LevelDB. */
@@ -86,23 +89,22 @@ export class LevelEngine implements Engine {
   #lastTurn: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  private constructor(level: Level, options: LevelEngineOptions, clock: Clock) {
+  private constructor(level: Level, options: LevelEngineOptions, { clock, disk }: Deps) {
     this.#level = level;
     this.#options = options;
     this.#path = options.path;
     this.#clock = clock;
+    this.#disk = disk;
   }
 
   /**
    * Throws `LockedError` if another process has it open, `CorruptionError` if LevelDB finds damage, otherwise
    * `IoError`.
    */
-  static async open(
-    options: LevelEngineOptions,
-    deps: { readonly clock: Clock },
-  ): Promise<LevelEngine> {
+  static async open(options: LevelEngineOptions, deps: Deps): Promise<LevelEngine> {
+    deps.disk?.requireInPlace?.();
     await removeStandby(options.path);
-    return new LevelEngine(await openLevel(options), options, deps.clock);
+    return new LevelEngine(await openLevel(options), options, deps);
   }
 
   get(key: string): string | undefined {
@@ -204,6 +206,7 @@ export class LevelEngine implements Engine {
       await before.close();
     };
     await this.#lastTurn;
+    this.#disk?.requireInPlace?.();
     if (!this.#isOnStandby) {
       await makeStandby(this.#path);
       await switchTo(standbyPath(this.#path));
@@ -216,6 +219,7 @@ export class LevelEngine implements Engine {
 
   async endTable(): Promise<void> {
     invariant(this.#state === 'open', () => `endTable on an engine that is ${this.#state}`);
+    this.#disk?.requireInPlace?.();
     this.#unregisterSnapshots();
     // A manual compaction first flushes the memtable, and this range holds no key. If it fails, so does the next write.
     await this.#level.compactRange('\u0100', '\u0100');
@@ -249,6 +253,7 @@ export class LevelEngine implements Engine {
     const run = async (): Promise<void> => {
       if (before !== undefined) await before;
       if (this.#failure !== undefined) throw this.#failure.error;
+      this.#disk?.requireInPlace?.();
       this.#unregisterSnapshots();
       await operation();
     };

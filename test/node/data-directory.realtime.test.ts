@@ -25,7 +25,7 @@ import { KvStateMachine, stateMachineDefaults } from '../../storage/kv/state-mac
 import { contentsIn, filesIn, flipBits } from '../support/storage/file-damage.ts';
 import { immediateClock } from '../support/immediate-clock.ts';
 import { atomic, bytesValue, entryOf, openMachine, setOf } from '../support/storage/kv-fixture.ts';
-import { openLevelEngine } from '../support/storage/level-directory.ts';
+import { generationIn, openLevelEngine } from '../support/storage/level-directory.ts';
 import { CLUSTER_ID } from '../support/wal/log-fixtures.ts';
 import { seededRandom } from '../support/seeded-random.ts';
 
@@ -43,7 +43,6 @@ let generation = '';
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'kvorum-data-'));
   directory = join(root, 'data');
-  generation = join(directory, 'state', '0000000000000001');
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
@@ -52,6 +51,7 @@ async function withDataDir(use?: (dataDir: DataDirectory) => Promise<void>, path
   const opened = new OpenResources();
   try {
     const dataDir = await DataDirectory.open({ directory: path, name: 'n1' }, { ...deps, opened });
+    generation = generationIn(path);
     await dataDir.enter(CLUSTER_ID);
     await dataDir.generations.engine.write([{ kind: 'put', key: 'k', value: 'v'.repeat(100) }]);
     await use?.(dataDir);
@@ -110,6 +110,16 @@ describe('other users', () => {
     await withDataDir();
     expect([isPrivate(directory), openEntries()]).toEqual([false, ['notes.txt']]);
   });
+});
+
+test('each directory names its state differently, and finds its first state without CURRENT', async () => {
+  await withDataDir(undefined, join(root, 'other'));
+  await withDataDir();
+  const names = readdirSync(join(directory, 'state'));
+  expect(readdirSync(join(root, 'other/state'))).not.toEqual(names);
+  rmSync(join(directory, 'state/CURRENT'));
+  await withDataDir();
+  expect(readdirSync(join(directory, 'state'))).toEqual(names);
 });
 
 test('a state that CURRENT does not name is not removed in favour of a missing one', async () => {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -16,7 +16,8 @@ import { lockDirectory, logDirectory } from '../../storage/index.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { BreakingDisk } from '../support/wal/faulty-disks.ts';
 import { DrivenMachine } from '../support/storage/driven-machine.ts';
-import { openLevelDirectory } from '../support/storage/level-directory.ts';
+import { generationIn, openLevelDirectory } from '../support/storage/level-directory.ts';
+import { contentsIn } from '../support/storage/file-damage.ts';
 import { damageRecord } from '../support/storage/record-damage.ts';
 import { seededRandom } from '../support/seeded-random.ts';
 import { singleNodeConfig } from '../cmd/single-node.ts';
@@ -191,7 +192,7 @@ test('damage found at run time is repaired for the next open', async () => {
   await waitFor('checksums', () => lines.find((line) => line.includes('has a checksum')));
   writer.close();
   await first.close();
-  await damageRecord(join(directory, 'state', '0000000000000001'), 'd');
+  await damageRecord(generationIn(directory), 'd');
 
   const second = await openEmbeddedNode(directory, deps);
   const client = clientOf(second);
@@ -214,6 +215,26 @@ test('a directory that was removed while open is not shared', async () => {
   await expect(openEmbeddedNode(directory, deps)).rejects.toMatchObject({ code: 'LOCKED' });
   await first.close();
   await (await openEmbeddedNode(directory, deps)).close();
+});
+
+test('a node whose directory is swapped for a copy acknowledges nothing, and leaves the copy alone', async () => {
+  const [data, copy] = [join(directory, 'data'), join(directory, 'copy')];
+  await (await openEmbeddedNode(data, deps)).close();
+  cpSync(data, copy, { recursive: true });
+  const before = contentsIn(generationIn(copy));
+  const node = await openEmbeddedNode(data, deps);
+  const client = clientOf(node);
+  await client.atomic(write);
+  renameSync(data, join(directory, 'old'));
+  renameSync(copy, data);
+  await expect(client.atomic(write)).rejects.toMatchObject({ code: 'NODE_ENDED' });
+  await expect(client.get([key])).rejects.toMatchObject({ code: 'NODE_ENDED' });
+  client.close();
+  await node.close();
+  expect(contentsIn(generationIn(data))).toMatchObject(before);
+  const moved = await openEmbeddedNode(join(directory, 'old'), deps);
+  expect(await isWritten(moved)).toBe(true);
+  await moved.close();
 });
 
 test('a node that is open only for a moment reclaims its deleted ranges when it closes', async () => {

@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
 import { denoPath, root } from '../client-process.ts';
+import { generationIn } from '../../support/storage/level-directory.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -38,7 +39,7 @@ if (isMainThread) {
 /** Opens the directory as the released build does, which takes only the state LevelDB's lock. */
 async function openAsOlderBuild(): Promise<string> {
   const program = `new (require('classic-level').ClassicLevel)(process.argv[1]).open().then(() => console.log('opened'), (error) => console.log(error.cause.code))`;
-  const state = join(folder, 'data', 'state', '0000000000000001');
+  const state = generationIn(join(folder, 'data'));
   const { stdout } = await promisify(execFile)(process.execPath, ['-e', program, state], {
     cwd: root,
   });

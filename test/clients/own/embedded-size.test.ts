@@ -14,6 +14,7 @@ import { openEmbeddedNode } from '../../../node/embedded.ts';
 import type { EmbeddedDeps } from '../../../node/embedded.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { damageRecord } from '../../support/storage/record-damage.ts';
+import { generationIn } from '../../support/storage/level-directory.ts';
 
 const runBytes = 600_000;
 
@@ -146,7 +147,7 @@ test('a node that stops for damage keeps the log from which its state is rebuilt
   });
   // Over the log's limit, but not so far that an open shrinks the log.
   await withNode({ keepsVersion: true }, async (client) => await overwrite(client, 10));
-  await damageRecord(join(directory, 'state', '0000000000000001'), 'd');
+  await damageRecord(generationIn(directory), 'd');
   await withNode({}, async (client) => {
     const checks = [{ key, versionstamp: undefined }];
     await expect(client.atomic({ checks, mutations })).rejects.toThrow('open it again');
