@@ -13,7 +13,13 @@ export { startNode } from './node.ts';
 export type { NodeParts } from './node.ts';
 export { OpenResources } from './open-resources.ts';
 export type { Admission, NodeObserver, NodeSettings, RaftTransport } from './ports.ts';
-export { openEngines, requireEmptyDirectory, detachedGroupOf, seedDataDirectory } from './seed.ts';
+export {
+  openEngines,
+  requireEmptyDirectory,
+  detachedGroupOf,
+  sealSeed,
+  seedDataDirectory,
+} from './seed.ts';
 export { chooseSource, isMajority } from './recover/ranking.ts';
 export type { Source } from './recover/ranking.ts';
 export { reseedFrom } from './recover/reseed.ts';

@@ -29,7 +29,12 @@ const markerName = 'SEED';
 /** What an interrupted seeding, or a new file system, leaves in a directory. */
 const leftovers: ReadonlySet<string> = new Set(['seeding', 'lock', 'lost+found']);
 
-export type SeedDeps = { readonly disk: Disk; readonly clock: Clock };
+export type SeedDeps = {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  /** Default: LevelDB. */
+  readonly openEngine?: (path: string) => Promise<Engine>;
+};
 
 export type Seed<Built> = {
   /** Absolute. It must be missing or empty. */
@@ -62,7 +67,7 @@ export async function seedDataDirectory<Built>(
     await requireEmptyDirectory(directory, disk);
     await disk.removeDirectory(staging);
     const built = await seed.build(staging);
-    const index = await seal(staging, seed, deps);
+    const index = await sealSeed(staging, seed, deps);
     await disk.rename(staging, stateDirectory(directory));
     await disk.syncDirectory(directory);
     return { built, index };
@@ -102,7 +107,7 @@ export async function openEngines(directory: string, deps: SeedDeps): Promise<Ge
   const openEngine = async (path: string): Promise<Engine> => await openDiskEngine({ path }, deps);
   return await Generations.open(
     { directory },
-    { ...deps, openEngine, random: new SystemRandom(), logger: silentLogger },
+    { openEngine, ...deps, random: new SystemRandom(), logger: silentLogger },
   );
 }
 
@@ -111,7 +116,12 @@ function missingPaths(path: string): readonly string[] {
   return existsSync(path) || path === dirname(path) ? [] : [path, ...missingPaths(dirname(path))];
 }
 
-async function seal(staging: string, seed: Seed<unknown>, deps: SeedDeps): Promise<LogIndex> {
+/** Detaches the state in `staging` from its cluster, and marks it as seeded. */
+export async function sealSeed(
+  staging: string,
+  seed: Pick<Seed<unknown>, 'lastIndex' | 'stopsBackup'>,
+  deps: SeedDeps,
+): Promise<LogIndex> {
   const { lastIndex = 0, stopsBackup = false } = seed;
   const { disk, clock } = deps;
   const engines = await openEngines(staging, deps);

@@ -42,7 +42,8 @@ type Slice = {
 const usage =
   'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions | --groups | --mixed] [--keep-going]\n' +
   `Simulates N seeds (1000) from S (1), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).\n` +
-  'With --regions, each cluster spans regions and has read leases on. With --groups, databases move between Raft groups.\n' +
+  'With --regions, each cluster spans regions and has read leases on.\n' +
+  'With --groups, databases move between Raft groups, and in even seeds an operator restores and removes groups.\n' +
   'With --mixed, a third of the seeds have regions, and a seventh of the others groups.';
 
 /** A worker's message about one seed, sent as JSON. */

@@ -247,7 +247,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   net: ['crypto', 'dns', 'events', 'net', 'tls'],
   service: ['crypto'],
   rpc: ['crypto', 'net', 'tls'],
-  'verify/sim': ['path', 'v8', 'zlib'],
+  'verify/sim': ['crypto', 'path', 'v8', 'zlib'],
   node: ['fs', 'path'],
   'node/metrics': ['module'],
   'tools/transfer': anything,

@@ -442,8 +442,7 @@ export class Cluster {
    */
   restore(host: Host, image: ReadonlyMap<string, Uint8Array>): void {
     this.retire(host);
-    for (const path of host.disk.paths()) host.disk.take(path);
-    for (const [path, bytes] of image) host.disk.place(path, bytes);
+    host.disk.putImage(image);
     this.noteDamage(host);
     this.#wiped.delete(host.number);
     this.#restored.set(host.number, undefined);
@@ -460,6 +459,13 @@ export class Cluster {
     this.#retired.add(host.number);
     host.kill('shut down permanently');
     host.loseCache('process crash', 0);
+  }
+
+  /** Starts a node from what is on the disk of a retired host, or of the next spare one. */
+  commission(host: Host): void {
+    if (!this.#hosts.includes(host)) this.#hosts.push(host);
+    this.#retired.delete(host.number);
+    this.start(host);
   }
 
   mayStart(host: Host): boolean {

@@ -7,6 +7,7 @@
  *   workload/         clients, watchers, queue consumers
  *   oracle/           invariants and models, checked during the run
  *   groups/           a run of its own, with several Raft groups
+ *   recoveries/       a run with groups that an operator puts back, restores and removes
  *   linearizability/  the history checker, also used by verify/chaos/
  */
 export {

@@ -19,6 +19,7 @@ import { HistoryRecorder } from './oracle/history-recorder.ts';
 import { RaftCheckers } from './oracle/raft-checkers.ts';
 import { drawPlan } from './plan.ts';
 import type { Plan } from './plan.ts';
+import { RecoveryRun } from './recoveries/run.ts';
 import { Recovery } from './recovery.ts';
 import { drawRegionPlan } from './region-plan.ts';
 import { chance, pick, streamOf } from './seeded-random.ts';
@@ -45,6 +46,8 @@ export type RunOptions = RunChoice & {
   readonly upgradeAtMs?: number;
   /** Overrides whether the run has the index workload. */
   readonly indexes?: boolean;
+  /** Overrides whether a run with groups has an operator's recoveries, as even seeds do, or constant moves. */
+  readonly recoveries?: boolean;
   /** A run with groups takes only its script. */
   readonly stage?: Stage | undefined;
   /** Receives each trace line as it happens. */
@@ -52,9 +55,9 @@ export type RunOptions = RunChoice & {
 };
 
 export async function simulate(options: RunOptions): Promise<RunResult> {
-  return await withoutEntropy(async () =>
-    options.groups === true ? await new GroupRun(options).run() : await new Run(options).run(),
-  );
+  const { groups, seed, stage, recoveries = seed % 2 === 0 && stage === undefined } = options;
+  const Kind = groups === true ? (recoveries ? RecoveryRun : GroupRun) : Run;
+  return await withoutEntropy(async () => await new Kind(options).run());
 }
 
 class Run implements NodeProbe {

@@ -23,6 +23,8 @@ export type SimMutant = {
   readonly regions?: true;
   /** Only runs with groups do. */
   readonly groups?: true;
+  /** Every run with groups has an operator's recoveries. Otherwise none has. */
+  readonly recoveries?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
   readonly indexes?: true;
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
@@ -42,10 +44,14 @@ export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant):
   );
 }
 
-export function runOf({ indexes, groups, stage }: SimMutant, choice: RunChoice): RunOptions {
+export function runOf(
+  { indexes, groups, recoveries, stage }: SimMutant,
+  choice: RunChoice,
+): RunOptions {
   return {
     ...choice,
     groups,
+    recoveries: recoveries === true,
     stage,
     ...(indexes ? { indexes, upgradeAtMs: 0 } : { indexes: false }),
   };

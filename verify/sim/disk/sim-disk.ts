@@ -49,6 +49,9 @@ type Operation = {
 /** Resolves when the current operation is done. */
 type Wait = (isSync: boolean) => Promise<void>;
 
+/** Files by path. */
+export type DiskImage = ReadonlyMap<string, Uint8Array>;
+
 export class SimDisk implements Disk {
   /** Called before each operation; not reentrant. */
   onOperation: () => void = () => undefined;
@@ -58,7 +61,7 @@ export class SimDisk implements Disk {
   onDown: () => void = () => undefined;
   readonly #random: Random;
   readonly #wait: Wait;
-  readonly #names = new NameTable();
+  #names = new NameTable();
   readonly #directories = new Set<string>();
   #operationCount = 0;
   #readCount = 0;
@@ -163,6 +166,16 @@ export class SimDisk implements Disk {
   /** Creates a file durably, without counting an operation. */
   place(path: string, bytes: Uint8Array): void {
     this.#names.place(path, SimInode.durable(bytes));
+  }
+
+  image(): DiskImage {
+    return new Map(this.paths().map((path) => [path, this.contents(path) ?? new Uint8Array()]));
+  }
+
+  /** Replaces all files durably, without counting an operation. */
+  putImage(image: DiskImage): void {
+    this.#names = new NameTable();
+    for (const [path, bytes] of image) this.place(path, bytes);
   }
 
   /** Removes a file durably, without counting an operation. */

@@ -87,7 +87,7 @@ export const rareFaults: readonly FaultKind[] = [
         return undefined;
       const [afterMs, forMs] = [logUniform(random, 500, 5000), logUniform(random, 500, 4000)];
       cluster.crash(host, 'process crash', 0);
-      const image = imageOf(host);
+      const image = host.disk.image();
       cluster.start(host);
       later(context, afterMs, () => {
         if (!cluster.canLose(host) || !isOutdatedForAll(cluster, host, copied)) return;
@@ -99,10 +99,6 @@ export const rareFaults: readonly FaultKind[] = [
     },
   },
 ];
-
-function imageOf({ disk }: Host): ReadonlyMap<string, Uint8Array> {
-  return new Map(disk.paths().map((path) => [path, disk.contents(path) ?? new Uint8Array()]));
-}
 
 /**
  * True if all other nodes have seen a later incarnation than `copied`. A node that has not cannot detect the rollback.

@@ -16,7 +16,7 @@ const repeatedWithinMs = 2000;
 const timeoutMs = 2000;
 
 type Route = {
-  readonly database: number;
+  readonly database: PortCall['database'];
   readonly random: Random;
   readonly hosts: readonly Host[];
 };

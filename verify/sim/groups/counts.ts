@@ -16,6 +16,17 @@ const totals = [
   'watched states',
   'commits streamed',
   'resyncs',
+  'databases created',
+  'databases dropped',
+  'databases replaced',
+  'copies put back',
+  'groups restored',
+  'groups recovered',
+  'groups removed by force',
+  'forced moves',
+  'old groups booted',
+  'writes audited',
+  'announced losses',
 ] as const;
 
 const columns = ['applied', 'crashes', 'partitions'] as const;

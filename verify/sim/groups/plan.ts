@@ -4,7 +4,24 @@ import type { ClusterOptions } from '../cluster.ts';
 import { drawPlan } from '../plan.ts';
 import { between, chance, pick, streamOf } from '../seeded-random.ts';
 
-const shapes = ['11', '11', '11', '13', '13', '31', '31', '33', '111', '111', '111', '131', '311'];
+const moveShapes = [
+  '11',
+  '11',
+  '11',
+  '13',
+  '13',
+  '31',
+  '31',
+  '33',
+  '111',
+  '111',
+  '111',
+  '131',
+  '311',
+];
+const recoveryShapes = ['11', '11', '11', '111', '111', '111', '111', '111', '13', '31'];
+/** For restored groups. */
+const spareHostCount = 6;
 
 export type GroupPlan = ClusterOptions & {
   /** Including the default one. */
@@ -14,7 +31,7 @@ export type GroupPlan = ClusterOptions & {
   readonly offsetsMs: readonly number[];
 };
 
-export function drawGroupPlan(seed: number): GroupPlan {
+export function drawGroupPlan(seed: number, shapes = moveShapes): GroupPlan {
   const random = streamOf(seed, 'group plan');
   const sizes = Array.from(pick(random, shapes), Number);
   const groupOfHost = sizes.flatMap((length, group) => Array.from({ length }, () => group));
@@ -50,5 +67,22 @@ export function drawGroupPlan(seed: number): GroupPlan {
     databaseCount: pick(random, [1, 2, 2, 3]),
     hasReadLeases: chance(random, 0.5),
     offsetsMs: sizes.map(() => Math.floor(between(random, -100, 100))),
+  };
+}
+
+export function drawRecoveryPlan(seed: number): GroupPlan {
+  const plan = drawGroupPlan(seed, recoveryShapes);
+  // A forced move has a choice only while several groups keep a copy.
+  const keptMs = pick(streamOf(seed, 'recovery plan'), [300, 10_000, 60_000]);
+  return {
+    ...plan,
+    clockRates: Array.from({ length: plan.initialCount + spareHostCount }, () => 1),
+    hasReadLeases: false,
+    // Only streams have the handshake that keeps a restored node and its former peers apart.
+    node: {
+      ...plan.node,
+      raftTransport: 'streams',
+      groups: { ...plan.node.groups, batchRecords: 48, keptMs },
+    },
   };
 }

@@ -104,12 +104,12 @@ export class GroupSimulation implements World {
     await this.until(() => (isDone ? undefined : problem));
   }
 
-  async until(findProblem: () => string | undefined): Promise<void> {
+  async until(findProblem: () => string | undefined, rule = 'liveness'): Promise<void> {
     const { findings } = this;
     for (let waitedMs = 0; findings.first === undefined; waitedMs += pollMs) {
       const problem = findProblem();
       if (problem === undefined) return;
-      if (waitedMs >= settleMsMax) findings.report('liveness', problem);
+      if (waitedMs >= settleMsMax) findings.report(rule, problem);
       else await this.runFor(pollMs);
     }
   }

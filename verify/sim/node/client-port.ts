@@ -1,10 +1,12 @@
-/** A node's whole gRPC front end, without sockets or tokens. Runs with groups need it, because it relays requests. */
+/** A node's whole gRPC front end, without sockets. Runs with groups need it, because it relays requests. */
 import type { NodeParts } from '../../../node/index.ts';
 import { ClientServices, PulledCall } from '../../../rpc/index.ts';
+import { CatalogAccess } from '../../../service/index.ts';
 import type { Host } from '../world/host.ts';
 
 export type PortCall = {
-  readonly database: number;
+  /** A number needs no authorization. Headers get the product's. */
+  readonly database: number | ConstructorParameters<typeof PulledCall>[0];
   readonly path: string;
   /** Absent for a bidirectional call. */
   readonly request?: Uint8Array;
@@ -23,9 +25,27 @@ export type ClientPort = (
 };
 
 export function openClientPort(
-  { gateway, requests, streams, callerClock, relay }: NodeParts,
+  {
+    gateway,
+    requests,
+    streams,
+    callerClock,
+    relay,
+    clusterId,
+    stores,
+    groups,
+    hasState,
+  }: NodeParts,
   { host, onFatal }: { readonly host: Host; readonly onFatal: (error: unknown) => void },
 ): ClientPort {
+  const access = new CatalogAccess({
+    clusterId,
+    hasState,
+    catalog: () => stores.stateMachine.catalog,
+    groups: groups.routing,
+    ageMs: () => gateway.ageMs(),
+    hasLease: () => gateway.tryLeaseRead() !== undefined,
+  });
   const { handlers } = new ClientServices({
     gateway,
     requests,
@@ -35,7 +55,12 @@ export function openClientPort(
     changes: streams.changes,
     queues: streams.queues,
     guard: {
-      admit: ({ database }) => ({ database: Number(database), isReadOnly: false }),
+      admit: (head, ...rest) => {
+        const database = Number(head.database);
+        return Number.isNaN(database)
+          ? access.admit(head, ...rest)
+          : { database, isReadOnly: false };
+      },
       isAuthenticated: () => true,
     },
     clock: host.clock,
@@ -45,7 +70,9 @@ export function openClientPort(
     const handler = handlers.get(asked.path);
     if (handler === undefined) throw new Error(`the simulator does not serve ${asked.path}`);
     const call = new PulledCall(
-      { authorization: undefined, database: String(asked.database) },
+      typeof asked.database === 'number'
+        ? { authorization: undefined, database: String(asked.database) }
+        : { ...asked.database },
       asked.timeoutMs,
       undefined,
     );

@@ -169,7 +169,7 @@ export class NodeProcess {
     deps.onIdentity(dataDir.identity.nodeId);
     const isOnlyInitialMember =
       admission.kind === 'bootstrap' && admission.initialCluster.size === 1;
-    if (isOnlyInitialMember && dataDir.identity.clusterId === undefined) {
+    if (isOnlyInitialMember && !dataDir.isSeeded && dataDir.identity.clusterId === undefined) {
       // It has no peer to ask. `cmd/serve/second-cluster.ts` handles this case, and is not simulated.
       throw new Error('the node has lost its disk, and would bootstrap a second cluster');
     }

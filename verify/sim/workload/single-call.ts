@@ -9,13 +9,18 @@ import type { Host } from '../world/host.ts';
 import { asCallError, failure } from './client-channel.ts';
 
 /** The request's deadline, and how much longer the caller waits. */
-const timeoutMs = 1500;
+const timeoutMsDefault = 1500;
 const graceMs = 500;
 
 export type NodeCall = (process: NodeProcess, deadline: MonotonicMs) => Promise<Uint8Array>;
 
 /** Rejects with `KvorumCallError`. */
-export async function callOnce(host: Host, cluster: Cluster, call: NodeCall): Promise<Uint8Array> {
+export async function callOnce(
+  host: Host,
+  cluster: Cluster,
+  call: NodeCall,
+  timeoutMs = timeoutMsDefault,
+): Promise<Uint8Array> {
   const { scheduler, network } = cluster;
   return await new Promise((resolve, reject) => {
     const unknown = failure(host, 'OUTCOME_UNKNOWN', { retryable: false, outcome: 'unknown' });

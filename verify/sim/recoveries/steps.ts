@@ -1,0 +1,176 @@
+/** What an operator does. Any step may follow any other, also before an earlier one was repaired. */
+import type { Random } from '../../../base/random.ts';
+import { groupCrash, groupPartition } from '../faults/group-faults.ts';
+import type { GroupSimulation } from '../groups/simulation.ts';
+import { chance, pick } from '../seeded-random.ts';
+import type { Clients } from './clients.ts';
+import type { Commands } from './commands.ts';
+import type { Database, LossModel } from './model.ts';
+import { nameOfSite, type Copy, type Site, type Sites } from './sites.ts';
+
+export type StepContext = {
+  readonly world: GroupSimulation;
+  readonly random: Random;
+  readonly sites: Sites;
+  readonly model: LossModel;
+  readonly commands: Commands;
+  readonly clients: Clients;
+  /** Oldest first. */
+  readonly copies: Copy[];
+};
+
+type Step = { readonly weight: number; readonly take: (context: StepContext) => unknown };
+
+export const steps: readonly Step[] = [
+  { weight: 4, take: create },
+  { weight: 2, take: async (it) => await it.commands.createToken(pickDatabase(it)) },
+  { weight: 6, take: async (it) => await it.commands.move(pickDatabase(it), pickSite(it)) },
+  { weight: 1, take: drop },
+  { weight: 1, take: replace },
+  { weight: 2, take: (it) => takeCopies(it, pickSites(it)) },
+  { weight: 2, take: putBack },
+  { weight: 1.5, take: restore },
+  { weight: 0.5, take: remove },
+  { weight: 3, take: bootOldSite },
+  { weight: 1, take: async ({ commands }) => await commands.reconnect() },
+  { weight: 1, take: async ({ commands }) => await commands.forceOwnerless() },
+  { weight: 2, take: injectFault },
+];
+
+export function listedDatabases({ model, commands }: StepContext): readonly Database[] {
+  return model.databases.filter((database) => commands.numberOf(database) !== undefined);
+}
+
+export function takeCopies(context: StepContext, chosen: readonly Site[]): void {
+  const { sites, copies } = context;
+  for (const site of chosen) {
+    trace(context, `copies the disks of ${nameOfSite(site)}`);
+    copies.push(sites.copy(site));
+    sites.powerOn(site);
+  }
+}
+
+/** Returns the database, with a token and a first write, unless its creation fails. */
+export async function create(
+  context: StepContext,
+  group = pickSite(context).group,
+): Promise<Database | undefined> {
+  const { model, commands, clients, world } = context;
+  const gone = model.databases.findLast((each) => commands.numberOf(each) === undefined);
+  const database = model.addDatabase();
+  // A pending call by that name would rightly reach the new database.
+  if (gone !== undefined && clients.pendingCount === 0 && chance(context.random, 0.5))
+    database.sharedName = gone.sharedName ??= gone.name;
+  if (!(await commands.create(database, group))) return undefined;
+  world.count('databases created');
+  await commands.createToken(database);
+  await clients.attempt(database, 'write');
+  return database;
+}
+
+async function drop(context: StepContext): Promise<void> {
+  const database = pickDatabase(context);
+  if (database.id !== '' && (await context.commands.drop(database)))
+    context.world.count('databases dropped');
+}
+
+async function replace(context: StepContext): Promise<void> {
+  const { commands, sites, world } = context;
+  const database = pickDatabase(context);
+  const directory = sites.first.latest?.state.catalog.directory;
+  const copy = await create(
+    context,
+    directory?.residenceOf(commands.numberOf(database) ?? 0).group,
+  );
+  if (copy !== undefined && (await commands.replace(database, copy)))
+    world.count('databases replaced');
+}
+
+function putBack(context: StepContext): void {
+  const { sites, copies, world, random } = context;
+  for (const site of pickSites(context)) {
+    const own = copies.filter((copy) => copy.site === site);
+    if (own.length === 0) continue;
+    const copy = pick(random, own.slice(-2));
+    trace(context, `puts ${nameOfSite(site)} back to ${timeOf(copy)}`);
+    lose(context, site, copy);
+    sites.putBack(copy);
+    world.count('copies put back');
+  }
+  if (chance(random, 0.3)) injectFault(context);
+}
+
+/** A restore begins with an earlier copy, and a recovery with the disks as they are. */
+async function restore(context: StepContext): Promise<void> {
+  const { sites, copies, world, random, commands } = context;
+  const chosen = pickSites(context);
+  const isRecovery = chance(random, 0.3);
+  for (const site of chosen) sites.powerOff(site);
+  for (const site of chosen) {
+    const own = copies.filter((copy) => copy.site.group === site.group);
+    const copy = isRecovery ? sites.copy(site) : pick(random, own.slice(-2));
+    trace(context, `loses ${nameOfSite(site)}, and restores it to ${timeOf(copy)}`);
+    lose(context, site, copy);
+    await sites.restore(site, copy, chance(random, 0.3));
+    world.count(isRecovery ? 'groups recovered' : 'groups restored');
+  }
+  while (sites.current.some(({ latest }) => latest === undefined))
+    await world.cluster.scheduler.sleep(100);
+  if (chance(random, 0.7)) await commands.reconnect();
+}
+
+async function remove(context: StepContext): Promise<void> {
+  const site = pickSite(context);
+  if (site.group === 0) return;
+  trace(context, `gives up ${nameOfSite(site)}`);
+  lose(context, site, undefined);
+  site.status = 'lost';
+  context.world.count('groups removed by force');
+  await context.commands.removeLost();
+}
+
+function bootOldSite(context: StepContext): void {
+  const { sites, random, world } = context;
+  const old = sites.all.filter(
+    ({ status, hosts }) =>
+      (status === 'former' || status === 'told') && hosts[0]?.isAlive === false,
+  );
+  if (old.length === 0) return;
+  const site = pick(random, old);
+  trace(context, `boots the old ${nameOfSite(site)}`);
+  sites.powerOn(site);
+  world.count('old groups booted');
+}
+
+function injectFault({ world, random }: StepContext): void {
+  world.faults.aim(pick(random, [groupCrash, groupPartition]), pick(random, world.cluster.working));
+}
+
+function lose({ sites, model }: StepContext, site: Site, copy: Copy | undefined): void {
+  sites.powerOff(site);
+  model.announceLoss(
+    site,
+    copy,
+    sites.current.filter((each) => each !== site),
+  );
+}
+
+function pickDatabase(context: StepContext): Database {
+  return pick(context.random, listedDatabases(context));
+}
+
+function pickSite({ random, sites }: StepContext): Site {
+  return pick(random, sites.current);
+}
+
+function pickSites(context: StepContext): readonly Site[] {
+  return chance(context.random, 0.25) ? context.sites.current : [pickSite(context)];
+}
+
+function timeOf({ at }: Copy): string {
+  return `${(at / 1000).toFixed(3)} s`;
+}
+
+function trace({ world }: StepContext, text: string): void {
+  world.cluster.trace(undefined, () => `operator: ${text}`);
+}
