@@ -61,8 +61,9 @@ export class Ambush {
   }
 
   #race({ database }: Step, host: Host, readers: readonly Host[]): void {
+    const tenant = this.#tenants.find(({ calls }) => calls.model.number === database);
     if (chance(this.#random, 0.6))
-      this.#world.cluster.scheduler.after(0, () => this.#tenants[database]?.race(host, readers));
+      this.#world.cluster.scheduler.after(0, () => tenant?.race(host, readers));
   }
 
   #maybeInject(step: Step, host: Host): void {

@@ -16,24 +16,20 @@ type GroupLog = {
 };
 
 export class Ledger {
-  readonly models: readonly DatabaseModel[];
+  readonly models: DatabaseModel[] = [];
   readonly #world: World;
   readonly #logs: readonly GroupLog[];
   /** By database, from the steps alone. Undefined while it is sealed. */
-  readonly #owners: (number | undefined)[];
+  readonly #owners = new Map<number, number | undefined>();
   /** By database: the last epoch that a target has aborted. */
   readonly #aborted = new Map<number, number>();
   readonly #onStep: (step: Step, host: Host) => void;
 
-  constructor(databaseCount: number, world: World, onStep: (step: Step, host: Host) => void) {
+  constructor(world: World, onStep: (step: Step, host: Host) => void) {
     const { groups } = world.cluster;
     this.#world = world;
     this.#onStep = onStep;
-    this.models = Array.from(
-      { length: databaseCount },
-      (_, number) => new DatabaseModel(number, world),
-    );
-    this.#owners = this.models.map(({ number }) => number % groups.length);
+    this.#add(0, 0);
     this.#logs = groups.map((_, group) => ({ group, hashes: new Map(), lastIndex: 0, nowMs: 0 }));
   }
 
@@ -42,8 +38,15 @@ export class Ledger {
     return this.#logs[0]?.catalog?.directory;
   }
 
+  /** The product chooses the database's number. */
+  onCreated(id: string, group: number): void {
+    const database = this.#logs[0]?.catalog?.findById(id);
+    if (database === undefined) throw new Error(`the first group does not list ${id}`);
+    this.#add(database.number, group);
+  }
+
   ownerOf(database: number): number | undefined {
-    return this.#owners[database];
+    return this.#owners.get(database);
   }
 
   lastIndexOf(group: number): number {
@@ -71,6 +74,15 @@ export class Ledger {
     if (machine?.lastApplied === log.lastIndex) this.#checkServed(host, machine.catalog);
   }
 
+  #add(database: number, group: number): void {
+    this.models.push(new DatabaseModel(database, this.#world));
+    this.#owners.set(database, group);
+  }
+
+  #modelOf(database: number): DatabaseModel | undefined {
+    return this.models.find(({ number }) => number === database);
+  }
+
   #follow(log: GroupLog, host: Host, entry: Entry, result: Applied['result']): void {
     const { group, nowMs } = log;
     const command = commandOf(entry);
@@ -86,11 +98,12 @@ export class Ledger {
       this.#followStep(step, log);
       this.#onStep(step, host);
     }
-    for (const model of this.models) if (this.#owners[model.number] === group) model.nowMs = nowMs;
+    for (const model of this.models)
+      if (this.#owners.get(model.number) === group) model.nowMs = nowMs;
     if (command?.kind !== 'atomic' || result?.kind !== 'committed') return;
-    const model = this.models[command.database];
+    const model = this.#modelOf(command.database);
     model?.require(
-      this.#owners[model.number] === group,
+      this.#owners.get(model.number) === group,
       'Z-1',
       `${nameOfGroup(group)} commits a write, and is not the owner`,
     );
@@ -98,7 +111,7 @@ export class Ledger {
   }
 
   #followStep({ name, database, epoch }: Step, { group, nowMs }: GroupLog): void {
-    const [model, owner] = [this.models[database], this.#owners[database]];
+    const [model, owner] = [this.#modelOf(database), this.#owners.get(database)];
     if (model === undefined) return;
     this.#world.count(`${name} applied`);
     model.require(
@@ -109,7 +122,7 @@ export class Ledger {
     if (name === 'abort')
       this.#aborted.set(database, Math.max(epoch, this.#aborted.get(database) ?? 0));
     if (name === 'seal') {
-      this.#owners[database] = undefined;
+      this.#owners.set(database, undefined);
       model.nowMs = nowMs;
     }
     if ((name !== 'activate' && name !== 'stay') || owner === group) return;
@@ -124,7 +137,7 @@ export class Ledger {
       'Z-5',
       'the source unseals without an abort',
     );
-    this.#owners[database] = group;
+    this.#owners.set(database, group);
     if (name === 'activate') this.#world.count('moves');
   }
 
@@ -135,7 +148,7 @@ export class Ledger {
     for (const model of this.models) {
       const serves = catalog.isLive(model.number) && catalog.directory.serves(model.number);
       model.require(
-        !serves || this.#owners[model.number] === group,
+        !serves || this.#owners.get(model.number) === group,
         'Z-1',
         `${host.name} serves it, and its group is not the owner`,
       );

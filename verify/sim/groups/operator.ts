@@ -23,7 +23,7 @@ export class Operator {
     this.#random = streamOf(world.seed, 'group operator');
   }
 
-  async form({ hasReadLeases }: GroupPlan): Promise<void> {
+  async form({ hasReadLeases, databaseCount }: GroupPlan): Promise<void> {
     const { groups } = this.#world.cluster;
     const [first = []] = groups;
     for (const [group, hosts] of groups.entries()) {
@@ -34,10 +34,11 @@ export class Operator {
       if (group > 0) await this.#insist(first, administer({ add }));
       if (hasReadLeases && hosts.length > 1) await this.#insist(hosts, grantReadLeases);
     }
-    for (const { number } of this.#ledger.models.slice(1)) {
+    for (let number = 1; number < databaseCount; number += 1) {
       const id = `00000000-0000-4000-8000-${String(number).padStart(12, '0')}`;
-      const group = nameOfGroup(this.#ledger.ownerOf(number) ?? 0);
+      const group = nameOfGroup(number % groups.length);
       await this.#insist(first, administer({ create: { id, name: `db${number}`, group } }));
+      this.#ledger.onCreated(id, number % groups.length);
     }
   }
 

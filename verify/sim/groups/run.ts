@@ -30,7 +30,7 @@ export class GroupRun {
   readonly #plan: GroupPlan;
   readonly #world: GroupSimulation;
   readonly #ledger: Ledger;
-  readonly #tenants: readonly Tenant[];
+  #tenants: readonly Tenant[] = [];
   readonly #operator: Operator;
   #ambush: Ambush | undefined;
 
@@ -42,10 +42,7 @@ export class GroupRun {
       onApplied: (...applied) => this.#ledger.onApplied(...applied),
     });
     this.#world = world;
-    this.#ledger = new Ledger(this.#plan.databaseCount, world, (step, host) =>
-      this.#ambush?.onApplied(step, host),
-    );
-    this.#tenants = this.#ledger.models.map((model) => new Tenant(model, world));
+    this.#ledger = new Ledger(world, (step, host) => this.#ambush?.onApplied(step, host));
     this.#operator = new Operator(this.#ledger, world);
   }
 
@@ -62,6 +59,7 @@ export class GroupRun {
 
   async #runFaults(): Promise<void> {
     const durationMs = this.#options.seconds * 1000;
+    this.#tenants = this.#ledger.models.map((model) => new Tenant(model, this.#world));
     this.#ambush = new Ambush(this.#world.faults, this.#tenants, this.#world);
     for (const tenant of this.#tenants) tenant.start(operationMs * this.#tenants.length);
     this.#world.spawn(this.#operator.keepMoving(durationMs));
@@ -128,8 +126,9 @@ export class GroupRun {
         return `${host.name} does not catch up`;
       const states = this.#statesOn(host);
       if (
-        states.some(
-          (state, database) => state !== (ledger.ownerOf(database) === group ? 'owned' : 'absent'),
+        ledger.models.some(
+          ({ number }, at) =>
+            states[at] !== (ledger.ownerOf(number) === group ? 'owned' : 'absent'),
         )
       )
         return `the databases on ${host.name} stay ${states.join(', ')}`;
@@ -138,9 +137,9 @@ export class GroupRun {
   }
 
   #findLagging(): string | undefined {
-    for (const [database, { pendingCount, subscribers }] of this.#tenants.entries()) {
+    for (const { calls, pendingCount, subscribers } of this.#tenants) {
       const lagging = pendingCount > 0 ? 'call' : subscribers.findLagging();
-      if (lagging !== undefined) return `a ${lagging} of database ${database} hangs`;
+      if (lagging !== undefined) return `a ${lagging} of database ${calls.model.number} hangs`;
     }
     return undefined;
   }

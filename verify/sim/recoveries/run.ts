@@ -130,8 +130,11 @@ export class RecoveryRun {
     const { world } = this.#context;
     let problem: string | undefined = 'a command hangs';
     const repeat = async (): Promise<void> => {
-      while ((problem = await attempt()) !== undefined)
+      while ((problem = await attempt()) !== undefined) {
+        const text = problem;
+        world.cluster.trace(undefined, () => text);
         await world.cluster.scheduler.sleep(retryMs);
+      }
     };
     if (this.#isSound) world.spawn(repeat());
     await world.until(() => problem);
