@@ -25,7 +25,7 @@ const documents = [
   'README.md',
   'docs/reference/cli.md',
   ...readdirSync(join(root, 'docs/operations')).map((name) => `docs/operations/${name}`),
-];
+].filter((path) => !read(path).includes('This page has moved to'));
 
 const sourceFolders = [
   'api',
