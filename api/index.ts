@@ -12,6 +12,7 @@ export * from './methods.ts';
 export * from './peer-errors.ts';
 export type * from './placement.ts';
 export * from './queue-limits.ts';
+export * from './starting.ts';
 export * from './status-codec.ts';
 export type * from './status.ts';
 export * from './token-kinds.ts';

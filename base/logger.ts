@@ -3,6 +3,9 @@
  * for the bounds of a deleted range in the audit log.
  *
  * Levels: error needs an operator; warn may become an error; info is a state change; debug is per message.
+ *
+ * A wait that delays the start of a node logs the field `waitsFor`, at any level. It completes the sentence "The node waits
+ * for …". The client ports show the latest such text without a token, so it has no paths, addresses or error messages.
  */
 export type LogFields = Readonly<Record<string, unknown>>;
 

@@ -94,6 +94,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const { callPeer } = ports.dialer;
   let cluster: LocalCluster | undefined;
   const { electionTimeoutMs, heartbeatMs } = await enterCluster(settings, ports, () => cluster);
+  logger.debug({ waitsFor: 'its log and state to be verified and loaded' }, 'opening the stores');
   const coreConfig = coreConfigOf({ electionTimeoutMs, heartbeatMs }, settings);
   const promisedMs = isReplica ? 0 : await recallPromise(coreConfig.electionTimeoutMs, ports);
   const { nodeId, clusterId, incarnation } = dataDir.identity;

@@ -72,6 +72,7 @@ export type { FetchOutcome, FetchRequest } from './peer/snapshot-fetch.ts';
 export { SnapshotSharing } from './peer/snapshot-sharing.ts';
 export { PeerTransport } from './peer/transport.ts';
 export { Relay } from './relay/relay.ts';
+export { openStartingGrpc, openStartingHttp } from './starting-servers.ts';
 export { RequestMeter } from './request-meter.ts';
 export type { OperationMeter, SlowRequest } from './request-meter.ts';
 export { IndexService } from './grpc/index-service.ts';

@@ -1,4 +1,5 @@
 /** Maps command failures to messages and exit codes. A message says what failed and what to do. */
+import { parseStart } from '../../api/index.ts';
 import { statusesOf } from '../../base/error-codes.ts';
 import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -146,7 +147,7 @@ function messageOf({ code, message }: KvorumError, { makesToken = false }: Failu
     // Replaces the server's hint about the request header with one about the command line.
     return `${message.replace(/: \w+ it in the header.*/, '')}; ${advice}`;
   }
-  if (code === 'UNREACHABLE')
+  if (code === 'UNREACHABLE' && parseStart(message) === undefined)
     return `${message}; check that the node is running and that --endpoint is correct`;
   return message;
 }

@@ -1,8 +1,8 @@
 /**
  * Runs `startNode` with real ports and opens the node's listeners; closes everything in reverse order.
  *
- * The data directory is locked first, so that two processes never share it. The client ports open last, so that no client
- * is served by a node that does not take part in its cluster yet.
+ * The data directory is locked first, so that two processes never share it. The node takes over the client ports
+ * last, so that no client is served by a node that does not take part in its cluster yet.
  */
 import { InvalidRequestError } from '../../api/index.ts';
 import { openFullBackup } from '../../storage/backup/index.ts';
@@ -62,6 +62,8 @@ export type ComposeDeps = {
   readonly repairs?: { count: number };
   readonly onRenewed?: (renewed: RenewedCredentials) => void;
   readonly onReplicaEnded?: (reason: string) => void;
+  /** Frees the addresses of the client ports; see `StartingPorts`. */
+  readonly releasePorts?: () => Promise<void>;
   /** Aborted if the process is asked to stop during start-up. */
   readonly signal: AbortSignal;
 };
@@ -172,6 +174,7 @@ async function compose(
   const otherClusters = [secondCluster, recovery];
   const nodeAccess = startAccess(config, { ...deps, parts, opened, otherClusters });
   recovery.start(parts, nodeAccess.catalog);
+  await deps.releasePorts?.();
   listening = await openClientPorts(config, {
     ...deps,
     ...nodeAccess,

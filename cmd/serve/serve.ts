@@ -27,9 +27,11 @@ import type { RenewedCredentials } from './node-credentials.ts';
 import { withCurrentTokens } from './node-credentials.ts';
 import { openScratch } from './replica-scratch.ts';
 import type { Scratch } from './replica-scratch.ts';
+import { StartingPorts } from './starting-ports.ts';
 
 /** The process exits if shutdown takes longer than this. The next start recovers. */
 const stopTimeoutMs = 10_000;
+const firstWait = 'its data directory to be opened and verified';
 
 export type ServeDeps = {
   readonly clock: Clock;
@@ -46,17 +48,28 @@ export type ServeDeps = {
   readonly liveness?: { isLive: () => boolean };
 };
 
+type ProcessDeps = ServeDeps & { readonly ports: StartingPorts };
+
 /** Runs a node until `signal` aborts. Resolves to the exit code; never rejects. */
 export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCode> {
-  const { clock, random, signal } = deps;
-  const logger = deps.logger.child({ node: config.name });
-  if (config.join?.isReplica === true) return await serveReplica(config, { ...deps, logger });
+  const ports = new StartingPorts(deps.clock, deps.logger.child({ node: config.name }));
+  const serveNode = config.join?.isReplica === true ? serveReplica : serveMember;
+  await ports.hold(config, firstWait);
+  try {
+    return await serveNode(config, { ...deps, logger: ports.logger, ports });
+  } finally {
+    await ports.release();
+  }
+}
+
+async function serveMember(config: NodeConfig, deps: ProcessDeps): Promise<ExitCode> {
+  const { clock, random, logger, signal, ports } = deps;
   // One for all runs: files that look damaged may be those of a volume that was just mounted.
   const disk = new PinnedDisk(config.dataDirectory, new NodeDisk(), (error) => run.onFatal(error));
   const repairs = new DamageRepairs({ disk, clock, random, logger, signal });
   // If the directory is unreadable, opening the node reports why.
   const isSalvaged = await isSalvaging(config.dataDirectory, disk).catch(() => false);
-  let run: Run = new Run(config, { ...deps, logger, isSalvaged, repairs, disk });
+  let run: Run = new Run(config, { ...deps, isSalvaged, repairs, disk });
   // Any uncaught error is fatal, because it may have interrupted a state change.
   deps.onUncaught((error) => run.onFatal(error));
   // The loop terminates, because the number of repairs is limited.
@@ -64,6 +77,7 @@ export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
     const result = await run.untilEnd();
     if (typeof result === 'number') return result;
     if (signal.aborted && isUnderRepair(result)) return exitCodes.done;
+    await ports.hold(run.config, 'the repair of its data');
     try {
       await repairs.repair(run.config, result);
     } catch (error) {
@@ -72,11 +86,12 @@ export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
     }
     const current = await withCurrentTokens(run.config, logger);
     if (signal.aborted) return exitCodes.done;
-    run = new Run(current, { ...deps, logger, isSalvaged, repairs, disk });
+    await ports.hold(current, firstWait);
+    run = new Run(current, { ...deps, isSalvaged, repairs, disk });
   }
 }
 
-async function serveReplica(config: NodeConfig, deps: ServeDeps): Promise<ExitCode> {
+async function serveReplica(config: NodeConfig, deps: ProcessDeps): Promise<ExitCode> {
   const { logger } = deps;
   let scratch: Scratch;
   try {
@@ -98,7 +113,7 @@ async function serveReplica(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
   return typeof result === 'number' ? result : exitCodes.otherError;
 }
 
-type RunDeps = ServeDeps & {
+type RunDeps = ProcessDeps & {
   readonly isSalvaged: boolean;
   readonly repairs?: DamageRepairs;
   readonly disk?: Disk;
@@ -172,6 +187,7 @@ class Run {
         ...(this.#deps.repairs && { repairs: this.#deps.repairs }),
         onRenewed: this.#onRenewed,
         onReplicaEnded: this.#onReplicaEnded,
+        releasePorts: this.#deps.ports.release,
         signal,
       });
     } catch (error) {

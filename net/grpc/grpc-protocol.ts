@@ -36,6 +36,8 @@ type AuthPolicy = {
 export type GrpcProtocolDeps = {
   /** Keyed by path, "/package.Service/Method". */
   readonly handlers: ReadonlyMap<string, MethodHandler>;
+  /** Returns the failure for a path without a handler. The default is UNIMPLEMENTED. */
+  readonly refuseUnhandled?: (path: string) => CallFailure | undefined;
   /** Builds the failure for a call that exceeds a limit, which with `isShare` is its owner's. */
   readonly refusal: (message: string, isShare?: boolean) => CallFailure;
   /** If absent, all calls share one quota. */
@@ -77,7 +79,9 @@ export class GrpcProtocol implements Protocol {
     if (handler === undefined) {
       const path = head.path.slice(0, pathCharactersMax);
       const message = `the method ${path} is not implemented here`;
-      return encodeTrailersOnly({ code: grpcCodes.UNIMPLEMENTED, message });
+      return encodeTrailersOnly(
+        this.#deps.refuseUnhandled?.(path) ?? { code: grpcCodes.UNIMPLEMENTED, message },
+      );
     }
     const timeoutMs = parseGrpcTimeout(head.grpcTimeout);
     if (timeoutMs === 'malformed') {

@@ -12,6 +12,7 @@ import {
   unauthenticatedBounds,
   type ConnectionGate,
   type MethodHandler,
+  type ServerBounds,
   type TlsIdentity,
 } from '../../net/index.ts';
 import { identifyHandler } from './identify-service.ts';
@@ -40,10 +41,11 @@ type KvorumServerDeps = ClientServicesDeps & {
 const [, kvServiceName = ''] = kvMethods.Get.path.split('/');
 /** The name under which the health service reports on eventual reads. */
 const eventualName = 'eventual';
+export const healthNames: readonly string[] = ['', kvServiceName, eventualName];
 
 export type GrpcServerKind = 'own' | 'library';
 
-const bounds = {
+export const grpcBounds: ServerBounds = {
   connectionsMax: capacityOf(limits.connectionsMax),
   evictsWhenFull: true,
   streamsPerConnectionMax: limits.streamsPerConnectionMax,
@@ -82,7 +84,7 @@ export class KvorumServer {
         ? (await import('./library-server.ts')).LibraryServer
         : GrpcServer;
     server.#server = await Transport.open(
-      { address: options.address, tls: options.tls, bounds },
+      { address: options.address, tls: options.tls, bounds: grpcBounds },
       {
         handlers: server.#makeHandlers(),
         clock: deps.clock,
@@ -96,7 +98,7 @@ export class KvorumServer {
         },
         auth: {
           unauthenticated: {
-            bounds: unauthenticatedBounds(bounds),
+            bounds: unauthenticatedBounds(grpcBounds),
             load: { calls: 0, requestBytes: 0, responseBytes: 0 },
           },
           isAuthenticated: (head) => deps.guard.isAuthenticated(head),
@@ -112,11 +114,7 @@ export class KvorumServer {
   private constructor(options: KvorumServerOptions, deps: KvorumServerDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#health = new HealthService(
-      ['', kvServiceName, eventualName],
-      (name) => this.#isServing(name),
-      deps.clock,
-    );
+    this.#health = new HealthService(healthNames, (name) => this.#isServing(name), deps.clock);
     this.services = new ClientServices(deps);
   }
 

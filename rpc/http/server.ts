@@ -173,12 +173,17 @@ export class HttpServer {
 
   /** Resolves when all connections are closed, at most 250 ms after `graceMs`. Idempotent. */
   async stop(graceMs: number): Promise<void> {
-    this.#stopped ??= this.#drain(graceMs);
+    this.#stopped ??= acceptBacklog().then(async () => await this.#drain(graceMs));
     await this.#stopped;
   }
 
-  async #drain(graceMs: number): Promise<void> {
+  /** Like `stop`, but resolves as soon as another server can bind the address. */
+  async releasePort(graceMs: number): Promise<void> {
     await acceptBacklog();
+    this.#stopped ??= this.#drain(graceMs);
+  }
+
+  async #drain(graceMs: number): Promise<void> {
     const closed = this.#listener?.close();
     // Close the listener first: drained clients reconnect at once and would race with its closing.
     this.#isStopping = true;

@@ -1,6 +1,6 @@
 /** Writes the messages of a call as one JSON document, or as server-sent events. */
 import { hexOf } from '../../base/byte-arrays.ts';
-import type { HttpHead, HttpResponse } from '../http/http-port.ts';
+import type { BufferedResponse, HttpHead, HttpResponse } from '../http/http-port.ts';
 import { releasing } from '../kvconnect/releasing.ts';
 import { matches } from './conditions.ts';
 import { commonFields, Failure } from './failure.ts';
@@ -80,7 +80,7 @@ export async function respondWithEvents(
 }
 
 /** An EventSource gives up after any status but 200, so a stream that resumes gets a passing failure as an event. */
-export function refuse({ header }: HttpHead, failure: Failure): HttpResponse {
+export function refuse({ header }: HttpHead, failure: Failure): BufferedResponse {
   if (failure.status !== 503 || !header('last-event-id')) return failure.toResponse();
   return { ...eventsHead, body: Buffer.from(reconnectSoon + failureEvent(failure)) };
 }

@@ -12,6 +12,10 @@ export const stoppingText = 'The server is temporarially unavailable, try again 
 export const outcomeUnknownText =
   'The outcome of this write is unknown: it may have been committed, or may still be. Read before you write again.';
 
+export function notReadyText(reason: string): string {
+  return `Not ready: ${reason}. Nothing was written.`;
+}
+
 /** These replace the error's message. */
 const texts: Readonly<Record<string, string>> = {
   STOPPING: stoppingText,
@@ -41,6 +45,6 @@ export function toErrorResponse(
   const isDelayed = status === 503 && !undelayed.has(code);
   const text = outcome === 'unknown' ? outcomeUnknownText : (texts[code] ?? message);
   const reason = error instanceof NoLeaderError ? error.reason : undefined;
-  const body = reason === undefined ? text : `Not ready: ${reason}. Nothing was written.`;
+  const body = reason === undefined ? text : notReadyText(reason);
   return { response: textResponse(status, body), isDelayed };
 }

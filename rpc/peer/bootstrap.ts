@@ -201,7 +201,10 @@ async function waitForAdoption(
   const hello = helloByName(deps);
   for (;;) {
     options.signal.throwIfAborted();
-    logPending([`${bootstrapNode} (${address})`]);
+    logPending(
+      [`${bootstrapNode} (${address})`],
+      `${bootstrapNode} to bootstrap the cluster, which needs every initial member`,
+    );
     const info = await unlessUnreachable(hello(bootstrapNode, address), deps);
     // Check after Hello: the bootstrap node adopts last, so once it reports a cluster id it sends no more decisions.
     const decision = deps.adopted();
@@ -243,7 +246,10 @@ async function retryOnEachPeer(
     const ends = await Promise.allSettled(attempts);
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
     if (pending.size === 0) return;
-    logPending([...pending].map(([name, { peerAddress }]) => `${name} (${peerAddress})`));
+    logPending(
+      [...pending].map(([name, { peerAddress }]) => `${name} (${peerAddress})`),
+      `a response from the peer port of ${[...pending.keys()].join(', ')}, to bootstrap the cluster`,
+    );
     await pause(deps.clock, retryMs);
   }
 }
@@ -265,13 +271,13 @@ async function unlessUnreachable<T>(
 function progressLogger(
   { clock, logger }: BootstrapDeps,
   message: string,
-): (names: string[]) => void {
+): (names: string[], waitsFor: string) => void {
   let loggedAt: number | undefined;
-  return (names) => {
+  return (names, waitsFor) => {
     const now = clock.monotonic();
     if (loggedAt !== undefined && now - loggedAt < reportMs) return;
     loggedAt = now;
-    logger.info({ nodes: names.join(', ') }, message);
+    logger.info({ nodes: names.join(', '), waitsFor }, message);
   };
 }
 

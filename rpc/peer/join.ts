@@ -82,7 +82,8 @@ export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise
     const outcome = await tryMember(member, options, deps);
     if (outcome.kind === 'joined') return outcome;
     if (clock.monotonic() >= reportAt) {
-      logger.info({ member, reason: outcome.reason }, 'waiting to join the cluster');
+      const waitsFor = 'the leader of its cluster to let it join';
+      logger.info({ member, reason: outcome.reason, waitsFor }, 'waiting to join the cluster');
       reportAt = clock.monotonic() + reportMs;
     }
     await pause(clock, retryMs);

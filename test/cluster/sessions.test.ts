@@ -45,7 +45,8 @@ async function call(node: TestNode, method: string, request: Uint8Array): Promis
   const channel = new Channel(node.endpoint, {}, { clock: systemClock });
   try {
     const timing = { deadline: Date.now() + 10_000 };
-    // A cluster may have a leader before all of its nodes listen.
+    // A cluster may have a leader before all of its nodes have started.
+    await waitFor(`the start of ${node.name}`, async () => await node.status());
     await waitFor(`a connection to ${node.name}`, async () =>
       (await channel.connect(timing.deadline)) ? true : undefined,
     );

@@ -9,6 +9,7 @@ import { serve } from '../../../cmd/serve/serve.ts';
 import { CorruptionError, UnrepairableError } from '../../../storage/errors.ts';
 import { idOfSharedToken } from '../../../storage/index.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
+import { freePorts } from '../../support/free-ports.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { captureLog, QuickStartClock, singleNodeConfig } from '../single-node.ts';
 
@@ -132,3 +133,22 @@ test('a repair restores neither a withdrawn secret nor a withdrawn token', async
   expect.soft(secrets).toContain(renewed);
   expect(token).toContain(idOfSharedToken(hashToken(after)));
 }, 30_000);
+
+test('between two runs, a node that waits to heal is live and says so', async () => {
+  const config = await singleNodeConfig(directory);
+  const first = run(config);
+  await waitFor('the start', () => first.lines.find((line) => line.includes('node started')));
+  first.stop();
+  await first.code;
+  const [port = 0] = await freePorts(1);
+  const initialCluster = new Map([...config.initialCluster, ['n2', { host: '127.0.0.1', port }]]);
+  const node = run({ ...config, initialCluster, autoHeal: true });
+  await waitFor('the start', () => node.lines.find((line) => line.includes('node started')));
+  node.throwSomewhere(new UnrepairableError('the log is gone'));
+  const probe = async (path: string) =>
+    await (await fetch(`http://127.0.0.1:${config.http.port}${path}`)).text();
+  await expect.poll(() => probe('/readyz')).toContain('n1 is starting, and waits for');
+  expect(await probe('/livez')).toBe('ok\n');
+  node.stop();
+  expect(await node.code).toBe(exitCodes.done);
+});

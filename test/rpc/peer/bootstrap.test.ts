@@ -146,10 +146,10 @@ describe('bootstrap', () => {
     await bootstrapped;
     const waiting = world.logger.lines.filter((line) => line.includes('waiting for nodes'));
     expect(waiting).toEqual([
-      'info waiting for nodes to appear {"nodes":"n2 (n2:4511), n3 (n3:4511)"}',
-      'info waiting for nodes to appear {"nodes":"n2 (n2:4511), n3 (n3:4511)"}',
-      'info waiting for nodes to appear {"nodes":"n3 (n3:4511)"}',
-      'info waiting for nodes to appear {"nodes":"n3 (n3:4511)"}',
+      'info waiting for nodes to appear {"nodes":"n2 (n2:4511), n3 (n3:4511)","waitsFor":"a response from the peer port of n2, n3, to bootstrap the cluster"}',
+      'info waiting for nodes to appear {"nodes":"n2 (n2:4511), n3 (n3:4511)","waitsFor":"a response from the peer port of n2, n3, to bootstrap the cluster"}',
+      'info waiting for nodes to appear {"nodes":"n3 (n3:4511)","waitsFor":"a response from the peer port of n3, to bootstrap the cluster"}',
+      'info waiting for nodes to appear {"nodes":"n3 (n3:4511)","waitsFor":"a response from the peer port of n3, to bootstrap the cluster"}',
     ]);
   });
 

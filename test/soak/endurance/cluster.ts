@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import {
   findUsedPorts,
-  isListening,
   LocalProcess,
   nodeCommand,
   planNodes,
@@ -65,7 +64,10 @@ export class Cluster {
       onExit: (exit) => this.#run.abortOn(checkExit(name, exit, this.#sent.get(node))),
     });
     this.#processes.set(node, child);
-    await this.waitFor(`the start of ${name}`, () => isListening(node.ports[1]));
+    await this.waitFor(
+      `the start of ${name}`,
+      async () => Object.keys(await this.scrape(node)).length > 0,
+    );
   }
 
   async stop(node: NodePlan, signal: StopSignal): Promise<void> {
@@ -91,7 +93,10 @@ export class Cluster {
       headers: { authorization: `Bearer ${this.#token}` },
       signal: AbortSignal.timeout(scrapeMsMax),
     })
-      .then(async (response) => seriesOf(await response.text()))
+      .then(async (response) => {
+        const text = await response.text();
+        return response.ok ? seriesOf(text) : {};
+      })
       .catch(() => ({}));
     this.#run.abortOn(checkRefusals(node.name, metrics));
     return metrics;

@@ -1,13 +1,13 @@
 {{/* What the containers of nodes and of read replicas share. */}}
 
 {{- define "kvorum.liveness" -}}
-# The HTTP port opens after the bootstrap and the replay of the log. A restart helps neither, so allow a day.
+# Images up to 0.3.0 open the port after the bootstrap and the replay of the log. A restart helps neither, so allow a day.
 startupProbe:
   httpGet: { scheme: HTTPS, port: http, path: /livez }
   periodSeconds: 2
   timeoutSeconds: 2
   failureThreshold: 43200
-# Passes without a quorum.
+# Passes without a quorum, and while the node waits to bootstrap, join or heal.
 livenessProbe:
   httpGet: { scheme: HTTPS, port: http, path: /livez }
   periodSeconds: 10

@@ -1,0 +1,92 @@
+/**
+ * The client ports of a node that cannot serve yet. They pass `/livez`, and refuse every request as not applied, with the
+ * reason. They check no token, because the tokens are in the state that the node lacks.
+ */
+import { kvMethods, NoLeaderError } from '../api/index.ts';
+import { encodeFailure } from '../api/wire/index.ts';
+import type { Clock } from '../base/clock.ts';
+import { GrpcServer, unauthenticatedBounds } from '../net/index.ts';
+import type { CallFailure, ConnectionGate, TlsIdentity } from '../net/index.ts';
+import { HealthService } from './grpc/health-service.ts';
+import { grpcBounds, healthNames } from './grpc/server.ts';
+import { withCors } from './http/cors.ts';
+import { textResponse } from './http/http-port.ts';
+import type { BufferedResponse, HttpHead } from './http/http-port.ts';
+import { HttpServer } from './http/server.ts';
+import { failureResponse } from './http/web-call.ts';
+import { Failure } from './json/failure.ts';
+import { refuse } from './json/response.ts';
+import { notReadyText } from './kvconnect/failures.ts';
+import { isJsonCall, isWebCall } from './kvconnect/paths.ts';
+
+/** Keeps a refusal within the size of an `HttpAdmission`. gRPC-Web has the reason twice. */
+const refusalCharactersMax = 240;
+
+type Options = { readonly address: string; readonly tls: TlsIdentity | undefined };
+
+type Deps = {
+  readonly reason: () => string;
+  readonly clock: Clock;
+  readonly gate: ConnectionGate;
+};
+
+export async function openStartingGrpc(
+  options: Options,
+  { reason, clock, gate }: Deps,
+): Promise<GrpcServer> {
+  const refusal = (): CallFailure => failureOf(reason());
+  const load = { calls: 0, requestBytes: 0, responseBytes: 0 };
+  return await GrpcServer.open(
+    { ...options, bounds: grpcBounds },
+    {
+      handlers: new HealthService(healthNames, () => false, clock).handlers,
+      // Only UNIMPLEMENTED tells a client that nothing in its pipeline was applied. The client then makes single calls.
+      refuseUnhandled: (path) => (path === kvMethods.Pipeline.path ? undefined : refusal()),
+      refusal,
+      auth: {
+        unauthenticated: { bounds: unauthenticatedBounds(grpcBounds), load },
+        isAuthenticated: () => false,
+      },
+      clock,
+      gate,
+    },
+  );
+}
+
+export async function openStartingHttp(
+  { corsOrigins, ...options }: Options & { readonly corsOrigins: readonly string[] | undefined },
+  { reason, ...deps }: Deps,
+): Promise<HttpServer> {
+  const respond = (head: HttpHead): BufferedResponse =>
+    refuseRequest(head, reason().slice(0, refusalCharactersMax));
+  return await HttpServer.open(
+    // It keeps no connection, so that a load balancer can send the retry to another node.
+    { ...options, bounds: { unreadyMsMax: 0 } },
+    {
+      ...deps,
+      ...withCors({ admit: respond, handler: respond }, corsOrigins),
+      health: () => ({
+        unready: { cause: 'catching up', reason: reason() },
+        servesEventual: false,
+        isLive: true,
+      }),
+      onDraining: () => undefined,
+      onBug: (error) => {
+        throw error;
+      },
+    },
+  );
+}
+
+function refuseRequest(head: HttpHead, reason: string): BufferedResponse {
+  if (isJsonCall(head)) return refuse(head, Failure.of(failureOf(reason)));
+  // To a gRPC-Web client, a plain 503 may come from a proxy that has passed the write on.
+  if (isWebCall(head)) return failureResponse(failureOf(reason));
+  return textResponse(503, notReadyText(reason));
+}
+
+/** The error of any node that is not ready, which the clients of every release retry at another node. */
+function failureOf(reason: string): CallFailure {
+  const { grpcCode, message, details } = encodeFailure(new NoLeaderError(reason), undefined);
+  return { code: grpcCode, message, details };
+}
