@@ -1,14 +1,13 @@
 /** The `doctor` command: prints what is wrong with a cluster, the most urgent first. */
 import { Command, Option } from 'commander';
 import { KvorumError } from '../../base/errors.ts';
-import { diagnose, diagnoseGroups, viewGroups } from '../../tools/doctor/index.ts';
+import { diagnose, examine, viewGroups } from '../../tools/doctor/index.ts';
 import type { Diagnosis, Finding } from '../../tools/doctor/index.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import type { Context, Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { requireResponse } from './require-response.ts';
-import { findOverview } from '../group/group-list.ts';
 import type { GlobalOptions } from '../common/global-options.ts';
 
 const runbook = 'docs/operations/runbook.md';
@@ -19,7 +18,7 @@ Checks the quorum, regions, lag, disks, clocks, versions, ports, backups and cer
 no leader. Once the cluster has an admin token, any other token can only check that a strong read succeeds.
 
 Exits with 0 if there are only notes or nothing, 11 for a warning, and 12 for a critical finding;
-with 5 if the token is no admin token, and 6 if no node responds.
+with 5 if the token is no admin token, and 6 if no node responds or all are still starting.
 
 Examples:
   kvorum doctor
@@ -30,10 +29,10 @@ export function doctorCommand(run: Run): Command {
     .description('examine the cluster, and say what is wrong and how to fix it')
     .addOption(new Option('--json', 'the same as --output json').implies({ output: 'json' }))
     .addHelpText('after', help)
-    .action((_: unknown, command: Command) => run(command, examine));
+    .action((_: unknown, command: Command) => run(command, runDoctor));
 }
 
-async function examine({ client, output, options }: Context): Promise<ExitCode> {
+async function runDoctor({ client, output, options }: Context): Promise<ExitCode> {
   const { view, groups } = await viewGroups(
     { status: async (endpoint) => await client.status(endpoint, { details: true }) },
     options.endpoints,
@@ -41,10 +40,9 @@ async function examine({ client, output, options }: Context): Promise<ExitCode> 
   const lacksRight = view.members.length === 0 && view.refusal?.code === 'PERMISSION_DENIED';
   if (!lacksRight) requireResponse(view, options);
   const servesReads = lacksRight ? await tryStrongRead(client) : undefined;
-  const diagnosis =
-    groups.length === 0
-      ? diagnose(view, servesReads)
-      : diagnoseGroups(groups, await findOverview(client));
+  const { diagnosis } = lacksRight
+    ? { diagnosis: diagnose(view, servesReads) }
+    : await examine({ view, groups }, async (group) => await client.listGroupsAt(group));
   const summary = servesReads === true ? 'a strong read succeeds' : summarize(diagnosis);
   await output.printResult(formatDiagnosis(diagnosis, summary, options), diagnosis);
   const worst = diagnosis.findings[0]?.severity;

@@ -1,4 +1,4 @@
-import type { ClusterView } from '../../tools/doctor/index.ts';
+import { describeWaits, type ClusterView } from '../../tools/doctor/index.ts';
 import { CommandError } from '../common/errors.ts';
 import type { GlobalOptions } from '../common/global-options.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -8,7 +8,9 @@ export function requireResponse(view: ClusterView, { endpoints }: GlobalOptions)
   const reason = view.refusal ?? view.connectionError;
   if (reason !== undefined) throw reason;
   throw new CommandError(
-    `no node responded at ${endpoints.join(', ')}; start one, or check --endpoint`,
+    view.waiting === undefined
+      ? `no node responded at ${endpoints.join(', ')}; start one, or check --endpoint`
+      : describeWaits(view.waiting),
     { exitCode: exitCodes.unavailable, code: 'UNAVAILABLE' },
   );
 }

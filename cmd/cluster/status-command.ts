@@ -3,13 +3,16 @@ import { Command } from 'commander';
 import {
   checkGroups,
   describeHealth,
+  describeWaits,
+  examine,
   viewGroups,
+  type GroupViews,
   type GroupView,
 } from '../../tools/doctor/index.ts';
 import type { Context, Run } from '../common/context.ts';
 import { CommandError } from '../common/errors.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { describeMove, findOverview, moveToJson } from '../group/group-list.ts';
+import { describeMove, moveToJson } from '../group/group-list.ts';
 import { readGroupOption, requireGroup } from '../group/group-option.ts';
 import { statusHelp } from '../help.ts';
 import { requireResponse } from './require-response.ts';
@@ -33,25 +36,29 @@ export async function showStatus(context: Context, only?: string): Promise<ExitC
   if (only !== undefined) requireGroup(groups, only);
   if (groups.length === 0) return await showView(context, view);
   const chosen = groups.find(({ name }) => name === only);
-  if (chosen === undefined) return await showGroups(context, groups, viewToJson(view));
+  if (chosen === undefined) return await showGroups(context, { view, groups });
   requireResponse(chosen.view, { ...options, endpoints: chosen.endpoints });
   return await showView(context, chosen.view);
 }
 
-/** `own` is the JSON of the endpoint's group, so that a script keeps its fields when a second group is added. */
+/** The JSON starts with that of the endpoint's group, so that a script keeps its fields when a second group is added. */
 async function showGroups(
   { client, output, options }: Context,
-  groups: readonly GroupView[],
-  own: object,
+  views: GroupViews,
 ): Promise<ExitCode> {
-  const overview = await findOverview(client);
+  const { groups, overview } = await examine(
+    views,
+    async (group) => await client.listGroupsAt(group),
+  );
   const findings = checkGroups(groups, overview);
   const healths = groups.map(({ view }) => describeHealth(view));
   const impaired = healths.every((each) => each === 'unavailable') ? 'unavailable' : 'degraded';
   const health =
     findings.length === 0 && healths.every((each) => each === 'healthy') ? 'healthy' : impaired;
   const blocks = groups.map(({ name, view }) =>
-    view.members.length === 0 ? `group ${name}  unreachable` : formatView(view, options),
+    view.members.length === 0
+      ? `group ${name}  ${view.waiting ? describeWaits(view.waiting) : 'unreachable'}`
+      : formatView(view, options),
   );
   const summary = [
     `cluster ${health}`,
@@ -62,7 +69,7 @@ async function showGroups(
     ...findings.map(({ severity, problem }) => `${severity.toUpperCase()} ${problem}`),
   ];
   await output.printResult([...blocks, summary.join('\n')].join('\n\n'), {
-    ...own,
+    ...viewToJson(views.view),
     health,
     groups: groups.map(groupToJson),
     moves: overview?.moves.map(moveToJson) ?? null,

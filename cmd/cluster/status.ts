@@ -6,12 +6,14 @@ import {
   describeHealth,
   describePendingChanges,
   describeUpgrade,
+  describeWait,
   explainMissingLeader,
   geographyOf,
   lagOf,
   locationOf,
   stateOf,
   viewCluster,
+  waitingNodesOf,
   warningsOf,
 } from '../../tools/doctor/index.ts';
 import type { ClusterView, MemberView } from '../../tools/doctor/index.ts';
@@ -65,6 +67,7 @@ export function formatView(view: ClusterView, options: { readonly color: boolean
     summarize(view),
     formatTable(header, rows, options),
     ...cutOff,
+    ...waitingNodesOf(view).map(describeWait),
     ...describeUpgrade(view),
     ...describeBackup(backupOf(view)),
     ...warnings,
@@ -93,7 +96,8 @@ function summarize(view: ClusterView): string {
 function toCells(member: MemberView, view: ClusterView): readonly string[] {
   const { status, isReplica } = member;
   if (status === undefined) {
-    return [isReplica ? 'replica' : '–', 'unreachable', '–', '–', '–', '–', member.grpcAddress];
+    const state = member.waitsFor === undefined ? 'unreachable' : 'waiting';
+    return [isReplica ? 'replica' : '–', state, '–', '–', '–', '–', member.grpcAddress];
   }
   return [
     isReplica ? 'replica' : member.standing === 'learner' ? 'learner' : status.role,
@@ -121,6 +125,7 @@ export function viewToJson(view: ClusterView): object {
     toleratedFailures: Math.max(0, view.toleratedFailures),
     underWay: describePendingChanges(view),
     warnings: warningsOf(view),
+    waiting: waitingNodesOf(view),
     backup: backupToJson(backupOf(view)),
     ...regionsToJson(view),
     members: view.members.map((member) => ({

@@ -1,7 +1,6 @@
 /** The `group list` command. */
 import type { GroupsOverview } from '../../api/index.ts';
 import { formatBytes } from '../../base/format.ts';
-import { KvorumCallError } from '../../client/core/index.ts';
 import { explainPlan } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
 import { formatTable } from '../common/output.ts';
@@ -38,14 +37,6 @@ export async function listGroups({ client, output, options }: Context): Promise<
     moves: moves.map(moveToJson),
   });
   return exitCodes.done;
-}
-
-/** For commands that have more to show than this. */
-export async function findOverview(client: Context['client']): Promise<GroupsOverview | undefined> {
-  return await client.groups.list().catch((error: unknown) => {
-    if (error instanceof KvorumCallError) return undefined;
-    throw error;
-  });
 }
 
 export function describeMove({

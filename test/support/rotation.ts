@@ -41,6 +41,7 @@ export const suites = {
       'test/clients/indexes.test.ts',
       'test/cluster/groups-client.test.ts',
       'test/cluster/relay.test.ts',
+      'test/cluster/starting.test.ts',
       'test/cluster/security/peer-security.test.ts',
       'package-lock.json',
       'protos',

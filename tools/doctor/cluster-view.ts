@@ -3,6 +3,7 @@ import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { locateMember } from '../../net/index.ts';
 import { ownImpairment, silentMsMax } from '../../api/index.ts';
 import type { Impairment, MemberStatus, NodeStatus, MemberRole } from '../../api/index.ts';
+import { waitOf, type WaitingNode } from './waiting.ts';
 
 /** One member, with its status if it responded. */
 export type MemberView = {
@@ -21,6 +22,10 @@ export type MemberView = {
   readonly status: NodeStatus | undefined;
   /** Why the member did not respond, or what to do about a voter that is cut off from the leader. */
   readonly problem: string | undefined;
+  /** Set if the member runs, but cannot report its status yet. */
+  readonly waitsFor?: string;
+  /** The member is silent, and a node with another data directory has its name or address. */
+  readonly isDisplaced?: true;
 };
 
 export type ClusterView = {
@@ -34,6 +39,8 @@ export type ClusterView = {
   readonly connectionError?: KvorumError;
   /** Errors of the addresses that were skipped because they belong, or may belong, to another cluster. */
   readonly foreign?: readonly string[];
+  /** The nodes that wait, and are not among `members`. */
+  readonly waiting?: readonly WaitingNode[];
 };
 
 /** Maximum rounds of querying the members that earlier responses listed. */
@@ -51,19 +58,22 @@ export async function viewCluster(
   const problems = new Map<string, string>();
   let refusal: KvorumError | undefined;
   let connectionError: KvorumError | undefined;
-  const foreign: string[] = [];
-  const query = async (endpoint: string): Promise<void> => {
+  const foreign = new Map<string, string>();
+  const waits = new Map<string, WaitingNode>();
+  const query = async (endpoint: string, address = addressIn(endpoint)): Promise<void> => {
     try {
       responses.set(endpoint, await client.status(endpoint));
     } catch (error) {
+      const wait = waitOf(error, address);
       if (isAuthError(error)) refusal = error;
       else if (isConnectionError(error)) connectionError = error;
       else if (error instanceof KvorumError && error.code === 'WRONG_CLUSTER')
-        foreign.push(error.message);
-      problems.set(addressIn(endpoint), reasonOf(error));
+        foreign.set(address, error.message);
+      else if (wait !== undefined) waits.set(address, wait);
+      problems.set(address, reasonOf(error));
     }
   };
-  await Promise.all(endpoints.map(query));
+  await Promise.all(endpoints.map(async (endpoint) => await query(endpoint)));
   keepFirstGroup(responses, endpoints);
   const isKnown = (member: MemberStatus): boolean =>
     [...responses.values()].some((status) => status.nodeId === member.id) ||
@@ -77,17 +87,65 @@ export async function viewCluster(
     if (others.length === 0) break;
     await Promise.all(
       others.map(
-        async ({ grpcAddress }) => await query(locateMember(grpcAddress, { namedBy, endpoints })),
+        async ({ grpcAddress }) =>
+          await query(locateMember(grpcAddress, { namedBy, endpoints }), grpcAddress),
       ),
     );
   }
   const view = combine([...responses.values()], problems, [...responses.keys()].map(addressIn));
+  const others = { waits: [...waits.values()], foreign, members: view.members };
+  const members = view.members.map((member) => explainSilence(member, others));
+  const waiting = others.waits
+    .filter(
+      (wait) => !members.some((each) => each.waitsFor !== undefined && isSameNode(each, wait)),
+    )
+    .toSorted(byName);
   return {
     ...view,
+    members,
+    ...(waiting.length > 0 && { waiting }),
     ...(refusal !== undefined && { refusal }),
     ...(connectionError !== undefined && { connectionError }),
-    ...(foreign.length > 0 && { foreign }),
+    ...(foreign.size > 0 && { foreign: [...new Set(foreign.values())] }),
   };
+}
+
+/** A member without a status is not down if a process responds in its place. */
+function explainSilence(
+  member: MemberView,
+  others: {
+    readonly waits: readonly WaitingNode[];
+    readonly foreign: ReadonlyMap<string, string>;
+    readonly members: readonly MemberView[];
+  },
+): MemberView {
+  if (member.status !== undefined) return member;
+  const wait = others.waits.find((each) => isSameNode(each, member));
+  if (wait !== undefined)
+    return { ...member, waitsFor: wait.waitsFor, problem: `it waits for ${wait.waitsFor}` };
+  const isDisplaced =
+    others.foreign.has(member.grpcAddress) ||
+    others.members.some((each) => each.standing === undefined && isSameNode(each, member));
+  return isDisplaced ? { ...member, isDisplaced } : member;
+}
+
+type Named = Pick<MemberView, 'name' | 'grpcAddress'>;
+
+/** To an operator. Their node ids may differ. */
+export function isSameNode(a: Named, b: Named): boolean {
+  return a.name === b.name || a.grpcAddress === b.grpcAddress;
+}
+
+function byName(a: Named, b: Named): number {
+  return a.name.localeCompare(b.name, 'en', { numeric: true });
+}
+
+/** Members and others. */
+export function waitingNodesOf({ members, waiting = [] }: ClusterView): readonly WaitingNode[] {
+  const own = members.flatMap(({ name, grpcAddress, waitsFor }) =>
+    waitsFor === undefined ? [] : { name, grpcAddress, waitsFor },
+  );
+  return [...own, ...waiting];
 }
 
 /** The terms and members of different Raft groups say nothing about each other. */
@@ -103,6 +161,9 @@ function keepFirstGroup(responses: Map<string, NodeStatus>, endpoints: readonly 
 /** Explains a view without a leader. */
 export function explainMissingLeader(view: ClusterView): string {
   const unreached = findUnreachedLeader(view);
+  const waiting = view.members.filter((each) => isVoter(each) && each.waitsFor !== undefined);
+  if (unreached === undefined && waiting.length > 0)
+    return `the cluster has no leader, and these voters are still starting: ${waiting.map(({ name }) => name).join(', ')}`;
   if (unreached === undefined)
     return 'the cluster has no leader; start or repair nodes until a quorum is reachable';
   const { follower, leader } = unreached;
@@ -117,6 +178,8 @@ export function findUnreachedLeader({
   const leader = newest?.members.find(({ id }) => id === newest.leaderId);
   if (newest === undefined || leader === undefined) return undefined;
   if (members.some(({ status }) => status?.nodeId === leader.id)) return undefined;
+  if (members.some(({ name, waitsFor }) => name === leader.name && waitsFor !== undefined))
+    return undefined;
   return { follower: newest.name, leader };
 }
 
@@ -183,7 +246,7 @@ function combine(
     };
     members.push({ name, grpcAddress, status, ...nonMember });
   }
-  members.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  members.sort(byName);
   const toleratedFailures = countTolerated(
     members,
     ({ status, impairment }) => status !== undefined && impairment === undefined,

@@ -9,6 +9,7 @@ import {
   checkLeader,
   checkMargin,
   checkReachability,
+  checkWaiting,
 } from './checks/quorum.ts';
 import { checkRegions } from './checks/regions.ts';
 import { checkCertificates, checkWarnings } from './checks/security.ts';
@@ -24,6 +25,7 @@ const checks = [
   checkLeader,
   checkMargin,
   checkReachability,
+  checkWaiting,
   checkNodes,
   checkBacklogs,
   checkWarnings,
@@ -54,6 +56,8 @@ export function bySeverity(a: Finding, b: Finding): number {
 function diagnoseUnseen(view: ClusterView, servesReads: boolean | undefined): Diagnosis {
   const { refusal, connectionError } = view;
   const what = 'the quorum, lag, disks, clocks, versions, ports, backups and certificates';
+  if (refusal === undefined && view.waiting !== undefined)
+    return { findings: checkWaiting(view), unexamined: [{ what, reason: 'no node serves yet' }] };
   const reason = refusal
     ? "the nodes' status needs an admin token"
     : (connectionError?.message ?? 'no node responds');
@@ -83,7 +87,7 @@ function findUnexamined(view: ClusterView): readonly Unexamined[] {
     },
     silent.length > 0 && {
       what: `the disk, clock, version, ports and certificates of ${namesOf(silent)}`,
-      reason: 'no response',
+      reason: silent.some(({ waitsFor }) => waitsFor) ? 'no status' : 'no response',
     },
     older.length > 0 && {
       what: `the ports, certificates and recent elections of ${namesOf(older)}`,

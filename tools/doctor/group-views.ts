@@ -1,5 +1,5 @@
 /** Views every Raft group of a cluster. Each node's status lists them, so this needs no leader. */
-import type { GroupDirectory, NodeStatus } from '../../api/index.ts';
+import type { GroupDirectory, GroupsOverview, NodeStatus } from '../../api/index.ts';
 import { locateMember } from '../../net/index.ts';
 import { viewCluster, type ClusterView } from './cluster-view.ts';
 
@@ -7,10 +7,12 @@ type ListedGroup = GroupDirectory['groups'][number];
 
 export type GroupView = ListedGroup & {
   readonly view: ClusterView;
-  /** They reach this group only. Those that responded come first. */
+  /** They reach this group only. The leader comes first, and then the others that responded. */
   readonly endpoints: readonly string[];
   /** One of the caller's endpoints is in this group. */
   readonly isAddressed: boolean;
+  /** What this group hears from the others, if `examine` has asked. */
+  readonly overview?: GroupsOverview | undefined;
 };
 
 export type GroupViews = {
@@ -38,7 +40,7 @@ export async function viewGroups(
   };
   const view = await viewCluster(once, endpoints);
   const responses = await askAll(once, [...asked.keys()]);
-  const [newest] = responses.toSorted((a, b) => versionOf(b) - versionOf(a));
+  const newest = await findDirectory(once, responses, endpoints);
   const places = { namedBy: newest?.endpoint ?? '', endpoints };
   const given = responses.filter(({ endpoint }) => endpoints.includes(endpoint));
   const groups = (newest?.status?.directory?.groups ?? []).map(
@@ -52,6 +54,39 @@ export async function viewGroups(
     },
   );
   return { view, groups: await Promise.all(groups) };
+}
+
+/** The cluster has no more use for this group. */
+export function isRetired({ state }: ListedGroup): boolean {
+  return state === 'removed' || state === 'replaced';
+}
+
+/** The addressed group's copy of the directory may be behind, so the groups that it lists are asked for theirs. */
+async function findDirectory(
+  client: Client,
+  responses: readonly Response[],
+  endpoints: readonly string[],
+): Promise<Response | undefined> {
+  const known = withNewestDirectory(responses);
+  const ownIn = ({ status }: Response): ListedGroup | undefined =>
+    status?.directory?.groups.find(({ clusterId }) => clusterId === known?.status?.clusterId);
+  // Only a group's own directory says that it is detached or retired.
+  if (known === undefined || ownIn(known)?.state !== 'active') return known;
+  const places = { namedBy: known.endpoint, endpoints };
+  const nodes = known.status?.directory?.groups.flatMap((group) => group.nodes) ?? [];
+  const listed = await askAll(
+    client,
+    nodes.map(({ grpcAddress }) => locateMember(grpcAddress, places)),
+  );
+  return withNewestDirectory([known, ...listed.filter((each) => ownIn(each) !== undefined)]);
+}
+
+function withNewestDirectory(responses: readonly Response[]): Response | undefined {
+  return responses.toSorted((a, b) => versionOf(b) - versionOf(a))[0];
+}
+
+function leaderTermOf({ status }: Response): number {
+  return status?.role === 'leader' ? status.term : -1;
 }
 
 function versionOf({ status }: Response): number {
@@ -69,9 +104,10 @@ function chooseEndpoints(
     listed.every((each) => each.status?.nodeId !== status?.nodeId),
   );
   const silent = listed.filter(({ status }) => status === undefined);
-  const endpoints = [...[...listed, ...forwarded].filter(belongs), ...silent].map(
-    ({ endpoint }) => endpoint,
-  );
+  const own = [...listed, ...forwarded]
+    .filter(belongs)
+    .toSorted((a, b) => leaderTermOf(b) - leaderTermOf(a));
+  const endpoints = [...own, ...silent].map(({ endpoint }) => endpoint);
   return {
     endpoints,
     isAddressed: given.some((each) => belongs(each) || endpoints.includes(each.endpoint)),

@@ -1,5 +1,5 @@
 /** The client of the command line, the console and transfers. Its parts connect on demand, all to the same cluster. */
-import type { NodeStatus } from '../../../api/index.ts';
+import type { GroupsOverview, NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { Channel } from '../../transport/channel.ts';
 import { KvorumClient, type KvorumClientOptions } from '../../transport/client.ts';
@@ -96,6 +96,18 @@ export class ClusterClient extends KvorumClient {
       new KvorumClient({ ...this.#options, endpoints: [endpoint] }, this.#deps);
     this.#others.set(endpoint, other);
     return await other.status(endpoint, options);
+  }
+
+  /** Like `groups.list`, but asks the nodes of one group. */
+  async listGroupsAt({
+    endpoints,
+  }: Pick<KvorumClientOptions, 'endpoints'>): Promise<GroupsOverview> {
+    const admin = new AdminClient({ ...this.#options, endpoints }, this.#deps);
+    try {
+      return await new GroupClient(admin, this.#deps.clock).list();
+    } finally {
+      admin.close();
+    }
   }
 
   /** Returns a client of the same cluster at other endpoints, such as those of one group. It closes with this one. */

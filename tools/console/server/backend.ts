@@ -31,6 +31,7 @@ export type Cluster = {
   readonly endpoints: readonly string[];
   readonly catalog: CatalogClient;
   readonly groups: GroupClient;
+  readonly listGroups: ClusterClient['listGroupsAt'];
   /** Asks the one node at `endpoint`, which need not be among `endpoints`. */
   status(endpoint: string, timeoutMs: number): Promise<NodeStatus>;
   readonly backups: { readonly source: string | undefined; readonly run: BackupCommand };
@@ -95,6 +96,7 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
       endpoints,
       catalog: cluster.catalog,
       groups: cluster.groups,
+      listGroups: async (group) => await cluster.listGroupsAt(group),
       status,
       backups,
     }),

@@ -14,10 +14,25 @@ export function checkGroups(
   const isRemoved = groups.find(({ name }) => name === heard?.ownGroup)?.state === 'removed';
   const overview = isRemoved ? undefined : heard;
   return [
-    ...groups.flatMap((group) => [...checkContact(group, overview), ...checkState(group)]),
+    ...groups.flatMap((group) => [
+      ...checkContact(group, findWitness(group, groups) ?? overview),
+      ...checkState(group),
+    ]),
     // A detached group hears from no other.
     ...(overview?.detached === false ? [...checkMoves(overview), ...checkDatabases(overview)] : []),
   ];
+}
+
+/** Returns the overview of a group that does not reach `group`. A link may fail in one direction only. */
+function findWitness(
+  { name, view }: GroupView,
+  groups: readonly GroupView[],
+): GroupsOverview | undefined {
+  if (view.leader === undefined) return undefined;
+  return groups
+    .filter(({ state }) => state === 'active' || state === 'draining')
+    .map(({ overview }) => overview)
+    .find((overview) => overview?.groups.some((each) => each.name === name && each.problem !== ''));
 }
 
 function checkContact(
@@ -49,7 +64,7 @@ function checkContact(
   const reason =
     (view.refusal ?? view.connectionError)?.message ??
     view.foreign?.[0] ??
-    `no node responds at ${addresses}`;
+    (view.waiting ? 'no node serves yet' : `no node responds at ${addresses}`);
   if (reported === '') {
     return [
       {
@@ -70,7 +85,7 @@ function checkContact(
       problem: `group ${name} ${reported === undefined ? 'cannot be reached' : 'is unavailable, and so are its databases'}: ${reason}`,
       remedy: view.foreign
         ? 'If it was restored or recovered, run this on the first group:'
-        : 'Start its nodes. If their data is gone for good, restore the group, or remove it by force.',
+        : `${view.waiting ? 'See what its nodes wait for' : 'Start its nodes'}. If their data is gone for good, restore the group, or remove it by force.`,
       command: view.foreign ? 'kvorum group reconnect' : null,
     },
   ];

@@ -6,12 +6,15 @@ import {
   explainMissingLeader,
   findUnreachedLeader,
   isCutOff,
+  isSameNode,
   isVoter,
+  waitingNodesOf,
 } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
 import { countOf, namesOf } from '../format.ts';
 import { describePendingChanges, isBlocked } from '../health.ts';
+import { describeWait } from '../waiting.ts';
 
 const electionsMax = 3;
 const electionWindowMs = 15 * 60_000;
@@ -57,11 +60,40 @@ export function checkLeader(view: ClusterView): readonly Finding[] {
         silent.length === 0
           ? explainMissingLeader(view)
           : `the cluster has no quorum without ${namesOf(silent)}: writes and strong reads fail`,
-      remedy:
-        'Start the voters that are down. Only if their data is gone for good, run kvorum cluster recover on the survivors.',
-      command: 'systemctl start kvorum',
+      ...adviseOnQuorum(silent),
     },
   ];
+}
+
+function adviseOnQuorum(silent: readonly MemberView[]): Pick<Finding, 'remedy' | 'command'> {
+  const running = silent.filter(({ waitsFor, isDisplaced }) => waitsFor ?? isDisplaced);
+  const stopped = silent.filter((each) => !running.includes(each));
+  const recover =
+    'Only if their data is gone for good, run kvorum cluster recover on the survivors.';
+  const command = 'systemctl start kvorum';
+  if (running.length === 0)
+    return { remedy: `Start the voters that are down. ${recover}`, command };
+  const remedy = `See the findings on ${namesOf(running)}. ${recover}`;
+  return stopped.length === 0
+    ? { remedy, command: null }
+    : { remedy: `Start ${namesOf(stopped)}. ${remedy}`, command };
+}
+
+export function checkWaiting(view: ClusterView): readonly Finding[] {
+  return waitingNodesOf(view).map((node) => {
+    const member = view.members.find(({ name }) => name === node.name);
+    // The cluster does not depend on a replica, or on a node that has yet to join.
+    const isNeeded = view.leader === undefined || member?.isReplica === false;
+    return {
+      code: 'NODE_WAITING',
+      severity: isNeeded ? 'warning' : 'note',
+      nodes: [node.name],
+      problem: describeWait(node),
+      remedy: 'If this lasts, provide what it waits for. Its log has the details.',
+      command: 'journalctl -u kvorum --since -10min',
+      runbook: 'a-node-waits',
+    };
+  });
 }
 
 export function checkMargin(view: ClusterView): readonly Finding[] {
@@ -116,6 +148,8 @@ export function checkReachability(view: ClusterView): readonly Finding[] {
     const { name, status, impairment, problem = 'no response' } = member;
     const common = { severity: 'warning', nodes: [name], runbook: 'a-node-is-down' } as const;
     if (status === undefined) {
+      if (member.waitsFor !== undefined) return [];
+      if (needsOwnDirectory(member, view)) return [{ ...common, ...displaced(member, view) }];
       if (name === unreached?.leader.name) return [];
       const seen = view.leader?.members.find((each) => each.name === name);
       const cause = isHeard(seen) ? unreachable(member) : down(member, view);
@@ -123,6 +157,9 @@ export function checkReachability(view: ClusterView): readonly Finding[] {
       return [member.isReplica ? { ...finding, severity: 'note' } : finding];
     }
     if (member.standing === undefined) {
+      // One finding covers both, or the operator would be told to start and to stop the same node.
+      if (view.members.some((each) => needsOwnDirectory(each, view) && isSameNode(each, member)))
+        return [];
       return [
         {
           ...common,
@@ -156,6 +193,26 @@ function unreachable({ name }: MemberView): Cause {
     problem: `the leader hears from ${name}, but it does not respond here`,
     remedy: 'Check the firewall and its advertised address, or give an address that reaches it.',
     command: 'kvorum doctor --endpoint NODE_ADDRESS',
+  };
+}
+
+/** If the leader hears from a displaced member, only the caller's address for that member is wrong. */
+function needsOwnDirectory(
+  { name, isDisplaced, isReplica }: MemberView,
+  { leader }: ClusterView,
+): boolean {
+  const seen = leader?.members.find((each) => each.name === name);
+  return isDisplaced === true && !isReplica && !isHeard(seen);
+}
+
+function displaced({ name, grpcAddress }: MemberView, { leader }: ClusterView): Cause {
+  const replace = ` If that is lost, use an empty directory with --join and --replace ${shellWord(name)}.`;
+  return {
+    code: 'NOT_A_MEMBER',
+    problem: `the member ${name} is silent, and the node that responds in its place has another data directory`,
+    remedy: `Run ${name} at ${grpcAddress} on the directory that the member last used.${leader === undefined ? '' : replace}`,
+    command: null,
+    runbook: 'membership',
   };
 }
 

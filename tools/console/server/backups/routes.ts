@@ -2,14 +2,14 @@
 import { Hono } from 'hono';
 import * as v from 'valibot';
 import type { BackupStatus } from '../../../../api/index.ts';
+import { backupOf, type ClusterView } from '../../../doctor/index.ts';
+import { viewAllGroups } from '../all-groups.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
 import { refuseReadOnly } from '../read-only.ts';
 import type { CommandResult } from './backup-command.ts';
-import type { Backups, Continuous, Restore } from './types.ts';
-
-const statusTimeoutMs = 2000;
+import type { Backups, Continuous, GroupBackup, Restore } from './types.ts';
 
 const databaseName = v.pipe(
   v.string(),
@@ -63,15 +63,22 @@ async function findBackups(backend: Backend): Promise<Omit<Backups, 'restore'>> 
   const cluster = backend.cluster();
   // The store knows nothing of tokens, so the cluster must confirm that this one is an admin's.
   await cluster.catalog.databases();
-  const { backup } = await Promise.any(
-    cluster.endpoints.map(async (endpoint) => await cluster.status(endpoint, statusTimeoutMs)),
-  ).catch((error: unknown) => {
-    throw error instanceof AggregateError ? error.errors[0] : error;
-  });
-  return {
-    source: cluster.backups.source ?? backup?.target ?? null,
-    continuous: backup === undefined ? null : describeContinuous(backup),
-  };
+  const { view, groups: viewed } = await viewAllGroups(cluster);
+  if (view.members.length === 0)
+    throw view.refusal ?? new ApiError(503, 'UNAVAILABLE', 'no node reported its status');
+  const groups =
+    viewed.length === 0
+      ? [describeGroup(null, view)]
+      : viewed.map((group) => describeGroup(group.name, group.view));
+  const running = groups.flatMap((group) => group.continuous ?? []);
+  const continuous = running.find(({ problem }) => problem !== null) ?? running[0] ?? null;
+  return { source: cluster.backups.source ?? continuous?.target ?? null, continuous, groups };
+}
+
+function describeGroup(name: string | null, view: ClusterView): GroupBackup {
+  const backup = backupOf(view);
+  const continuous = backup === undefined ? null : describeContinuous(backup);
+  return { name, hasLeader: view.leader !== undefined, continuous };
 }
 
 async function requireSource(backend: Backend): Promise<string> {

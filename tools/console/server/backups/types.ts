@@ -7,9 +7,19 @@
 export type Backups = {
   /** What restores read: `--backup-source`, or else the target of continuous backup. */
   readonly source: string | null;
+  /** Of the first group whose backup fails, or else of the first that has a backup. */
   readonly continuous: Continuous | null;
+  readonly groups: readonly GroupBackup[];
   /** The latest restore by this console. */
   readonly restore: Restore | null;
+};
+
+export type GroupBackup = {
+  /** Null in a cluster of one group. */
+  readonly name: string | null;
+  /** False if no leader responded. Only the leader ships the log, and knows whether that fails. */
+  readonly hasLeader: boolean;
+  readonly continuous: Continuous | null;
 };
 
 export type Continuous = {

@@ -3,7 +3,8 @@ import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { Hono } from 'hono';
 import * as v from 'valibot';
 import type { CatalogClient, TokenEntry } from '../../../../client/core/index.ts';
-import { explainPlan } from '../../../doctor/index.ts';
+import { bestInformed, explainPlan } from '../../../doctor/index.ts';
+import { viewAllGroups } from '../all-groups.ts';
 import type { Backend } from '../backend.ts';
 import { pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
@@ -53,7 +54,9 @@ export function catalogRoutes(backend: Backend): Hono {
       return c.json({});
     })
     .get('/groups', async (c) => {
-      const overview = await backend.cluster().groups.list();
+      const cluster = backend.cluster();
+      const asked = bestInformed((await viewAllGroups(cluster)).groups);
+      const overview = await (asked ? cluster.listGroups(asked) : cluster.groups.list());
       return c.json<Groups>({ ...overview, plan: overview.plan.map(explainPlan) });
     })
     .post('/moves', async (c) => {

@@ -3,11 +3,12 @@
  * history reaches back, so a console that nobody uses costs the nodes nothing.
  */
 import type { Clock, Timer } from '../../../../base/clock.ts';
-import { viewGroups } from '../../../doctor/index.ts';
+import { examine, viewGroups } from '../../../doctor/index.ts';
 import type { Cluster, Controls } from '../backend.ts';
 import { describeFailure } from '../errors.ts';
 import type { ServerEvent } from '../events.ts';
 import { EventLog } from './event-log.ts';
+import { GroupPoller } from './group-poller.ts';
 import { History, historyMs } from './history.ts';
 import { NodePoller } from './node-poller.ts';
 import { adviseUnderUp, connecting, overviewOf, overviewOfGroup } from './overview.ts';
@@ -16,7 +17,7 @@ import type { ClusterSnapshot, Sample } from './types.ts';
 const pollMs = 500;
 
 type MonitorDeps = {
-  readonly cluster: Pick<Cluster, 'endpoints' | 'status'>;
+  readonly cluster: Pick<Cluster, 'endpoints' | 'status' | 'listGroups'>;
   readonly controls: Controls | undefined;
   /** The Raft group to show, if there are several. Default: the first. */
   readonly group?: string | undefined;
@@ -28,6 +29,7 @@ type MonitorDeps = {
 export class ClusterMonitor {
   readonly #deps: MonitorDeps;
   readonly #poller: NodePoller;
+  readonly #groupPoller: GroupPoller;
   readonly #history = new History();
   readonly #log = new EventLog();
   readonly #waiting = new Set<() => void>();
@@ -42,6 +44,7 @@ export class ClusterMonitor {
   constructor(deps: MonitorDeps) {
     this.#deps = deps;
     this.#poller = new NodePoller(deps.cluster, deps.clock);
+    this.#groupPoller = new GroupPoller(deps.cluster, deps.clock);
     this.#snapshot = { ...connecting, ...this.#now(), events: [] };
     deps.signal.addEventListener('abort', () => {
       this.#timer?.cancel();
@@ -124,7 +127,11 @@ export class ClusterMonitor {
     const shown = groups.find(({ name }) => name === this.#deps.group) ?? groups[0];
     const view = shown?.view ?? first;
     const overview = shown
-      ? overviewOfGroup(shown, groups, this.#snapshot)
+      ? overviewOfGroup(
+          shown,
+          await examine({ view: first, groups }, this.#groupPoller.listFor(groups)),
+          this.#snapshot,
+        )
       : overviewOf(view, this.#snapshot, endpoints);
     const state = { ...overview, ...this.#now() };
     const statuses = view.members.flatMap(({ status }) => status ?? []);
@@ -139,6 +146,7 @@ export class ClusterMonitor {
     this.#isPolling = false;
     this.#isCurrent = false;
     this.#poller.forget();
+    this.#groupPoller.forget();
     this.#history.clear();
     this.#snapshot = { ...this.#snapshot, health: 'connecting', problem: null };
   }

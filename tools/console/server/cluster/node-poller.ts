@@ -4,7 +4,7 @@ import type { Clock } from '../../../../base/clock.ts';
 import type { Cluster } from '../backend.ts';
 
 /** How long a read waits for a new status before it settles for the last one. */
-const freshWaitMs = 150;
+export const freshWaitMs = 150;
 /** A node that owes a response for this long counts as unreachable. */
 const silentMs = 1000;
 /** Longer than `silentMs`, because a first request may have to connect over a slow link. */
@@ -36,7 +36,7 @@ export class NodePoller {
     if (node.request === undefined) {
       const done = this.#ask(endpoint, node);
       node.request = { sentAt: this.#clock.monotonic(), done };
-      await this.#waitFor(done, node.last === undefined ? silentMs : freshWaitMs);
+      await waitAtMost(done, node.last === undefined ? silentMs : freshWaitMs, this.#clock);
     }
     const { last, request } = this.#nodes.get(endpoint) ?? node;
     if (last !== undefined && 'error' in last) throw last.error;
@@ -67,14 +67,14 @@ export class NodePoller {
     }
     node.request = undefined;
   }
+}
 
-  async #waitFor(done: Promise<void>, waitMs: number): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = this.#clock.after(waitMs, resolve);
-      void done.then(() => {
-        timer.cancel();
-        resolve();
-      });
+export async function waitAtMost(done: Promise<void>, waitMs: number, clock: Clock): Promise<void> {
+  await new Promise<void>((resolve) => {
+    const timer = clock.after(waitMs, resolve);
+    void done.then(() => {
+      timer.cancel();
+      resolve();
     });
-  }
+  });
 }

@@ -4,15 +4,21 @@ import type { NodeStatus } from '../../../../api/index.ts';
 import {
   describeHealth,
   describeSurvival,
+  describeWaits,
   diagnose,
-  diagnoseGroups,
   explainMissingLeader,
   geographyOf,
   isBlocked,
   lagOf,
   stateOf,
 } from '../../../doctor/index.ts';
-import type { ClusterView, Finding, GroupView, MemberView } from '../../../doctor/index.ts';
+import type {
+  ClusterView,
+  Examination,
+  Finding,
+  GroupView,
+  MemberView,
+} from '../../../doctor/index.ts';
 import { explain } from '../errors.ts';
 import type {
   ClusterFinding,
@@ -45,6 +51,8 @@ export function overviewOf(
 ): Overview {
   const statuses = view.members.flatMap(({ status }) => status ?? []);
   const [first] = statuses;
+  if (first === undefined && view.waiting !== undefined && view.refusal === undefined)
+    return whileWaiting(view, previous);
   if (first === undefined) return withoutStatus(view, previous, endpoints);
   const { leader, toleratedFailures } = view;
   // A leader with a lease has a quorum, even if the console cannot reach its followers.
@@ -75,18 +83,32 @@ export function overviewOf(
 
 export function overviewOfGroup(
   shown: GroupView,
-  groups: readonly GroupView[],
+  { groups, diagnosis }: Examination,
   previous: Overview,
 ): Overview {
   return {
     ...overviewOf(shown.view, previous, shown.endpoints),
-    findings: diagnoseGroups(groups, undefined).findings.map(findingOf),
+    findings: diagnosis.findings.map(findingOf),
     groups: groups.map(({ name, view, endpoints }) => ({
       name,
       health: overviewOf(view, connecting, endpoints).health,
       isShown: name === shown.name,
     })),
   };
+}
+
+/** No node has a status, but some run. */
+function whileWaiting(view: ClusterView, previous: Overview): Overview {
+  const { waiting = [] } = view;
+  const silent = withoutStatus(view, previous, []);
+  const nodes = silent.nodes.map((node): NodeView => {
+    const wait = waiting.find(
+      ({ name, grpcAddress }) => name === node.name || grpcAddress === node.address,
+    );
+    return wait ? { ...node, health: 'waiting', problem: `it waits for ${wait.waitsFor}` } : node;
+  });
+  const findings = diagnose(view).findings.map(findingOf);
+  return { ...silent, health: 'unavailable', problem: describeWaits(waiting), nodes, findings };
 }
 
 function withoutStatus(
@@ -147,6 +169,7 @@ function roleOf({ status, voter, isReplica }: MemberView): NodeView['role'] {
 
 function healthOf(member: MemberView, view: ClusterView): Pick<NodeView, 'health' | 'problem'> {
   const { status, problem = null } = member;
+  if (member.waitsFor !== undefined) return { health: 'waiting', problem };
   if (status === undefined) return { health: 'unreachable', problem };
   const state = stateOf(member, view);
   if (state === 'cut off') return { health: 'cut-off', problem };

@@ -81,8 +81,8 @@ export type NodeView = {
   readonly holdsReadLease: boolean;
   /** Null if it does not respond. A deposed leader that does not know it yet is a follower here. */
   readonly role: 'leader' | 'follower' | 'candidate' | 'learner' | 'replica' | null;
-  /** `cut-off`: it responds, but is not in contact with a leader. `impaired`: see `problem`, such as a full disk. */
-  readonly health: 'healthy' | 'catching-up' | 'impaired' | 'cut-off' | 'unreachable';
+  /** `cut-off`: it responds, but is not in contact with a leader. `impaired` and `waiting`: see `problem`. */
+  readonly health: 'healthy' | 'catching-up' | 'impaired' | 'cut-off' | 'waiting' | 'unreachable';
   readonly problem: string | null;
   /** The committed entries that it lacks. Null without a leader. */
   readonly lagEntries: number | null;

@@ -3,7 +3,7 @@ import './backups.css';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
-import type { Backups, Continuous, Restore } from '../../server/backups/types.ts';
+import type { Backups, Continuous, GroupBackup, Restore } from '../../server/backups/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Badge, Card, Copyable, EmptyState, Loaded, Notice } from '../components/index.ts';
 import { formatDateTime, formatDuration, PageHeader, plural } from '../components/index.ts';
@@ -25,14 +25,18 @@ export function BackupsPage(): ReactNode {
         description="A restore makes a new database, and overwrites nothing."
       />
       <Loaded query={query}>
-        {({ source, continuous, restore }) => (
+        {({ source, continuous, groups, restore }) => (
           <>
             {restore && <RestoreNotice restore={restore} />}
-            {continuous ? <ContinuousCard {...continuous} /> : <BackupIsOff />}
+            {continuous ? (
+              groups.map((group) => <GroupCard key={group.name} {...group} />)
+            ) : (
+              <BackupIsOff />
+            )}
             {source !== null && (
               <RepositoryCards
                 source={source}
-                lastFullMs={continuous?.lastFullMs ?? null}
+                lastFullMs={Math.max(...groups.map((group) => group.continuous?.lastFullMs ?? 0))}
                 isBusy={restore?.state === 'running'}
               />
             )}
@@ -59,13 +63,41 @@ function BackupIsOff(): ReactNode {
   );
 }
 
-function ContinuousCard(props: Continuous): ReactNode {
-  const { target, everyMs, keepMs, isEncrypted, newestMs, lastFullMs, problem } = props;
+function stateOf({ hasLeader, continuous }: GroupBackup): {
+  label: string;
+  tone: 'ok' | 'warning' | 'danger';
+  problem?: string;
+} {
+  if (continuous?.problem) return { label: 'Failing', tone: 'danger', problem: continuous.problem };
+  if (!hasLeader)
+    return {
+      label: 'Unknown',
+      tone: 'warning',
+      problem: 'no leader responds, and only a leader takes backups',
+    };
+  if (continuous === null)
+    return { label: 'Off', tone: 'warning', problem: 'this group takes no backup' };
+  return { label: 'On', tone: 'ok' };
+}
+
+function GroupCard(group: GroupBackup): ReactNode {
+  const { name, continuous } = group;
+  const { label, tone, problem } = stateOf(group);
   const state = (
-    <Badge dot tone={problem === null ? 'ok' : 'danger'}>
-      {problem === null ? 'On' : 'Failing'}
+    <Badge dot tone={tone}>
+      {label}
     </Badge>
   );
+  return (
+    <Card title={`Continuous backup${name === null ? '' : ` of group ${name}`}`} actions={state}>
+      {problem !== undefined && <Notice tone={tone}>{sentence(problem)}</Notice>}
+      {continuous && <Facts {...continuous} />}
+    </Card>
+  );
+}
+
+function Facts(props: Continuous): ReactNode {
+  const { target, everyMs, keepMs, isEncrypted, newestMs, lastFullMs } = props;
   const facts: Record<string, ReactNode> = {
     Target: <code>{target}</code>,
     'Newest restorable commit': newestMs === null ? 'none yet' : <RelativeTime atMs={newestMs} />,
@@ -74,17 +106,14 @@ function ContinuousCard(props: Continuous): ReactNode {
     Encryption: isEncrypted ? 'age' : 'none',
   };
   return (
-    <Card title="Continuous backup" actions={state}>
-      {problem !== null && <Notice tone="danger">{sentence(problem)}</Notice>}
-      <dl className="backup-facts">
-        {Object.entries(facts).map(([name, value]) => (
-          <div key={name}>
-            <dt className="muted">{name}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
-    </Card>
+    <dl className="backup-facts">
+      {Object.entries(facts).map(([name, value]) => (
+        <div key={name}>
+          <dt className="muted">{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 

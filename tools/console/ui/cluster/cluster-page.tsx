@@ -196,6 +196,13 @@ function NoNodes({ snapshot }: { snapshot: ClusterSnapshot | undefined }): React
     return <Loading label="Connecting to the cluster" />;
   }
   const problem = snapshot.problem !== null && <p>{sentence(snapshot.problem)}</p>;
+  if (snapshot.health === 'unavailable') {
+    return (
+      <EmptyState icon="cluster" tone="warning" title="The nodes are starting">
+        {problem}
+      </EmptyState>
+    );
+  }
   return (
     <div role="alert">
       {snapshot.health === 'refused' ? (

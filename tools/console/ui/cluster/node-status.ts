@@ -7,6 +7,7 @@ const byHealth: Readonly<Record<NodeView['health'], NodeStatus>> = {
   'catching-up': { label: 'Catching up', tone: 'warning' },
   impaired: { label: 'Impaired', tone: 'warning' },
   'cut-off': { label: 'Cut off', tone: 'warning' },
+  waiting: { label: 'Waiting', tone: 'warning' },
   unreachable: { label: 'Unreachable', tone: 'danger' },
 };
 

@@ -71,7 +71,9 @@ function populate(region: RegionView, { nodes, leader, controls }: ClusterSnapsh
   const own = nodes
     .filter((node) => node.region === region.name)
     .toSorted((a, b) => Number(b.isVoter) - Number(a.isVoter));
-  const isSilent = own.every(({ health }) => health === 'unreachable' || health === 'cut-off');
+  const isSilent = own.every(({ health }) =>
+    ['unreachable', 'waiting', 'cut-off'].includes(health),
+  );
   return {
     ...region,
     nodes: own,

@@ -65,7 +65,7 @@ function Replication({ from, node, center, isLabeled }: LinkProps): ReactNode {
   const end = edgeOf(center, from);
   const line = `M${start.x} ${start.y}L${end.x} ${end.y}`;
   const middle = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 };
-  if (node.health === 'unreachable' || node.health === 'cut-off') {
+  if (['unreachable', 'waiting', 'cut-off'].includes(node.health)) {
     return (
       <g className="link link-broken">
         <path className="link-line" d={line} />
