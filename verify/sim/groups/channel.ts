@@ -19,6 +19,7 @@ type Route = {
   readonly database: PortCall['database'];
   readonly random: Random;
   readonly hosts: readonly Host[];
+  readonly isReliable?: boolean;
 };
 
 export function openClient(route: Route, world: World): KvorumClient {
@@ -110,10 +111,10 @@ class BalancedChannel implements ClientChannel {
   }
 
   #open(host: Host, call: Omit<PortCall, 'database'>): ClientStream {
-    const { database, random } = this.#route;
+    const { database, random, isReliable } = this.#route;
     return new ClientStream(
       host,
-      { cluster: this.#world.cluster, random },
+      { cluster: this.#world.cluster, random, isReliable },
       ({ clientPort }, gone) => {
         if (clientPort === undefined) throw new Error('the node has no client port');
         return clientPort({ database, ...call }, gone);

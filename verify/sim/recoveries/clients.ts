@@ -91,7 +91,8 @@ export class Clients {
 
   #open({ hosts, name, token }: Way): KvorumClient {
     const database = { authorization: token && `Bearer ${token}`, database: name };
-    return openClient({ database, random: this.#random, hosts }, this.#world);
+    // An audit takes dozens of calls, all of which must succeed.
+    return openClient({ database, random: this.#random, hosts, isReliable: true }, this.#world);
   }
 }
 

@@ -130,10 +130,10 @@ export class RecoveryRun {
     const { world } = this.#context;
     let problem: string | undefined = 'a command hangs';
     const repeat = async (): Promise<void> => {
-      while ((problem = await attempt()) !== undefined) {
+      for (let waitMs = retryMs; (problem = await attempt()) !== undefined; waitMs += retryMs) {
         const text = problem;
         world.cluster.trace(undefined, () => text);
-        await world.cluster.scheduler.sleep(retryMs);
+        await world.cluster.scheduler.sleep(waitMs);
       }
     };
     if (this.#isSound) world.spawn(repeat());

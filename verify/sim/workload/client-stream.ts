@@ -17,6 +17,8 @@ export type ClientStreamDeps = {
   readonly random: Random;
   /** Further probability that the connection breaks at a message, with an error. */
   readonly cutShare?: number;
+  /** The connection does not break at random. */
+  readonly isReliable?: boolean | undefined;
 };
 
 /** The node's side of the call. */
@@ -156,7 +158,8 @@ export class ClientStream {
     const { random, cutShare } = this.#deps;
     if (this.#isEnded) return;
     if (cutShare !== undefined && chance(random, cutShare)) this.#end(this.#lost());
-    else if (!chance(random, brokenShare)) this.#later(() => this.#arrive(message));
+    else if (!chance(random, this.#deps.isReliable === true ? 0 : brokenShare))
+      this.#later(() => this.#arrive(message));
     else if (chance(random, 0.5)) this.#end(this.#lost());
     else {
       this.#isEnded = true;

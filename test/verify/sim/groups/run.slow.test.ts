@@ -18,6 +18,12 @@ test.each([1, 3])('seed %i passes, and gives the same trace again', async (seed)
   expect(await traceOf(seed)).toEqual(run);
 });
 
+test('an even seed has recoveries, passes, and gives the same trace again', async () => {
+  const run = await traceOf(34);
+  expect(run.counts['writes audited']).toBeGreaterThan(0);
+  expect(await traceOf(34)).toEqual(run);
+});
+
 test('a replay has groups too', () => {
   expect(replayLine({ ...choice, seed: 7 })).toBe('kvorum sim --seed 7 --groups --seconds 4');
 });
