@@ -10,6 +10,7 @@ export const unreadyCauses = [
   'no leader',
   'no quorum',
   'catching up',
+  'detached',
 ] as const;
 
 export type UnreadyCause = (typeof unreadyCauses)[number];

@@ -44,5 +44,7 @@ export function startGroups(
     caller.close();
     await stopped;
   });
+  // A node without a leader applies nothing, and must still learn that its group was replaced.
+  groups.onApplied();
   return groups;
 }

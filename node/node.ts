@@ -269,6 +269,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     ...core,
     hasState,
     isRemoved: () => isRemoved(nodeId),
+    isolationReason: (): string => groups.context.isolationReason,
   });
   const { scrub, readRecord } = startDamageCare(ports, core);
   const groups: Groups = startGroups(settings, { ...ports, onFatal }, core, usage);

@@ -62,19 +62,19 @@ export function statusOf(
 
 function describeDirectory({ context }: Groups): Pick<NodeStatus, 'group' | 'directory'> {
   if (context.directory.identity === undefined && !context.awaitsEnlistment) return {};
-  const { own, isDetached, awaitsEnlistment, directory } = context;
+  const { own, isolation, isIsolated, awaitsEnlistment, directory } = context;
   // The groups that a restored one lists may belong to the original.
-  const others = isDetached ? [] : context.groups.filter(({ number }) => number !== own.number);
+  const others = isIsolated ? [] : context.groups.filter(({ number }) => number !== own.number);
   // A lone group stays visible while the doctor has a database to report.
   const isInPlace = ({ database, region }: (typeof context.residences)[number]): boolean =>
     directory.serves(database) &&
     own.members.every((member) => region === '' || member.region === region);
   const isAlone =
-    others.length === 0 && !awaitsEnlistment && !(isDetached && directory.groups.size > 1);
+    others.length === 0 && !awaitsEnlistment && !(isIsolated && directory.groups.size > 1);
   if (isAlone && context.residences.every(isInPlace)) return {};
   const stateOf = ({ isRemoved, isDraining, isJoining }: typeof own): string => {
     if (isRemoved) return 'removed';
-    if (isDetached) return 'detached';
+    if (isolation !== undefined) return isolation;
     if (isDraining) return 'draining';
     return isJoining || awaitsEnlistment ? 'joining' : 'active';
   };

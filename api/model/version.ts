@@ -43,4 +43,6 @@ export const featureVersions = {
   valueStubs: 3,
   /** A restored database may have versionstamps ahead of the log. */
   versionstampOffsets: 3,
+  /** Groups notice that one of them was put back or replaced, and delete nothing on an inference (Z-13 to Z-16). */
+  groupHistories: 4,
 } as const;

@@ -10,6 +10,7 @@ import { ConnectError, Connection } from '../../net/index.ts';
 import type { CallEnd, ConnectionOptions, Field } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { isNonGrpcServer, toCallError } from '../core/call-failures.ts';
+import { Generations, type GenerationReport } from './generations.ts';
 import { mayDial } from './permission.ts';
 
 /** The endpoint belongs to another cluster, or does not report its cluster. */
@@ -40,6 +41,7 @@ export type KnownCluster = Pick<PinOptions, 'known' | 'mayHaveOldMembers'>;
 export class ClusterPin {
   readonly #options: PinOptions;
   readonly #configured: ReadonlySet<string>;
+  readonly #generations = new Generations();
   #pinned: { readonly clusterId: string; readonly endpoint: string } | undefined;
   #allMembersIdentify = false;
 
@@ -82,7 +84,12 @@ export class ClusterPin {
     signal.addEventListener('abort', close);
     if (signal.aborted) close();
     try {
-      this.#check(endpoint, await this.#identify(endpoint, connection, fields));
+      const identity = await this.#identify(endpoint, connection, fields);
+      this.#check(endpoint, identity);
+      if (!this.#generations.admit(connection, identity ?? {}))
+        throw new ForeignEndpointError(
+          `${endpoint} belongs to a group that was replaced or removed`,
+        );
     } catch (error) {
       close();
       throw error;
@@ -147,7 +154,7 @@ export class ClusterPin {
   }
 }
 
-export type Identity = {
+export type Identity = GenerationReport & {
   readonly clusterId: string;
   readonly clusterVersion?: number | undefined;
   readonly httpPort?: number | undefined;

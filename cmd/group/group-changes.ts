@@ -1,6 +1,6 @@
 /** Actions of the `group` commands that change something. */
 import type { GroupsOverview } from '../../api/index.ts';
-import { countOf } from '../../tools/doctor/index.ts';
+import { countOf, listSome } from '../../tools/doctor/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
 import { CommandError } from '../common/errors.ts';
@@ -57,12 +57,12 @@ export async function removeGroup(
     return exitCodes.done;
   };
   if (options.dryRun === true) {
-    const preview = previewRemoval(await client.groups.list(), name, options);
+    const preview = await previewRemoval(client, name, options);
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
   }
   if (force && options.yes !== true) {
-    const preview = previewRemoval(await client.groups.list(), name, options);
+    const preview = await previewRemoval(client, name, options);
     await requireConfirmation(io, { preview, effect: `gives up the data in group ${name}` });
   }
   onSending('groups');
@@ -88,11 +88,12 @@ export async function removeGroup(
   });
 }
 
-function previewRemoval(
-  { groups }: GroupsOverview,
+async function previewRemoval(
+  client: Context['client'],
   name: string,
   { force, cancel }: RemoveOptions,
-): string {
+): Promise<string> {
+  const { groups } = await client.groups.list();
   requireGroup(groups, name);
   if (groups[0]?.name === name)
     throw new CommandError(`${name} holds the directory, and cannot be removed`, {
@@ -104,9 +105,10 @@ function previewRemoval(
     groups.find((group) => group.name === name)?.databases ?? 0,
     'database',
   );
-  return force === true
-    ? `permanently remove group ${name}, and give up the data of its ${databases}`
-    : `move ${databases} off group ${name}, and remove it`;
+  if (force !== true) return `move ${databases} off group ${name}, and remove it`;
+  const lost = (await client.catalog.databases()).filter(({ group }) => group === name);
+  const names = lost.length === 0 ? '' : `: ${listSome(lost.map((each) => each.name))}`;
+  return `remove group ${name}, and give up the data of its ${databases}${names}`;
 }
 
 function describeDrain({ groups, moves }: GroupsOverview, name: string): Progress {

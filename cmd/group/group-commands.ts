@@ -91,7 +91,10 @@ export function groupCommand(run: Run): Command {
   group.addCommand(
     new Command('reconnect')
       .description('join the groups again after a restore or a recovery')
-      .argument('[name=addresses...]', 'the peer addresses of each group that has new ones')
+      .argument(
+        '[name=addresses...]',
+        'the peer addresses of each group that has new ones, or that was removed',
+      )
       .addHelpText('after', reconnectHelp)
       .action((words: readonly string[], _: unknown, command: Command) =>
         run(command, (context) => reconnectGroups(context, readAddresses(words))),
@@ -114,8 +117,13 @@ export function moveCommand(run: Run): Command {
   const move = new Command('move').requiredOption('--to <group>', 'the group that takes it');
   return withMoveOptions(
     move,
-    'for a database whose group is lost: start from an old copy, or empty',
+    'for a database whose group is lost: start from its newest copy, or empty',
   )
+    .addOption(
+      new Option('--take-copy', 'switch by force to the copy that the group has set aside').implies(
+        { force: true },
+      ),
+    )
     .description('move a database to another group')
     .argument('<name>')
     .addHelpText('after', moveHelp)

@@ -52,6 +52,16 @@ export function describeMove({
   return `moving ${database} from ${from} to ${to}: ${phase}${entries > 0 ? `, ${entries}${total} entries` : ''}`;
 }
 
+function describeCopy({
+  database,
+  group,
+  servedUntilMs,
+  keptUntilMs,
+}: GroupsOverview['copies'][number]): string {
+  const kept = keptUntilMs === 0 ? '' : `, set aside until ${new Date(keptUntilMs).toISOString()}`;
+  return `${group} keeps a copy of ${database}: served until ${new Date(servedUntilMs).toISOString()}${kept}`;
+}
+
 export function moveToJson(move: GroupsOverview['moves'][number]): object {
   return { ...move, totalEntries: move.totalEntries || null, problem: move.problem || null };
 }
@@ -75,7 +85,8 @@ function describeActivity(overview: GroupsOverview): readonly string[] {
   const { groups, moves, plan, balancerOn, detached, ownGroup, ownerless, misplaced } = overview;
   if (detached)
     return [
-      `group ${ownGroup} was restored or recovered, and calls no other until kvorum group reconnect`,
+      overview.detachedReason ||
+        `group ${ownGroup} was restored or recovered, and calls no other until kvorum group reconnect`,
     ];
   return [
     ...groups.flatMap(({ name, problem }) =>
@@ -90,6 +101,9 @@ function describeActivity(overview: GroupsOverview): readonly string[] {
     ...(misplaced.length > 0
       ? [`outside their region: ${misplaced.join(', ')}; see kvorum doctor`]
       : []),
+    ...overview.copies
+      .filter(({ database, keptUntilMs }) => keptUntilMs > 0 || ownerless.includes(database))
+      .map((copy) => describeCopy(copy)),
     `the balancer is ${balancerOn ? 'on' : 'off'}${plan.length === 0 ? ', and plans no move' : ''}`,
     ...plan.map((move) => `planned: ${explainPlan(move)}`),
   ];

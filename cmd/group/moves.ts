@@ -7,12 +7,14 @@ import { requireDatabase } from '../common/database-names.ts';
 import { CommandError, describeFailure, InterruptedError } from '../common/errors.ts';
 import { ProgressLine } from '../common/progress-line.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
+import { previewForcedMove } from './forced-move.ts';
 import { describeMove } from './group-list.ts';
 import { requireGroup } from './group-option.ts';
 
 export type MoveOptions = {
   readonly wait: boolean;
   readonly force?: boolean;
+  readonly takeCopy?: boolean;
   readonly dryRun?: boolean;
   readonly yes?: boolean;
 };
@@ -21,7 +23,7 @@ export async function moveDatabase(
   context: Context,
   name: string,
   to: string,
-  { wait, force = false, dryRun = false, yes = false }: MoveOptions,
+  { wait, force = false, takeCopy = false, dryRun = false, yes = false }: MoveOptions,
 ): Promise<ExitCode> {
   const { client, output, io, onSending } = context;
   const database = requireDatabase(await client.catalog.databases(), name);
@@ -30,18 +32,24 @@ export async function moveDatabase(
   const usual = stays
     ? `keep ${name} in ${to}, and cancel any move of it`
     : `move ${name} from ${from} to ${to}`;
-  const preview = force
-    ? `give ${name} to ${to}, where it starts from an old copy if there is one, and otherwise empty`
-    : usual;
+  const overview = force || dryRun ? await client.groups.list() : undefined;
+  if (overview !== undefined) requireGroup(overview.groups, to);
+  const isAside = overview?.copies.some(
+    (copy) => copy.database === name && copy.group === to && copy.keptUntilMs > 0,
+  );
+  const preview =
+    force && overview !== undefined
+      ? previewForcedMove(overview, { name, from, to, takeCopy })
+      : usual + (isAside === true ? `, and delete the copy that ${to} has set aside` : '');
   if (dryRun) {
-    requireGroup((await client.groups.list()).groups, to);
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
   }
   if (force && !yes)
     await requireConfirmation(io, { preview, effect: `gives up the data of ${name}` });
+  else if (force) output.note(`about to ${preview}`);
   onSending('groups');
-  await client.groups.move(id, to, { force });
+  await client.groups.move(id, to, { force, takesCopy: takeCopy });
   if (wait) await followMove(context, database, to);
   const done = stays || force ? `${name} is in ${to}` : `moved ${name} from ${from} to ${to}`;
   await output.printResult(wait ? done : `began to ${preview}; see kvorum group list`, {

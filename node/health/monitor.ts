@@ -13,7 +13,10 @@ import { isQuorumStalled, quorumHealthOf } from './quorum-health.ts';
 
 const checkMs = 200;
 
-const reasons: Readonly<Record<UnreadyCause, string>> = {
+/** The causes that lie within the node's own group. */
+type OwnCause = Exclude<UnreadyCause, 'detached'>;
+
+const reasons: Readonly<Record<OwnCause, string>> = {
   stopping: 'this node is about to stop',
   removed: 'this node was removed from the cluster',
   diverged: "this node's state has diverged from the cluster",
@@ -41,6 +44,8 @@ export type HealthDeps = DiskWatchDeps & {
   readonly lacksState: () => boolean;
   /** The node's group has yet to join its cluster, so it lacks the databases and tokens. */
   readonly isJoiningGroup?: () => boolean;
+  /** Empty unless the node's group is detached, stale or replaced. */
+  readonly isolationReason?: () => string;
   readonly isRemoved: () => boolean;
   readonly logger: Logger;
   /** `unready` or `servesEventual` may have changed. */
@@ -86,7 +91,8 @@ export class HealthMonitor {
   get readObstacle(): string | undefined {
     const unready = this.#reported?.unready;
     // A group reads its own state in order to join.
-    return unready?.cause === 'no leader' || unready === joiningGroup ? undefined : unready?.reason;
+    const isOfGroup = unready === joiningGroup || unready?.cause === 'detached';
+    return unready?.cause === 'no leader' || isOfGroup ? undefined : unready?.reason;
   }
 
   sample(core: CoreStatus = this.#deps.node.status()): NodeHealth {
@@ -99,8 +105,8 @@ export class HealthMonitor {
     const isBlocked = this.#isCommitBlocked(core, limits, now);
     const final = this.#findFinalCause();
     const own = final ?? this.#findPassingCause(core, disk, isBlocked);
-    const joining = this.#deps.isJoiningGroup?.() === true ? joiningGroup : undefined;
-    const unready = own === undefined ? joining : { cause: own, reason: reasons[own] };
+    const ofGroup = this.#findGroupCause();
+    const unready = own === undefined ? ofGroup : { cause: own, reason: reasons[own] };
     const cause = unready?.cause;
     // A node cannot start on a hung disk, so a restart must not take away reads that only this node may be serving.
     const isLeftBehind = this.#isBehind && core.role !== 'leader' && core.leader !== undefined;
@@ -108,7 +114,7 @@ export class HealthMonitor {
     // Until it has caught up once, a node accepts tokens only if it has a state and finds no leader.
     const acceptsTokens = lagMs !== undefined || (this.#deps.hasState && core.leader === undefined);
     const servesEventual =
-      (final ?? joining) === undefined && isLive && acceptsTokens && !this.#deps.lacksState();
+      (final ?? ofGroup) === undefined && isLive && acceptsTokens && !this.#deps.lacksState();
     this.#hasChanged ||=
       cause !== this.#reported?.unready?.cause || servesEventual !== this.#reported?.servesEventual;
     return {
@@ -137,7 +143,13 @@ export class HealthMonitor {
     await this.#disk.close();
   }
 
-  #findFinalCause(): UnreadyCause | undefined {
+  #findGroupCause(): NodeHealth['unready'] {
+    const reason = this.#deps.isolationReason?.() ?? '';
+    if (reason !== '') return { cause: 'detached', reason };
+    return this.#deps.isJoiningGroup?.() === true ? joiningGroup : undefined;
+  }
+
+  #findFinalCause(): OwnCause | undefined {
     if (this.#deps.node.isFenced) return 'diverged';
     if (this.#deps.isRemoved()) return 'removed';
     return this.#isStopping ? 'stopping' : undefined;
@@ -147,7 +159,7 @@ export class HealthMonitor {
     { leader, membership }: CoreStatus,
     disk: DiskHealth,
     isCommitBlocked: boolean,
-  ): UnreadyCause | undefined {
+  ): OwnCause | undefined {
     if (disk.state === 'stalled') return 'disk stalled';
     if (isCommitBlocked) return 'no quorum';
     const { lacksState, nodeId } = this.#deps;

@@ -7,7 +7,7 @@ import { ProbeFile } from './probe-file.ts';
 export function startHealth(
   { admission, isEmbedded, joinsAsGroup }: NodeSettings,
   ports: NodePorts,
-  parts: CoreParts & Pick<HealthDeps, 'hasState' | 'isRemoved'>,
+  parts: CoreParts & Pick<HealthDeps, 'hasState' | 'isRemoved' | 'isolationReason'>,
 ): HealthMonitor {
   const { dataDir, clock, logger, opened, onFatal } = ports;
   const monitor = new HealthMonitor({
@@ -18,7 +18,7 @@ export function startHealth(
     isJoiningGroup: () => {
       const { identity, groups } = parts.stores.stateMachine.catalog.directory;
       if (identity === undefined) return joinsAsGroup !== undefined;
-      return !identity.isDetached && groups.get(identity.number)?.isJoining === true;
+      return groups.get(identity.number)?.isJoining === true;
     },
     probe: new ProbeFile(dataDir.directory, dataDir.plainDisk),
     space: () => ({ isLow: parts.diskRoom().isLow, isWaiting: dataDir.room.isWaiting }),

@@ -24,6 +24,7 @@ export function identifyHandler(
         clusterId: relay?.routing.publicClusterId ?? clusterId,
         clusterVersion,
         httpPort,
+        ...relay?.routing.generations,
       }).finish();
       if (!call.tryRespond(response)) call.fail(unreadResponses);
     },

@@ -41,11 +41,7 @@ export function probe(
 function ownerAddressesOf({ state: { directory } }: Gateway, database: number): string[] {
   const { group } = directory.residenceOf(database);
   const owner = directory.groups.get(group);
-  if (
-    group === directory.ownNumber ||
-    owner?.isRemoved !== false ||
-    directory.identity?.isDetached === true
-  )
+  if (group === directory.ownNumber || owner?.isRemoved !== false || directory.isIsolated)
     return [];
   return owner.members.map(({ grpcAddress }) => grpcAddress);
 }

@@ -121,6 +121,7 @@ export class RelayOwner {
   #findRefusal(database: number, bytes: number): KvorumError | undefined {
     if (this.#onDrained !== undefined) return new StoppingError();
     const place = this.#deps.routing.locate(database);
+    if (place.kind === 'fenced') return new NoLeaderError(place.reason);
     if (place.kind !== 'here')
       return new DatabaseMovingError(place.kind === 'waiting' ? place.reason : undefined);
     const { calls, requestBytes } = this.#load;

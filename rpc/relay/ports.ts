@@ -15,6 +15,7 @@ export type RelayDeps = {
     Groups['routing'],
     | 'isNeeded'
     | 'publicClusterId'
+    | 'generations'
     | 'findIdentityRefusal'
     | 'leaderPeerAddress'
     | 'locate'

@@ -171,8 +171,9 @@ export class RoutedCall implements Outcomes, RequestSink {
       this.#runHere();
       return;
     }
+    if (place.kind === 'fenced') this.#refuse(new NoLeaderError(place.reason));
     // A group that was still being dialed keeps its turn.
-    if (!this.#tryAsking(this.#asked.pop() ?? place.group))
+    else if (!this.#tryAsking(this.#asked.pop() ?? place.group))
       this.#endRound(
         () => new DatabaseMovingError(place.kind === 'waiting' ? place.reason : undefined),
       );

@@ -65,7 +65,11 @@ export type CatalogAccessDeps = {
   readonly clusterId: ClusterId;
   readonly catalog: () => CatalogReads;
   /** See `Routing`. Absent: the cluster has one group. */
-  readonly groups?: { readonly publicClusterId: string; readonly lacksDirectory: boolean };
+  readonly groups?: {
+    readonly publicClusterId: string;
+    readonly lacksDirectory: boolean;
+    readonly fenceReason?: string | undefined;
+  };
   /** False if the node started without a state and must receive one. */
   readonly hasState: boolean;
   /** See `Gateway.ageMs`. */
@@ -332,7 +336,8 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const token = this.#findToken(bearer);
     if (token === undefined) {
       if (this.isRefusalFinal(bearer, isLatest)) throw new UnauthenticatedError(tokenInvalid);
-      if (this.#lacksDirectory && undecided === undefined) throw new NoLeaderError(notJoined);
+      if (this.#lacksDirectory && undecided === undefined)
+        throw new NoLeaderError(this.#deps.groups?.fenceReason ?? notJoined);
       // Retryable: the token is in one of this node's token files and is about to be created.
       if (hasCaughtUp) throw new NoLeaderError();
       return undecided;
@@ -364,7 +369,8 @@ export class CatalogAccess implements AccessControl, CallGuard {
     if (name === undefined || name === defaultDatabaseName) return defaultAccess;
     const database = this.#deps.catalog().findByName(name);
     if (database === undefined) {
-      if (this.#lacksDirectory) throw new NoLeaderError(notJoined);
+      if (this.#lacksDirectory)
+        throw new NoLeaderError(this.#deps.groups?.fenceReason ?? notJoined);
       if (!isLatest && !this.#deps.hasLease()) return undefined;
       throw new DatabaseNotFoundError(`there is no database "${name.slice(0, 64)}"`);
     }

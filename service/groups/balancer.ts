@@ -38,6 +38,7 @@ export class Balancer {
     const { version } = context.directory;
     await this.#writer.found(term);
     const survey = await this.#databases.survey();
+    if (context.isIsolated) return 0;
     const isBusy = await this.#tendMoves(term, survey);
     if (isBusy) this.#planned = undefined;
     else await this.#beginMove(term, survey);
@@ -108,7 +109,7 @@ export class Balancer {
     if (reason !== 'drain' && clock.monotonic() - since < confirmingSurveys * limits.surveyMs)
       return;
     this.#planned = undefined;
-    await this.#writer.updateResidence(term, residence, { target: to, epoch: residence.epoch + 1 });
+    await this.#writer.beginMove(term, residence, to);
     logger.info(
       {
         database: context.nameOfDatabase(database),

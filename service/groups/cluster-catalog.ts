@@ -18,7 +18,7 @@ import {
 } from '../../storage/index.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
 import type { GroupContext } from './context.ts';
-import { detachedError, type GroupLinks } from './links.ts';
+import type { GroupLinks } from './links.ts';
 import type { Routing } from './routing.ts';
 import { describeGroups, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
 
@@ -69,12 +69,12 @@ export class ClusterCatalog {
 
   /** Commits a command about databases, tokens or quotas. */
   async write(command: ClientCommand, deadline: MonotonicMs): Promise<CommandResult> {
-    const { directory, isDetached, deps } = this.#context;
+    const { directory, isIsolated, deps } = this.#context;
     this.#requireEnlisted();
     if (directory.identity === undefined) return await deps.gateway.write(command, { deadline });
-    if (isDetached && ['createToken', 'revokeToken', 'setBackup'].includes(command.kind))
+    if (isIsolated && ['createToken', 'revokeToken', 'setBackup'].includes(command.kind))
       return await deps.gateway.write(command, { deadline });
-    if (isDetached && command.kind !== 'setQuota') throw detachedError();
+    if (command.kind !== 'setQuota') this.#context.requireConnected();
     if (command.kind === 'createDatabase') return await this.create(command, deadline);
     if (command.kind === 'replaceDatabase') return await this.#replace(command, deadline);
     const group = command.kind === 'setQuota' ? this.#ownerOf(command.database) : 0;
@@ -85,9 +85,9 @@ export class ClusterCatalog {
 
   /** Call after a revocation, which a detached group commits alone (Z-12). */
   requireRevokedEverywhere(): void {
-    const { isDetached, groups, own } = this.#context;
+    const { isIsolated, groups, own } = this.#context;
     const others = groups.filter(({ number }) => number !== own.number).map(({ name }) => name);
-    if (isDetached && others.length > 0)
+    if (isIsolated && others.length > 0)
       throw new GroupUnavailableError(
         `the token is revoked only in this detached group, not in ${others.join(', ')}; revoke it again after "kvorum group reconnect"`,
       );

@@ -1,5 +1,5 @@
 /** What the parts of this folder share: the node, its applied directory, and the way to change that. */
-import { NoLeaderError, OutcomeUnknownError } from '../../api/index.ts';
+import { GroupConflictError, NoLeaderError, OutcomeUnknownError } from '../../api/index.ts';
 import { asMonotonicMs, type MonotonicMs, type Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -9,6 +9,8 @@ import type { Membership, RaftNode } from '../../raft/index.ts';
 import {
   encodeCommand,
   groupWire as wire,
+  hasHistories,
+  isNewerGroup,
   type Applied,
   type CatalogResult,
   type DirectoryReads,
@@ -27,6 +29,8 @@ export const groupDefaults = {
   batchRecords: 2000,
   /** How long the source keeps its copy at least, so that reads in progress can end. */
   keptMs: 10_000,
+  /** How long a copy that was set aside is kept (Z-16). */
+  asideMs: 7 * 24 * 3_600_000,
   /** Between the balancer's surveys. */
   surveyMs: 5000,
 };
@@ -58,6 +62,17 @@ export type GroupDeps = {
   readonly onFatal: (error: unknown) => void;
 };
 
+/** Why a group calls no other, and what to do. Only a detached group serves its databases meanwhile. */
+const isolationReasons = {
+  detached: 'was restored or recovered; run "kvorum group reconnect" on the first group',
+  stale:
+    'has lost changes that another group knows of, and serves nothing; start it on its newest data directories, or run "kvorum group reconnect" on it',
+  replaced:
+    'was replaced by a restored or recovered group, and serves nothing; point clients at the new nodes, and stop the old nodes',
+} as const;
+
+type Isolation = keyof typeof isolationReasons;
+
 const noGroup = wire.Group.decode(new Uint8Array());
 
 export class GroupContext {
@@ -65,6 +80,7 @@ export class GroupContext {
   /** Ends each wait of a leader's job. */
   readonly #waits = new Set<() => void>();
   #isStopped = false;
+  #heardSuccessor: wire.Group | undefined;
 
   constructor(deps: GroupDeps) {
     this.deps = deps;
@@ -86,8 +102,52 @@ export class GroupContext {
     return isReady ? node.leaderTerm : undefined;
   }
 
-  get isDetached(): boolean {
-    return this.directory.identity?.isDetached === true;
+  get hasHistories(): boolean {
+    return hasHistories(this.deps.machine.clusterVersion);
+  }
+
+  /** The record that has replaced or removed this group, which a node can learn of without a leader (Z-14). */
+  get successor(): wire.Group | undefined {
+    const { groups, ownNumber, isIsolated } = this.directory;
+    const [listed, heard] = [groups.get(ownNumber), this.#heardSuccessor];
+    if (listed === undefined || isIsolated) return undefined;
+    if (heard !== undefined && isNewerGroup(heard, listed)) return heard;
+    // A salvage's stand-in for a damaged record has no id.
+    return listed.clusterId === this.deps.clusterId || listed.clusterId === '' ? undefined : listed;
+  }
+
+  hearOf(successor: wire.Group): void {
+    if (isNewerGroup(successor, this.#heardSuccessor)) this.#heardSuccessor = successor;
+  }
+
+  get isolation(): Isolation | undefined {
+    const { identity } = this.directory;
+    if (identity === undefined) return undefined;
+    if (identity.fence !== undefined) return identity.fence === 'stale' ? 'stale' : 'replaced';
+    if (identity.isDetached) return 'detached';
+    const { clusterId } = this.deps;
+    return (this.successor?.clusterId ?? clusterId) === clusterId ? undefined : 'replaced';
+  }
+
+  get isIsolated(): boolean {
+    return this.isolation !== undefined;
+  }
+
+  /** Empty unless the group is isolated. */
+  get isolationReason(): string {
+    const { isolation, directory } = this;
+    return isolation === undefined
+      ? ''
+      : `group ${this.nameOfGroup(directory.ownNumber)} ${isolationReasons[isolation]}`;
+  }
+
+  requireConnected(): void {
+    if (this.isIsolated) throw new GroupConflictError(this.isolationReason);
+  }
+
+  /** Returns an epoch or a generation above `last`. It follows the clock, so that no other history has it. */
+  countOn(last: number): number {
+    return Math.max(last + 1, Math.floor(this.deps.clock.wall()));
   }
 
   get awaitsEnlistment(): boolean {

@@ -3,6 +3,7 @@ import { DatabaseNotFoundError, GroupConflictError, NoLeaderError } from '../../
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import {
+  ownedEpochOf,
   takesDatabases,
   type ClientCommand,
   type CommandResult,
@@ -10,10 +11,11 @@ import {
 } from '../../storage/index.ts';
 import { isInRegion, regionOfGroup, type GroupContext } from './context.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
+import { prepareForcedMove } from './forced-move.ts';
 import type { LeaderCall } from './group-admin.ts';
 import type { GroupLinks } from './links.ts';
 import { chooseGroup, type Survey, type SurveyedGroup } from './plan.ts';
-import { findOwnerless, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
+import { surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
 
 export class DatabaseAdmin {
   readonly #context: GroupContext;
@@ -83,14 +85,29 @@ export class DatabaseAdmin {
     return result;
   }
 
-  async move({ database, group: name, force }: wire.Move, { term }: LeaderCall): Promise<void> {
+  async move(
+    { database, group: name, force, takesCopy }: wire.Move,
+    { term }: LeaderCall,
+  ): Promise<void> {
     const context = this.#context;
     if (!context.deps.machine.catalog.isLive(database))
       throw new DatabaseNotFoundError('the database was dropped');
     const residence = context.directory.residenceOf(database);
-    const { group: from, target, region, epoch, isCancelled } = residence;
+    const { group: from, target, region, isCancelled } = residence;
     const { number: to } = this.#writer.requireGroup(name);
-    if (force) return await this.#force(term, residence, this.#requireTarget(name, region).number);
+    if (force) {
+      const request = { residence, group: this.#requireTarget(name, region), takesCopy };
+      if (await prepareForcedMove(context, this.#links, await this.survey(), request)) {
+        const epoch = context.countOn(residence.epoch);
+        await this.#assign(term, residence, {
+          group: to,
+          epoch,
+          ownedEpoch: epoch,
+          forcedEpoch: epoch,
+        });
+      }
+      return;
+    }
     if (to === from) {
       if (target !== undefined)
         await this.#writer.updateResidence(term, residence, { isCancelled: true });
@@ -106,7 +123,7 @@ export class DatabaseAdmin {
         'its group was removed, so only a move by force can give it another',
       );
     this.#requireTarget(name, region);
-    await this.#writer.updateResidence(term, residence, { target: to, epoch: epoch + 1 });
+    await this.#writer.beginMove(term, residence, to);
   }
 
   /** An attempt that failed is followed by the next, unless the move is no longer wanted. */
@@ -120,10 +137,14 @@ export class DatabaseAdmin {
     const end = {
       target: undefined,
       isCancelled: false,
-      group: isMoved ? target : residence.group,
+      ...(isMoved && { group: target, ownedEpoch: epoch }),
       movedMs: Math.floor(deps.clock.wall()),
     };
-    await this.#writer.updateResidence(term, residence, isOver ? end : { epoch: epoch + 1 });
+    await this.#writer.updateResidence(
+      term,
+      residence,
+      isOver ? end : { epoch: this.#context.countOn(epoch) },
+    );
   }
 
   /** Ends a move whose source cannot: the target's log has the decision. */
@@ -141,42 +162,32 @@ export class DatabaseAdmin {
       await this.settle({ database, epoch, isMoved: response.outcome === 'exists' }, term);
   }
 
-  async #force(term: Term, residence: wire.Residence, group: number): Promise<void> {
-    const { database, target, forcedEpoch } = residence;
-    const survey = await this.survey();
-    if (!findOwnerless(survey).includes(database)) {
-      if (residence.group === group && target === undefined && forcedEpoch > 0) return;
-      throw new GroupConflictError(
-        'only a database that no group owns can be moved by force; if its group is lost for good, remove that by force first',
-      );
-    }
-    if (survey.groups.some(({ number }) => number === target))
-      throw new GroupConflictError(
-        'the target of its last move may own it; wait until that move has ended',
-      );
-    const inspected = await Promise.all(
-      survey.groups.map(
-        async ({ number }) =>
-          await this.#links.call(
-            number,
-            { inspect: database },
-            this.#context.deadlineIn(surveyMsMax),
-          ),
-      ),
-    );
-    const keepers = survey.groups.filter((_, at) => inspected[at]?.inspection?.hasCopy);
-    if (keepers[0] !== undefined && !keepers.some(({ number }) => number === group))
-      throw new GroupConflictError(
-        `group ${keepers[0].name} has a complete copy, which would be deleted; move the database there by force`,
-      );
-    const epoch = residence.epoch + 1;
+  /** Of two groups that serve a database, the one that acquired it last keeps it (Z-16). */
+  async contest(claimed: wire.Residence, term: Term): Promise<void> {
+    const context = this.#context;
+    const { database, group, ownedEpoch } = claimed;
+    const residence = context.directory.residenceOf(database);
+    if (
+      !context.deps.machine.catalog.isLive(database) ||
+      ownedEpochOf(claimed) <= ownedEpochOf(residence)
+    )
+      return;
+    const epoch = context.countOn(Math.max(residence.epoch, claimed.epoch));
+    await this.#assign(term, residence, { group, epoch, ownedEpoch });
+  }
+
+  /** Gives the database to a group without a move. */
+  async #assign(
+    term: Term,
+    residence: wire.Residence,
+    change: Partial<wire.Residence>,
+  ): Promise<void> {
+    const movedMs = Math.floor(this.#context.deps.clock.wall());
     await this.#writer.updateResidence(term, residence, {
-      group,
-      epoch,
-      forcedEpoch: epoch,
+      ...change,
       target: undefined,
       isCancelled: false,
-      movedMs: Math.floor(survey.nowMs),
+      movedMs,
     });
   }
 

@@ -1,5 +1,6 @@
 /** Both ends of copying the directory (Z-2): its recent changes, or else all of it, page by page. */
-import { GroupConflictError } from '../../api/index.ts';
+import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { Term } from '../../base/brand.ts';
 import {
   bytesOfText,
@@ -13,6 +14,7 @@ import {
   type Writes,
 } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
+import { requireDropOrders } from './drop-orders.ts';
 import type { Callee, GroupLinks } from './links.ts';
 
 const pageLimit = { countMax: 2000, bytesMax: 256 * 1024 };
@@ -23,10 +25,12 @@ export async function servePull(
   since: number,
   { isFull, after }: wire.Pull,
 ): Promise<wire.IPulled> {
+  const { hasHistories } = context;
   const { version } = context.directory;
   const changes = isFull ? undefined : findChanges(context, since);
   const backup = backupCommandOf(context);
-  if (changes !== undefined) return { version, backup, records: toStoredRecords(changes) };
+  if (changes !== undefined)
+    return { version, backup, hasHistories, records: toStoredRecords(changes) };
   const request = { ...pageLimit, after: textOfBytes(after) };
   const { records, last } = await context.read(
     async (view) => await readPage(view, directoryPrefixes, request),
@@ -34,6 +38,7 @@ export async function servePull(
   return {
     version,
     backup,
+    hasHistories,
     isFull: true,
     records: toStoredRecords(records),
     last: bytesOfText(last),
@@ -58,54 +63,76 @@ function findChanges({ directory, deps }: GroupContext, since: number): Writes |
   return changes;
 }
 
-/** Brings this group's directory up to that of `source`, and returns the last response. Calls must not overlap. */
+/** What another group has that this group lacks, or has otherwise. Undefined: the other group lacks the record. */
+type Differences = {
+  readonly changes: Writes;
+  readonly page: wire.Pulled;
+  readonly isLast: boolean;
+};
+
+/** Brings this group's directory up to that of `source`, and returns the first response. Calls must not overlap. */
 export async function copyDirectory(
   context: GroupContext,
   links: GroupLinks,
   term: Term,
   source: Callee,
 ): Promise<wire.Pulled> {
-  const pull = async (request: wire.IPull): Promise<wire.Pulled> => {
-    const { members } = context.own;
-    const { pulled } = await links.call(
-      source,
-      { pull: { ...request, members } },
-      context.deadlineIn(pullMsMax),
-    );
-    // It would drop the databases that were created since.
-    if (pulled === undefined || pulled.version < context.directory.version)
-      throw new GroupConflictError('the first group has an older directory than this one');
-    return pulled;
-  };
-  const store = async (changes: Writes, version = 0): Promise<void> => {
-    const differing = new Map(
-      [...changes].filter(([key, record]) => context.deps.machine.findStored(key) !== record),
-    );
-    if (differing.size > 0 || version > context.directory.version)
-      await context.change(term, { mirror: { records: toStoredRecords(differing), version } });
-  };
-  let page = await pull({});
   // Later pages may be newer, and the next call takes the changes since the first.
-  const { version } = page;
-  for (let after = ''; ; page = await pull({ isFull: true, after: page.last })) {
+  let first: wire.Pulled | undefined;
+  for await (const { changes, page, isLast } of compareDirectory(context, links, source, false)) {
+    first ??= page;
+    if (page.version < context.directory.version)
+      throw new GroupConflictError('the first group has an older directory than this one');
     context.requireTerm(term);
+    if (source === 0 && page.hasHistories)
+      await requireDropOrders(
+        context,
+        links,
+        term,
+        new Map([...changes, ...fromStoredRecords(page.records)]),
+      );
+    const version = isLast ? first.version : 0;
+    if (changes.size > 0 || version > context.directory.version)
+      await context.change(term, { mirror: { records: toStoredRecords(changes), version } });
+  }
+  invariant(first !== undefined, 'a directory has a page');
+  return first;
+}
+
+/** Unless `isFull`, `source` may send only its recent changes. The deletions of a page come before its records. */
+export async function* compareDirectory(
+  context: GroupContext,
+  links: GroupLinks,
+  source: Callee,
+  isFull: boolean,
+): AsyncGenerator<Differences> {
+  const { members } = context.own;
+  const differing = (records: Writes): Writes => {
+    if (context.isStopped) throw new NoLeaderError();
+    return new Map(
+      [...records].filter(([key, record]) => context.deps.machine.findStored(key) !== record),
+    );
+  };
+  let after = '';
+  do {
+    const pull = { isFull: isFull || after !== '', after: bytesOfText(after), members };
+    const { pulled: page } = await links.call(source, { pull }, context.deadlineIn(pullMsMax));
+    invariant(page !== undefined, 'a pull has a response');
     const [records, upTo] = [fromStoredRecords(page.records), textOfBytes(page.last)];
     for (let isDone = !page.isFull; !isDone; isDone = after === '') {
       const request = { ...pageLimit, after, upTo };
       const own = await context.read(
         async (view) => await readPage(view, directoryPrefixes, request),
       );
-      await store(
-        new Map(
-          [...own.records.keys()].flatMap((key) =>
-            records.has(key) ? [] : [[key, undefined] as const],
-          ),
-        ),
-      );
+      const lacking = [...own.records.keys()].filter((key) => !records.has(key));
+      yield {
+        page,
+        changes: differing(new Map(lacking.map((key) => [key, undefined]))),
+        isLast: false,
+      };
       after = own.last;
     }
-    await store(records, upTo === '' ? version : 0);
-    if (upTo === '') return page;
+    yield { page, changes: differing(records), isLast: upTo === '' };
     after = upTo;
-  }
+  } while (after !== '');
 }

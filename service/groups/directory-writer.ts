@@ -2,7 +2,7 @@
 import { GroupNotFoundError, GroupUnavailableError, NoLeaderError } from '../../api/index.ts';
 import { asMonotonicMs, type MonotonicMs, type Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
-import type { groupWire as wire } from '../../storage/index.ts';
+import { ownedEpochOf, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
 
@@ -55,6 +55,15 @@ export class DirectoryWriter {
     });
   }
 
+  async beginMove(term: Term, residence: wire.Residence, target: number): Promise<void> {
+    const epoch = this.#context.countOn(residence.epoch);
+    await this.updateResidence(term, residence, {
+      target,
+      epoch,
+      ownedEpoch: ownedEpochOf(residence),
+    });
+  }
+
   /** Records what a group says of itself. */
   async onContact(
     term: Term,
@@ -84,7 +93,7 @@ export class DirectoryWriter {
     required: (group: number) => boolean = () => false,
   ): Promise<void> {
     const context = this.#context;
-    if (context.isDetached) return;
+    if (context.isIsolated) return;
     const now = context.deps.clock.monotonic();
     const asked = context.groups.filter(
       ({ number }) => number !== 0 && (required(number) || !this.#silent.has(number)),
@@ -103,6 +112,8 @@ export class DirectoryWriter {
         return response === undefined && required(number) ? [name] : [];
       }),
     );
+    if (context.isIsolated)
+      throw new GroupUnavailableError(`the change is committed, but ${context.isolationReason}`);
     const names = lagging.flat().join(', ');
     if (names !== '')
       throw new GroupUnavailableError(

@@ -1,11 +1,12 @@
 /** What a group must do next about a database. It follows from replicated state alone, so any leader can go on (Z-5). */
-import { isServed, type DirectoryReads } from '../../storage/index.ts';
+import { acquiredIn, isServed, ownedEpochOf, type DirectoryReads } from '../../storage/index.ts';
 
 /**
  *     send       begin an attempt
  *     resolve    end an attempt that has no sender
  *     settle     report the end of an attempt to the first group
  *     release    give up the copy that it has kept, once the owner has no use for it
+ *     contest    tell the first group that it acquired the database after the group that the directory names
  *     missing    nothing: it should own the database and does not, so an operator must decide
  *
  * The others are the steps of the same names.
@@ -19,6 +20,7 @@ export type Duty =
   | 'clear'
   | 'claim'
   | 'surrender'
+  | 'contest'
   | 'missing';
 
 export function findDuty(
@@ -27,17 +29,21 @@ export function findDuty(
   isLive: boolean,
 ): Duty | undefined {
   const held = directory.holdingOf(database);
-  const { group, epoch, target, forcedEpoch } = directory.residenceOf(database);
+  const residence = directory.residenceOf(database);
+  const { group, epoch, target, forcedEpoch } = residence;
   const { state } = held;
   const { ownNumber } = directory;
   if (state === 'stale') return 'clear';
   if (!isLive) return directory.isFrozen(database) ? 'discard' : undefined;
+  const isTarget = target === ownNumber && epoch === held.epoch;
+  // Only an operator's decision or a restore leaves it a database that belongs elsewhere (Z-16).
+  if (group !== ownNumber && !isTarget && isServed(held))
+    return acquiredIn(held) > ownedEpochOf(residence) ? 'contest' : 'surrender';
   // Its copy of the directory is behind.
   if (epoch < held.epoch) return undefined;
   if (group !== ownNumber) {
     if (state === 'departed') return 'release';
-    if (state === 'absent' || (target === ownNumber && epoch === held.epoch)) return undefined;
-    // Only an operator's decision or a restore leaves it a database that belongs elsewhere.
+    if (state === 'absent' || isTarget) return undefined;
     return state === 'arriving' ? 'discard' : 'surrender';
   }
   if (forcedEpoch === epoch && epoch > held.epoch)

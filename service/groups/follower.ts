@@ -65,12 +65,19 @@ export class DirectoryFollower {
   }
 
   async describe(): Promise<wire.IDescription> {
-    const { own, directory, deps } = this.#context;
+    const { own, directory, deps, hasHistories } = this.#context;
     const { identity } = directory;
     const obstacle = identity !== undefined || (await this.#isEmpty()) ? '' : notEmpty;
     const follows =
       deps.clock.monotonic() - this.#pulledAt < followsMs ? directory.groups.get(0)?.clusterId : '';
-    return { clusterId: own.clusterId, identity, members: own.members, obstacle, follows };
+    return {
+      clusterId: own.clusterId,
+      identity,
+      members: own.members,
+      obstacle,
+      follows,
+      hasHistories,
+    };
   }
 
   async enlist(request: wire.Enlist, term: Term): Promise<void> {

@@ -7,23 +7,27 @@ import {
   TooStaleError,
 } from '../../api/index.ts';
 import { KvorumError } from '../../base/errors.ts';
-import { encodeCommandResult, type groupWire as wire } from '../../storage/index.ts';
+import { encodeCommandResult, provesStale, type groupWire as wire } from '../../storage/index.ts';
 import { decodeForwarded } from '../kv/proposal-outcomes.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
 import { ignoreUnlessDamage, type GroupContext } from './context.ts';
 import type { DatabaseAdmin } from './database-admin.ts';
 import { servePull } from './directory-copy.ts';
+import { relist } from './directory-merge.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import type { DirectoryFollower } from './follower.ts';
 import type { GroupAdmin, LeaderCall } from './group-admin.ts';
-import { detachedError, isRequestCode } from './links.ts';
+import { isRequestCode } from './links.ts';
 import type { LoadReporter } from './load-report.ts';
 import { compareCopy, inspect, receiveStep } from './receiver.ts';
+import type { Reconnection } from './reconnection.ts';
+import { checkWitness, findSuccessorOf } from './standing.ts';
 
 export type GroupParts = {
   readonly context: GroupContext;
   readonly writer: DirectoryWriter;
   readonly groups: GroupAdmin;
+  readonly reconnection: Reconnection;
   readonly databases: DatabaseAdmin;
   readonly follower: DirectoryFollower;
   readonly reporter: LoadReporter;
@@ -40,6 +44,20 @@ export async function serveGroupCall(
   request: wire.GroupRequest,
 ): Promise<wire.IGroupResponse> {
   const { context } = parts;
+  const successor = findSuccessorOf(context, request);
+  const isReplaced = successor !== undefined && successor.clusterId !== request.from;
+  const response = isReplaced
+    ? { redirect: '', errorMessage: 'the calling group was replaced' }
+    : await serveAsLeader(parts, request);
+  const version = request.to === context.deps.clusterId ? context.directory.version : undefined;
+  return { ...response, successor, version };
+}
+
+async function serveAsLeader(
+  parts: GroupParts,
+  request: wire.GroupRequest,
+): Promise<wire.IGroupResponse> {
+  const { context } = parts;
   const { clusterId, node, membership, gateway } = context.deps;
   if (request.to !== '' && request.to !== clusterId)
     return {
@@ -47,6 +65,7 @@ export async function serveGroupCall(
       errorMessage:
         'its address leads to another cluster; if it was restored or recovered, run "kvorum group reconnect"',
     };
+  if (request.kind === 'hello') return {};
   const term = node.leaderTerm;
   if (term === undefined) {
     const { leader } = node.leadership();
@@ -89,6 +108,8 @@ async function serve(
     await follower.enlist(request.enlist, term);
     return {};
   }
+  if (request.from !== context.deps.clusterId) await checkCaller(context, request, findCaller());
+  if (request.kind === 'relist') return { outcome: await relist(context, term, request.relist) };
   if (request.kind === 'pull') {
     const caller = context.directory.isAuthority ? findCaller() : undefined;
     if (caller !== undefined)
@@ -101,6 +122,23 @@ async function serve(
   if (request.from !== context.deps.clusterId && findCaller()?.isRemoved !== false)
     throw new NoLeaderError('it does not know the calling group');
   return await serveMember(parts, request, call);
+}
+
+/** Rejects if this group is out of date, which the caller's directory may be the first to show. */
+async function checkCaller(
+  context: GroupContext,
+  { caller, version, rootId, kind }: wire.GroupRequest,
+  listed: wire.Group | undefined,
+): Promise<void> {
+  const group = caller ?? listed;
+  if (listed?.isRemoved === true) {
+    // An operator has given the group up. It keeps what only it knows, in case the operator brings it back.
+    if (provesStale(context.directory, { version }))
+      throw new GroupConflictError(`group ${listed.name} was removed`);
+  } else if (group !== undefined) await checkWitness(context, { group, version, rootId });
+  // Any group may ask for a reconnection, which reads the directories of the other groups.
+  if (kind !== (context.directory.ownNumber === 0 ? 'reconnect' : 'pull'))
+    context.requireConnected();
 }
 
 async function serveMember(
@@ -119,6 +157,7 @@ async function serveMember(
   // The caller authorized an administrator by its own copy of the directory.
   if (
     request.kind !== 'settle' &&
+    request.kind !== 'contest' &&
     context.directory.isAuthority &&
     request.version < context.directory.adminsChangedAt
   )
@@ -142,14 +181,13 @@ async function serveMember(
 }
 
 async function administer(
-  { context, groups, databases, writer }: GroupParts,
+  { context, groups, reconnection, databases, writer }: GroupParts,
   request: wire.GroupRequest,
   call: LeaderCall,
 ): Promise<wire.IGroupResponse> {
   if (context.directory.ownNumber !== 0 || context.awaitsEnlistment)
     throw new GroupConflictError(`these nodes are group ${context.own.name}, not the first group`);
-  if (context.isDetached && request.kind !== 'reconnect' && request.kind !== 'remove')
-    throw detachedError();
+  if (request.kind !== 'reconnect' && request.kind !== 'remove') context.requireConnected();
   if (request.kind === 'register') {
     // The caller copies the directory next, so nothing may wait for that.
     await groups.register(request.register, call);
@@ -158,9 +196,10 @@ async function administer(
   let result: Uint8Array | undefined;
   if (request.kind === 'add') await groups.add(request.add, call);
   else if (request.kind === 'remove') await groups.remove(request.remove, call);
-  else if (request.kind === 'reconnect') await groups.reconnect(request.reconnect, call);
+  else if (request.kind === 'reconnect') await reconnection.run(request.reconnect, call);
   else if (request.kind === 'move') await databases.move(request.move, call);
   else if (request.kind === 'settle') await databases.settle(request.settle, call.term);
+  else if (request.kind === 'contest') await databases.contest(request.contest, call.term);
   else if (request.kind === 'create')
     result = encodeCommandResult(await databases.create(request.create, call));
   else if (request.kind === 'setBalancer') {

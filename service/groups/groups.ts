@@ -4,6 +4,7 @@ import { reasonOf } from '../../base/errors.ts';
 import type { RunningTask, TaskName } from '../../base/scheduler.ts';
 import type { DirectoryReads, groupWire as wire } from '../../storage/index.ts';
 import { Balancer } from './balancer.ts';
+import { CheckIn } from './check-in.ts';
 import { ClusterCatalog } from './cluster-catalog.ts';
 import { GroupContext, ignoreUnlessDamage, type GroupDeps } from './context.ts';
 import { DatabaseAdmin } from './database-admin.ts';
@@ -14,6 +15,7 @@ import { serveGroupCall, type GroupParts } from './group-server.ts';
 import { GroupLinks, type CallGroupNode } from './links.ts';
 import { LoadReporter } from './load-report.ts';
 import { Mover } from './mover.ts';
+import { Reconnection } from './reconnection.ts';
 import { Routing } from './routing.ts';
 
 const idleMs = 500;
@@ -26,6 +28,7 @@ export class Groups {
   readonly catalog: ClusterCatalog;
   readonly #parts: GroupParts;
   readonly #mover: Mover;
+  readonly #checkIn: CheckIn;
   readonly #balancer: Balancer;
   #tasks: Readonly<Record<'directory' | 'moves', RunningTask>> | undefined;
   #seen:
@@ -46,11 +49,14 @@ export class Groups {
     this.catalog = new ClusterCatalog(context, links, this.routing);
     this.#mover = new Mover(context, links, () => this.#tasks?.moves.wake());
     this.#balancer = new Balancer(context, writer, databases);
+    this.#checkIn = new CheckIn(context, links);
+    const groups = new GroupAdmin(context, links, writer);
     this.#parts = {
       context,
       writer,
       databases,
-      groups: new GroupAdmin(context, links, writer),
+      groups,
+      reconnection: new Reconnection(context, links, writer, groups),
       follower: new DirectoryFollower(context, links, () => this.#tasks?.directory.wake()),
       reporter: new LoadReporter(context, this.#mover),
     };
@@ -63,9 +69,9 @@ export class Groups {
       return { redirect: '', errorCode: 'OUTCOME_UNKNOWN', errorMessage: 'its leader is stopping' };
     });
 
-  /** True while the database's writes must wait, because they outrun its move. */
+  /** True while the database's writes must wait: they outrun its move, or the database may have left this group. */
   holdsWrites(database: number): boolean {
-    return this.#mover.holdsWrites(database);
+    return this.#checkIn.holdsWrites || this.#mover.holdsWrites(database);
   }
 
   /** Call after the node has applied entries or installed a snapshot. */
@@ -87,7 +93,7 @@ export class Groups {
       moves: this.#start(
         'moves',
         () => this.#mover.workerCount,
-        (own) => (this.context.isDetached ? idleMs : this.#mover.startWorkers(own)),
+        (own) => (this.context.isIsolated ? idleMs : this.#mover.startWorkers(own)),
       ),
     };
     this.#tasks.moves.wake();
@@ -103,13 +109,13 @@ export class Groups {
   }
 
   async #tendDirectory(term: Term): Promise<number> {
-    const { isDetached, groups, directory } = this.context;
-    if (isDetached && directory.ownNumber === 0 && groups.length === 1)
-      await this.#parts.groups.reconnect(
+    const { isolation, groups, directory } = this.context;
+    if (isolation === 'detached' && directory.ownNumber === 0 && groups.length === 1)
+      await this.#parts.reconnection.run(
         { groups: [] },
         { term, deadline: this.context.deadlineIn(idleMs) },
       );
-    if (isDetached) return idleMs;
+    if (isolation !== undefined) return idleMs;
     const isFirst = directory.isAuthority && !this.context.awaitsEnlistment;
     return await (isFirst ? this.#balancer : this.#parts.follower).step(term);
   }
@@ -126,6 +132,7 @@ export class Groups {
       backlog: () => ({ amount: amount(), ratio: 0 }),
       step: async () => {
         const { term } = context;
+        this.#checkIn.tend();
         try {
           return { done: 0, idleMs: term === undefined ? idleMs : await step(term) };
         } catch (error) {

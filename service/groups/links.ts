@@ -5,6 +5,7 @@ import { errorCodes, statusesOf, type ErrorCode } from '../../base/error-codes.t
 import { defineError } from '../../base/errors.ts';
 import { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
+import { checkWitness, yieldToSuccessor } from './standing.ts';
 
 /** Never rejects. `wasSent` is false only if the node cannot have received the request. */
 export type CallGroupNode = (
@@ -45,18 +46,29 @@ export class GroupLinks {
     const context = this.#context;
     const { clock, clusterId: from } = context.deps;
     const { name, peerAddresses, clusterId: to } = this.#resolve(callee);
-    const { version } = context.directory;
+    const { version, identity } = context.directory;
+    const standing =
+      identity === undefined || context.isIsolated
+        ? {}
+        : { caller: context.own, rootId: identity.rootId };
+    /** A node of another cluster may be a rehearsal, so its word counts only if no node of the callee responds. */
+    let [hearsay, hasReached]: [wire.Group | undefined, boolean] = [undefined, false];
     let address =
       (typeof callee === 'number' ? this.#next.get(callee) : undefined) ?? peerAddresses[0] ?? '';
     let position = peerAddresses.indexOf(address);
     let [mayHaveRun, reason] = [false, 'no response in time'];
     for (let attempt = 0; clock.monotonic() < deadline && !context.isStopped; attempt += 1) {
       const timeoutMs = Math.ceil(deadline - clock.monotonic());
-      const message = { ...request, from, to, version, timeoutMs };
+      const message = { ...request, ...standing, from, to, version, timeoutMs };
       const isLocal = to === from && context.term !== undefined;
       const response = await (isLocal
         ? this.#callSelf(message)
         : this.#callNode(address, message, timeoutMs));
+      if ('id' in response && to !== from) {
+        hasReached ||= response.version !== undefined;
+        if (response.version === undefined) hearsay ??= response.successor;
+        else await this.#heed(callee, response);
+      }
       if ('id' in response && response.redirect === undefined) {
         if (response.errorCode === '') return response;
         throw errorOf(response, mayHaveRun);
@@ -69,8 +81,25 @@ export class GroupLinks {
       if (typeof callee === 'number') this.#next.set(callee, address);
       if (attempt > 0 || isLocal) await context.pause(Math.min(pauseMsMin * attempt, pauseMsMax));
     }
+    if (hearsay !== undefined && hearsay.clusterId !== from && !hasReached)
+      await this.#heed(callee, { successor: hearsay });
     const message = `group ${name} is unavailable: ${reason}`;
     throw mayHaveRun ? new GroupUnavailableError(message) : new NoLeaderError(message);
+  }
+
+  /** Rejects if the response shows this group to be out of date. */
+  async #heed(
+    callee: Callee,
+    { successor, version = 0 }: Partial<wire.GroupResponse>,
+  ): Promise<void> {
+    const context = this.#context;
+    if (typeof callee !== 'number') return;
+    if (successor !== undefined) context.hearOf(successor);
+    const { term } = context;
+    if (term !== undefined) await yieldToSuccessor(context, term);
+    await checkWitness(context, { version });
+    // The call itself may have taken effect.
+    if (context.isIsolated) throw new GroupUnavailableError(context.isolationReason);
   }
 
   async #callSelf(request: wire.IGroupRequest): Promise<wire.GroupResponse> {
@@ -84,7 +113,7 @@ export class GroupLinks {
     if (typeof callee !== 'number') return callee;
     const context = this.#context;
     if (callee === context.directory.ownNumber) return addressOf(context.own);
-    if (context.isDetached) throw detachedError();
+    context.requireConnected();
     const group = context.directory.groups.get(callee);
     if (group === undefined) throw new NoLeaderError('this group has no copy of the directory yet');
     if (group.isRemoved) throw new GroupConflictError(`group ${group.name} was removed`);
@@ -94,12 +123,6 @@ export class GroupLinks {
 
 export function addressOf({ name, clusterId, members }: wire.Group): Exclude<Callee, number> {
   return { name, clusterId, peerAddresses: members.map(({ peerAddress }) => peerAddress) };
-}
-
-export function detachedError(): GroupConflictError {
-  return new GroupConflictError(
-    'this group was restored or recovered; run "kvorum group reconnect" on the first group',
-  );
 }
 
 /** A refusal that may pass says nothing about an earlier attempt. */

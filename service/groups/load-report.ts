@@ -1,5 +1,5 @@
 /** A leader's report on its group: the load of its databases, and the moves that it sends. */
-import type { groupWire as wire } from '../../storage/index.ts';
+import { acquiredIn, isCompleteCopy, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { Mover } from './mover.ts';
 
@@ -45,6 +45,7 @@ export class LoadReporter {
       ({ group, target }) => group === directory.ownNumber && target !== undefined,
     );
     const duties = [...this.#mover.findDuties()];
+    const kept = [...directory.holdings].filter(([, held]) => isCompleteCopy(held));
     const { totalBytes, freeBytes, isTight } = deps.disk();
     return {
       leader: deps.name,
@@ -60,9 +61,15 @@ export class LoadReporter {
         totalEntries: deps.usage.usageOf(database).size?.entries,
         ...this.#mover.progressOf(database),
       })),
-      mustSurrender: duties.some(([, duty]) => duty === 'surrender'),
+      mustSurrender: duties.some(([, duty]) => duty === 'surrender' || duty === 'contest'),
       missing: duties.flatMap(([database, duty]) => (duty === 'missing' ? [database] : [])),
-      copies: [...directory.holdings.values()].filter(({ state }) => state === 'departed').length,
+      copies: kept.filter(([, { state, asideMs }]) => state === 'departed' && asideMs === 0).length,
+      kept: kept.map(([database, held]) => ({
+        database,
+        ownedEpoch: acquiredIn(held),
+        sealedMs: held.sealedMs,
+        keptUntilMs: held.asideMs === 0 ? 0 : held.asideMs + deps.limits.asideMs,
+      })),
     };
   }
 

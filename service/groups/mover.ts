@@ -3,13 +3,14 @@ import { GroupConflictError } from '../../api/index.ts';
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import {
+  acquiredIn,
   DatabaseRecords,
   toStoredRecords,
   type groupWire as wire,
-  type Holding,
 } from '../../storage/index.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
 import { findDuty, type Duty } from './duties.ts';
+import { decideOnCopy, staysAside } from './kept-copy.ts';
 import type { GroupLinks } from './links.ts';
 import { batchBytesMax, Sender, stepMsMax } from './sender.ts';
 
@@ -50,7 +51,11 @@ export class Mover {
   }
 
   holdsWrites(database: number): boolean {
-    return this.#senders.get(database)?.holdsWrites === true;
+    const { directory } = this.#context;
+    return (
+      this.#senders.get(database)?.holdsWrites === true ||
+      (directory.identity !== undefined && findDuty(directory, database, true) === 'surrender')
+    );
   }
 
   progressOf(database: number): wire.IMoveProgress {
@@ -69,6 +74,8 @@ export class Mover {
     const duties = new Map<number, Duty>();
     for (const database of [...directory.residences.keys(), ...directory.holdings.keys()]) {
       const duty = findDuty(directory, database, catalog.isLive(database));
+      // It would take a worker from the copies that can go.
+      if (duty === 'release' && staysAside(this.#context, database)) continue;
       if (duty !== undefined) duties.set(database, duty);
     }
     return duties;
@@ -161,9 +168,21 @@ export class Mover {
           context.deadlineIn(stepMsMax),
         );
         return;
-      case 'release':
-        if (await this.#mayRelease(residence, held)) await commit({ discard: true });
+      case 'release': {
+        const step = await decideOnCopy(context, this.#links, residence, held);
+        if (step !== undefined) await commit(step);
         return;
+      }
+      case 'contest': {
+        const contest = {
+          database,
+          epoch,
+          group: context.directory.ownNumber,
+          ownedEpoch: acquiredIn(held),
+        };
+        await this.#links.call(0, { contest }, context.deadlineIn(askMsMax));
+        return;
+      }
       case 'discard':
         return await commit({ discard: true });
       case 'clear':
@@ -216,28 +235,6 @@ export class Mover {
     logger.info(
       { database: context.nameOfDatabase(database), to: group?.name },
       'a database has moved',
-    );
-  }
-
-  /** Z-11. A database that is coming back needs the place. */
-  async #mayRelease(
-    { database, group, target }: wire.Residence,
-    { sealedIndex, sealedMs }: Holding,
-  ): Promise<boolean> {
-    const context = this.#context;
-    const { clock, limits, machine } = context.deps;
-    if (target !== context.directory.ownNumber && clock.wall() < sealedMs + limits.keptMs)
-      return false;
-    const { inspection } = await this.#links.call(
-      group,
-      { inspect: database },
-      context.deadlineIn(askMsMax),
-    );
-    // A group with a copy is not removed, so its last commits reach its own backup too.
-    const hasShipped = context.hasBackedUp(sealedIndex - machine.catalog.slots.offsetOf(database));
-    return (
-      inspection?.isOwner === true &&
-      (machine.backup === undefined || (hasShipped && inspection.isBackedUp))
     );
   }
 

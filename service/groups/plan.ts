@@ -115,6 +115,8 @@ function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): Planned
       for (const target of groups) {
         if (
           target === source ||
+          // The move would delete the copy that is set aside there.
+          target.report?.kept.some((copy) => copy.database === database && copy.keptUntilMs > 0) ||
           !isInRegion(target, residence.region) ||
           !hasRoom(target, load.bytes)
         )

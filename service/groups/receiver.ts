@@ -2,8 +2,10 @@
 import { GroupConflictError } from '../../api/index.ts';
 import type { Term } from '../../base/brand.ts';
 import {
+  acquiredIn,
   DatabaseRecords,
   isCompared,
+  isCompleteCopy,
   textOfBytes,
   type groupWire as wire,
 } from '../../storage/index.ts';
@@ -21,7 +23,11 @@ export async function receiveStep(
   const { node, disk } = context.deps;
   const storesMore = step.action === 'arrive' || step.action === 'copy';
   // An unknown step would stop every node that applies it.
-  if (!storesMore && step.action !== 'activate' && step.action !== 'abort')
+  const isDecision =
+    step.action === 'activate' ||
+    step.action === 'abort' ||
+    (step.action === 'surrender' && context.hasHistories);
+  if (!storesMore && !isDecision)
     throw new GroupConflictError('the target does not know this step of a move');
   if (storesMore && (node.fullDisks.length > 0 || disk().isTight))
     throw new GroupConflictError(`group ${context.own.name} is short of disk space`);
@@ -58,11 +64,13 @@ export async function compareCopy(context: GroupContext, request: wire.Compare):
 
 export function inspect(context: GroupContext, database: number): wire.IInspection {
   const { catalog } = context.deps.machine;
-
+  const held = catalog.directory.holdingOf(database);
   return {
     isOwner: catalog.isLive(database) && catalog.directory.serves(database),
     isBackedUp: context.hasBackedUp(catalog.slots.replacedAt(database)),
-    hasCopy: ['sealed', 'departed'].includes(catalog.directory.holdingOf(database).state),
+    hasCopy: isCompleteCopy(held),
+    ownedEpoch: acquiredIn(held),
+    sealedMs: isCompleteCopy(held) ? held.sealedMs : 0,
     nowMs: Math.floor(logTimeOf(context)),
   };
 }

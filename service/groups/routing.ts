@@ -1,12 +1,14 @@
 /** Says where a request for a database should go (Z-3). It is only a hint: the owner's log decides (Z-1). */
 import { NoLeaderError } from '../../api/index.ts';
-import type { groupWire as wire } from '../../storage/index.ts';
+import { generationOf, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 
 export type Whereabouts =
   | { readonly kind: 'here' }
   /** No group is known to serve it now. Ask again after a change, or ask `group`, which is about to. */
   | { readonly kind: 'waiting'; readonly reason: string; readonly group?: wire.Group | undefined }
+  /** This group is out of date, so a client should ask another. */
+  | { readonly kind: 'fenced'; readonly reason: string; readonly group?: undefined }
   | { readonly kind: 'elsewhere'; readonly group: wire.Group };
 
 export const notJoined = 'this group has not joined its cluster yet';
@@ -29,7 +31,27 @@ export class Routing {
   /** The cluster id that clients see, which all groups share. The id of the default database follows from it. */
   get publicClusterId(): string {
     const { directory, deps } = this.#context;
-    return directory.identity?.isDetached === false ? directory.identity.rootId : deps.clusterId;
+    const { identity } = directory;
+    return identity?.isDetached === false ? (identity.publicId ?? identity.rootId) : deps.clusterId;
+  }
+
+  /** Lets a client tell a replaced group from its successor (Z-14). */
+  get generations(): { readonly groupNumber?: number; readonly generations?: readonly number[] } {
+    const { groups, ownNumber, identity } = this.#context.directory;
+    if (identity?.isDetached !== false || !this.#context.hasHistories) return {};
+    const length = Math.max(0, ...groups.keys()) + 1;
+    return {
+      groupNumber: ownNumber,
+      generations: Array.from({ length }, (_, number) => generationOf(groups.get(number))),
+    };
+  }
+
+  /** Why this group serves nothing, if it is stale or replaced. */
+  get fenceReason(): string | undefined {
+    const { isolation } = this.#context;
+    return isolation === 'stale' || isolation === 'replaced'
+      ? this.#context.isolationReason
+      : undefined;
   }
 
   /** Clients remember `publicClusterId`, so this is their response while it is about to change. */
@@ -37,11 +59,13 @@ export class Routing {
     return this.#context.awaitsEnlistment ? new NoLeaderError(notJoined) : undefined;
   }
 
-  /** True until this group has its first copy of the cluster's databases and tokens. */
+  /** True until this group has its first copy of the cluster's databases and tokens, and while it is fenced. */
   get lacksDirectory(): boolean {
-    const { directory, awaitsEnlistment, isDetached } = this.#context;
+    const { directory, awaitsEnlistment, isIsolated } = this.#context;
     return (
-      awaitsEnlistment || (directory.ownNumber !== 0 && directory.version === 0 && !isDetached)
+      awaitsEnlistment ||
+      this.fenceReason !== undefined ||
+      (directory.ownNumber !== 0 && directory.version === 0 && !isIsolated)
     );
   }
 
@@ -53,8 +77,8 @@ export class Routing {
 
   /** Returns a group that this one may call. */
   findOther(number: number | undefined): wire.Group | undefined {
-    const { directory, isDetached } = this.#context;
-    if (number === undefined || number === directory.ownNumber || isDetached) return undefined;
+    const { directory, isIsolated } = this.#context;
+    if (number === undefined || number === directory.ownNumber || isIsolated) return undefined;
     const group = this.findGroup(number);
     return group?.isRemoved === false ? group : undefined;
   }
@@ -64,10 +88,12 @@ export class Routing {
   }
 
   locate(database: number): Whereabouts {
-    const { directory, awaitsEnlistment, isDetached } = this.#context;
+    const { directory, awaitsEnlistment, isIsolated } = this.#context;
     if (awaitsEnlistment) return { kind: 'waiting', reason: notJoined };
+    const reason = isIsolated ? this.fenceReason : undefined;
+    if (reason !== undefined) return { kind: 'fenced', reason };
     if (directory.serves(database)) return here;
-    if (isDetached)
+    if (isIsolated)
       return {
         kind: 'waiting',
         reason: 'this group was restored or recovered, and is not reconnected yet',

@@ -51,6 +51,13 @@ export function findOwnerless({ groups, residences }: Survey): readonly number[]
     .map(({ database }) => database);
 }
 
+type Copy = { readonly ownedEpoch?: number | undefined; readonly sealedMs?: number };
+
+/** A restored group serves old data until it is reconnected, so the time alone says little. */
+export function byNewestCopy(a: Copy, b: Copy): number {
+  return (b.ownedEpoch ?? 0) - (a.ownedEpoch ?? 0) || (b.sealedMs ?? 0) - (a.sealedMs ?? 0);
+}
+
 export function describeGroups(context: GroupContext, survey: Survey): GroupsOverview {
   const { groups, residences } = survey;
   const byNumber = new Map(groups.map((group) => [group.number, group]));
@@ -95,7 +102,17 @@ export function describeGroups(context: GroupContext, survey: Survey): GroupsOve
         ? []
         : [{ reason: planned.reason, ...named(planned.database, planned.from, planned.to) }],
     ownGroup: context.own.name,
-    detached: context.isDetached,
+    detached: context.isIsolated,
+    detachedReason: context.isolationReason,
+    copies: groups
+      .flatMap(({ name, report }) => (report?.kept ?? []).map((copy) => ({ name, copy })))
+      .toSorted((a, b) => byNewestCopy(a.copy, b.copy))
+      .map(({ name, copy }) => ({
+        database: context.nameOfDatabase(copy.database),
+        group: name,
+        servedUntilMs: copy.sealedMs,
+        keptUntilMs: copy.keptUntilMs,
+      })),
     ownerless: findOwnerless(survey).map((database) => context.nameOfDatabase(database)),
     misplaced: residences.flatMap(({ database, group, region }) => {
       const owner = byNumber.get(group);

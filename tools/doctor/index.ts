@@ -51,3 +51,4 @@ export type { Geography } from './regions.ts';
 export { checkStop } from './safe-to-stop.ts';
 export type { StopVerdict } from './safe-to-stop.ts';
 export { describeWait, describeWaits } from './waiting.ts';
+export { listSome } from './checks/groups.ts';

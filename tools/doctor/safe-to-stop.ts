@@ -42,7 +42,9 @@ function findFault(
   // Releases before 0.3.0 report only these.
   if (divergence.fence !== undefined) return 'diverged';
   if (diskRoom?.isLow === true) return 'disk nearly full';
-  const fault = impairment ?? health?.unready?.cause;
+  const cause = health?.unready?.cause;
+  // A node of a detached group votes and commits as usual.
+  const fault = impairment ?? (cause === 'detached' ? undefined : cause);
   if (fault !== undefined || since === undefined) return fault;
   if (health === undefined) return appliedIndex < since.commitIndex ? 'catching up' : undefined;
   if (health.disk.syncAgeMs > since.agoMs) return 'no write has been synced';

@@ -58,8 +58,12 @@ export class GroupClient {
   }
 
   /** Only begins the move: see `awaitMove`. */
-  async move(databaseId: string, group: string, { force = false } = {}): Promise<void> {
-    await this.#call(adminMethods.MoveDatabase, { databaseId, group, force });
+  async move(
+    databaseId: string,
+    group: string,
+    { force = false, takesCopy = false } = {},
+  ): Promise<void> {
+    await this.#call(adminMethods.MoveDatabase, { databaseId, group, force, takesCopy });
   }
 
   /** Returns the group in which the database has come to rest. That is not `group` if the move was cancelled. */

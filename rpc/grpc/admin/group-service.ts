@@ -47,12 +47,15 @@ export class GroupService {
     return this.#change(reconnect, () => ({ reconnect }));
   }
 
-  moveDatabase({ databaseId, group, force }: wire.MoveDatabaseRequest): Change {
+  moveDatabase({ databaseId, group, force, takesCopy }: wire.MoveDatabaseRequest): Change {
     const id = requireUuid(databaseId);
     requireGroupName(group);
-    return this.#change({ name: this.#catalog.nameOf(id), id, group, force }, () => ({
-      move: { database: this.#catalog.requireNumber(id), group, force },
-    }));
+    return this.#change(
+      { name: this.#catalog.nameOf(id), id, group, force, ...(takesCopy && { takesCopy }) },
+      () => ({
+        move: { database: this.#catalog.requireNumber(id), group, force, takesCopy },
+      }),
+    );
   }
 
   setBalancer({ on }: wire.SetBalancerRequest): Change {

@@ -7,7 +7,8 @@
  *     token with scope:  the same, then  expiresMs  "live" | "revoked"  salt (may be empty)  each prefix in base64url
  *     retired token id:  log time of retirement
  *     slot assignment:   slot  since  [offset]
- *     counter:           number of the newest database
+ *     counter:           the highest number of a database
+ *     drop order:        uuid
  */
 import { createHash } from 'node:crypto';
 import type { WallMs } from '../../../base/brand.ts';

@@ -42,6 +42,7 @@ import { type KeyText, wordAt } from '../model/keyspace.ts';
 import {
   databaseKey,
   databasesPrefix,
+  dropOrderKey,
   idOfTokenKey,
   metaCatalogKey,
   retiredTokenKey,
@@ -57,6 +58,7 @@ import { pageAfter, partitionPoint } from '../search.ts';
 import { Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
 import { Directory, type DirectoryReads } from '../groups/directory.ts';
+import { deriveNumber, hasHistories } from '../groups/history.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
@@ -220,8 +222,12 @@ export class Catalog implements CatalogReads {
     return [...this.#staged.values()].find((database) => isAbandoned(database, now))?.number;
   }
 
-  stage(database: Pick<Database, 'id' | 'name'>, at: ApplyPosition): Effects {
-    return this.#createDatabase(database, at, { beganAt: at.index, nextStep: 1, activeAt: at.now });
+  stage(database: Pick<Database, 'id' | 'name'>, at: ApplyPosition, stored: Stored): Effects {
+    return this.#createDatabase(database, at, stored, {
+      beganAt: at.index,
+      nextStep: 1,
+      activeAt: at.now,
+    });
   }
 
   countStep(database: StagedDatabase, { now }: ApplyPosition): Writes {
@@ -265,11 +271,11 @@ export class Catalog implements CatalogReads {
   ): Effects {
     switch (command.kind) {
       case 'createDatabase':
-        return this.#createDatabase(command, at);
+        return this.#createDatabase(command, at, stored);
       case 'dropDatabase':
-        return this.#dropDatabase(command.id);
+        return this.#orderDrop(command.id, stored);
       case 'replaceDatabase':
-        return this.#replaceDatabase(command, at);
+        return this.#replaceDatabase(command, at, stored);
       case 'clearDatabase':
         return this.#clearDatabase(command, at);
       case 'createToken': {
@@ -282,13 +288,20 @@ export class Catalog implements CatalogReads {
     }
   }
 
-  /** Returns a number that no database or slot has had. */
-  takeNumber(): { readonly number: number; readonly writes: Writes } {
-    this.#newest += 1;
-    return {
-      number: this.#newest,
-      writes: new Map([[metaCatalogKey, encodeCounter(this.#newest)]]),
-    };
+  /** Returns a number that no database or slot has had. With groups it follows from `seed`, since a count may repeat. */
+  takeNumber(seed: string, stored: Stored): { readonly number: number; readonly writes: Writes } {
+    const isTaken = (each: number): boolean =>
+      this.#databases.has(each) ||
+      this.#slots.ownerOf(each) !== each ||
+      stored.find(dropOrderKey(each)) !== undefined;
+    const number = this.#isShared(stored) ? deriveNumber(seed, isTaken) : this.#newest + 1;
+    this.#newest = Math.max(this.#newest, number);
+    return { number, writes: new Map([[metaCatalogKey, encodeCounter(this.#newest)]]) };
+  }
+
+  /** Returns true if other groups may outlive a part of this group's log. */
+  #isShared({ clusterVersion }: Stored): boolean {
+    return this.directory.groups.size > 1 && hasHistories(clusterVersion);
   }
 
   /** Undefined removes an assignment. */
@@ -320,8 +333,10 @@ export class Catalog implements CatalogReads {
     );
   }
 
-  /** Takes a record of another group's directory. A database that it lacks is dropped, and then cleared as usual. */
+  /** Takes a record of another group's directory. That drops a database which it lacks, so the proposer must check Z-15. */
   mirror(key: KeyText, record: RecordText | undefined): Writes {
+    if (kindOf(key)?.name === 'dropOrder')
+      return joinWrites(this.#dropDatabase(record ?? '').writes, new Map([[key, record]]));
     if (key.startsWith(databasesPrefix)) {
       const known = this.#databases.get(wordAt(key, databasesPrefix.length));
       const given = record === undefined ? undefined : decodeDatabase(key, record);
@@ -353,6 +368,7 @@ export class Catalog implements CatalogReads {
   #createDatabase(
     { id, name }: Pick<Database, 'id' | 'name'>,
     at: ApplyPosition,
+    stored: Stored,
     load?: Database['load'],
   ): Effects {
     const same = this.#databases.get(this.#byId.get(id) ?? 0);
@@ -365,21 +381,32 @@ export class Catalog implements CatalogReads {
     if (sameName !== undefined) return effectsOf('exists', sameName.id);
     if (name === defaultDatabaseName) return effectsOf('exists', '');
     if (this.#databases.size >= this.#limits.databasesMax) return effectsOf('limit', '');
-    const { number, writes: counted } = this.takeNumber();
+    const { number, writes: counted } = this.takeNumber(id, stored);
     const database = { number, id, name, createdAt: at.now, isDropped: false };
     const writes = this.#store({ ...database, ...(load && { load }) });
     return effectsOf('done', id, joinWrites(writes, counted));
+  }
+
+  /** The order is kept for good, since a group may return from a backup of any age (Z-15). */
+  #orderDrop(id: string, stored: Stored): Effects {
+    const database = this.findById(id);
+    const { result, writes } = this.#dropDatabase(id);
+    if (database === undefined || !this.#isShared(stored)) return { result, writes };
+    return { result, writes: joinWrites(new Map([[dropOrderKey(database.number), id]]), writes) };
   }
 
   #dropDatabase(id: string): Effects {
     const database = this.#databases.get(this.#byId.get(id) ?? 0);
     if (database === undefined) return effectsOf('notFound', id);
     if (database.isDropped) return effectsOf('done', id);
-    if (this.#live.get(database.name) === database) this.#live.delete(database.name);
     return effectsOf('done', id, this.#store({ ...database, isDropped: true, load: undefined }));
   }
 
-  #replaceDatabase({ id, copyId, keptId, keptName }: Replacement, at: ApplyPosition): Effects {
+  #replaceDatabase(
+    { id, copyId, keptId, keptName }: Replacement,
+    at: ApplyPosition,
+    stored: Stored,
+  ): Effects {
     const target = id === '' ? 0 : this.findById(id)?.number;
     const copy = this.findById(copyId)?.number;
     const same = this.#databases.get(this.#byId.get(keptId) ?? 0);
@@ -390,7 +417,7 @@ export class Catalog implements CatalogReads {
     }
     if (target === undefined) return effectsOf('notFound', id);
     if (copy === undefined || copy === target) return effectsOf('notFound', copyId);
-    const created = this.#createDatabase({ id: keptId, name: keptName }, at);
+    const created = this.#createDatabase({ id: keptId, name: keptName }, at, stored);
     const kept = this.#byId.get(keptId);
     if (kept === undefined) return created;
     const swapped = this.swapSlots(target, copy, kept, at);
@@ -503,6 +530,11 @@ export class Catalog implements CatalogReads {
 
   #putDatabase(database: Database): void {
     const { number, load } = database;
+    const before = this.#databases.get(number);
+    if (before !== undefined) {
+      if (this.#live.get(before.name) === before) this.#live.delete(before.name);
+      this.#byId.delete(before.id);
+    }
     this.#databases.set(number, database);
     this.#byId.set(database.id, number);
     if (load !== undefined) {

@@ -8,6 +8,8 @@ import {
   putResidence,
   swapData,
 } from '../groups/directory-changes.ts';
+import { fenceReplaced, fenceStale } from '../groups/fence.ts';
+import { merge } from '../groups/merge.ts';
 import { ended, executeMoveStep } from '../groups/move-steps.ts';
 import { everything, nothing, wholeDatabase, type Touches } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
@@ -31,6 +33,12 @@ export const groupCommands: Definitions<'changeGroups'> = {
           return createResident(change.create, at, state);
         case 'mirror':
           return mirror(change.mirror, state);
+        case 'merge':
+          return merge(change.merge, state);
+        case 'stale':
+          return fenceStale(change.stale, state.catalog.directory);
+        case 'replaced':
+          return fenceReplaced(change.replaced, state.catalog.directory);
         case 'swap':
           return swapData(change.swap, at, state);
         case 'step':
@@ -47,8 +55,10 @@ function touchesOf({ kind, step }: wire.GroupChange): Touches {
     return { ...everything, movesSlots: true };
   // After a seal, no holder of a read lease may serve the database (Z-10).
   if (step?.action === 'seal' || step?.action === 'surrender') return wholeDatabase(step.database);
-  // These may revoke a token or drop a database.
-  return kind === 'mirror' || kind === 'enlist' ? everything : nothing;
+  // These may revoke a token, drop a database or stop the group.
+  return ['mirror', 'merge', 'enlist', 'stale', 'replaced'].includes(kind ?? '')
+    ? everything
+    : nothing;
 }
 
 function decodeChange(bytes: Uint8Array): wire.GroupChange {

@@ -52,7 +52,10 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
   const { writes, unreported = noWrites } = effects;
   return {
     ...effects,
-    unreported: joinWrites(unreported, directory.count(joinWrites(writes, unreported))),
+    unreported: joinWrites(
+      unreported,
+      directory.count(joinWrites(writes, unreported), at, state.version.current),
+    ),
   };
 }
 

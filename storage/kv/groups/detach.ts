@@ -32,6 +32,7 @@ export function detachGroup(engine: Engine, index: number): readonly EngineWrite
     ...decodeMessage(wire.GroupIdentity, stored),
     isDetached: true,
     wasDetached: true,
+    fence: undefined,
   };
   // The index depends on the time, so two restores of one backup count from different ids.
   const ids = Number(engine.get(metaIdsKey) ?? 0) + lostIdsMax + (index % lostIdsMax);

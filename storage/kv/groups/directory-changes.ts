@@ -2,16 +2,18 @@
 import type * as wire from '../../../protos/gen/groups.ts';
 import { joinWrites, noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
+import { kindOf } from '../records/kinds.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { Directory } from './directory.ts';
 import { fromStoredRecords, isDirectoryKey } from './group-records.ts';
+import { hasHistories, isNewerGroup, withMerged } from './history.ts';
 import { ended } from './move-steps.ts';
 
 const outdated = ended('notFound');
 
 export function enlist(
-  { number, rootId, groups, writeCount }: wire.Enlist,
-  { catalog, usage }: Executor,
+  { number, rootId, groups, writeCount, publicId, mergedVersions }: wire.Enlist,
+  { catalog, usage, version }: Executor,
 ): Effects {
   const { directory } = catalog;
   const { identity } = directory;
@@ -19,11 +21,17 @@ export function enlist(
   const { writes, messages } = usage.countsOf(0);
   const isEmpty = !catalog.hasHadDatabases && writes + messages === writeCount;
   if (identity === undefined && number !== 0 && !isEmpty) return outdated;
-  // A version that no copy has, so that every group compares the whole directory.
-  const version = directory.version + (number === 0 ? 1 : 0);
-  const newer = groups.filter(
-    (group) => group.revision > (directory.groups.get(group.number)?.revision ?? 0),
-  );
+  const isLatest = hasHistories(version.current);
+  const before = { version: directory.version, gaps: identity?.gaps ?? [] };
+  const history = isLatest
+    ? { ...withMerged(before, mergedVersions), publicId }
+    : { version: directory.version + (number === 0 ? 1 : 0) };
+  const newer = groups
+    .map((group) => storable(group, version.current))
+    .filter((group) => {
+      const listed = directory.groups.get(group.number);
+      return isNewerGroup(group, listed && storable(listed, version.current));
+    });
   const stored = newer.flatMap((group) => [...directory.putGroup(group)]);
   return ended(
     'done',
@@ -32,7 +40,7 @@ export function enlist(
       ...directory.putIdentity({
         number,
         rootId,
-        version,
+        ...history,
         isDetached: false,
         wasDetached: identity?.wasDetached,
       }),
@@ -40,12 +48,23 @@ export function enlist(
   );
 }
 
-export function putGroup(group: wire.Group, { catalog: { directory } }: Executor): Effects {
+export function putGroup(
+  group: wire.Group,
+  { catalog: { directory }, version }: Executor,
+): Effects {
   const isNext = group.revision === (directory.groups.get(group.number)?.revision ?? 0) + 1;
-  return isNext && directory.ownNumber === 0 ? ended('done', directory.putGroup(group)) : outdated;
+  return isNext && directory.ownNumber === 0
+    ? ended('done', directory.putGroup(storable(group, version.current)))
+    : outdated;
 }
 
-export function putResidence(residence: wire.Residence, { catalog }: Executor): Effects {
+/** Leaves out the field that a node of release 0.3.0 would not store. */
+function storable(group: wire.Group, clusterVersion: number): wire.Group {
+  return hasHistories(clusterVersion) ? group : { ...group, generation: undefined };
+}
+
+export function putResidence(given: wire.Residence, { catalog, version, find }: Executor): Effects {
+  const residence = hasHistories(version.current) ? given : { ...given, ownedEpoch: undefined };
   const { directory } = catalog;
   const { database, revision, target, group, forcedEpoch } = residence;
   const before = directory.residenceOf(database);
@@ -56,7 +75,10 @@ export function putResidence(residence: wire.Residence, { catalog }: Executor): 
   if (forcedEpoch === before.forcedEpoch) return ended('done', directory.putResidence(residence));
   if (!takesDatabases(directory, group)) return outdated;
   // Only the lost owner knew the database's slot.
-  const { number: spareSlot, writes } = catalog.takeNumber();
+  const { number: spareSlot, writes } = catalog.takeNumber(`${database} ${forcedEpoch}`, {
+    clusterVersion: version.current,
+    find,
+  });
   return ended('done', joinWrites(writes, directory.putResidence({ ...residence, spareSlot })));
 }
 
@@ -80,11 +102,16 @@ export function createResident(
   };
 }
 
-export function mirror({ records, version }: wire.Mirror, { catalog }: Executor): Effects {
+export function mirror({ records, version }: wire.Mirror, state: Executor): Effects {
+  const { catalog } = state;
   const { directory } = catalog;
   const { identity } = directory;
   if (identity === undefined || directory.isAuthority) return outdated;
-  const given = [...fromStoredRecords(records)].filter(([key]) => isDirectoryKey(key));
+  const given = [...fromStoredRecords(records)].filter(
+    ([key]) =>
+      isDirectoryKey(key) &&
+      (kindOf(key)?.name !== 'dropOrder' || hasHistories(state.version.current)),
+  );
   const stored = given.flatMap(([key, record]) => [...catalog.mirror(key, record)]);
   const raised =
     version > identity.version ? directory.putIdentity({ ...identity, version }) : noWrites;

@@ -16,7 +16,15 @@ import {
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
-import { decodeMessage, encodeMessage, isDirectoryKey } from './group-records.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import {
+  decodeMessage,
+  encodeMessage,
+  groupRecordOf,
+  isDirectoryKey,
+  residenceRecordOf,
+} from './group-records.ts';
+import { hasHistories, nextVersion } from './history.ts';
 import {
   decodeHolding,
   encodeHolding,
@@ -72,7 +80,12 @@ export class Directory {
 
   /** True if this group's log may change databases and tokens. */
   get isAuthority(): boolean {
-    return this.ownNumber === 0 && this.#identity?.isDetached !== true;
+    return this.ownNumber === 0 && !this.isIsolated;
+  }
+
+  /** True while this group is detached or fenced, and calls no other. */
+  get isIsolated(): boolean {
+    return this.#identity?.isDetached === true || this.#identity?.fence !== undefined;
   }
 
   /** By number, including removed ones. */
@@ -111,7 +124,9 @@ export class Directory {
   serves(database: number): boolean {
     if (this.#identity === undefined) return true;
     return (
-      isServed(this.holdingOf(database)) && this.#groups.get(this.ownNumber)?.isRemoved !== true
+      this.#identity.fence === undefined &&
+      isServed(this.holdingOf(database)) &&
+      this.#groups.get(this.ownNumber)?.isRemoved !== true
     );
   }
 
@@ -126,22 +141,16 @@ export class Directory {
     return [...this.#changed].flatMap(([key, at]) => (at > version ? [key] : []));
   }
 
-  putIdentity(identity: wire.GroupIdentity): Writes {
+  putIdentity(identity: wire.IGroupIdentity): Writes {
     return this.putRecord(metaIdentityKey, encodeMessage(wire.GroupIdentity, identity));
   }
 
   putGroup(group: wire.Group): Writes {
-    return this.putRecord(
-      groupsPrefix + textOfWord(group.number),
-      encodeMessage(wire.Group, group),
-    );
+    return this.putRecord(...groupRecordOf(group));
   }
 
   putResidence(residence: wire.Residence): Writes {
-    return this.putRecord(
-      residencesPrefix + textOfWord(residence.database),
-      encodeMessage(wire.Residence, residence),
-    );
+    return this.putRecord(...residenceRecordOf(residence));
   }
 
   putHolding(database: number, holding: Holding): Writes {
@@ -168,7 +177,9 @@ export class Directory {
       else map.set(number, decode(record));
     };
     if (key === metaIdentityKey) {
+      const fence = this.#identity?.fence;
       this.#identity = record === undefined ? undefined : decodeMessage(wire.GroupIdentity, record);
+      if (this.#identity?.fence !== fence) this.#changeCount += 1;
       this.#changed.clear();
       this.#changedSince = this.version;
       this.#adminsChangedAt = this.version;
@@ -188,11 +199,16 @@ export class Directory {
   }
 
   /** Raises the version if an entry's `writes` change the directory. Returns the write that stores it. */
-  count(writes: Writes): Writes {
+  count(writes: Writes, at: ApplyPosition, clusterVersion: number): Writes {
     if (this.#identity === undefined || !this.isAuthority) return noWrites;
     const keys = [...writes.keys()].filter((key) => isDirectoryKey(key));
     if (keys.length === 0) return noWrites;
-    this.#identity = { ...this.#identity, version: this.version + 1 };
+    const next = hasHistories(clusterVersion)
+      ? nextVersion(this.#identity, at)
+      : { version: this.version + 1 };
+    this.#identity = { ...this.#identity, ...next };
+    // An enlistment follows changes that were not counted, so every group must compare the whole directory.
+    if (writes.has(metaIdentityKey)) this.#changedSince = this.#adminsChangedAt = this.version;
     for (const key of keys) {
       this.#changed.delete(key);
       this.#changed.set(key, this.version);

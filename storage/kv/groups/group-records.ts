@@ -1,9 +1,17 @@
 /** The stored and the transmitted forms of what groups share. */
-import type * as wire from '../../../protos/gen/groups.ts';
+import * as wire from '../../../protos/gen/groups.ts';
 import { CorruptionError } from '../../errors.ts';
 import { Digest, formatDigest } from '../digest.ts';
 import type { Writes } from '../effects.ts';
-import { asBuffer, bytesOfText, textOfBytes, type KeyText } from '../model/keyspace.ts';
+import {
+  asBuffer,
+  bytesOfText,
+  groupsPrefix,
+  residencesPrefix,
+  textOfBytes,
+  textOfWord,
+  type KeyText,
+} from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { kindOf, recordKinds } from '../records/kinds.ts';
 
@@ -33,6 +41,17 @@ export function decodeMessage<Message>(
   } catch (cause) {
     throw new CorruptionError('a stored record of the directory is malformed', { cause });
   }
+}
+
+export function groupRecordOf(group: wire.Group): [KeyText, RecordText] {
+  return [groupsPrefix + textOfWord(group.number), encodeMessage(wire.Group, group)];
+}
+
+export function residenceRecordOf(residence: wire.Residence): [KeyText, RecordText] {
+  return [
+    residencesPrefix + textOfWord(residence.database),
+    encodeMessage(wire.Residence, residence),
+  ];
 }
 
 export function toStoredRecords(writes: Writes): readonly wire.StoredRecord[] {

@@ -6,7 +6,7 @@
  *     target    absent --> arriving --> owned
  *                             +-------> stale
  *
- * The record is `state epoch peer batches digest index timeMs`.
+ * The record is `state epoch peer batches digest index timeMs`, and from cluster version 4 also `ownedEpoch asideMs`.
  */
 import { CorruptionError } from '../../errors.ts';
 import type { RecordText } from '../model/record.ts';
@@ -27,6 +27,10 @@ export type Holding = {
   /** The index in the seal's versionstamp, and its log time. */
   readonly sealedIndex: number;
   readonly sealedMs: number;
+  /** See `acquiredIn`. */
+  readonly ownedEpoch?: number;
+  /** If not 0, the log time at which the departed copy was set aside: it may have writes that the owner lacks (Z-16). */
+  readonly asideMs: number;
 };
 
 export const neverHeld: Holding = {
@@ -37,6 +41,7 @@ export const neverHeld: Holding = {
   digest: '0',
   sealedIndex: 0,
   sealedMs: 0,
+  asideMs: 0,
 };
 
 export const heldFromCreation: Holding = { ...neverHeld, state: 'owned' };
@@ -50,17 +55,39 @@ export function isFrozen(holding: Holding): boolean {
   return !isServed(holding) && holding.state !== 'absent';
 }
 
+/** Returns true if the group has the whole database, but does not serve it. */
+export function isCompleteCopy({ state }: Holding): boolean {
+  return state === 'sealed' || state === 'departed';
+}
+
+/** Returns the epoch in which the group got its data, at the latest. Of two copies, the newer has the higher epoch. */
+export function acquiredIn({ ownedEpoch, state, epoch }: Holding): number {
+  return ownedEpoch ?? (state === 'owned' ? epoch : Math.max(0, epoch - 1));
+}
+
 export function encodeHolding(holding: Holding): RecordText {
-  const { state, epoch, peer, batches, digest, sealedIndex, sealedMs } = holding;
-  return [state, epoch, peer, batches, digest, sealedIndex, sealedMs].join(' ');
+  const { state, epoch, peer, batches, digest, sealedIndex, sealedMs, ownedEpoch } = holding;
+  const history = ownedEpoch === undefined ? [] : [ownedEpoch, holding.asideMs];
+  return [state, epoch, peer, batches, digest, sealedIndex, sealedMs, ...history].join(' ');
 }
 
 /** Throws `CorruptionError` if the record is malformed. */
 export function decodeHolding(record: RecordText): Holding {
   const fields = record.split(' ');
   const state = states.find((known) => known === fields[0]);
-  if (state === undefined || !/^\w+(?: \d+){3} [\da-f]+(?: \d+){2}$/.test(record))
+  if (state === undefined || !/^\w+(?: \d+){3} [\da-f]+(?: \d+ \d+){1,2}$/.test(record))
     throw new CorruptionError('the stored state of a move is malformed');
   const [, epoch = 0, peer = 0, batches = 0, , sealedIndex = 0, sealedMs = 0] = fields.map(Number);
-  return { state, epoch, peer, batches, digest: fields[4] ?? '', sealedIndex, sealedMs };
+  const [ownedEpoch, asideMs = 0] = fields.slice(7).map(Number);
+  const history = { asideMs, ...(ownedEpoch !== undefined && { ownedEpoch }) };
+  return {
+    state,
+    epoch,
+    peer,
+    batches,
+    digest: fields[4] ?? '',
+    sealedIndex,
+    sealedMs,
+    ...history,
+  };
 }

@@ -11,7 +11,20 @@ export {
   digestWrites,
   directoryPrefixes,
   fromStoredRecords,
+  groupRecordOf,
+  residenceRecordOf,
   toStoredRecords,
 } from './group-records.ts';
-export { isServed, neverHeld } from './holding.ts';
+export { provesStale } from './fence.ts';
+export {
+  forkedAtMs,
+  generationOf,
+  hasHistories,
+  hasWritten,
+  isNewerGroup,
+  ownedEpochOf,
+} from './history.ts';
+export { decodeDatabase, decodeToken } from '../catalog/catalog-record.ts';
+export { databaseKey, databasesPrefix, dropOrderKey, tokensPrefix } from '../model/keyspace.ts';
+export { acquiredIn, isCompleteCopy, isServed, neverHeld } from './holding.ts';
 export type { Holding } from './holding.ts';

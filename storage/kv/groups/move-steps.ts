@@ -16,7 +16,8 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import { adopt } from './adopt.ts';
 import { lostEntriesMax } from './detach.ts';
 import { digestWrites, fromStoredRecords } from './group-records.ts';
-import { isServed, neverHeld, type Holding, type HoldingState } from './holding.ts';
+import { hasHistories } from './history.ts';
+import { acquiredIn, isServed, neverHeld, type Holding, type HoldingState } from './holding.ts';
 import { isFrozenSlot } from './ownership.ts';
 
 /** No client can reach a frozen database, so watches and change feeds are not told of these writes. */
@@ -51,6 +52,8 @@ export function executeMoveStep(step: wire.MoveStep, at: ApplyPosition, state: E
       return move.claim();
     case 'surrender':
       return move.surrender(step.surrender);
+    case 'setAside':
+      return move.setAside();
     case 'discard':
       return move.discard();
     case 'clear':
@@ -146,7 +149,11 @@ class Move {
   surrender(owner: number): Effects {
     if (!isServed(this.#held) && this.#held.state !== 'sealed') return over;
     if (this.#epoch < this.#held.epoch) return over;
-    return this.#become({ state: 'departed', peer: owner, ...this.#seal });
+    return this.#become({ state: 'departed', peer: owner, ...this.#seal, asideMs: this.#at.now });
+  }
+
+  setAside(): Effects {
+    return this.#is('departed') ? this.#become({ asideMs: this.#at.now }) : over;
   }
 
   discard(): Effects {
@@ -191,13 +198,18 @@ class Move {
     const offset = Math.max(0, lastIndex + 1 - since);
     expiries.searchAgain();
     return this.#become(
-      { state: 'owned' },
+      { state: 'owned', ownedEpoch: this.#epoch, asideMs: 0 },
       catalog.assign(new Map([[this.#database, { slot, since, offset }]])),
     );
   }
 
   #become(change: Partial<Holding>, writes: Writes = noWrites): Effects {
-    const holding = { ...this.#held, ...change, epoch: this.#epoch };
+    const { ownedEpoch = acquiredIn(this.#held), ...next } = {
+      ...this.#held,
+      ...change,
+      epoch: this.#epoch,
+    };
+    const holding = hasHistories(this.#state.version.current) ? { ...next, ownedEpoch } : next;
     return ended(
       'done',
       joinWrites(writes, this.#state.catalog.directory.putHolding(this.#database, holding)),

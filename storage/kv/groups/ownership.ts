@@ -57,7 +57,7 @@ export function ownedPartOf(command: Command, { catalog, find }: Executor): Comm
     case 'createToken':
     case 'revokeToken':
       // An operator may need a new admin token in order to reconnect.
-      return onlyIf(directory.isAuthority || directory.identity?.isDetached === true);
+      return onlyIf(directory.isAuthority || directory.isIsolated);
     case 'replaceDatabase':
       // The owner swaps the data instead.
       return undefined;

@@ -53,7 +53,11 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
     writes: noWrites,
     unreported,
   });
-  if (action.kind === 'begin') return catalog.stage({ id, name: action.name }, at);
+  if (action.kind === 'begin')
+    return catalog.stage({ id, name: action.name }, at, {
+      clusterVersion: state.version.current,
+      find: state.find,
+    });
   const database = catalog.findStaged(id);
   if (database === undefined) {
     const isPublished = action.kind === 'publish' && catalog.findById(id) !== undefined;

@@ -128,6 +128,11 @@ export function tokenKey(id: string): KeyText {
   return tokensPrefix + Buffer.from(id, 'hex').toString('latin1');
 }
 
+/** Its record is the id of the database that an administrator dropped (Z-15). */
+export function dropOrderKey(database: number): KeyText {
+  return prefixOf('dropOrder') + textOfWord(database);
+}
+
 /** Returns the key that bars `id` from reuse; see catalog/catalog.ts. */
 export function retiredTokenKey(id: string): KeyText {
   return prefixOf('retiredToken') + Buffer.from(id, 'hex').toString('latin1');

@@ -112,6 +112,9 @@ export const recordKinds = [
     restore: 'keep', load: 'derive', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
   { name: 'newestDatabase', prefix: 'mcatalog', scope: 'cluster', owner: 'none', move: 'stay', backupOfOne: 'custom',
     restore: 'keep', load: 'derive', drop: 'keep', size: 'free', salvage: 'stop', export: 'omit' },
+  // It outlives its database, and sorts before the databases, so a copy of the directory has the order to drop first.
+  { name: 'dropOrder', prefix: 'mcleared', scope: 'cluster', owner: 'none', move: 'stay', backupOfOne: 'omit',
+    restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'database', prefix: 'md', scope: 'cluster', owner: 'number', move: 'stay', backupOfOne: 'own',
     restore: 'keep', load: 'derive', drop: 'apply', size: 'free', salvage: 'stop', export: 'omit' },
   { name: 'expiringCount', prefix: 'mexpiring', scope: 'group', owner: 'none', move: 'derive', backupOfOne: 'custom',

@@ -18,6 +18,7 @@ function watch(cluster: NodeCluster, number: number, isReplica: boolean) {
     lacksState: false,
     isRemoved: false,
     isJoiningGroup: false,
+    isolationReason: '',
     probes: 0,
   };
   const sync = async () => {
@@ -51,6 +52,7 @@ function watch(cluster: NodeCluster, number: number, isReplica: boolean) {
     isReplica,
     hasState: true,
     lacksState: () => world.lacksState,
+    isolationReason: () => world.isolationReason,
     isJoiningGroup: () => world.isJoiningGroup,
     isRemoved: () => world.isRemoved,
     clock,
@@ -258,4 +260,16 @@ test('a node is unready until its group has joined, but may read in order to joi
   expect(leader.monitor.readObstacle).toBeUndefined();
   leader.world.isJoiningGroup = false;
   expect(leader.cause()).toBe('ready');
+});
+
+test('a node of a detached group is unready, but may read in order to reconnect', async () => {
+  const { clock, leader } = await start();
+  leader.world.isolationReason = 'group g2 was restored';
+  await clock.advance(500);
+  expect(leader.health()).toMatchObject({
+    unready: { cause: 'detached', reason: 'group g2 was restored' },
+    servesEventual: false,
+    isLive: true,
+  });
+  expect(leader.monitor.readObstacle).toBeUndefined();
 });

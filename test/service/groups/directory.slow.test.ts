@@ -138,34 +138,40 @@ test('the balancer fills a new group, and then stops', async () => {
       for (const database of databases) group.apply(atomic({ database, mutations }));
     await world.clock.advance(1000);
   }
+  // A move changes the record twice.
   expect(
-    databases.map((each) => world.g1.directory.residenceOf(each).epoch).toSorted((a, b) => a - b),
-  ).toEqual([0, 0, 1, 1]);
+    databases
+      .map((each) => world.g1.directory.residenceOf(each).revision)
+      .toSorted((a, b) => a - b),
+  ).toEqual([1, 1, 3, 3]);
   expect(await world.g2.overview()).toMatchObject({ plan: [], moves: [] });
 });
 
-test('a restored first group takes the newest directory, and gives up what has moved', async () => {
-  const world = await GroupWorld.open();
-  const { g1, g2 } = world;
-  const moved = await world.create('moved', 'g1');
-  const restore = await g1.backUp();
-  const later = await world.create('later', 'g2');
-  g2.apply(set(later));
-  await world.move(moved, 'g2');
-  await restore();
-  await expect(world.create('clash')).rejects.toThrow('kvorum group reconnect');
-  await expect(g1.administer({ reconnect: {} })).rejects.toThrow(
-    'still follows another first group',
-  );
-  await world.pass(10_000);
-  await g1.administer({ reconnect: {} });
-  await world.until(
-    () => g2.directory.version === g1.directory.version && !g1.directory.serves(moved),
-  );
-  expect(await directoryOf(g2)).toEqual(await directoryOf(g1));
-  expect(g2.machine.get(later, key('a'))).toBeDefined();
-  expect(await world.create('next')).toBeGreaterThan(later);
-});
+test.each([3, 4])(
+  'a restored first group takes the newest directory, and gives up what has moved (version %i)',
+  async (version) => {
+    const world = await GroupWorld.open(2, version);
+    const { g1, g2 } = world;
+    const moved = await world.create('moved', 'g1');
+    const restore = await g1.backUp();
+    const later = await world.create('later', 'g2');
+    g2.apply(set(later));
+    await world.move(moved, 'g2');
+    await restore();
+    await expect(world.create('clash')).rejects.toThrow('kvorum group reconnect');
+    await expect(g1.administer({ reconnect: {} })).rejects.toThrow(
+      'still follows another first group',
+    );
+    await world.pass(10_000);
+    await g1.administer({ reconnect: {} });
+    await world.until(
+      () => g2.directory.version === g1.directory.version && !g1.directory.serves(moved),
+    );
+    expect(await directoryOf(g2)).toEqual(await directoryOf(g1));
+    expect(g2.machine.get(later, key('a'))).toBeDefined();
+    expect([moved, later]).not.toContain(await world.create('next'));
+  },
+);
 
 test('a restored group that lacks a database says so, and serves no empty one', async () => {
   const world = await GroupWorld.open();
@@ -245,10 +251,10 @@ test('a group that is silent for an election is not removed by force', async () 
 
 test('a move that keeps failing does not hold up a drain', async () => {
   const world = await GroupWorld.open(3);
-  await world.create('app', 'g3');
+  const database = await world.create('app', 'g3');
   world.g2.isDiskTight = true;
   await world.g1.administer({ move: { database: 0, group: 'g2' } });
   await world.g1.administer({ remove: { name: 'g3' } });
   await world.until(() => world.g1.directory.groups.get(2).isRemoved, 20_000);
-  expect(world.ownersOf(1)).toEqual(['g1']);
+  expect(world.ownersOf(database)).toEqual(['g1']);
 });

@@ -15,13 +15,15 @@ const overWire = (codec, message) => codec.decode(codec.encode(message).finish()
 export const uuidOf = (name) =>
   `00000000-0000-4000-8000-${Buffer.from(name).toString('hex').padEnd(12, '0')}`;
 
+export const asideMs = 3_600_000;
+
 class TestGroup {
   isDown = false;
   isDiskTight = false;
   region = 'default';
 
-  constructor(world, name, driven) {
-    Object.assign(this, { world, name, driven, clusterId: name });
+  constructor(world, name, driven, clusterId = name) {
+    Object.assign(this, { world, name, driven, clusterId });
     this.start();
   }
 
@@ -45,7 +47,7 @@ class TestGroup {
     const { clock } = world;
     const onFatal = (error) => world.failures.push(error);
     const gateway = {
-      state: { clusterVersion: 3, appliedIndex: 0 },
+      state: { clusterVersion: machine.clusterVersion, appliedIndex: 0 },
       readBarrier: () => Promise.resolve(),
       whenApplied: async (_, { deadline }) => {
         await this.groups.context.pause(20);
@@ -71,10 +73,15 @@ class TestGroup {
         machine,
         gateway,
         onFatal,
-        limits: { ...groupDefaults, batchRecords: 8, keptMs: 1000 },
+        limits: { ...groupDefaults, batchRecords: 8, keptMs: 1000, asideMs },
         logger: silentLogger,
         scheduler: new Scheduler({ clock, onFatal }),
-        node: { leaderTerm: term, fullDisks: [], proposeInternal },
+        node: {
+          leaderTerm: this.driven.term,
+          leadership: () => ({}),
+          fullDisks: [],
+          proposeInternal,
+        },
         usage: {
           usageOf: (database) => machine.usage.countsOf(database),
           refresh: () => Promise.resolve(),
@@ -125,6 +132,39 @@ class TestGroup {
     };
   }
 
+  /** Returns a function that starts a copy of the present state at `address`, in place of any group there. */
+  async copy() {
+    await this.machine.checkpoint();
+    const {
+      world,
+      clusterId,
+      driven: { term: last },
+    } = this;
+    const saved = this.driven.directory.crash();
+    return async ({ address = this.name, isRestored = false } = {}) => {
+      const directory = saved.crash();
+      if (isRestored)
+        await detachState(directory.engine, {
+          indexAfter: (index) => index + 2 ** 32,
+          stopsBackup: true,
+        });
+      if (world[address]) await world.finish(world[address].groups.stop());
+      await world.pass(100);
+      const driven = await DrivenMachine.open(directory);
+      driven.term = last + 1;
+      driven.now = world.clock.wall();
+      driven.apply({ kind: 'addReads', reads: [] });
+      const group = new TestGroup(
+        world,
+        address,
+        driven,
+        isRestored ? `${address}-restored` : clusterId,
+      );
+      world.all = [...world.all.filter(({ name }) => name !== address), group];
+      return (world[address] = group);
+    };
+  }
+
   /** Returns the stored records of some key spaces. */
   async records(spaces) {
     const keys = await this.driven.storedKeys(spaces);
@@ -149,8 +189,11 @@ export class GroupWorld {
   failures: Error[] = [];
   all = [];
 
-  static async open(count = 2) {
-    const world = new GroupWorld();
+  /** Of the groups that start from now on. */
+  version = 4;
+
+  static async open(count = 2, version = 4) {
+    const world = Object.assign(new GroupWorld(), { version });
     for (let number = 1; number <= count; number += 1) {
       const { name } = await world.start(`g${number}`);
       if (number > 1) await world.add(name);
@@ -164,7 +207,7 @@ export class GroupWorld {
 
   async start(name) {
     const driven = await DrivenMachine.open();
-    driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
+    driven.apply({ kind: 'raiseClusterVersion', term, version: this.version });
     this[name] = new TestGroup(this, name, driven);
     this.all.push(this[name]);
     return this[name];

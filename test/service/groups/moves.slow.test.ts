@@ -104,11 +104,12 @@ test.each([1, 2, 3, 4, 5, 6])(
         late = random.next() < 0.3 ? await sweep(source) : [];
         expect(await sweep(target)).toEqual([]);
       };
-      const { epoch } = world.g1.directory.residenceOf(database);
+      const { revision } = world.g1.directory.residenceOf(database);
       await world.move(database, target.name);
       world.beforeCall = undefined;
       expect(world.ownersOf(database)).toEqual([target.name]);
-      expect(world.g1.directory.residenceOf(database).epoch).toBe(epoch + 1);
+      // The first attempt succeeded.
+      expect(world.g1.directory.residenceOf(database).revision).toBe(revision + 2);
       // The timer of a deduplication key that has ended while its message is queued comes back, and ends again.
       const stored = async (group) =>
         [...(await group.records(spaces))].filter(

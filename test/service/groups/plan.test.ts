@@ -23,6 +23,7 @@ function surveyOf(groups, given) {
     const report = {
       databases,
       missing: [],
+      kept: [],
       writesPerSecond: total('writesPerSecond'),
       bytes: total('bytes'),
       diskBytes: 40 * gib,
@@ -71,6 +72,12 @@ test.each([
   ],
   ['nothing goes to a silent group', [{}, { report: undefined }], [busy, busy], undefined],
   ['nothing goes to a full group', [{}, { diskFreeBytes: 9 * gib }], [busy, busy], undefined],
+  [
+    'no move deletes a copy that is set aside',
+    [{}, { kept: [0, 1].map((database) => ({ database, keptUntilMs: 1 })) }],
+    [busy, busy],
+    undefined,
+  ],
   ['idle data is spread', [{}, {}], [{ bytes: gib }, { bytes: gib }], 'size'],
   ['a full group gives data away', [{ diskFreeBytes: gib }, {}], [{ bytes: gib }], 'disk'],
   ['a database returns to its region', [{ region: 'us' }, {}], [{ region: 'eu' }], 'region'],

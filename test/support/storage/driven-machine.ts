@@ -12,6 +12,7 @@ export const term = asTerm(1);
 
 export class DrivenMachine {
   now = 1_000_000;
+  term = term;
   machine: KvStateMachine;
   directory: EngineDirectory;
 
@@ -31,6 +32,7 @@ export class DrivenMachine {
   apply(command: Command): CommandResult | undefined {
     const entry = {
       ...entryOf(this.machine.lastApplied + 1, command),
+      term: this.term,
       stampedAt: asWallMs(this.now),
     };
     return this.machine.apply([entry])[0]?.result;
@@ -53,11 +55,11 @@ export class DrivenMachine {
   async findCleanup(): Promise<Command[]> {
     const wall = asWallMs(this.now);
     const found = [
-      await this.machine.sweeps.findExpiry(wall, term),
-      await this.machine.sweeps.findReclaim(term),
-      await this.machine.sweeps.findBlobRemoval(wall, term),
-      await this.machine.sweeps.findClearing(term),
-      await this.machine.sweeps.findIndexing(term),
+      await this.machine.sweeps.findExpiry(wall, this.term),
+      await this.machine.sweeps.findReclaim(this.term),
+      await this.machine.sweeps.findBlobRemoval(wall, this.term),
+      await this.machine.sweeps.findClearing(this.term),
+      await this.machine.sweeps.findIndexing(this.term),
     ];
     return found.flatMap((work) => work?.commands ?? []);
   }

@@ -56,6 +56,12 @@ export async function openGroups(): Promise<Groups> {
     change(first, { create: { id: idOf(database), name: `db${database}`, group: 1 } });
     first.apply(tokenOf(database, database));
   }
+  // Only now, so that the databases above have counted numbers.
+  for (const driven of [first, owner])
+    driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
+  change(first, { create: { id: idOf(4), name: 'dropped', group: 1 } });
+  first.apply({ kind: 'dropDatabase', id: idOf(4) });
+  await first.cleanUp();
   await copyDirectory({ first, owner });
   change(owner, { swap: { database: 1, copy: 2, kept: 3 } });
   change(owner, { step: { database: 1, epoch: 1, leave: 0 } });

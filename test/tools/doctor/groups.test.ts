@@ -28,6 +28,7 @@ async function examine({
     balancerOn: true,
     ownGroup: 'g1',
     detached: false,
+    copies: [],
     ownerless: [],
     misplaced,
   };
@@ -42,6 +43,8 @@ const hidden = new SampleCluster(1).hide('n1');
 test.each<[string[], Case]>([
   [[], {}],
   [['GROUP_JOINING'], { state: 'joining' }],
+  [['GROUP_STALE'], { state: 'stale' }],
+  [['GROUP_REPLACED'], { state: 'replaced' }],
   [['GROUP_DETACHED'], { state: 'detached' }],
   [['GROUP_REMOVED'], { state: 'removed' }],
   [['GROUP_CUT_OFF'], { problem: 'no response' }],

@@ -19,7 +19,9 @@ export function checkGroups(
       ...checkState(group),
     ]),
     // A detached group hears from no other.
-    ...(overview?.detached === false ? [...checkMoves(overview), ...checkDatabases(overview)] : []),
+    ...(overview?.detached === false
+      ? [...checkMoves(overview), ...checkDatabases(overview), ...checkCopies(overview)]
+      : []),
   ];
 }
 
@@ -117,6 +119,30 @@ function checkState({ name, state }: GroupView): readonly Finding[] {
           command: 'kvorum group reconnect',
         },
       ];
+    case 'stale':
+      return [
+        {
+          ...about,
+          code: 'GROUP_STALE',
+          severity: 'critical',
+          problem: `group ${name} has lost changes that another group knows of, and serves nothing`,
+          remedy:
+            'If it has newer data directories, start it on those. Otherwise, when all groups run, run this on it:',
+          command: 'kvorum group reconnect',
+          runbook: 'a-group-is-stale',
+        },
+      ];
+    case 'replaced':
+      return [
+        {
+          ...about,
+          code: 'GROUP_REPLACED',
+          severity: 'warning',
+          problem: `these nodes were group ${name}, which a restored or recovered group has replaced; they serve nothing`,
+          remedy: 'Point their clients at the new nodes, and stop the old nodes.',
+          command: null,
+        },
+      ];
     case 'removed':
       return [
         {
@@ -155,7 +181,7 @@ function checkDatabases({ ownerless, misplaced }: GroupsOverview): readonly Find
     nodes: [],
     problem: `no group owns these databases, so they are unavailable: ${listSome(ownerless)}`,
     remedy:
-      'Drop each, or give it to a group, where it starts from an old copy or empty, and then restore it:',
+      'Drop each, or give it to a group, where it starts from its newest copy or empty, and then restore it:',
     command: 'kvorum db move DATABASE --to GROUP --force',
     runbook: 'a-database-has-no-group',
   };
@@ -171,7 +197,23 @@ function checkDatabases({ ownerless, misplaced }: GroupsOverview): readonly Find
   return [...(ownerless.length > 0 ? [lost] : []), ...(misplaced.length > 0 ? [abroad] : [])];
 }
 
-function listSome(names: readonly string[]): string {
+function checkCopies({ copies }: GroupsOverview): readonly Finding[] {
+  const aside = copies.filter(({ keptUntilMs }) => keptUntilMs > 0);
+  if (aside.length === 0) return [];
+  return [
+    {
+      code: 'COPY_SET_ASIDE',
+      severity: 'note',
+      nodes: [],
+      problem: `these copies may have writes that their databases lack: ${listSome(aside.map(({ database, group }) => `${database} in ${group}`))}`,
+      remedy: 'Each is deleted after seven days. To see when:',
+      command: 'kvorum group list',
+      runbook: 'a-copy-is-set-aside',
+    },
+  ];
+}
+
+export function listSome(names: readonly string[]): string {
   const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : '';
   return names.slice(0, namedMax).join(', ') + more;
 }

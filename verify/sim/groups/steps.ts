@@ -20,7 +20,7 @@ export const stepNames = [
 ] as const;
 
 export type Step = {
-  readonly name: (typeof stepNames)[number] | 'claim' | 'surrender';
+  readonly name: (typeof stepNames)[number] | 'claim' | 'surrender' | 'setAside';
   readonly database: number;
   readonly epoch: number;
 };

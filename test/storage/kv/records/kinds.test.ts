@@ -220,7 +220,7 @@ async function checkDrop(): Promise<void> {
   await sweep(neverFilled.owner);
   const left = await scan(owner);
   const expected = except(await scan(neverFilled.owner), catalogKeys.join(' '));
-  expect(keysOf(left)).toEqual(keysOf(expected));
+  expect(keysOf(left)).toEqual(keysOf(expected, `mcleared${number}`));
   expect(except(left, 'm')).toEqual(except(expected, 'm'));
 }
 

@@ -1,0 +1,48 @@
+/** When a group deletes its copy of a database that has left it (Z-11, Z-16). */
+import { acquiredIn, type groupWire as wire, type Holding } from '../../storage/index.ts';
+import type { GroupContext } from './context.ts';
+import type { GroupLinks } from './links.ts';
+
+const inspectMsMax = 5000;
+
+/** A database that is coming back needs the place. */
+export function staysAside({ directory, deps }: GroupContext, database: number): boolean {
+  const { asideMs } = directory.holdingOf(database);
+  return (
+    asideMs > 0 &&
+    deps.clock.wall() < asideMs + deps.limits.asideMs &&
+    directory.residenceOf(database).target !== directory.ownNumber
+  );
+}
+
+/** Returns the step that the copy is due for, if any. */
+export async function decideOnCopy(
+  context: GroupContext,
+  links: GroupLinks,
+  { database, group, target, forcedEpoch }: wire.Residence,
+  held: Holding,
+): Promise<wire.IMoveStep | undefined> {
+  const { clock, limits, machine } = context.deps;
+  const maySetAside = context.hasHistories && held.asideMs === 0;
+  if (maySetAside && forcedEpoch > acquiredIn(held)) return { setAside: true };
+  if (target !== context.directory.ownNumber && clock.wall() < held.sealedMs + limits.keptMs)
+    return undefined;
+  const { inspection } = await links.call(
+    group,
+    { inspect: database },
+    context.deadlineIn(inspectMsMax),
+  );
+  // The directory may have given the copy back to this group meanwhile.
+  if (inspection?.isOwner !== true || context.directory.residenceOf(database).group !== group)
+    return undefined;
+  // The owner was put back to a time before it got this copy's data.
+  if (maySetAside && (inspection.ownedEpoch ?? Infinity) <= acquiredIn(held))
+    return { setAside: true };
+  // A group with a copy is not removed, so its last commits reach its own backup too.
+  const hasShipped = context.hasBackedUp(
+    held.sealedIndex - machine.catalog.slots.offsetOf(database),
+  );
+  return machine.backup === undefined || (hasShipped && inspection.isBackedUp)
+    ? { discard: true }
+    : undefined;
+}
