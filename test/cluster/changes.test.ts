@@ -23,7 +23,8 @@ test('a feed resumed at random versionstamps on random nodes under load equals t
 });
 
 test('kvorum kv watch --prefix prints a large commit whole, and a resync once it has left the window', async () => {
-  await using cluster = await TestCluster.start(1, { nodeOptions: ['--change-log-size', '64KiB'] });
+  // The window holds the first commit, however long the command takes to start.
+  await using cluster = await TestCluster.start(1, { nodeOptions: ['--change-log-size', '2MiB'] });
   const endpoint = cluster.nodes[0]?.endpoint ?? '';
   const client = new KvorumClient(
     { endpoints: [endpoint], timeoutMs: 10_000 },
@@ -50,8 +51,7 @@ test('kvorum kv watch --prefix prints a large commit whole, and a resync once it
 
   // Each checkpoint trims the change log to its size limit.
   await waitFor('the commit to leave the window', async () => {
-    const [first] = mutations;
-    await client.atomic({ checks: [], mutations: first === undefined ? [] : [first] });
+    await client.atomic({ checks: [], mutations });
     for await (const { kind } of client.changes(
       { prefix: encodeKey(['p']) },
       { since: new Uint8Array(10) },
