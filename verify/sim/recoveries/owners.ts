@@ -9,7 +9,8 @@ import { nameOfSite, type Site, type Sites } from './sites.ts';
 export function sitesInContact(sites: Sites): readonly Site[] {
   const calls = (from: Site, to: Site): boolean => {
     const [caller, callee] = [from, to].map((site) => sites.leaderOf(site)?.groups.context);
-    if (caller?.isDetached !== false || callee?.isDetached !== false) return false;
+    if (caller?.directory.identity?.isDetached !== false) return false;
+    if (callee?.directory.identity?.isDetached !== false) return false;
     return caller.groups.some(({ clusterId }) => clusterId === callee.deps.clusterId);
   };
   const followers = sites.all.filter((site) => calls(site, sites.first));
