@@ -25,3 +25,20 @@ test('the log of a move that an earlier build wrote gives the same records, whic
   ]);
   expect(slots.offsetOf(1)).toBeGreaterThan(40);
 });
+
+test('at version 4, so does the log of a first group that was put back, reconnected and replaced', async () => {
+  const { log, records } = JSON.parse(
+    await readFile(join(import.meta.dirname, 'golden', 'groups-4.json'), 'utf8'),
+  );
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
+  for (const [now, ownTerm, command] of log) {
+    Object.assign(driven, { now, term: ownTerm });
+    driven.apply(decodeCommand(Buffer.from(command, 'base64')));
+  }
+  await driven.restart();
+  expect(records.map(([key]) => [key, driven.machine.findStored(key)])).toEqual(records);
+  const { directory } = driven.machine.catalog;
+  expect(directory.identity.fence).toBe('replaced');
+  expect(directory.holdingOf(0).asideMs).toBeGreaterThan(0);
+});

@@ -34,7 +34,7 @@ export const suites = {
     ],
   },
   releases: {
-    tests: ['test/cluster/upgrade.test.ts'],
+    tests: ['test/cluster/upgrade.test.ts', 'test/cluster/upgrade-groups.test.ts'],
     inputs: [
       'test/support/cluster',
       // These have cases that need a release.
@@ -47,6 +47,7 @@ export const suites = {
       'protos',
       'api',
       'raft',
+      'service/groups',
       'storage',
       'rpc',
       'node',

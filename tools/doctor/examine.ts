@@ -37,7 +37,7 @@ export async function examine(
 /** The first group that can give an overview, because the first group of all has the newest directory. */
 export function bestInformed(groups: readonly GroupView[]): GroupView | undefined {
   const asked = chooseAsked(groups);
-  return asked.find((group) => !isRetired(group)) ?? asked[0];
+  return asked.find((group) => !isRetired(group) && group.state !== 'stale') ?? asked[0];
 }
 
 /** A group that is joining or has no leader may hold the call until it times out, so it is the last choice. */

@@ -50,10 +50,16 @@ export async function viewGroups(
         group.nodes.map(({ grpcAddress }) => locateMember(grpcAddress, places)),
       );
       const chosen = chooseEndpoints(group, listed, given);
-      return { ...group, ...chosen, view: await viewCluster(once, chosen.endpoints) };
+      const state = listed.some((each) => isStale(group, each)) ? 'stale' : group.state;
+      return { ...group, ...chosen, state, view: await viewCluster(once, chosen.endpoints) };
     },
   );
   return { view, groups: await Promise.all(groups) };
+}
+
+/** Only a group's own nodes know this. */
+function isStale({ clusterId }: ListedGroup, { status }: Response): boolean {
+  return status?.clusterId === clusterId && status.directory?.groups[0]?.state === 'stale';
 }
 
 /** The cluster has no more use for this group. */

@@ -10,6 +10,8 @@ const waitMsMax = 60_000;
 type GroupOptions = Pick<ClusterOptions, 'token' | 'nodeOptions'> & {
   /** In each group; 1 by default. */
   readonly nodes?: number;
+  /** That of a release, for the first start of each node. */
+  readonly program?: string;
   /** Extra flags by group name, such as a region. */
   readonly groupOptions?: Readonly<Record<string, readonly string[]>>;
 };
@@ -134,7 +136,7 @@ export class GroupCluster {
       nodeOptions: [...nodeOptions, ...joins, ...(groupOptions[name] ?? [])],
     });
     this.#groups.set(name, group);
-    for (const node of group.nodes) node.start();
+    for (const node of group.nodes) node.start([], { program: this.#options.program });
     return name;
   }
 }

@@ -55,6 +55,7 @@ async function open(endpoint: string) {
         balancerOn: true,
         detached: false,
         ownerless: [],
+        copies: [],
         misplaced: [],
       };
       return await Promise.resolve({

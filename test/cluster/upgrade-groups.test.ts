@@ -1,0 +1,61 @@
+/** Groups of release 0.3.0 are upgraded one after another, and then the first is put back from a copy. */
+import { cpSync, rmSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { openKv } from '../../client/index.ts';
+import { TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
+import { GroupCluster } from '../support/cluster/group-cluster.ts';
+import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+
+test(
+  'groups of two releases work together, and an old copy of the first loses no database',
+  { timeout: 300_000 },
+  async () => {
+    const { program } = await loadReleasedBuild('0.3.0');
+    await using cluster = await GroupCluster.start(3, { program });
+    const first = cluster.node('g1');
+    const open = (database) => openKv({ endpoints: [first.endpoint], database, timeoutMs: 30_000 });
+    const upgrade = async (group) => {
+      await cluster.kill(group);
+      await cluster.restart(group);
+      await waitFor(
+        'version 4',
+        async () => (await cluster.node(group).status()).clusterVersion === 4 || undefined,
+      );
+    };
+    const create = async (name, from, to) => {
+      await cluster.createDatabase(name, from);
+      await using kv = await open(name);
+      await kv.set(['name'], name);
+      await cluster.move(name, to);
+    };
+    await upgrade('g2');
+    await create('early', 'g3', 'g2');
+    await cluster.kill('g1');
+    cpSync(first.dataDirectory, `${first.dataDirectory}-copy`, { recursive: true });
+    await upgrade('g1');
+    await create('late', 'g2', 'g3');
+
+    await cluster.kill('g1');
+    rmSync(first.dataDirectory, { recursive: true });
+    cpSync(`${first.dataDirectory}-copy`, first.dataDirectory, { recursive: true });
+    await cluster.restart('g1');
+    await waitFor(
+      'g1 to stop',
+      async () =>
+        (await (await fetch(`${first.httpUrl}/readyz`)).text()).includes('has lost changes') ||
+        undefined,
+    );
+    const doctor = new TestProcess([
+      'doctor',
+      '--output=json',
+      `--endpoint=${cluster.node('g2').endpoint}`,
+    ]);
+    await doctor.exited;
+    expect(doctor.output).toContain('GROUP_STALE');
+    await cluster.client().groups.reconnect();
+    for (const name of ['early', 'late']) {
+      await using kv = await open(name);
+      expect((await kv.get(['name'])).value).toBe(name);
+    }
+  },
+);
