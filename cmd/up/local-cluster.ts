@@ -5,7 +5,6 @@ import type { Clock } from '../../base/clock.ts';
 import type { ClusterClient, KvorumClientOptions } from '../../client/core/index.ts';
 import { viewCluster } from '../../tools/doctor/index.ts';
 import type { ClusterView } from '../../tools/doctor/index.ts';
-import { isListening } from '../../tools/launcher/index.ts';
 import type { NodePlan } from '../../tools/launcher/index.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import type { OpenClient } from '../common/context.ts';
@@ -15,6 +14,7 @@ import { explainDirectoryError } from './cluster-directory.ts';
 import type { ClusterDirectory } from './cluster-directory.ts';
 import { LocalControls } from './controls.ts';
 import { awaitGroups, describeGroups } from './groups.ts';
+import { hasStarted } from './has-started.ts';
 import type { Group } from './groups.ts';
 import { onKey } from './keys.ts';
 import { Links } from './links.ts';
@@ -267,10 +267,11 @@ export class LocalCluster {
 
   /** Returns the cluster's status once at least `countMin` nodes respond. */
   async #view(countMin: number): Promise<ClusterView | undefined> {
-    const listening = await Promise.all(
-      this.#plans.map(async ({ ports }) => await isListening(ports[1])),
+    // A status call that comes too early would make the client back off.
+    const started = await Promise.all(
+      this.#plans.map(async ({ httpUrl }) => await hasStarted(httpUrl)),
     );
-    if (listening.filter(Boolean).length < countMin) return undefined;
+    if (started.filter(Boolean).length < countMin) return undefined;
     const view = await this.#viewNow();
     // A node that rejects the token is up.
     if (view.refusal !== undefined) return view;

@@ -10,7 +10,7 @@ export type { LinkFaults } from './link.ts';
 export { planCluster, planJoiningNode, planNodes, portsOf } from './plan.ts';
 export type { ClusterShape, NodePlan } from './plan.ts';
 export { poll, waitFor } from './poll.ts';
-export { findUsedPorts, isListening, tryListen } from './ports.ts';
+export { findUsedPorts, tryListen } from './ports.ts';
 export { buildRoot, kvorumProgram, LocalProcess, nodeCommand } from './process.ts';
 export type { ProcessExit } from './process.ts';
 export { dialDirectly, redirectConnections } from './redirects.ts';

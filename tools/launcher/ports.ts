@@ -1,5 +1,5 @@
 /** Probes of TCP ports on loopback. */
-import { connect, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 
 const host = '127.0.0.1';
@@ -22,14 +22,4 @@ export async function findUsedPorts(ports: readonly number[]): Promise<readonly 
     else await new Promise((resolve) => server.close(resolve));
   }
   return used;
-}
-
-export async function isListening(port: number): Promise<boolean> {
-  return await new Promise((resolve) => {
-    const socket = connect({ port, host }, () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', () => resolve(false));
-  });
 }
