@@ -21,6 +21,8 @@ import { isJsonCall, isWebCall } from './kvconnect/paths.ts';
 
 /** Keeps a refusal within the size of an `HttpAdmission`. gRPC-Web has the reason twice. */
 const refusalCharactersMax = 240;
+/** Probes fail during a pause of the HTTP port, so after a burst the pauses take at most a tenth of the time. */
+const pauses = { ms: 250, everyMs: 2500, burst: 5 };
 
 type Options = { readonly address: string; readonly tls: TlsIdentity | undefined };
 
@@ -59,12 +61,25 @@ export async function openStartingHttp(
 ): Promise<HttpServer> {
   const respond = (head: HttpHead): BufferedResponse =>
     refuseRequest(head, reason().slice(0, refusalCharactersMax));
-  return await HttpServer.open(
+  let pauseAllowedAt = -Infinity;
+  // `Deno.openKv` fails on a 503, and Deno tries the next address of a name only if it cannot connect. It does repeat a
+  // refused stream at once, on a new connection, which the pause then sends elsewhere.
+  const diverts = (head: HttpHead, userAgent: string): boolean => {
+    const isKvConnect = head.method === 'POST' && !isJsonCall(head) && !isWebCall(head);
+    if (!isKvConnect || !userAgent.startsWith('Deno/')) return false;
+    const { ms, everyMs, burst } = pauses;
+    const now = deps.clock.monotonic();
+    if (now >= pauseAllowedAt && server.pause(ms))
+      pauseAllowedAt = Math.max(pauseAllowedAt, now - (burst - 1) * everyMs) + everyMs;
+    return true;
+  };
+  const server: HttpServer = await HttpServer.open(
     // It keeps no connection, so that a load balancer can send the retry to another node.
     { ...options, bounds: { unreadyMsMax: 0 } },
     {
       ...deps,
       ...withCors({ admit: respond, handler: respond }, corsOrigins),
+      diverts,
       health: () => ({
         unready: { cause: 'catching up', reason: reason() },
         servesEventual: false,
@@ -76,6 +91,7 @@ export async function openStartingHttp(
       },
     },
   );
+  return server;
 }
 
 function refuseRequest(head: HttpHead, reason: string): BufferedResponse {

@@ -38,6 +38,7 @@ export type PlainOptions = {
   readonly unauthenticated: Quota;
   readonly admit: Admit;
   readonly refuse?: Refuse;
+  readonly diverts?: Protocol['diverts'];
   /** Responds to an unauthenticated request whose body exceeded the quota. The default is 503. */
   readonly onBodyDropped?: ExchangeHandler | undefined;
 };
@@ -48,12 +49,14 @@ type Refusal = number | SmallResponse;
 export class PlainProtocol implements Protocol {
   readonly fieldNames: ReadonlySet<string>;
   readonly needsEarlyAck = true;
+  readonly diverts: Protocol['diverts'];
   readonly #options: PlainOptions;
   readonly #handle: ExchangeHandler;
   readonly #heads = new ResponseHeadEncoder();
 
   constructor(options: PlainOptions, handle: ExchangeHandler) {
     this.fieldNames = new Set([...options.fieldNames, 'expect']);
+    this.diverts = options.diverts;
     this.#options = options;
     this.#handle = handle;
   }

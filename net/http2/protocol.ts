@@ -34,6 +34,8 @@ export interface Protocol {
    * which the kernel delays by up to 40 ms unless the server sends something.
    */
   readonly needsEarlyAck?: boolean;
+  /** If it returns true, the request gets GOAWAY and REFUSED_STREAM, so that the client repeats it on a new connection. */
+  readonly diverts?: ((head: RequestHead) => boolean) | undefined;
   /** Returns the stream, or the header block that rejects the request. `head` is well-formed or too long. */
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array;
 }

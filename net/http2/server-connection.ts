@@ -464,6 +464,11 @@ export class ServerConnection implements OutputOwner {
       this.#refuseStream(streamId, errorCode.protocolError);
       return;
     }
+    if (protocol.diverts?.(head) === true) {
+      this.drain();
+      this.#refuseStream(streamId, errorCode.refusedStream);
+      return;
+    }
     const stream = protocol.begin(
       head,
       { id: streamId, sinceMs: nowMs, sendWindow: this.#output.streamWindow },

@@ -14,6 +14,7 @@ export class Listener {
   readonly #tcp: TcpServer;
   readonly #deps: ListenerDeps;
   #sweeper: Timer | undefined = undefined;
+  #reopener: Timer | undefined = undefined;
   #closed: Promise<void> | undefined = undefined;
 
   /** Listens at host:port, with an IPv6 host in brackets. Port 0 picks a free port. Rejects if binding fails. */
@@ -50,8 +51,18 @@ export class Listener {
     renewIdentity(this.#tcp, identity);
   }
 
+  /** Refuses new connections for `ms`. Returns false, and does nothing, if it refuses them already. */
+  pause(ms: number): boolean {
+    const bound = this.#tcp.address();
+    if (typeof bound !== 'object' || bound === null) return false;
+    this.#tcp.close();
+    this.#reopener = this.#deps.clock.after(ms, () => this.#tcp.listen(bound.port, bound.address));
+    return true;
+  }
+
   /** Stops accepting, and keeps sweeping until the last connection closes. Idempotent. */
   async close(): Promise<void> {
+    this.#reopener?.cancel();
     this.#closed ??= new Promise((resolve) => {
       this.#tcp.close(() => {
         this.#sweeper?.cancel();

@@ -43,6 +43,8 @@ export type HttpServerOptions = {
 export type HttpServerDeps = HttpRoutes & {
   /** If set, unauthenticated connections are held to `anonymousBounds`. */
   readonly gate?: ConnectionGate;
+  /** For HTTP/2 requests; see `Protocol`. */
+  readonly diverts?: (head: HttpHead, userAgent: string) => boolean;
   readonly health: () => ProbedHealth;
   /** Called once, when `stop` begins. Streamed bodies must end soon after. */
   readonly onDraining: () => void;
@@ -102,7 +104,7 @@ export class HttpServer {
     this.#deps = deps;
     const { clock, onBug, explain } = deps;
     const health = (): ProbedHealth => (this.#isStopping ? stopping : deps.health());
-    const { gate } = deps;
+    const { gate, diverts } = deps;
     const decide = withHealth(deps.admit, health);
     const quotas = new OwnerQuotas({ bounds, load: this.load }, gate);
     const admit: Admit = (head, socket) => {
@@ -142,7 +144,14 @@ export class HttpServer {
     const { load } = this;
     const protocol = new PlainProtocol(
       {
-        fieldNames: headerNames,
+        fieldNames: diverts ? new Set([...headerNames, 'user-agent']) : headerNames,
+        diverts:
+          diverts &&
+          (({ method, path, fields }) =>
+            diverts(
+              headOf({ method, target: path, field: (name) => fields.get(name), identity: fields }),
+              fields.get('user-agent') ?? '',
+            )),
         discardedBytesMax: bounds.discardedBytesMax,
         unauthenticated,
         admit,
@@ -169,6 +178,11 @@ export class HttpServer {
 
   renewTls(identity: TlsIdentity): void {
     this.#listener?.renewTls(identity);
+  }
+
+  /** See `Listener.pause`. */
+  pause(ms: number): boolean {
+    return this.#listener?.pause(ms) ?? false;
   }
 
   /** Resolves when all connections are closed, at most 250 ms after `graceMs`. Idempotent. */

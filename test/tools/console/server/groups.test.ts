@@ -17,12 +17,16 @@ async function open(endpoint: string) {
     const clusterId = asClusterId(String(at).repeat(32));
     const nodes = (own[0]?.members ?? []).map((each) => ({
       ...each,
-      region: '',
+      region: 'default',
       grpcAddress: `${name}.${each.grpcAddress}`,
     }));
-    const members = nodes.map(({ region: _, ...member }) => member);
     for (const status of own)
-      statuses.set(`${name}.${status.name}:4513`, { ...status, clusterId, group: name, members });
+      statuses.set(`${name}.${status.name}:4513`, {
+        ...status,
+        clusterId,
+        group: name,
+        members: nodes,
+      });
     return { name, state: 'active', clusterId, nodes };
   });
   const set = (prefix: string, change: Partial<NodeStatus> | 'down') => {
