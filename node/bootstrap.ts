@@ -34,6 +34,7 @@ export async function enterCluster(
   settings: NodeSettings,
   ports: NodePorts,
   cluster: () => LocalCluster | undefined,
+  readDamagedLog: LocalCluster['readLog'],
 ): Promise<Timing> {
   const { name, peerAddress, grpcAddress, admission } = settings;
   const { dataDir, clock, random, logger, listen, signal = new AbortController().signal } = ports;
@@ -48,6 +49,7 @@ export async function enterCluster(
   if (listen !== undefined) {
     service = await openPeerService(settings, ports, {
       cluster,
+      readDamagedLog,
       adopt: async (decision) => {
         await dataDir.adopt(decision);
         adopted = decision;
@@ -162,7 +164,7 @@ async function join(
 async function openPeerService(
   settings: NodeSettings,
   { dataDir, clock, logger, observer, onFatal }: NodePorts,
-  hooks: Pick<ConstructorParameters<typeof PeerService>[1], 'cluster' | 'adopt'>,
+  hooks: Pick<ConstructorParameters<typeof PeerService>[1], 'cluster' | 'adopt' | 'readDamagedLog'>,
 ): Promise<PeerService> {
   const { name, grpcAddress } = settings;
   const starts = await readPeerStarts(dataDir.directory, dataDir);

@@ -1,6 +1,6 @@
 /** The background work that finds damage in a running node, and repairs its records from the other voters. */
 import type { ScrubPort } from '../service/index.ts';
-import { fetchRecord } from '../rpc/index.ts';
+import { fetchRecord, logPartBytes } from '../rpc/index.ts';
 import type { LocalCluster } from '../rpc/index.ts';
 import { otherVoters, RecordRepair, Scrub } from '../storage/index.ts';
 import type { CoreParts, NodePorts } from './ports.ts';
@@ -8,7 +8,7 @@ import type { CoreParts, NodePorts } from './ports.ts';
 export function startDamageCare(
   { dataDir, dialer, clock, logger, opened, onFatal, repairs = { count: 0 } }: NodePorts,
   { self, stores: { log, stateMachine }, scheduler, node, gateway, membership }: CoreParts,
-): { readonly scrub: ScrubPort; readonly readRecord: NonNullable<LocalCluster['readRecord']> } {
+): { readonly scrub: ScrubPort } & Required<Pick<LocalCluster, 'readRecord' | 'readLog'>> {
   const { directory, generations, isSalvaged } = dataDir;
   const { clusterId, nodeId } = self;
   const { callPeer } = dialer;
@@ -54,6 +54,8 @@ export function startDamageCare(
     await task?.stop();
     await scrub.close();
   });
+  const isHealthy = (): boolean =>
+    !isSalvaged && repair.pendingCount === 0 && !gateway.lacksState && !node.isFenced;
   return {
     scrub: {
       request,
@@ -73,8 +75,16 @@ export function startDamageCare(
     },
     readRecord: (from, key) => {
       if (isSalvaged || !membership().members.has(from)) return undefined;
-      const isHealthy = repair.pendingCount === 0 && !gateway.lacksState && !node.isFenced;
-      return { ...repair.read(key), isHealthy };
+      return { ...repair.read(key), isHealthy: isHealthy() };
+    },
+    readLog: (index) => {
+      try {
+        const part = log.partFrom(index, logPartBytes);
+        return isHealthy() ? part : { ...part, start: undefined };
+      } catch (error) {
+        onFatal(error);
+        return undefined;
+      }
     },
   };
 }

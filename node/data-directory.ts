@@ -13,9 +13,12 @@ import type { CorruptionError, Disk, Engine, Identity } from '../storage/index.t
 import {
   adoptCluster,
   checkLevelFiles,
+  countCrashes,
   DiskRoom,
   entryChecksum,
+  finishDroppingState,
   finishSetAside,
+  forgetCrashes,
   foundState,
   Generations,
   isSalvaging,
@@ -34,8 +37,11 @@ import { systemStats } from './disk-usage.ts';
 import type { OpenResources } from './open-resources.ts';
 import { isSeeded } from './seed.ts';
 
-/** Bytes of LevelDB tables that are verified at start-up, which takes about a second. The scrub verifies the rest. */
-const startTableBytesMax = 128 * 1024 * 1024;
+/**
+ * Bytes of LevelDB tables that are verified at start-up, after no crash and after one; after two in a row, all (H-6).
+ * 128 MiB take about a second. Most crashes are kills, which must not keep a large node away for minutes.
+ */
+const startTableBytesMax = [128 * 1024 * 1024, 1024 * 1024 * 1024];
 /** The entries that a node creates in its directory. */
 const ownNames: ReadonlySet<string> = new Set([
   'admin-reset',
@@ -125,7 +131,13 @@ export class DataDirectory {
    * Creates the directory if it is missing. Rejects with `LockedError` while it is open elsewhere, and with
    * `WrongOwnerError` if it belongs to a node with another name.
    */
-  static async open(where: Location, deps: DataDirectoryDeps): Promise<DataDirectory> {
+  static async open(
+    where: Location & {
+      /** Not for an embedded database, which programs often leave open. */
+      readonly countsCrashes?: boolean;
+    },
+    deps: DataDirectoryDeps,
+  ): Promise<DataDirectory> {
     const { clock, random, logger, opened } = deps;
     const { directory } = where;
     const room = new DiskRoom({ directory, hasBallast: true }, deps);
@@ -139,9 +151,23 @@ export class DataDirectory {
     if (paths.length > 0) logger.warn({ paths }, 'could not make the data directory private');
     const isSalvaged = await isSalvaging(directory, disk);
     if (isSalvaged) logger.warn({}, 'salvaging: this node may serve damaged data');
-    let tableBytesMax = isSalvaged ? 0 : startTableBytesMax;
+    await finishDroppingState(directory, disk);
+    const crashCount = where.countsCrashes === true ? await countCrashes(directory, deps.disk) : 0;
+    let tableBytesMax = isSalvaged ? 0 : (startTableBytesMax[crashCount] ?? Infinity);
+    const verifiesAll = tableBytesMax === Infinity;
+    if (verifiesAll)
+      logger.warn(
+        { waitsFor: 'the check of all its tables' },
+        'verifying all tables after repeated crashes',
+      );
+    let isSuspect = crashCount > 0;
+    opened.add(async () => {
+      if (!isSuspect) await forgetCrashes(directory, deps.disk, { isClosed: true });
+    });
     const openEngine = async (path: string): Promise<Engine> => {
       await checkEngine({ path, tableBytesMax }, { disk, clock });
+      if (isSuspect && verifiesAll) await forgetCrashes(directory, deps.disk, { isClosed: false });
+      isSuspect = false;
       // Engines that are opened later hold a snapshot, which is verified as it is received.
       tableBytesMax = 0;
       // Its writes must fail on a full disk, not wait: the state machine and the snapshot sink decide what follows.
@@ -184,7 +210,7 @@ export class DataDirectory {
    * `UnrepairableError` if the state could not be rebuilt.
    */
   static async repair(
-    where: Location,
+    where: Location & { readonly isDispensable?: boolean },
     damage: CorruptionError,
     deps: Omit<DataDirectoryDeps, 'opened'>,
   ): Promise<void> {

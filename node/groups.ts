@@ -27,6 +27,7 @@ export function startGroups(
       logger,
       onFatal,
       usage,
+      isSalvaged: dataDir.isSalvaged,
       machine: stores.stateMachine,
       disk: () => {
         const { totalBytes, pressure } = dataDir.room.budget;

@@ -44,6 +44,8 @@ import { startHealth } from './health/wiring.ts';
 import { startLeaderJobs } from './leader-jobs.ts';
 import type { LeaderJobs } from './leader-jobs.ts';
 import { logClock } from './log-clock.ts';
+import { LogRepair } from './log-repair.ts';
+import { watchRoomForSnapshots } from './outdated-state.ts';
 import { openPeerClients } from './peer-clients.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
@@ -93,7 +95,13 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const isReplica = settings.admission.kind === 'replica';
   const { callPeer } = ports.dialer;
   let cluster: LocalCluster | undefined;
-  const { electionTimeoutMs, heartbeatMs } = await enterCluster(settings, ports, () => cluster);
+  const logRepair = new LogRepair(settings, ports);
+  const { electionTimeoutMs, heartbeatMs } = await enterCluster(
+    settings,
+    ports,
+    () => cluster,
+    logRepair.read,
+  );
   logger.debug({ waitsFor: 'its log and state to be verified and loaded' }, 'opening the stores');
   const coreConfig = coreConfigOf({ electionTimeoutMs, heartbeatMs }, settings);
   const promisedMs = isReplica ? 0 : await recallPromise(coreConfig.electionTimeoutMs, ports);
@@ -107,7 +115,11 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     onStep: (task, allowed) => gateway.throttle.allow(task, allowed),
   });
   const isRebuilding = dataDir.damagedStates.length > 0;
-  const stores = await openNodeStores(settings, { ...ports, onFatal }, { clusterId, isRebuilding });
+  const stores = await openNodeStores(
+    settings,
+    { ...ports, onFatal },
+    { clusterId, isRebuilding, logRepair },
+  );
   const { log, stateMachine, needsSnapshot } = stores;
   const recoveredAt = clock.monotonic();
   const hasState = stateMachine.lastApplied > 0 && !needsSnapshot && !isRebuilding;
@@ -271,7 +283,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     isRemoved: () => isRemoved(nodeId),
     isolationReason: (): string => groups.context.isolationReason,
   });
-  const { scrub, readRecord } = startDamageCare(ports, core);
+  const { scrub, readRecord, readLog } = startDamageCare(ports, core);
+  if (settings.autoHeal === true && !isReplica && !dataDir.isSalvaged)
+    watchRoomForSnapshots(ports, core);
   const groups: Groups = startGroups(settings, { ...ports, onFatal }, core, usage);
   const relay = new Relay({
     clock,
@@ -314,6 +328,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     offerSnapshot: replica?.offerSnapshot ?? (async (offer) => await node.offerSnapshot(offer)),
     shareSnapshot: (to, minIndex, sink) => sharing.share(to, minIndex, sink),
     readRecord,
+    readLog,
     serveGroupCall: groups.serve,
     acceptRelay: (sink) => relay.accept(sink),
     reportReplica: async (report) => await replicas.report(report),

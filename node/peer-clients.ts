@@ -10,7 +10,7 @@ import type { NodePorts } from './ports.ts';
 type PeerClients = {
   readonly transport: ReturnType<NonNullable<NodePorts['openTransport']>>;
   readonly forwardClient: ForwardClient;
-  readonly snapshotClient: SnapshotClient;
+  readonly snapshotClient: Pick<SnapshotClient, 'send'>;
   readonly addressOf: (peer: NodeId) => string | undefined;
   /** Call whenever the roster has changed. */
   readonly connectPeers: () => void;
@@ -20,6 +20,11 @@ type Deps = {
   readonly roster: Roster;
   readonly dialPeer: DialPeer;
   readonly onUnreachable: (peer: NodeId) => void;
+};
+
+/** A snapshot of a salvaged state would silently lack the damaged records (S-19). */
+const noSnapshots: PeerClients['snapshotClient'] = {
+  send: () => Promise.resolve({ kind: 'failed', reason: 'this node is being salvaged' }),
 };
 
 export function openPeerClients(
@@ -47,5 +52,11 @@ export function openPeerClients(
     transport.setPeers(roster.peers);
     forwardClient.setPeers(roster.peers);
   };
-  return { transport, forwardClient, snapshotClient, addressOf, connectPeers };
+  return {
+    transport,
+    forwardClient,
+    snapshotClient: ports.dataDir.isSalvaged ? noSnapshots : snapshotClient,
+    addressOf,
+    connectPeers,
+  };
 }

@@ -93,7 +93,11 @@ export type NodeSettings = {
     readonly readReportMs?: number;
     /** See `GatewayDeps`. The default is true. */
     readonly isolatesDatabases?: boolean;
-    readonly wal?: { readonly segmentBytes: number; readonly bulkWriteBytes?: number | undefined };
+    readonly wal?: {
+      readonly segmentBytes: number;
+      readonly bulkWriteBytes?: number | undefined;
+      readonly keepsSummary?: boolean;
+    };
   };
 };
 

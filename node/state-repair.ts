@@ -6,12 +6,14 @@ import {
   findRebuildSources,
   isSalvaging,
   lockDirectory,
+  OutdatedStateError,
   repairTables,
   UnrepairableError,
 } from '../storage/index.ts';
-import type { CorruptionError, RecordCopy } from '../storage/index.ts';
+import type { CorruptionError, RebuildSources, RecordCopy } from '../storage/index.ts';
 import { DataDirectory } from './data-directory.ts';
 import type { DataDirectoryDeps } from './data-directory.ts';
+import { isHealthyQuorum } from './outdated-state.ts';
 import { leaderlessMsMax } from './rebuild.ts';
 
 const retryMs = 1000;
@@ -22,7 +24,7 @@ type Options = {
   readonly damage: CorruptionError;
   /** False if repairs in place keep failing to last. */
   readonly mayRestore: boolean;
-  /** Waits for a better state without end. */
+  /** Waits for a better state without end, and deletes a state that leaves no room for the next (S-18). */
   readonly autoHeal?: boolean;
   /** Records that peers sent earlier. They may all be closed now, for repairs of their own. */
   readonly copies?: ReadonlyMap<string, string>;
@@ -34,45 +36,62 @@ type Deps = Omit<DataDirectoryDeps, 'opened'> & {
 };
 
 /**
- * Returns the number of restored blocks; 0 if the state was set aside or `signal` aborted. The node must be closed.
+ * Returns the number of restored blocks; 0 if the state was given up, is only outdated, or `signal` aborted.
+ * The node must be closed.
  * Rejects with `UnrepairableError`, leaving the state in place.
  */
 export async function repairState(options: Options, deps: Deps): Promise<number> {
   const { directory, name, damage } = options;
+  let isDispensable = false;
   if (!(await isSalvaging(directory, deps.disk))) {
     const unlock = await lockDirectory(directory, deps.disk);
     try {
-      const count = await restoreOrWait(options, deps);
+      const sources = await findRebuildSources(options, deps);
+      const isDamaged = sources !== undefined && !(damage instanceof OutdatedStateError);
+      const count = isDamaged ? await restoreOrWait(options, sources, deps) : 0;
       if (count > 0 || deps.signal.aborted) return count;
+      if (options.autoHeal === true && sources !== undefined)
+        isDispensable = isHealthyQuorum(await askVoters(sources, '', deps));
     } finally {
       await unlock();
     }
   }
-  await DataDirectory.repair({ directory, name }, damage, deps);
+  await DataDirectory.repair({ directory, name, isDispensable }, damage, deps);
   return 0;
 }
 
-async function restoreOrWait(options: Options, deps: Deps): Promise<number> {
+async function askVoters(
+  { clusterId, nodeId, voters }: RebuildSources,
+  key: string,
+  deps: Deps,
+): Promise<readonly (RecordCopy | undefined)[]> {
+  return await Promise.all(
+    voters.map(async (address) => await fetchRecord({ address, clusterId, nodeId, key }, deps)),
+  );
+}
+
+async function restoreOrWait(
+  options: Options,
+  sources: RebuildSources,
+  deps: Deps,
+): Promise<number> {
   const { clock, logger, signal } = deps;
-  const sources = await findRebuildSources(options, deps);
-  if (sources === undefined) return 0;
-  const { clusterId, nodeId, voters, isLogWhole } = sources;
-  const ask = async (key: string): Promise<readonly (RecordCopy | undefined)[]> =>
-    await Promise.all(
-      voters.map(async (address) => await fetchRecord({ address, clusterId, nodeId, key }, deps)),
-    );
+  const { voters, isLogWhole } = sources;
   const copiesOf = async (key: string): Promise<readonly string[]> =>
-    [{ stored: options.copies?.get(key) }, ...(await ask(key))].flatMap(
+    [{ stored: options.copies?.get(key) }, ...(await askVoters(sources, key, deps))].flatMap(
       (copy) => copy?.stored ?? [],
     );
   const restore = async (): Promise<number> =>
     options.mayRestore ? await repairTables(options.directory, { ...deps, copiesOf }) : 0;
   const isBetterAtHand = async (): Promise<boolean> =>
-    (await ask('')).some((copy) => copy?.isHealthy === true);
+    (await askVoters(sources, '', deps)).some((copy) => copy?.isHealthy === true);
 
   const count = await restore();
   if (count > 0 || isLogWhole || voters.length === 0 || (await isBetterAtHand())) return count;
-  logger.error({ err: options.damage }, 'keeping the damaged state until a peer has a better one');
+  logger.error(
+    { err: options.damage, waitsFor: 'a voter with an intact state, because its own is damaged' },
+    'keeping the damaged state until a peer has a better one',
+  );
   const waitMs = options.autoHeal === true ? Infinity : leaderlessMsMax;
   for (const endsAt = clock.monotonic() + waitMs; clock.monotonic() < endsAt;) {
     await pause(clock, retryMs);

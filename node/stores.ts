@@ -2,12 +2,21 @@
 import type { ClusterId } from '../base/brand.ts';
 import { logDirectory, openStores, stateMachineDefaults } from '../storage/index.ts';
 import type { OpenStores } from '../storage/index.ts';
+import type { LogRepair } from './log-repair.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 
 export async function openNodeStores(
   settings: NodeSettings,
   { dataDir, clock, random, logger, onFatal }: NodePorts,
-  { clusterId, isRebuilding }: { readonly clusterId: ClusterId; readonly isRebuilding: boolean },
+  {
+    clusterId,
+    isRebuilding,
+    logRepair,
+  }: {
+    readonly clusterId: ClusterId;
+    readonly isRebuilding: boolean;
+    readonly logRepair: LogRepair;
+  },
 ): Promise<OpenStores> {
   const { limits } = settings;
   const { room } = dataDir;
@@ -33,11 +42,13 @@ export async function openNodeStores(
       },
       segmentBytes: room.budget.fileBytes,
       scalesSegments: settings.followsData,
+      keepsSummary: true,
       ...limits?.wal,
     },
     {
       directory: dataDir.generations,
       disk: dataDir.disk,
+      repairLog: async (damage, checkpoint) => await logRepair.run(damage, clusterId, checkpoint),
       room,
       clock,
       random,

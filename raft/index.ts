@@ -64,3 +64,4 @@ export type { IncomingSnapshot } from './snapshot/snapshot-receiver.ts';
 export type { IndexedMembership } from './core/membership/membership.ts';
 export type { MembershipOutcome } from './requests/pending-membership.ts';
 export type { TransferOutcome } from './requests/pending-transfer.ts';
+export { isUpToDate } from './core/election/vote.ts';

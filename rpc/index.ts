@@ -79,3 +79,4 @@ export { IndexService } from './grpc/index-service.ts';
 export { ScheduleService } from './grpc/schedule-service.ts';
 export { GroupCaller } from './peer/group-calls.ts';
 export { PulledCall } from './relay/pulled-call.ts';
+export { fetchLogPart, logPartBytes } from './peer/log-fetch.ts';

@@ -11,6 +11,7 @@ import type { Disk } from './disk/disk.ts';
 import { replaceFile } from './disk/replace-file.ts';
 import { UnrepairableError } from './errors.ts';
 import { decodeSealedText, encodeSealedText } from './sealed-text.ts';
+import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 const NAME = 'founding';
 const TITLE = 'kvorum founding 1';
@@ -45,7 +46,7 @@ export async function readBootstrapRecord(
   deps: { readonly disk: Disk },
 ): Promise<BootstrapRecord | undefined> {
   const path = `${directory}/${NAME}`;
-  const bytes = await deps.disk.read(path);
+  const bytes = await readUnlessUnreadable(deps.disk, path);
   if (bytes === undefined) return undefined;
   const record = decodeRecord(path, bytes);
   await storeBootstrapRecord(directory, record, deps);

@@ -44,6 +44,12 @@ export class DamagedBlockError extends CorruptionError {
   }
 }
 
+/** A read failed with EIO. That is how a disk reports a bad sector, and ZFS or Btrfs a flipped bit (W-16). */
+export class UnreadableError extends CorruptionError {}
+
+/** The state is intact, but must make room for a snapshot. It is given up like a damaged state (S-18). */
+export class OutdatedStateError extends CorruptionError {}
+
 /** The log or the state needs a newer build of Kvorum. Nothing is damaged, and nothing was changed. */
 export class NewerVersionError extends defineError('NewerVersionError', 'NEWER_VERSION') {}
 
@@ -52,6 +58,17 @@ export class NewerVersionError extends defineError('NewerVersionError', 'NEWER_V
  * unknown format. Any other `CorruptionError` is damage to the state, which the node may repair itself.
  */
 export class UnrepairableError extends CorruptionError {}
+
+/** Bytes of the log are damaged or missing. A start repairs the log, or fails with `beyondRepair` (W-17). */
+export class DamagedLogError extends UnrepairableError {
+  beyondRepair(why = 'nothing shows what the damaged part held'): UnrepairableError {
+    return new UnrepairableError(
+      `${this.message} The node cannot repair the log: ${why}. It must not run with this data, because it may have ` +
+        'lost entries that the cluster relies on. To keep the member, restore its whole data directory from a copy ' +
+        'made after its last stop.',
+    );
+  }
+}
 
 /** A file or log entry may come from a newer build, so it may be intact. */
 export class UnknownFormatError extends UnrepairableError {}

@@ -27,6 +27,7 @@ import { UnknownFormatError, UnrepairableError, WrongOwnerError } from './errors
 import { decodeSealedText, encodeSealedText } from './sealed-text.ts';
 import { findNewestHeader } from './wal/newest-header.ts';
 import { Wal } from './wal/wal.ts';
+import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 const NAME = 'identity';
 const TITLE = 'kvorum identity 1';
@@ -65,7 +66,7 @@ export async function openIdentity(
   const { disk, clock, random } = deps;
   await disk.makeDirectory(directory);
   const path = `${directory}/${NAME}`;
-  const bytes = await disk.read(path);
+  const bytes = await readUnlessUnreadable(disk, path);
   if (bytes === undefined) {
     if ((await disk.list(logDirectory(directory))).length > 0) {
       throw new UnrepairableError(
@@ -91,7 +92,7 @@ export async function openIdentity(
 /** Reads the identity of a stopped node without counting a start. Throws `CorruptionError` if it is damaged. */
 export async function readIdentity(directory: string, disk: Disk): Promise<Identity | undefined> {
   const path = `${directory}/${NAME}`;
-  const bytes = await disk.read(path);
+  const bytes = await readUnlessUnreadable(disk, path);
   return bytes && decodeIdentity(path, bytes);
 }
 

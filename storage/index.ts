@@ -28,6 +28,9 @@ export {
   isUnderRepair,
   LockedError,
   UnknownFormatError,
+  DamagedLogError,
+  OutdatedStateError,
+  UnreadableError,
   UnrepairableError,
   ViewEndedError,
   WrongOwnerError,
@@ -45,6 +48,7 @@ export type { RecordCopy } from './kv/record-repair.ts';
 export { repairTables } from './table-repair.ts';
 export {
   findRebuildSources,
+  finishDroppingState,
   isSalvaging,
   isStateDamage,
   listDamagedStates,
@@ -199,3 +203,8 @@ export { UsageMeter } from './kv/usage/usage-meter.ts';
 export * from './kv/groups/index.ts';
 export type { Writes } from './kv/effects.ts';
 export type { CatalogResult } from './kv/model/catalog-command.ts';
+export { DamagedLog } from './wal/damaged-log.ts';
+export { repairLog } from './wal/log-repair.ts';
+export type { LogPart } from './wal/outline.ts';
+export { countCrashes, forgetCrashes } from './crash-count.ts';
+export type { RebuildSources } from './repair.ts';

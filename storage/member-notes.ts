@@ -6,6 +6,7 @@
  */
 import type { Disk } from './disk/disk.ts';
 import { replaceFile } from './disk/replace-file.ts';
+import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 type Note = { readonly directory: string; readonly name: 'removed' | 'voters' };
 
@@ -13,7 +14,7 @@ export async function readNote(
   { directory, name }: Note,
   disk: Disk,
 ): Promise<readonly string[] | undefined> {
-  const bytes = await disk.read(`${directory}/${name}`);
+  const bytes = await readUnlessUnreadable(disk, `${directory}/${name}`);
   return bytes && new TextDecoder().decode(bytes).split('\n').slice(0, -1);
 }
 

@@ -4,15 +4,17 @@
  * 1. Lock the data directory. Check and open the engine that state/CURRENT names.
  * 2. Check the identity against the newest segment, and count the start.
  * 3. Without a cluster, bootstrap or join one: the bootstrap record, then the log, then the cluster id.
- * 4. Here: open the state machine, whose journal must prove that no checkpoint is missing; recover the log; reconcile.
+ * 4. Here: open the state machine, whose journal must prove that no checkpoint is missing; recover or repair the
+ *    log; reconcile.
  */
 import type { ClusterId, NodeId } from '../base/brand.ts';
 import { asLogIndex } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { assertNever } from '../base/invariant.ts';
 import type { Logger } from '../base/logger.ts';
+import type { EntryId } from '../raft/index.ts';
 import type { Disk } from './disk/disk.ts';
-import { UnrepairableError } from './errors.ts';
+import { DamagedLogError, UnrepairableError } from './errors.ts';
 import type { KvStateMachineDeps, KvStateMachineOptions } from './kv/state-machine.ts';
 import { KvStateMachine } from './kv/state-machine.ts';
 import { canRebuildState, reconcile } from './reconcile.ts';
@@ -46,8 +48,13 @@ export async function openStores(
     readonly segmentBytes?: number;
     readonly scalesSegments?: boolean | undefined;
     readonly bulkWriteBytes?: number | undefined;
+    readonly keepsSummary?: boolean | undefined;
   },
-  deps: KvStateMachineDeps & { readonly disk: Disk },
+  deps: KvStateMachineDeps & {
+    readonly disk: Disk;
+    /** `checkpoint` is the last entry that the state includes. */
+    readonly repairLog?: (damage: DamagedLogError, checkpoint: EntryId) => Promise<void>;
+  },
 ): Promise<OpenStores> {
   const { disk, clock, logger } = deps;
   const {
@@ -60,7 +67,16 @@ export async function openStores(
   let log: Wal | undefined;
   try {
     stateMachine = await KvStateMachine.open(machineOptions, deps);
-    log = await Wal.open({ ...walOptions, directory }, { disk, clock, logger });
+    const openLog = (): Promise<Wal> =>
+      Wal.open({ ...walOptions, directory }, { disk, clock, logger });
+    try {
+      log = await openLog();
+    } catch (error) {
+      if (!(error instanceof DamagedLogError) || deps.repairLog === undefined) throw error;
+      const { lastApplied: index, lastAppliedTerm: term } = stateMachine;
+      await deps.repairLog(error, { index, term });
+      log = await openLog();
+    }
     const needsSnapshot = await reconcileStores(log, stateMachine, logger);
     if (needsSnapshot && !canRebuildState(log, options.nodeId)) {
       throw new UnrepairableError(

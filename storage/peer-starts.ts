@@ -8,6 +8,7 @@ import type { Disk } from './disk/disk.ts';
 import { replaceFile } from './disk/replace-file.ts';
 import { UnrepairableError } from './errors.ts';
 import { decodeSealedText, encodeSealedText } from './sealed-text.ts';
+import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 const NAME = 'peers';
 const TITLE = 'kvorum peers 1';
@@ -42,7 +43,7 @@ export async function readPeerStarts(
   deps: { readonly disk: Disk },
 ): Promise<PeerStarts> {
   const path = `${directory}/${NAME}`;
-  const bytes = await deps.disk.read(path);
+  const bytes = await readUnlessUnreadable(deps.disk, path);
   const starts = bytes === undefined ? new Map<NodeId, PeerStart>() : decode(bytes);
   if (starts !== undefined) return starts;
   throw new UnrepairableError(

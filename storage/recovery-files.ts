@@ -15,6 +15,7 @@ import type { Disk } from './disk/disk.ts';
 import { replaceFile } from './disk/replace-file.ts';
 import { UnrepairableError, WrongOwnerError } from './errors.ts';
 import { decodeSealedText, encodeSealedText } from './sealed-text.ts';
+import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 const TITLE = 'kvorum recovered 1';
 const FIELDS = ['at', 'clusters', 'peers'] as const;
@@ -64,7 +65,7 @@ export async function readRecoveryRecord(
   disk: Disk,
 ): Promise<RecoveryRecord | undefined> {
   const path = `${directory}/recovered`;
-  const bytes = await disk.read(path);
+  const bytes = await readUnlessUnreadable(disk, path);
   if (bytes === undefined) return undefined;
   const text = decodeSealedText(bytes, TITLE, FIELDS);
   const [at, clusters = '', peers = ''] = text.kind === 'valid' ? text.values : [];

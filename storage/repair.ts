@@ -5,6 +5,8 @@
  *
  *     damaged/<wall time in ms>/          one repair; counts against the limit for a day
  *     damaged/<wall time in ms>/state/    the damaged state, kept until the rebuild ends: it may be the last copy
+ *     damaged/0/state/                    empty; stands for an outdated state, which counts against no limit
+ *     damaged/dropped/                    a state that is being deleted (S-18)
  */
 import type { ClusterId, NodeId } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
@@ -12,10 +14,16 @@ import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { Disk } from './disk/disk.ts';
 import { requireLevelClosed } from './engine/level-lock.ts';
-import { CorruptionError, UnrepairableError } from './errors.ts';
+import {
+  CorruptionError,
+  DamagedLogError,
+  OutdatedStateError,
+  UnrepairableError,
+} from './errors.ts';
 import { logDirectory, openIdentity, stateDirectory } from './identity.ts';
 import { otherVoters } from './reconcile.ts';
-import { Wal } from './wal/wal.ts';
+import { DamagedLog } from './wal/damaged-log.ts';
+import { openReadOnlyLog } from './wal/read-only-log.ts';
 
 /** Repairs per day, and damaged states kept. More suggests a faulty disk or memory, which needs an operator. */
 const repairsMax = 3;
@@ -54,6 +62,8 @@ export async function setStateAside(
     readonly name: string;
     readonly damage: CorruptionError;
     readonly stateBytes: number;
+    /** A quorum of the other voters has intact states, so this state may be deleted to make room (S-18). */
+    readonly isDispensable?: boolean;
   },
   deps: RepairDeps,
 ): Promise<void> {
@@ -63,7 +73,14 @@ export async function setStateAside(
   for (const name of await disk.list(state)) {
     if (/^[0-9a-f]{16}$/.test(name)) await requireLevelClosed(`${state}/${name}`);
   }
-  const blocker = await findRepairBlocker(options, deps);
+  const isDispensable = options.isDispensable === true;
+  if (damage instanceof OutdatedStateError) {
+    if (isDispensable) await dropState(directory, `${directory}/damaged/0`, deps);
+    return;
+  }
+  const shortage = await findShortage(options, disk);
+  const blocker =
+    (await findRepairBlocker(options, deps)) ?? (isDispensable ? undefined : shortage);
   if (blocker !== undefined) {
     throw new UnrepairableError(
       `${damage.message.replace(/\.$/, '')}. The node cannot repair this automatically: ${blocker}. It has left ${state} in place; see ` +
@@ -76,6 +93,10 @@ export async function setStateAside(
   }
   const atMs = Math.max(Math.floor(clock.wall()), ...repairs.map((repair) => repair.atMs + 1));
   const path = `${directory}/damaged/${atMs}`;
+  if (shortage !== undefined) {
+    await dropState(directory, path, deps);
+    return;
+  }
   await disk.makeDirectory(`${directory}/damaged`);
   await disk.makeDirectory(path);
   await disk.rename(state, stateDirectory(path));
@@ -84,11 +105,31 @@ export async function setStateAside(
   logger.error({ err: damage, path }, 'set the damaged state aside');
 }
 
+/** Leaves an empty state in `path`, which marks the rebuild. The rename keeps a crash from leaving half a state. */
+async function dropState(
+  directory: string,
+  path: string,
+  { disk, logger }: RepairDeps,
+): Promise<void> {
+  await disk.removeDirectory(`${stateDirectory(directory)}/staging`);
+  await disk.makeDirectory(`${directory}/damaged`);
+  await disk.makeDirectory(stateDirectory(path));
+  await disk.rename(stateDirectory(directory), `${directory}/damaged/dropped`);
+  await disk.syncDirectory(`${directory}/damaged`);
+  await disk.syncDirectory(directory);
+  await finishDroppingState(directory, disk);
+  logger.warn({}, 'deleted the state to make room for a new one');
+}
+
+export async function finishDroppingState(directory: string, disk: Disk): Promise<void> {
+  await disk.removeDirectory(`${directory}/damaged/dropped`);
+}
+
 async function findRepairBlocker(
-  options: { readonly directory: string; readonly name: string; readonly stateBytes: number },
+  options: { readonly directory: string; readonly name: string },
   deps: RepairDeps,
 ): Promise<string | undefined> {
-  const { directory, stateBytes } = options;
+  const { directory } = options;
   const { disk, clock } = deps;
   if (await isSalvaging(directory, disk)) return `${directory}/salvage exists`;
   const repairs = await listRepairs(directory, disk);
@@ -99,16 +140,23 @@ async function findRepairBlocker(
   if (sources === undefined) return 'it has no log yet';
   if (!sources.isLogWhole && sources.voters.length === 0)
     return 'its log no longer begins at the first entry and there is no other voter, so this is the only copy and must not be removed';
+  return undefined;
+}
+
+async function findShortage(
+  { directory, stateBytes }: { readonly directory: string; readonly stateBytes: number },
+  disk: Disk,
+): Promise<string | undefined> {
   const { freeBytes } = await disk.space(directory);
   const neededBytes = Math.ceil(stateBytes * spaceFactor);
   if (freeBytes >= neededBytes) return undefined;
   return `a new state beside the damaged one needs ${neededBytes} bytes, and ${freeBytes} are free`;
 }
 
-type RebuildSources = {
+export type RebuildSources = {
   readonly clusterId: ClusterId;
   readonly nodeId: NodeId;
-  /** The log begins at the first entry. */
+  /** The log is intact, and begins at the first entry. */
   readonly isLogWhole: boolean;
   /** The peer addresses of the other voters. */
   readonly voters: readonly string[];
@@ -119,15 +167,19 @@ export async function findRebuildSources(
   options: { readonly directory: string; readonly name: string },
   deps: RepairDeps,
 ): Promise<RebuildSources | undefined> {
-  const { nodeId, clusterId, incarnation } = await openIdentity(options, deps);
+  const { nodeId, clusterId } = await openIdentity(options, deps);
   if (clusterId === undefined) return undefined;
-  // Recovery reads the whole log, and rejects if it is damaged too.
-  const log = await Wal.open(
-    { directory: logDirectory(options.directory), clusterId, nodeId, incarnation },
-    deps,
-  );
-  const voters = otherVoters(log.stored.memberships.at(-1)?.membership, nodeId);
-  const isLogWhole = log.base.index === 0;
+  const where = [logDirectory(options.directory), { clusterId, nodeId }, deps] as const;
+  const log = await openReadOnlyLog(...where).catch(async (error: unknown) => {
+    if (!(error instanceof DamagedLogError)) throw error;
+    // The next start repairs it.
+    const damaged = await DamagedLog.open(...where);
+    if (damaged === undefined) throw error.beyondRepair();
+    return damaged;
+  });
+  const { memberships } = log instanceof DamagedLog ? log.outline : log;
+  const voters = otherVoters(memberships.at(-1)?.membership, nodeId);
+  const isLogWhole = !(log instanceof DamagedLog) && log.base.index === 0;
   await log.close();
   return { clusterId, nodeId, isLogWhole, voters };
 }

@@ -18,6 +18,7 @@ import { decodeScrubProgress, encodeScrubProgress, newPass } from './scrub-progr
 import type { ScrubProgress } from './scrub-progress.ts';
 import { checkSegment } from './wal/segment-check.ts';
 import type { Wal } from './wal/wal.ts';
+import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 /** Half a week, so that data written just after a pass begins is still checked within a week. */
 const passMs = 3.5 * 24 * 60 * 60 * 1000;
@@ -236,7 +237,7 @@ export class Scrub implements Task {
 
   async #load(): Promise<ScrubProgress | undefined> {
     const { disk, directory } = this.#deps;
-    const bytes = await disk.read(`${directory}/scrub`).catch(this.#warn);
+    const bytes = await readUnlessUnreadable(disk, `${directory}/scrub`).catch(this.#warn);
     return bytes && decodeScrubProgress(bytes);
   }
 

@@ -11,6 +11,9 @@ import { onEachMember, type Outcome } from './each-member.ts';
 
 const pollMs = 200;
 
+/** A member that was ready before its scrub, and is not now. A second repair could cost the quorum. */
+type Away = { address: string | undefined };
+
 const help = `
 Nodes check their data by themselves twice a week. This command checks the log and the state of each member now, the
 leader last, while the cluster keeps serving. A member repairs what it finds. The command needs an admin token, and
@@ -24,22 +27,33 @@ export function scrubCommand(run: Run): Command {
 }
 
 function scrubCluster(context: Context): Promise<ExitCode> {
+  const away: Away = { address: undefined };
   return onEachMember(context, {
     activity: 'scrubbing',
     columns: [
       ['checkedBytes', 'CHECKED', formatBytes],
       ['repaired', 'REPAIRED', String],
     ],
-    perform: scrubMember,
+    perform: async (address) => await scrubMember(address, away, context),
   });
 }
 
 async function scrubMember(
   address: string,
+  away: Away,
   context: Context,
 ): Promise<Outcome<'checkedBytes' | 'repaired'>> {
+  if (away.address !== undefined && !(await waitUntilReady(away.address, context))) {
+    const problem = `not scrubbed: ${away.address} is not ready since its own scrub`;
+    return { problem, exitCode: exitCodes.otherError };
+  }
+  const wasReady = (await readinessOf(address, context)) === 'ready';
   const before = await context.client.admin.scrub(address, { start: true });
+  away.address = wasReady ? address : undefined;
   const { checkedBytes, repairedCount, damagedCount } = await waitForEnd(address, context);
+  if (wasReady && !(await waitUntilReady(address, context)))
+    return { problem: 'the node is not ready since its scrub', exitCode: exitCodes.otherError };
+  away.address = undefined;
   if (checkedBytes === 0) {
     const problem = 'not scrubbed: the node has restarted, or is being salvaged';
     return { problem, exitCode: exitCodes.otherError };
@@ -49,7 +63,35 @@ async function scrubMember(
   return damagedCount === 0 ? { figures } : { figures, problem, exitCode: exitCodes.corruption };
 }
 
-/** A member that repairs a table is away for a moment, and then continues its pass. */
+/** Waits for as long as the member catches up, and otherwise until the timeout. */
+async function waitUntilReady(address: string, context: Context): Promise<boolean> {
+  const { clock, options } = context;
+  for (let busyAt = clock.monotonic(); ; await pause(clock, pollMs)) {
+    const readiness = await readinessOf(address, context);
+    if (readiness === 'ready') return true;
+    if (readiness === 'catching up') busyAt = clock.monotonic();
+    if (clock.monotonic() - busyAt >= options.timeoutMs) return false;
+  }
+}
+
+async function readinessOf(
+  address: string,
+  { client }: Context,
+): Promise<'ready' | 'catching up' | 'away'> {
+  const status = await client.status(address).catch(() => undefined);
+  if (status === undefined) return 'away';
+  const cause = status.health?.unready?.cause;
+  // A node that has rejoined under a new identity serves before it votes.
+  const own = status.members.find(({ id }) => id === status.nodeId);
+  if (
+    cause === 'catching up' ||
+    (cause === undefined && own?.voter === false && own.staysLearner !== true)
+  )
+    return 'catching up';
+  return cause === undefined ? 'ready' : 'away';
+}
+
+/** A member that repairs a table or its log is away for a moment, and then continues its pass. */
 async function waitForEnd(
   address: string,
   { client, clock, options: { timeoutMs } }: Context,

@@ -97,7 +97,7 @@ async function compose(
   const { clock, random, logger, onFatal } = deps;
   const startedAt = clock.monotonic();
   const dataDir = await DataDirectory.open(
-    { directory: config.dataDirectory, name: config.name },
+    { directory: config.dataDirectory, name: config.name, countsCrashes: true },
     { disk: deps.disk ?? new NodeDisk(), clock, random, logger, opened },
   );
 

@@ -4,7 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { giveUpDirectory, needsNewIdentity, OpenResources, repairState } from '../../node/index.ts';
 import { networkDialer } from '../../rpc/index.ts';
-import { isUnderRepair, lockDirectory } from '../../storage/index.ts';
+import { DamagedLogError, isUnderRepair, lockDirectory } from '../../storage/index.ts';
 import type { CorruptionError, Disk } from '../../storage/index.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { admissionOf } from './compose.ts';
@@ -24,7 +24,7 @@ type Deps = {
 };
 
 export class DamageRepairs {
-  /** The records and blocks that this process has repaired. */
+  /** The records, blocks and logs that this process has repaired. */
   count = 0;
   readonly #deps: Deps;
   readonly #copies = new Map<string, string>();
@@ -47,6 +47,8 @@ export class DamageRepairs {
     this.#restartedAt = [...this.#restartedAt.filter((at) => now - at < dayMs), now];
     const mayRestore = this.#restartedAt.length <= restartsMax;
     if (mayRestore && isUnderRepair(damage) && (await damage.repair)) return;
+    // The start repairs the log, because its peers may need this node's entries meanwhile.
+    if (mayRestore && damage instanceof DamagedLogError) return;
     const opened = new OpenResources();
     try {
       const { callPeer } = networkDialer(

@@ -11,10 +11,12 @@ import type { Random } from '../../base/random.ts';
 import { needsNewIdentity } from '../../node/index.ts';
 import type { CorruptionError, Disk } from '../../storage/index.ts';
 import {
+  DamagedLogError,
   isSalvaging,
   isStateDamage,
   isUnderRepair,
   NodeDisk,
+  OutdatedStateError,
   PinnedDisk,
 } from '../../storage/index.ts';
 import { openNode } from './compose.ts';
@@ -145,6 +147,7 @@ class Run {
   #isHealable(error: unknown): error is CorruptionError {
     const { repairs, isSalvaged } = this.#deps;
     const heals = this.#config.autoHeal === true && repairs !== undefined && !isSalvaged;
+    if (error instanceof DamagedLogError) return repairs !== undefined && !isSalvaged;
     return isStateDamage(error) || (heals && needsNewIdentity(error));
   }
 
@@ -159,7 +162,10 @@ class Run {
       this.#damage === undefined ||
       (isUnderRepair(this.#damage) && !isUnderRepair(error))
     ) {
-      logger.error({ err: error }, 'the state is damaged');
+      if (error instanceof DamagedLogError) logger.error({ err: error }, 'the log is damaged');
+      else if (error instanceof OutdatedStateError)
+        logger.warn({}, 'the outdated state leaves no room for a snapshot');
+      else logger.error({ err: error }, 'the state is damaged');
       this.#damage = error;
       this.#endWait?.();
       this.#failed.abort();

@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
-import type { PeerStarts, RecordCopy } from '../../storage/index.ts';
+import type { LogPart, PeerStarts, RecordCopy } from '../../storage/index.ts';
 import type {
   DispatchHandlers,
   DispatchLink,
@@ -55,6 +55,8 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
   /** Reads a stored record for a damaged peer. Undefined rejects the call. */
   readonly readRecord?: (from: NodeId, key: string) => RecordCopy | undefined;
+  /** Reads the log from `index` on, for a peer that repairs its own. Undefined rejects the call. */
+  readonly readLog?: (index: number) => LogPart | undefined;
   /** See `ReplicaKeeper.report`. If absent, every report is rejected. */
   readonly reportReplica?: (report: ReplicaReport) => Promise<ReplicaStanding>;
   /** Connects a peer's queue consumers if this node leads; see `Dispatcher.open`. If absent, all are rejected. */
@@ -92,6 +94,8 @@ export type PeerServiceDeps = {
   readonly cluster: () => LocalCluster | undefined;
   /** The cluster id in the data directory; undefined if it has none yet. */
   readonly clusterId: () => ClusterId | undefined;
+  /** Stands in for `LocalCluster.readLog` while the node repairs its own log. */
+  readonly readDamagedLog?: LocalCluster['readLog'] | undefined;
   /** The peer starts that the previous run stored. */
   readonly starts: PeerStarts;
   /** Stores the peer starts durably. Never called concurrently. */

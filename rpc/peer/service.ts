@@ -50,6 +50,7 @@ import type {
   StreamSession,
 } from './ports.ts';
 import { serveGroupCalls } from './group-calls.ts';
+import { serveLogPart } from './log-fetch.ts';
 
 const handshakeTimeoutMs = 5000;
 /**
@@ -139,7 +140,7 @@ export class PeerService {
 
   fetchRecord(bytes: Uint8Array): Uint8Array {
     requireSize(bytes, recordRequestBytesMax);
-    return serveRecord(bytes, this.#requireCluster());
+    return serveLogPart(bytes, this.#deps) ?? serveRecord(bytes, this.#requireCluster());
   }
 
   /** Opens a stream of Raft messages from one peer. */

@@ -47,6 +47,8 @@ export type GroupDeps = {
   readonly logger: Logger;
   readonly scheduler: Pick<Scheduler, 'start'>;
   readonly machine: KvStateMachine;
+  /** Reads skip damaged records, so nothing may be copied from this state, or deleted in favor of it (S-19). */
+  readonly isSalvaged?: boolean;
   readonly node: Pick<
     RaftNode<Applied>,
     'leaderTerm' | 'leadership' | 'proposeInternal' | 'fullDisks'

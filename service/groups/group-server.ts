@@ -35,6 +35,9 @@ export type GroupParts = {
 
 const callMsMax = 60_000;
 
+/** The calls with which a database or the directory is copied. */
+const copyingKinds = new Set<wire.GroupRequest['kind']>(['step', 'compare', 'inspect', 'pull']);
+
 /** After these, the caller tries the next node. */
 const leaderLostCodes = new Set(['NO_LEADER', 'STOPPING', 'OUTCOME_UNKNOWN', 'DIVERGED']);
 
@@ -66,6 +69,8 @@ async function serveAsLeader(
         'its address leads to another cluster; if it was restored or recovered, run "kvorum group reconnect"',
     };
   if (request.kind === 'hello') return {};
+  if (context.deps.isSalvaged === true && copyingKinds.has(request.kind))
+    return { redirect: '', errorMessage: 'its node is being salvaged' };
   const term = node.leaderTerm;
   if (term === undefined) {
     const { leader } = node.leadership();

@@ -93,7 +93,10 @@ export class Groups {
       moves: this.#start(
         'moves',
         () => this.#mover.workerCount,
-        (own) => (this.context.isIsolated ? idleMs : this.#mover.startWorkers(own)),
+        (own) =>
+          this.context.isIsolated || this.context.deps.isSalvaged === true
+            ? idleMs
+            : this.#mover.startWorkers(own),
       ),
     };
     this.#tasks.moves.wake();

@@ -1,6 +1,7 @@
 /**
  * The file system interface of the storage layer. `node-disk.ts` implements it; tests inject verify/sim/disk/sim-disk.ts,
- * which crashes, tears writes and fails. Paths are absolute. Every rejection is an `IoError` that names the path.
+ * which crashes, tears writes and fails. Paths are absolute. Every rejection is an `IoError` that names the path,
+ * or an `UnreadableError` for a bad sector.
  */
 
 /** An open file with positional writes. It has one writer, whose calls must not overlap. */

@@ -30,7 +30,7 @@ import type { StatsFs } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { codeOf, reasonOf } from '../../base/errors.ts';
-import { IoError } from '../errors.ts';
+import { IoError, UnreadableError } from '../errors.ts';
 import type { Disk, DiskFile, DiskSpace } from './disk.ts';
 import { findFragmentBytes } from './fragment-size.ts';
 
@@ -57,7 +57,7 @@ export class NodeDisk implements Disk {
         } else if (error.code === 'ENOENT') {
           resolve(undefined);
         } else {
-          reject(ioError('read', path, error));
+          reject(readError(path, error));
         }
       });
     });
@@ -220,7 +220,7 @@ class NodeFile implements DiskFile {
         count += read;
       }
     } catch (error) {
-      throw ioError('read', this.path, error);
+      throw readError(this.path, error);
     }
     return count === length ? bytes : bytes.subarray(0, count);
   }
@@ -315,6 +315,11 @@ async function settle(
 /** On success Node.js passes `null` and Deno `undefined`. */
 function isFailure(error: Error | null | undefined): error is Error {
   return error !== null && error !== undefined;
+}
+
+function readError(path: string, cause: unknown): Error {
+  if (codeOf(cause) !== 'EIO') return ioError('read', path, cause);
+  return new UnreadableError(`cannot read ${path}: ${reasonOf(cause)}.`, { cause });
 }
 
 function ioError(verb: string, path: string, cause: unknown): IoError {

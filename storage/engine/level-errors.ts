@@ -1,11 +1,15 @@
 /** Maps the errors of classic-level to those of the storage layer. */
 import { codeOf } from '../../base/errors.ts';
 import { isError } from '../../base/realms.ts';
-import { CorruptionError, IoError, LockedError } from '../errors.ts';
+import { CorruptionError, IoError, LockedError, UnreadableError } from '../errors.ts';
 
 export function readFailure(error: unknown, path: string): Error {
   if (codeOf(error) === 'LEVEL_CORRUPTION') {
     return new CorruptionError(`the state in ${path} is damaged`, { cause: error });
+  }
+  // LevelDB passes on only the text of EIO, as glibc or musl word it.
+  if (isError(error) && /Input\/output error|I\/O error/.test(error.message)) {
+    return new UnreadableError(`the state in ${path} is unreadable`, { cause: error });
   }
   return new IoError(`reading the state in ${path} failed`, { path, cause: error });
 }

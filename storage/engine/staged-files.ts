@@ -6,6 +6,7 @@ import { replaceFile } from '../disk/replace-file.ts';
 import { decodeSealedText, encodeSealedText } from '../sealed-text.ts';
 import { checkLevelFiles } from './level-files.ts';
 import type { ReadableFile } from './table-reader.ts';
+import { readUnlessUnreadable } from '../disk/unreadable.ts';
 
 const HEADER = 'HEADER';
 const PROGRESS = 'PROGRESS';
@@ -23,8 +24,8 @@ export class StagedFiles {
   }
 
   async findProgress(): Promise<{ header: Uint8Array; next: number } | undefined> {
-    const header = await this.#disk.read(`${this.#path}/${HEADER}`);
-    const bytes = await this.#disk.read(`${this.#path}/${PROGRESS}`);
+    const header = await readUnlessUnreadable(this.#disk, `${this.#path}/${HEADER}`);
+    const bytes = await readUnlessUnreadable(this.#disk, `${this.#path}/${PROGRESS}`);
     const text = bytes && decodeSealedText(bytes, TITLE, ['next']);
     const next = text?.kind === 'valid' ? Number(text.values[0]) : -1;
     return header !== undefined && isCount(next) ? { header, next } : undefined;

@@ -333,6 +333,16 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     return new StateRecords(state.openViewForPeer(), { ...options, slots: this.catalog.slots });
   }
 
+  /** Records are the smaller form of a snapshot, and are sent only if the log cannot help. */
+  get isReceivingRecords(): boolean {
+    const sink = this.#sink;
+    return (
+      sink?.isUsable === true &&
+      sink.meta.isFiles !== true &&
+      sink.meta.last.index > this.lastApplied
+    );
+  }
+
   async receiveSnapshot(meta: SnapshotMeta): Promise<StagingSink> {
     invariant(this.#closing === undefined, 'receiveSnapshot on a closed state machine');
     this.#leftoversTimer.cancel();

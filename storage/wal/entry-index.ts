@@ -49,6 +49,11 @@ export class EntryIndex {
     return this.firstIndex > this.lastIndex ? undefined : this.getPlace(this.firstIndex).segment;
   }
 
+  /** The first index of each term, with the term. */
+  get terms(): readonly (readonly [number, number])[] {
+    return this.#terms.map(({ start, value }) => [start, value]);
+  }
+
   append(term: number, place: StoredPlace): void {
     const index = this.#lastIndex + 1;
     const slot = index - this.#origin;

@@ -7,6 +7,7 @@ import type { DiskFile } from '../disk/disk.ts';
 import type { EntryIndex } from './entry-index.ts';
 import { ENTRY_HEADER_BYTES, decodeEntry } from './frame.ts';
 import { corruption } from './recovery.ts';
+import { readPastBadSectors } from '../disk/unreadable.ts';
 
 /** Entries at most this far apart on disk share one read. */
 const READ_GAP_BYTES_MAX = 4096;
@@ -73,7 +74,7 @@ function readSpan(
   const first = index.getPlace(range.start);
   const last = index.getPlace(range.end - 1);
   const file = getFile(first.segment);
-  const bytes = file.readSync(first.offset, last.offset + last.length - first.offset);
+  const bytes = readPastBadSectors(file, first.offset, last.offset + last.length - first.offset);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   for (let at = range.start; at < range.end; at += 1) {
     const offset = index.getPlace(at).offset - first.offset;

@@ -2,6 +2,7 @@
 import type { Disk } from '../disk/disk.ts';
 import { SEGMENT_HEADER_BYTES, decodeSegmentHeader, parseSegmentName } from './segment-header.ts';
 import type { SegmentHeader } from './segment-header.ts';
+import { readPastBadSectors } from '../disk/unreadable.ts';
 
 /** Returns undefined if there is no segment or the header is damaged. */
 export async function findNewestHeader(
@@ -15,7 +16,7 @@ export async function findNewestHeader(
   }
   const file = await disk.open(`${directory}/${newest}`, { create: false });
   try {
-    const decoded = decodeSegmentHeader(file.readSync(0, SEGMENT_HEADER_BYTES));
+    const decoded = decodeSegmentHeader(readPastBadSectors(file, 0, SEGMENT_HEADER_BYTES));
     return decoded.kind === 'valid' ? decoded.header : undefined;
   } finally {
     await file.close();

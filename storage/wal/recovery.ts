@@ -22,7 +22,13 @@ import type {
   StoredState,
 } from '../../raft/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
-import { UnknownFormatError, UnrepairableError, WrongOwnerError } from '../errors.ts';
+import {
+  DamagedLogError,
+  UnknownFormatError,
+  UnreadableError,
+  UnrepairableError,
+  WrongOwnerError,
+} from '../errors.ts';
 import { EntryIndex } from './entry-index.ts';
 import { decodeBatch } from './frame.ts';
 import type { EntryPlace, FrameHeader } from './frame.ts';
@@ -85,7 +91,7 @@ export async function recoverLog(
   } catch (error) {
     // The process may go on, and an open file keeps its space after it is removed.
     await Promise.allSettled(opened.map(async (file) => await file.close()));
-    throw error;
+    return rethrowAsLogDamage(error);
   }
 }
 
@@ -120,14 +126,23 @@ async function readSegments(
   return { ...scan.result(options.directory), segments, superseded };
 }
 
-/** Builds the error for a damaged log, with the location and advice for the operator. */
-export function corruption(path: string, offset: number, what: string): UnrepairableError {
-  return new UnrepairableError(
-    `the log is damaged: ${path} at byte ${offset}: ${what}. The node must not run with this data, ` +
-      `because it may have lost entries that the cluster relies on. Keep it stopped, and either restore its whole ` +
-      `data directory from a copy made after its last stop, or replace the node with a new member ` +
-      `(see docs/operations/runbook.md).`,
+/** Builds the error for a damaged log, with the location. */
+export function corruption(path: string, offset: number, what: string): DamagedLogError {
+  return new DamagedLogError(
+    `the log is damaged: ${path} at byte ${offset}: ${what}. If a start does not repair the log, ` +
+      `replace the node with a new member (see docs/operations/runbook.md).`,
   );
+}
+
+/** For `catch`. A bad sector is never taken for a torn tail, because it may hide acknowledged frames (W-16). */
+export function rethrowAsLogDamage(error: unknown): never {
+  if (!(error instanceof UnreadableError)) throw error;
+  throw new DamagedLogError(`the log is damaged: ${error.message}`, { cause: error });
+}
+
+/** Intact frames that disagree come from a bug or from mixed copies, so no part of the log can be trusted. */
+function contradiction(path: string, offset: number, what: string): UnrepairableError {
+  return corruption(path, offset, what).beyondRepair('its frames contradict each other');
 }
 
 type OpenSegment = {
@@ -230,7 +245,7 @@ class Scan {
       if (frame !== this.#lastFrame + 1 || prevChain !== this.#chain) {
         // A torn write is never intact, so this frame comes from a different history of the log.
         const what = `frame ${frame} is intact but does not continue frame ${this.#lastFrame}`;
-        throw corruption(file.path, position, what);
+        throw contradiction(file.path, position, what);
       }
       if (type === 'segmentEnd') {
         isSealed = true;
@@ -329,7 +344,7 @@ class Scan {
     header: FrameHeader,
   ): void {
     const reject = (what: string): never => {
-      throw corruption(segment.file.path, position, `in frame ${header.frame}: ${what}`);
+      throw contradiction(segment.file.path, position, `in frame ${header.frame}: ${what}`);
     };
     if (header.type === 'snapshotMarker') {
       const marker = decodeMarker(bytes, header);

@@ -18,6 +18,7 @@ import type { Disk, DiskFile } from '../disk/disk.ts';
 import { measureSpace } from '../disk/measure-space.ts';
 import { isNoSpace } from '../disk/no-space.ts';
 import { HintWriter } from './durable-hint.ts';
+import type { LogEnd, LogSummary } from './durable-hint.ts';
 import {
   SEGMENT_END_BYTES,
   batchFrameLength,
@@ -82,6 +83,7 @@ type ChainDeps = {
   readonly throwIfFailed: () => void;
   /** Receives the errors of background work. */
   readonly onFailure: (error: unknown) => void;
+  readonly summarize?: (() => LogSummary) | undefined;
 };
 
 /** Valid for this event loop turn only; the file may be closed and removed later. */
@@ -159,6 +161,12 @@ export class SegmentChain {
     return bytes;
   }
 
+  /** Valid between writes. */
+  get end(): LogEnd {
+    const { number: segment, position } = this.#active;
+    return { frame: this.#durableFrame, segment, position };
+  }
+
   get activeNumber(): number {
     return this.#active.number;
   }
@@ -230,7 +238,7 @@ export class SegmentChain {
     await this.#hint.stop();
   }
 
-  /** Closes all files; call `stop` first. Writes a final hint if `isHealthy`, that is, if the log has not failed. */
+  /** Closes all files; call `stop` first. Writes a final hint if `isHealthy`, that is, if no write has failed. */
   async close(isHealthy: boolean): Promise<void> {
     await this.#hint.stop();
     if (isHealthy) {

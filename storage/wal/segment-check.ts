@@ -5,6 +5,7 @@ import type { FrameHeader } from './frame.ts';
 import { corruption } from './recovery.ts';
 import type { WrittenSegment } from './segment-chain.ts';
 import { decodeSegmentHeader, SEGMENT_HEADER_BYTES, segmentSalt } from './segment-header.ts';
+import { readPastBadSectors } from '../disk/unreadable.ts';
 
 type PartialFrame = {
   readonly header: FrameHeader;
@@ -32,7 +33,7 @@ export function* checkSegment(
       if (partial !== undefined) throw damagedFrame(file.path, partial.position);
       return;
     }
-    const bytes = file.readSync(position, Math.min(chunkBytes, end - position));
+    const bytes = readPastBadSectors(file, position, Math.min(chunkBytes, end - position));
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     let at = 0;
     if (position === 0) {

@@ -58,6 +58,22 @@ export class SegmentReader {
     return undefined;
   }
 
+  /** Returns the position of the next intact frame after a damaged frame, or the end of the file. */
+  findNext(damaged: number): number {
+    // The length is tried first, because a command may hold bytes that look like a frame.
+    const length = this.#lengthAt(damaged);
+    const after = damaged + paddedLength(length);
+    if (length > 0 && this.findFrame(after) !== undefined) return after;
+    for (let position = damaged + 8; position < this.#size; position += 8) {
+      if (this.#lengthAt(position) > 0 && this.findFrame(position) !== undefined) return position;
+    }
+    return this.#size;
+  }
+
+  #lengthAt(position: number): number {
+    return this.#cover(position, 8) ? this.#view.getUint32(position - this.#start + 4) : 0;
+  }
+
   /** Loads [position, position + length) into the window. Returns false if the file is too short. */
   #cover(position: number, length: number): boolean {
     if (position >= this.#start && position + length <= this.#start + this.#bytes.length) {

@@ -26,7 +26,9 @@ import type {
   StoredState,
 } from '../../raft/index.ts';
 import type { Disk } from '../disk/disk.ts';
-import { openHint, readHint } from './durable-hint.ts';
+import { DamagedLogError } from '../errors.ts';
+import { HINT_NAME, openHint, readHint } from './durable-hint.ts';
+import type { LogEnd } from './durable-hint.ts';
 import { EntryIndex } from './entry-index.ts';
 import { readEntries } from './entry-reader.ts';
 import {
@@ -37,8 +39,10 @@ import {
   paddedLength,
 } from './frame.ts';
 import type { Batch } from './frame.ts';
+import { LogOutline, membershipRun } from './outline.ts';
+import type { LogPart } from './outline.ts';
 import { FIRST_SEGMENT_BYTES, createTemporary, publish, segmentBytesOf } from './preparation.ts';
-import { recoverLog } from './recovery.ts';
+import { recoverLog, rethrowAsLogDamage } from './recovery.ts';
 import type { RecoveredLog } from './recovery.ts';
 import { rewriteSegment } from './rewrite.ts';
 import { SegmentChain } from './segment-chain.ts';
@@ -68,6 +72,8 @@ export type WalOptions = {
   readonly scalesSegments?: boolean | undefined;
   /** While writes average more than this, they extend the file instead of replacing zeros (W-3). */
   readonly bulkWriteBytes?: number | undefined;
+  /** Stores a summary with the hint. Without one, a damaged log cannot be repaired (W-17). */
+  readonly keepsSummary?: boolean | undefined;
 };
 
 export type WalDeps = { readonly disk: Disk; readonly clock: Clock; readonly logger: Logger };
@@ -85,6 +91,10 @@ type QueuedCall =
 
 export class Wal implements LogStore {
   readonly #chain: SegmentChain;
+  readonly #outline: LogOutline;
+  /** The last frame that `#outline` includes. */
+  #end: LogEnd;
+  #hasEnded = false;
   #stored: StoredState;
   #index: EntryIndex;
   #base: EntryId;
@@ -147,6 +157,7 @@ export class Wal implements LogStore {
       incarnation,
       segmentBytes = SEGMENT_BYTES,
       scalesSegments = false,
+      keepsSummary = false,
       bulkWriteBytes = BULK_WRITE_BYTES,
     } = options;
     const { disk, logger } = deps;
@@ -176,12 +187,14 @@ export class Wal implements LogStore {
         await disk.remove(`${directory}/${name}`);
       }
     }
-    const active = await rewriteSegment(source, disk);
+    const active = await rewriteSegment(source, disk).catch(rethrowAsLogDamage);
     // Only now: the file that superseded them may not have had a durable name, but its copy does.
     for (const file of log.superseded) {
       await file.close();
       await disk.remove(file.path);
     }
+    // The old file may lie on a bad sector.
+    if (keepsSummary && hintedFrame === 0) await disk.remove(`${directory}/${HINT_NAME}`);
     const hintFile = await openHint(disk, directory);
     const files = new Map(log.segments.map(({ header, file }) => [header.number, file]));
     files.delete(last.header.number);
@@ -190,13 +203,18 @@ export class Wal implements LogStore {
     const baseSegment = log.baseSegment === last.header.number ? active.number : log.baseSegment;
     const opened = new Wal(deps, { ...log, baseSegment }, (chainDeps) => {
       const chainOptions = { directory, owner, bulkWriteBytes, incarnation, ...sizing };
-      return new SegmentChain(chainOptions, chainDeps, {
-        active,
-        files,
-        sizes: new Map(log.segments.slice(0, -1).map(({ header, end }) => [header.number, end])),
-        lastFrame: log.lastFrame,
-        hintFile,
-      });
+      const summarize = keepsSummary ? chainDeps.summarize : undefined;
+      return new SegmentChain(
+        chainOptions,
+        { ...chainDeps, summarize },
+        {
+          active,
+          files,
+          sizes: new Map(log.segments.slice(0, -1).map(({ header, end }) => [header.number, end])),
+          lastFrame: log.lastFrame,
+          hintFile,
+        },
+      );
     });
     await opened.#purge();
     logger.info(
@@ -222,8 +240,20 @@ export class Wal implements LogStore {
     this.#baseSegment = log.baseSegment;
     this.#lastQueuedIndex = log.index.lastIndex;
     this.#hardState = log.hardState;
+    this.#outline = new LogOutline({
+      hardState: log.hardState ?? {
+        term: asTerm(0),
+        votedFor: undefined,
+        commitIndex: asLogIndex(0),
+      },
+      base: log.base,
+      lastIndex: log.index.lastIndex,
+      terms: log.index.terms,
+      memberships: log.memberships.map(membershipRun),
+    });
     this.#chain = openChain({
       ...deps,
+      summarize: () => ({ isClosed: this.#hasEnded, outline: this.#outline.stored, ...this.#end }),
       throwIfFailed: () => {
         this.#throwIfFailed();
       },
@@ -231,6 +261,7 @@ export class Wal implements LogStore {
         this.#poison(error);
       },
     });
+    this.#end = this.#chain.end;
   }
 
   get stored(): StoredState {
@@ -299,6 +330,16 @@ export class Wal implements LogStore {
       this.#poison(error);
       throw error;
     }
+  }
+
+  /** Reads for a peer that repairs its log (W-19). */
+  partFrom(index: number, bytesMax: number): LogPart {
+    const range = { start: asLogIndex(index), end: asLogIndex(this.lastIndex + 1), bytesMax };
+    const isStored = index >= this.firstIndex && index < range.end && !this.#isClosing;
+    const part = this.#outline.partOf(index, isStored ? this.entries(range) : []);
+    // An idle log does not write its last commit index.
+    const committed = this.#outline.findId(this.#deferredHardState?.commitIndex ?? -1);
+    return committed === undefined ? part : { ...part, committed };
   }
 
   async append(write: LogWrite): Promise<void> {
@@ -451,8 +492,10 @@ export class Wal implements LogStore {
     for (const [number, batch] of batches.entries()) {
       this.#index.applyBatch(batch, { segment, offset: at + firstEntryOffset(batch) });
       this.#hardState = batch.hardState ?? this.#hardState;
+      this.#outline.applyBatch(batch);
       at += frames[number]?.length ?? 0;
     }
+    this.#end = this.#chain.end;
   }
 
   /** Makes a marker durable, and only then drops the entries that it covers. */
@@ -465,6 +508,9 @@ export class Wal implements LogStore {
     this.#hardState = marker.hardState;
     this.#deferredHardState = undefined;
     this.#base = marker.base;
+    this.#outline.hardState = marker.hardState;
+    this.#outline.moveBase(marker);
+    this.#end = this.#chain.end;
     if (marker.isRebase) this.#index = new EntryIndex(marker.base.index + 1);
     else this.#index.compact(marker.base.index);
     this.#baseSegment = this.#index.firstSegment ?? segment;
@@ -504,7 +550,10 @@ export class Wal implements LogStore {
       // Persisting a deferred commit index saves the next start some work.
       await this.#writeBatches([{ hardState, entries: [] }]);
     }
-    await this.#chain.close(this.#failure === undefined);
+    this.#hasEnded = true;
+    await this.#chain.close(
+      this.#failure === undefined || this.#failure instanceof DamagedLogError,
+    );
   }
 }
 

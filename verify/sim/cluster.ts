@@ -89,6 +89,8 @@ export class Cluster {
   readonly #namesakes = new Map<Host, Host>();
   /** Hosts whose disk a fault has damaged: their nodes may refuse to start. */
   readonly #damaged = new Set<number>();
+  /** Those of them that count as intact again if their nodes start before the faults end. */
+  readonly #repairing = new Set<number>();
   /** Hosts with an injected disk error, until their next crash. */
   readonly #failing = new Set<number>();
   /** Hosts whose disk was wiped: their nodes must not take part again. */
@@ -192,6 +194,10 @@ export class Cluster {
   /** True if the nodes run with `autoHeal`. */
   get heals(): boolean {
     return this.#options.node.replaceDeadAfterMs !== undefined;
+  }
+
+  get repairsLogs(): boolean {
+    return this.#options.node.repairsLogs === true;
   }
 
   isReplica({ number }: Host): boolean {
@@ -381,6 +387,7 @@ export class Cluster {
     NodeProcess.start(options, deps).then((process) => {
       if (!isCurrent()) return;
       (isRestored ? this.#restored : this.#processes).set(host.number, process);
+      if (this.#repairing.delete(host.number)) this.#damaged.delete(host.number);
       this.tallies.push(process.tally);
       this.#deps.findings.require(
         !this.#wiped.has(host.number),
@@ -399,6 +406,7 @@ export class Cluster {
 
   /** Undoes all reversible faults (links, pauses, disks, short timeouts) and restarts the nodes that are down. */
   heal(): void {
+    this.#repairing.clear();
     this.network.rates = noFaults;
     this.network.healAll();
     this.#retireRestored();
@@ -503,6 +511,18 @@ export class Cluster {
   /** From now on the node is allowed to refuse to start. */
   noteDamage(host: Host): void {
     this.#damaged.add(host.number);
+    this.#repairing.delete(host.number);
+  }
+
+  /** Like `noteDamage`, until the node has repaired its log. */
+  noteLogDamage(host: Host): void {
+    this.noteDamage(host);
+    this.#repairing.add(host.number);
+    host.hadLogDamage = true;
+  }
+
+  restartAfterLogDamage(host: Host): void {
+    if (!this.#retired.has(host.number)) this.start(host);
   }
 
   isDamaged(host: Host): boolean {

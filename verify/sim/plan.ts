@@ -110,6 +110,7 @@ export function drawPlan(seed: number): Plan {
       checkpointIntervalMs: pick(random, [50, 300, 1000]),
       raftTransport: chance(random, 0.65) ? ('datagrams' as const) : ('streams' as const),
       isEngineBarrierOn: true,
+      repairsLogs: [18, 19, 23].includes(seed % 32),
       hasTenants: usesQuotas(seed),
       backup: drawBackupLimits(seed),
       // Short enough that spares also replace some voters that are only away.

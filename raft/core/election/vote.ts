@@ -11,7 +11,7 @@ export type Voter = {
 };
 
 /** Compares last terms, then lengths (E-6, Raft §5.4.1). */
-function isUpToDate(candidate: EntryId, own: EntryId): boolean {
+export function isUpToDate(candidate: EntryId, own: EntryId): boolean {
   if (candidate.term !== own.term) return candidate.term > own.term;
   return candidate.index >= own.index;
 }

@@ -246,7 +246,7 @@ function hashFromWire({ index, hash }: wire.StateHash): HashReport {
   return { index: logIndex(index), hash: Buffer.from(hash).toString('hex') };
 }
 
-function entryToWire(entry: Entry): wire.IEntry {
+export function entryToWire(entry: Entry): wire.IEntry {
   return {
     index: toU64(entry.index),
     term: toU64(entry.term),
@@ -378,7 +378,7 @@ function appendFromWire(append: wire.Append, term: Term): RaftMessage {
   };
 }
 
-function entryFromWire(entry: wire.Entry): Entry {
+export function entryFromWire(entry: wire.Entry): Entry {
   return {
     index: logIndex(entry.index),
     term: asTerm(fromU64(entry.term)),
@@ -405,7 +405,7 @@ function entryKind(kind: wire.EntryKind): EntryKind {
   }
 }
 
-function entryId(index: number, term: number): EntryId {
+export function entryId(index: number, term: number): EntryId {
   return { index: logIndex(index), term: asTerm(fromU64(term)) };
 }
 

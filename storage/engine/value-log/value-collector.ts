@@ -228,7 +228,7 @@ export class ValueCollector {
       const put: ValuePut = {
         kind: 'put',
         key: value.key,
-        value: files.read(value),
+        value: files.readToMove(value),
         isRaw: true,
         headCheck,
       };

@@ -9,6 +9,7 @@ import { chunksOf } from './value-batch.ts';
 import type { ValueBatch } from './value-batch.ts';
 import { readFileLengths, readValues } from './value-index.ts';
 import type { ValuePlace } from './value-index.ts';
+import { readPastBadSectors } from '../../disk/unreadable.ts';
 
 export type ValueFilesOptions = {
   /** LevelDB's directory. */
@@ -92,9 +93,23 @@ export class ValueFiles {
     }
   }
 
-  /** Blocks. Returns a latin1 string. `place` is undefined for a damaged pointer. */
+  /**
+   * Blocks. Returns a latin1 string. `place` is undefined for a damaged pointer. A value on a bad sector fails its
+   * checksum, so it is repaired like any damaged record.
+   */
   read(place: ValuePlace | undefined): string {
-    const bytes = place && this.#readBytes(place);
+    if (place === undefined) return this.#textOf(undefined, place);
+    const readSync = (position: number, length: number): Uint8Array =>
+      this.#readBytes({ file: place.file, position, length }) ?? new Uint8Array();
+    return this.#textOf(readPastBadSectors({ readSync }, place.position, place.length), place);
+  }
+
+  /** Like `read`, but throws at a bad sector: the sector may recover, and a copy of wrong bytes would not. */
+  readToMove(place: ValuePlace): string {
+    return this.#textOf(this.#readBytes(place), place);
+  }
+
+  #textOf(bytes: Uint8Array | undefined, place: ValuePlace | undefined): string {
     if (bytes !== undefined && bytes.length === place?.length)
       return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     if (this.#options.isSalvaged === true) return '';

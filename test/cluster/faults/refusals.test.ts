@@ -24,7 +24,7 @@ function damageLog(node: TestNode, text: string): void {
   throw new Error(`no log file of ${node.name} contains ${text}`);
 }
 
-test('a node with a damaged log refuses to start and says what to do, while the others serve', async () => {
+test('a node that cannot repair its log refuses to start and says what to do, while the others serve', async () => {
   await using cluster = await TestCluster.start();
   for (let number = 0; number < 50; number++) {
     const result = await cluster.nodes[0]?.client.set(`k${number}`, `value-number-${number}-`);
@@ -34,6 +34,7 @@ test('a node with a damaged log refuses to start and says what to do, while the 
   await cluster.waitForCatchUp(victim);
   await victim.kill();
   damageLog(victim, 'value-number-10-');
+  rmSync(join(victim.dataDirectory, 'wal/durable.hint'));
   const { exited } = victim.start();
   expect(await exited).toEqual({ code: corruptionExitCode, signal: null });
   expect(victim.process.output).toMatch(/wal/i);

@@ -130,6 +130,24 @@ async function expectRebuilt(node: TestNode): Promise<void> {
 }
 
 // These mostly wait for timers, so they run side by side.
+test.concurrent('a scrub finds damage in every log, and the members stay the same', async (context) => {
+  await using cluster = await startCluster(context, { isLogWhole: true });
+  for (const { dataDirectory, name } of cluster.nodes) {
+    for (const file of readdirSync(join(dataDirectory, 'wal')).filter((each) =>
+      each.endsWith('.wal'),
+    )) {
+      const path = join(dataDirectory, 'wal', file);
+      const at = readFileSync(path).indexOf(`large ${name}`);
+      if (at >= 0) flipBits(path, at);
+    }
+  }
+  await run(await cluster.waitForLeader(), 'scrub');
+  for (const node of cluster.nodes) {
+    await logged(node, 'repaired the log');
+    expect(await firstValueAt(node)).toBe(VALUE);
+  }
+});
+
 test.concurrent('small damage on every node is repaired in place', async (context) => {
   await using cluster = await startCluster(context);
   for (const node of cluster.nodes) damageLarge(node, `large ${node.name}`);

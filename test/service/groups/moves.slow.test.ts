@@ -404,3 +404,16 @@ test.each([
     await world.until(() => stateOf(world.g1, 0) === 'absent');
   },
 );
+
+test.each(['g2', 'g3'])('a move waits while %s is being salvaged (S-19)', async (name) => {
+  const world = await GroupWorld.open(3);
+  const database = await world.create('app', 'g2');
+  await world.until(() => world.g2.directory.serves(database));
+  world[name].groups.context.deps.isSalvaged = true;
+  await world.g1.administer({ move: { database, group: 'g3' } });
+  await world.pass(10_000);
+  expect([world.ownersOf(database), stateOf(world.g3, database)]).toEqual([['g2'], 'absent']);
+  await world[name].restart();
+  await world.whenSettled(database);
+  expect(world.ownersOf(database)).toEqual(['g3']);
+});

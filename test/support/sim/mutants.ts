@@ -10,6 +10,7 @@ import { usageMutants } from './usage-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
 import { groupMutants } from './group-mutants.ts';
 import { indexMutants } from './index-mutants.ts';
+import { logRepairMutants } from './log-repair-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
 import { pausedLeaders, snapshotDuringChange, underFaults } from './stages.ts';
@@ -659,6 +660,7 @@ export const simMutants: readonly SimMutant[] = [
   },
   ...rangeAndBlobMutants,
   ...readLeaseMutants,
+  ...logRepairMutants,
   ...backupMutants,
   ...grayMutants,
   ...counterMutants,

@@ -83,3 +83,10 @@ export const pausedLeaders: Stage = {
       );
   },
 };
+
+/** Logs rot, with seldom checkpoints, so that most damaged entries are still needed. */
+export const rottingLogs: Stage = underFaults(['log-rot'], {
+  clientCount: 2,
+  thinkMs: 300,
+  node: { repairsLogs: true, checkpointIntervalMs: 3000, checkpointBytesMax: 32 * 1024 },
+});

@@ -56,7 +56,7 @@ const checkDiskStall: NodeCheck = ({ name, voter, status: { health } }) => {
   };
 };
 
-const checkDiskSpace: NodeCheck = ({ name, status: { diskRoom, diskBytes } }) => {
+const checkDiskSpace: NodeCheck = ({ name, status: { diskRoom, diskBytes, health } }) => {
   if (diskRoom?.freeBytes === undefined) return undefined;
   const { freeBytes, isLow } = diskRoom;
   // A snapshot or a repair needs room for a second copy.
@@ -68,9 +68,17 @@ const checkDiskSpace: NodeCheck = ({ name, status: { diskRoom, diskBytes } }) =>
     problem: isLow
       ? `the disk of ${name} is nearly full, with ${free} free; writes fail once a majority's are`
       : `${name} has ${free} free, too little for a second copy of its ${formatBytes(diskBytes)} of data`,
-    remedy:
-      'Grow the volume or free space on it, but delete nothing in the data directory. If you have deleted entries, give their space back now.',
-    command: 'kvorum compact',
+    ...(health?.unready?.cause === 'catching up'
+      ? {
+          remedy:
+            'It may lack the room for a snapshot. Grow the volume, or set auto-heal: the node then deletes its outdated state first, and keeps its log and vote.',
+          command: 'kvorum status',
+        }
+      : {
+          remedy:
+            'Grow the volume or free space on it, but delete nothing in the data directory. If you have deleted entries, give their space back now.',
+          command: 'kvorum compact',
+        }),
     runbook: 'the-disk-is-full',
   };
 };

@@ -13,7 +13,7 @@ import { dirname } from 'node:path';
 import { invariant } from '../../../base/invariant.ts';
 import type { Random } from '../../../base/random.ts';
 import type { Disk, DiskFile, DiskSpace } from '../../../storage/index.ts';
-import { IoError } from '../../../storage/index.ts';
+import { IoError, UnreadableError } from '../../../storage/index.ts';
 import { seededRandom } from '../seeded-random.ts';
 import { SECTOR_BYTES, SimInode } from './sim-inode.ts';
 import { NameTable } from './sim-names.ts';
@@ -63,6 +63,8 @@ export class SimDisk implements Disk {
   readonly #wait: Wait;
   #names = new NameTable();
   readonly #directories = new Set<string>();
+  /** The position of a byte that cannot be read. */
+  readonly #badSectors = new WeakMap<SimInode, number>();
   #operationCount = 0;
   #readCount = 0;
   #crashAt = Infinity;
@@ -163,6 +165,13 @@ export class SimDisk implements Disk {
     to.overwrite(from.read(position, SECTOR_BYTES), position);
   }
 
+  /** Fails every read of an open file that includes this byte, for as long as the file exists. */
+  breakSector(path: string, position: number): void {
+    const inode = this.#names.find(path);
+    invariant(inode !== undefined, () => `${path} does not exist`);
+    this.#badSectors.set(inode, position);
+  }
+
   /** Creates a file durably, without counting an operation. */
   place(path: string, bytes: Uint8Array): void {
     this.#names.place(path, SimInode.durable(bytes));
@@ -176,6 +185,11 @@ export class SimDisk implements Disk {
   putImage(image: DiskImage): void {
     this.#names = new NameTable();
     for (const [path, bytes] of image) this.place(path, bytes);
+  }
+
+  /** Like `place`, for a file whose own creation may not be durable yet. */
+  replace(path: string, bytes: Uint8Array): void {
+    this.#names.replace(path, SimInode.durable(bytes));
   }
 
   /** Removes a file durably, without counting an operation. */
@@ -307,6 +321,9 @@ export class SimDisk implements Disk {
       },
       readSync: (position, length) => {
         this.#countRead(path, crashCount);
+        const bad = this.#badSectors.get(inode) ?? -1;
+        if (position <= bad && bad < position + length)
+          throw new UnreadableError(`cannot read ${path}: EIO.`);
         return inode.read(position, length);
       },
       size: async () => {

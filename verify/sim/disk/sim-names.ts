@@ -82,6 +82,13 @@ export class NameTable {
     }
   }
 
+  /** Like `place`, but no earlier change that reaches the device late undoes it. */
+  replace(path: string, inode: SimInode): void {
+    this.create(path, inode);
+    const change = this.#changes.at(-1);
+    if (change !== undefined) change.state = 'synced';
+  }
+
   sync(directory: string): void {
     for (const change of this.#changes) {
       if (change.directory === directory && change.state === 'pending') change.state = 'synced';

@@ -11,6 +11,7 @@ import { groupFaults } from './group-faults.ts';
 import { healingFaults } from './healing-faults.ts';
 import { holderFaults } from './holder-faults.ts';
 import { leaderFaults } from './leader-faults.ts';
+import { logFaults } from './log-faults.ts';
 import { networkFaults } from './network-faults.ts';
 import { operatorFaults } from './operator-faults.ts';
 import { processFaults } from './process-faults.ts';
@@ -64,6 +65,7 @@ export const faultKinds: readonly FaultKind[] = [
   ...generalKinds,
   ...holderFaults,
   ...regionFaults,
+  ...logFaults,
   ...groupFaults,
 ];
 
@@ -108,7 +110,11 @@ export class FaultSchedule {
     // Each run uses only some kinds, because all at once would hide bugs that need a quiet moment.
     const share = pick(random, [0.15, 0.4, 0.7]);
     const some = kinds.filter(({ name }) => staged?.includes(name) ?? chance(random, share));
-    this.#kinds = some.length > 0 || staged !== undefined ? some : kinds;
+    const rot = kinds === generalKinds && cluster.repairsLogs ? logFaults : [];
+    this.#kinds = [
+      ...(some.length > 0 || staged !== undefined ? some : kinds),
+      ...rot.filter(({ name }) => staged?.includes(name) ?? true),
+    ];
   }
 
   /** Injects faults until `end`, which also cancels the pending steps of earlier faults. */

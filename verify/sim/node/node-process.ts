@@ -69,6 +69,8 @@ export type NodeProcessOptions = {
   readonly backup: BackupLimits;
   readonly segmentBytes: number;
   readonly bulkWriteBytes?: number | undefined;
+  /** Logs rot, and nodes repair them. In other runs a repair could hide a write that was not durable. */
+  readonly repairsLogs?: boolean;
   /** Turns S-17 on. `failureShare` of its transfers break, whatever the faults. */
   readonly logSkip?: LogSkipLimits & { readonly failureShare: number };
   readonly checkpointBytesMax: number;
@@ -399,7 +401,11 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
       stateMachine,
       backup: options.backup,
       ...(options.groups && { groups: options.groups }),
-      wal: { segmentBytes, bulkWriteBytes: options.bulkWriteBytes },
+      wal: {
+        segmentBytes,
+        bulkWriteBytes: options.bulkWriteBytes,
+        keepsSummary: options.repairsLogs === true,
+      },
     },
   };
 }

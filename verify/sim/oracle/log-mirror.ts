@@ -7,6 +7,7 @@ import type { Entry, HardState, LogWrite } from '../../../raft/index.ts';
 import type { FoundLog } from '../node/probe.ts';
 
 export type Stored = Pick<Entry, 'index' | 'term' | 'crc'>;
+type MayLack = (entry: Stored) => boolean;
 type Vote = Pick<HardState, 'term' | 'votedFor'>;
 
 export class LogMirror {
@@ -79,9 +80,14 @@ export class LogMirror {
 
   /**
    * Returns what is wrong with the recovered log, if anything, and adopts that log. `committed` has the committed
-   * entries up to the log's base, because a snapshot install may have emptied the log.
+   * entries up to the log's base, because a snapshot install may have emptied the log. The log may end
+   * before an entry for which `mayLack` is true.
    */
-  recover(found: FoundLog, committed: readonly Stored[]): string | undefined {
+  recover(
+    found: FoundLog,
+    committed: readonly Stored[],
+    mayLack: MayLack = () => false,
+  ): string | undefined {
     const isRebased =
       found.lastIndex === found.base.index &&
       // The old entry at the base, if any, was not the committed one.
@@ -97,12 +103,12 @@ export class LogMirror {
     }
     const stored = [...this.#durable];
     let vote = this.#durableVote;
-    let problem = findMismatch(stored, vote, found);
+    let problem = findMismatch(stored, vote, found, mayLack);
     for (const write of this.#inFlight) {
       if (problem === undefined) break;
       applyTo(stored, write);
       vote = write.hardState ?? vote;
-      if (findMismatch(stored, vote, found) === undefined) problem = undefined;
+      if (findMismatch(stored, vote, found, mayLack) === undefined) problem = undefined;
     }
     this.#inFlight = [];
     this.#durable = stored.slice(0, found.lastIndex);
@@ -117,8 +123,14 @@ function applyTo(log: Stored[], write: LogWrite): void {
   for (const { index, term, crc } of write.entries) log[index - 1] = { index, term, crc };
 }
 
-function findMismatch(stored: readonly Stored[], vote: Vote, found: FoundLog): string | undefined {
-  if (found.lastIndex !== stored.length) {
+function findMismatch(
+  stored: readonly Stored[],
+  vote: Vote,
+  found: FoundLog,
+  mayLack: MayLack,
+): string | undefined {
+  const lacked = stored[found.lastIndex];
+  if (lacked === undefined ? found.lastIndex !== stored.length : !mayLack(lacked)) {
     return `the log ends at ${found.lastIndex}, but was durable up to ${stored.length}`;
   }
   for (let index = found.firstIndex; index <= found.lastIndex; index += 1) {

@@ -150,7 +150,15 @@ export class ProtocolInvariants implements Omit<
   onStarted(host: Host, started: Parameters<NodeProbe['onStarted']>[1]): void {
     const node = this.#node(host);
     const committed = this.#committed.slice(0, started.log.base.index);
-    const problem = node.mirror.recover(started.log, committed);
+    const isRuledOut = ({ index, term }: Stored): boolean => {
+      const other = this.#committed[index - 1];
+      return other === undefined ? (this.#committed.at(-1)?.term ?? 0) > term : other.term !== term;
+    };
+    const problem = node.mirror.recover(
+      started.log,
+      committed,
+      (entry) => host.hadLogDamage && isRuledOut(entry),
+    );
     this.#findings.require(problem === undefined, 'I-6', () => `${host.name} restarts: ${problem}`);
     const { term, votedFor } = node.mirror.durableVote;
     node.status = started.status;

@@ -68,6 +68,8 @@ export class Host {
   readonly name: string;
   readonly clock: Clock;
   readonly disk: SimDisk;
+  /** Its log was damaged, so a repair may drop entries that can never be committed (W-19). */
+  hadLogDamage = false;
   readonly #scheduler: Scheduler;
   readonly #rate: number;
   readonly #noticeMs: number;
