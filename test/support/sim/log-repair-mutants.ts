@@ -11,6 +11,7 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `(await log.#isEndKnown())`,
     replace: `true`,
     ...common,
+    knownSeed: 2,
   },
   {
     rule: 'W-17: the frames after the summary are ignored',
@@ -18,6 +19,7 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `this.outline.applyBatch(`,
     replace: `void (`,
     ...common,
+    knownSeed: 1,
   },
   {
     rule: 'W-17: a repair forgets the vote',
@@ -25,6 +27,7 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `votedFor: undefined } : own;`,
     replace: `votedFor: undefined } : { term: own.term, votedFor: undefined };`,
     ...common,
+    knownSeed: 1,
   },
   {
     rule: 'W-18: the log is cut beyond the checkpoint',
@@ -32,6 +35,7 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `Math.max(included, outline.base.index)`,
     replace: `outline.lastIndex`,
     ...common,
+    knownSeed: 1,
   },
   {
     rule: 'W-19: an entry of another term counts as a copy',
@@ -39,6 +43,7 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `holds(outline, entry) &&`,
     replace: `entry.index <= outline.lastIndex &&`,
     ...common,
+    knownSeed: 7,
   },
   {
     rule: 'W-19: an entry is dropped because no peer sends it',
@@ -46,5 +51,6 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `parts.some((part) => rulesOut(part, lost))`,
     replace: `true`,
     ...common,
+    knownSeed: 7,
   },
 ];
