@@ -11,6 +11,7 @@ import {
   randomClusterId,
 } from '../rpc/index.ts';
 import type { ClusterDecision, LocalCluster } from '../rpc/index.ts';
+import { BootstrapError, PeerRefusedError } from '../api/index.ts';
 import { latestClusterVersion } from '../api/model/index.ts';
 import {
   listSetAside,
@@ -36,7 +37,7 @@ export async function enterCluster(
   cluster: () => LocalCluster | undefined,
   readDamagedLog: LocalCluster['readLog'],
 ): Promise<Timing> {
-  const { name, peerAddress, grpcAddress, admission } = settings;
+  const { name, peerAddress, grpcAddress, admission, bootstrapBan } = settings;
   const { dataDir, clock, random, logger, listen, signal = new AbortController().signal } = ports;
   if (dataDir.isSeeded && dataDir.identity.clusterId === undefined) {
     // Before the peer port opens, or a bootstrap node could take this one for empty.
@@ -51,6 +52,7 @@ export async function enterCluster(
       cluster,
       readDamagedLog,
       adopt: async (decision) => {
+        if (bootstrapBan !== undefined) throw new PeerRefusedError(describeBan(name, bootstrapBan));
         await dataDir.adopt(decision);
         adopted = decision;
       },
@@ -80,6 +82,8 @@ export async function enterCluster(
     await requireNoExistingCluster(() => service.callerClusterId, { clock, signal });
   }
   const decided = await readBootstrapRecord(dataDir.directory, dataDir);
+  if (decided === undefined && bootstrapBan !== undefined)
+    throw new BootstrapError(describeBan(name, bootstrapBan));
   const decision = await bootstrapCluster(
     { self: { name, nodeId, grpcAddress }, initialCluster, decided, signal },
     {
@@ -95,17 +99,28 @@ export async function enterCluster(
   return settings;
 }
 
+function describeBan(name: string, remedy: string): string {
+  return (
+    `the data directory of ${name} is empty, and the node may not bootstrap a second cluster. If its volume is ` +
+    'missing, stop the node and mount the volume. If the data is lost, join the other members, or restore a backup. ' +
+    `To begin a new, empty cluster, ${remedy}`
+  );
+}
+
 /** Returns false if the node is to take part in a bootstrap. */
 async function rejoin(
   settings: NodeSettings,
   ports: NodePorts & { readonly signal: AbortSignal },
   found: Pick<Parameters<typeof joinRunningCluster>[1], 'caller' | 'isAdopted'>,
 ): Promise<boolean> {
-  const { name, admission } = settings;
+  const { name, admission, bootstrapBan } = settings;
   const { dataDir, clock, logger, dialer, signal } = ports;
   if ((await readBootstrapRecord(dataDir.directory, dataDir)) !== undefined) return false;
   const wasMember = (await listSetAside(dataDir.directory, dataDir.disk)).length > 0;
-  const mayBootstrap = admission.kind === 'bootstrap' && !wasMember;
+  const isInitial = admission.kind === 'bootstrap' && !wasMember;
+  const mayBootstrap = isInitial && bootstrapBan === undefined;
+  if (isInitial && bootstrapBan !== undefined)
+    logger.warn({ reason: describeBan(name, bootstrapBan) }, 'the data directory is empty');
   const isUnasked = admission.kind === 'bootstrap' || wasMember;
   const healing = { autoHeal: true, ...(isUnasked && { isUnasked }) } as const;
   const role = admission.kind === 'join' ? admission : { staysLearner: false, replaces: undefined };
@@ -114,6 +129,7 @@ async function rejoin(
     { configured: configuredPeers(settings), mayBootstrap, isUnasked, signal },
     {
       ...found,
+      disk: dataDir.plainDisk,
       clock,
       logger,
       hello: async (address) => await peers.hello(address),

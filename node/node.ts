@@ -107,7 +107,10 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const promisedMs = isReplica ? 0 : await recallPromise(coreConfig.electionTimeoutMs, ports);
   const { nodeId, clusterId, incarnation } = dataDir.identity;
   invariant(clusterId !== undefined, 'the data directory belongs to a cluster');
-  const standing = await Standing.open(settings, ports);
+  const standing: Standing = await Standing.open(settings, ports, {
+    membership: () => roster.latest,
+    hello: async (address) => await hello(address),
+  });
   const { room } = dataDir;
   const scheduler: Scheduler = new Scheduler({
     clock,
@@ -162,7 +165,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     statusOf(settings, ports, { ...core, recoveredAt, backup, diskUsage, health, groups });
 
   const isRemoved = (id: NodeId): boolean =>
-    (id === nodeId && standing.kind === 'removed') ||
+    (id === nodeId && standing.isRemoved) ||
     (roster.isRemoved(id) && node.status().isMembershipCommitted);
   const nameOf = (id: NodeId): string => roster.latest.members.get(id)?.name ?? id;
   const events = new RecentEvents({ clock, nameOf });
@@ -272,7 +275,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     await jobs.close();
     await node.stop();
   });
-  const replica = startReplica(settings, ports, core);
+  const replica = startReplica(settings, ports, { ...core, standing });
   const sharing = startSnapshotSharing(ports, core);
   const { damagedStates, disk } = dataDir;
   opened.add(followRebuild(damagedStates, { node, disk, clock, logger, onFatal }, settings));
@@ -310,6 +313,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     rebase: (index) => churn.rebase(index),
   });
   const receive = (envelopes: readonly Envelope[]): void => {
+    if (standing.abstains) return;
     observer?.onReceived(envelopes);
     node.receive(envelopes);
   };
@@ -319,6 +323,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     clusterVersion: () => versions.required,
     isRemoved,
     onOtherCluster: (handshake) => ports.onOtherCluster?.(handshake),
+    onHandshake: (from, rejection) => standing.onHandshake(from, rejection),
+    hasVote: () => standing.hasVote,
     onContact: (id, address) => {
       transport.recordHandshake(id, address);
       healer?.onAnnounced(id, address);

@@ -54,6 +54,10 @@ export type NodeSettings = {
   readonly region?: string | undefined;
   readonly zone?: string | undefined;
   readonly admission: Admission;
+  /** If set, the node takes part in no bootstrap. The text tells the operator how to lift the ban. */
+  readonly bootstrapBan?: string | undefined;
+  /** A node that starts after its removal ends with a `BootstrapError`, once the leader has confirmed the removal. */
+  readonly exitsIfRemoved?: boolean | undefined;
   /** Its cluster asks the first group, at these peer addresses, to become a group of this name. */
   readonly joinsAsGroup?:
     | { readonly name: string; readonly peerAddresses: readonly string[] }

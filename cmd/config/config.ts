@@ -66,6 +66,10 @@ export type NodeConfig = {
   /** See `NodeSettings`. */
   readonly autoHeal?: boolean | undefined;
   readonly replaceDeadAfterMs?: number | undefined;
+  readonly exitsIfRemoved?: boolean | undefined;
+  /** The setting `bootstrap`. Default: true. */
+  readonly mayBootstrap?: boolean | undefined;
+  readonly bootstrapMarker?: string | undefined;
   /** Applied entries in the Raft log that trigger compaction. */
   readonly compactAfterEntries: number;
   /** Size and age limits of the change log. 0 in either disables it. */
@@ -146,10 +150,13 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const joins = reader.has('join');
   const { peerCredentialPaths, peerAcceptsClearText } = readPeerSecurity(reader);
   const { advertised, initialCluster } = readCluster(reader, { name, grpc, peer, joins });
+  const mayBootstrap = reader.read('bootstrap', parseBoolean, byDefault('true'));
+  const bootstrapMarker = reader.readPath('bootstrap-marker');
   const join = readJoin(reader, advertised?.peer, isReplica);
   const joinsAsGroup = readGroup(reader, initialCluster?.values() ?? []);
   const autoHeal = reader.read('auto-heal', parseBoolean, byDefault('false'));
   const replaceDeadAfterMs = readNumber(reader, 'replace-dead-after');
+  const exitsIfRemoved = reader.read('exit-if-removed', parseBoolean, byDefault('false'));
   const replicaTimeoutMs = readNumber(reader, 'replica-timeout');
   const region = reader.read('region', parseRegion);
   const zone = reader.read('zone', parseRegion);
@@ -212,6 +219,9 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     replicaTimeoutMs,
     autoHeal,
     replaceDeadAfterMs,
+    exitsIfRemoved,
+    mayBootstrap,
+    bootstrapMarker: bootstrapMarker === undefined ? undefined : resolve(bootstrapMarker),
     compactAfterEntries,
     changeLogBytesMax,
     isChangeLogSizeFixed: reader.has('change-log-size') || undefined,

@@ -90,6 +90,17 @@ export const nodeSettings: readonly {
       'members that bootstrap the cluster: n1=host:4514,n2=... (default: only this node)',
   },
   {
+    name: 'bootstrap',
+    argument: '[true|false]',
+    description: 'allow a new cluster to begin on an empty data directory (default: true)',
+  },
+  {
+    name: 'bootstrap-marker',
+    argument: '<file>',
+    description:
+      'a file outside the data volume, which a member creates; while it exists, --bootstrap is false',
+  },
+  {
     name: 'join',
     argument: '<addresses>',
     description: 'join an existing cluster through these peer addresses: host:4514,...',
@@ -116,6 +127,11 @@ export const nodeSettings: readonly {
     argument: '<duration>',
     description:
       'with --auto-heal: a spare replaces a voter that is dead for this long (default: 5m)',
+  },
+  {
+    name: 'exit-if-removed',
+    argument: '[true|false]',
+    description: 'exit with 2 if started on the directory of a removed member (default: false)',
   },
   {
     name: 'replica',

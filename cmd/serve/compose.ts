@@ -33,6 +33,7 @@ import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { NodeRecovery } from '../recover/node-recovery.ts';
 import { peerConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
+import { findBootstrapBan, storeBootstrapMarker } from './bootstrap-marker.ts';
 import { findExpiries } from './certificates.ts';
 import { startMonitoring } from './monitoring.ts';
 import type { MonitoringDeps } from './monitoring.ts';
@@ -116,6 +117,7 @@ async function compose(
   const trustsCallers = !config.peerAcceptsClearText;
   const recovery = await NodeRecovery.open({ ...deps, dataDir, trustsCallers, dialer, opened });
   const admission = admissionOf(config);
+  const bootstrapBan = wasMember ? undefined : await findBootstrapBan(config, dataDir.plainDisk);
   /** Undefined until clients can connect. */
   let listening: KvorumServer | undefined;
   const parts = await startNode(
@@ -125,6 +127,7 @@ async function compose(
       peerAddress: formatAddress(config.advertised.peer),
       grpcAddress: formatAddress(config.advertised.grpc),
       admission,
+      bootstrapBan,
     },
     {
       ...deps,
@@ -171,6 +174,7 @@ async function compose(
     );
     logger.info({ clusterId }, 'this node is already a member; ignoring the join option');
   }
+  await storeBootstrapMarker(config, { disk: dataDir.plainDisk, logger });
   const otherClusters = [secondCluster, recovery];
   const nodeAccess = startAccess(config, { ...deps, parts, opened, otherClusters });
   recovery.start(parts, nodeAccess.catalog);

@@ -7,6 +7,7 @@ import { networkDialer } from '../../rpc/index.ts';
 import { DamagedLogError, isUnderRepair, lockDirectory } from '../../storage/index.ts';
 import type { CorruptionError, Disk } from '../../storage/index.ts';
 import type { NodeConfig } from '../config/config.ts';
+import { formatAddress } from '../input/address.ts';
 import { admissionOf } from './compose.ts';
 import { startPeerSecurity } from './node-credentials.ts';
 
@@ -68,7 +69,13 @@ export class DamageRepairs {
         if (!options.autoHeal || !needsNewIdentity(error)) throw error;
         opened.add(await lockDirectory(options.directory, deps.disk));
         await giveUpDirectory(
-          { ...config, ...options, admission: admissionOf(config), damage: error },
+          {
+            ...config,
+            ...options,
+            peerAddress: formatAddress(config.advertised.peer),
+            admission: admissionOf(config),
+            damage: error,
+          },
           deps,
         );
       };

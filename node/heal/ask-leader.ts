@@ -1,12 +1,15 @@
 /** How a node that hears from no leader finds out where it stands. */
-import type { ClusterId, NodeId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { reportReplica } from '../../rpc/index.ts';
 import type { CallPeer } from '../../rpc/index.ts';
 import { unlessFailed } from '../../service/index.ts';
+import type { ReplicaReport, ReplicaStanding } from '../../service/index.ts';
 import type { NodeSettings } from '../ports.ts';
 
 const timeoutMs = 10_000;
+
+/** `leader` is the address that responded. */
+type Response = Exclude<ReplicaStanding, { kind: 'redirect' }> & { readonly leader: string };
 
 /** The peer addresses of the other nodes that the settings name. */
 export function configuredPeers({
@@ -20,12 +23,13 @@ export function configuredPeers({
 /** Follows the redirect of the node at `address`. Returns undefined if no leader responds. */
 export async function askLeader(
   address: string,
-  { clusterId, nodeId }: { readonly clusterId: ClusterId; readonly nodeId: NodeId },
+  caller: Omit<ReplicaReport, 'isLeaving'>,
   deps: { readonly clock: Clock; readonly callPeer: CallPeer },
-): Promise<{ readonly kind: 'member' | 'removed' | 'rolledBack' } | undefined> {
-  const call = { address, report: { clusterId, nodeId, isLeaving: false }, timeoutMs };
+): Promise<Response | undefined> {
+  const call = { address, report: { ...caller, isLeaving: false }, timeoutMs };
   let standing = await unlessFailed(reportReplica(call, deps));
+  const leader = standing?.kind === 'redirect' ? standing.leader : address;
   if (standing?.kind === 'redirect')
-    standing = await unlessFailed(reportReplica({ ...call, address: standing.leader }, deps));
-  return standing?.kind === 'redirect' ? undefined : standing;
+    standing = await unlessFailed(reportReplica({ ...call, address: leader }, deps));
+  return standing?.kind === 'redirect' ? undefined : standing && { kind: standing.kind, leader };
 }

@@ -1,5 +1,5 @@
 /**
- * What a node with `auto-heal` does between two runs if its directory is too damaged to open, or was rolled back. It
+ * What a node with `auto-heal` does between two runs if its directory is too damaged to open, or is out of date. It
  * waits until the cluster works without it, and then sets its files aside (M-13). Until then they stay in place, where
  * `kvorum cluster recover` may need them.
  */
@@ -30,7 +30,7 @@ const retryMs = 1000;
 const reportMs = 60_000;
 const noMember = asNodeId('0'.repeat(16));
 
-type Options = Pick<NodeSettings, 'name' | 'admission' | 'electionTimeoutMs'> & {
+type Options = Pick<NodeSettings, 'name' | 'peerAddress' | 'admission' | 'electionTimeoutMs'> & {
   readonly directory: string;
   readonly damage: UnrepairableError;
 };
@@ -62,26 +62,31 @@ export async function giveUpDirectory(options: Options, deps: Deps): Promise<voi
   if (await isSalvaging(directory, disk)) throw damage;
   if (!(await maySetAside(directory, deps)))
     throw refuse(`it has done so ${setAsideMax} times already (see ${directory}/set-aside)`);
-  if ((await readNote({ directory, name: 'removed' }, disk)) !== undefined)
-    throw refuse('it was removed from its cluster');
   const noted = (await readNote({ directory, name: 'voters' }, disk)) ?? [];
   const peers = [
     ...new Set([...noted.filter((each) => addressPattern.test(each)), ...configuredPeers(options)]),
   ];
   if (peers.length === 0) throw refuse('it knows of no other voter');
   const owner = await findOwner(directory, disk);
+  // Only the leader knows whether a removed node has a successor to replace, and it needs the node's id.
+  if (owner === undefined && (await readNote({ directory, name: 'removed' }, disk)) !== undefined)
+    throw refuse('it was removed from its cluster');
   // By then, a leader that needs this node for its quorum has stepped down.
   const askAt = clock.monotonic() + 3 * options.electionTimeoutMs;
   for (let turn = 0, reportAt = 0; ; turn++) {
     if (clock.monotonic() >= reportAt) {
       logger.error(
-        { err: damage },
+        {
+          err: damage,
+          waitsFor: 'a quorum of the other voters, before it gives up its unusable directory',
+        },
         'keeping the unusable directory until the others have a quorum',
       );
       reportAt = clock.monotonic() + reportMs;
     }
     await pause(clock, retryMs);
     if (signal.aborted) return;
+    disk.requireInPlace?.();
     if (clock.monotonic() < askAt) continue;
     const verdict = await ask(peers[turn % peers.length] ?? '', { ...options, owner }, deps);
     if (verdict === 'removed') throw refuse('it was removed from its cluster');
@@ -101,7 +106,7 @@ export async function giveUpDirectory(options: Options, deps: Deps): Promise<voi
 
 async function ask(
   address: string,
-  { name, owner }: { readonly name: string; readonly owner: Owner | undefined },
+  { name, peerAddress, owner }: Options & { readonly owner: Owner | undefined },
   deps: Deps,
 ): Promise<'dispensable' | 'removed' | undefined> {
   if (owner === undefined) {
@@ -111,9 +116,11 @@ async function ask(
     const standing = clusterId && (await askLeader(address, { clusterId, nodeId: noMember }, deps));
     return standing === undefined ? undefined : 'dispensable';
   }
-  const standing = await askLeader(address, owner, deps);
+  const standing = await askLeader(address, { ...owner, name, peerAddress }, deps);
   if (standing === undefined) return undefined;
   if (standing.kind === 'removed') return 'removed';
+  // Members give a former member no record.
+  if (standing.kind === 'replaced') return 'dispensable';
   const copy = await fetchRecord({ address, ...owner, key: '' }, deps);
   return copy?.isHealthy === true ? 'dispensable' : undefined;
 }

@@ -4,6 +4,7 @@ import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { dialWaitMs } from '../../rpc/index.ts';
+import type { Disk } from '../../storage/index.ts';
 
 const retryMs = 200;
 /** After this long, the node looks again: the cluster may be gone, or be a new one that has adopted this node. */
@@ -21,6 +22,7 @@ type Options = {
 };
 
 type Deps = {
+  readonly disk?: Disk;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly hello: (address: string) => Promise<Pick<PeerInfo, 'clusterId'>>;
@@ -41,6 +43,8 @@ export async function joinRunningCluster(
   let reportAt: number = startedAt;
   for (let round = 0; !isAdopted(); round++) {
     signal.throwIfAborted();
+    // The missing volume may be mounted meanwhile.
+    deps.disk?.requireInPlace?.();
     const hasWaited = clock.monotonic() - startedAt >= dialWaitMs;
     const mayFollow = isUnasked || clock.monotonic() - startedAt >= callerWaitMs;
     const addresses = [...new Set([configured, mayFollow ? (caller() ?? []) : []].flat())];
@@ -63,12 +67,23 @@ export async function joinRunningCluster(
       reportAt = clock.monotonic() + reportMs;
       if (mayBootstrap && !silent.some((each) => configured.includes(each)))
         logger.warn(
-          { nodes: silent.join(', ') },
+          { nodes: silent.join(', '), waitsFor: 'a node that expected a member at its address' },
           'waiting for a node that expected a member here; if its cluster is gone, restart this node',
         );
       else if (mayBootstrap)
-        logger.info({ nodes: silent.join(', ') }, 'waiting for nodes to appear');
-      else logger.info({ reason: 'no member responds' }, 'waiting to join the cluster');
+        logger.info(
+          { nodes: silent.join(', '), waitsFor: 'all nodes of --initial-cluster to appear' },
+          'waiting for nodes to appear',
+        );
+      else
+        logger.info(
+          {
+            reason: 'no member responds',
+            waitsFor:
+              'a running cluster to join, because its data directory is empty and it may not bootstrap',
+          },
+          'waiting to join the cluster',
+        );
     }
     await pause(clock, retryMs);
   }

@@ -1,14 +1,15 @@
 /**
- * Finds out that this node was removed, or that its directory was rolled back: from its log, from a peer that refuses
+ * Finds out that this node was removed, or that its directory was rolled back: from its log, from a voter that refuses
  * its handshake, or from the leader, which it asks while its state is not current. Only the leader can tell a node that
- * was removed so long ago that the membership has forgotten it.
+ * was removed so long ago that the membership has forgotten it, and only a leader's response costs a directory (M-13).
  */
 import type { ClusterId, NodeId } from '../../base/brand.ts';
-import type { RaftNode } from '../../raft/index.ts';
+import type { Membership, RaftNode } from '../../raft/index.ts';
 import { standingInRejection } from '../../rpc/index.ts';
 import type { DialPeer } from '../../rpc/index.ts';
+import { unlessFailed } from '../../service/index.ts';
 import { otherVoters, readNote } from '../../storage/index.ts';
-import type { NodePorts, NodeSettings } from '../ports.ts';
+import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
 import { askLeader, configuredPeers } from './ask-leader.ts';
 
 /** In election timeouts: the age of the state at which the node first asks. */
@@ -16,47 +17,121 @@ const doubtedAge = 4;
 /** The pause between two questions doubles up to this, because the cluster may be overloaded. */
 const pauseMsMax = 30_000;
 
+/**
+ * Why the directory is of no more use.
+ * - `rolledBack`: it lacks votes or entries that the others rely on.
+ * - `ahead`: the node has no vote, and the voters were set back without it.
+ * - `replaced`: a silent member has taken the node's name and address.
+ * - `removed`: the node started after its removal, and has no such member to replace.
+ */
+type Verdict = 'rolledBack' | 'ahead' | 'replaced' | 'removed';
+
+type Cluster = Pick<CoreParts, 'membership' | 'hello'>;
+
 export class Standing {
-  #kind: 'member' | 'removed' | 'rolledBack' = 'member';
+  #isRemoved = false;
+  #verdict: Verdict | undefined;
   readonly #settings: NodeSettings;
   readonly #ports: NodePorts;
+  readonly #cluster: Cluster;
+  /** The addresses of the voters that refuse this node as rolled back; at most one for each link. */
+  readonly #refusers = new Set<string>();
+  /** The nodes that this node refuses as rolled back or removed; at most those that it remembers. */
+  readonly #refused = new Set<NodeId>();
+  #wasCurrent = false;
   #askedAt: number;
   #askCount = 0;
 
-  static async open(settings: NodeSettings, ports: NodePorts): Promise<Standing> {
+  static async open(settings: NodeSettings, ports: NodePorts, cluster: Cluster): Promise<Standing> {
     const { directory, disk, identity } = ports.dataDir;
-    const standing = new Standing(settings, ports);
+    const standing = new Standing(settings, ports, cluster);
     const noted = await readNote({ directory, name: 'removed' }, disk);
-    if (noted?.includes(identity.nodeId) === true) standing.learn('removed');
+    if (noted?.includes(identity.nodeId) === true) standing.onRemoved();
     return standing;
   }
 
-  private constructor(settings: NodeSettings, ports: NodePorts) {
+  private constructor(settings: NodeSettings, ports: NodePorts, cluster: Cluster) {
     this.#settings = settings;
     this.#ports = ports;
+    this.#cluster = cluster;
     this.#askedAt = ports.clock.monotonic();
   }
 
-  get kind(): 'member' | 'removed' | 'rolledBack' {
-    return this.#kind;
+  get isRemoved(): boolean {
+    return this.#isRemoved;
   }
 
-  /** Neither a removal nor a rollback is ever undone. */
-  learn(kind: Standing['kind'] | undefined): void {
-    if (kind !== undefined && kind !== 'member' && this.#kind !== 'removed') this.#kind = kind;
+  get verdict(): Verdict | undefined {
+    return this.#verdict;
+  }
+
+  /** The node must ignore Raft messages: its vote could elect a leader that lacks acknowledged writes. */
+  get abstains(): boolean {
+    return this.#refusers.size > 0;
+  }
+
+  get hasVote(): boolean {
+    const { voters, votersOld = [] } = this.#cluster.membership();
+    return [...voters, ...votersOld].includes(this.#ports.dataDir.identity.nodeId);
+  }
+
+  /** A removal is never undone. */
+  onRemoved(): void {
+    this.#isRemoved = true;
+  }
+
+  /** This node has checked a peer's handshake. */
+  onHandshake(from: NodeId, rejection: string | undefined): void {
+    if (rejection === undefined) this.#refused.delete(from);
+    else if (standingInRejection(rejection) !== undefined) this.#refused.add(from);
   }
 
   /** The node's dialer, which also reads the reasons of refusals. */
   readonly dialPeer: DialPeer =
-    (...target) =>
+    (address, ...rest) =>
     (handlers) =>
-      this.#ports.dialer.dialPeer(...target)({
+      this.#ports.dialer.dialPeer(
+        address,
+        ...rest,
+      )({
         ...handlers,
+        onMessage: (bytes) => {
+          this.#refusers.delete(address);
+          return handlers.onMessage(bytes);
+        },
         onEnd: (end) => {
-          if (end.kind === 'refused') this.learn(standingInRejection(end.reason));
+          if (end.kind === 'refused') this.#onRefusal(address, end.reason);
           handlers.onEnd(end);
         },
       });
+
+  #onRefusal(address: string, reason: string): void {
+    const { clock, logger, dataDir } = this.#ports;
+    const kind = standingInRejection(reason);
+    if (kind === undefined) return;
+    const membership = this.#cluster.membership();
+    // A replica of release 0.3.0 does not say that it has no vote.
+    if (isReplicaAt(membership, address)) return;
+    if (kind === 'removed') this.onRemoved();
+    if (kind === 'removed' || this.#settings.autoHeal !== true) return;
+    // The only voter would go on committing without messages.
+    if (this.hasVote && otherVoters(membership, dataDir.identity.nodeId).length === 0)
+      this.#verdict = 'rolledBack';
+    if (!this.abstains) {
+      logger.error({ address }, 'a voter has seen a later copy of this node, so it does not vote');
+      // By the next question, a leader that needs this node for its quorum has stepped down.
+      this.#askedAt = clock.monotonic();
+      this.#askCount = 0;
+    }
+    this.#refusers.add(address);
+  }
+
+  /** Returns true if this node has no vote, and refuses the leader at `address`. The quorum is then right. */
+  async isAheadOf(address: string): Promise<boolean> {
+    if (this.#refused.size === 0 || this.hasVote) return false;
+    const leader = await unlessFailed(this.#cluster.hello(address));
+    return leader !== undefined && this.#refused.has(leader.nodeId);
+  }
 
   /** Call regularly; calls must not overlap. */
   async askIfInDoubt(
@@ -64,19 +139,44 @@ export class Standing {
     node: Pick<RaftNode<unknown>, 'ageMs' | 'status'>,
   ): Promise<void> {
     const { clock, dialer } = this.#ports;
-    const doubtedMs = doubtedAge * this.#settings.electionTimeoutMs;
+    const { name, peerAddress, autoHeal, electionTimeoutMs } = this.#settings;
+    const doubtedMs = doubtedAge * electionTimeoutMs;
     const { role, membership } = node.status();
-    if (this.#kind === 'removed' || role === 'leader' || (node.ageMs() ?? Infinity) < doubtedMs) {
+    if (this.#isSettled) return;
+    if (role === 'leader' || (node.ageMs() ?? Infinity) < doubtedMs) {
+      this.#wasCurrent = true;
       this.#askCount = 0;
       return;
     }
     const pauseMs = Math.min(pauseMsMax, doubtedMs * 2 ** this.#askCount);
     if (clock.monotonic() - this.#askedAt < pauseMs) return;
-    const known = [...otherVoters(membership, self.nodeId), ...configuredPeers(this.#settings)];
+    const voters = otherVoters(membership, self.nodeId);
+    const known = [...this.#refusers, ...voters, ...configuredPeers(this.#settings)];
     const address = known[this.#askCount % known.length];
     if (address === undefined) return;
     this.#askCount += 1;
-    this.learn((await askLeader(address, self, { clock, callPeer: dialer.callPeer }))?.kind);
+    const { abstains: hasAbstained, isRemoved: wasRemoved } = this;
+    const caller = wasRemoved && autoHeal === true ? { ...self, name, peerAddress } : self;
+    const response = await askLeader(address, caller, { clock, callPeer: dialer.callPeer });
     this.#askedAt = clock.monotonic();
+    if (response === undefined) return;
+    if (response.kind === 'member') {
+      if (hasAbstained && this.abstains) this.#verdict = 'rolledBack';
+      else if (await this.isAheadOf(response.leader)) this.#verdict = 'ahead';
+    } else if (response.kind === 'removed' && !wasRemoved) this.onRemoved();
+    else this.#verdict = response.kind;
   }
+
+  /** A removed node goes on asking only if the response can change what it does. */
+  get #isSettled(): boolean {
+    const { autoHeal, exitsIfRemoved } = this.#settings;
+    const mayAct = (autoHeal === true || exitsIfRemoved === true) && !this.#wasCurrent;
+    return this.#isRemoved && (!mayAct || this.#verdict === 'removed');
+  }
+}
+
+function isReplicaAt({ members }: Membership, address: string): boolean {
+  return [...members.values()].some(
+    ({ isReplica, peerAddress }) => isReplica === true && peerAddress === address,
+  );
 }

@@ -1,4 +1,5 @@
 /** The regular checks of a running member: whether it was removed and, with `auto-heal`, what there is to heal. */
+import { BootstrapError } from '../../api/index.ts';
 import { MemberHealer } from '../../service/index.ts';
 import {
   CorruptionError,
@@ -15,6 +16,12 @@ const checkMs = 250;
 const pruneMs = 10_000;
 /** The pause of a check after a file operation has failed. */
 const retryMs = 60_000;
+
+const unusable = {
+  rolledBack: 'was set back to an older copy',
+  ahead: 'is ahead of the voters, which were set back to older copies',
+  replaced: 'belongs to a member that was replaced while the directory was away',
+} as const;
 
 type Parts = CoreParts & {
   readonly standing: Standing;
@@ -36,6 +43,7 @@ export function startHealing(
     return undefined;
   repeat(async () => await standing.askIfInDoubt({ clusterId, nodeId }, node), ports);
   repeat(stopIfRemoved(ports, parts), ports);
+  if (settings.exitsIfRemoved === true) repeat(failIfRemoved(ports, parts), ports);
   if (settings.autoHeal !== true) return undefined;
   const healer = new MemberHealer(settings, { ...parts, clock });
   healer.onAnnounced(nodeId, settings.peerAddress);
@@ -75,8 +83,8 @@ function stopIfRemoved(ports: NodePorts, { node, standing, streams }: Parts): Ch
   return async () => {
     const { membership, isMembershipCommitted } = node.status();
     if (isMembershipCommitted && membership.removed?.has(identity.nodeId) === true)
-      standing.learn('removed');
-    if (isNoted || standing.kind !== 'removed') return;
+      standing.onRemoved();
+    if (isNoted || !standing.isRemoved) return;
     ports.logger.warn({}, 'this node was removed from the cluster, and serves nothing');
     streams.stop();
     ports.onHealthChange?.();
@@ -85,15 +93,26 @@ function stopIfRemoved(ports: NodePorts, { node, standing, streams }: Parts): Ch
   };
 }
 
+function failIfRemoved({ dataDir }: NodePorts, { standing }: Parts): Check {
+  return () => {
+    if (standing.verdict !== 'removed') return;
+    throw new BootstrapError(
+      `${dataDir.directory} belongs to a member that was removed from the cluster. To add the node again, empty the ` +
+        "directory and start it with --join. On Kubernetes, delete the pod's volume claim, and then the pod",
+    );
+  };
+}
+
 /** Ends the run with the error for which the caller rebuilds the state, or gives up the directory. */
 function failIfUnusable({ dataDir, onFatal }: NodePorts, { node, standing, audit }: Parts): Check {
   let hasFailed = false;
   return () => {
-    if (hasFailed || standing.kind === 'removed') return;
+    const { verdict, isRemoved } = standing;
+    if (hasFailed || (isRemoved && verdict !== 'replaced')) return;
     const { role, leader, divergence } = node.status();
-    if (standing.kind === 'rolledBack') {
+    if (verdict !== undefined && verdict !== 'removed') {
       hasFailed = true;
-      onFatal(new UnrepairableError(`${dataDir.directory} was set back to an older copy.`));
+      onFatal(new UnrepairableError(`${dataDir.directory} ${unusable[verdict]}.`));
     } else if (divergence.fence !== undefined && role === 'follower' && leader !== undefined) {
       hasFailed = true;
       const { index } = divergence.fence;

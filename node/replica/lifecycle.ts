@@ -35,6 +35,8 @@ export type ReplicaLifecycleDeps = {
     readonly report: ReplicaReport;
     readonly timeoutMs: number;
   }) => Promise<ReplicaStanding>;
+  /** See `Standing.isAheadOf`. */
+  readonly isAheadOf?: (leader: string) => Promise<boolean>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Called repeatedly while the state is current. */
@@ -129,7 +131,7 @@ export class ReplicaLifecycle {
     readonly isLeaving: boolean;
     readonly deadline: number;
   }): Promise<boolean> {
-    const { self, joinAddresses, clock, report } = this.#deps;
+    const { self, joinAddresses, clock, report, isAheadOf } = this.#deps;
     const { clusterId, nodeId } = self;
     const ask = async (address: string): Promise<ReplicaStanding> => {
       const timeoutMs = Math.max(0, Math.min(askMs, call.deadline - clock.monotonic()));
@@ -141,6 +143,9 @@ export class ReplicaLifecycle {
       const standing = await ask(address);
       this.#refusing.delete(address);
       const final = standing.kind === 'redirect' ? await ask(standing.leader) : standing;
+      const leader = standing.kind === 'redirect' ? standing.leader : address;
+      if (final.kind === 'member' && !call.isLeaving && (await isAheadOf?.(leader)) === true)
+        this.#end('the voters were set back to older copies, so this replica is ahead of them');
       return final.kind === 'removed';
     } catch (error) {
       if (!(error instanceof KvorumError)) throw error;

@@ -10,6 +10,7 @@ import {
 } from '../../rpc/index.ts';
 import type { LocalCluster } from '../../rpc/index.ts';
 import { membershipCodec } from '../bootstrap.ts';
+import type { Standing } from '../heal/standing.ts';
 import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
 import { ReplicaLifecycle } from './lifecycle.ts';
 import { SnapshotSources } from './snapshot-sources.ts';
@@ -30,7 +31,7 @@ export type Replica = {
 export function startReplica(
   { admission, region, zone }: NodeSettings,
   ports: NodePorts,
-  { self, node, hello }: CoreParts,
+  { self, node, hello, standing }: CoreParts & { readonly standing: Standing },
 ): Replica | undefined {
   if (admission.kind !== 'replica') return undefined;
   const { clock, random, logger, opened, onFatal } = ports;
@@ -56,6 +57,7 @@ export function startReplica(
     report: async (call) => await reportReplica(call, { clock, callPeer }),
     clock,
     logger,
+    isAheadOf: async (leader) => await standing.isAheadOf(leader),
     onCurrent: () => sources.onCaughtUp(),
     onEnded: (reason) => ports.onReplicaEnded?.(reason),
     onFatal,

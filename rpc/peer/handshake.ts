@@ -163,8 +163,12 @@ export function isMisdirected(rejection: string): boolean {
   return rejection.includes(', the caller wants ');
 }
 
+/** Ends the rejections by a learner or replica. It may be the one that is wrong: all voters may have been set back. */
+export const withoutVote = '; but this node has no vote, so the voters decide';
+
 /** Returns what a rejection of this node's handshake says of its membership. All releases use the same words. */
 export function standingInRejection(rejection: string): 'removed' | 'rolledBack' | undefined {
+  if (rejection.includes(withoutVote)) return undefined;
   if (rejection.includes(' was removed from cluster ')) return 'removed';
   return rejection.includes(' was set back to an older copy') ? 'rolledBack' : undefined;
 }

@@ -37,6 +37,10 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   readonly receive: (from: NodeId, envelopes: readonly Envelope[]) => Promise<void> | undefined;
   /** Reports an accepted handshake and the address that the peer advertises. */
   readonly onContact: (from: NodeId, peerAddress: string) => void;
+  /** Reports every handshake, before it is accepted or rejected. */
+  readonly onHandshake?: (from: NodeId, rejection: string | undefined) => void;
+  /** Default: true. */
+  readonly hasVote?: () => boolean;
   /** Reports where a peer says that it is. */
   readonly onLocation?: (from: NodeId, location: Location) => void;
   /** Reports a handshake from another cluster, which is then rejected. */

@@ -25,7 +25,7 @@ import type { DispatchLink } from '../../service/index.ts';
 import { decodeForward } from './codec/forward-codec.ts';
 import { ForwardSession } from './forward-service.ts';
 import type { Handshake } from './handshake.ts';
-import { HandshakeChecker, isMisdirected } from './handshake.ts';
+import { HandshakeChecker, isMisdirected, standingInRejection, withoutVote } from './handshake.ts';
 import { LogThrottle } from './log-throttle.ts';
 import {
   decodeJoinRequest,
@@ -386,7 +386,12 @@ export class PeerService {
     });
     const changedStarts = this.#handshakes.takeChangedStarts();
     if (changedStarts !== undefined) cluster.watchWrite(this.#store(changedStarts));
-    if (rejection !== undefined) throw new PeerRefusedError(rejection);
+    cluster.onHandshake?.(handshake.from, rejection);
+    if (rejection !== undefined) {
+      const isDoubtful =
+        standingInRejection(rejection) !== undefined && cluster.hasVote?.() === false;
+      throw new PeerRefusedError(isDoubtful ? rejection + withoutVote : rejection);
+    }
     const accept = (): void => {
       cluster.onContact(handshake.from, handshake.peerAddress);
       enter(cluster);

@@ -90,7 +90,8 @@ export class ReplicaKeeper {
   }
 
   /** Handles the Replica call, which other members make too. Throws as `LocalCluster.join` does. */
-  async report({ clusterId, nodeId, isLeaving }: ReplicaReport): Promise<ReplicaStanding> {
+  async report(report: ReplicaReport): Promise<ReplicaStanding> {
+    const { clusterId, nodeId, isLeaving } = report;
     const node = this.#deps.node();
     if (clusterId !== this.#options.clusterId) {
       throw new PeerRefusedError(`this node belongs to cluster ${this.#options.clusterId}`);
@@ -119,7 +120,23 @@ export class ReplicaKeeper {
     if (ticket === undefined || !current.isMembershipCommitted) {
       throw new PeerUnreachableError('the membership is changing');
     }
-    return { kind: current.membership.members.has(nodeId) ? 'member' : 'removed' };
+    if (current.membership.members.has(nodeId)) return { kind: 'member' };
+    return { kind: this.#hasSilentSuccessor(report, current) ? 'replaced' : 'removed' };
+  }
+
+  /** Throws if the caller must ask again. */
+  #hasSilentSuccessor({ name, peerAddress }: ReplicaReport, status: CoreStatus): boolean {
+    const [id] =
+      [...status.membership.members].find(
+        ([, member]) =>
+          member.name === name && member.peerAddress === peerAddress && member.isReplica !== true,
+      ) ?? [];
+    if (id === undefined) return false;
+    if (id === this.#options.nodeId || !this.#isSilent(id, status))
+      throw new PeerUnreachableError(`${name}, whose place the node wants, is still in contact`);
+    if (!canCommitWithout(status, id, this.#options.electionTimeoutMs))
+      throw new PeerUnreachableError('too few of the other voters can commit');
+    return true;
   }
 
   /** A new cluster raises its version within seconds, so a replica is refused only if a member prevents that. */

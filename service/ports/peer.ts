@@ -46,11 +46,17 @@ export type ReplicaReport = {
   readonly clusterId: ClusterId;
   readonly nodeId: NodeId;
   readonly isLeaving: boolean;
+  /** Set by a caller that would replace the member with this name and address. */
+  readonly name?: string;
+  readonly peerAddress?: string;
 };
 
 export type ReplicaStanding =
-  /** `rolledBack`: a member that has lost entries which it had acknowledged. */
-  | { readonly kind: 'member' | 'removed' | 'rolledBack' }
+  /**
+   * `rolledBack`: a member that has lost entries which it had acknowledged. `replaced`: a former member whose name and
+   * address a silent member has.
+   */
+  | { readonly kind: 'member' | 'removed' | 'rolledBack' | 'replaced' }
   | { readonly kind: 'redirect'; readonly leader: string };
 
 export type JoinedCluster = {

@@ -101,10 +101,13 @@ export function encodeReplicaReport(report: ReplicaReport): Uint8Array {
 
 /** Throws `PeerProtocolError`. */
 export function decodeReplicaReport(bytes: Uint8Array): ReplicaReport {
-  const { clusterId, nodeId, isLeaving } = decodeCopy(wire.ReplicaRequest, bytes);
+  const { clusterId, nodeId, isLeaving, name, peerAddress } = decodeCopy(
+    wire.ReplicaRequest,
+    bytes,
+  );
   if (!isClusterId(clusterId)) throw new PeerProtocolError('invalid cluster id');
   if (!isNodeId(nodeId)) throw new PeerProtocolError('invalid node id');
-  return { clusterId, nodeId, isLeaving };
+  return { clusterId, nodeId, isLeaving, ...(name !== '' && { name, peerAddress }) };
 }
 
 export function encodeReplicaStanding(standing: ReplicaStanding): Uint8Array {
@@ -112,7 +115,8 @@ export function encodeReplicaStanding(standing: ReplicaStanding): Uint8Array {
     standing.kind === 'redirect'
       ? { leader: standing.leader }
       : {
-          isMember: standing.kind !== 'removed',
+          isMember: standing.kind !== 'removed' && standing.kind !== 'replaced',
+          ...(standing.kind === 'replaced' && { isReplaced: true }),
           ...(standing.kind === 'rolledBack' && { isRolledBack: true }),
         },
   ).finish();
@@ -120,8 +124,9 @@ export function encodeReplicaStanding(standing: ReplicaStanding): Uint8Array {
 
 /** Throws `PeerProtocolError`. */
 export function decodeReplicaStanding(bytes: Uint8Array): ReplicaStanding {
-  const { isMember, isRolledBack, leader } = decodeCopy(wire.ReplicaResponse, bytes);
+  const { isMember, isRolledBack, isReplaced, leader } = decodeCopy(wire.ReplicaResponse, bytes);
   if (isRolledBack) return { kind: 'rolledBack' };
+  if (isReplaced) return { kind: 'replaced' };
   // It is in a oneof, so false is present on the wire too.
   if (typeof isMember === 'boolean') return { kind: isMember ? 'member' : 'removed' };
   if (typeof leader !== 'string' || !addressPattern.test(leader)) {

@@ -53,6 +53,8 @@ test('the defaults match the documentation, and the result is frozen', () => {
     clockSkewMsMax: 10_000,
     replicaTimeoutMs: 60_000,
     autoHeal: false,
+    exitsIfRemoved: false,
+    mayBootstrap: true,
     replaceDeadAfterMs: 300_000,
     compactAfterEntries: 100_000,
     changeLogBytesMax: 268_435_456,

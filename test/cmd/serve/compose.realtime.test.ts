@@ -87,6 +87,19 @@ test('a node that cannot listen leaves nothing open: the next start on the same 
   rmSync(directory, { recursive: true });
 });
 
+test('a node with a marker bootstraps only once, and one with --bootstrap false never', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'kvorum-compose-'));
+  const bootstrapMarker = join(root, 'host/bootstrapped');
+  const config = { ...(await singleNodeConfig(join(root, 'volume'))), bootstrapMarker };
+  const banned = { ...config, mayBootstrap: false };
+  await expect(openNode(banned, depsOf())).rejects.toThrow('--bootstrap true');
+  await (await openNode(config, depsOf())).close();
+  const empty = { ...config, dataDirectory: join(root, 'empty') };
+  await expect(openNode(empty, depsOf())).rejects.toThrow(`delete ${bootstrapMarker}`);
+  await (await openNode(banned, depsOf())).close();
+  rmSync(root, { recursive: true });
+});
+
 test('the HTTP port reports readiness, serves KV Connect, and closes with the node', async () => {
   await using single = await SingleNode.start();
   const { host, port } = single.config.http;

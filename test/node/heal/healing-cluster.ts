@@ -111,8 +111,17 @@ export class HealingNode {
       shared,
     );
     const listen = (service: PeerService): void => void (this.service = service);
+    const onReplicaEnded = (reason: string): void => void host.enter(0, () => onFatal(reason));
     const dialer = { dialPeer, callPeer };
-    this.parts = await startNode(settings, { ...shared, dataDir, stats, dialer, listen, onFatal });
+    this.parts = await startNode(settings, {
+      ...shared,
+      dataDir,
+      stats,
+      dialer,
+      listen,
+      onFatal,
+      onReplicaEnded,
+    });
   }
 }
 

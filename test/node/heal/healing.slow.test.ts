@@ -195,6 +195,129 @@ describe('an unusable directory', () => {
   });
 });
 
+/** Stops the nodes together, and starts them on the given files or their own. Returns the files that they had. */
+function restart(
+  nodes: readonly HealingNode[],
+  copies?: readonly ReturnType<HealingNode['files']>[],
+) {
+  for (const node of nodes) node.kill();
+  const files = nodes.map((node) => node.files());
+  for (const [at, node] of nodes.entries()) node.replaceDisk((copies ?? files)[at]);
+  for (const node of nodes) node.start();
+  return files;
+}
+
+describe('voters that are set back', () => {
+  test('together keep their files, and the replica and the spare start anew', async () => {
+    const cluster = await HealingCluster.start(3);
+    const voters = [...cluster.nodes];
+    const ids = voters.map(({ id }) => id);
+    const learner = cluster.add({}, spare);
+    const replica = cluster.add({ admission: { kind: 'replica', members: ['n1:4514'] } });
+    await cluster.until(() => [learner, replica].every(({ parts }) => parts?.status().leaderId));
+    const copies = restart(voters);
+    await cluster.untilVoters(three);
+    // The replica and the spare now also take n3 for removed.
+    loseDisk(cluster.node(3));
+    await cluster.untilVoters(three);
+    restart(voters, copies);
+    await cluster.until(
+      () => copiesOf(learner) === 1 && learner.parts?.health().servesEventual === true,
+    );
+    expect(replica.failure).toContain('the voters were set back');
+    expect(voters.map(({ id, parts }) => parts?.health().servesEventual === true && id)).toEqual(
+      ids,
+    );
+  });
+
+  test('without a third voter neither elect nor give up, and resume once it is set back too', async () => {
+    const cluster = await HealingCluster.start(3);
+    const ids = cluster.nodes.map(({ id }) => id);
+    const copies = restart(cluster.nodes);
+    await cluster.untilVoters(three);
+    restart(cluster.nodes.slice(0, 2), copies);
+    await cluster.run(20_000);
+    expect(cluster.leader).toBeUndefined();
+    expect(cluster.nodes.map(({ id }) => id)).toEqual(ids);
+    restart(cluster.nodes.slice(2), copies.slice(2));
+    await cluster.untilVoters(three);
+    // They have seen the third voter's later start, and are a quorum without it.
+    await cluster.until(() => cluster.audited.includes('member.replace'));
+    expect(cluster.nodes.map(copiesOf)).toEqual([0, 0, 1]);
+  });
+
+  test('to when there was one voter do not lead beside the others', async () => {
+    const cluster = await HealingCluster.start(1);
+    const first = cluster.node(1);
+    const copies = restart([first]);
+    while (cluster.nodes.length < 3) cluster.add();
+    await cluster.untilVoters(three);
+    restart([first], copies);
+    await cluster.until(() => first.failure !== undefined);
+    expect(String(first.failure)).toContain('set back to an older copy');
+  });
+});
+
+describe('a volume that returns', () => {
+  test('replaces the member that took its place, once the others have a quorum', async () => {
+    const cluster = await HealingCluster.start(3, { exitsIfRemoved: true });
+    const node = cluster.node(3);
+    const volume = restart([node], [new Map()]);
+    await cluster.untilVoters(three);
+    cluster.node(2).kill();
+    restart([node], volume);
+    await cluster.run(10_000);
+    expect(copiesOf(node)).toBe(0);
+    expect(node.files().has('/node/removed')).toBe(true);
+    cluster.node(2).start();
+    restart([node]);
+    await cluster.untilVoters(three);
+    expect(copiesOf(node)).toBe(1);
+  });
+
+  test.each([true, false])(
+    'of a removed member fails if told to (auto-heal: %s)',
+    async (autoHeal) => {
+      const cluster = await HealingCluster.start(3, { autoHeal, exitsIfRemoved: true });
+      const node = cluster.node(3);
+      await cluster.change({ kind: 'remove', member: 'n3' });
+      await cluster.run(10_000);
+      expect(node.failure).toBeUndefined();
+      restart([node]);
+      await cluster.until(() => node.failure !== undefined);
+      expect(String(node.failure)).toContain('volume claim');
+      expect(copiesOf(node)).toBe(0);
+    },
+  );
+});
+
+describe('a ban on bootstrapping', () => {
+  async function start(count: number, banned: readonly number[]): Promise<HealingCluster> {
+    const cluster = await HealingCluster.start(count);
+    for (const node of banned.map((number) => cluster.node(number)))
+      node.settings = { ...node.settings, bootstrapBan: 'lift it' };
+    return cluster;
+  }
+
+  test.each([
+    [1, [1]],
+    [3, [1]],
+    [3, [2, 3]],
+  ])('keeps %i empty nodes from a second cluster if %j have it', async (count, banned) => {
+    const cluster = await start(count, banned);
+    loseDisk(...cluster.nodes);
+    await cluster.run(10_000);
+    for (const { parts } of cluster.nodes) expect(parts).toBeUndefined();
+  });
+
+  test('lets an empty node rejoin', async () => {
+    const cluster = await start(3, [1, 2, 3]);
+    loseDisk(cluster.node(1));
+    await cluster.untilVoters(three);
+    expect(cluster.audited).toContain('member.replace');
+  });
+});
+
 describe('a spare', () => {
   test('of the same region replaces a dead voter, which returns as a spare', async () => {
     const cluster = await HealingCluster.start(3, { region: 'eu', zone: 'a' });
