@@ -19,7 +19,7 @@ RUN npm pack --silent \
 FROM ${NODE_IMAGE}
 COPY --from=build /src/package /opt/kvorum
 RUN ln -s /opt/kvorum/bin/kvorum.js /usr/local/bin/kvorum \
-  && install -d -o 1000 -g 1000 -m 700 /var/lib/kvorum
+  && install -d -o 1000 -g 1000 -m 700 /var/lib/kvorum /var/lib/kvorum-marker
 # A number, so that Kubernetes can verify that it is not root.
 USER 1000:1000
 # Fails the build, instead of the first start, where LevelDB has no prebuilt binary: Alpine on arm64.

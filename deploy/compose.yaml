@@ -19,6 +19,8 @@ x-node: &node
   command: [start, --config, /etc/kvorum/kvorum.yaml]
   environment:
     KVORUM_AUTO_HEAL: ${KVORUM_AUTO_HEAL:-true}
+    # On a volume of its own, so that nodes whose data volumes are missing begin no second cluster.
+    KVORUM_BOOTSTRAP_MARKER: /var/lib/kvorum-marker/bootstrapped
     # A node that cannot respond to /livez for this long kills itself, which process 1 could not do.
     KVORUM_WATCHDOG_TIMEOUT: 1m
   init: true
@@ -46,18 +48,21 @@ services:
     ports: ['127.0.0.1:4512:4512', '127.0.0.1:4513:4513']
     volumes:
       - n1:/var/lib/kvorum
+      - n1-marker:/var/lib/kvorum-marker
       - { <<: *files, source: ./kvorum-cluster/nodes/n1 }
   n2:
     <<: *node
     ports: ['127.0.0.1:4522:4512', '127.0.0.1:4523:4513']
     volumes:
       - n2:/var/lib/kvorum
+      - n2-marker:/var/lib/kvorum-marker
       - { <<: *files, source: ./kvorum-cluster/nodes/n2 }
   n3:
     <<: *node
     ports: ['127.0.0.1:4532:4512', '127.0.0.1:4533:4513']
     volumes:
       - n3:/var/lib/kvorum
+      - n3-marker:/var/lib/kvorum-marker
       - { <<: *files, source: ./kvorum-cluster/nodes/n3 }
 
   # The command line, with the admin token:  docker compose run --rm cli status
@@ -79,3 +84,6 @@ volumes:
   n1:
   n2:
   n3:
+  n1-marker:
+  n2-marker:
+  n3-marker:

@@ -63,10 +63,12 @@ StartLimitIntervalSec=0
 ExecStart=/usr/bin/env kvorum start --config ${configDirectory}/kvorum.yaml
 # A node that cannot respond to /livez for this long kills itself, and is restarted.
 Environment=KVORUM_WATCHDOG_TIMEOUT=1m
+# Outside the data volume, so that a member whose volume is missing begins no second cluster.
+Environment=KVORUM_BOOTSTRAP_MARKER=/var/lib/kvorum-marker/bootstrapped
 # Optional; for the AWS_* settings of continuous backup.
 EnvironmentFile=-${configDirectory}/environment
 User=kvorum
-StateDirectory=kvorum
+StateDirectory=kvorum kvorum-marker
 StateDirectoryMode=0700
 Restart=on-failure
 RestartSec=1

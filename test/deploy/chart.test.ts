@@ -131,6 +131,7 @@ describe.skipIf(lacksHelm)('Helm', () => {
     expect(JSON.stringify(manifests)).toContain('"KVORUM_AUTO_HEAL","value":"true"');
     const older = {
       autoHeal: null,
+      bootstrap: null,
       safeStopSeconds: null,
       tls: { days: null },
       readReplicas: { enabled: true, readiness: null },
@@ -282,6 +283,25 @@ describe.skipIf(lacksHelm || lacksApiServer)(
       await install({ groups: 3 });
       await expect(install({ groups: 2 })).rejects.toThrow('kvorum group remove g3');
       await install({ groupsRemovedDownTo: 1 });
+    });
+
+    const isForbidden = async (set: string): Promise<boolean> =>
+      (await server.call('GET', `${core}/configmaps/${set}-bootstrapped`)).status === 200;
+
+    test('forbids a bootstrap once a group has had a ready pod', async () => {
+      const path = '/apis/apps/v1/namespaces/shop/statefulsets/kvorum/status';
+      await install();
+      expect(await isForbidden('kvorum')).toBe(false);
+      for (const readyReplicas of [3, 0]) {
+        await server.call('PATCH', path, { status: { replicas: 3, readyReplicas } });
+        await install({ groups: 2 });
+        expect([await isForbidden('kvorum'), await isForbidden('kvorum-g2')]).toEqual([
+          true,
+          false,
+        ]);
+      }
+      await install({ groupsRemovedDownTo: 1, bootstrap: 'always' });
+      expect(await isForbidden('kvorum')).toBe(false);
     });
 
     test('finds the tokens and the CA again after an uninstall', async () => {

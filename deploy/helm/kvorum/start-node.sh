@@ -8,6 +8,8 @@
 trap 'exit 0' TERM
 
 export KVORUM_AUTO_HEAL="${KVORUM_AUTO_HEAL:-true}"
+# A pod on the claim of a removed member fails. It must not rejoin, because the StatefulSet may be about to shrink.
+export KVORUM_EXIT_IF_REMOVED="${KVORUM_EXIT_IF_REMOVED:-true}"
 
 if members=$(kvorum members --timeout 2s 2> /dev/null) &&
   ! echo "$members" | grep -v ' learner ' | grep -q "^$KVORUM_NAME "; then

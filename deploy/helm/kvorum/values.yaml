@@ -16,6 +16,10 @@ membersRemovedDownTo: 0
 groups: 1
 groupsRemovedDownTo: 0
 
+# Whether pods whose volumes are all empty may begin a new cluster: always, never, or auto, which means until an upgrade
+# finds a ready pod in their group. With `helm template`, auto means always.
+bootstrap: auto
+
 autoHeal:
   # A pod with an empty or damaged volume replaces its old member, and a diverged node rebuilds its state.
   enabled: true

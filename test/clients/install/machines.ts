@@ -26,7 +26,7 @@ exec cp "\${@:1:$#-1}" "/proc/$(cat "$machine/pid")/root\${path:-$machine/home}"
 [ "$1 $2" = 'enable --now' ]
 field() { sed -n "s/^$1=//p" "/etc/systemd/system/$unit.service"; }
 unit=$3; user=$(field User)
-install -d -o "$user" -g "$user" -m "$(field StateDirectoryMode)" "/var/lib/$(field StateDirectory)"
+(cd /var/lib && install -d -o "$user" -g "$user" -m "$(field StateDirectoryMode)" $(field StateDirectory))
 cd /
 setsid setpriv --reuid "$user" --regid "$user" --init-groups --no-new-privs $(field ExecStart) \\
   < /dev/null >> "$HOME/journal" 2>&1 &

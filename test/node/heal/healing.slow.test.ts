@@ -291,27 +291,27 @@ describe('a volume that returns', () => {
   );
 });
 
-describe('a ban on bootstrapping', () => {
-  async function start(count: number, banned: readonly number[]): Promise<HealingCluster> {
-    const cluster = await HealingCluster.start(count);
-    for (const node of banned.map((number) => cluster.node(number)))
-      node.settings = { ...node.settings, bootstrapBan: 'lift it' };
-    return cluster;
-  }
+async function startWithBan(count: number, banned: readonly number[]): Promise<HealingCluster> {
+  const cluster = await HealingCluster.start(count);
+  for (const node of banned.map((number) => cluster.node(number)))
+    node.settings = { ...node.settings, bootstrapBan: 'lift it' };
+  return cluster;
+}
 
+describe('a ban on bootstrapping', () => {
   test.each([
     [1, [1]],
     [3, [1]],
     [3, [2, 3]],
   ])('keeps %i empty nodes from a second cluster if %j have it', async (count, banned) => {
-    const cluster = await start(count, banned);
+    const cluster = await startWithBan(count, banned);
     loseDisk(...cluster.nodes);
     await cluster.run(10_000);
     for (const { parts } of cluster.nodes) expect(parts).toBeUndefined();
   });
 
   test('lets an empty node rejoin', async () => {
-    const cluster = await start(3, [1, 2, 3]);
+    const cluster = await startWithBan(3, [1, 2, 3]);
     loseDisk(cluster.node(1));
     await cluster.untilVoters(three);
     expect(cluster.audited).toContain('member.replace');

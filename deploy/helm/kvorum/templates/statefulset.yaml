@@ -103,10 +103,11 @@ spec:
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- with .Values.backup.credentialsSecret }}
           envFrom:
+            {{- with .Values.backup.credentialsSecret }}
             - secretRef: { name: {{ quote . }} }
-          {{- end }}
+            {{- end }}
+            - configMapRef: { name: {{ include "kvorum.setName" . }}-bootstrapped, optional: true }
           resources: {{- toYaml .Values.resources | nindent 12 }}
           # Whole directories, so that changes to a Secret reach the running node.
           volumeMounts:
