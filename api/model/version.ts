@@ -43,6 +43,9 @@ export const featureVersions = {
   valueStubs: 3,
   /** A restored database may have versionstamps ahead of the log. */
   versionstampOffsets: 3,
+
   /** Groups notice that one of them was put back or replaced, and delete nothing on an inference (Z-13 to Z-16). */
   groupHistories: 4,
+  /** A new id passes over those in use, and a blob that arrives with a taken id is stored under an alias (Z-8). */
+  checkedIds: 4,
 } as const;

@@ -249,6 +249,8 @@ function inVersionstampsOf(
     : Number.parseInt(versionstamp.slice(0, 16), 16) + offset;
   const isSameLog =
     header.clusterId === into?.clusterId &&
+    // A cluster that was put back from copies may not have reached the backup's index again.
+    index <= into.commitIndex &&
     offset === 0 &&
     (header.group?.number ?? directory.ownNumber) === 0;
   return {

@@ -1,11 +1,14 @@
 /** What the target's leader does for the sender of a database. It keeps nothing in memory, so the next one can go on. */
 import { GroupConflictError } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import {
   acquiredIn,
   DatabaseRecords,
+  fromStoredRecords,
   isCompared,
   isCompleteCopy,
+  placeBlobs,
   textOfBytes,
   type groupWire as wire,
 } from '../../storage/index.ts';
@@ -31,9 +34,23 @@ export async function receiveStep(
     throw new GroupConflictError('the target does not know this step of a move');
   if (storesMore && (node.fullDisks.length > 0 || disk().isTight))
     throw new GroupConflictError(`group ${context.own.name} is short of disk space`);
+  requirePlaceForBlobs(context, step);
   const earlyMs = (step.activate?.sealedMs ?? 0) - logTimeOf(context);
   if (earlyMs > 0 && earlyMs <= clockWaitMsMax) await context.pause(earlyMs + 2);
   return (await context.change(term, { step })).outcome;
+}
+
+/** Before cluster version 4, apply would leave out a blob whose id is taken. */
+function requirePlaceForBlobs({ deps: { machine }, own }: GroupContext, step: wire.MoveStep): void {
+  if (step.action !== 'copy' || machine.clusterVersion >= featureVersions.checkedIds) return;
+  const slot = machine.catalog.slots.of(step.database);
+  const placed = placeBlobs(slot, fromStoredRecords(step.copy.records), (key) =>
+    machine.findStored(key),
+  );
+  if (placed?.hasAliases !== false)
+    throw new GroupConflictError(
+      `the ids of blobs collide, so group ${own.name} needs cluster version ${featureVersions.checkedIds}; finish its upgrade`,
+    );
 }
 
 export async function compareCopy(context: GroupContext, request: wire.Compare): Promise<string> {

@@ -9,6 +9,7 @@ import {
   bytesOfText,
   chunkKeysOf,
   digestWrites,
+  isBlobRecordKey,
   isCompared,
   neverHeld,
   toStoredRecords,
@@ -58,6 +59,8 @@ export class Sender {
   readonly #attempt: Attempt;
   readonly #limit: { readonly countMax: number; readonly bytesMax: number };
   #batches = 0;
+  /** The target has stored a blob under another key, so the records of blobs cannot be compared. */
+  #hasAliases = false;
   #digest = neverHeld.digest;
   #heldUntil = -Infinity;
 
@@ -147,13 +150,16 @@ export class Sender {
     this.#batches += 1;
     this.#digest = digestWrites(this.#digest, batch);
     const copy = { number: this.#batches, records: toStoredRecords(batch) };
-    requireDone(await this.#call({ step: { database: records.database, epoch, copy } }));
+    const response = await this.#call({ step: { database: records.database, epoch, copy } });
+    if (response.outcome === 'exists') this.#hasAliases = true;
+    else requireDone(response);
   }
 
   async #compare({ records: found, last }: RecordPage, after: string): Promise<void> {
     const { records, changed } = this.#attempt;
     const skipped = [...changed.keys].filter((key) => key > after && (last === '' || key <= last));
-    const digest = digestPage(found, changed.keys);
+    if (this.#hasAliases) skipped.push(...[...found.keys()].filter(isBlobRecordKey));
+    const digest = digestPage(found, new Set(skipped));
     const compare = {
       database: records.database,
       after: bytesOfText(after),

@@ -1,5 +1,5 @@
 /** Reads a blob of either layout (api/model/blob.ts). Each function reads from one state. */
-import { readInlineBlobSize, type StoredEntry } from '../../storage/index.ts';
+import { readInlineBlobSize, readUploadedBlobSize, type StoredEntry } from '../../storage/index.ts';
 import { inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
 import { BlobGoneError, NotABlobError } from '../../api/index.ts';
 import type { KeyReads, KvReads } from '../ports/gateway.ts';
@@ -33,6 +33,10 @@ export function openBlob(
   }
   const entry = state.get(database, key);
   if (entry === undefined) return undefined;
+  if (entry.value.encoding === 'v8' && readUploadedBlobSize(entry.value.bytes) !== undefined)
+    throw new NotABlobError(
+      'this key holds no blob, only its header: the content is lost, or the header was copied with set. Store the blob again, or restore it from a backup',
+    );
   const bytes = entry.value.encoding === 'v8' ? readInlineBlobSize(entry.value.bytes) : undefined;
   if (bytes === undefined) throw new NotABlobError('this key holds no blob; read it with get');
   const { chunkBytes } = inlineBlob;

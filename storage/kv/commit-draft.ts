@@ -1,7 +1,7 @@
 /** The writes of one atomic operation so far. Each mutation reads the state through it, and so sees the earlier ones. */
 import type { Value } from '../../api/model/index.ts';
 import type { WallMs } from '../../base/brand.ts';
-import { findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
+import { findBlobIn, findOwnedBlob } from './blobs/blob-record.ts';
 import type { FindRecord } from './effects.ts';
 import { wholeRecord } from './memtable/large-record.ts';
 import { encodeBlobHeader } from './model/blob.ts';
@@ -96,9 +96,9 @@ export class CommitDraft {
     }: { readonly database: number; readonly blob: number; readonly bytes: number },
     deadline: number | undefined,
   ): string | undefined {
-    const upload = findBlobRecord(blob, this.#stored);
+    const upload = findBlobIn(database, blob, this.#stored);
     const isTaken = [...(this.blobOwners?.values() ?? [])].includes(blob);
-    if (upload?.state !== 'uploading' || upload.database !== database || isTaken) {
+    if (upload?.state !== 'uploading' || isTaken) {
       return `Blob upload ${blob} does not exist: it was aborted, idle for too long, or already stored`;
     }
     if (upload.chunkCount !== upload.chunkEnd || upload.bytes !== bytes) {

@@ -84,7 +84,7 @@ export class Executor {
       count: state.expiringCount,
       idempotencyCount: state.idempotencyCount,
     });
-    this.blobs = new Blobs({ find, count: state.blobCount });
+    this.blobs = new Blobs({ find, count: state.blobCount, version: state.version });
     this.backup = new BackupRecord(find);
     this.find = find;
     this.findHead = findHead;

@@ -5,6 +5,9 @@
  *     bc  id, chunk number    the chunk
  *     bo  database, user key  the id of the blob that the key owns
  *     bt  removeAt, id        empty: a timer, for every blob that no key owns
+ *
+ * An id is unique only within its database. If a move brings a blob to a group where another database uses its id, the
+ * keys `bb`, `bc` and `bt` have an alias in place of the id. The `bo` record and an uploading client keep the id.
  */
 import { CorruptionError } from '../../errors.ts';
 import type { FindRecord } from '../effects.ts';
@@ -21,7 +24,13 @@ const timerPrefix = prefixOf('blobTimer');
 
 const states = ['uploading', 'owned', 'released'] as const;
 
+/** Ids are below this, and aliases from here on. Both constants are part of the stored format (N-6). */
+const aliasesStart = 2 ** 52;
+/** 2^52 divided by the golden ratio, which keeps the aliases of any two slots far apart. */
+const aliasStride = 0x9_e377_9b97_f4a7n;
+
 export type BlobRecord = {
+  /** As in its keys, so it may be an alias. */
   readonly id: number;
   readonly state: (typeof states)[number];
   readonly database: number;
@@ -52,6 +61,21 @@ export function isChunkKey(key: KeyText): boolean {
 /** For the key of a blob or of a chunk. */
 export function idOfBlobKey(key: KeyText): number {
   return wordAt(key, 2) * 0x1_0000_0000 + wordAt(key, 6);
+}
+
+/** No two ids of one slot have the same alias. An alias is its own alias. */
+export function aliasOf(slot: number, id: number): number {
+  if (id >= aliasesStart) return id;
+  return aliasesStart + Number((BigInt(id) + BigInt(slot) * aliasStride) % BigInt(aliasesStart));
+}
+
+export function isAliasKey(key: KeyText): boolean {
+  return isBlobRecordKey(key) && idOfBlobKey(key) >= aliasesStart;
+}
+
+/** For the key of a blob or of a chunk. */
+export function withBlobId(key: KeyText, id: number): KeyText {
+  return key.slice(0, 2) + textOfIndex(id) + key.slice(10);
 }
 
 export function ownerKey(dataKey: KeyText): KeyText {
@@ -94,6 +118,20 @@ export function findBlobRecord(id: number, find: FindRecord): BlobRecord | undef
     throw new CorruptionError('a stored blob is malformed');
   }
   return { id, state, database, bytes, chunkCount, chunkEnd, removeAt };
+}
+
+/** Returns the blob that has this id in the slot, and never that of another slot. */
+export function findBlobIn(slot: number, id: number, find: FindRecord): BlobRecord | undefined {
+  const blob = findBlobRecord(id, find);
+  if (blob?.database === slot) return blob;
+  const aliased = findBlobRecord(aliasOf(slot, id), find);
+  return aliased?.database === slot ? aliased : undefined;
+}
+
+/** A collision before cluster version 4 may have left chunks without a blob. */
+export function isBlobIdTaken(slot: number, id: number, find: FindRecord): boolean {
+  const keys = [blobKey(id), blobKey(aliasOf(slot, id)), chunkKey(id, 0)];
+  return keys.some((key) => find(key) !== undefined);
 }
 
 /** Returns the id of the blob that the record under `dataKey` owns, even if that record is expired or hidden. */

@@ -7,13 +7,13 @@
  *                   +------------------------> removed <------------------------+
  */
 import type { WallMs } from '../../../base/brand.ts';
-import { invariant } from '../../../base/invariant.ts';
+import type { ClusterVersion } from '../cluster-version.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { BlobCommand, BlobOutcome, RemoveBlobsCommand } from '../model/blob.ts';
-import { uploadedBlob } from '../../../api/model/index.ts';
+import { featureVersions, uploadedBlob } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { isUserDataKey, metaBlobsKey, textOfBytes } from '../model/keyspace.ts';
+import { isUserDataKey, metaBlobsKey, textOfBytes, wordAt } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { RangeScan } from '../read/range-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
@@ -22,6 +22,7 @@ import {
   blobKey,
   chunkKey,
   encodeBlob,
+  findBlobIn,
   findBlobRecord,
   findOwnedBlob,
   idOfTimerKey,
@@ -37,12 +38,18 @@ type Changes = Map<KeyText, RecordText | undefined>;
 
 export class Blobs {
   readonly #find: FindRecord;
+  readonly #version: ClusterVersion;
   #count: number;
   #releasedBytes = 0;
   /** The `removeAt` of the first blob in `#releasedBytes`. */
   #countedFrom = Infinity;
 
-  constructor(state: { readonly find: FindRecord; readonly count: number }) {
+  constructor(state: {
+    readonly find: FindRecord;
+    readonly count: number;
+    readonly version: ClusterVersion;
+  }) {
+    this.#version = state.version;
     this.#find = state.find;
     this.#count = state.count;
   }
@@ -77,8 +84,8 @@ export class Blobs {
       this.#store(undefined, { id, state: 'uploading', database, removeAt, ...empty }, writes);
       return done('done');
     }
-    const upload = findBlobRecord(id, this.#find);
-    if (upload?.state !== 'uploading' || upload.database !== database) return done('notFound');
+    const upload = findBlobIn(database, id, this.#find);
+    if (upload?.state !== 'uploading') return done('notFound');
     if (command.kind === 'writeBlob') return done(this.#write(upload, command, at.now, writes));
     this.#remove(upload, writes);
     return done('done');
@@ -97,8 +104,13 @@ export class Blobs {
       if (before === after) continue;
       writes.set(ownerKey(key), after?.toString());
       if (before !== undefined)
-        this.#move(before, { state: 'released', removeAt: now + uploadedBlob.graceMs }, writes);
-      if (after !== undefined) this.#move(after, { state: 'owned', removeAt: 0 }, writes);
+        this.#move(
+          key,
+          before,
+          { state: 'released', removeAt: now + uploadedBlob.graceMs },
+          writes,
+        );
+      if (after !== undefined) this.#move(key, after, { state: 'owned', removeAt: 0 }, writes);
     }
     return writes;
   }
@@ -113,10 +125,10 @@ export class Blobs {
       readonly number: number;
       readonly data: Uint8Array;
     },
-    at: ApplyPosition,
+    newId: number,
   ): { readonly bytes: number; readonly writes: Writes } | undefined {
     const { database, key, number, data } = chunk;
-    const id = findOwnedBlob(key, this.#find) ?? at.index;
+    const id = findOwnedBlob(key, this.#find) ?? newId;
     const before = findBlobRecord(id, this.#find);
     if (number !== (before?.chunkEnd ?? 0)) return undefined;
     const writes: Changes = new Map([[ownerKey(key), String(id)]]);
@@ -193,9 +205,18 @@ export class Blobs {
     return 'done';
   }
 
-  #move(id: number, change: Pick<BlobRecord, 'state' | 'removeAt'>, writes: Changes): void {
-    const blob = findBlobRecord(id, this.#find);
-    invariant(blob !== undefined, () => `blob ${id} is missing`);
+  #move(
+    owner: KeyText,
+    id: number,
+    change: Pick<BlobRecord, 'state' | 'removeAt'>,
+    writes: Changes,
+  ): void {
+    const blob =
+      this.#version.current >= featureVersions.checkedIds
+        ? findBlobIn(wordAt(owner, 1), id, this.#find)
+        : findBlobRecord(id, this.#find);
+    // Before cluster version 4, an upload with the same id could destroy a blob that a key owns.
+    if (blob === undefined) return;
     this.#store(blob, { ...blob, ...change }, writes);
     if (change.state !== 'released') return;
     this.#releasedBytes += blob.bytes;

@@ -1,6 +1,7 @@
 /** These touch no read: they write only to blobs that no key owns. */
 import { featureVersions } from '../../../api/model/index.ts';
 import { refused } from '../atomic.ts';
+import { isBlobIdTaken } from '../blobs/blob-record.ts';
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
 import type { Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -56,5 +57,7 @@ function apply(command: BlobCommand, at: ApplyPosition, state: Executor): Effect
   if (full !== undefined) return refused(full);
   const execute = (newId?: number): Effects =>
     blobs.execute(catalog.slots.resolve(command), at, catalog.isLive(command.database), newId);
-  return command.kind === 'beginBlob' ? withNewId(state, at.index, execute) : execute();
+  const isTaken = (id: number): boolean =>
+    isBlobIdTaken(catalog.slots.of(command.database), id, state.findHead);
+  return command.kind === 'beginBlob' ? withNewId(state, at.index, isTaken, execute) : execute();
 }

@@ -1,4 +1,5 @@
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
+import { sessionKey } from '../model/keyspace.ts';
 import { nothing } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 import { withNewId } from '../groups/group-ids.ts';
@@ -17,8 +18,11 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
     }),
     touches: () => nothing,
     apply: (command, at, state) =>
-      withNewId(state, at.index, (id) =>
-        state.sessions.open(command, at, state.version.current, id),
+      withNewId(
+        state,
+        at.index,
+        (id) => state.findUncached(sessionKey(id)) !== undefined,
+        (id) => state.sessions.open(command, at, state.version.current, id),
       ),
   },
   closeSession: {

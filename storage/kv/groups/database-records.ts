@@ -8,6 +8,7 @@ import {
   chunkKey,
   findBlobRecord,
   idOfBlobKey,
+  isAliasKey,
   isChunkKey,
   isBlobRecordKey,
 } from '../blobs/blob-record.ts';
@@ -74,5 +75,5 @@ export function blobKeyOfChunk(key: KeyText): KeyText | undefined {
 
 /** Returns false for a record in which two copies of a database may differ. */
 export function isCompared(key: KeyText): boolean {
-  return kindOf(key)?.move !== 'uncompared';
+  return kindOf(key)?.move !== 'uncompared' && !isAliasKey(key);
 }

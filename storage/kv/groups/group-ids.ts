@@ -1,8 +1,10 @@
 /**
  * The ids of sessions and uploads, which keep them when their database moves (Z-8). The first group uses the log index.
  * Each other group counts in a range of its own, above any log that grew from 0 and below any restored one (node/seed.ts).
+ * A restore or a cold copy repeats those numbers, so a new id must also pass over the ids that moves have brought.
  */
-import { joinWrites, type Effects } from '../effects.ts';
+import { featureVersions } from '../../../api/model/index.ts';
+import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { metaIdsKey } from '../model/keyspace.ts';
 
@@ -12,14 +14,33 @@ export const groupNumbersMax = 1000;
 const rangesStart = 2 ** 47;
 const idsPerGroup = 2 ** 40;
 
-export function withNewId(
-  { catalog, find }: Executor,
+type IsTaken = (id: number) => boolean;
+
+/** The caller must apply the writes. The first group also counts in its range, if the log index is taken. */
+export function takeId(
+  { catalog, find, version }: Executor,
   index: number,
+  isTaken: IsTaken,
+): { readonly id: number; readonly writes: Writes } {
+  const { ownNumber } = catalog.directory;
+  const isFree = (id: number): boolean =>
+    version.current < featureVersions.checkedIds || !isTaken(id);
+  if (ownNumber === 0 && isFree(index)) return { id: index, writes: noWrites };
+  const start = rangesStart + ownNumber * idsPerGroup;
+  let count = (Number(find(metaIdsKey) ?? 0) + 1) % idsPerGroup;
+  // The steps double, so that a million taken ids cost twenty lookups.
+  for (let step = 1; !isFree(start + count); step = Math.min(2 * step, idsPerGroup - 1))
+    count = (count + step) % idsPerGroup;
+  return { id: start + count, writes: new Map([[metaIdsKey, String(count)]]) };
+}
+
+export function withNewId(
+  state: Executor,
+  index: number,
+  isTaken: IsTaken,
   apply: (id: number) => Effects,
 ): Effects {
-  const { ownNumber } = catalog.directory;
-  if (ownNumber === 0) return apply(index);
-  const count = (Number(find(metaIdsKey) ?? 0) + 1) % idsPerGroup;
-  const { result, writes } = apply(rangesStart + ownNumber * idsPerGroup + count);
-  return { result, writes: joinWrites(writes, new Map([[metaIdsKey, String(count)]])) };
+  const taken = takeId(state, index, isTaken);
+  const { result, writes } = apply(taken.id);
+  return { result, writes: joinWrites(writes, taken.writes) };
 }

@@ -28,3 +28,4 @@ export { decodeDatabase, decodeToken } from '../catalog/catalog-record.ts';
 export { databaseKey, databasesPrefix, dropOrderKey, tokensPrefix } from '../model/keyspace.ts';
 export { acquiredIn, isCompleteCopy, isServed, neverHeld } from './holding.ts';
 export type { Holding } from './holding.ts';
+export { placeBlobs } from './place-blobs.ts';

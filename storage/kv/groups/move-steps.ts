@@ -3,10 +3,11 @@
  * these outcomes:
  *
  *     done       it took effect, now or before
- *     exists     for an abort: the database was activated first
+ *     exists     for an abort: the database was activated first; for a copy: done, but a blob is stored under an alias
  *     limit      it is too early, and may succeed later
  *     notFound   the attempt is over
  */
+import { featureVersions } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { unknown } from '../codec-fields.ts';
 import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
@@ -19,6 +20,7 @@ import { digestWrites, fromStoredRecords } from './group-records.ts';
 import { hasHistories } from './history.ts';
 import { acquiredIn, isServed, neverHeld, type Holding, type HoldingState } from './holding.ts';
 import { isFrozenSlot } from './ownership.ts';
+import { placeBlobs } from './place-blobs.ts';
 
 /** No client can reach a frozen database, so watches and change feeds are not told of these writes. */
 export function ended(outcome: CatalogOutcome, unreported = noWrites): Effects {
@@ -116,8 +118,15 @@ class Move {
     if (!this.#is('arriving') || number > batches + 1) return over;
     if (number <= batches) return ended('done');
     const given = fromStoredRecords(records);
-    const writes = adopt(this.#database, given, this.#at, this.#state);
-    return this.#become({ batches: number, digest: digestWrites(digest, given) }, writes);
+    const { catalog, find, version } = this.#state;
+    const placed =
+      version.current >= featureVersions.checkedIds
+        ? placeBlobs(catalog.slots.of(this.#database), given, find)
+        : { records: given, hasAliases: false };
+    if (placed === undefined) return over;
+    const writes = adopt(this.#database, placed.records, this.#at, this.#state);
+    const done = this.#become({ batches: number, digest: digestWrites(digest, given) }, writes);
+    return placed.hasAliases ? ended('exists', done.unreported) : done;
   }
 
   activate({ digest, sealedIndex, sealedMs, account }: wire.Activation): Effects {

@@ -8,6 +8,8 @@ import { unknown } from '../codec-fields.ts';
 import type { Effects, Writes } from '../effects.ts';
 import { joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
+import { isBlobIdTaken } from '../blobs/blob-record.ts';
+import { takeId } from '../groups/group-ids.ts';
 import { encodeBlobHeader } from '../model/blob.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
 import { formatVersionstamp, versionstampWithin } from '../../../api/model/index.ts';
@@ -142,10 +144,14 @@ function loadBlobChunk(
   // No reader will see this blob, and its earlier chunks may have been removed.
   if (expiresAt !== undefined && expiresAt <= at.now) return noWrites;
   const key = userDataPrefix(database.number) + textOfBytes(action.key);
-  const appended = blobs.append({ ...action, key, database: database.number }, at);
+  const taken = takeId(state, at.index, (id) => isBlobIdTaken(database.number, id, state.findHead));
+  const appended = blobs.append({ ...action, key, database: database.number }, taken.id);
   if (appended === undefined) return undefined;
   const value = { bytes: encodeBlobHeader(appended.bytes), encoding: 'v8' } as const;
   const header = new Map([[key, encodeRecord(value, versionstampOf(database, state), expiresAt)]]);
   const pointers = indexBlobHeader(database.number, header, at.now, state);
-  return joinWrites(joinWrites(expiries.track(header), appended.writes), pointers);
+  return joinWrites(
+    joinWrites(expiries.track(header), appended.writes),
+    joinWrites(taken.writes, pointers),
+  );
 }

@@ -5,7 +5,7 @@ import { asBuffer } from './keyspace.ts';
 import type { Origin } from './origin.ts';
 import { readNumeric } from './value-codec.ts';
 
-/** `blob` is the log index of the entry that began the upload. */
+/** `blob` is the id of the upload (groups/group-ids.ts). */
 export type BlobCommand = { readonly database: number; readonly origin?: Origin } & (
   | { readonly kind: 'beginBlob' }
   /** Idempotent, in any order. Empty `data` only keeps the upload alive. */
@@ -53,8 +53,19 @@ export function encodeBlobHeader(bytes: number): Uint8Array {
   return Uint8Array.of(...version, beginObject, ...fields, endObject, 2);
 }
 
-/** Returns the size in a valid `{ blob: 1, bytes }`. V8 may have written either number as an integer or as a double. */
+/** Returns the size in a valid `{ blob: 1, bytes }`. */
 export function readInlineBlobSize(header: Uint8Array): number | undefined {
+  const size = readSize(header, inlineBlob.layout) ?? Infinity;
+  return size <= inlineBlob.chunkBytes * inlineBlob.chunksMax ? size : undefined;
+}
+
+/** Returns the size in a valid `{ blob: 2, bytes }`. */
+export function readUploadedBlobSize(header: Uint8Array): number | undefined {
+  return readSize(header, uploadedBlob.layout);
+}
+
+/** V8 may have written either number as an integer or as a double. */
+function readSize(header: Uint8Array, expectedLayout: number): number | undefined {
   const [layout, size] = ['blob', 'bytes'].map((name) => {
     const field = Buffer.from(v8Text(name));
     const at = asBuffer(header).indexOf(field);
@@ -63,8 +74,8 @@ export function readInlineBlobSize(header: Uint8Array): number | undefined {
     const read = readNumeric(Buffer.concat([version, header.subarray(at + field.length)]));
     return read.kind === 'numeric' ? read.value : undefined;
   });
-  if (layout !== inlineBlob.layout || typeof size !== 'number') return undefined;
-  return isCount(size) && size <= inlineBlob.chunkBytes * inlineBlob.chunksMax ? size : undefined;
+  if (layout !== expectedLayout || typeof size !== 'number') return undefined;
+  return isCount(size) ? size : undefined;
 }
 
 function v8Text(text: string): readonly number[] {

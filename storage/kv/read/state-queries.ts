@@ -10,7 +10,8 @@ import type { BackupState } from '../model/backup.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { findRefusals } from '../separate-commits.ts';
 import { findFence } from '../fence-marker.ts';
-import { chunkKey, findBlobRecord, findOwnedBlob } from '../blobs/blob-record.ts';
+import { chunkKey, findBlobIn, findOwnedBlob } from '../blobs/blob-record.ts';
+import { readUploadedBlobSize } from '../model/blob.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import type { EncodedList, ListLimit } from './list-cache.ts';
 import type { Delivery } from '../queue/queue-keys.ts';
@@ -231,19 +232,20 @@ export abstract class StateQueries {
     const entry = this.get(database, key);
     const id =
       entry && findOwnedBlob(this.#dataKeyOf(database, entry.primaryKey ?? key), this.state.find);
-    const blob = id === undefined ? undefined : findBlobRecord(id, this.state.find);
-    return (
-      entry && blob && { blob: blob.id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry }
-    );
+    if (entry === undefined || id === undefined) return undefined;
+    const blob = findBlobIn(this.catalog.slots.of(database), id, this.state.find);
+    // Before cluster version 4, another upload could take the id.
+    if (blob?.state !== 'owned' || blob.bytes !== readUploadedBlobSize(entry.value.bytes))
+      return undefined;
+    return { blob: id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry };
   }
 
   /** Returns a chunk of a blob that a key of `database` owns, or did within the grace period. Blocks for two lookups. */
   readBlobChunk(database: number, id: number, chunk: number): Uint8Array | undefined {
-    const blob = findBlobRecord(id, this.state.find);
-    const slot = this.catalog.slots.of(database);
-    if (blob?.database !== slot || blob.state === 'uploading' || chunk >= blob.chunkEnd)
+    const blob = findBlobIn(this.catalog.slots.of(database), id, this.state.find);
+    if (blob === undefined || blob.state === 'uploading' || chunk >= blob.chunkEnd)
       return undefined;
-    const text = this.state.findUncached(chunkKey(id, chunk));
+    const text = this.state.findUncached(chunkKey(blob.id, chunk));
     return text === undefined ? undefined : bytesOfText(text);
   }
 

@@ -1,6 +1,6 @@
 /** Adds up the records of one database in bounded steps. It reads only the head of a large value. */
 import type { Slot, WallMs } from '../../../base/brand.ts';
-import { blobKey, dueTimers, idOfTimerKey, ownerKey } from '../blobs/blob-record.ts';
+import { aliasOf, blobKey, dueTimers, idOfTimerKey, ownerKey } from '../blobs/blob-record.ts';
 import { isUserDataKey, textOfWord, userDataPrefix } from '../model/keyspace.ts';
 import { isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
@@ -18,15 +18,18 @@ export type SizeView = {
 };
 
 type Part = Span & {
-  /** Its records only name blobs, whose own records are sorted by id and not by database. */
-  readonly blobOf?: (entry: ListedEntry) => number;
+  /** Its records only name blobs, whose own records are sorted by id and not by database. Returns the ids to try. */
+  readonly idsOf?: (entry: ListedEntry) => readonly number[];
 };
 
 /** A blob has either an owner or a timer. */
 const blobParts: ByKind<'size', 'blob', (slot: Slot) => readonly Part[]> = {
   blob: (slot) => [
-    { ...spanOfPrefix(ownerKey(userDataPrefix(slot))), blobOf: ({ record }) => Number(record) },
-    { ...dueTimers(Number.MAX_SAFE_INTEGER - 1), blobOf: ({ key }) => idOfTimerKey(key) },
+    {
+      ...spanOfPrefix(ownerKey(userDataPrefix(slot))),
+      idsOf: ({ record }) => [Number(record), aliasOf(slot, Number(record))],
+    },
+    { ...dueTimers(Number.MAX_SAFE_INTEGER - 1), idsOf: ({ key }) => [idOfTimerKey(key)] },
   ],
 };
 
@@ -57,9 +60,9 @@ export class SizeScan {
   async step({ view, now, tombstones }: SizeView): Promise<boolean> {
     const [part] = this.#parts;
     if (part === undefined) return true;
-    const { blobOf } = part;
-    const page = await read(view, part, blobOf === undefined ? recordsPerStep : blobsPerStep);
-    const records = blobOf === undefined ? page : await this.#readBlobs(view, page.map(blobOf));
+    const { idsOf } = part;
+    const page = await read(view, part, idsOf === undefined ? recordsPerStep : blobsPerStep);
+    const records = idsOf === undefined ? page : await this.#readBlobs(view, page.map(idsOf));
     for (const stored of records) {
       const { key, record } = stored;
       this.bytes += sizeOfRecord(key, stored);
@@ -72,11 +75,20 @@ export class SizeScan {
     return this.#parts.length === 0;
   }
 
-  async #readBlobs(view: ReadView, ids: readonly number[]): Promise<readonly ListedEntry[]> {
+  async #readBlobs(
+    view: ReadView,
+    named: readonly (readonly number[])[],
+  ): Promise<readonly ListedEntry[]> {
     const blobs: ListedEntry[] = [];
-    for (const start of ids.map(blobKey))
-      blobs.push(...(await read(view, { start, end: `${start}\0` }, 1)));
-    return blobs.filter(({ key, record }) => slotOfRecord(key, record) === this.slot);
+    for (const ids of named) {
+      for (const start of ids.map(blobKey)) {
+        const [blob] = await read(view, { start, end: `${start}\0` }, 1);
+        if (blob === undefined || slotOfRecord(blob.key, blob.record) !== this.slot) continue;
+        blobs.push(blob);
+        break;
+      }
+    }
+    return blobs;
   }
 }
 
