@@ -17,6 +17,7 @@ import type {
 } from '../../storage/backup/index.ts';
 import {
   findClockLead,
+  findRecentEnd,
   openFullArchive,
   planGoal,
   sourceOfArchive,
@@ -42,6 +43,8 @@ export type Choice = {
 
 export type FoundSource = RestoreSource & {
   readonly warnings?: readonly string[];
+  /** Present if the backup is known to be complete only up to this time, shortly before the goal. */
+  readonly completeUntil?: number | undefined;
   /** Returns a way to the same point without the archive being read, which has this damage. Throws if there is none. */
   readonly fallBack?: (damage: BackupError) => FoundSource;
 };
@@ -83,8 +86,22 @@ export async function findInRepository(
     warnings.push(
       `a node's clock was ahead, so commits made before that moment may carry times up to ${formatTime(lead)}, and are then left out. To include them, pass --at with a versionstamp`,
     );
+  // One time must serve for all groups, whose backups end at different moments.
+  const completeUntil =
+    goal.kind === 'time' && choice.group !== undefined
+      ? findRecentEnd(objects, goal.time, choice.database)
+      : undefined;
+  if (completeUntil !== undefined)
+    warnings.push(
+      `the backup of group ${choice.group ?? ''} is known to be complete only up to ${formatTime(completeUntil)}. If the group was idle from then on, nothing is missing; if its backup lagged, its later writes are lost`,
+    );
+  const reached: Goal = completeUntil === undefined ? goal : { kind: 'time', time: completeUntil };
   try {
-    return { ...planSource(objects, choice, reading), warnings };
+    return {
+      ...planSource(objects, { ...choice, goal: reached }, reading),
+      warnings,
+      completeUntil,
+    };
   } catch (error) {
     if (!(error instanceof BackupError)) throw error;
     throw new BackupError(error.code, [error.message, ...warnings].join('\n'));

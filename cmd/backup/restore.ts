@@ -83,6 +83,7 @@ export async function restore(
     progress.clear();
     io.writeError(`warning: ${message}. Using another full backup and the log instead\n`);
   };
+  let completeUntil: number | undefined;
   const findState = async (path: string): Promise<RestoredState> => {
     const choice = {
       goal,
@@ -94,6 +95,7 @@ export async function restore(
     };
     const reading = { store, identities, signal, onRead: progress.add };
     const build: OwnerSearch['build'] = async (source, point) => {
+      ({ completeUntil } = source);
       await new NodeDisk().removeDirectory(path);
       return await buildState(source, { goal: point, path, onFallback }, context);
     };
@@ -129,7 +131,7 @@ export async function restore(
     const outcome = await ('name' in target
       ? intoDatabase(context, withState, { ...target, isDryRun, force, status })
       : intoDirectory(context, withState, { ...target, isDryRun }));
-    await report(context, outcome, { goal, isDryRun });
+    await report(context, outcome, { goal, isDryRun, completeUntil });
     return exitCodes.done;
   } finally {
     progress.clear();
@@ -300,14 +302,22 @@ function findDatabase({ machine, header }: RestoredState, name: string): number 
 async function report(
   { output }: BackupContext,
   { state, overdue, what, next, json }: Outcome,
-  { goal, isDryRun }: { readonly goal: Goal; readonly isDryRun: boolean },
+  {
+    goal,
+    isDryRun,
+    completeUntil,
+  }: {
+    readonly goal: Goal;
+    readonly completeUntil: number | undefined;
+    readonly isDryRun: boolean;
+  },
 ): Promise<void> {
   const { versionstamp, header } = state;
   const time = formatTime(state.time);
   const asked = goal.kind === 'time' ? formatTime(goal.time) : 'the given versionstamp';
   const lines = [
     `${isDryRun ? 'would restore' : 'restored'} ${what}`,
-    `as of ${time} (${versionstamp}), the last commit ${goal.kind === 'end' ? 'in the backup' : `at or before ${asked}`}`,
+    `as of ${time} (${versionstamp}), the last commit ${goal.kind === 'end' || completeUntil !== undefined ? 'in the backup' : `at or before ${asked}`}`,
   ];
   if (overdue > 0)
     lines.push(
@@ -320,6 +330,7 @@ async function report(
     time,
     versionstamp,
     overdueEntries: overdue,
+    ...(completeUntil !== undefined && { completeUntil: formatTime(completeUntil) }),
   });
   if (!isDryRun) output.note(next);
 }

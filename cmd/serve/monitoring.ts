@@ -71,6 +71,7 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         databases: sampleDatabases(parts),
         group:
           status.group !== undefined && status.role === 'leader' ? sampleGroup(parts) : undefined,
+        backupWatermarkMs: parts.backup.watermarkMs,
         backupSavedAtMs: parts.audit.backupSavedAtMs,
         warnings: deps.warnings(),
         certificates: deps.certificates(),

@@ -104,8 +104,10 @@ const backupMetrics: readonly Definition[] = [
   ),
   gauge(
     'kvorum_backup_restorable_timestamp_seconds',
-    'Time of the newest point that can be restored, or 0. On an idle cluster, of the last write.',
-    ({ status: { backup } }) => backup && seconds(backup.restorable?.timeMs ?? 0),
+    'Time of the newest point that can be restored, or 0. On an idle cluster, it advances every minute on the leader only.',
+    ({ status: { backup }, backupWatermarkMs = 0 }) =>
+      backup &&
+      seconds(backup.restorable ? Math.max(backup.restorable.timeMs, backupWatermarkMs) : 0),
   ),
   gauge(
     'kvorum_backup_last_full_timestamp_seconds',

@@ -35,6 +35,8 @@ export type NodeSample = {
   readonly databases: readonly DatabaseSample[];
   /** Undefined unless the node leads one of several groups. */
   readonly group: GroupSample | undefined;
+  /** See `ContinuousBackup.watermarkMs`. */
+  readonly backupWatermarkMs?: number | undefined;
   /** When this node last streamed a whole backup to a client. */
   readonly backupSavedAtMs: number | undefined;
   readonly warnings: readonly NodeWarning[];

@@ -53,7 +53,7 @@ export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger'> & {
   readonly log: ShipperDeps['log'] & Pick<LogStore, 'sizeBytes'>;
   readonly stateMachine: KvStateMachine;
   readonly node: () => Pick<RaftNode<unknown>, 'leaderTerm' | 'proposeInternal'>;
-  readonly gateway: Pick<Gateway, 'write'>;
+  readonly gateway: Pick<Gateway, 'write' | 'ageMs'>;
   /** A damaged copy of a node must leave the backup of the original alone. */
   readonly isSalvaged?: boolean;
   readonly disk: () => DiskStatus;
@@ -91,6 +91,11 @@ export class ContinuousBackup implements ContinuousBackupPort {
   get status(): BackupStatus | undefined {
     const { stateMachine, clusterId } = this.#deps;
     return stateMachine.backup && describeBackup(stateMachine.backup, clusterId);
+  }
+
+  /** The time up to which the target has every write, as the leader last recorded there. Undefined on other nodes. */
+  get watermarkMs(): number | undefined {
+    return this.#running?.shipper.watermarkMs;
   }
 
   /** The index after which the log must be kept. Undefined if there is none, or if that would exceed a limit. */

@@ -3,15 +3,20 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import type { BackupPoint } from '../../api/model/index.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
+import type { Entry } from '../../raft/index.ts';
+import type { Gateway } from '../ports/gateway.ts';
 import type { OwnLog } from './history.ts';
+import { canWait, changesData } from './housekeeping.ts';
 import type { ProgressRecorder, RecorderDeps } from './progress-recorder.ts';
 import { withOpenGap } from './progress.ts';
-import { canWait, entryAt, readSegment } from './read-segment.ts';
+import { entryAt, readSegment } from './read-segment.ts';
 import type { LogSegment } from '../../storage/backup/continuous/index.ts';
 import { SegmentSize } from './segment-size.ts';
 
 /** After a segment of this size, the next follows without a pause. */
 const busyBytesMin = 2 * 1024 * 1024;
+/** Up to this many waiting entries are read again at each step. */
+const rereadEntriesMax = 64;
 
 type Cursor = {
   readonly shipped: BackupPoint;
@@ -22,10 +27,14 @@ type Cursor = {
   readonly hash?: string | undefined;
 };
 
+/** The housekeeping from `cursor` to `index`. It waits for the next change of data, or until it fills a segment. */
+type Waiting = { readonly cursor: Cursor; readonly index: number; readonly bytes: number };
+
 type LogShipperDeps = RecorderDeps & {
   readonly limits: Readonly<Record<'segmentBytesMax' | 'segmentEntriesMax' | 'timeoutMs', number>>;
   readonly log: OwnLog['log'];
-  readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'hashAt' | 'now'>;
+  readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'hashAt'>;
+  readonly gateway: Pick<Gateway, 'ageMs'>;
   readonly recorder: ProgressRecorder;
   readonly put: (segment: LogSegment) => Promise<void>;
 };
@@ -33,6 +42,11 @@ type LogShipperDeps = RecorderDeps & {
 export class LogShipper {
   /** Equal to the recorded progress, except while the full backup that starts a new log is being taken. */
   cursor: Cursor | undefined;
+  /** No shipped entry after this index changes data. */
+  changedIndex = 0;
+  /** The log up to this shipped index has every write that was acknowledged before this time. */
+  complete: BackupPoint | undefined;
+  #waiting: Waiting | undefined;
   readonly #deps: LogShipperDeps;
   readonly #size: SegmentSize;
   #step: Promise<'again' | 'rest'> | undefined;
@@ -75,28 +89,59 @@ export class LogShipper {
     const committed = asLogIndex(Math.min(stateMachine.lastApplied, log.lastIndex));
     const committedHash = stateMachine.hashAt(committed);
     const last = asLogIndex(Math.min(committed, first + limits.segmentEntriesMax - 1));
+    const completeAtMs = committed === stateMachine.lastApplied ? this.#appliedAsOf() : undefined;
+    const onCaughtUp = ({ index }: BackupPoint): 'rest' => {
+      if (completeAtMs !== undefined) this.complete = { index, timeMs: completeAtMs };
+      return 'rest';
+    };
+    const hasMany = last === committed && last - first > rereadEntriesMax;
+    if (
+      hasMany &&
+      this.#waiting?.cursor === cursor &&
+      (await this.#keepsWaiting(this.#waiting, last))
+    )
+      return onCaughtUp(cursor.shipped);
     let entries = await readSegment({ first, last, bytesMax: this.#size.bytesMax }, this.#deps);
-    const isAll = entries.at(-1)?.index === committed;
-    if (isAll && canWait(entries, stateMachine.now)) {
+    const isAll = (entries.at(-1) ?? cursor.shipped).index === committed;
+    if (isAll && canWait(entries)) {
+      this.#waiting = { cursor, index: committed, bytes: sizeOf(entries) };
       // Shipping them would cause further ones. Only join the log to the last full backup.
       const fullIndex = recorder.progress.full?.index ?? 0;
       entries = entries.filter(({ index }) => index <= fullIndex);
     }
     const end = entries.at(-1);
-    if (end === undefined) return 'rest';
+    if (end === undefined) return isAll ? onCaughtUp(cursor.shipped) : 'rest';
     const hash = end.index === committed ? committedHash : stateMachine.hashAt(end.index);
     const bytes = await this.#put({ entries, hash, previousCrc, previousHash });
     if (this.cursor !== cursor) return 'rest';
     const shipped = { index: end.index, timeMs: end.stampedAt };
     this.cursor = { shipped, segmentStart: first, crc: end.crc, hash };
+    this.changedIndex = entries.findLast(changesData)?.index ?? this.changedIndex;
     if (recorder.progress.shipped !== undefined) recorder.update({ shipped, segmentStart: first });
-    return isAll && bytes < busyBytesMin ? 'rest' : 'again';
+    return isAll && bytes < busyBytesMin ? onCaughtUp(shipped) : 'again';
+  }
+
+  /** A deposed leader may not know of later writes, so this is not simply the present. */
+  #appliedAsOf(): number | undefined {
+    const { clock, gateway } = this.#deps;
+    const [now, ageMs] = [clock.wall(), gateway.ageMs()];
+    return ageMs === undefined ? undefined : Math.floor(now - ageMs);
+  }
+
+  /** Reads only the entries after those that wait already. */
+  async #keepsWaiting({ cursor, index, bytes }: Waiting, last: LogIndex): Promise<boolean> {
+    if ((this.#deps.recorder.progress.full?.index ?? 0) > cursor.shipped.index) return false;
+    const range = { first: asLogIndex(index + 1), last, bytesMax: this.#size.bytesMax - bytes };
+    const added = await readSegment(range, this.#deps);
+    if (index + added.length < last || !canWait(added)) return false;
+    this.#waiting = { cursor, index: last, bytes: bytes + sizeOf(added) };
+    return true;
   }
 
   /** Returns the size of the segment's commands. */
   async #put(segment: LogSegment): Promise<number> {
     const { clock, put } = this.#deps;
-    const bytes = segment.entries.reduce((sum, { command }) => sum + command.length, 0);
+    const bytes = sizeOf(segment.entries);
     const startedAt = clock.monotonic();
     await put(segment).catch((error: unknown) => {
       this.#size.onFailed(bytes);
@@ -118,4 +163,8 @@ export class LogShipper {
     );
     recorder.update(withOpenGap(progress, progress.shipped));
   }
+}
+
+function sizeOf(entries: readonly Entry[]): number {
+  return entries.reduce((sum, { command }) => sum + command.length, 0);
 }

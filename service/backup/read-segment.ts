@@ -3,14 +3,9 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Entry, LogStore } from '../../raft/index.ts';
-import { decodeCommand } from '../../storage/index.ts';
 
 const sliceBytesMax = 1024 * 1024;
 const sliceEntriesMax = 2048;
-/** Entries that wait are read again every second. */
-const waitingEntriesMax = 1024;
-/** The alert KvorumBackupStale fires if a cluster that was idle commits entries for half an hour, and ships none. */
-const waitMsMax = 15 * 60_000;
 
 /**
  * Returns the entries from `first` to at most `last`, ending with the slice that reaches `bytesMax`. Returns fewer,
@@ -47,19 +42,4 @@ export function entryAt(
 ): Entry | undefined {
   if (index < log.firstIndex || index > log.lastIndex) return undefined;
   return log.entries({ start: index, end: asLogIndex(index + 1), bytesMax: 1 })[0];
-}
-
-/**
- * True if the entries are not worth a segment at the log time `now`: they only record the progress of the backup itself,
- * or recent counts of reads.
- */
-export function canWait(entries: readonly Entry[], now: number): boolean {
-  return (
-    entries.length <= waitingEntriesMax &&
-    entries.every((entry) => {
-      if (entry.kind !== 'internal' && entry.kind !== 'normal') return false;
-      const { kind } = decodeCommand(entry.command);
-      return kind === 'recordBackup' || (kind === 'addReads' && now - entry.stampedAt < waitMsMax);
-    })
-  );
 }

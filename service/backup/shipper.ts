@@ -11,6 +11,7 @@ import { BackupTargetError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
 import type { BackupSetting } from '../../api/model/index.ts';
+import type { Gateway } from '../ports/gateway.ts';
 import { hasDiverged, readTargetEnd } from './history.ts';
 import type { OwnLog, TargetEnd } from './history.ts';
 import { LogShipper } from './log-shipper.ts';
@@ -35,7 +36,7 @@ export type ShipperLimits = {
   readonly segmentEntriesMax: number;
   /** A call to the store fails after this long without progress, and a full backup after a multiple of it. */
   readonly timeoutMs: number;
-  /** The time between two checks that the target still has the newest full backup. */
+  /** The time between two checks that the target still has the newest full backup. Each renews the watermark. */
   readonly checkMs: number;
   /** The time between two of those checks that also follow the log. */
   readonly logCheckMs: number;
@@ -45,6 +46,7 @@ export type ShipperDeps = RecorderDeps & {
   readonly limits: ShipperLimits;
   readonly log: OwnLog['log'];
   readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'now' | 'hashAt' | 'clusterVersion'>;
+  readonly gateway: Pick<Gateway, 'ageMs'>;
   /** Shared by the shippers of one term. */
   readonly leadership: { mayHaveStored: boolean };
   readonly openRepository: () => Promise<BackupRepository>;
@@ -59,6 +61,8 @@ const logPollMs = 10;
 const fullTimeouts = { directory: 4, s3: 120 };
 
 export class Shipper {
+  /** The time of the last watermark that this shipper stored. */
+  watermarkMs: number | undefined;
   readonly #setting: BackupSetting;
   readonly #deps: ShipperDeps;
   readonly #recorder: ProgressRecorder;
@@ -107,9 +111,13 @@ export class Shipper {
 
   /** Ships what is applied by now, unless the store fails. */
   async flush(): Promise<void> {
-    await this.#log.shipUpTo(this.#deps.stateMachine.lastApplied).catch((error: unknown) => {
+    try {
+      await this.#log.shipUpTo(this.#deps.stateMachine.lastApplied);
+      await this.#requireMounted();
+      await this.#putWatermark();
+    } catch (error) {
       if (!(error instanceof BackupTargetError)) throw error;
-    });
+    }
   }
 
   async #repeat(task: string, step: () => Promise<'again' | 'rest' | 'done'>): Promise<void> {
@@ -147,6 +155,7 @@ export class Shipper {
     if (shipped === undefined) {
       logger.error({}, 'the backup target lacks what was shipped to it; starting over');
     } else this.#log.cursor = { shipped, segmentStart };
+    this.#log.changedIndex = shipped?.index ?? 0;
     if (shipped?.index !== recorded || progress.full !== before.full)
       this.#recorder.update({ ...progress, shipped, segmentStart });
     return 'done';
@@ -192,6 +201,17 @@ export class Shipper {
     await this.#requireMounted();
   }
 
+  /** Without it, a restore could not tell an idle cluster from a backup that lagged. */
+  async #putWatermark(): Promise<void> {
+    const { complete } = this.#log;
+    if (complete === undefined || this.#repository?.putWatermark === undefined) return;
+    if (this.#recorder.progress.shipped === undefined) return;
+    await this.#call(
+      async (repository, signal) => await repository.putWatermark?.(complete, signal),
+    );
+    this.watermarkMs = complete.timeMs;
+  }
+
   /** A write below an empty mount point succeeds, and is hidden once the share is back. */
   async #requireMounted(): Promise<void> {
     if (this.#repository?.medium !== 'directory' || !(await this.#lacksFull())) return;
@@ -210,7 +230,7 @@ export class Shipper {
   async #keepUp(): Promise<'again' | 'rest'> {
     const { clock } = this.#deps;
     const { shipped, full, fullTakenAtMs, hasUnstoredGap } = this.#recorder.progress;
-    const hasChanged = (shipped?.index ?? 0) > (full?.index ?? 0);
+    const hasChanged = this.#log.changedIndex > (full?.index ?? 0);
     // A clock that was ahead must not put off the next one.
     const isDue = hasChanged && Math.abs(clock.wall() - fullTakenAtMs) >= this.#setting.everyMs;
     if (hasUnstoredGap) await this.#storeGap();
@@ -265,6 +285,7 @@ export class Shipper {
     if (lacksFull && (await this.#checkHistory()) === undefined) return 'rest';
     const checksLog = now >= this.#logCheckAt;
     const remains = await findLoss(claimed, { ...limits, list: this.#list, checksLog });
+    if (!lacksFull && remains === undefined) await this.#putWatermark();
     const { progress } = this.#recorder;
     // A full backup or a gap has outdated the listings.
     if (progress.full !== claimed.full || progress.gaps !== claimed.gaps) return 'rest';
@@ -276,6 +297,7 @@ export class Shipper {
       { after: remains.end.index },
       'the backup target has lost objects; a new full backup follows',
     );
+    this.watermarkMs = undefined;
     if (remains.hasGap) this.#log.cursor = undefined;
     this.#recorder.update(withLoss(progress, remains));
     return 'rest';

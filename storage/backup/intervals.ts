@@ -49,7 +49,8 @@ export function findIntervals(
     let interval = intervals.at(-1);
     if (interval !== undefined && full.last.index <= interval.last.index) {
       interval.fulls.push(full);
-      if (full.last.index === interval.last.index) interval.last = endOf(full);
+      if (full.last.index === interval.last.index && endOf(full).time > interval.last.time)
+        interval.last = endOf(full);
       continue;
     }
     interval = { first: full.last, last: endOf(full), fulls: [full], segments: [] };
@@ -58,7 +59,7 @@ export function findIntervals(
       if (next.first.index > interval.last.index + 1) break;
       if (next.last.index <= interval.last.index) continue;
       interval.segments.push(next);
-      interval.last = next.last;
+      interval.last = endOf(next);
     }
   }
   const single = fulls
@@ -99,9 +100,11 @@ export function planRestore(
   return { full, segments };
 }
 
-/** A cluster without writes keeps its log time, so the state was still current when the backup began. */
-function endOf({ last, savedAt }: FullObject): LogPoint {
-  return { index: last.index, time: asWallMs(Math.max(last.time, savedAt)) };
+/** A cluster without writes keeps its log time, so the state was still current when a full backup began. */
+function endOf(object: FullObject | LogObject): LogPoint {
+  const { last, currentUntil = 0 } = object;
+  const savedAt = object.kind === 'full' ? object.savedAt : 0;
+  return { index: last.index, time: asWallMs(Math.max(last.time, savedAt, currentUntil)) };
 }
 
 /**

@@ -4,10 +4,11 @@
  *     CLUSTER/full/INDEX-TIME-SAVED[-continuous|@DATABASE].kvbackup[.age]
  *     CLUSTER/log/FIRST-LAST-FIRSTTIME-LASTTIME.kvlog[.age]
  *     CLUSTER/gap/FIRST-LAST-FIRSTTIME-LASTTIME
+ *     CLUSTER/watermark/INDEX-TIME
  *     CLUSTER/history/NUMBER-SINCE
  *     CLUSTER/group/ROOT-NUMBER-NAME
  *
- * From the second history on, the folders are `full-NUMBER`, `log-NUMBER` and `gap-NUMBER`.
+ * From the second history on, the folders are `full-NUMBER`, `log-NUMBER` and so on.
  */
 import { basename, resolve } from 'node:path';
 import { Readable } from 'node:stream';
@@ -19,7 +20,11 @@ import type { ObjectReader, Store, StoredObject } from './stores/store.ts';
 
 /** `history` is absent for the first. */
 type Place = { readonly clusterId: ClusterId; readonly history?: number | undefined };
-type Described = Place & { readonly last: LogPoint };
+type Described = Place & {
+  readonly last: LogPoint;
+  /** From a watermark: no data changed between `last` and this time. */
+  readonly currentUntil?: WallMs;
+};
 
 /** An empty object, which records that a history began. Backups that were saved up to `since` are of earlier ones. */
 export type HistoryStart = {
@@ -58,8 +63,20 @@ export type FullObject = FullName & StoredObject;
 export type LogObject = LogName & StoredObject;
 export type RepositoryObject = FullObject | LogObject | (GapName & StoredObject);
 
-export function folderOf({ clusterId, history }: Place, kind: RepositoryObject['kind']): string {
+export function folderOf(
+  { clusterId, history }: Place,
+  kind: RepositoryObject['kind'] | 'watermark',
+): string {
   return `${clusterId}/${kind}${history === undefined ? '' : `-${history}`}/`;
+}
+
+/** An empty object, which records that no data changed from the entry `index` until `time`. */
+export function nameOfWatermark(place: Place, { index, time }: LogPoint): string {
+  return `${watermarkStem(place, index)}-${timeText(time)}`;
+}
+
+function watermarkStem(place: Place, index: number): string {
+  return folderOf(place, 'watermark') + indexText(index);
 }
 
 export function nameOfStart({ clusterId, history, since }: HistoryStart): string {
@@ -149,12 +166,21 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
   const objects: RepositoryObject[] = [];
   const starts: HistoryStart[] = [];
   const groups = new Map<string, GroupLabel>();
+  const watermarks = new Map<string, WallMs | undefined>();
   for await (const stored of store.list('')) {
     const name = prefix + stored.name;
     const [parsed, start] = [parseName(name), parseStart(name)];
     if (parsed !== undefined) objects.push(Object.assign(parsed, { name, bytes: stored.bytes }));
     if (start !== undefined) starts.push(start);
     for (const label of parseLabels(name)) groups.set(...label);
+    const [, stem, time] = /^(\w+\/watermark.*)-(.+Z)$/.exec(name) ?? [];
+    if (stem !== undefined) watermarks.set(stem, parseTime(time));
+  }
+  for (const object of objects) {
+    // A saved backup may be of another history than its folder.
+    if (object.kind !== 'log' && !isContinuousFull(object)) continue;
+    const currentUntil = watermarks.get(watermarkStem(object, object.last.index));
+    if (currentUntil !== undefined) Object.assign(object, { currentUntil });
   }
   return { store, objects: objects.toSorted((a, b) => (a.name < b.name ? -1 : 1)), starts, groups };
 }

@@ -1,4 +1,5 @@
 /** Implements the port of continuous backup (port.ts) over a directory or S3, in the repository's format. */
+import type { BackupPoint } from '../../../api/model/index.ts';
 import { asLogIndex, asWallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type {
@@ -23,6 +24,7 @@ import {
   nameOfArchive,
   nameOfGap,
   nameOfStart,
+  nameOfWatermark,
   parseName,
   parseStart,
   putLabel,
@@ -144,6 +146,16 @@ class StoreRepository implements BackupRepository {
       last: { index: until.index, time: asWallMs(until.timeMs) },
     });
     await this.#store.put(name, nothing(), signal);
+  }
+
+  async putWatermark({ index, timeMs }: BackupPoint, signal: AbortSignal): Promise<void> {
+    // Listed first, so that two calls at once cannot remove each other's.
+    const old: string[] = [];
+    for await (const { name } of this.#store.list(folderOf(this.#place, 'watermark'), { signal }))
+      old.push(name);
+    const own = nameOfWatermark(this.#place, { index, time: asWallMs(timeMs) });
+    await this.#store.put(own, nothing(), signal);
+    for (const name of old) if (name !== own) await this.#store.delete(name, signal);
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {

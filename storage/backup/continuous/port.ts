@@ -59,6 +59,8 @@ export interface BackupRepository {
   /** Stores the state as it is in this turn. */
   putFull(signal: AbortSignal, onProgress: () => void): Promise<void>;
   putGap(gap: ClosedGap, signal: AbortSignal): Promise<void>;
+  /** Records that no data changed from this entry until this time, in place of the last record. Absent if simulated. */
+  putWatermark?(point: BackupPoint, signal: AbortSignal): Promise<void>;
   /** Succeeds if the object is already gone. */
   remove(name: string, signal: AbortSignal): Promise<void>;
   /** Writes the probe `name` and returns the names of all probes. With `removes`, then removes its own. */

@@ -1,6 +1,6 @@
 /** Restores: `plan.ts` picks the archives, `source.ts` opens them, `replay.ts` builds the state, `load-database.ts` sends it. */
 export { loadDatabase } from './load-database.ts';
-export { planGoal } from './plan.ts';
+export { findRecentEnd, planGoal } from './plan.ts';
 export type { Goal } from './plan.ts';
 export { findClockLead } from './clock-lead.ts';
 export { rehearse } from './rehearse.ts';

@@ -13,10 +13,11 @@ import {
   encodeCommand,
   entryChecksum,
   MemoryEngine,
+  type Command,
   type KvStateMachine,
 } from '../../../storage/index.ts';
 import type { DiskStatus } from '../../../base/node-state.ts';
-import type { BackupSetting } from '../../../api/model/index.ts';
+import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { atomic, bytesValue, openMachine, setOf } from '../../support/storage/kv-fixture.ts';
 
@@ -32,6 +33,9 @@ export class BackupNode {
   /** From the second history on, `kind` ends with its number. */
   objects: (StoredObject & { readonly kind: string; readonly hash?: string | undefined })[] = [];
   newestHistory = 1;
+  watermark: BackupPoint | undefined;
+  /** Undefined for a leader that cannot tell whether it still leads. */
+  ageMs: number | undefined = 0;
   readonly segments: LogSegment[] = [];
   readonly damaged = new Set<string>();
   bytesPerMs = Infinity;
@@ -88,8 +92,12 @@ export class BackupNode {
     return this.entries.length;
   }
 
+  commit(command: Command): void {
+    this.#commit('normal', encodeCommand(command));
+  }
+
   reportReads(): void {
-    this.#commit('normal', encodeCommand({ kind: 'addReads', reads: [{ database: 0, count: 1 }] }));
+    this.commit({ kind: 'addReads', reads: [{ database: 0, count: 1 }] });
   }
 
   /** A new process leads a new term, with the same state. */
@@ -146,7 +154,10 @@ export class BackupNode {
             settle({ kind: 'committed', result: {} });
           }),
       }),
-      gateway: { write: async () => await Promise.reject(new Error('the setting was proposed')) },
+      gateway: {
+        ageMs: () => this.ageMs,
+        write: async () => await Promise.reject(new Error('the setting was proposed')),
+      },
       isSalvaged: this.isSalvaged,
       disk: () => this.disk,
       openRepository: async ({ history }) => await Promise.resolve(this.#repository(history)),
@@ -204,6 +215,10 @@ export class BackupNode {
         await put('full', index, { index, timeMs });
       },
       putGap: async ({ after, until }) => await put('gap', after.index + 1, until),
+      putWatermark: async (point) => {
+        await reach();
+        this.watermark = point;
+      },
       remove: async (name) => {
         await reach();
         if (this.fault === 'remove') throw new Error('access denied');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { asMonotonicMs } from '../../../base/brand.ts';
+import { asMonotonicMs, asTerm } from '../../../base/brand.ts';
 import { BackupNode, hourMs } from './backup-node.ts';
 
 describe('shipping', () => {
@@ -54,20 +54,53 @@ describe('shipping', () => {
     expect(node.names('log')).toEqual([`3-${index}`]);
   });
 
-  test.each([
-    ['after 15 minutes, before the alert for a stale backup fires', 1, hourMs / 4],
-    ['once they are many', 1024, 0],
-  ])('counts of reads are shipped %s', async (_, count, waitMs) => {
+  test('hours of housekeeping cause no backup, and the alert for a stale backup stays quiet', async () => {
     const intervalMs = 300_000;
     const node = await BackupNode.start({}, { intervalMs });
-    node.reportReads();
-    await node.clock.advance(waitMs);
-    expect(node.names('log')).toEqual([]);
-    for (let report = 0; report < count; report += 1) node.reportReads();
-    const index = node.entries.length;
+    node.failOver();
+    for (let round = 0; round < 30; round += 1) {
+      node.reportReads();
+      node.commit({ kind: 'openSession', ttlMs: 1000 });
+      node.commit({ kind: 'closeSession', session: node.entries.length });
+      node.commit({ kind: 'sweepSessions', term: asTerm(2) });
+      await node.clock.advance(intervalMs);
+      expect(node.clock.wall() - (node.backup.watermarkMs ?? 0)).toBeLessThanOrEqual(intervalMs);
+    }
+    expect([node.names('full'), node.names('log')]).toEqual([['2-2'], []]);
+    expect(node.watermark).toEqual({ index: 2, timeMs: node.backup.watermarkMs });
+    const index = node.write();
     await node.clock.advance(intervalMs);
-    expect(node.backup.status?.restorable?.index).toBe(index);
+    expect(node.names('log')[0]).toBe(`3-${index}`);
   });
+
+  test.each([{ segmentEntriesMax: 200 }, { segmentBytesMax: 1500 }])(
+    'housekeeping that fills a segment of %o frees the log, and causes no full backup',
+    async (limits) => {
+      const node = await BackupNode.start({ everyMs: 1000 }, limits);
+      for (let second = 0; second < 6; second += 1) {
+        for (let report = 0; report < 50; report += 1) node.reportReads();
+        await node.clock.advance(1000);
+      }
+      expect(node.backup.keptIndex).toBeGreaterThan(100);
+      expect([node.names('full'), node.names('log').length]).toEqual([['2-2'], 1]);
+    },
+  );
+
+  test.each(['a write is not shipped', 'the leader may be deposed'])(
+    'the watermark stalls while %s',
+    async (cause) => {
+      const node = await BackupNode.start({}, { checkMs: 2000 });
+      await node.clock.advance(3000);
+      const since = node.clock.wall();
+      if (cause === 'the leader may be deposed') node.ageMs = undefined;
+      else {
+        node.bytesPerMs = 0.001;
+        node.write();
+      }
+      await node.clock.advance(6000);
+      expect(node.watermark?.timeMs).toBeLessThanOrEqual(since);
+    },
+  );
 
   test('nothing is shipped or kept after a stop', async () => {
     const node = await BackupNode.start();
@@ -179,6 +212,7 @@ describe('a new leader', () => {
     node.objects.push({ kind: 'log', name: `3-${index}`, first: 3, last });
     node.firstIndex = index;
     node.failOver();
+    node.write();
     await node.clock.advance(1000);
     expect(node.names('log')[1]).toMatch(new RegExp(`^${index + 1}-`));
     expect(node.backup.status?.gaps).toEqual([]);

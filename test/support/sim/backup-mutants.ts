@@ -31,7 +31,7 @@ export const backupMutants: readonly SimMutant[] = [
   {
     rule: 'backup: progress entries are shipped for ever',
     file: 'service/backup/log-shipper',
-    find: `canWait(entries, stateMachine.now)`,
+    find: `canWait(entries)`,
     replace: `false`,
     seedsMax: 40,
     knownSeed: 3,

@@ -14,6 +14,18 @@ import type { Host } from '../world/host.ts';
 
 export type BackupCheckerOptions = { readonly keepMs: number; readonly keptEntriesMax: number };
 
+const unmissed: ReadonlySet<string> = new Set([
+  'addReads',
+  'recordSize',
+  'raiseClusterVersion',
+  'openSession',
+  'closeSession',
+  'sweepSessions',
+  'clearDatabase',
+  'reclaimRanges',
+  'removeBlobs',
+]);
+
 export class BackupChecker implements StoreWatcher {
   readonly #options: BackupCheckerOptions;
   readonly #store: BackupStore;
@@ -29,7 +41,7 @@ export class BackupChecker implements StoreWatcher {
   #firstClaim = Infinity;
   /** A node may lack the entries up to this index through no fault of its own. */
   #mayLackUpTo = 0;
-  /** The last entry that does not merely record progress or count reads. */
+  /** The last entry that a restored cluster would miss. */
   #lastChange = 0;
   /** Objects and progress entries so far. */
   writeCount = 0;
@@ -119,7 +131,7 @@ export class BackupChecker implements StoreWatcher {
       this.excuseUpTo(entry.index);
     }
     if (command?.kind !== 'recordBackup') {
-      if (command?.kind !== 'addReads') this.#lastChange = entry.index;
+      if (command !== undefined && !unmissed.has(command.kind)) this.#lastChange = entry.index;
       return;
     }
     this.writeCount += 1;

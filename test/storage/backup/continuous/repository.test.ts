@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openBackupRepository } from '../../../../storage/backup/continuous/index.ts';
-import { generateKey } from '../../../../storage/backup/index.ts';
+import { generateKey, listRepository } from '../../../../storage/backup/index.ts';
+import { findRecentEnd, planGoal } from '../../../../storage/backup/restore/index.ts';
+import { DirectoryStore } from '../../../../storage/backup/stores/directory-store.ts';
 import { asClusterId, asLogIndex } from '../../../../base/brand.ts';
 import { MemoryEngine } from '../../../../storage/index.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
@@ -98,3 +100,32 @@ test.each([false, true])(
     expect(await repository.isDamaged(name, signal, ignore)).toBe(true);
   },
 );
+
+test('a watermark extends the log that ends at its entry, and no log that lags', async () => {
+  const { target, open } = await setUp();
+  const repository = await open('a');
+  const time = 2 ** 41;
+  const reach = async (goal: number) => {
+    const objects = await listRepository(new DirectoryStore(target));
+    return planGoal(objects, { kind: 'time', time: goal }).plan
+      ? 'covered'
+      : findRecentEnd(objects, goal);
+  };
+  const ship = async (index: number) =>
+    await repository.putSegment({ entries: [setEntry(index, 'a')], hash: undefined }, signal);
+  await repository.putFull(signal, () => undefined);
+  for (const timeMs of [time - 1, time])
+    await repository.putWatermark?.({ index: asLogIndex(2), timeMs }, signal);
+  expect(readdirSync(join(target, 'a'.repeat(32), 'watermark'))).toEqual([
+    '0000000000000002-20390907T154735.552Z',
+  ]);
+  expect(await reach(time)).toBeUndefined();
+  await ship(2);
+  expect(await Promise.all([time, time + 60_000, time + 120_000].map(reach))).toEqual([
+    'covered',
+    time,
+    undefined,
+  ]);
+  await ship(4);
+  expect(await reach(time + 1)).toBeUndefined();
+});
