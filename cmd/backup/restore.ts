@@ -6,11 +6,12 @@ import { BackupError, readRepository } from '../../storage/backup/index.ts';
 import { loadDatabase } from '../../storage/backup/restore/index.ts';
 import type { Goal, RestoredState } from '../../storage/backup/restore/index.ts';
 import { detachedGroupOf, seedDataDirectory } from '../../node/index.ts';
-import { countOverdue, defaultDatabaseName, NodeDisk } from '../../storage/index.ts';
+import { countOverdue, defaultDatabaseName, NodeDisk, readSchedules } from '../../storage/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { valueOf } from '../input/parsed.ts';
 import { adviceAfterReplacement } from '../common/database-names.ts';
+import { warnOfDropped, type Definitions } from '../common/dropped-definitions.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import type { BackupContext } from './context.ts';
 import { counted } from './describe.ts';
@@ -205,6 +206,9 @@ async function intoDatabase(
     // An older node would only call the definitions invalid.
     if (machine.indexes.of(machine.catalog.slots.of(database)).length > 0)
       await requireVersion3(context);
+    const dropped =
+      replaces &&
+      (await warnOfDropped(context, replaces.name, await definitionsOf(built, database)));
     const id = randomUUID();
     const overdue = await countOverdue(machine, clock.wall(), database);
     const entries = isDryRun
@@ -218,7 +222,12 @@ async function intoDatabase(
         overdue,
         what: `database "${from}" in place of "${replaces.name}"${size}, keeping the old data as "${replaces.keptName}"`,
         next: adviceAfterReplacement(replaces.name, replaces.keptName),
-        json: { sourceDatabase: from, ...replaces, ...(!isDryRun && { keptId, entries }) },
+        json: {
+          sourceDatabase: from,
+          ...replaces,
+          ...dropped,
+          ...(!isDryRun && { keptId, entries }),
+        },
       };
     }
     return {
@@ -233,6 +242,16 @@ async function intoDatabase(
     return await inTemporaryDirectory(async (path) => await withState(path, load));
   } finally {
     progress.clear();
+  }
+}
+
+async function definitionsOf({ machine }: RestoredState, database: number): Promise<Definitions> {
+  const slot = machine.catalog.slots.of(database);
+  const view = machine.openView();
+  try {
+    return { indexes: machine.indexes.of(slot), schedules: await readSchedules(view, slot) };
+  } finally {
+    view.close();
   }
 }
 

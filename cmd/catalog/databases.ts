@@ -8,6 +8,7 @@ import {
   chooseKeptName,
   requireDatabase,
 } from '../common/database-names.ts';
+import { warnOfDropped } from '../common/dropped-definitions.ts';
 import { UsageError } from '../common/errors.ts';
 import { followMove } from '../group/moves.ts';
 
@@ -83,8 +84,9 @@ export async function replaceDatabase(
   const hasTokens = (await client.catalog.tokens()).some(({ database }) => database === copy.name);
   const isApart = group !== undefined && copy.group !== group;
   const preview = `${isApart ? `move ${copy.name} to group ${group}, ` : ''}move the data of ${name} to ${keptName}, move that of ${copy.name} to ${name}, and drop ${copy.name}${hasTokens ? ' with its tokens' : ''}`;
+  const dropped = await warnOfDropped(context, name, copy.name);
   if (raw.dryRun === true) {
-    await output.printResult(`would ${preview}`, { dryRun: true, preview });
+    await output.printResult(`would ${preview}`, { dryRun: true, preview, ...dropped });
     return exitCodes.done;
   }
   if (hasTokens && raw.yes !== true)
@@ -106,6 +108,7 @@ export async function replaceDatabase(
     id,
     keptName,
     keptId,
+    ...dropped,
   });
   output.note(adviceAfterReplacement(name, keptName));
   return exitCodes.done;

@@ -28,6 +28,8 @@ export class FakeClient {
   readonly admin = this;
   readonly catalog = this;
   readonly entries = new Map<string, ClientEntry>();
+  /** By database. */
+  readonly definitions = new Map<string, { indexes: object[]; schedules: object[] }>();
   readonly writes: AtomicRequest[] = [];
   readonly continuousBackup = {
     probe: vi.fn<ContinuousBackupClient['probe']>(),
@@ -249,6 +251,14 @@ export class FakeClient {
 
   async loadDatabase(): Promise<void> {
     await this.#hangOrFail();
+  }
+
+  forDatabase(name: string) {
+    const { indexes = [], schedules = [] } = this.definitions.get(name) ?? {};
+    return {
+      call: () => Promise.resolve({ indexes }),
+      queues: { schedules: () => Promise.resolve(schedules) },
+    };
   }
 
   async replaceDatabase(): Promise<void> {

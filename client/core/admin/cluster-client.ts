@@ -112,7 +112,16 @@ export class ClusterClient extends KvorumClient {
 
   /** Returns a client of the same cluster at other endpoints, such as those of one group. It closes with this one. */
   at(endpoints: readonly string[]): ClusterClient {
-    const client = new ClusterClient({ ...this.#options, endpoints }, this.#deps);
+    return this.#with({ endpoints });
+  }
+
+  /** Like `at`, for another database. */
+  forDatabase(database: string): ClusterClient {
+    return this.#with({ database });
+  }
+
+  #with(change: Partial<KvorumClientOptions>): ClusterClient {
+    const client = new ClusterClient({ ...this.#options, ...change }, this.#deps);
     this.#narrowed.push(client);
     return client;
   }

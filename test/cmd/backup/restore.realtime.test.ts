@@ -1,5 +1,7 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { serialize } from 'node:v8';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
 import { asLogIndex } from '../../../base/brand.ts';
@@ -35,16 +37,23 @@ async function store(fulls: number[], segments: number[][], damaged?: RegExp) {
 }
 
 /** Of its two endpoints, only n2 responds. */
-async function restore(...args: readonly string[]) {
+async function kvorum(...args: readonly string[]) {
   const io = new FakeIo();
-  const deps = { io, clock: new SystemClock(), version: '0', openClient: () => client };
+  const deps = {
+    io,
+    clock: new SystemClock(),
+    version: '0',
+    randomBytes,
+    openClient: () => client,
+  };
   const code = await runProgram(
-    ['backup', 'restore', ...args, '--endpoint', `${addressOf('n1')},${addressOf('n2')}`],
+    [...args, '--endpoint', `${addressOf('n1')},${addressOf('n2')}`],
     deps as unknown as ProgramDeps,
   );
   return { code, out: io.stdout, error: io.stderr };
 }
 
+const restore = async (...args: readonly string[]) => await kvorum('backup', 'restore', ...args);
 const containing = (text: string): unknown => expect.stringContaining(text);
 
 test.each([
@@ -133,4 +142,76 @@ test('--replace says how to finish if only its last step fails', async () => {
   expect((await restore(repository, '--replace', 'default')).error).toContain(
     'kvorum db replace default --with default-restored',
   );
+});
+
+test.each([[[]], [['--dry-run']]])(
+  'a replacement with %j names the definitions that it drops',
+  async (flags) => {
+    await store([4], []);
+    client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
+    client.databaseList = ['default', 'copy'].map((name) => ({ name, id: name, createdMs: 0 }));
+    const index = { name: 'by_age', prefix: [2], fields: ['age'], unique: false, state: 'ready' };
+    const schedules = [{ name: 'billing', cron: '@monthly', payload: [] }];
+    client.definitions.set('default', {
+      indexes: [index, { ...index, name: 'by_email', unique: true }],
+      schedules,
+    });
+    client.definitions.set('copy', { indexes: [index, { ...index, name: 'by_email' }], schedules });
+
+    const restored = await restore(repository, '--replace', 'default', '--output=json', ...flags);
+    expect(restored.error).toMatch(/indexes .*"by_age", "by_email".*\n.*schedules .*"billing"/);
+    expect(JSON.parse(restored.out)).toMatchObject({
+      droppedIndexes: ['by_age', 'by_email'],
+      droppedSchedules: ['billing'],
+    });
+    const { code, error } = await kvorum('db', 'replace', 'default', '--with', 'copy', ...flags);
+    expect([code, error.match(/"\w+"/g)]).toEqual([0, ['"by_email"']]);
+  },
+);
+
+test.each([
+  [3, true],
+  [4, false],
+])(
+  'at commit index %i, a backup of entry 4 is loaded with a floor: %s',
+  async (index, hasFloor) => {
+    await store([4], []);
+    const commitIndex = asLogIndex(index);
+    client.statuses.set(
+      addressOf('n2'),
+      sampleStatus('n2', { clusterId, clusterVersion: 3, commitIndex }),
+    );
+    const load = vi.spyOn(client, 'loadDatabase');
+    await restore(repository, '--as', 'copy');
+    expect(serialize(load.mock.calls.map((call) => call.at(0))).includes(String(4 + 2 ** 32))).toBe(
+      hasFloor,
+    );
+  },
+);
+
+test("a time after the end of a group's backup passes silently only up to its watermark", async () => {
+  const [full = ''] = await store([2], [[3, 6]]);
+  renameSync(full, full.replace('.kvbackup', '-continuous.kvbackup'));
+  for (const name of [`group/${clusterId}-0-g1`, 'watermark/0000000000000006-20400101T000000.000Z'])
+    await new DirectoryStore(repository).put(`${clusterId}/${name}`, streamOf(Buffer.alloc(0)));
+  const at = async (time: string) =>
+    await restore(
+      repository,
+      '--data',
+      target,
+      '--dry-run',
+      '--output=json',
+      `--at=2040-01-01T${time}Z`,
+    );
+  expect(await at('00:00')).toEqual({
+    code: 0,
+    error: '',
+    out: containing('00000000000000060000'),
+  });
+  expect(await at('00:01')).toEqual({
+    code: 0,
+    error: containing('complete only up to 2040-01-01T00:00'),
+    out: containing('completeUntil'),
+  });
+  expect((await at('00:02')).code).toBe(3);
 });
