@@ -16,9 +16,9 @@ const groups = ['g1', 'g2', 'g3'];
 const blob = Buffer.alloc(900_000, 7);
 
 async function shell(script: string | undefined, variables: Readonly<Record<string, string>>) {
-  const env = { ...process.env, ...variables, NODE: process.execPath, PROGRAM: program };
+  const env = { ...variables, NODE: process.execPath, PROGRAM: program };
   return await promisify(execFile)(
-    'sh',
+    '/bin/sh',
     ['-ec', `kvorum() { "$NODE" "$PROGRAM" "$@"; }\n${script}`],
     { env },
   );
@@ -67,7 +67,7 @@ test('three groups, one of them idle, are restored to one moment on new machines
   }
   expect(blocks).toHaveLength(3);
   const [list, restore, reconnect] = blocks;
-  expect((await shell(list, variables)).stdout).toMatch(/group g1.*group g2.*group g3/s);
+  expect((await shell(list, variables)).stdout.match(/\(group g\d/g)).toHaveLength(3);
   expect((await shell(restore, variables)).stderr).not.toMatch(
     /warning: the backup of group g[13]/,
   );

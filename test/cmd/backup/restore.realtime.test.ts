@@ -194,15 +194,8 @@ test("a time after the end of a group's backup passes silently only up to its wa
   renameSync(full, full.replace('.kvbackup', '-continuous.kvbackup'));
   for (const name of [`group/${clusterId}-0-g1`, 'watermark/0000000000000006-20400101T000000.000Z'])
     await new DirectoryStore(repository).put(`${clusterId}/${name}`, streamOf(Buffer.alloc(0)));
-  const at = async (time: string) =>
-    await restore(
-      repository,
-      '--data',
-      target,
-      '--dry-run',
-      '--output=json',
-      `--at=2040-01-01T${time}Z`,
-    );
+  const args = [repository, '--data', target, '--dry-run', '--output=json'];
+  const at = async (time: string) => await restore(...args, `--at=2040-01-01T${time}Z`);
   expect(await at('00:00')).toEqual({
     code: 0,
     error: '',

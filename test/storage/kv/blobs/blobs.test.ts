@@ -1,6 +1,7 @@
 import { deserialize } from 'node:v8';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { aliasOf } from '../../../../storage/kv/blobs/blob-record.ts';
 import { encodeBlobHeader } from '../../../../storage/kv/model/blob.ts';
 import { encodeKey, uploadedBlob, type Mutation } from '../../../../api/model/index.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
@@ -183,4 +184,10 @@ test('an inline blob keeps its chunks in step with its expiry, and loses them to
   });
   driven.commit(setBlob(driven.upload(chunks)));
   expect(driven.machine.get(0, encodeKey(chunkKey))).toBeUndefined();
+});
+
+test('aliases are part of the stored format, and never change', () => {
+  expect([aliasOf(0, 7), aliasOf(1, 2 ** 47), aliasOf(4e9, 2 ** 51)]).toEqual([
+    4_503_599_627_370_503, 7_427_714_757_162_151, 6_753_502_173_272_064,
+  ]);
 });
