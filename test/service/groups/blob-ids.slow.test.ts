@@ -52,7 +52,7 @@ async function repeatIds(group) {
 }
 
 async function withBlobs() {
-  const world = await GroupWorld.open();
+  const world = await GroupWorld.open(2, 3);
   const [shop, other] = [await world.create('shop', 'g2'), await world.create('other', 'g2')];
   const upload = begin(world.g2, shop);
   for (const name of names) store(world.g2, shop, name);
