@@ -27,7 +27,7 @@ import {
 } from '../../net/index.ts';
 import { httpBounds, httpUnauthenticatedBounds, type HttpBounds } from './limits.ts';
 import { withHealth, type ProbedHealth } from './health.ts';
-import { textResponse, type HttpHandler, type HttpRoutes } from './http-port.ts';
+import { textResponse, type HttpHandler, type HttpHead, type HttpRoutes } from './http-port.ts';
 import { sniffVersion } from './protocol-sniffer.ts';
 import { headerNames, headOf, serveExchange } from './serve-exchange.ts';
 
