@@ -32,22 +32,22 @@ export async function moveDatabase(
   const usual = stays
     ? `keep ${name} in ${to}, and cancel any move of it`
     : `move ${name} from ${from} to ${to}`;
-  const overview = force || dryRun ? await client.groups.list() : undefined;
-  if (overview !== undefined) requireGroup(overview.groups, to);
-  const isAside = overview?.copies.some(
+  const overview = await client.groups.list();
+  if (force || dryRun) requireGroup(overview.groups, to);
+  const isAside = overview.copies.some(
     (copy) => copy.database === name && copy.group === to && copy.keptUntilMs > 0,
   );
-  const preview =
-    force && overview !== undefined
-      ? previewForcedMove(overview, { name, from, to, takeCopy })
-      : usual + (isAside === true ? `, and delete the copy that ${to} has set aside` : '');
+  const preview = force
+    ? previewForcedMove(overview, { name, from, to, takeCopy })
+    : usual + (isAside ? `, and delete the copy that ${to} has set aside` : '');
   if (dryRun) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
   }
-  if (force && !yes)
+  // A script need not confirm a plain move.
+  if (!yes && (force || (isAside && io.stdinIsTerminal)))
     await requireConfirmation(io, { preview, effect: `gives up the data of ${name}` });
-  else if (force) output.note(`about to ${preview}`);
+  else if (force || isAside) output.note(`about to ${preview}`);
   onSending('groups');
   await client.groups.move(id, to, { force, takesCopy: takeCopy });
   if (wait) await followMove(context, database, to);

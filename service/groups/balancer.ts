@@ -5,7 +5,7 @@ import type { GroupContext } from './context.ts';
 import type { DatabaseAdmin } from './database-admin.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import { planMove, type Survey } from './plan.ts';
-import { surveyMsMax } from './survey.ts';
+import { findOwnerless, surveyMsMax } from './survey.ts';
 
 /** A group must be above the others for this many surveys. Rates need about as long to follow a move. */
 const confirmingSurveys = 3;
@@ -47,8 +47,11 @@ export class Balancer {
       const isEmpty = survey.residences.every(
         (each) => each.group !== group.number && each.target !== group.number,
       );
+      const hasLastCopy = group.report?.kept.some(({ database }) =>
+        findOwnerless(survey).includes(database),
+      );
       // A report from before the last move's end would miss its copy.
-      if (isEmpty && group.report?.copies === 0 && this.#wasEmpty.has(group.number))
+      if (isEmpty && !hasLastCopy && group.report?.copies === 0 && this.#wasEmpty.has(group.number))
         await this.#writer.updateGroup(term, group, { isRemoved: true });
       if (isEmpty) this.#wasEmpty.add(group.number);
       else this.#wasEmpty.delete(group.number);

@@ -4,7 +4,9 @@
  */
 import type { MonotonicMs, Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
-import type { GroupContext } from './context.ts';
+import { acquiredIn, isServed, residencesIn } from '../../storage/index.ts';
+import { ignoreUnlessDamage, type GroupContext } from './context.ts';
+import { compareDirectory } from './directory-copy.ts';
 import type { GroupLinks } from './links.ts';
 import { yieldToSuccessor } from './standing.ts';
 
@@ -12,10 +14,14 @@ import { yieldToSuccessor } from './standing.ts';
 const askMsMax = 1000;
 /** A write that waits for an election would not be held afterwards. */
 const electionMsMax = 3000;
+/** For the first group's directory, if that is newer. */
+const copyMsMax = 3000;
 const intervalMs = 5000;
 /** The first group, and others in turn. */
 const askedMax = 4;
 const pollMs = 10;
+
+type Response = { readonly group: number; readonly version: number | undefined };
 
 export class CheckIn {
   readonly #context: GroupContext;
@@ -25,6 +31,7 @@ export class CheckIn {
   #hasLeaderAsked = false;
   #askedIn: Term | undefined;
   #askedAt = -Infinity;
+  #comparedVersion = 0;
   #turn = 0;
   #logged = '';
 
@@ -61,32 +68,57 @@ export class CheckIn {
     if (!isUrgent && clock.monotonic() < this.#askedAt + intervalMs) return;
     this.#askedAt = clock.monotonic();
     this.#askedIn = term;
-    this.#round(term).catch(ignoreFailure).catch(onFatal);
+    this.#round(term)
+      .catch(ignoreUnlessDamage)
+      .catch((error: unknown) => {
+        if (!this.#context.isStopped) onFatal(error);
+      });
   }
 
   async #round(term: Term | undefined): Promise<void> {
     const context = this.#context;
     const deadline = context.deadlineIn(askMsMax);
     const { ownNumber } = context.directory;
-    const versions = this.#choose().map(async (group) => await this.#ask(group, deadline));
-    const [ofFirst] = ownNumber === 0 ? [] : versions;
-    const version = await ofFirst;
-    if (version === undefined) await Promise.all(versions);
+    const asked = this.#choose().map(async (group) => ({
+      group,
+      version: await this.#ask(group, deadline),
+    }));
+    const first = ownNumber === 0 ? undefined : await asked[0];
+    const isBehind = ({ version = 0 }: Response): boolean => context.directory.version < version;
+    const copiedBy = context.deadlineIn(this.#hasLeaderAsked ? askMsMax : copyMsMax);
+    const mayWait = (): boolean =>
+      term !== undefined && context.term === term && context.deps.clock.monotonic() < copiedBy;
+    if (first !== undefined) while (isBehind(first) && mayWait()) await context.pause(pollMs);
+    const responses =
+      first?.version === undefined || isBehind(first) ? await Promise.all(asked) : [];
     if (term === undefined) return;
     await yieldToSuccessor(context, term);
-    // Only the first group's directory says which databases have left.
-    while (context.directory.version < (version ?? 0) && this.#mayWait(term, deadline))
-      await context.pause(pollMs);
+    if (ownNumber !== 0)
+      for (const response of responses.slice(1).filter(isBehind))
+        await this.#surrenderWhatLeft(term, response).catch(ignoreUnlessDamage);
     if (context.term === term) this.#hasLeaderAsked = true;
   }
 
-  #mayWait(term: Term, deadline: MonotonicMs): boolean {
+  /** While the first group is down, another group's directory shows which databases have left this group. */
+  async #surrenderWhatLeft(term: Term, { group, version = 0 }: Response): Promise<void> {
     const context = this.#context;
-    return (
-      !this.#hasLeaderAsked &&
-      context.term === term &&
-      context.deps.clock.monotonic() < deadline + askMsMax
-    );
+    if (version <= this.#comparedVersion) return;
+    for await (const { changes } of compareDirectory(context, this.#links, group, {
+      isFull: true,
+      waitMs: askMsMax,
+    })) {
+      for (const residence of residencesIn(changes)) {
+        const { database, group: owner, ownedEpoch = 0 } = residence;
+        const held = context.directory.holdingOf(database);
+        if (
+          isServed(held) &&
+          owner !== context.directory.ownNumber &&
+          ownedEpoch > acquiredIn(held)
+        )
+          await context.change(term, { step: { database, epoch: held.epoch, surrender: owner } });
+      }
+    }
+    this.#comparedVersion = version;
   }
 
   async #ask(group: number, deadline: MonotonicMs): Promise<number | undefined> {

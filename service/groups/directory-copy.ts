@@ -79,7 +79,7 @@ export async function copyDirectory(
 ): Promise<wire.Pulled> {
   // Later pages may be newer, and the next call takes the changes since the first.
   let first: wire.Pulled | undefined;
-  for await (const { changes, page, isLast } of compareDirectory(context, links, source, false)) {
+  for await (const { changes, page, isLast } of compareDirectory(context, links, source)) {
     first ??= page;
     if (page.version < context.directory.version)
       throw new GroupConflictError('the first group has an older directory than this one');
@@ -104,7 +104,7 @@ export async function* compareDirectory(
   context: GroupContext,
   links: GroupLinks,
   source: Callee,
-  isFull: boolean,
+  { isFull = false, waitMs = pullMsMax } = {},
 ): AsyncGenerator<Differences> {
   const { members } = context.own;
   const differing = (records: Writes): Writes => {
@@ -116,7 +116,7 @@ export async function* compareDirectory(
   let after = '';
   do {
     const pull = { isFull: isFull || after !== '', after: bytesOfText(after), members };
-    const { pulled: page } = await links.call(source, { pull }, context.deadlineIn(pullMsMax));
+    const { pulled: page } = await links.call(source, { pull }, context.deadlineIn(waitMs));
     invariant(page !== undefined, 'a pull has a response');
     const [records, upTo] = [fromStoredRecords(page.records), textOfBytes(page.last)];
     for (let isDone = !page.isFull; !isDone; isDone = after === '') {

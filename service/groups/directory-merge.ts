@@ -23,13 +23,15 @@ type Source = {
   readonly version: number;
   /** Only the newest directory says which tokens are in force. */
   readonly isNewest: boolean;
+  /** The cluster has gone on without this group, also with the databases that only this group knows as dropped. */
+  readonly wasRemoved: boolean;
 };
 
 export async function mergeDirectory(
   context: GroupContext,
   links: GroupLinks,
   term: Term,
-  { callee, version, isNewest }: Source,
+  { callee, version, isNewest, wasRemoved }: Source,
 ): Promise<void> {
   const forkedMs = forkedAtMs(context.directory.identity, version);
   /** The keys of the databases that the source lacks. */
@@ -41,14 +43,18 @@ export async function mergeDirectory(
     const { createdAt, database } = decodeToken(key, stored);
     return createdAt < forkedMs && !unknown.has(databaseKey(database));
   };
-  for await (const { changes } of compareDirectory(context, links, callee, true)) {
+  const dropsLive = (key: string, id: string): boolean => {
+    const database = context.deps.machine.catalog.findById(id);
+    return database !== undefined && key === dropOrderKey(database.number);
+  };
+  for await (const { changes } of compareDirectory(context, links, callee, { isFull: true })) {
     context.requireTerm(term);
     for (const [key, record] of changes)
       if (record === undefined && key.startsWith(databasesPrefix)) unknown.add(key);
     const taken = [...changes].filter(([key, record]) =>
       key.startsWith(tokensPrefix)
         ? isNewest && (record !== undefined || isRevoked(key))
-        : record !== undefined,
+        : record !== undefined && !(wasRemoved && dropsLive(key, record)),
     );
     if (taken.length > 0) await commitMerge(context, term, new Map(taken));
   }

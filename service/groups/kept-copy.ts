@@ -6,12 +6,16 @@ import type { GroupLinks } from './links.ts';
 const inspectMsMax = 5000;
 
 /** A database that is coming back needs the place. */
-export function staysAside({ directory, deps }: GroupContext, database: number): boolean {
-  const { asideMs } = directory.holdingOf(database);
+export function staysAside(
+  { directory, deps, hasHistories }: GroupContext,
+  database: number,
+): boolean {
+  const held = directory.holdingOf(database);
+  const { target, forcedEpoch, movedMs } = directory.residenceOf(database);
+  // Before cluster version 4 a holding has no such time.
+  const since = !hasHistories && forcedEpoch > acquiredIn(held) ? movedMs : held.asideMs;
   return (
-    asideMs > 0 &&
-    deps.clock.wall() < asideMs + deps.limits.asideMs &&
-    directory.residenceOf(database).target !== directory.ownNumber
+    since > 0 && deps.clock.wall() < since + deps.limits.asideMs && target !== directory.ownNumber
   );
 }
 

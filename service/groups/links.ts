@@ -58,6 +58,13 @@ export class GroupLinks {
     let position = peerAddresses.indexOf(address);
     let [mayHaveRun, reason] = [false, 'no response in time'];
     for (let attempt = 0; clock.monotonic() < deadline && !context.isStopped; attempt += 1) {
+      // A reconnection waits for the next call, which goes to the successor.
+      if (
+        typeof callee === 'number' &&
+        to !== from &&
+        context.directory.groups.get(callee)?.clusterId !== to
+      )
+        break;
       const timeoutMs = Math.ceil(deadline - clock.monotonic());
       const message = { ...request, ...standing, from, to, version, timeoutMs };
       const isLocal = to === from && context.term !== undefined;

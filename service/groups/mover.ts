@@ -76,6 +76,9 @@ export class Mover {
       const duty = findDuty(directory, database, catalog.isLive(database));
       // It would take a worker from the copies that can go.
       if (duty === 'release' && staysAside(this.#context, database)) continue;
+      // Nobody sees the copies of a removed group, so their time aside begins when the group is brought back.
+      if (duty === 'surrender' && directory.groups.get(directory.ownNumber)?.isRemoved === true)
+        continue;
       if (duty !== undefined) duties.set(database, duty);
     }
     return duties;

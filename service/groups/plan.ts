@@ -80,11 +80,12 @@ function findRequired(survey: Survey, isOn: boolean): PlannedMove | undefined {
     if (source?.report === undefined || target !== undefined || hopeless.has(region)) continue;
     if (!source.isDraining && (!isOn || isInRegion(source, region))) continue;
     if (source.report.missing.includes(database)) continue;
-    const chosen = chooseGroup(
-      survey,
-      region,
-      source.report.databases.find((each) => each.database === database)?.bytes,
+    const bytes = source.report.databases.find((each) => each.database === database)?.bytes;
+    const groups = survey.groups.filter(
+      (group) => group.report !== undefined && !keepsAside(group, database),
     );
+    const chosen =
+      chooseGroup({ ...survey, groups }, region, bytes) ?? chooseGroup(survey, region, bytes);
     if (chosen?.report !== undefined && !chosen.report.isDiskTight)
       return { database, from, to: chosen.number, reason: source.isDraining ? 'drain' : 'region' };
     hopeless.add(region);
@@ -115,8 +116,7 @@ function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): Planned
       for (const target of groups) {
         if (
           target === source ||
-          // The move would delete the copy that is set aside there.
-          target.report?.kept.some((copy) => copy.database === database && copy.keptUntilMs > 0) ||
+          keepsAside(target, database) ||
           !isInRegion(target, residence.region) ||
           !hasRoom(target, load.bytes)
         )
@@ -141,6 +141,11 @@ function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): Planned
       return { database: best.database, from: best.from, to: best.to, reason };
   }
   return undefined;
+}
+
+/** A move to the group would delete that copy. */
+function keepsAside({ report }: SurveyedGroup, database: number): boolean {
+  return report?.kept.some((copy) => copy.database === database && copy.keptUntilMs > 0) === true;
 }
 
 /** Highest for half of the gap, which makes the two groups equal. */

@@ -73,6 +73,8 @@ export class Reconnection {
       )
       .toSorted((a, b) => b.identity.version - a.identity.version);
     if (ahead !== undefined) {
+      // A merge stops a first group that serves, so it must be able to end.
+      if (!context.isIsolated) await Promise.all(searches);
       await this.#takeDirectory(ahead, call, taken);
       // That directory may list other groups, or other addresses.
       return await this.#connect(request, call, [...taken, ahead.identity.version]);
@@ -112,6 +114,7 @@ export class Reconnection {
       const source = {
         callee: addressOf(group),
         version,
+        wasRemoved: group.isRemoved,
         isNewest: version > Math.max(0, ...taken),
       };
       return await mergeDirectory(context, this.#links, call.term, source);

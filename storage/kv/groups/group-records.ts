@@ -54,6 +54,14 @@ export function residenceRecordOf(residence: wire.Residence): [KeyText, RecordTe
   ];
 }
 
+export function residencesIn(records: Writes): readonly wire.Residence[] {
+  return [...records].flatMap(([key, record]) =>
+    record !== undefined && key.startsWith(residencesPrefix)
+      ? [decodeMessage(wire.Residence, record)]
+      : [],
+  );
+}
+
 export function toStoredRecords(writes: Writes): readonly wire.StoredRecord[] {
   return Array.from(writes, ([key, record]) => ({
     key: bytesOfText(key),

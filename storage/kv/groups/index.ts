@@ -13,6 +13,7 @@ export {
   fromStoredRecords,
   groupRecordOf,
   residenceRecordOf,
+  residencesIn,
   toStoredRecords,
 } from './group-records.ts';
 export { provesStale } from './fence.ts';

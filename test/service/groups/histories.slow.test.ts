@@ -189,6 +189,18 @@ describe('another group that is put back', () => {
     expect([world.ownersOf(database), has(g3, database, 'later')]).toEqual([['g3'], true]);
   });
 
+  test('learns from a third group what has left it while the first is down', async () => {
+    const world = await GroupWorld.open(3);
+    const [left, stayed] = [await world.create('left', 'g2'), await world.create('stay', 'g2')];
+    const putBack = await world.g2.copy();
+    await world.move(left, 'g3');
+    await world.pass(1000);
+    world.g1.isDown = true;
+    const g2 = await putBack();
+    await world.until(() => !g2.groups.holdsWrites(stayed), 2000);
+    expect([world.ownersOf(left), world.ownersOf(stayed)]).toEqual([['g3'], ['g2']]);
+  });
+
   test('serves within a second if no other group responds (Z-2)', async () => {
     const world = await GroupWorld.open();
     world.g1.isDown = true;
@@ -273,8 +285,8 @@ test('clients see a new cluster only if every group was restored, and a rehearsa
 });
 
 /** The database has gone from g1 to g2 to g3, which all keep their data, and g3 is given up. */
-async function loseOwner() {
-  const world = await GroupWorld.open(4);
+async function loseOwner(version = 4) {
+  const world = await GroupWorld.open(4, version);
   const database = await world.create('app', 'g1');
   const setting = { target: '/backups', everyMs: 1000, keepMs: 1000, recipients: [] };
   await world.g1.write({ kind: 'setBackup', setting });
@@ -293,23 +305,47 @@ async function loseOwner() {
 }
 
 describe('after a group is given up', () => {
-  test('a forced move takes the newest copy, and the older is kept for a time', async () => {
-    const { world, database, force } = await loseOwner();
-    expect((await world.g1.overview()).copies).toMatchObject([{ group: 'g2' }, { group: 'g1' }]);
-    for (const group of ['g4', 'g1'])
-      await expect(force(group)).rejects.toThrow(/g2 has a complete copy, from \d{4}-/);
-    await force('g2');
-    expect([has(world.g2, database, 'g2'), has(world.g1, database, 'g1')]).toEqual([true, true]);
-    world.clock.jump(asideMs);
-    await world.pass(6000);
-    expect(await world.g1.driven.storedKeys('d')).toEqual([]);
-  });
+  test.each([3, 4])(
+    'a forced move takes the newest copy, and the older is kept for a time (version %i)',
+    async (version) => {
+      const { world, database, force } = await loseOwner(version);
+      expect((await world.g1.overview()).copies).toMatchObject([{ group: 'g2' }, { group: 'g1' }]);
+      for (const group of ['g4', 'g1'])
+        await expect(force(group)).rejects.toThrow(/g2 has a complete copy, from \d{4}-/);
+      await force('g2');
+      expect([has(world.g2, database, 'g2'), has(world.g1, database, 'g1')]).toEqual([true, true]);
+      world.clock.jump(asideMs);
+      await world.pass(6000);
+      expect(await world.g1.driven.storedKeys('d')).toEqual([]);
+    },
+  );
 
   test('the last copies are kept however long no group owns the database', async () => {
     const { world } = await loseOwner();
     world.clock.jump(2 * asideMs);
     await world.pass(6000);
     expect((await world.g1.overview()).copies).toHaveLength(2);
+  });
+
+  test('bringing it back neither stops the first group in vain nor repeats a drop that a restore undid', async () => {
+    const world = await GroupWorld.open(3);
+    const { g2, g3 } = world;
+    const database = await world.create('app', 'g1');
+    const restore = await world.g1.copy();
+    g2.isDown = true;
+    await world.g1.write(drop('app'));
+    await g3.driven.cleanUp();
+    const g1 = await restore({ isRestored: true });
+    [g2.isDown, g3.isDown] = [false, true];
+    await world.pass(11_000);
+    await g1.administer({ remove: { name: 'g3', force: true } });
+    await reconnect(g1);
+    [g2.isDown, g3.isDown] = [true, false];
+    await expect(reconnect(g1, { g3: 'g3' })).rejects.toThrow('g2 is unavailable');
+    expect(put(g1, database, 'a')).toBe('committed');
+    g2.isDown = false;
+    await reconnect(g1, { g3: 'g3' });
+    expect([namesIn(g3), has(g1, database, 'a')]).toEqual([['app'], true]);
   });
 
   test('the group can be brought back with its databases', async () => {
@@ -324,6 +360,8 @@ describe('after a group is given up', () => {
     const { world, database, force } = await loseOwner();
     await force('g2');
     world.g3.isDown = false;
+    await world.pass(5000);
+    world.clock.jump(2 * asideMs);
     await reconnect(world.g1, { g3: 'g3' });
     await world.pass(5000);
     expect(world.ownersOf(database)).toEqual(['g2']);

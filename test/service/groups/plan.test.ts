@@ -86,6 +86,11 @@ test.each([
   expect(planMove(surveyOf(groups, databases), false)).toBeUndefined();
 });
 
+test('a drain avoids the group that has set a copy aside', () => {
+  const groups = [{ isDraining: true }, { kept: [{ database: 0, keptUntilMs: 1 }] }, {}];
+  expect(planMove(surveyOf(groups, [{}]), false)?.to).toBe(2);
+});
+
 test('a new database avoids groups that are busy, full, silent or draining', () => {
   const groups = [{}, { isDiskTight: true }, { report: undefined }, { isDraining: true }, {}];
   expect(chooseGroup(surveyOf(groups, [busy, { group: 4 }]), '').number).toBe(4);
