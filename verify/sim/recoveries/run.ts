@@ -13,7 +13,14 @@ import { Commands } from './commands.ts';
 import { LossModel } from './model.ts';
 import { findTwoOwners, sitesInContact } from './owners.ts';
 import { Sites } from './sites.ts';
-import { create, listedDatabases, steps, takeCopies, type StepContext } from './steps.ts';
+import {
+  create,
+  drawSteps,
+  listedDatabases,
+  takeCopies,
+  type Step,
+  type StepContext,
+} from './steps.ts';
 
 /** A run has one round for this many of its `seconds`. */
 const secondsPerRound = 5;
@@ -25,6 +32,7 @@ const contactMs = 3000;
 export class RecoveryRun {
   readonly #context: StepContext;
   readonly #roundCount: number;
+  readonly #steps: readonly Step[];
 
   constructor(options: GroupRunOptions) {
     const world = new GroupSimulation(options, drawRecoveryPlan(options.seed), {
@@ -32,6 +40,7 @@ export class RecoveryRun {
     });
     const [sites, model] = [new Sites(world), new LossModel(world)];
     this.#roundCount = Math.ceil(options.seconds / secondsPerRound);
+    this.#steps = drawSteps(streamOf(options.seed, 'recovery weights'));
     this.#context = {
       world,
       sites,
@@ -72,7 +81,7 @@ export class RecoveryRun {
 
   async #takeStep(): Promise<void> {
     const { world, random, clients, model } = this.#context;
-    await pickWeighted(random, steps).take(this.#context);
+    await pickWeighted(random, this.#steps).take(this.#context);
     // The clients of a database that is gone keep calling too.
     for (const databases of [listedDatabases(this.#context), model.databases]) {
       world.spawn(

@@ -1,8 +1,9 @@
 /** What an operator does. Any step may follow any other, also before an earlier one was repaired. */
 import type { Random } from '../../../base/random.ts';
 import { groupCrash, groupPartition } from '../faults/group-faults.ts';
+import { bothWays } from '../faults/network-faults.ts';
 import type { GroupSimulation } from '../groups/simulation.ts';
-import { chance, pick } from '../seeded-random.ts';
+import { chance, exponential, pick, rotated } from '../seeded-random.ts';
 import type { Clients } from './clients.ts';
 import type { Commands } from './commands.ts';
 import type { Database, LossModel } from './model.ts';
@@ -19,12 +20,12 @@ export type StepContext = {
   readonly copies: Copy[];
 };
 
-type Step = { readonly weight: number; readonly take: (context: StepContext) => unknown };
+export type Step = { readonly weight: number; readonly take: (context: StepContext) => unknown };
 
-export const steps: readonly Step[] = [
+const steps: readonly Step[] = [
   { weight: 4, take: create },
   { weight: 2, take: async (it) => await it.commands.createToken(pickDatabase(it)) },
-  { weight: 6, take: async (it) => await it.commands.move(pickDatabase(it), pickSite(it)) },
+  { weight: 6, take: move },
   { weight: 1, take: drop },
   { weight: 1, take: replace },
   { weight: 2, take: (it) => takeCopies(it, pickSites(it)) },
@@ -36,6 +37,11 @@ export const steps: readonly Step[] = [
   { weight: 1, take: async ({ commands }) => await commands.forceOwnerless() },
   { weight: 2, take: injectFault },
 ];
+
+/** Each run favors a few steps, so that rare sequences of those steps occur. */
+export function drawSteps(random: Random): readonly Step[] {
+  return steps.map(({ weight, take }) => ({ take, weight: weight * pick(random, [0.3, 1, 3]) }));
+}
 
 export function listedDatabases({ model, commands }: StepContext): readonly Database[] {
   return model.databases.filter((database) => commands.numberOf(database) !== undefined);
@@ -68,6 +74,17 @@ export async function create(
   return database;
 }
 
+/** A database that moves on and on leaves different copies in several groups. */
+async function move(context: StepContext): Promise<void> {
+  const { commands, clients, world, random, sites } = context;
+  const database = pickDatabase(context);
+  for (const site of rotated(random, sites.current).slice(0, pick(random, [1, 2, 3]))) {
+    if (!(await commands.move(database, site))) return;
+    await clients.attempt(database, 'write');
+    await world.cluster.scheduler.sleep(exponential(random, 30));
+  }
+}
+
 async function drop(context: StepContext): Promise<void> {
   const database = pickDatabase(context);
   if (database.id !== '' && (await context.commands.drop(database)))
@@ -95,9 +112,9 @@ function putBack(context: StepContext): void {
     trace(context, `puts ${nameOfSite(site)} back to ${timeOf(copy)}`);
     lose(context, site, copy);
     sites.putBack(copy);
+    maybeCutOff(context, site);
     world.count('copies put back');
   }
-  if (chance(random, 0.3)) injectFault(context);
 }
 
 /** A restore begins with an earlier copy, and a recovery with the disks as they are. */
@@ -139,7 +156,21 @@ function bootOldSite(context: StepContext): void {
   const site = pick(random, old);
   trace(context, `boots the old ${nameOfSite(site)}`);
   sites.powerOn(site);
+  maybeCutOff(context, site);
   world.count('old groups booted');
+}
+
+/** Otherwise the site would learn at once that it is stale. The repair ends the partition. */
+function maybeCutOff(context: StepContext, site: Site): void {
+  const { sites, random, world } = context;
+  if (!chance(random, 0.4)) return;
+  for (const other of sites.all.filter((each) => each !== site && chance(random, 0.8))) {
+    trace(context, `cuts ${nameOfSite(site)} off from ${nameOfSite(other)}`);
+    const links = site.hosts.flatMap((a) =>
+      other.hosts.flatMap((b) => bothWays(a.number, b.number)),
+    );
+    for (const link of links) world.cluster.network.block(...link);
+  }
 }
 
 function injectFault({ world, random }: StepContext): void {
