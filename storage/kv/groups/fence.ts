@@ -10,11 +10,10 @@ export function provesStale(
   { isAuthority, identity, groups }: DirectoryReads,
   { group, version = 0 }: Partial<wire.Witness>,
 ): boolean {
-  return (
-    isAuthority &&
-    (!hasWritten(identity, version) ||
-      generationOf(group) > generationOf(groups.get(group?.number ?? 0)))
-  );
+  const isSuccessor = generationOf(group) > generationOf(groups.get(group?.number ?? 0));
+  // A stale group still lists a successor, or nobody might tell the group that it replaces.
+  if (identity?.fence === 'stale') return isSuccessor;
+  return isAuthority && (isSuccessor || !hasWritten(identity, version));
 }
 
 export function fenceStale(witness: wire.Witness, directory: Directory): Effects {

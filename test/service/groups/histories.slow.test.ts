@@ -80,6 +80,24 @@ describe('a first group that is put back', () => {
     expect([has(g2, old, 'old'), has(g2, number, 'old')]).toEqual([true, false]);
   });
 
+  test('and is stale already tells an old group of a successor that calls later', async () => {
+    const world = await GroupWorld.open();
+    const { g2 } = world;
+    const putBack = await world.g1.copy();
+    const database = await world.create('app', 'g2');
+    const restore = await g2.copy();
+    g2.isDown = true;
+    const successor = await restore({ address: 'new', isRestored: true });
+    await reconnect(world.g1, { g2: 'new' });
+    successor.isDown = true;
+    const g1 = await putBack();
+    g2.isDown = false;
+    await world.until(() => isolationOf(g1) === 'stale', 10_000);
+    successor.isDown = false;
+    await world.until(() => !g2.directory.serves(database), 10_000);
+    expect([isolationOf(g2), put(successor, database, 'a')]).toEqual(['replaced', 'committed']);
+  });
+
   test('from before its second group finds the others again', async () => {
     const world = await GroupWorld.open(1);
     const putBack = await world.g1.copy();
