@@ -115,7 +115,7 @@ async function search(mutant: SimMutant): Promise<number> {
     for (const seed of seeds) {
       const choice = { seed, seconds: secondsDefault, faults: noChoice, regions: mutant.regions };
       const { finding } = await simulate(choice);
-      if (finding !== undefined) {
+      if (finding !== undefined && finding.rule === (mutant.foundAs ?? finding.rule)) {
         // No sweep has shown that the intact code passes a stage.
         if (mutant.stage && (await simulateIntact(runOf(mutant, choice))).finding)
           throw new Error(`seed ${seed} fails without the mutant too`);

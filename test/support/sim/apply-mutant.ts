@@ -31,6 +31,8 @@ export type SimMutant = {
   readonly stage?: Stage;
   /** The search leaves out the seeds that lack one of these optional workloads. */
   readonly workloads?: readonly string[];
+  /** The search goes on past findings of any other rule. */
+  readonly foundAs?: string;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
   readonly seedsMax: number;
   /** A seed that catches it, until the simulator's draws change. `npm run mutants -- sim` prints the current one. */

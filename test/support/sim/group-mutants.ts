@@ -1,7 +1,14 @@
-/** Mutants of a move between groups. */
+/** Mutants of moves between groups, and of what makes an operator's recoveries safe. */
 import type { SimMutant } from './apply-mutant.ts';
 
 const steps = 'storage/kv/groups/move-steps';
+const inRecoveries = { groups: true, recoveries: true, seedsMax: 400 } as const;
+
+const trustsEveryVersion = {
+  file: 'storage/kv/groups/history',
+  find: `version <= (history?.version ?? 0) && forkedAtMs(history, version) === Infinity`,
+  replace: `true`,
+};
 
 export const groupMutants: readonly SimMutant[] = [
   {
@@ -121,5 +128,37 @@ export const groupMutants: readonly SimMutant[] = [
     groups: true,
     seedsMax: 400,
     knownSeed: 6,
+  },
+  {
+    rule: 'Z-13: a first group that is put back gives out database numbers again',
+    file: 'storage/kv/catalog/catalog',
+    find: `deriveNumber(seed, isTaken)`,
+    replace: `this.#newest + 1`,
+    ...inRecoveries,
+  },
+  {
+    rule: 'Z-14: a replaced group serves beside its successor',
+    file: 'service/groups/context',
+    find: `listed === undefined || isIsolated`,
+    replace: `true`,
+    ...inRecoveries,
+    foundAs: 'two owners',
+  },
+  {
+    rule: 'Z-15: a group drops a database that an older first group lacks',
+    file: 'service/groups/drop-orders',
+    find: `holdsData && !isOrdered`,
+    replace: `false`,
+    also: trustsEveryVersion,
+    ...inRecoveries,
+    foundAs: 'lost write',
+  },
+  {
+    rule: 'Z-16: a forced move passes over the newest copy',
+    file: 'service/groups/forced-move',
+    find: `newest.name !== group.name`,
+    replace: `false`,
+    ...inRecoveries,
+    foundAs: 'lost write',
   },
 ];

@@ -4,7 +4,7 @@ import type { MonotonicMs } from '../../../base/brand.ts';
 import { reasonOf } from '../../../base/errors.ts';
 import type { Random } from '../../../base/random.ts';
 import type { ClusterCatalog } from '../../../service/index.ts';
-import type { CommandResult } from '../../../storage/index.ts';
+import type { CommandResult, groupWire as wire } from '../../../storage/index.ts';
 import { nameOfGroup, type World } from '../groups/world.ts';
 import { peerAddressOf } from '../node/addresses.ts';
 import { pick, rotated, streamOf } from '../seeded-random.ts';
@@ -37,6 +37,11 @@ export class Commands {
   numberOf(database: Database): number | undefined {
     const { latest } = this.#sites.first;
     return latest && numberIn(latest.state, database);
+  }
+
+  residenceOf(database: Database): wire.Residence | undefined {
+    const directory = this.#sites.first.latest?.state.catalog.directory;
+    return directory?.residenceOf(this.numberOf(database) ?? 0);
   }
 
   /** A reconnect renames one of two databases that have the same name. */

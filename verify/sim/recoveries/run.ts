@@ -62,6 +62,8 @@ export class RecoveryRun {
       if (this.#isSound) await this.#repair();
       if (this.#isSound) await this.#audit();
     }
+    if (this.#isSound) await this.#gather();
+    if (this.#isSound) await this.#audit();
     return world.result;
   }
 
@@ -132,6 +134,20 @@ export class RecoveryRun {
       return undefined;
     });
     for (const site of sites.current) site.rewoundTo = Infinity;
+  }
+
+  /** Moves every database to one group, where any ids or slots that two histories have given out twice collide. */
+  async #gather(): Promise<void> {
+    const { sites, commands, random } = this.#context;
+    const last = pick(random, sites.current);
+    await this.#insist(async () => {
+      const away = listedDatabases(this.#context).filter((database) => {
+        const residence = commands.residenceOf(database);
+        return residence?.group !== last.group || residence.target !== undefined;
+      });
+      for (const database of away) await commands.move(database, last);
+      return away[0] && `the move of ${away[0].name} does not end`;
+    });
   }
 
   /** Repeats `attempt` until it returns no problem. */

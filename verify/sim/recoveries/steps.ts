@@ -92,13 +92,9 @@ async function drop(context: StepContext): Promise<void> {
 }
 
 async function replace(context: StepContext): Promise<void> {
-  const { commands, sites, world } = context;
+  const { commands, world } = context;
   const database = pickDatabase(context);
-  const directory = sites.first.latest?.state.catalog.directory;
-  const copy = await create(
-    context,
-    directory?.residenceOf(commands.numberOf(database) ?? 0).group,
-  );
+  const copy = await create(context, commands.residenceOf(database)?.group);
   if (copy !== undefined && (await commands.replace(database, copy)))
     world.count('databases replaced');
 }
