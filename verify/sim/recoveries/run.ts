@@ -14,6 +14,7 @@ import { LossModel } from './model.ts';
 import { findTwoOwners, sitesInContact } from './owners.ts';
 import { Sites } from './sites.ts';
 import {
+  bootOldSite,
   create,
   drawSteps,
   listedDatabases,
@@ -95,7 +96,7 @@ export class RecoveryRun {
 
   /** Follows the manual. Old machines keep running, unless a command says to stop them. */
   async #repair(): Promise<void> {
-    const { world, sites, commands, clients, model } = this.#context;
+    const { world, random, sites, commands, clients, model } = this.#context;
     const findProblem = (): string | undefined => findTwoOwners(sites, model.databases);
     world.cluster.trace(undefined, () => 'operator: the repair begins');
     world.cluster.heal();
@@ -107,6 +108,10 @@ export class RecoveryRun {
         for (const site of sites.all) if (site.status !== 'current') sites.powerOff(site);
       return commands.refusal;
     });
+    if (chance(random, 0.5)) {
+      bootOldSite(this.#context, false);
+      await world.runFor(retryMs);
+    }
     const old = sitesInContact(sites).filter(({ status }) => status === 'former');
     if (old.length > 0) await world.runFor(contactMs);
     await world.until(findProblem, 'two owners');

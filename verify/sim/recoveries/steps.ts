@@ -142,7 +142,7 @@ async function remove(context: StepContext): Promise<void> {
   await context.commands.removeLost();
 }
 
-function bootOldSite(context: StepContext): void {
+export function bootOldSite(context: StepContext, mayCutOff = true): void {
   const { sites, random, world } = context;
   const old = sites.all.filter(
     ({ status, hosts }) =>
@@ -152,7 +152,7 @@ function bootOldSite(context: StepContext): void {
   const site = pick(random, old);
   trace(context, `boots the old ${nameOfSite(site)}`);
   sites.powerOn(site);
-  maybeCutOff(context, site);
+  if (mayCutOff) maybeCutOff(context, site);
   world.count('old groups booted');
 }
 
