@@ -4,6 +4,7 @@ import { FRAME_HEADER_BYTES, findFrameHeader, isFrameIntact, paddedLength } from
 import type { FrameHeader } from './frame.ts';
 
 const WINDOW_BYTES = 1024 * 1024;
+const ZERO_PAGE = Buffer.alloc(4096);
 
 /** An intact frame. `bytes` includes the padding and is valid until the next read. */
 export type FoundFrame = { readonly header: FrameHeader; readonly bytes: Uint8Array };
@@ -48,6 +49,7 @@ export class SegmentReader {
     for (let position = after + 8; this.#cover(position, 8); position += 8) {
       const length = this.#view.getUint32(position - this.#start + 4);
       if (length === 0) {
+        if (this.#isZeroPage(position)) position += ZERO_PAGE.length - 8;
         continue;
       }
       const found = this.findFrame(position);
@@ -65,9 +67,21 @@ export class SegmentReader {
     const after = damaged + paddedLength(length);
     if (length > 0 && this.findFrame(after) !== undefined) return after;
     for (let position = damaged + 8; position < this.#size; position += 8) {
-      if (this.#lengthAt(position) > 0 && this.findFrame(position) !== undefined) return position;
+      if (this.#isZeroPage(position)) position += ZERO_PAGE.length - 8;
+      else if (this.#lengthAt(position) > 0 && this.findFrame(position) !== undefined)
+        return position;
     }
     return this.#size;
+  }
+
+  /** Most of the last segment is zeros, and a search blocks the event loop. Looks only at pages within the window. */
+  #isZeroPage(position: number): boolean {
+    const offset = position - this.#start;
+    return (
+      position % ZERO_PAGE.length === 0 &&
+      offset >= 0 &&
+      ZERO_PAGE.equals(this.#bytes.subarray(offset, offset + ZERO_PAGE.length))
+    );
   }
 
   #lengthAt(position: number): number {
