@@ -27,6 +27,8 @@ const minutesMin = 0.2;
 const minutesMax = 24 * 60;
 const nodesMin = 3;
 const nodesMax = 7;
+const groupsMax = 5;
+const databasesMax = 20;
 const clientsMax = 64;
 const bulkMiBDefault = '4';
 const bulkMiBMax = 128;
@@ -92,14 +94,20 @@ function removeData(nodesPath: string): void {
 /** Returns the command that repeats the run, except for its timing. */
 function commandOf(
   raw: RawChaosOptions,
-  { seed, nodes }: { readonly seed: number; readonly nodes: number },
+  {
+    seed,
+    nodes,
+    groups,
+    databases,
+  }: Readonly<Record<'seed' | 'nodes' | 'groups' | 'databases', number>>,
 ): string {
   const { minutes, faults, clients, bulkMib } = raw;
   const bulk = bulkMib === undefined ? '' : ` --bulk-mib ${bulkMib}`;
   const backup = raw.backup === true ? ' --backup' : '';
   const regions = raw.regions === true ? ' --regions' : '';
+  const moves = groups > 1 ? ` --groups ${groups} --databases ${databases}` : '';
   const length = minutes === undefined ? '' : ` --minutes ${minutes}`;
-  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${tidyList(faults)}${bulk}${backup}${regions}`;
+  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${tidyList(faults)}${bulk}${backup}${regions}${moves}`;
 }
 
 /** Throws one `UsageError` that lists every invalid option. */
@@ -109,6 +117,7 @@ function readOptions(raw: RawChaosOptions, randomSeed: number) {
     expandHome(raw.dir ?? `kvorum-chaos-${'value' in seed ? seed.value : randomSeed}`),
   );
   const hasRegions = raw.regions === true;
+  const hasGroups = raw.groups !== undefined;
   const flags = valuesOf({
     minutes: parseDecimal(raw.minutes ?? minutesDefault, { min: minutesMin, max: minutesMax }),
     seed,
@@ -116,10 +125,24 @@ function readOptions(raw: RawChaosOptions, randomSeed: number) {
       ? { problem: `${directory} already exists; choose a new directory` }
       : { value: directory },
     nodes: parseInteger(raw.nodes ?? (hasRegions ? '5' : '3'), { min: nodesMin, max: nodesMax }),
+    groups:
+      hasGroups && hasRegions
+        ? { problem: 'cannot be combined with --regions' }
+        : parseInteger(typeof raw.groups === 'string' ? raw.groups : '2', {
+            min: 2,
+            max: groupsMax,
+          }),
+    databases:
+      !hasGroups && raw.databases !== undefined
+        ? { problem: 'needs --groups' }
+        : parseInteger(raw.databases ?? '2', { min: 1, max: databasesMax }),
     clients: parseInteger(raw.clients, { min: 1, max: clientsMax }),
-    'bulk-mib': parseInteger(raw.bulkMib ?? bulkMiBDefault, { min: 1, max: bulkMiBMax }),
+    'bulk-mib': parseInteger(raw.bulkMib ?? (hasGroups ? '1' : bulkMiBDefault), {
+      min: 1,
+      max: bulkMiBMax,
+    }),
     'base-port': parseInteger(raw.basePort, { min: 1024, max: basePortMax }),
-    faults: attempt(() => parseFaultKinds(tidyList(raw.faults), { hasRegions })),
+    faults: attempt(() => parseFaultKinds(tidyList(raw.faults), { hasRegions, hasGroups })),
   });
   return {
     durationMs: flags.minutes * 60_000,
@@ -127,6 +150,8 @@ function readOptions(raw: RawChaosOptions, randomSeed: number) {
     seed: flags.seed,
     directory,
     nodes: flags.nodes,
+    groups: hasGroups ? flags.groups : 1,
+    databases: flags.databases,
     clients: flags.clients,
     bulkMiB: flags['bulk-mib'],
     hasBackup: raw.backup === true,

@@ -119,6 +119,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'api/model',
   ],
   'verify/chaos': [
+    'rpc',
     'protos/gen',
     'tools/transfer',
     'storage/backup',

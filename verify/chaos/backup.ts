@@ -4,19 +4,27 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { findIntervals, listRepository, openLocation } from '../../storage/backup/index.ts';
 import type { RepositoryObject, Store } from '../../storage/backup/index.ts';
-import { planGoal, replay, sourceOfPlan } from '../../storage/backup/restore/index.ts';
+import {
+  numberOfDatabase,
+  planGoal,
+  replay,
+  sourceOfPlan,
+  stampedIndexOf,
+} from '../../storage/backup/restore/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
 import { AdminClient, ContinuousBackupClient } from '../../client/core/index.ts';
 import type { ClientEntry } from '../../client/core/index.ts';
 import { poll } from '../../tools/launcher/index.ts';
 import { openEngines } from '../../node/index.ts';
-import { pick, seededRandom } from '../sim/index.ts';
+import { between, pick, seededRandom } from '../sim/index.ts';
 import { decodeHistory } from '../sim/linearizability/index.ts';
 import { decodeRecord, NodeDisk } from '../../storage/index.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
 import { formatCount, summarize } from './checks/format.ts';
 import { WriteHistory } from './checks/restores.ts';
 import type { ChaosCluster } from './cluster/cluster.ts';
+import type { Testbed } from './cluster/testbed.ts';
 import type { CheckResult, PackedHistory } from './record.ts';
 import { toEntry, toStoredRange, type StoredRange } from './workload/encoding.ts';
 import { storedReader } from './workload/index-transports.ts';
@@ -26,79 +34,136 @@ import { rangeOf } from './workload/store.ts';
 const restoreCount = 100;
 /** Frequent full backups keep each replay short. */
 const everyMs = 10_000;
+/** Groups take fewer writes. A longer replay also passes through more steps of moves. */
+const groupsEveryMs = 30_000;
 const keepMs = 7 * 86_400_000;
 const waitMsMax = 60_000;
 
 type Options = { readonly directory: string; readonly clock: Clock };
+type Database = { readonly name: string; readonly histories: readonly PackedHistory[] };
+/** By the name of the database. */
+type Writes = ReadonlyMap<string, WriteHistory>;
+/** A position in one group's log. */
+type Point = { readonly kind: 'versionstamp'; readonly index: number; readonly order: number };
 
 export class ChaosBackup {
   readonly #store: Store;
+  readonly #groups: readonly ChaosCluster[];
   readonly #options: Options;
+  readonly #findings: string[] = [];
+  /** The databases that some restore contained. */
+  readonly #compared = new Set<string>();
 
-  private constructor(store: Store, options: Options) {
+  private constructor(store: Store, { groups }: Testbed, options: Options) {
     this.#store = store;
+    this.#groups = groups;
     this.#options = options;
   }
 
-  /** Resolves once the first full backup exists, so that every later commit must be restorable. */
-  static async start(cluster: ChaosCluster, options: Options): Promise<ChaosBackup> {
+  /** Resolves once each group's first full backup exists, so that every later commit must be restorable. */
+  static async start(testbed: Testbed, options: Options): Promise<ChaosBackup> {
     const target = join(options.directory, 'backup');
-    const { endpoints } = cluster;
+    const { endpoints } = testbed.group('g1');
     const client = new ContinuousBackupClient(
       () => new AdminClient({ endpoints, timeoutMs: waitMsMax }, options),
     );
-    await client.start({ target, everyMs, keepMs, recipients: [] });
+    await client.start({
+      target,
+      everyMs: testbed.groups.length === 1 ? everyMs : groupsEveryMs,
+      keepMs,
+      recipients: [],
+    });
     const { store } = await openLocation(`${target}/`, {});
-    const backup = new ChaosBackup(store, options);
-    await cluster.until('the first full backup', waitMsMax, async () => await backup.#listUpTo(0));
+    const backup = new ChaosBackup(store, testbed, options);
+    for (const group of testbed.groups)
+      await group.until(
+        'the first full backup',
+        waitMsMax,
+        async () => await backup.#listUpTo(group, 0),
+      );
     return backup;
   }
 
-  async check(histories: readonly PackedHistory[], seed: number): Promise<CheckResult> {
+  async check(databases: readonly Database[], seed: number): Promise<CheckResult> {
     const name = 'restores';
-    const writes = new WriteHistory();
-    for (const { history } of histories) writes.add(decodeHistory(gunzipSync(history).toString()));
-    const { versionstamps } = writes;
-    const newest = versionstamps.at(-1);
-    if (newest === undefined) return { name, passed: false, text: 'no write was committed' };
-    const objects = await poll(async () => await this.#listUpTo(goalOf(newest).index), {
-      timeoutMs: waitMsMax,
-      intervalMs: 500,
-    });
-    if (objects === undefined)
-      return { name, passed: false, text: `the backup never reached the commit ${newest}` };
-
+    const writes: Writes = new Map(databases.map((each) => [each.name, writesOf(each)]));
+    const versionstamps = [...writes.values()].flatMap((each) => each.versionstamps);
+    if (versionstamps.length === 0) return { name, passed: false, text: 'no write was committed' };
     const random = seededRandom(seed);
-    const findings: string[] = [];
-    const intervals = findIntervals(objects);
-    if (intervals.length > 1) findings.push(`the backup has ${intervals.length - 1} gaps`);
-    for (let count = 0; count < restoreCount; count += 1) {
-      const versionstamp = pick(random, versionstamps);
-      const finding = await this.#restore(objects, versionstamp, writes).catch(
-        (error: unknown) => `the restore at ${versionstamp} failed: ${String(error)}`,
-      );
-      if (finding !== undefined) findings.push(finding);
-    }
+    const objects: RepositoryObject[] = [];
+    for (const group of this.#groups)
+      objects.push(...(await this.#checkGroup(group, { writes, versionstamps, random })));
+    const findings = this.#findings;
+    for (const database of writes.keys())
+      if (!this.#compared.has(database)) findings.push(`no restore had the database ${database}`);
     if (findings.length > 0) return { name, passed: false, text: summarize(findings) };
     const fulls = objects.filter(({ kind }) => kind === 'full').length;
-    const text = `${restoreCount} restores at random versionstamps equal the history of ${formatCount(versionstamps.length)} writes, from ${formatCount(fulls)} full backups and ${formatCount(objects.length - fulls)} log segments without a gap`;
+    const text = `${this.#restoresPerGroup * this.#groups.length} restores at random versionstamps equal the history of ${formatCount(versionstamps.length)} writes, from ${formatCount(fulls)} full backups and ${formatCount(objects.length - fulls)} log segments without a gap`;
     return { name, passed: true, text };
   }
 
-  /** Returns the repository's objects if they reach `index`. */
-  async #listUpTo(index: number): Promise<readonly RepositoryObject[] | undefined> {
-    const objects = await listRepository(this.#store).catch(() => []);
+  get #restoresPerGroup(): number {
+    return Math.ceil(restoreCount / this.#groups.length);
+  }
+
+  /**
+   * Returns the group's objects. The versionstamps of a database that has moved are no positions in a log (Z-6), so with
+   * several groups the points are random entries.
+   */
+  async #checkGroup(
+    group: ChaosCluster,
+    {
+      writes,
+      versionstamps,
+      random,
+    }: {
+      readonly writes: Writes;
+      readonly versionstamps: readonly string[];
+      readonly random: Random;
+    },
+  ): Promise<readonly RepositoryObject[]> {
+    const isAlone = this.#groups.length === 1;
+    const last = isAlone
+      ? pointOf(versionstamps.at(-1) ?? '').index
+      : (await group.leader()).status.commitIndex;
+    const objects = await poll(async () => await this.#listUpTo(group, last), {
+      timeoutMs: waitMsMax,
+      intervalMs: 500,
+    });
+    if (objects === undefined) {
+      this.#findings.push(`the backup of ${group.name} never reached entry ${last}`);
+      return [];
+    }
+    const intervals = findIntervals(objects);
+    if (intervals.length > 1)
+      this.#findings.push(`the backup of ${group.name} has ${intervals.length - 1} gaps`);
+    const first = intervals[0]?.first.index ?? 0;
+    for (let count = 0; count < this.#restoresPerGroup; count += 1) {
+      const point: Point = isAlone
+        ? pointOf(pick(random, versionstamps))
+        : { kind: 'versionstamp', index: Math.round(between(random, first, last)), order: 0 };
+      await this.#restore(objects, point, writes).catch((error: unknown) =>
+        this.#findings.push(
+          `the restore of ${group.name} at ${stampOf(point)} failed: ${String(error)}`,
+        ),
+      );
+    }
+    return objects;
+  }
+
+  /** Returns the group's objects if they reach `index`. */
+  async #listUpTo(
+    group: ChaosCluster,
+    index: number,
+  ): Promise<readonly RepositoryObject[] | undefined> {
+    const all = await listRepository(this.#store).catch(() => []);
+    const objects = all.filter(({ clusterId }) => clusterId === group.clusterId);
     return (findIntervals(objects).at(-1)?.last.index ?? -1) >= index ? objects : undefined;
   }
 
-  /** Returns the first difference. */
-  async #restore(
-    objects: readonly RepositoryObject[],
-    versionstamp: string,
-    writes: WriteHistory,
-  ): Promise<string | undefined> {
+  /** Compares each database that the group owned at that point. */
+  async #restore(objects: readonly RepositoryObject[], goal: Point, writes: Writes): Promise<void> {
     const { clock } = this.#options;
-    const goal = goalOf(versionstamp);
     const { plan } = planGoal(objects, goal);
     if (plan === undefined) throw new Error('the backup does not cover it');
     const { signal } = new AbortController();
@@ -108,14 +173,28 @@ export class ChaosBackup {
       const directory = await openEngines(path, { disk: new NodeDisk(), clock });
       const { machine } = await replay(source, goal, { directory, clock, signal });
       try {
-        const registers = await readAll(machine, toStoredRange(rangeOf('registers-')));
-        const reader = storedReader(`the restore at ${versionstamp}`, {
-          listStored: async (range) => await readAll(machine, range),
-        });
-        return (
-          writes.findDifference(versionstamp, registers.flatMap(toEntry)) ??
-          (await findRestoredDifference(reader))
-        );
+        for (const [name, history] of writes) {
+          const stamped = stampedIndexOf(machine, name);
+          if (stamped === undefined) continue;
+          const versionstamp = stampOf({
+            ...goal,
+            index: goal.index + stamped - machine.lastApplied,
+          });
+          const listStored = async (range: StoredRange): Promise<ClientEntry[]> =>
+            await readAll(machine, name, range);
+          const registers = await listStored(toStoredRange(rangeOf('registers-')));
+          // The workload builds its indexes before it writes any register.
+          const hasIndexes = registers.length > 0;
+          const difference =
+            history.findDifference(versionstamp, registers.flatMap(toEntry)) ??
+            (hasIndexes
+              ? await findRestoredDifference(
+                  storedReader(`the restore at ${versionstamp}`, { listStored }),
+                )
+              : undefined);
+          if (difference !== undefined) this.#findings.push(`${name}: ${difference}`);
+          if (hasIndexes) this.#compared.add(name);
+        }
       } finally {
         await machine.close();
       }
@@ -125,18 +204,28 @@ export class ChaosBackup {
   }
 }
 
-function goalOf(versionstamp: string): {
-  readonly kind: 'versionstamp';
-  readonly index: number;
-  readonly order: number;
-} {
+function writesOf({ histories }: Database): WriteHistory {
+  const writes = new WriteHistory();
+  for (const { history } of histories) writes.add(decodeHistory(gunzipSync(history).toString()));
+  return writes;
+}
+
+function stampOf({ index, order }: Point): string {
+  return index.toString(16).padStart(16, '0') + order.toString(16).padStart(4, '0');
+}
+
+function pointOf(versionstamp: string): Point {
   const index = Number.parseInt(versionstamp.slice(0, 16), 16);
   return { kind: 'versionstamp', index, order: Number.parseInt(versionstamp.slice(16), 16) };
 }
 
-async function readAll(machine: KvStateMachine, range: StoredRange): Promise<ClientEntry[]> {
+async function readAll(
+  machine: KvStateMachine,
+  name: string,
+  range: StoredRange,
+): Promise<ClientEntry[]> {
   const view = machine.openView();
-  const scan = view.scan({ database: 0, ...range });
+  const scan = view.scan({ database: numberOfDatabase(machine, name) ?? 0, ...range });
   try {
     const listed = await scan.next({ countMax: Number.MAX_SAFE_INTEGER, bytesMax: Infinity });
     return listed.map(({ key, record }) => {

@@ -45,3 +45,13 @@ export class CallLog implements Calls {
     }
   }
 }
+
+/** Returns a view of the calls of several finished logs. */
+export function joinCalls(logs: readonly Calls[]): Calls {
+  return {
+    length: logs.reduce((sum, { length }) => sum + length, 0),
+    *[Symbol.iterator]() {
+      for (const log of logs) yield* log;
+    },
+  };
+}

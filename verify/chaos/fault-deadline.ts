@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { FaultSpan } from './record.ts';
 
 /** Bounds the extension, in case a kind of fault always ends early. */
-export const overtimeMsMax = 4 * 60_000;
+export const overtimeMsMax = 6 * 60_000;
 
 export type FaultDeadlineOptions = {
   readonly durationMs: number;

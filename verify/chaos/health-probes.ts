@@ -1,14 +1,13 @@
 /** Asks for health reports throughout a run, over links without faults, and tests each one for the checker. */
-import { get } from 'node:http';
 import { isVoter } from '../../tools/doctor/index.ts';
 import { waitFor } from '../../tools/launcher/index.ts';
 import { HealthReportChecker } from './checks/health-reports.ts';
 import type { ChaosCluster } from './cluster/cluster.ts';
 import { countSpareVoters } from './cluster/quorum.ts';
+import { respondsOk } from './cluster/responds-ok.ts';
 import { NodeStore } from './workload/node-store.ts';
 import { Loops } from './workload/pacing.ts';
 import { probeKey } from './workload/probes.ts';
-import { callTimeoutMs } from './workload/store.ts';
 
 const pauseMs = 1000;
 const checks = [
@@ -94,13 +93,4 @@ export class HealthProbes extends Loops {
     this.checker.onTolerance(this.#now(), { reported, actual });
     return reported >= 0 && reported === actual;
   }
-}
-
-async function respondsOk(url: string): Promise<boolean> {
-  return await new Promise((resolve) => {
-    const request = get(url, { timeout: callTimeoutMs }, (response) =>
-      resolve(response.resume().statusCode === 200),
-    );
-    request.on('timeout', () => request.destroy()).on('error', () => resolve(false));
-  });
 }

@@ -34,7 +34,13 @@ export type FaultSpan = {
   readonly endedEarly?: true;
 };
 
-export type LeaderChange = { readonly at: number; readonly node: string; readonly term: number };
+export type LeaderChange = {
+  readonly at: number;
+  readonly node: string;
+  readonly term: number;
+  /** Absent in a run of one group. */
+  readonly group?: string | undefined;
+};
 
 export type HealthSample = {
   readonly at: number;

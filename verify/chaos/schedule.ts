@@ -8,9 +8,10 @@ import type { Random } from '../../base/random.ts';
 import { between, streamOf } from '../sim/index.ts';
 import { outageMsMax } from './checks/availability.ts';
 import { falseMsMaxOf } from './checks/health-reports.ts';
-import type { ChaosCluster } from './cluster/cluster.ts';
+import type { Testbed } from './cluster/testbed.ts';
 import { catalog } from './faults/catalog.ts';
 import type { FaultKind } from './faults/catalog.ts';
+import type { Moves } from './moves.ts';
 import type { FaultSpan } from './record.ts';
 import { injectFault } from './injection.ts';
 import { callTimeoutMs } from './workload/store.ts';
@@ -19,7 +20,8 @@ const durationRangeMs = [1000, 6000] as const;
 const restRangeMs = [500, 3000] as const;
 
 export type ScheduleOptions = {
-  readonly cluster: ChaosCluster;
+  readonly testbed: Testbed;
+  readonly moves: Moves | undefined;
   readonly kinds: readonly FaultKind[];
   readonly seed: number;
   /** Ends the schedule and heals active faults at once. */
@@ -61,9 +63,10 @@ async function injectInRounds(
   mutex: Mutex,
   options: ScheduleOptions,
 ): Promise<void> {
-  const { cluster, seed, signal, now, onFault } = options;
+  const { testbed, moves, seed, signal, now, onFault } = options;
   const random = streamOf(seed, streamName);
-  const longMs = Math.max(outageMsMax, falseMsMaxOf(cluster.electionTimeoutMs)) + callTimeoutMs;
+  const longMs =
+    Math.max(outageMsMax, falseMsMaxOf(testbed.group('g1').electionTimeoutMs)) + callTimeoutMs;
   for (let round = 1; !signal.aborted && kinds.length > 0; round += 1) {
     for (const kind of shuffle(kinds, random)) {
       if (!(await wait(between(random, ...restRangeMs), signal))) return;
@@ -75,7 +78,10 @@ async function injectInRounds(
         const { fault } = catalog[kind];
         // Each fault has its own random stream, because its number of draws may depend on timing.
         const faultRandom = streamOf(seed, `${kind} ${round}`);
-        onFault(await injectFault(kind, fault, { cluster, random: faultRandom, hold, now }));
+        // Each kind visits the groups in turn.
+        const turn = (seed + round + kinds.indexOf(kind)) % testbed.groups.length;
+        const cluster = testbed.group(`g${turn + 1}`);
+        onFault(await injectFault(kind, fault, { cluster, moves, random: faultRandom, hold, now }));
       };
       // The mutex keeps exclusive and background faults from overlapping.
       if (isBackground(kind) || 'isExclusive' in catalog[kind]) await mutex.run(work);

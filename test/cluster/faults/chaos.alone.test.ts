@@ -9,11 +9,17 @@ import { freeBasePort } from '../../support/free-ports.ts';
 import { share, shareOf } from '../../support/share.ts';
 
 const seed = Number(share ?? 0);
+/** One database leaves two cores enough time for six nodes. */
+const groups = ' --groups --databases 1';
 /** Regions take six nodes and their proxies. On two cores, the runner itself is then short of CPU. */
-const modes = ['', ' --backup', ...(availableParallelism() >= 4 ? [' --regions'] : [])];
-// The share's low digits choose the faults, and every fault should meet every mode.
+const modes = ['', ' --backup', groups, ...(availableParallelism() >= 4 ? [' --regions'] : [])];
+// The share's low digits choose the faults, and every fault should meet every mode. Groups get the faults in moves.
 const mode = modes[Math.floor(seed / 1000) % modes.length];
-const faults = shareOf(parseFaultKinds('all', { hasRegions: mode === ' --regions' }), 4);
+const kinds =
+  mode === groups
+    ? parseFaultKinds('moves', { hasGroups: true })
+    : parseFaultKinds('all', { hasRegions: mode === ' --regions' });
+const faults = shareOf(kinds, 4);
 const command = `chaos --seed ${seed} --minutes 0.5 --faults ${faults.join(',')}${mode}`;
 
 test(`kvorum ${command} passes every check`, { timeout: 600_000 }, async () => {

@@ -34,3 +34,11 @@ test('chaos does not start if one of its ports is in use', async () => {
   server.close();
   rmSync(folder, { recursive: true });
 });
+
+test.each([
+  [{ groups: '1' }, /--groups/],
+  [{ groups: '2', regions: true }, /--groups.*--regions/],
+  [{ databases: '2' }, /--databases.*needs --groups/],
+])('chaos refuses %o', async (raw, message) => {
+  await expect(run(raw)).rejects.toThrow(message);
+});

@@ -38,6 +38,8 @@ export type ChaosNodeOptions = {
   /** Holds the logs of the machine's nodes. */
   readonly directory: string;
   readonly redirects: HarnessSetup['redirects'];
+  /** Options for Node.js itself. */
+  readonly nodeArgs?: readonly string[];
   readonly onHealth: (health: HealthReport & { readonly node: string }) => void;
   readonly onUnexpectedExit: (node: string, ended: UnexpectedExit) => void;
 };
@@ -91,6 +93,14 @@ export class ChaosNode {
       closeSync(file);
       return bytes.toString();
     };
+  }
+
+  appendToLog(line: string): void {
+    appendFileSync(this.#logPath, `${line}\n`);
+  }
+
+  get dataDirectory(): string {
+    return join(this.#options.directory, this.nodeName);
   }
 
   get #logPath(): string {
@@ -148,7 +158,11 @@ export class ChaosNode {
     appendFileSync(this.#logPath, '');
     const readLog = this.logFromNow();
     const setup: HarnessSetup = { redirects, conditions: this.#conditions };
-    const nodeArgs = ['--import', pathToFileURL(join(import.meta.dirname, 'harness.js')).href];
+    const nodeArgs = [
+      ...(this.#options.nodeArgs ?? []),
+      '--import',
+      pathToFileURL(join(import.meta.dirname, 'harness.js')).href,
+    ];
     this.#child = new LocalProcess(nodeCommand(this.#program.args, { nodeArgs }), {
       kind: 'supervised',
       logPath: this.#logPath,

@@ -1,49 +1,32 @@
-/**
- * The real processes of a chaos run, with a proxy link between each pair. A machine keeps its name and ports when its
- * node is replaced.
- */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** One Raft group of a chaos run. A machine keeps its name and ports when its node is replaced. */
+import { rmSync } from 'node:fs';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { invariant } from '../../../base/invariant.ts';
 import { AdminClient, KvorumCallError, KvorumClient } from '../../../client/core/index.ts';
 import type { AdminChange, NodeStatus } from '../../../api/index.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import type { ClusterView } from '../../../tools/doctor/index.ts';
-import {
-  electionTimeoutFor,
-  planJoiningNode,
-  planNodes,
-  poll,
-  portsOf,
-  redirectConnections,
-  roundTripBetween,
-} from '../../../tools/launcher/index.ts';
+import { electionTimeoutFor, planJoiningNode, poll } from '../../../tools/launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../../tools/launcher/index.ts';
-import { ChaosNode, installedMessage } from './chaos-node.ts';
-import type { ChaosNodeOptions } from './chaos-node.ts';
-import { noFaults } from './conditions.ts';
-import { Network, clientsParty } from './network.ts';
-import type { ProxyStall } from './network.ts';
+import type { ChaosNode } from './chaos-node.ts';
+import type { Network } from './network.ts';
 import { countSpareVoters } from './quorum.ts';
 import { placeMachines, planReplica, regions } from './regions.ts';
 import type { ReplicaPlan } from './regions.ts';
+import { respondsOk } from './responds-ok.ts';
 
 const statusMs = 1000;
 const pollMs = 100;
 const changeMsMax = 60_000;
 
-type RunShape = ClusterShape & { readonly hasRegions?: boolean };
-
-export type ChaosClusterOptions = RunShape & {
-  readonly seed: number;
+type ChaosClusterOptions = ClusterShape & {
+  readonly name: string;
+  readonly plans: readonly NodePlan[];
+  readonly hasRegions?: boolean;
   readonly directory: string;
   readonly token: string;
-};
-
-export type ChaosClusterDeps = Pick<ChaosNodeOptions, 'onHealth' | 'onUnexpectedExit'> & {
-  readonly clock: Clock;
-  readonly onProxyStall: (stall: ProxyStall) => void;
+  readonly tokenPath: string;
 };
 
 /** The cluster did not reach an expected state in time. */
@@ -56,13 +39,18 @@ export type RespondingNode = { readonly node: ChaosNode; readonly status: NodeSt
 type Route = { readonly name: string; readonly endpoint: string; readonly httpUrl: string };
 
 export class ChaosCluster {
+  readonly name: string;
+  /** Known after `start`. */
+  clusterId = '';
+  /** Opens a database that never leaves this group. */
+  token: string;
   readonly network: Network;
   /** Fault-free routes to the machines, for status, health and admin requests. */
   readonly watcherRoutes: Route[] = [];
   readonly #options: ChaosClusterOptions;
-  readonly #deps: ChaosClusterDeps;
-  /** The plan of each machine's first node. */
-  readonly #plans: readonly NodePlan[];
+  readonly #clock: Clock;
+  /** The plan of each voter's first node. */
+  readonly plans: readonly NodePlan[];
   readonly #replicaPlan: ReplicaPlan | undefined;
   /** By machine name. Empty in a run without regions. */
   readonly #regions: ReadonlyMap<string, string>;
@@ -72,44 +60,34 @@ export class ChaosCluster {
   /** How many nodes each machine has had, if it lost its disk. */
   readonly #generations = new Map<string, number>();
 
-  /** Starts all nodes and waits for a leader. */
-  static async start(options: ChaosClusterOptions, deps: ChaosClusterDeps): Promise<ChaosCluster> {
-    const cluster = new ChaosCluster(options, deps);
-    try {
-      await cluster.#bootstrap();
-    } catch (error) {
-      await cluster.close();
-      throw error;
-    }
-    return cluster;
+  /** `Testbed` adds the machines and their routes. */
+  constructor(options: ChaosClusterOptions, network: Network, clock: Clock) {
+    const { directory, hasRegions = false } = options;
+    this.#options = options;
+    this.#clock = clock;
+    this.name = options.name;
+    this.token = options.token;
+    this.network = network;
+    this.plans = options.plans;
+    this.#replicaPlan = hasRegions ? planReplica(options, directory, this.plans) : undefined;
+    this.#regions = hasRegions ? placeMachines(this.plans) : new Map();
   }
 
-  private constructor(options: ChaosClusterOptions, deps: ChaosClusterDeps) {
-    this.#options = options;
-    this.#deps = deps;
-    const { seed, directory, hasRegions = false } = options;
-    mkdirSync(directory, { recursive: true });
-    this.network = new Network({
-      seed,
-      directory,
-      onStall: deps.onProxyStall,
-      onFailure: (how) => deps.onUnexpectedExit('proxies', { how, isDamaged: false, bug: how }),
-    });
-    this.#plans = planNodes(options, directory);
-    this.#replicaPlan = hasRegions ? planReplica(options, directory, this.#plans) : undefined;
-    this.#regions = hasRegions ? placeMachines(this.#plans) : new Map();
+  /** In the order of `machines`. */
+  get machinePlans(): readonly ReplicaPlan[] {
+    return [...this.plans, ...(this.#replicaPlan === undefined ? [] : [this.#replicaPlan])];
   }
 
   /** The machines of the voters. */
   get nodes(): readonly ChaosNode[] {
-    return this.machines.slice(0, this.#plans.length);
+    return this.machines.slice(0, this.plans.length);
   }
 
   get replica(): ChaosNode | undefined {
-    return this.machines[this.#plans.length];
+    return this.machines[this.plans.length];
   }
 
-  regionOf({ name }: ChaosNode): string | undefined {
+  regionOf({ name }: Pick<ChaosNode, 'name'>): string | undefined {
     return this.#regions.get(name);
   }
 
@@ -119,15 +97,7 @@ export class ChaosCluster {
 
   /** The gRPC addresses for clients. */
   get endpoints(): readonly string[] {
-    return this.#plans.map(({ grpcAddress }) => grpcAddress);
-  }
-
-  get token(): string {
-    return this.#options.token;
-  }
-
-  get httpUrls(): readonly string[] {
-    return this.#plans.map(({ httpUrl }) => httpUrl);
+    return this.plans.map(({ grpcAddress }) => grpcAddress);
   }
 
   get electionTimeoutMs(): number {
@@ -166,16 +136,6 @@ export class ChaosCluster {
     return { node, status };
   }
 
-  /** Counts the snapshot installs in all logs. */
-  countInstalls(): number {
-    const { directory } = this.#options;
-    return readdirSync(directory)
-      .filter((name) => name.endsWith('.log'))
-      .flatMap((name) =>
-        readFileSync(join(directory, name), 'utf8').split(installedMessage).slice(1),
-      ).length;
-  }
-
   /** Whether some active node is connected to a majority of active nodes. The cluster must then be available. */
   get hasMajority(): boolean {
     const active = this.nodes.filter((node) => node.isActive);
@@ -202,6 +162,43 @@ export class ChaosCluster {
       return (areAll && haveCaughtUp) || undefined;
     });
     for (const node of this.nodes) node.onCaughtUp();
+  }
+
+  /** Waits until every node is a voter in its own view. */
+  async allVote(timeoutMs: number): Promise<void> {
+    for (const node of this.nodes) await this.votes(node, timeoutMs);
+  }
+
+  async votes(node: ChaosNode, timeoutMs: number): Promise<void> {
+    await this.until(`${node.name} to vote again`, timeoutMs, async () => {
+      const status = (await this.statusOf(node))?.status;
+      return status?.members.find(
+        ({ id, standing }) => id === status.nodeId && standing === 'voter',
+      );
+    });
+  }
+
+  /** Waits until `node` has checked all its files. */
+  async scrub(node: ChaosNode): Promise<void> {
+    const address = this.#statusEndpoints[this.machines.indexOf(node)] ?? '';
+    await this.until(`${node.name} to start`, changeMsMax, async () => await this.statusOf(node));
+    await this.#retry(`a scrub of ${node.name}`, async (admin) => {
+      await admin.scrub(address, { start: true });
+      await this.until(`${node.name} to finish its scrub`, changeMsMax, async () => {
+        const { isRunning, damagedCount } = await admin.scrub(address, { start: false });
+        return (!isRunning && damagedCount === 0) || undefined;
+      });
+    });
+  }
+
+  /** Waits until every machine passes `/readyz`. */
+  async ready(timeoutMs: number): Promise<void> {
+    for (const { name, httpUrl } of this.watcherRoutes)
+      await this.until(
+        `${name} to be ready`,
+        timeoutMs,
+        async () => (await respondsOk(`${httpUrl}/readyz`)) || undefined,
+      );
   }
 
   /** Polls until `probe` returns a value. Rejects with `WaitTimeoutError`. */
@@ -232,8 +229,8 @@ export class ChaosCluster {
   }
 
   /** Deletes the data directory. The node must have exited. */
-  wipe({ nodeName }: ChaosNode): void {
-    rmSync(join(this.#options.directory, nodeName), { recursive: true, force: true });
+  wipe({ dataDirectory }: ChaosNode): void {
+    rmSync(dataDirectory, { recursive: true, force: true });
   }
 
   async transferLeadership(): Promise<void> {
@@ -249,7 +246,7 @@ export class ChaosCluster {
   async #retry(what: string, work: (admin: AdminClient) => Promise<void>): Promise<boolean> {
     return await this.until(what, changeMsMax, async () => {
       const options = { endpoints: this.#statusEndpoints, timeoutMs: 10_000 };
-      const admin = new AdminClient(options, { clock: this.#deps.clock });
+      const admin = new AdminClient(options, { clock: this.#clock });
       try {
         await work(admin);
         return true;
@@ -269,9 +266,10 @@ export class ChaosCluster {
     const generation = (this.#generations.get(node.name) ?? 1) + 1;
     this.#generations.set(node.name, generation);
     const name = `${node.name}-${generation}`;
-    const { basePort, directory } = this.#options;
-    const ports = portsOf(basePort, this.nodes.indexOf(node));
-    const members = this.#plans.filter((plan) => plan.name !== node.name);
+    const { directory } = this.#options;
+    const ports = this.plans[this.nodes.indexOf(node)]?.ports;
+    invariant(ports !== undefined, 'only a voter is replaced');
+    const members = this.plans.filter((plan) => plan.name !== node.name);
     const flags = this.#flagsOf(node.name);
     node.begin(name, planJoiningNode({ name, ports, members }, directory, flags).args);
   }
@@ -288,53 +286,21 @@ export class ChaosCluster {
     }
   }
 
-  /** Removes all node and link faults. */
-  heal(): void {
-    this.network.heal();
-    for (const node of this.machines) {
-      node.conditions = noFaults;
-      node.resume();
-      node.start();
-    }
-  }
-
   async close(): Promise<void> {
     this.#statusClient?.close();
     await Promise.all(this.machines.map(async (node) => await node.kill()));
-    await this.network.close();
   }
 
-  async #bootstrap(): Promise<void> {
-    const { token, directory } = this.#options;
-    const { clock, onHealth, onUnexpectedExit } = this.#deps;
-    writeFileSync(this.#tokenPath, `${token}\n`, { mode: 0o600 });
-    const plans = [...this.#plans, ...(this.#replicaPlan === undefined ? [] : [this.#replicaPlan])];
-    const clients = new Map<number, number>();
-    for (const { name, ports } of plans) {
-      const [http, grpc] = ports;
-      for (const port of [http, grpc]) {
-        clients.set(port, await this.network.open(clientsParty, name, port));
-      }
-      this.watcherRoutes.push({
-        name,
-        endpoint: `127.0.0.1:${await this.network.open('watcher', name, grpc)}`,
-        httpUrl: `http://127.0.0.1:${await this.network.open('watcher', name, http)}`,
-      });
-    }
-    for (const { name } of plans) {
-      const redirects = await this.#linkToPeers(name, plans);
-      this.machines.push(new ChaosNode({ name, directory, redirects, onHealth, onUnexpectedExit }));
-    }
+  /** Starts all nodes and waits for a leader. */
+  async start(): Promise<void> {
     this.#statusClient = new KvorumClient(
       { endpoints: this.#statusEndpoints, timeoutMs: statusMs },
-      { clock },
+      { clock: this.#clock },
     );
-    for (const [position, { name, args }] of plans.entries()) {
+    for (const [position, { name, args }] of this.machinePlans.entries()) {
       this.machines[position]?.begin(name, [...args, ...this.#flagsOf(name)]);
     }
-    // Redirects in this process, so that clients also use the links when they follow a leader hint.
-    redirectConnections((port) => clients.get(port));
-    await this.leader();
+    this.clusterId = (await this.leader()).status.clusterId ?? '';
     if (this.#regions.size === 0) return;
     await this.setReadLeases(regions);
     await this.until('read leases under a leader in the first region', changeMsMax, async () => {
@@ -345,38 +311,11 @@ export class ChaosCluster {
     });
   }
 
-  /** Returns the port of the link in front of each peer port. */
-  async #linkToPeers(
-    name: string,
-    plans: readonly Pick<NodePlan, 'name' | 'ports'>[],
-  ): Promise<Record<number, number>> {
-    const redirects: Record<number, number> = {};
-    for (const { name: other, ports } of plans) {
-      if (other === name) continue;
-      redirects[ports[2]] = await this.network.open(name, other, ports[2]);
-      const [from, to] = [this.#regions.get(name), this.#regions.get(other)];
-      if (from === undefined || to === undefined) continue;
-      this.network.setDistance(name, other, roundTripBetween(from, to) / 2);
-    }
-    return redirects;
-  }
-
   #flagsOf(machine: string): readonly string[] {
     // Logs are compacted every second or two, so a lagging node soon needs a snapshot.
-    const flags = [`--token-file=${this.#tokenPath}`, '--compact-after=300', '--auto-heal'];
+    const flags = [`--token-file=${this.#options.tokenPath}`, '--compact-after=300', '--auto-heal'];
     const region = this.#regions.get(machine);
     if (region === undefined) return flags;
     return [...flags, `--region=${region}`, `--election-timeout=${this.electionTimeoutMs}ms`];
   }
-
-  get #tokenPath(): string {
-    return join(this.#options.directory, 'token');
-  }
-}
-
-/** Returns all ports of a run. They must be free, or the run would mistake another cluster for its own. */
-export function portsOfRun({ nodes, basePort, hasRegions = false }: RunShape): readonly number[] {
-  return planNodes({ nodes: hasRegions ? nodes + 1 : nodes, basePort }, '').flatMap(
-    ({ ports }) => ports,
-  );
 }

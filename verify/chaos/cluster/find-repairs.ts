@@ -1,15 +1,39 @@
 /**
- * A node repairs a damaged or diverged directory without exiting. No injected fault causes one, so a repair would hide a bug.
+ * A node repairs a damaged or diverged directory without exiting, so a repair could hide a bug. A fault that damages a
+ * node writes into that node's log which repairs it permits, and when it has ended.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-const repairLine = /"(?:set the damaged state aside|node\.setAside|node\.rebuild)"/;
+/** What a node logs for each repair. */
+const messages = {
+  log: '"the log is damaged"',
+  state: '"set the damaged state aside"',
+  identity: '"node.setAside"',
+  divergence: '"node.rebuild"',
+} as const;
 
-/** Returns the nodes whose log in `directory` reports a repair. */
+export type Repair = keyof typeof messages;
+
+/** Returns a log line that permits `repairs` until the next such line. */
+export function permitLine(repairs: readonly Repair[], reason: string): string {
+  return JSON.stringify({ chaosPermits: repairs.join(' '), msg: reason });
+}
+
+/** Returns the nodes whose log in `directory` reports a repair that no fault permitted. */
 export function findRepairedNodes(directory: string): readonly string[] {
   return readdirSync(directory)
     .filter((name) => name.endsWith('.log'))
-    .filter((name) => repairLine.test(readFileSync(join(directory, name), 'latin1')))
+    .filter((name) => hasUnexpectedRepair(readFileSync(join(directory, name), 'latin1')))
     .map((name) => basename(name, '.log'));
+}
+
+function hasUnexpectedRepair(log: string): boolean {
+  let permitted: readonly string[] = [];
+  for (const line of log.split('\n')) {
+    permitted = /"chaosPermits":"([^"]*)"/.exec(line)?.[1]?.split(' ') ?? permitted;
+    for (const [repair, message] of Object.entries(messages))
+      if (line.includes(message) && !permitted.includes(repair)) return true;
+  }
+  return false;
 }

@@ -15,3 +15,19 @@ export function countSpareVoters(
   );
   return Math.max(0, ...reached) - (Math.floor(voterCount / 2) + 1);
 }
+
+type Group = {
+  readonly hasMajority: boolean;
+  readonly nodes: readonly { readonly name: string }[];
+};
+
+/**
+ * Whether a database must be available. `needed` is its owner, or both ends of its move: a sealed database waits until
+ * the source has reached the target.
+ */
+export function canServe(needed: readonly Group[], network: Pick<Network, 'isOpen'>): boolean {
+  const areLinked = (one: Group, other: Group): boolean =>
+    one === other ||
+    one.nodes.some((from) => other.nodes.some((to) => network.isOpen(from.name, to.name)));
+  return needed.every((one) => one.hasMajority && needed.every((other) => areLinked(one, other)));
+}

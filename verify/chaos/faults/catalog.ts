@@ -1,9 +1,11 @@
 /** All faults by name. To add one, write a `Fault` and list it here. */
 import { chooseFaults } from '../../sim/index.ts';
+import * as damage from './damage-faults.ts';
 import type { Fault } from './fault.ts';
 import * as gray from './gray-faults.ts';
 import * as holder from './holder-faults.ts';
 import * as machine from './machine-faults.ts';
+import { hitMove } from './move-faults.ts';
 import * as network from './network-faults.ts';
 import * as operator from './operator-faults.ts';
 import * as processes from './process-faults.ts';
@@ -18,10 +20,13 @@ type CatalogEntry = {
   readonly isExclusive?: boolean;
   /** Outlasts the limits on outages and false health reports, so that a cluster which only waits for its end fails. */
   readonly isLong?: boolean;
+  /** Ends early only if the cluster fails to heal by itself, so one early end fails the run. */
+  readonly mustComplete?: boolean;
 };
 
 /** A gray fault heals by resetting all conditions of its nodes or links, so it must run alone. */
 const grayTraits = { isExclusive: true, isLong: true };
+const healingTraits = { isExclusive: true, mustComplete: true };
 
 const networkCatalog = {
   isolation: { fault: network.isolateLeader },
@@ -48,6 +53,15 @@ const regionCatalog = {
   'holder-voters': { fault: holder.changeVotersPastHolder },
 } satisfies Record<string, CatalogEntry>;
 
+/** These need a run with groups. */
+const moveCatalog = {
+  'move-waiting': { fault: hitMove('waiting'), ...healingTraits },
+  'move-copying': { fault: hitMove('copying'), ...healingTraits },
+  'move-verifying': { fault: hitMove('verifying'), ...healingTraits },
+  'move-switching': { fault: hitMove('switching'), ...healingTraits },
+  'move-arrived': { fault: hitMove('arrived'), ...healingTraits },
+} satisfies Record<string, CatalogEntry>;
+
 export const catalog = {
   ...networkCatalog,
   kill: { fault: processes.killLeader, isExclusive: true },
@@ -66,7 +80,10 @@ export const catalog = {
   transfer: { fault: operator.transferLeadership },
   voters: { fault: operator.changeVoters },
   'lost-disk': { fault: operator.replaceNode },
-  'wiped-disk': { fault: operator.wipeDisk },
+  'wiped-disk': { fault: operator.wipeDisk, mustComplete: true },
+  'damaged-log': { fault: damage.damagedLog, ...healingTraits },
+  'damaged-old-logs': { fault: damage.damagedOldLogs, ...healingTraits },
+  'damaged-state': { fault: damage.damagedState, ...healingTraits },
   snapshot: { fault: crashInSnapshot, isExclusive: true },
   'slow-sync': { fault: gray.slowSync, ...grayTraits },
   'slow-sync-all': { fault: gray.slowSyncAll, ...grayTraits },
@@ -76,24 +93,46 @@ export const catalog = {
   'slow-link': { fault: gray.slowLink, ...grayTraits },
   'starved-cpu': { fault: gray.starvedCpu, ...grayTraits },
   ...regionCatalog,
+  ...moveCatalog,
 } satisfies Record<string, CatalogEntry>;
 
 export type FaultKind = keyof typeof catalog;
 
-const allKinds = Object.keys(catalog).filter(isFaultKind);
+const networkKinds = kindsOf(networkCatalog);
+const regionKinds = kindsOf(regionCatalog);
+const moveKinds = kindsOf(moveCatalog);
 
 /** The kinds that every run can have. */
-export const faultKinds = allKinds.filter((kind) => !Object.hasOwn(regionCatalog, kind));
+export const faultKinds = kindsOf(catalog).filter(
+  (kind) => !regionKinds.includes(kind) && !moveKinds.includes(kind),
+);
 
-const networkFaults = Object.keys(networkCatalog).filter(isFaultKind);
+/** Parses `--faults`: the syntax of `chooseFaults`, or `network` or `moves` for all such faults. Throws RangeError. */
+export function parseFaultKinds(
+  text: string,
+  { hasRegions = false, hasGroups = false } = {},
+): readonly FaultKind[] {
+  for (const word of text.split(',')) {
+    if (!hasRegions && Object.hasOwn(regionCatalog, word))
+      throw new RangeError(`${word} needs --regions`);
+    if (!hasGroups && (word === 'moves' || Object.hasOwn(moveCatalog, word)))
+      throw new RangeError(`${word} needs --groups`);
+  }
+  if (text === 'network') return networkKinds;
+  if (text === 'moves') return moveKinds;
+  return chooseFaults(text, [
+    ...faultKinds,
+    ...(hasRegions ? regionKinds : []),
+    ...(hasGroups ? moveKinds : []),
+  ]);
+}
 
-/** Parses `--faults`: the syntax of `chooseFaults`, or `network` for all network faults. Throws RangeError. */
-export function parseFaultKinds(text: string, { hasRegions = false } = {}): readonly FaultKind[] {
-  if (text === 'network') return networkFaults;
-  if (hasRegions) return chooseFaults(text, allKinds);
-  const regional = text.split(',').find((word) => Object.hasOwn(regionCatalog, word));
-  if (regional !== undefined) throw new RangeError(`${regional} needs --regions`);
-  return chooseFaults(text, faultKinds);
+export function mustComplete(kind: string): boolean {
+  return isFaultKind(kind) && 'mustComplete' in catalog[kind];
+}
+
+function kindsOf(entries: Readonly<Record<string, CatalogEntry>>): readonly FaultKind[] {
+  return Object.keys(entries).filter(isFaultKind);
 }
 
 function isFaultKind(name: string): name is FaultKind {

@@ -4,9 +4,13 @@ import { pick } from '../../sim/index.ts';
 import type { ChaosNode } from '../cluster/chaos-node.ts';
 import type { ChaosCluster } from '../cluster/cluster.ts';
 import { noFaults, type Conditions } from '../cluster/conditions.ts';
+import type { Moves } from '../moves.ts';
 
 export type FaultContext = {
+  /** The group to hit. */
   readonly cluster: ChaosCluster;
+  /** Absent in a run of one group. */
+  readonly moves?: Moves | undefined;
   readonly random: Random;
   /** Resolves when the fault has lasted its scheduled time or the run ends. */
   readonly hold: () => Promise<void>;

@@ -32,10 +32,7 @@ export const wipeDisk: Fault = async ({ cluster, random, note }) => {
   await node.kill();
   cluster.wipe(node);
   node.start();
-  await cluster.until(`${node.name} to vote again`, recoveryMsMax, async () => {
-    const status = (await cluster.statusOf(node))?.status;
-    return status?.members.find(({ id, standing }) => id === status.nodeId && standing === 'voter');
-  });
+  await cluster.votes(node, recoveryMsMax);
 };
 
 /** Demotes a voter and promotes it again: two membership changes, each through joint consensus. */

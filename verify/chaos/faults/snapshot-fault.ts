@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { between, pick } from '../../sim/index.ts';
 import type { ChaosCluster } from '../cluster/cluster.ts';
 import { NodeStore } from '../workload/node-store.ts';
+import { probeWrite } from '../workload/probes.ts';
 import type { Fault } from './fault.ts';
 
 /** Long, because a leader retains its log for 30 s after sending a snapshot. */
@@ -13,6 +14,7 @@ const diskDelayMs = 30;
 const crashMsMax = 400;
 /** Exceeds the leader's 20 MiB entry cache, from which it replicates even after log compaction. */
 const filler = { commits: 30, sets: 12, valueBytes: 64_000 };
+const writesPerPoll = 10;
 
 export const crashInSnapshot: Fault = async ({ cluster, random, note }) => {
   await cluster.recovered(stepMsMax);
@@ -60,11 +62,15 @@ async function forceCompaction(cluster: ChaosCluster): Promise<void> {
         async () => (await store.atomic(write)).kind === 'committed' || undefined,
       );
     }
+    await cluster.until('log compaction', stepMsMax, async () => {
+      // A group that the moving databases have left gets too few entries otherwise.
+      await Promise.all(
+        Array.from({ length: writesPerPoll }, async () => await store.atomic(probeWrite)),
+      );
+      const bases = (await cluster.statuses()).map((each) => each.status.logBaseIndex ?? 0);
+      return (bases.length > 0 && Math.min(...bases) > status.lastIndex) || undefined;
+    });
   } finally {
     store.close();
   }
-  await cluster.until('log compaction', stepMsMax, async () => {
-    const bases = (await cluster.statuses()).map((each) => each.status.logBaseIndex ?? 0);
-    return (bases.length > 0 && Math.min(...bases) > status.lastIndex) || undefined;
-  });
 }

@@ -15,9 +15,15 @@ type Leadership = Interval & { readonly node: string; readonly term: number };
 
 export function renderLanes(record: ChaosRecord, scale: TimeScale, kinds: FaultKinds): string {
   const leaders = record.leaders.toSorted((a, b) => a.at - b.at);
-  const leaderships = leaders.map(({ at, node, term }, index): Leadership => {
-    return { from: at, to: leaders[index + 1]?.at ?? record.durationMs, node, term };
-  });
+  const groups = [...new Set(record.leaders.map(({ group }) => group))];
+  const byGroup = groups.map((group) =>
+    leaders
+      .filter((leader) => leader.group === group)
+      .map(({ at, node, term }, index, own): Leadership => {
+        return { from: at, to: own[index + 1]?.at ?? record.durationMs, node, term };
+      }),
+  );
+  const leaderships = byGroup.flat();
   const lanes = nodesOf(record).map((node) => {
     const faults = record.faults.filter(({ nodes }) => nodes.includes(node));
     const led = leaderships.filter((leadership) => leadership.node === node);
@@ -26,7 +32,9 @@ export function renderLanes(record: ChaosRecord, scale: TimeScale, kinds: FaultK
   const elsewhere = record.faults.filter(({ nodes }) => nodes.length === 0);
   const rest = { node: 'others', faults: elsewhere, led: [] };
   return [
-    renderLeaders(leaderships, scale),
+    ...(groups.length > 1 ? byGroup : [leaderships]).map((own, at) =>
+      renderLeaders(groups[at] ?? 'leader', own, scale),
+    ),
     ...lanes,
     elsewhere.length === 0 ? '' : renderNode(rest, scale, kinds),
   ].join('');
@@ -44,14 +52,14 @@ export function nodesOf(record: ChaosRecord): readonly string[] {
   ];
 }
 
-function renderLeaders(leaderships: readonly Leadership[], scale: TimeScale): string {
+function renderLeaders(name: string, leaderships: readonly Leadership[], scale: TimeScale): string {
   const bars = leaderships.map(({ from, to, node, term }) => {
     const text = escapeHtml(`${node} · ${term}`);
     const title = `${formatMoment(from, true)}  ${escapeHtml(node)} is leader in term ${term}`;
     return `<span class="bar leader" style="${scale.place(from, to)}" title="${title}"><b>${text}</b></span>`;
   });
   const summary = formatCountOf(leaderships.length, 'term');
-  return renderLane('leader', `Leader and term: ${summary}`, bars.join(''));
+  return renderLane(name, `Leader and term: ${summary}`, bars.join(''));
 }
 
 type NodeLane = {

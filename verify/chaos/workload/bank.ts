@@ -21,14 +21,20 @@ export const bankTotal = accounts.length * openingBalance;
 const tellers = 3;
 const pauseMs = 20;
 
+type Options = {
+  readonly stores: readonly TimedStore[];
+  readonly seed: number;
+  readonly slowdown?: number;
+};
+
 export class BankWorkload extends Loops {
   readonly #stores: readonly TimedStore[];
   readonly #checker = new BankChecker({ accounts: accounts.length, total: bankTotal });
 
-  constructor({ stores, seed }: { readonly stores: readonly TimedStore[]; readonly seed: number }) {
+  constructor({ stores, seed, slowdown = 1 }: Options) {
     super();
     this.#stores = stores;
-    this.track(this.#run(seed));
+    this.track(this.#run(seed, slowdown));
   }
 
   get violations(): readonly string[] {
@@ -40,13 +46,13 @@ export class BankWorkload extends Loops {
     return this.#checker.result();
   }
 
-  async #run(seed: number): Promise<void> {
+  async #run(seed: number, slowdown: number): Promise<void> {
     const random = seededRandom(seed);
     while (!this.signal.aborted && !(await this.#open(pickStore(random, this.#stores))))
       await pause(pauseMs);
     for (let teller = 0; teller < tellers; teller += 1) {
       const own = seededRandom(seed * 1000 + teller);
-      this.repeat(async () => await this.#work(own), pauseMs);
+      this.repeat(async () => await this.#work(own), slowdown * pauseMs);
     }
   }
 

@@ -35,14 +35,18 @@ type ChangesOptions = {
   readonly seed: number;
   /** Between writes. Ten such pauses lie between resumed feeds. */
   readonly pauseMs?: number;
+  /** The moves of the database that were requested so far. Each permits a feed one resync (Z-9). */
+  readonly countMoves?: (() => number) | undefined;
 };
+
+type FeedObserver = CallObserver & { readonly countMoves: () => number };
 
 /** `stop` ends the writers. The readers run until `check`. */
 export class ChangesWorkload extends Loops {
   resumedFeeds = 0;
   /** The announced gaps in all feeds. Complete after `check`. */
   gaps = 0;
-  readonly #observer: CallObserver;
+  readonly #observer: FeedObserver;
   readonly #reading = new Loops();
   readonly #readers: readonly Reader[];
   readonly #acknowledged: NumberedWrite[] = [];
@@ -50,11 +54,19 @@ export class ChangesWorkload extends Loops {
   #nextWrite = 0;
   #failedResume: CheckResult | undefined;
 
-  constructor({ kvs, since, seed, pauseMs = 50 }: ChangesOptions, observer: CallObserver) {
+  constructor(options: ChangesOptions, observer: CallObserver) {
     super();
-    this.#observer = observer;
+    const {
+      kvs,
+      since,
+      seed,
+
+      pauseMs = 50,
+      countMoves = () => 0,
+    } = options;
+    this.#observer = { ...observer, countMoves };
     this.#readers = kvs.map((kv, number) => {
-      const reader = new Reader(`reader ${number + 1}`, numberOf(since), Infinity, observer);
+      const reader = new Reader(`reader ${number + 1}`, numberOf(since), Infinity, this.#observer);
       this.#reading.track(reader.read(kv, this.#reading.signal));
       return reader;
     });
@@ -100,7 +112,8 @@ export class ChangesWorkload extends Loops {
 
   async #resume(kv: Kv, random: Random): Promise<void> {
     const { writes, gaps } = pick(random, this.#readers);
-    const recent = writes.slice(-resumedAgeMax);
+    const gapEnd = gaps.at(-1)?.upTo ?? 0;
+    const recent = writes.slice(-resumedAgeMax).filter(({ stamp }) => stamp > gapEnd);
     if (recent.length === 0) return;
     // Some feeds start an entry earlier, where there may be no commit.
     const since = pick(random, recent).stamp - (random.next() < 0.2 ? stampsPerEntry : 0);
@@ -135,10 +148,11 @@ class Reader implements ReceivedChanges {
   readonly anomalies: string[] = [];
   /** The versionstamp up to which the reader has received everything. */
   position: number;
+  #moves = 0;
   readonly #end: number;
-  readonly #observer: CallObserver;
+  readonly #observer: FeedObserver;
 
-  constructor(name: string, since: number, end: number, observer: CallObserver) {
+  constructor(name: string, since: number, end: number, observer: FeedObserver) {
     this.reader = name;
     this.position = since;
     this.#end = end;
@@ -161,7 +175,10 @@ class Reader implements ReceivedChanges {
     const stamp = numberOf(event.versionstamp);
     if (event.kind === 'commit') this.#onCommit(event.changes, stamp);
     else if (event.kind === 'resync') {
-      if (event.reason === 'windowPassed') this.gaps.push({ after: this.position, upTo: stamp });
+      const hasMoved = event.reason === 'replaced' && this.#moves < this.#observer.countMoves();
+      if (hasMoved) this.#moves += 1;
+      if (hasMoved || event.reason === 'windowPassed')
+        this.gaps.push({ after: this.position, upTo: stamp });
       else this.anomalies.push(`had to resync: ${event.reason}`);
     }
     this.position = stamp;

@@ -24,10 +24,10 @@ export class CounterWorkload extends Loops {
   #unknown = 0;
 
   /** Starts one loop per adder. */
-  constructor(key: string, adders: readonly Adder[]) {
+  constructor(key: string, adders: readonly Adder[], slowdown = 1) {
     super();
     this.#key = key;
-    for (const add of adders) this.repeat(async () => await this.#add(add), pauseMs);
+    for (const add of adders) this.repeat(async () => await this.#add(add), slowdown * pauseMs);
   }
 
   async check(kv: Kv | undefined): Promise<CheckResult> {

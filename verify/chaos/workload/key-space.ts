@@ -21,7 +21,7 @@ import { pickStore } from './timed-store.ts';
 import type { TimedStore } from './timed-store.ts';
 
 /** The pause between a client's operations. Nodes and clients share the cores. */
-const pauseMsDefault = 10;
+const clientPauseMs = 10;
 /** The same pause for pinned clients. */
 const steadyPauseMs = 100;
 const registers = ['r0', 'r1', 'r2', 'r3'] as const;
@@ -39,7 +39,8 @@ export type KeySpaceOptions = {
   readonly seed: number;
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  readonly pauseMs?: number;
+  /** Multiplies the pauses. */
+  readonly slowdown?: number;
 };
 
 export class KeySpace extends Loops {
@@ -53,7 +54,7 @@ export class KeySpace extends Loops {
   #nextValue = 1;
   #nextClient = 0;
 
-  constructor({ name, clients, stores, nodes, seed, now, pauseMs }: KeySpaceOptions) {
+  constructor({ name, clients, stores, nodes, seed, now, slowdown = 1 }: KeySpaceOptions) {
     super();
     this.name = name;
     this.history = new SpaceHistory(now);
@@ -62,11 +63,15 @@ export class KeySpace extends Loops {
     this.#range = rangeOf(`${name}/`);
     for (let position = 0; position < clients; position += 1) {
       const random = seededRandom(seed * 1000 + position);
-      this.#work(() => pickStore(random, stores), random, pauseMs ?? pauseMsDefault);
+      this.#work(() => pickStore(random, stores), random, slowdown * clientPauseMs);
     }
     for (const [position, node] of nodes.entries()) {
-      this.#work(() => node, seededRandom(seed * 1000 + clients + position), steadyPauseMs);
-      this.#readSteadily(node);
+      this.#work(
+        () => node,
+        seededRandom(seed * 1000 + clients + position),
+        slowdown * steadyPauseMs,
+      );
+      this.#readSteadily(node, slowdown * steadyPauseMs);
     }
   }
 
@@ -88,13 +93,13 @@ export class KeySpace extends Loops {
   }
 
   /** Issues each read under an idle client id. The call deadline bounds the number of ids. */
-  #readSteadily(store: Store): void {
+  #readSteadily(store: Store, pauseMs: number): void {
     const keys = [...this.#counters, ...this.#registers];
     const idle: number[] = [];
     this.repeat(() => {
       const client = idle.pop() ?? this.#nextClient++;
       this.track(this.history.get({ client, store }, keys).then(() => idle.push(client)));
-    }, steadyPauseMs);
+    }, pauseMs);
   }
 
   #newWriter(): number {

@@ -7,7 +7,10 @@ import type { Store } from './store.ts';
 
 export const probeKey = 'probe';
 const pauseMs = 1000;
-const write = { checks: [], mutations: [{ kind: 'set', key: probeKey, value: 'x' }] } as const;
+export const probeWrite = {
+  checks: [],
+  mutations: [{ kind: 'set', key: probeKey, value: 'x' }],
+} as const;
 
 export function startProbes(stores: readonly Store[]): Loops {
   const loops = new Loops();
@@ -16,5 +19,5 @@ export function startProbes(stores: readonly Store[]): Loops {
 }
 
 async function probe(store: Store): Promise<void> {
-  if ((await store.atomic(write)).kind === 'committed') await store.get([probeKey]);
+  if ((await store.atomic(probeWrite)).kind === 'committed') await store.get([probeKey]);
 }

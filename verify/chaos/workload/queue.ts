@@ -30,8 +30,8 @@ export type QueueOptions = {
   readonly stores: readonly Store[];
   readonly endpoints: readonly string[];
   readonly token: string;
-  /** Between the messages of one client. */
-  readonly pauseMs?: number;
+  /** Multiplies the pause between the messages of one client. */
+  readonly slowdown?: number;
 };
 
 /** `stop` ends the enqueuing. The handlers run until `check`. */
@@ -48,7 +48,7 @@ export class QueueWorkload extends Loops {
     this.#options = options;
     this.#observer = observer;
     for (const kv of options.kvs) {
-      this.repeat(async () => await this.#send(kv), options.pauseMs ?? pauseMs);
+      this.repeat(async () => await this.#send(kv), (options.slowdown ?? 1) * pauseMs);
       // Restarts after any failure, because every fault heals eventually.
       this.#handling.repeat(async () => await this.#listen(kv), retryPauseMs);
     }

@@ -10,6 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { openKv } from '../../../client/index.ts';
 import type { Kv } from '../../../client/index.ts';
 import { openKv as openWebKv } from '../../../client/web.ts';
+import { checkVersionstamps } from '../checks/moves.ts';
 import type { CheckResult, PackedHistory } from '../record.ts';
 import { compareNodes } from './agreement.ts';
 import { BankWorkload } from './bank.ts';
@@ -28,6 +29,7 @@ import {
 } from './index-transports.ts';
 import { IndexWorkload } from './indexes.ts';
 import { jsonAdder, webAdder } from './keyed-adders.ts';
+import { MovedDataWorkload } from './moved-data.ts';
 import { NodeStore } from './node-store.ts';
 import { Backoff, retryPauseMs } from './pacing.ts';
 import { startProbes } from './probes.ts';
@@ -39,6 +41,10 @@ import { WatchWorkload } from './watch.ts';
 
 /** How long the cluster may take to accept the first calls. */
 const openMsMax = 30_000;
+/** Multiplies the clients' pauses in a run with groups, whose many nodes and copies share the cores. */
+const movingSlowdown = 20;
+/** In such a run, the pause between the rounds of the index and change workloads. */
+const movingRoundMs = 800;
 
 type Target = {
   /** Each node's gRPC address, as host:port. */
@@ -50,7 +56,7 @@ type Target = {
   readonly replicaEndpoint?: string | undefined;
 };
 
-type WorkloadOptions = CallObserver & {
+export type WorkloadOptions = CallObserver & {
   /** Must be empty: existing data would be reported as a violation. */
   readonly target: Target;
   readonly hasQuorum: () => boolean;
@@ -59,6 +65,11 @@ type WorkloadOptions = CallObserver & {
   readonly clients: number;
   /** The total size of the bulk workload's values. */
   readonly bulkMiB: number;
+  /** Present if the database moves between groups. The first `groups` nodes of the target are in different groups. */
+  readonly moving?: {
+    readonly groups: number;
+    readonly countMoves: () => number;
+  };
 };
 
 export type Workload = {
@@ -77,30 +88,38 @@ export type Workload = {
 
 /** Starts the clients as soon as the cluster responds. Rejects if it never does. */
 export async function startWorkload(options: WorkloadOptions): Promise<Workload> {
-  const { target, seed, clients, bulkMiB, now, onCall } = options;
+  const { target, seed, clients, bulkMiB, now, onCall, moving } = options;
   const { endpoints, httpUrls, token, replicaEndpoint } = target;
   const observer: CallObserver = { now, onCall };
+  const slowdown = moving === undefined ? 1 : movingSlowdown;
+  // One client of each kind starts at each node, or with groups in each group.
+  const urlOrders = rotations(httpUrls).slice(0, moving?.groups);
   const kvs = await Promise.all(
-    rotations(endpoints).map(async (ordered) => await openWithRetry(ordered, token)),
+    rotations(endpoints)
+      .slice(0, moving?.groups)
+      .map(async (ordered) => await openWithRetry(ordered, token)),
   );
   const voters = endpoints.map((endpoint) => new NodeStore(endpoint, token));
   const replicas = replicaEndpoint === undefined ? [] : [new NodeStore(replicaEndpoint, token)];
   const nodes = [...voters, ...replicas];
   // Separate connections, so that large values do not delay other calls.
-  const bulkNodes = endpoints.map((endpoint) => new NodeStore(endpoint, token));
+  const bulkNodes = endpoints
+    .slice(0, moving?.groups)
+    .map((endpoint) => new NodeStore(endpoint, token));
   const backoff = new Backoff(options.hasQuorum);
   const stores: readonly TimedStore[] = [
     ...voters.map((store) => new TimedStore(store, 'grpc', observer, backoff)),
     ...kvs.map((kv) => new TimedStore(new ClientStore(kv), 'client', observer, backoff)),
-    ...rotations(httpUrls).map(
+    ...urlOrders.map(
       (urls) => new TimedStore(new ConnectStore(urls, token), 'kv-connect', observer, backoff),
     ),
   ];
   const webKv = await openWebKv({ endpoints: httpUrls, token });
-  const connects = rotations(httpUrls).map((urls) => new ConnectStore(urls, token));
+  const connects = urlOrders.map((urls) => new ConnectStore(urls, token));
   const indexes = await IndexWorkload.start(kvs[0] ?? webKv, {
     kvs,
     seed,
+    ...(moving && { pauseMs: movingRoundMs }),
     writers: [...[...kvs, webKv].map(clientWriter), ...connects.map(connectWriter)],
     readers: [
       ...nodes.map((node, at) => storedReader(`node ${at + 1}`, node)),
@@ -110,20 +129,26 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
       clientReader('the small client', webKv),
     ],
   });
+  const moved = moving && (await MovedDataWorkload.start(new ClientStore(kvs[0] ?? webKv)));
   const since = (await kvs[0]?.set(['began'], true))?.versionstamp ?? '';
-  const registers = new RegisterWorkload({ clients, stores, nodes, seed, now });
-  const bank = new BankWorkload({ stores, seed });
-  const counter = new CounterWorkload('counter', sessionAdders(kvs, observer));
+  const registers = new RegisterWorkload({ clients, stores, nodes, seed, now, slowdown });
+  const bank = new BankWorkload({ stores, seed, slowdown });
+  const counter = new CounterWorkload('counter', sessionAdders(kvs, observer), slowdown);
   const web = new CounterWorkload(
     'counter-web',
-    rotations(httpUrls).map((urls) => webAdder(urls, token)),
+    urlOrders.map((urls) => webAdder(urls, token)),
+    slowdown,
   );
   const json = new CounterWorkload(
     'counter-json',
-    rotations(httpUrls).map((urls) => jsonAdder(urls, token)),
+    urlOrders.map((urls) => jsonAdder(urls, token)),
+    slowdown,
   );
-  const queue = new QueueWorkload({ kvs, stores, endpoints, token }, observer);
-  const changes = new ChangesWorkload({ kvs, since, seed }, observer);
+  const queue = new QueueWorkload({ kvs, stores, endpoints, token, slowdown }, observer);
+  const changes = new ChangesWorkload(
+    { kvs, since, seed, ...(moving && { pauseMs: movingRoundMs, countMoves: moving.countMoves }) },
+    observer,
+  );
   const watches = new WatchWorkload(kvs, observer);
   const bulk = new BulkWorkload(bulkNodes, bulkMiB);
   const fresh = replicas.length === 0 ? undefined : new FreshReadsWorkload(nodes, seed);
@@ -138,6 +163,7 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
     indexes,
     bulk,
     fresh,
+    moved,
     startProbes(stores),
   ];
   return {
@@ -160,6 +186,12 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
         await runCheck('agreement', compareNodes(voters)),
         await runCheck('bulk data', bulk.check()),
         ...(fresh === undefined ? [] : [fresh.check()]),
+        ...(moved === undefined
+          ? []
+          : [
+              await runCheck('ballast', moved.checkBallast(stores)),
+              checkVersionstamps(moved.versionstamps),
+            ]),
       ];
       for (const node of [...nodes, ...bulkNodes]) node.close();
       await Promise.all([...kvs, webKv].map(async (kv) => await kv[Symbol.asyncDispose]()));

@@ -23,10 +23,13 @@ test('reports a kind that the run had no time for, without failing', () => {
   });
 });
 
-test('detects a single wiped node that did not heal', () => {
-  const healed = { kind: 'wiped-disk', from: 0, to: 1, text: '', nodes: [] };
-  expect(checkFaults([healed.kind], [healed], 0).passed).toBe(true);
-  expect(checkFaults([healed.kind], [healed, { ...healed, endedEarly: true }], 0).passed).toBe(
-    false,
-  );
-});
+test.each(['wiped-disk', 'damaged-log', 'damaged-old-logs', 'damaged-state', 'move-switching'])(
+  'detects a single %s that did not heal',
+  (kind) => {
+    const healed = { kind, from: 0, to: 1, text: '', nodes: [] };
+    expect(checkFaults([healed.kind], [healed], 0).passed).toBe(true);
+    expect(checkFaults([healed.kind], [healed, { ...healed, endedEarly: true }], 0).passed).toBe(
+      false,
+    );
+  },
+);

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { findRepairedNodes } from '../../../../verify/chaos/cluster/find-repairs.ts';
+import { findRepairedNodes, permitLine } from '../../../../verify/chaos/cluster/find-repairs.ts';
 
 test('a node that has repaired its state is found by the line that it logs', () => {
   const message = 'set the damaged state aside';
@@ -16,4 +16,21 @@ test('a node that has repaired its state is found by the line that it logs', () 
   writeFileSync(join(directory, 'n2.log'), `{"msg":"node started"}\n{"msg":"${message}"}\n`);
   writeFileSync(join(directory, 'n3.log'), '{"level":"audit","action":"node.setAside"}\n');
   expect(findRepairedNodes(directory)).toEqual(['n2', 'n3']);
+});
+
+test('a fault permits only its own kind of repair, on its own node, until it ends', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'kvorum-repairs-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const [begin, end] = [permitLine(['log'], 'flipped'), permitLine([], 'ended')];
+  const repair = '{"msg":"the log is damaged"}';
+  const logs = {
+    during: [begin, repair, end],
+    early: [repair, begin, end],
+    late: [begin, end, repair],
+    other: [repair],
+    wider: [begin, repair, '{"action":"node.setAside"}', end],
+  };
+  for (const [name, lines] of Object.entries(logs))
+    writeFileSync(join(directory, `${name}.log`), lines.join('\n'));
+  expect(findRepairedNodes(directory)).toEqual(['early', 'late', 'other', 'wider']);
 });

@@ -115,3 +115,11 @@ test('promotes the voter and restarts the node even if the membership change fai
   );
   expect(done).toEqual(['demote', 'promote', 'replace', 'start']);
 });
+
+test('the faults in moves are chosen only in a run that has groups', () => {
+  const moves = parseFaultKinds('moves', { hasGroups: true });
+  expect(moves).toHaveLength(5);
+  expect(parseFaultKinds('all', { hasGroups: true })).toEqual([...faultKinds, ...moves]);
+  expect(() => parseFaultKinds('moves')).toThrow('moves needs --groups');
+  expect(() => parseFaultKinds('kill,move-copying')).toThrow('move-copying needs --groups');
+});

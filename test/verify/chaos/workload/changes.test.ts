@@ -7,12 +7,17 @@ import { ChangesWorkload } from '../../../../verify/chaos/workload/changes.ts';
 
 type Changes = KvChange<unknown>[];
 /** `shift` moves the start of a resumed feed by that many commits. */
-type Bug = { readonly shift?: number; readonly deliver?: (changes: Changes) => Changes };
+type Bug = {
+  /** The feed replaces the commits at these positions by a resync. */
+  readonly resyncs?: readonly number[];
+  readonly shift?: number;
+  readonly deliver?: (changes: Changes) => Changes;
+};
 
 const stampOf = (index: number): string => `${index.toString(16)}0000`;
 const inRange = (changes: Changes): Changes => changes.slice(0, -1);
 
-function kvWith({ shift = 0, deliver = inRange }: Bug): Kv {
+function kvWith({ resyncs = [], shift = 0, deliver = inRange }: Bug): Kv {
   const log: Changes[] = [];
   const events = new EventEmitter();
   const atomic = () => {
@@ -35,7 +40,9 @@ function kvWith({ shift = 0, deliver = inRange }: Bug): Kv {
     const index = Number.parseInt(since.slice(0, -4), 16);
     for (let at = index === 0 ? 0 : index + shift; ; at += 1) {
       while (at >= log.length) await once(events, 'commit', { signal });
-      yield { kind: 'commit', versionstamp: stampOf(at + 1), changes: deliver(log[at] ?? []) };
+      if (resyncs.includes(at))
+        yield { kind: 'resync', reason: 'replaced', versionstamp: stampOf(at + 1) };
+      else yield { kind: 'commit', versionstamp: stampOf(at + 1), changes: deliver(log[at] ?? []) };
     }
   }
   return { atomic, changes } as unknown as Kv;
@@ -62,4 +69,24 @@ test.each<[string, Bug, RegExp]>([
   const { passed, text } = await load.check();
   expect(text).toMatch(verdict);
   expect(passed).toBe(name === 'is correct');
+});
+
+test.each([
+  [0, false],
+  [1, false],
+  [2, true],
+])('decides on two resyncs after %i moves', async (moves, passed) => {
+  const load = new ChangesWorkload(
+    {
+      kvs: [kvWith({ resyncs: [0, 1] })],
+      since: '0',
+      seed: 1,
+      pauseMs: 0,
+      countMoves: () => moves,
+    },
+    { now: () => 0, onCall: () => undefined },
+  );
+  await load.stop();
+  const text = expect.stringContaining(passed ? '2 announced gaps' : 'had to resync: replaced');
+  expect(await load.check()).toMatchObject({ passed, text });
 });

@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
-import { GroupStatus, MoveStatus } from '../../protos/gen/admin.ts';
-import { checkVersionstamps, findUnfinished, OwnerChecker, resultOf } from './groups/checks.ts';
+import { GroupStatus, MoveStatus } from '../../../../protos/gen/admin.ts';
+import {
+  checkVersionstamps,
+  findUnfinished,
+  OwnerChecker,
+  resultOf,
+} from '../../../../verify/chaos/checks/moves.ts';
 
 test.each([
   ['a move', ['g1', 'g2', 'g2'], true],

@@ -1,7 +1,7 @@
 /** The checkers that only a run with groups needs. Pure. */
 import type { GroupsOverview } from '../../../api/index.ts';
-import { summarize } from '../../../verify/chaos/checks/format.ts';
-import type { CheckResult } from '../../../verify/chaos/record.ts';
+import { summarize } from './format.ts';
+import type { CheckResult } from '../record.ts';
 
 /** Fails if nothing was `counted`, since that proves nothing. */
 export function resultOf(
