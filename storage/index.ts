@@ -16,6 +16,7 @@ export { lockDirectory } from './directory-lock.ts';
 export { MemoryDisk } from './disk/memory-disk.ts';
 export { NodeDisk, realPathOf } from './disk/node-disk.ts';
 export { PinnedDisk } from './disk/pinned-disk.ts';
+export { readUnlessUnreadable } from './disk/unreadable.ts';
 export { makePrivate } from './disk/private-directory.ts';
 export { idOfSharedToken } from './kv/catalog/catalog-record.ts';
 export { Compactor } from './compaction/compactor.ts';

@@ -4,19 +4,20 @@
  */
 import { basename, dirname } from 'node:path';
 import type { Logger } from '../../base/logger.ts';
-import { IoError, replaceFile } from '../../storage/index.ts';
+import { IoError, readUnlessUnreadable, replaceFile } from '../../storage/index.ts';
 import type { Disk } from '../../storage/index.ts';
 import type { NodeConfig } from '../config/config.ts';
 
 type Config = Pick<NodeConfig, 'mayBootstrap' | 'bootstrapMarker'>;
 
-/** Returns `NodeSettings.bootstrapBan`. Rejects with `IoError` if the marker is unreadable. */
+/** Returns `NodeSettings.bootstrapBan`. Rejects with `IoError` if the marker cannot be opened. */
 export async function findBootstrapBan(
   { mayBootstrap, bootstrapMarker: path }: Config,
   disk: Disk,
 ): Promise<string | undefined> {
   if (mayBootstrap === false) return 'start it with --bootstrap true';
-  if (path === undefined || (await disk.read(path)) === undefined) return undefined;
+  if (path === undefined || (await readUnlessUnreadable(disk, path)) === undefined)
+    return undefined;
   return `delete ${path}, and restart it`;
 }
 
@@ -26,7 +27,7 @@ export async function storeBootstrapMarker(
   { disk, logger }: { readonly disk: Disk; readonly logger: Logger },
 ): Promise<void> {
   try {
-    if (path === undefined || (await disk.read(path)) !== undefined) return;
+    if (path === undefined || (await readUnlessUnreadable(disk, path)) !== undefined) return;
     const directory = dirname(path);
     await disk.makeDirectory(directory);
     const text = 'While this file exists, the node bootstraps no new cluster.\n';

@@ -177,6 +177,7 @@ test('a recovery that crashes before any of its renames is finished by the next 
       get:
         (target, method: keyof Disk) =>
         async (...args: [never, never]) => {
+          if (method === 'requireInPlace') return undefined;
           if (method === 'rename') renames += 1;
           // Cleaning up does nothing, but must not fail: this process lives on, and has to release its locks.
           if (renames >= crashAt && method === 'removeDirectory') return undefined;
