@@ -42,6 +42,8 @@ import { isSeeded } from './seed.ts';
  * 128 MiB take about a second. Most crashes are kills, which must not keep a large node away for minutes.
  */
 const startTableBytesMax = [128 * 1024 * 1024, 1024 * 1024 * 1024];
+/** A crash after a run of this length has nothing to do with the crash before it. */
+const steadyRunMs = 10 * 60_000;
 /** The entries that a node creates in its directory. */
 const ownNames: ReadonlySet<string> = new Set([
   'admin-reset',
@@ -161,12 +163,16 @@ export class DataDirectory {
         'verifying all tables after repeated crashes',
       );
     let isSuspect = crashCount > 0;
+    const forgetEarlier = (): Promise<void> =>
+      forgetCrashes(directory, deps.disk, { isClosed: false });
+    const steady = isSuspect ? clock.after(steadyRunMs, () => void forgetEarlier()) : undefined;
     opened.add(async () => {
+      steady?.cancel();
       if (!isSuspect) await forgetCrashes(directory, deps.disk, { isClosed: true });
     });
     const openEngine = async (path: string): Promise<Engine> => {
       await checkEngine({ path, tableBytesMax }, { disk, clock });
-      if (isSuspect && verifiesAll) await forgetCrashes(directory, deps.disk, { isClosed: false });
+      if (isSuspect && verifiesAll) await forgetEarlier();
       isSuspect = false;
       // Engines that are opened later hold a snapshot, which is verified as it is received.
       tableBytesMax = 0;

@@ -20,7 +20,7 @@ test.each([
   client.status = (address) =>
     Promise.resolve({ members: [], health: { unready: isAway(address) ? { cause } : undefined } });
   const deps = { io: new FakeIo(), clock, version: '1', openClient: () => client };
-  const run = { code: undefined };
+  const run: { code?: number } = {};
   void runProgram(['scrub', '--timeout', '1s'], deps).then((code) => (run.code = code));
   while (run.code === undefined) await clock.advance(200);
   expect([startedAt.size, run.code]).toEqual([count, exitCode]);
