@@ -112,7 +112,7 @@ export class DirectoryWriter {
         return response === undefined && required(number) ? [name] : [];
       }),
     );
-    if (context.isIsolated)
+    if (context.isolationReason !== '')
       throw new GroupUnavailableError(`the change is committed, but ${context.isolationReason}`);
     const names = lagging.flat().join(', ');
     if (names !== '')

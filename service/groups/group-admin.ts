@@ -126,9 +126,9 @@ export class GroupAdmin {
           .call({ name, clusterId, peerAddresses: [peerAddress] }, { describe: true }, deadline)
           .catch(ignoreFailure),
     );
-    const isServing = (response: wire.GroupResponse | undefined): boolean =>
-      response !== undefined && response.description?.identity?.fence === undefined;
-    if ((await Promise.all(asked)).some((response) => isServing(response)))
+    const responses = await Promise.all(asked);
+    // A fenced group serves nothing.
+    if (responses.some((each) => each !== undefined && !each.description?.identity?.fence))
       throw new GroupConflictError(
         `group ${name} still responds; drain it, or stop its nodes first`,
       );

@@ -219,7 +219,9 @@ export class Mover {
           context.deadlineIn(askMsMax),
         );
     if (arrival?.outcome === 'limit')
-      throw new GroupConflictError('the target still has an earlier copy of the database');
+      throw new GroupConflictError(
+        'the target still has an earlier copy of the database, or the data that a replacement kept of it',
+      );
     const left = await context.change(term, { step: { database, epoch, leave: target } });
     // The next duty ends such an attempt.
     if (
