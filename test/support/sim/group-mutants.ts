@@ -41,8 +41,8 @@ export const groupMutants: readonly SimMutant[] = [
   {
     rule: 'Z-4: a step stores what only its own node knows',
     file: steps,
-    find: `...change, epoch: this.#epoch }`,
-    replace: `...change, epoch: this.#epoch, ...(change.state === 'stale' && { batches: this.#state.catalog.directory.changeCount }) }`,
+    find: `...change,`,
+    replace: `...change, ...(change.state === 'stale' && { batches: this.#state.catalog.directory.changeCount }),`,
     groups: true,
     seedsMax: 100,
     knownSeed: 2,

@@ -120,8 +120,10 @@ export class LossModel {
   announceLoss(site: Site, copy: Copy | undefined, others: readonly Site[]): void {
     const owned = (from: Pick<Site, 'latest'> | undefined, database: Database): readonly Write[] =>
       this.#storedIn(from?.latest?.state, database, owning);
-    // The drop that ends a replacement stays in force, even if the owner forgets the replacement.
-    const lasting = this.databases.filter(({ isConsumed }) => isConsumed !== true);
+    // A forgotten replacement leaves data in its former database, whose drop or departure stays in force.
+    const lasting = this.databases.filter(
+      (database) => database.isConsumed !== true && holds(site.latest?.state, database, owning),
+    );
     const kept = new Set(lasting.flatMap((database) => owned(copy, database)));
     for (const database of this.databases) {
       const isOwner = ({ latest }: Site): boolean => holds(latest?.state, database, owning);
