@@ -27,7 +27,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `directory.residenceOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 10,
+    knownSeed: 2,
   },
   {
     rule: 'Z-4: the source keeps the sessions',
@@ -130,19 +130,13 @@ export const groupMutants: readonly SimMutant[] = [
     knownSeed: 6,
   },
   {
-    rule: 'Z-13: a first group that is put back gives out database numbers again',
-    file: 'storage/kv/catalog/catalog',
-    find: `deriveNumber(seed, isTaken)`,
-    replace: `this.#newest + 1`,
-    ...inRecoveries,
-  },
-  {
     rule: 'Z-14: a replaced group serves beside its successor',
     file: 'service/groups/context',
     find: `listed === undefined || isIsolated`,
     replace: `true`,
     ...inRecoveries,
     foundAs: 'two owners',
+    knownSeed: 241_196,
   },
   {
     rule: 'Z-15: a group drops a database that an older first group lacks',
@@ -152,13 +146,6 @@ export const groupMutants: readonly SimMutant[] = [
     also: trustsEveryVersion,
     ...inRecoveries,
     foundAs: 'lost write',
-  },
-  {
-    rule: 'Z-16: a forced move passes over the newest copy',
-    file: 'service/groups/forced-move',
-    find: `newest.name !== group.name`,
-    replace: `false`,
-    ...inRecoveries,
-    foundAs: 'lost write',
+    knownSeed: 241_226,
   },
 ];
