@@ -8,6 +8,7 @@ import {
   VersionKeeper,
 } from '../service/index.ts';
 import { startSweepers } from '../storage/index.ts';
+import { readPeerLog } from './peer-log.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { Regions } from './regions.ts';
 
@@ -53,6 +54,7 @@ export function startLeaderJobs(
     isSalvaged,
     limits: limits?.backup,
     disk: parts.diskRoom,
+    readPeerLog: async (index) => await readPeerLog(index, ports, parts),
     openRepository: ports.openBackupRepository,
   });
   let sweepers: ReturnType<typeof startSweepers> | undefined;

@@ -45,7 +45,7 @@ const responseMs = 250;
 /** How long a stopping leader waits for the store. */
 const flushMs = 2000;
 
-export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger'> & {
+export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger' | 'readPeerLog'> & {
   readonly openRepository: OpenBackupRepository | undefined;
   readonly clusterId: ClusterId;
   readonly nodeId: NodeId;

@@ -1,6 +1,7 @@
 /** Ships the log, one segment at a time. Each segment names the entry and the state that it continues. */
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { BackupPoint } from '../../api/model/index.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
 import type { Entry } from '../../raft/index.ts';
@@ -17,6 +18,11 @@ import { SegmentSize } from './segment-size.ts';
 const busyBytesMin = 2 * 1024 * 1024;
 /** Up to this many waiting entries are read again at each step. */
 const rereadEntriesMax = 64;
+/** For so many steps, a gap waits for a peer that may have the entries. */
+const peerAttemptsMax = 5;
+
+/** Returns committed entries from `index` on; none if no peer has them, and undefined if a peer may have them later. */
+export type ReadPeerLog = (index: number) => Promise<readonly Entry[] | undefined>;
 
 type Cursor = {
   readonly shipped: BackupPoint;
@@ -35,6 +41,7 @@ type LogShipperDeps = RecorderDeps & {
   readonly log: OwnLog['log'];
   readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'hashAt'>;
   readonly gateway: Pick<Gateway, 'ageMs'>;
+  readonly readPeerLog: ReadPeerLog;
   readonly recorder: ProgressRecorder;
   readonly put: (segment: LogSegment) => Promise<void>;
 };
@@ -46,6 +53,9 @@ export class LogShipper {
   changedIndex = 0;
   /** The log up to this shipped index has every write that was acknowledged before this time. */
   complete: BackupPoint | undefined;
+  /** The end of stored segments that may be of another history. New segments must not contradict them. */
+  unconfirmed: BackupPoint | undefined;
+  #peerAttempts = 0;
   #waiting: Waiting | undefined;
   readonly #deps: LogShipperDeps;
   readonly #size: SegmentSize;
@@ -80,10 +90,7 @@ export class LogShipper {
     const { cursor } = this;
     if (cursor === undefined || !this.canReadLog) return 'rest';
     const first = asLogIndex(cursor.shipped.index + 1);
-    if (first < log.firstIndex) {
-      this.#loseLog();
-      return 'rest';
-    }
+    if (first < log.firstIndex) return await this.#shipFromPeers(cursor);
     const previousCrc = cursor.crc ?? entryAt(log, cursor.shipped.index)?.crc;
     const previousHash = cursor.hash ?? stateMachine.hashAt(cursor.shipped.index);
     const committed = asLogIndex(Math.min(stateMachine.lastApplied, log.lastIndex));
@@ -114,11 +121,57 @@ export class LogShipper {
     const hash = end.index === committed ? committedHash : stateMachine.hashAt(end.index);
     const bytes = await this.#put({ entries, hash, previousCrc, previousHash });
     if (this.cursor !== cursor) return 'rest';
-    const shipped = { index: end.index, timeMs: end.stampedAt };
-    this.cursor = { shipped, segmentStart: first, crc: end.crc, hash };
-    this.changedIndex = entries.findLast(changesData)?.index ?? this.changedIndex;
-    if (recorder.progress.shipped !== undefined) recorder.update({ shipped, segmentStart: first });
+    const shipped = this.#advance(cursor, entries, hash);
     return isAll && bytes < busyBytesMin ? onCaughtUp(shipped) : 'again';
+  }
+
+  #advance(cursor: Cursor, entries: readonly Entry[], hash?: string): BackupPoint {
+    const { recorder } = this.#deps;
+    const end = entries.at(-1);
+    invariant(end !== undefined, 'a segment has an entry');
+    const [shipped, segmentStart] = [
+      { index: end.index, timeMs: end.stampedAt },
+      cursor.shipped.index + 1,
+    ];
+    this.cursor = { shipped, segmentStart, crc: end.crc, hash };
+    this.changedIndex = entries.findLast(changesData)?.index ?? this.changedIndex;
+    if (recorder.progress.shipped !== undefined) recorder.update({ shipped, segmentStart });
+    return shipped;
+  }
+
+  /** The entries to ship next were compacted, or reached this node in a snapshot. Every member keeps unshipped entries. */
+  async #shipFromPeers(cursor: Cursor): Promise<'again' | 'rest'> {
+    const { log, limits, signal } = this.#deps;
+    const found = await this.#readFromPeers(cursor.shipped.index + 1);
+    if (signal.aborted || this.cursor !== cursor) return 'rest';
+    if (found === undefined && (this.#peerAttempts += 1) < peerAttemptsMax) return 'rest';
+    this.#peerAttempts = 0;
+    const entries = (found ?? [])
+      .filter(({ index }) => index < log.firstIndex)
+      .slice(0, limits.segmentEntriesMax);
+    if (entries.length === 0) {
+      this.#loseLog();
+      return 'rest';
+    }
+    await this.#put({
+      entries,
+      hash: undefined,
+      previousCrc: cursor.crc,
+      previousHash: cursor.hash,
+    });
+    if (this.cursor === cursor) this.#advance(cursor, entries);
+    return 'again';
+  }
+
+  async #readFromPeers(first: number): ReturnType<ReadPeerLog> {
+    const { readPeerLog } = this.#deps;
+    if (this.unconfirmed !== undefined) {
+      const { index, timeMs } = this.unconfirmed;
+      const entries = await readPeerLog(index);
+      if (entries?.[0]?.stampedAt !== timeMs) return entries && [];
+      this.unconfirmed = undefined;
+    }
+    return await readPeerLog(first);
   }
 
   /** A deposed leader may not know of later writes, so this is not simply the present. */
@@ -151,11 +204,11 @@ export class LogShipper {
     return bytes;
   }
 
-  /** The entries to ship next were compacted, or reached this node in a snapshot. */
   #loseLog(): void {
     const { recorder, logger } = this.#deps;
     const { progress } = recorder;
     this.cursor = undefined;
+    this.unconfirmed = undefined;
     if (progress.shipped === undefined) return;
     logger.error(
       { after: progress.shipped.index },

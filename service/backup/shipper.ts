@@ -14,7 +14,7 @@ import type { BackupSetting } from '../../api/model/index.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { hasDiverged, readTargetEnd } from './history.ts';
 import type { OwnLog, TargetEnd } from './history.ts';
-import { LogShipper } from './log-shipper.ts';
+import { LogShipper, type ReadPeerLog } from './log-shipper.ts';
 import { ProgressRecorder } from './progress-recorder.ts';
 import type { RecorderDeps } from './progress-recorder.ts';
 import { holdsFull, noProgress, reconcile, withClosedGap } from './progress.ts';
@@ -47,6 +47,7 @@ export type ShipperDeps = RecorderDeps & {
   readonly log: OwnLog['log'];
   readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'now' | 'hashAt' | 'clusterVersion'>;
   readonly gateway: Pick<Gateway, 'ageMs'>;
+  readonly readPeerLog: ReadPeerLog;
   /** Shared by the shippers of one term. */
   readonly leadership: { mayHaveStored: boolean };
   readonly openRepository: () => Promise<BackupRepository>;
@@ -152,6 +153,7 @@ export class Shipper {
     // Segments that the log no longer confirms may be of another history.
     const isConfirmed = (progress.shipped?.index ?? Infinity) >= log.firstIndex;
     const { shipped, segmentStart } = isConfirmed ? progress : before;
+    if (!isConfirmed && (end.logEnd?.index ?? 0) > recorded) this.#log.unconfirmed = end.logEnd;
     if (shipped === undefined) {
       logger.error({}, 'the backup target lacks what was shipped to it; starting over');
     } else this.#log.cursor = { shipped, segmentStart };

@@ -47,6 +47,8 @@ export class BackupNode {
   callCount = 0;
   readonly hung: (() => void)[] = [];
   firstIndex = 1;
+  /** The first entry that a peer has; undefined while no peer responds. */
+  peerFirstIndex: number | undefined = Infinity;
   logBytes = 0;
   isSalvaged = false;
   disk: DiskStatus = { freeBytes: undefined, isLow: false };
@@ -146,6 +148,11 @@ export class BackupNode {
         sizeBytes: live(() => this.logBytes),
       }),
       stateMachine: this.machine,
+      readPeerLog: (index) =>
+        Promise.resolve(
+          this.peerFirstIndex &&
+            (index < this.peerFirstIndex ? [] : this.entries.slice(index - 1, index + 2)),
+        ),
       node: () => ({
         leaderTerm: asTerm(this.#term),
         proposeInternal: (_, command, settle) =>

@@ -205,6 +205,35 @@ describe('a store that fails', () => {
 });
 
 describe('a new leader', () => {
+  test.each([
+    ['a peer has them', 1, undefined, 0],
+    ['a peer has them, and confirms an unrecorded segment', 1, 0, 0],
+    ['an unrecorded segment is of another history', 1, 1, 1],
+    ['no peer responds', undefined, undefined, 1],
+  ])('that got unshipped entries as a snapshot: %s', async (_, peerFirstIndex, skewMs, gaps) => {
+    const node = await BackupNode.start();
+    const index = node.write(2);
+    if (skewMs !== undefined)
+      node.objects.push({
+        kind: 'log',
+        name: 'unrecorded',
+        first: 3,
+        last: { index, timeMs: node.machine.now + skewMs },
+      });
+    node.firstIndex = node.write(5) + 1;
+    node.peerFirstIndex = undefined;
+    node.failOver();
+    const last = node.write();
+    await node.clock.advance(1500);
+    node.peerFirstIndex = peerFirstIndex;
+    await node.clock.advance(8000);
+    expect(node.backup.status?.gaps).toHaveLength(gaps);
+    const shipped = node.segments
+      .flatMap(({ entries }) => entries)
+      .filter((entry) => entry.index <= last);
+    expect(shipped).toEqual(gaps === 0 ? node.entries.slice(2, last) : []);
+  });
+
   test('continues after a segment that its predecessor could not record', async () => {
     const node = await BackupNode.start();
     const index = node.write(5);
