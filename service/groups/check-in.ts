@@ -4,10 +4,10 @@
  */
 import type { MonotonicMs, Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
-import { acquiredIn, isServed, residencesIn } from '../../storage/index.ts';
+import { acquiredIn, isServed, residencesIn, type groupWire as wire } from '../../storage/index.ts';
 import { ignoreUnlessDamage, type GroupContext } from './context.ts';
 import { compareDirectory } from './directory-copy.ts';
-import type { GroupLinks } from './links.ts';
+import { addressOf, type Callee, type GroupLinks } from './links.ts';
 import { yieldToSuccessor } from './standing.ts';
 
 /** No group depends on another (Z-2), so writes wait only this long for a response. */
@@ -21,7 +21,7 @@ const intervalMs = 5000;
 const askedMax = 4;
 const pollMs = 10;
 
-type Response = { readonly group: number; readonly version: number | undefined };
+type Response = { readonly group: Callee; readonly version: number | undefined };
 
 export class CheckIn {
   readonly #context: GroupContext;
@@ -32,6 +32,8 @@ export class CheckIn {
   #askedIn: Term | undefined;
   #askedAt = -Infinity;
   #comparedVersion = 0;
+  /** The last caller with a newer directory. An old directory may not list it, so no round would ask it. */
+  #caller: Response | undefined;
   #turn = 0;
   #logged = '';
 
@@ -51,6 +53,11 @@ export class CheckIn {
       (deps.node.leadership().leader === undefined &&
         deps.clock.monotonic() < this.#startedAt + electionMsMax)
     );
+  }
+
+  onHello({ caller, version }: wire.GroupRequest): void {
+    if (caller !== undefined && caller.number !== 0 && version > this.#context.directory.version)
+      this.#caller = { group: addressOf(caller), version };
   }
 
   /** Starts a round if one is due. */
@@ -93,13 +100,15 @@ export class CheckIn {
       first?.version === undefined || isBehind(first) ? await Promise.all(asked) : [];
     if (term === undefined) return;
     await yieldToSuccessor(context, term);
+    const others = [...responses.slice(1), ...(this.#caller === undefined ? [] : [this.#caller])];
+    this.#caller = undefined;
     if (ownNumber !== 0)
-      for (const response of responses.slice(1).filter(isBehind))
+      for (const response of others.filter(isBehind))
         await this.#surrenderWhatLeft(term, response).catch(ignoreUnlessDamage);
     if (context.term === term) this.#hasLeaderAsked = true;
   }
 
-  /** While the first group is down, another group's directory shows which databases have left this group. */
+  /** While the first group is down or stale, another group's directory shows which databases have left this group. */
   async #surrenderWhatLeft(term: Term, { group, version = 0 }: Response): Promise<void> {
     const context = this.#context;
     if (version <= this.#comparedVersion) return;

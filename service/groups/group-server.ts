@@ -10,6 +10,7 @@ import { KvorumError } from '../../base/errors.ts';
 import { encodeCommandResult, provesStale, type groupWire as wire } from '../../storage/index.ts';
 import { decodeForwarded } from '../kv/proposal-outcomes.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
+import type { CheckIn } from './check-in.ts';
 import { ignoreUnlessDamage, type GroupContext } from './context.ts';
 import type { DatabaseAdmin } from './database-admin.ts';
 import { servePull } from './directory-copy.ts';
@@ -27,6 +28,7 @@ export type GroupParts = {
   readonly context: GroupContext;
   readonly writer: DirectoryWriter;
   readonly groups: GroupAdmin;
+  readonly checkIn: CheckIn;
   readonly reconnection: Reconnection;
   readonly databases: DatabaseAdmin;
   readonly follower: DirectoryFollower;
@@ -68,7 +70,13 @@ async function serveAsLeader(
       errorMessage:
         'its address leads to another cluster; if it was restored or recovered, run "kvorum group reconnect"',
     };
-  if (request.kind === 'hello') return {};
+  if (request.kind === 'hello') {
+    parts.checkIn.onHello(request);
+    // Only the leader can act on a newer directory.
+    const isNews = request.version > context.directory.version;
+    if (!isNews || node.leaderTerm !== undefined || node.leadership().leader === undefined)
+      return {};
+  }
   if (context.deps.isSalvaged === true && copyingKinds.has(request.kind))
     return { redirect: '', errorMessage: 'its node is being salvaged' };
   const term = node.leaderTerm;

@@ -56,6 +56,7 @@ export class Groups {
       writer,
       databases,
       groups,
+      checkIn: this.#checkIn,
       reconnection: new Reconnection(context, links, writer, groups),
       follower: new DirectoryFollower(context, links, () => this.#tasks?.directory.wake()),
       reporter: new LoadReporter(context, this.#mover),

@@ -219,6 +219,17 @@ describe('another group that is put back', () => {
     expect([world.ownersOf(left), world.ownersOf(stayed)]).toEqual([['g3'], ['g2']]);
   });
 
+  test('together with the first learns from a successor that it does not know', async () => {
+    const world = await GroupWorld.open(3);
+    const database = await world.create('app', 'g3');
+    const copies = [await world.g1.copy(), await world.g3.copy()];
+    await world.move(database, 'g2');
+    await replace(world, 'g2');
+    for (const putBack of copies) await putBack();
+    await world.pass(16_000);
+    expect(world.g3.directory.serves(database)).toBe(false);
+  });
+
   test('serves within a second if no other group responds (Z-2)', async () => {
     const world = await GroupWorld.open();
     world.g1.isDown = true;
