@@ -225,11 +225,11 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
   test('form a cluster although they start in reverse order, before their names resolve', async () => {
     for (const ordinal of [2, 1, 0]) await start(ordinal, ordinal + 1);
     await until('all to wait', () => pods.every(({ log }) => log.includes('waiting for')));
-    expect(await pod(0).passes('startupProbe')).toBe(false);
+    await allPass('startupProbe');
+    expect(await pod(0).passes('readinessProbe')).toBe(false);
     network.publish({ [nameOf(0)]: 1, [nameOf(1)]: 2, [nameOf(2)]: 2 });
     await until('the stale name', () => pod(0).log.includes('a host name leads to another node'));
     publishNames();
-    await allPass('startupProbe');
     await allPass('readinessProbe');
     await until('the tokens', () => pod(0).log.includes('grants access to everything'));
     expect(await kvorum('status')).not.toContain('WARNING');

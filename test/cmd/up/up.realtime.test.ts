@@ -9,7 +9,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer } from 'node:http';
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,7 +43,10 @@ class ListeningSpawner extends FakeSpawner {
   }
 
   override spawn(plan: NodePlan, onExit: (exit: ProcessExit) => void): NodeProcess {
-    const server = createServer().listen(plan.ports[1], '127.0.0.1');
+    const server = createServer((_, response) => response.end('ok')).listen(
+      plan.ports[0],
+      '127.0.0.1',
+    );
     this.#servers.set(plan.name, server);
     this.#client.statuses.set(plan.grpcAddress, statusOf(plan, plan.name === 'n1'));
     return super.spawn(plan, (exit) => {
