@@ -19,7 +19,9 @@ test(
       await cluster.restart(group);
       await waitFor(
         'version 4',
-        async () => (await cluster.node(group).status()).clusterVersion === 4 || undefined,
+        async () =>
+          (await cluster.client(group).status(cluster.node(group).endpoint)).clusterVersion === 4 ||
+          undefined,
       );
     };
     const create = async (name, from, to) => {
