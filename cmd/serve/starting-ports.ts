@@ -15,6 +15,8 @@ import { renewClientCertificate } from './node-credentials.ts';
 
 /** How long a request in transit may take to arrive and get its refusal. */
 const drainMs = 2000;
+/** A stock gRPC client waits for a closed port, but fails at a refusal. So an ordinary restart leaves that port closed. */
+const ordinaryStartMsMax = 10_000;
 
 export class StartingPorts {
   /** The node must log to this logger. */
@@ -22,11 +24,15 @@ export class StartingPorts {
   readonly #clock: Clock;
   #waitsFor = '';
   #opened: OpenResources | undefined;
+  #openGrpc: (() => void) | undefined;
 
   constructor(clock: Clock, logger: Logger) {
     this.#clock = clock;
-    this.logger = observed(logger, ({ waitsFor }) => {
-      if (typeof waitsFor === 'string') this.#waitsFor = waitsFor;
+    this.logger = observed(logger, ({ waitsFor }, level) => {
+      if (typeof waitsFor !== 'string') return;
+      this.#waitsFor = waitsFor;
+      // The steps of every start are logged at this level.
+      if (level !== 'debug') this.#openGrpc?.();
     });
   }
 
@@ -41,16 +47,30 @@ export class StartingPorts {
     const gate = new ConnectionGate(clientConnectionsWithin(readDescriptorLimit()), clock);
     const reason = (): string => describeStart({ name, waitsFor: this.#waitsFor });
     const deps = { reason, clock, gate };
-    try {
+    const renewal = { clock, logger, onRenewed: undefined };
+    // The start goes on, because it may find the better explanation: that another process has the data directory.
+    const warn = (err: unknown): void => logger.warn({ err }, 'a client port cannot be opened yet');
+    const ofGrpc = new OpenResources();
+    const openGrpc = async (): Promise<void> => {
       const grpc = await openStartingGrpc({ address: formatAddress(config.grpc), tls }, deps);
-      opened.add(() => void grpc.stop(drainMs));
+      ofGrpc.add(() => void grpc.stop(drainMs));
+      renewClientCertificate(config, [grpc], { ...renewal, opened: ofGrpc });
+    };
+    let opening: Promise<void> | undefined;
+    this.#openGrpc = () => void (opening ??= openGrpc().catch(warn));
+    const timer = clock.after(ordinaryStartMsMax, () => this.#openGrpc?.());
+    opened.add(async () => {
+      timer.cancel();
+      await opening;
+      await ofGrpc.close();
+    });
+    try {
       const address = formatAddress(config.http);
       const http = await openStartingHttp({ address, tls, corsOrigins }, deps);
       opened.add(async () => await http.releasePort(drainMs));
-      renewClientCertificate(config, [grpc, http], { clock, logger, opened, onRenewed: undefined });
+      renewClientCertificate(config, [http], { ...renewal, opened });
     } catch (error) {
-      // The start goes on, because it may find the better explanation: that another process has the data directory.
-      logger.warn({ err: error }, 'a client port cannot be opened yet');
+      warn(error);
     }
   }
 
@@ -58,16 +78,17 @@ export class StartingPorts {
   readonly release = async (): Promise<void> => {
     const opened = this.#opened;
     this.#opened = undefined;
+    this.#openGrpc = undefined;
     await opened?.close();
   };
 }
 
 /** `onLine` also sees the lines below the log level. */
-function observed(logger: Logger, onLine: (fields: LogFields) => void): Logger {
+function observed(logger: Logger, onLine: (fields: LogFields, level: string) => void): Logger {
   const at =
     (level: 'error' | 'warn' | 'info' | 'debug'): Logger['info'] =>
     (fields, message) => {
-      onLine(fields);
+      onLine(fields, level);
       logger[level](fields, message);
     };
   return {
