@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import type { Kv, KvU64 } from '../../client/index.ts';
 import { serveTcp } from '../net/http2/support.ts';
@@ -166,6 +166,42 @@ describe("Deno's sum", () => {
     await using _ = await DroppingProxy.open(firstNode(), { port });
     expect(await reply).not.toHaveProperty('error');
     expect(await count('waits')).toBe(1n);
+  });
+});
+
+describe('the JSON API', () => {
+  /** Without TLS on the listener, which `fetch` would not trust. */
+  const plain = example.replace('443 ssl http2', '443');
+  const call = async (proxy: { url: string }, path: string, init: RequestInit) =>
+    await fetch(`${proxy.url.replace('https', 'http')}/kv/v2/json/${path}`, init);
+  const put = { method: 'PUT', body: '1', headers: { authorization: `Bearer ${clusterToken}` } };
+
+  test('gets each key as it was sent, also when the first node is down', async () => {
+    await using nginx = await start(plain, [...(await freePorts(1)), firstNode().port]);
+    for (const name of ['../bob', 'a//b', '#7', '100%', 'a?b', '../../../../atomic_write']) {
+      const { status } = await call(nginx, `keys/files/ada/${encodeURIComponent(name)}`, put);
+      const { value } = await direct.get(['files', 'ada', name]);
+      expect([name, status, value]).toEqual([name, 200, 1]);
+    }
+  });
+
+  test('does not get a PUT twice, and a page is told to reconnect', async () => {
+    let requests = 0;
+    const dying = await serveTcp((socket) => {
+      socket.once('data', () => {
+        requests += 1;
+        socket.destroy();
+      });
+    });
+    onTestFinished(() => dying.close());
+    await using nginx = await start(plain.replaceAll('https:', 'http:'), [dying.port, dying.port]);
+    const lost = await call(nginx, 'keys/once', put);
+    const unknown = { error: { outcome: 'unknown' } };
+    expect([lost.status, await lost.json(), requests]).toMatchObject([504, unknown, 1]);
+    const accept = 'text/event-stream';
+    const events = await call(nginx, 'watch/a.html', { headers: { accept } });
+    expect([events.status, events.headers.get('content-type')]).toEqual([200, accept]);
+    expect(await events.text()).toMatch(/\nevent: failure\ndata: .*"retryable":true}}\n\n$/);
   });
 });
 
