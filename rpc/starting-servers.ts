@@ -14,8 +14,8 @@ import { textResponse } from './http/http-port.ts';
 import type { BufferedResponse, HttpHead } from './http/http-port.ts';
 import { HttpServer } from './http/server.ts';
 import { failureResponse } from './http/web-call.ts';
+import { refuse } from './json/event-source.ts';
 import { Failure } from './json/failure.ts';
-import { refuse } from './json/response.ts';
 import { notReadyText } from './kvconnect/failures.ts';
 import { isJsonCall, isWebCall } from './kvconnect/paths.ts';
 

@@ -86,7 +86,12 @@ export class PlainProtocol implements Protocol {
       const own = announced > bytesMax ? refusalOfLength(announced, authenticatedBytesMax) : 503;
       const response = refusal ?? refuse?.(request, own);
       const status = response?.status ?? own;
-      return this.#heads.encode({ status, fields: response?.fields }, undefined);
+      // An EventSource reconnects after an empty stream only if the stream has its type.
+      const contentType = status === 200 && method === 'GET' ? response?.contentType : undefined;
+      return this.#heads.encode(
+        { status, ...(contentType && { contentType }), fields: response?.fields },
+        undefined,
+      );
     }
     return new PlainStream(head, start, {
       output: deps.output,

@@ -9,6 +9,7 @@ import type { HttpResponse, HttpHandler, HttpHead, HttpRequest, HttpRoutes } fro
 
 /** The headers that handlers can read; others are not retained. */
 export const headerNames: ReadonlySet<string> = new Set([
+  'accept',
   'authorization',
   'content-type',
   'grpc-timeout',

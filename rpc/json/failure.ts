@@ -18,6 +18,7 @@ type Details = {
 export class Failure {
   readonly status: number;
   readonly code: string;
+  readonly error: Details;
   readonly json: string;
 
   static of({ message, details }: CallFailure): Failure {
@@ -34,9 +35,8 @@ export class Failure {
       text.length > messageCharactersMax ? `${text.slice(0, half)}…${text.slice(-half)}` : text;
     this.status = status;
     this.code = code;
-    this.json = JSON.stringify({
-      error: { code, message, outcome: 'not-applied', retryable: status === 503, ...details },
-    });
+    this.error = { code, message, outcome: 'not-applied', retryable: status === 503, ...details };
+    this.json = JSON.stringify({ error: this.error });
   }
 
   toResponse(more: ResponseHead['fields'] = []): BufferedResponse {

@@ -20,12 +20,13 @@ import { isJsonCall, parseJsonPath } from '../kvconnect/paths.ts';
 import { TokenCheck } from '../kvconnect/token-check.ts';
 import type { WebServices } from '../kvconnect/web-calls.ts';
 import type { RequestMeter } from '../request-meter.ts';
+import { refuse } from './event-source.ts';
 import { Failure } from './failure.ts';
 import { JsonCall } from './json-call.ts';
 import { describeApi } from './openapi.ts';
 import type { Pacer, Steps } from './pacer.ts';
 import { findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
-import { refuse, respondOnce, respondWithEvents } from './response.ts';
+import { respondOnce, respondWithEvents } from './response.ts';
 
 export type JsonApiDeps = {
   readonly gateway: Gateway;
@@ -75,10 +76,11 @@ export function withJsonApi(
       if (wasHandled && head.method !== 'GET' && head.method !== 'HEAD')
         return responseLost.toResponse();
       const failure = refusals.find(({ status }) => status === refusal.status);
-      return (
+      return refuse(
+        head,
         failure ??
-        new Failure(refusal.status, 'INVALID_REQUEST', 'The chunks of the body are malformed.')
-      ).toResponse();
+          new Failure(refusal.status, 'INVALID_REQUEST', 'The chunks of the body are malformed.'),
+      );
     },
   };
 }

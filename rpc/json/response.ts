@@ -1,8 +1,16 @@
 /** Writes the messages of a call as one JSON document, or as server-sent events. */
 import { hexOf } from '../../base/byte-arrays.ts';
-import type { BufferedResponse, HttpHead, HttpResponse } from '../http/http-port.ts';
+import type { HttpHead, HttpResponse } from '../http/http-port.ts';
 import { releasing } from '../kvconnect/releasing.ts';
 import { matches } from './conditions.ts';
+import {
+  eventsHead,
+  failureEvent,
+  isEventSource,
+  positionOf,
+  reconnectSoon,
+  refuse,
+} from './event-source.ts';
 import { commonFields, Failure } from './failure.ts';
 import type { JsonCall } from './json-call.ts';
 import type { Steps } from './pacer.ts';
@@ -10,10 +18,9 @@ import type { Event, Route } from './route.ts';
 
 /** A longer response is converted as the client reads it: JSON can be many times the size of the stored values. */
 const chunkCharacters = 64 * 1024;
-const eventsHead = { status: 200, contentType: 'text/event-stream', fields: commonFields };
-const reconnectSoon = 'retry: 1000\n';
 /** After a move, the next request waits in the node for as long as it must. */
 const reconnectNow = 'retry: 10\n';
+const progress = 'event: progress\ndata: {}\n';
 
 export type Responding = {
   readonly route: Route;
@@ -65,28 +72,28 @@ export async function respondWithEvents(
     call.close();
     return refuse(head, events);
   }
+  // A page does not see comments, so it could not tell an idle stream from a silent node.
+  const keepAlive = isEventSource(head) ? progress : ':\n';
   async function* stream(): Chunks {
+    let position = positionOf(head);
     yield Buffer.from(reconnectSoon);
     for (; !(events instanceof Failure); events = await next()) {
-      yield* chunksOf(writeEvents(route, events), pace);
+      yield* chunksOf(writeEvents(route, events, keepAlive), pace);
+      position = lastIdOf(events) ?? position;
       // An idle stream must not retain its last message.
       events = [];
     }
     yield Buffer.from(
-      (events.code === 'DATABASE_MOVING' ? reconnectNow : '') + failureEvent(events),
+      (events.code === 'DATABASE_MOVING' ? reconnectNow : '') +
+        failureEvent(head, events, position),
     );
   }
   return { ...eventsHead, body: releasing(stream(), call.close) };
 }
 
-/** An EventSource gives up after any status but 200, so a stream that resumes gets a passing failure as an event. */
-export function refuse({ header }: HttpHead, failure: Failure): BufferedResponse {
-  if (failure.status !== 503 || !header('last-event-id')) return failure.toResponse();
-  return { ...eventsHead, body: Buffer.from(reconnectSoon + failureEvent(failure)) };
-}
-
-function failureEvent({ json }: Failure): string {
-  return `event: failure\ndata: ${json}\n\n`;
+function lastIdOf(events: readonly Event<unknown>[]): string | undefined {
+  const last = events.findLast(({ id }) => id.length > 0);
+  return last && hexOf(last.id);
 }
 
 function* writeLine({ output }: Route, result: unknown): Generator<string> {
@@ -94,9 +101,13 @@ function* writeLine({ output }: Route, result: unknown): Generator<string> {
   yield '\n';
 }
 
-function* writeEvents(route: Route, events: readonly Event<unknown>[]): Generator<string> {
+function* writeEvents(
+  route: Route,
+  events: readonly Event<unknown>[],
+  keepAlive: string,
+): Generator<string> {
   for (const { id, data } of events) {
-    if (data === undefined) yield id.length === 0 ? ':\n' : 'event: progress\ndata: {}\n';
+    if (data === undefined) yield id.length === 0 ? keepAlive : progress;
     else {
       yield 'data: ';
       yield* writeLine(route, data);

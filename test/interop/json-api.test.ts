@@ -334,6 +334,15 @@ test('a watch follows its key, and never resumes with an older state', async () 
   });
 });
 
+test('a page learns that it must list again', async () => {
+  const path = `changes?since=00000000ffffffff0000&access_token=${clusterToken}`;
+  await using feed = await listen(path, { accept: 'text/event-stream' });
+  const { id = '', ...event } = await feed.next();
+  expect(event).toMatchObject({ event: 'failure', data: { error: { code: 'RESYNC' } } });
+  const headers = { accept: 'text/event-stream', 'last-event-id': id };
+  expect((await fetch(`${url}/v2/json/${path}`, { headers })).status).toBe(410);
+});
+
 test('a feed resumes on another node with the next commit', async () => {
   await using feed = await listen('changes/f');
   const { versionstamp: id } = await bodyOf('PUT keys/f/a', 1);

@@ -5,6 +5,7 @@ import type { Clock } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import type { HttpHead } from '../../http/http-port.ts';
 import { staleWatchMsMax } from '../../kvconnect/limits.ts';
+import { positionOf } from '../event-source.ts';
 import { Failure } from '../failure.ts';
 import * as input from '../inputs.ts';
 import * as output from '../outputs.ts';
@@ -130,8 +131,8 @@ export const streamRoutes = {
   }),
 };
 
-function lastEventId({ header }: HttpHead): Uint8Array | undefined {
-  const id = header('last-event-id');
+function lastEventId(head: HttpHead): Uint8Array | undefined {
+  const id = positionOf(head);
   return id ? input.versionstamp.fromQuery?.([id], 'Last-Event-ID') : undefined;
 }
 
