@@ -23,8 +23,8 @@ export async function prepareForcedMove(
   const ask = async (number: number, request: wire.IGroupRequest): Promise<wire.GroupResponse> =>
     await links.call(number, request, context.deadlineIn(surveyMsMax));
   const hasOwner = !findOwnerless(survey).includes(database);
-  if (hasOwner && residence.group === group.number && target === undefined && forcedEpoch > 0)
-    return false;
+  const isThere = hasOwner && residence.group === group.number && target === undefined;
+  if (isThere && (forcedEpoch > 0 || takesCopy)) return false;
   if (hasOwner && !takesCopy)
     throw new GroupConflictError(
       'only a database that no group owns can be moved by force; if its group is lost for good, remove that by force first',
