@@ -161,8 +161,7 @@ async function serveMember(
 ): Promise<wire.IGroupResponse> {
   const { context, reporter } = parts;
   if (request.kind === 'sync') return {};
-  if (request.kind === 'step')
-    return { outcome: await receiveStep(context, call.term, request.step) };
+  if (request.kind === 'step') return await receiveStep(context, call.term, request);
   if (request.kind === 'compare') return { outcome: await compareCopy(context, request.compare) };
   if (request.kind === 'inspect') return { inspection: inspect(context, request.inspect) };
   if (request.kind === 'report') return { report: reporter.report() };

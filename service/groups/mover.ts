@@ -215,13 +215,11 @@ export class Mover {
       ? undefined
       : await this.#links.call(
           target,
-          { step: { database, epoch, arrive: records.slot } },
+          { step: { database, epoch, arrive: records.slot }, takesAnySlot: context.hasHistories },
           context.deadlineIn(askMsMax),
         );
     if (arrival?.outcome === 'limit')
-      throw new GroupConflictError(
-        'the target still has an earlier copy of the database, or the data that a replacement kept of it',
-      );
+      throw new GroupConflictError('the target still has an earlier copy of the database');
     const left = await context.change(term, { step: { database, epoch, leave: target } });
     // The next duty ends such an attempt.
     if (
@@ -230,8 +228,16 @@ export class Mover {
       machine.catalog.slots.of(database) !== records.slot
     )
       return;
+    const slots = { from: records.slot, to: arrival.slot ?? records.slot };
     await machine.followChanges(records, async (changed) => {
-      const sender = new Sender(context, this.#links, { term, epoch, target, records, changed });
+      const sender = new Sender(context, this.#links, {
+        term,
+        epoch,
+        target,
+        records,
+        changed,
+        slots,
+      });
       this.#senders.set(database, sender);
       await sender.run();
     });

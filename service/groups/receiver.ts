@@ -5,6 +5,7 @@ import type { Term } from '../../base/brand.ts';
 import {
   acquiredIn,
   DatabaseRecords,
+  deriveNumber,
   fromStoredRecords,
   isCompared,
   isCompleteCopy,
@@ -21,9 +22,9 @@ const clockWaitMsMax = 1000;
 export async function receiveStep(
   context: GroupContext,
   term: Term,
-  step: wire.MoveStep,
-): Promise<string> {
-  const { node, disk } = context.deps;
+  { step, takesAnySlot }: { readonly step: wire.MoveStep; readonly takesAnySlot: boolean },
+): Promise<wire.IGroupResponse> {
+  const { node, disk, machine } = context.deps;
   const storesMore = step.action === 'arrive' || step.action === 'copy';
   // An unknown step would stop every node that applies it.
   const isDecision =
@@ -37,7 +38,20 @@ export async function receiveStep(
   requirePlaceForBlobs(context, step);
   const earlyMs = (step.activate?.sealedMs ?? 0) - logTimeOf(context);
   if (earlyMs > 0 && earlyMs <= clockWaitMsMax) await context.pause(earlyMs + 2);
-  return (await context.change(term, { step })).outcome;
+  const { outcome } = await context.change(term, {
+    step: takesAnySlot ? inFreeSlot(context, step) : step,
+  });
+  return { outcome, slot: machine.catalog.slots.of(step.database) };
+}
+
+/** A leader of an earlier release would not tell a later sender of the choice, so both groups must be upgraded. */
+function inFreeSlot({ deps, hasHistories }: GroupContext, step: wire.MoveStep): wire.IMoveStep {
+  const { catalog } = deps.machine;
+  if (step.action !== 'arrive' || !hasHistories || !catalog.isSlotInUse(step.arrive)) return step;
+  const { database, epoch } = step;
+  if (catalog.slots.ownerOf(step.arrive) === database) return step;
+  const isTaken = (slot: number): boolean => catalog.isLive(slot) || catalog.isSlotInUse(slot);
+  return { database, epoch, arrive: deriveNumber(`${database} ${epoch}`, isTaken) };
 }
 
 /** Before cluster version 4, apply would leave out a blob whose id is taken. */

@@ -11,13 +11,16 @@ import {
   digestWrites,
   isBlobRecordKey,
   isCompared,
+  keyInSlot,
   neverHeld,
+  recordsInSlot,
   toStoredRecords,
   userDataPrefix,
   type ChangedKeys,
   type DatabaseRecords,
   type groupWire as wire,
   type RecordPage,
+  type SlotChange,
   type Writes,
 } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
@@ -48,6 +51,7 @@ export type Attempt = {
   readonly target: number;
   readonly records: DatabaseRecords;
   readonly changed: ChangedKeys;
+  readonly slots: SlotChange;
 };
 
 export class Sender {
@@ -144,9 +148,10 @@ export class Sender {
     if (now >= this.#heldUntil + releaseMsMin) this.#heldUntil = now + holdMsMax;
   }
 
-  async #send(batch: Writes): Promise<void> {
-    if (batch.size === 0) return;
-    const { records, epoch } = this.#attempt;
+  async #send(writes: Writes): Promise<void> {
+    if (writes.size === 0) return;
+    const { records, epoch, slots } = this.#attempt;
+    const batch = recordsInSlot(writes, slots);
     this.#batches += 1;
     this.#digest = digestWrites(this.#digest, batch);
     const copy = { number: this.#batches, records: toStoredRecords(batch) };
@@ -156,16 +161,16 @@ export class Sender {
   }
 
   async #compare({ records: found, last }: RecordPage, after: string): Promise<void> {
-    const { records, changed } = this.#attempt;
+    const { records, changed, slots } = this.#attempt;
     const skipped = [...changed.keys].filter((key) => key > after && (last === '' || key <= last));
     if (this.#hasAliases) skipped.push(...[...found.keys()].filter(isBlobRecordKey));
-    const digest = digestPage(found, new Set(skipped));
+    const onTarget = (key: string): string => keyInSlot(key, slots);
     const compare = {
       database: records.database,
-      after: bytesOfText(after),
-      last: bytesOfText(last),
-      skipped: skipped.map(bytesOfText),
-      digest,
+      after: bytesOfText(onTarget(after)),
+      last: bytesOfText(onTarget(last)),
+      skipped: skipped.map(onTarget).map(bytesOfText),
+      digest: digestPage(recordsInSlot(found, slots), new Set(skipped.map(onTarget))),
     };
     requireDone(await this.#call({ compare }), 'the copy differs from the original');
   }

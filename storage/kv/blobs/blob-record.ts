@@ -69,6 +69,12 @@ export function aliasOf(slot: number, id: number): number {
   return aliasesStart + Number((BigInt(id) + BigInt(slot) * aliasStride) % BigInt(aliasesStart));
 }
 
+/** Returns the alias that the same blob has in a slot that is `distance` higher. An id stays as it is. */
+export function shiftAlias(id: number, distance: number): number {
+  if (id < aliasesStart) return id;
+  return aliasesStart + Number(BigInt.asUintN(52, BigInt(id) + BigInt(distance) * aliasStride));
+}
+
 export function isAliasKey(key: KeyText): boolean {
   return isBlobRecordKey(key) && idOfBlobKey(key) >= aliasesStart;
 }

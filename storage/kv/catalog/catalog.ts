@@ -79,6 +79,8 @@ export interface CatalogReads {
   readonly hasHadDatabases: boolean;
   /** Returns true if the database exists, in whichever group. */
   isLive(database: number): boolean;
+  /** Returns true if this group may store records in the slot, also of a copy or of a dropped database. */
+  isSlotInUse(slot: number): boolean;
   findTokenById(id: string): Token | undefined;
   /** Returns up to `countMax` live databases after `name`, sorted by name. Excludes the default database. */
   databasesAfter(name: string, countMax: number): readonly Database[];
@@ -205,6 +207,12 @@ export class Catalog implements CatalogReads {
 
   isLive(database: number): boolean {
     return database === 0 || this.find(database) !== undefined;
+  }
+
+  isSlotInUse(slot: number): boolean {
+    const owner = this.#slots.ownerOf(slot);
+    const isKnown = owner === 0 || this.#databases.has(owner);
+    return isKnown && this.directory.holdingOf(owner).state !== 'absent';
   }
 
   findStaged(id: string): StagedDatabase | undefined {

@@ -1,6 +1,6 @@
 /**
- * The records that make up one database (Z-9). Numbers and slots are the same in every group, so a move copies them as
- * they are. The expiry index, timers and counts are not among them: each group derives its own (adopt.ts).
+ * The records that make up one database (Z-9). A move copies them as they are, unless their slot is in use
+ * (slot-change.ts). The expiry index, timers and counts are not among them: each group derives its own (adopt.ts).
  */
 import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import {

@@ -18,6 +18,7 @@ export {
 } from './group-records.ts';
 export { provesStale } from './fence.ts';
 export {
+  deriveNumber,
   forkedAtMs,
   generationOf,
   hasHistories,
@@ -30,3 +31,5 @@ export { databaseKey, databasesPrefix, dropOrderKey, tokensPrefix } from '../mod
 export { acquiredIn, isCompleteCopy, isServed, neverHeld } from './holding.ts';
 export type { Holding } from './holding.ts';
 export { placeBlobs } from './place-blobs.ts';
+export { keyInSlot, recordsInSlot } from './slot-change.ts';
+export type { SlotChange } from './slot-change.ts';

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { encodeDelivery } from '../../../storage/index.ts';
+import { encodeDelivery, keyInSlot } from '../../../storage/index.ts';
+import { aliasOf, chunkKey } from '../../../storage/kv/blobs/blob-record.ts';
+import { wordAt } from '../../../storage/kv/model/keyspace.ts';
 import { isMessageKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { pick, seededRandom } from '../../support/seeded-random.ts';
 import { term } from '../../support/storage/driven-machine.ts';
@@ -314,6 +316,53 @@ test('a database is replaced in its own group, and both halves can move on', asy
     2, 1,
   ]);
   expect(await g2.driven.storedKeys(spaces)).toEqual([]);
+});
+
+test.each([1, 2, 3])(
+  'seed %i: a database whose slot the target uses arrives as if it had been written there',
+  async (seed) => {
+    const world = await GroupWorld.open();
+    const { g1 } = world;
+    const database = await world.create('app', 'g2');
+    await world.create('copy', 'g2');
+    const write = workloadOf(seededRandom(seed), database);
+    for (let count = 0; count < 80; count += 1) await write(world.g2);
+    const putBack = await world.g2.copy();
+    const ids = { id: uuidOf('app'), copyId: uuidOf('copy'), keptId: uuidOf('old') };
+    await g1.write({ kind: 'replaceDatabase', keptName: 'old', ...ids });
+    const kept = g1.machine.catalog.findByName('old').number;
+    await world.move(kept, 'g1');
+    await putBack();
+    await world.move(database, 'g1');
+    const slots = [database, kept].map((each) => g1.machine.catalog.slots.of(each));
+    expect([world.ownersOf(database), new Set(slots).size]).toEqual([['g1'], 2]);
+
+    // Upkeep follows the keys inside indexes and deleted ranges, and both databases began with the same data.
+    await g1.restart();
+    await g1.driven.cleanUp();
+    const stored = [...(await g1.records('dnpqr'))];
+    const [moved, original] = slots.map((slot) =>
+      stored.flatMap(([each, record]) =>
+        wordAt(each, 1) === slot ? [[each[0] + each.slice(5), record]] : [],
+      ),
+    );
+    expect(moved).toEqual(original);
+    const blobsOf = ({ machine }, number) =>
+      [0, 1, 2].flatMap((file) => {
+        const found = machine.findBlob(number, key('file', file));
+        return found ? [machine.readBlobChunk(number, found.blob, 1)] : [];
+      });
+    expect(blobsOf(g1, kept)).not.toEqual([]);
+    expect(blobsOf(g1, database)).toEqual(blobsOf(g1, kept));
+  },
+);
+
+test.each([
+  [3, 2 ** 30],
+  [2 ** 30, 3],
+])('the alias of a blob follows it from slot %i to slot %i', (from, to) => {
+  const keyIn = (slot) => chunkKey(aliasOf(slot, 77), 1);
+  expect(keyInSlot(keyIn(from), { from, to })).toBe(keyIn(to));
 });
 
 test('a replacement that is repeated after all three databases have moved swaps their data', async () => {
