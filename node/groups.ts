@@ -2,6 +2,8 @@
 import { GroupCaller, withStreamTimeouts } from '../rpc/index.ts';
 import { groupDefaults, Groups } from '../service/index.ts';
 import type { UsageMeter } from '../storage/index.ts';
+import { healthLimitsOf } from './health/limits.ts';
+import { quorumHealthOf } from './health/quorum-health.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 
 export function startGroups(
@@ -29,6 +31,11 @@ export function startGroups(
       usage,
       isSalvaged: dataDir.isSalvaged,
       machine: stores.stateMachine,
+      impairedVoters: () => {
+        const core = parts.node.status();
+        const limits = healthLimitsOf(core.leaderTimeoutMs, false);
+        return quorumHealthOf(core, undefined, limits).impaired.length;
+      },
       disk: () => {
         const { totalBytes, pressure } = dataDir.room.budget;
         const { freeBytes = Infinity } = parts.diskRoom();

@@ -38,6 +38,10 @@ await runScenario('bench', {
     'replication, forwarding and snapshots over a long round trip, against none',
     () => import('./bench/scenarios/long-link.ts'),
   ],
+  'distant-move': [
+    'a move over a long round trip, against none',
+    () => import('./bench/scenarios/distant-move.ts'),
+  ],
   'delete-range': [
     'latency of deleting a prefix, and its cost to other clients',
     () => import('./bench/scenarios/delete-range.ts'),

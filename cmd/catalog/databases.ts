@@ -1,4 +1,5 @@
 /** Actions of the `db` commands that create, replace and drop databases. */
+import { ignoreFailure } from '../../base/errors.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -10,7 +11,7 @@ import {
 } from '../common/database-names.ts';
 import { warnOfDropped } from '../common/dropped-definitions.ts';
 import { UsageError } from '../common/errors.ts';
-import { followMove } from '../group/moves.ts';
+import { followMove, warnOfTarget } from '../group/moves.ts';
 
 export async function createDatabase(
   context: Context,
@@ -21,6 +22,10 @@ export async function createDatabase(
   const id = uuidFrom(randomBytes(16));
   onSending('catalog');
   await client.catalog.createDatabase({ name, id, ...place });
+  if (place.group !== undefined) {
+    const overview = await client.groups.list().catch(ignoreFailure);
+    if (overview !== undefined) warnOfTarget(context, overview, place.group);
+  }
   await output.printResult(`created ${name} (${id})`, { ok: true, name, id, ...place });
   return exitCodes.done;
 }

@@ -111,15 +111,18 @@ async function previewRemoval(
   return `remove group ${name}, and give up the data of its ${databases}${names}`;
 }
 
-function describeDrain({ groups, moves }: GroupsOverview, name: string): Progress {
+function describeDrain({ groups, moves, plan }: GroupsOverview, name: string): Progress {
   const { databases = 0, copies = 0, problem } = groups.find((group) => group.name === name) ?? {};
   const move = moves.find(({ from }) => from === name);
   const left =
     databases === 0 && copies > 0
       ? `keeps old copies of ${countOf(copies, 'database')} until they are no longer needed`
       : `has ${countOf(databases, 'database')} left`;
+  const isDraining = groups.some((group) => group.name === name && group.state === 'draining');
+  const hasNoTarget = isDraining && databases > 0 && moves.length + plan.length === 0;
+  const advice = 'no group can take its databases; kvorum db move --dry-run says why';
   return {
     text: `${name} ${left}${move ? `; ${describeMove(move)}` : ''}`,
-    problem: move?.problem || problem,
+    problem: move?.problem || problem || (hasNoTarget ? advice : undefined),
   };
 }

@@ -94,6 +94,9 @@ function describeActivity(overview: GroupsOverview): readonly string[] {
         ? []
         : [problem.startsWith(`group ${name} `) ? problem : `group ${name}: ${problem}`],
     ),
+    ...groups.flatMap(({ concerns }) =>
+      concerns.flatMap(({ kind, text }) => (kind === 'down' || kind === 'room' ? [] : [text])),
+    ),
     ...moves.map((move) => describeMove(move) + (move.problem && `; delayed: ${move.problem}`)),
     ...(ownerless.length > 0
       ? [`without a group: ${ownerless.join(', ')}; see kvorum doctor`]

@@ -32,7 +32,7 @@ export async function moveDatabase(
   const usual = stays
     ? `keep ${name} in ${to}, and cancel any move of it`
     : `move ${name} from ${from} to ${to}`;
-  const overview = await client.groups.list();
+  const overview = await client.groups.list(name);
   if (force || dryRun) requireGroup(overview.groups, to);
   const isAside = overview.copies.some(
     (copy) => copy.database === name && copy.group === to && copy.keptUntilMs > 0,
@@ -40,6 +40,7 @@ export async function moveDatabase(
   const preview = force
     ? previewForcedMove(overview, { name, from, to, takeCopy })
     : usual + (isAside ? `, and delete the copy that ${to} has set aside` : '');
+  if (!stays) warnOfTarget(context, overview, to);
   if (dryRun) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
@@ -61,6 +62,12 @@ export async function moveDatabase(
     done: wait,
   });
   return exitCodes.done;
+}
+
+/** The operator may know better, so the command goes on. */
+export function warnOfTarget({ output }: Context, { groups }: GroupsOverview, to: string): void {
+  for (const { kind, text } of groups.find(({ name }) => name === to)?.concerns ?? [])
+    if (kind !== 'room') output.note(`warning: ${text}`);
 }
 
 /** Waits for a move that has begun. Throws unless the database ends in `to`. */

@@ -5,7 +5,7 @@ import type { GroupContext } from './context.ts';
 import type { DatabaseAdmin } from './database-admin.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import { planMove, type Survey } from './plan.ts';
-import { findOwnerless, surveyMsMax } from './survey.ts';
+import { findOwnerless, progressOf, surveyMsMax } from './survey.ts';
 
 /** A group must be above the others for this many surveys. Rates need about as long to follow a move. */
 const confirmingSurveys = 3;
@@ -64,7 +64,8 @@ export class Balancer {
   }
 
   /** Cancels the moves that cannot end. Returns true if a move is under way between two groups that respond. */
-  async #tendMoves(term: Term, { groups, residences }: Survey): Promise<boolean> {
+  async #tendMoves(term: Term, survey: Survey): Promise<boolean> {
+    const { groups, residences } = survey;
     const now = this.#context.deps.clock.monotonic();
     const failingSince = new Map<number, number>();
     let isBusy = false;
@@ -73,19 +74,17 @@ export class Balancer {
       const [source, target] = [residence.group, residence.target].map((number) =>
         groups.find((group) => group.number === number),
       );
-      const progress = source?.report?.moves.find((move) => move.database === database);
+      const { phase, problem } = progressOf(survey, residence);
+      const isStalled = phase === 'waiting' && problem !== '';
       const since = this.#failingSince.get(database) ?? now;
-      if (progress?.problem) failingSince.set(database, since);
+      if (problem !== '' && phase !== 'unknown') failingSince.set(database, since);
       const hasNoSource =
         source === undefined ||
         (target !== undefined && source.report?.missing.includes(database) === true);
       const isHopeless =
-        hasNoSource ||
-        target === undefined ||
-        (progress?.phase === 'waiting' && now - since >= failingMsMax);
+        hasNoSource || target === undefined || (isStalled && now - since >= failingMsMax);
       if (isHopeless && !isCancelled) await this.#cancel(term, residence);
       if (hasNoSource) await this.#databases.settleWithoutSource(residence, term);
-      const isStalled = progress?.phase === 'waiting' && progress.problem !== '';
       isBusy ||= !isStalled && source?.report !== undefined && target?.report !== undefined;
     }
     this.#failingSince = failingSince;

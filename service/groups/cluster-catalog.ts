@@ -44,14 +44,15 @@ export class ClusterCatalog {
     };
   }
 
-  async overview(deadline: MonotonicMs): Promise<GroupsOverview> {
+  /** The groups' concerns are about a move of the database with the name `moved`, if there is such. */
+  async overview(deadline: MonotonicMs, moved = ''): Promise<GroupsOverview> {
     const context = this.#context;
     const until = context.deadlineIn(
       Math.min(surveyMsMax, (deadline - context.deps.clock.monotonic()) / 2),
     );
     const caughtUp = context.deps.gateway.readBarrier({ deadline: until }).catch(ignoreFailure);
     const [{ groups }] = await Promise.all([takeSurvey(context, this.#links, until), caughtUp]);
-    return describeGroups(context, withDirectory(context, groups));
+    return describeGroups(context, withDirectory(context, groups), moved);
   }
 
   async administer(

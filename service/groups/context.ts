@@ -56,6 +56,8 @@ export type GroupDeps = {
   readonly gateway: Gateway;
   readonly usage: Pick<UsageMeter, 'usageOf' | 'refresh'>;
   readonly membership: () => Membership;
+  /** How many voters could not commit a write now. Only a leader knows. */
+  readonly impairedVoters: () => number;
   readonly disk: () => {
     readonly totalBytes: number;
     readonly freeBytes: number;
@@ -102,6 +104,11 @@ export class GroupContext {
     const isReady =
       !this.#isStopped && !gateway.isFenced && machine.lastAppliedTerm === node.leaderTerm;
     return isReady ? node.leaderTerm : undefined;
+  }
+
+  /** The log time that the next entry would have. */
+  get logTime(): number {
+    return Math.max(this.deps.clock.wall(), this.deps.machine.now);
   }
 
   get hasHistories(): boolean {

@@ -11,10 +11,11 @@ import {
 } from '../../storage/index.ts';
 import { isInRegion, regionOfGroup, type GroupContext } from './context.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
+import type { SurveyedGroup } from './fitness.ts';
 import { prepareForcedMove } from './forced-move.ts';
 import type { LeaderCall } from './group-admin.ts';
 import type { GroupLinks } from './links.ts';
-import { chooseGroup, type Survey, type SurveyedGroup } from './plan.ts';
+import { chooseGroup, type Survey } from './plan.ts';
 import { surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
 
 export class DatabaseAdmin {

@@ -1,6 +1,7 @@
 /** The leader of any group but the first: it joins the cluster, and keeps its copy of the directory current. */
 import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
 import { asLogIndex, type Term } from '../../base/brand.ts';
+import { reasonOf } from '../../base/errors.ts';
 import {
   DatabaseRecords,
   decodeCommand,
@@ -20,6 +21,9 @@ const registerMsMax = 10_000;
 /** For this long after a response, the first group counts as alive. */
 const followsMs = 10_000;
 
+/** A directory that has not been copied for this long lags. */
+const lagMsMin = 5000;
+
 const notEmpty = 'these nodes have data of their own; a new group must be empty';
 
 export class DirectoryFollower {
@@ -27,12 +31,27 @@ export class DirectoryFollower {
   readonly #links: GroupLinks;
   readonly #wake: () => void;
   #pulledAt = -Infinity;
+  /** Since when this leader has tried to copy the directory, and why it has failed. */
+  #trying: { readonly term: Term; readonly since: number; reason: string } | undefined;
 
   /** `wake` causes a `step`. */
   constructor(context: GroupContext, links: GroupLinks, wake: () => void) {
     this.#context = context;
     this.#links = links;
     this.#wake = wake;
+  }
+
+  /** Empty unless the copy lags. */
+  get problem(): string {
+    const { term, deps } = this.#context;
+    const trying = this.#trying;
+    if (
+      trying === undefined ||
+      trying.term !== term ||
+      deps.clock.monotonic() < trying.since + lagMsMin
+    )
+      return '';
+    return `cannot copy the directory, so it learns of no new database, token or move: ${trying.reason}`;
   }
 
   /** Returns the time until the next step. */
@@ -47,7 +66,16 @@ export class DirectoryFollower {
       );
       return joiningMs;
     }
-    const { backup } = await copyDirectory(context, this.#links, term, 0);
+    if (this.#trying?.term !== term)
+      this.#trying = { term, since: clock.monotonic(), reason: 'no response from the first group' };
+    const trying = this.#trying;
+    const { backup } = await copyDirectory(context, this.#links, term, 0).catch(
+      (error: unknown) => {
+        trying.reason = reasonOf(error);
+        throw error;
+      },
+    );
+    this.#trying = undefined;
     this.#pulledAt = clock.monotonic();
     await this.#followBackup(term, backup);
     return context.own.isJoining ? joiningMs : pullIntervalMs;

@@ -164,7 +164,8 @@ async function serveMember(
   if (request.kind === 'step') return await receiveStep(context, call.term, request);
   if (request.kind === 'compare') return { outcome: await compareCopy(context, request.compare) };
   if (request.kind === 'inspect') return { inspection: inspect(context, request.inspect) };
-  if (request.kind === 'report') return { report: reporter.report() };
+  if (request.kind === 'report')
+    return { report: { ...reporter.report(), directoryProblem: parts.follower.problem } };
   if (request.kind === 'measure') return { measured: await reporter.measure(request.measure) };
   // The caller authorized an administrator by its own copy of the directory.
   if (

@@ -1,6 +1,8 @@
-/** A leader's report on its group: the load of its databases, and the moves that it sends. */
+/** A leader's report on its group: its fitness, the load of its databases, and the moves that it sends. */
+import { regionOf } from '../../base/region.ts';
 import { acquiredIn, isCompleteCopy, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
+import { redundancyOfVoters } from './fitness.ts';
 import type { Mover } from './mover.ts';
 
 /** A report lists this many of the busiest databases, and of the largest. */
@@ -55,7 +57,9 @@ export class LoadReporter {
       lacksSizes: unmeasured.length > 0,
       diskBytes: totalBytes,
       diskFreeBytes: freeBytes,
-      isDiskTight: isTight,
+      isDiskTight: isTight || deps.node.fullDisks.length > 0,
+      nowMs: Math.floor(this.#context.logTime),
+      redundancy: this.#redundancy(),
       databases: [...new Set([...top('writesPerSecond'), ...top('bytes')])],
       moves: moving.map(({ database }) => ({
         totalEntries: deps.usage.usageOf(database).size?.entries,
@@ -88,6 +92,18 @@ export class LoadReporter {
           ...counts,
         };
       });
+  }
+
+  #redundancy(): wire.Redundancy {
+    const { membership, impairedVoters } = this.#context.deps;
+    const { voters, members, placement } = membership();
+    const replicas = [...members.values()].filter(({ isReplica }) => isReplica === true);
+    return {
+      ...redundancyOfVoters(voters.flatMap((id) => members.get(id) ?? [])),
+      impairedVoters: impairedVoters(),
+      replicaRegions: [...new Set(replicas.map((replica) => regionOf(replica)))],
+      leaseRegions: placement?.readLeaseRegions ?? [],
+    };
   }
 
   #sample(databases: readonly number[]): void {

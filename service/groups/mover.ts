@@ -10,12 +10,22 @@ import {
 } from '../../storage/index.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
 import { findDuty, type Duty } from './duties.ts';
+import { findObstacle } from './fitness.ts';
 import { decideOnCopy, staysAside } from './kept-copy.ts';
 import type { GroupLinks } from './links.ts';
 import { batchBytesMax, Sender, stepMsMax } from './sender.ts';
+import { asSource, surveyGroup } from './survey.ts';
 
-/** The workers of one duty at a time. */
-const workersMax = (duty: Duty): number => (duty === 'send' || duty === 'clear' ? 2 : 16);
+/** The workers of one duty at a time. A group that is down holds only its share of the senders. */
+const workersMax: Partial<Record<Duty, number>> = { send: 4, clear: 2 };
+const otherWorkersMax = 16;
+const sendersPerTargetMax = 2;
+
+/** A move that has not advanced for this long has a problem. */
+const stalledMsMin = 10_000;
+
+/** How long a move waits for a new measurement of its database. */
+const measureMsMax = 1000;
 
 /** For a call that is repeated anyway, after another look at the directory. */
 const askMsMax = 5000;
@@ -31,12 +41,18 @@ type Setback = {
   readonly retryAt: number;
 };
 
+type Worker = {
+  readonly duty: Duty;
+  readonly target: number | undefined;
+  readonly startedAt: number;
+};
+
 export class Mover {
   readonly #context: GroupContext;
   readonly #links: GroupLinks;
   readonly #onIdle: () => void;
   /** These three are by database. */
-  readonly #workers = new Map<number, Duty>();
+  readonly #workers = new Map<number, Worker>();
   readonly #senders = new Map<number, Sender>();
   readonly #setbacks = new Map<number, Setback>();
 
@@ -64,8 +80,13 @@ export class Mover {
       phase: state === 'sealed' || state === 'departed' ? 'switching' : 'waiting',
       entries: 0,
     };
-    const { phase, entries } = this.#senders.get(database) ?? idle;
-    return { database, phase, entries, problem: this.#setbacks.get(database)?.problem };
+    const sender = this.#senders.get(database);
+    const { phase, entries } = sender ?? idle;
+    const advancedAt = sender?.advancedAt ?? this.#workers.get(database)?.startedAt ?? Infinity;
+    const setback = this.#setbacks.get(database)?.problem;
+    const isStalled = this.#context.deps.clock.monotonic() - advancedAt > stalledMsMin;
+    const cause = sender?.hindrance ?? setback ?? 'a group does not respond';
+    return { database, phase, entries, problem: isStalled ? cause : setback };
   }
 
   findDuties(): ReadonlyMap<number, Duty> {
@@ -90,19 +111,29 @@ export class Mover {
     const duties = this.findDuties();
     for (const database of this.#setbacks.keys())
       if (!duties.has(database)) this.#setbacks.delete(database);
-    for (const [database, duty] of duties) {
+    // Databases take turns: the one that has failed last comes last.
+    const turnOf = (database: number): number => this.#setbacks.get(database)?.retryAt ?? 0;
+    for (const [database, duty] of [...duties].toSorted(([a], [b]) => turnOf(a) - turnOf(b))) {
       const setback = this.#setbacks.get(database);
       const mustWait =
         setback?.duty === duty &&
         clock.monotonic() < setback.retryAt &&
         !this.#isCalledOff(database, duty);
       if (duty === 'missing' || mustWait || this.#workers.has(database)) continue;
-      if ([...this.#workers.values()].filter((each) => each === duty).length >= workersMax(duty))
-        continue;
-      this.#workers.set(database, duty);
+      const { target } = this.#context.directory.residenceOf(database);
+      if (!this.#hasWorkerFor(duty, target)) continue;
+      this.#workers.set(database, { duty, target, startedAt: clock.monotonic() });
       this.#work(term, database, duty).catch(onFatal);
     }
     return duties.size > 0 ? retryMs : askMsMax;
+  }
+
+  #hasWorkerFor(duty: Duty, target: number | undefined): boolean {
+    const busy = [...this.#workers.values()].filter((each) => each.duty === duty);
+    if (busy.length >= (workersMax[duty] ?? otherWorkersMax)) return false;
+    return (
+      duty !== 'send' || busy.filter((each) => each.target === target).length < sendersPerTargetMax
+    );
   }
 
   async #work(term: Term, database: number, duty: Exclude<Duty, 'missing'>): Promise<void> {
@@ -211,6 +242,7 @@ export class Mover {
     const group = context.directory.groups.get(target);
     if (!isCancelled && (group === undefined || !isInRegion(group, region)))
       throw new GroupConflictError(`the target has a node outside region ${region}`);
+    if (!isCancelled && group !== undefined) await this.#requireFit(group, database);
     const arrival = isCancelled
       ? undefined
       : await this.#links.call(
@@ -247,6 +279,19 @@ export class Mover {
       { database: context.nameOfDatabase(database), to: group?.name },
       'a database has moved',
     );
+  }
+
+  async #requireFit(group: wire.Group, database: number): Promise<void> {
+    const context = this.#context;
+    const { usage, disk } = context.deps;
+    const target = await surveyGroup(context, this.#links, group, context.deadlineIn(askMsMax));
+    const { totalBytes, freeBytes } = disk();
+    // Otherwise all that is on this disk would fit.
+    if ((target.report?.diskFreeBytes ?? Infinity) < totalBytes - freeBytes)
+      await usage.refresh([database], measureMsMax);
+    const bytes = usage.usageOf(database).size?.bytes;
+    const obstacle = findObstacle(target, { source: asSource(context), bytes });
+    if (obstacle !== undefined) throw new GroupConflictError(obstacle.text);
   }
 
   async #clear(database: number, commit: (step: wire.IMoveStep) => Promise<void>): Promise<void> {

@@ -1,12 +1,14 @@
 /** The balancer's decisions, as pure functions of a survey. */
 import type { groupWire as wire } from '../../storage/index.ts';
 import { isInRegion } from './context.ts';
-
-export type SurveyedGroup = wire.Group & {
-  /** Undefined if its leader did not respond, and `problem` says why. */
-  readonly report: wire.GroupReport | undefined;
-  readonly problem: string;
-};
+import {
+  findConcerns,
+  findObstacle,
+  hasRoom,
+  type Arrival,
+  type Concern,
+  type SurveyedGroup,
+} from './fitness.ts';
 
 export type Survey = {
   readonly groups: readonly SurveyedGroup[];
@@ -36,16 +38,37 @@ const gapShareMax = 0.7;
 /** A database that has moved stays for this long, unless it must leave. */
 const settlingMs = 30 * 60_000;
 
-/** A group with less of its disk free gives databases away, to groups that then still have more than the second. */
+/** A group with less of its disk free gives databases away. */
 const freeShareMin = 0.2;
-const targetFreeShareMin = 0.3;
 
-/** Returns the least loaded group that can take a database: one that responds and has room, if there is such. */
+/** Each outweighs any difference in load. */
+const penalties: Readonly<Record<Concern['kind'], number>> = {
+  down: 1000,
+  directory: 1000,
+  space: 400,
+  clock: 200,
+  redundancy: 40,
+  room: 20,
+  reads: 10,
+};
+
+/** Returns the least loaded of the fittest groups. */
 export function chooseGroup(
   { groups, residences }: Survey,
   region: string,
-  bytes = 0,
+  { source, bytes }: Arrival = {},
 ): SurveyedGroup | undefined {
+  const candidates = groups.filter((group) => isActive(group) && isInRegion(group, region));
+  const penaltyOf = (group: SurveyedGroup): number => {
+    const concerns = findConcerns(group, { source, bytes, region });
+    // A new database has no group to compare with, except the other choices.
+    const isWeak =
+      source === undefined && candidates.some((other) => weakens(group, { source: other, region }));
+    return concerns.reduce(
+      (sum, { kind }) => sum + penalties[kind],
+      isWeak ? penalties.redundancy : 0,
+    );
+  };
   const counts = new Map<number, number>();
   for (const { group } of residences) counts.set(group, (counts.get(group) ?? 0) + 1);
   const shareOf = (group: SurveyedGroup, measure: Measure): number => {
@@ -54,15 +77,21 @@ export function chooseGroup(
   };
   // The count spreads databases that are created together, before any has a load.
   const scoreOf = (group: SurveyedGroup): number =>
-    (group.report === undefined ? 100 : 0) +
-    (hasRoom(group, bytes) ? 0 : 10) +
+    penaltyOf(group) +
     shareOf(group, 'writesPerSecond') +
     shareOf(group, 'bytes') +
     (2 * (counts.get(group.number) ?? 0)) / residences.length;
-  return leastOf(
-    groups.filter((group) => isActive(group) && isInRegion(group, region)),
-    scoreOf,
-  );
+  return leastOf(candidates, scoreOf);
+}
+
+/** Describes a move of the database for `findConcerns`. */
+export function arrivalOf(
+  { groups }: Survey,
+  { database, group, region }: wire.Residence,
+): Arrival {
+  const source = groups.find(({ number }) => number === group);
+  const bytes = source?.report?.databases.find((each) => each.database === database)?.bytes;
+  return { source, bytes, region };
 }
 
 /** Returns the next move. With the balancer off, only a draining group gives databases away. */
@@ -75,27 +104,33 @@ export function planMove(survey: Survey, isOn: boolean): PlannedMove | undefined
 function findRequired(survey: Survey, isOn: boolean): PlannedMove | undefined {
   const byNumber = new Map(survey.groups.map((group) => [group.number, group]));
   const hopeless = new Set<string>();
-  for (const { database, group: from, target, region } of survey.residences) {
+  for (const residence of survey.residences) {
+    const { database, group: from, target, region } = residence;
     const source = byNumber.get(from);
-    if (source?.report === undefined || target !== undefined || hopeless.has(region)) continue;
+    if (source?.report === undefined || target !== undefined || !canSend(source)) continue;
     if (!source.isDraining && (!isOn || isInRegion(source, region))) continue;
-    if (source.report.missing.includes(database)) continue;
-    const bytes = source.report.databases.find((each) => each.database === database)?.bytes;
-    const groups = survey.groups.filter(
-      (group) => group.report !== undefined && !keepsAside(group, database),
+    const arrival = arrivalOf(survey, residence);
+    const need = `${from} ${region} ${arrival.bytes}`;
+    if (source.report.missing.includes(database) || hopeless.has(need)) continue;
+    // An operator has asked for a drain, so a weaker group will do.
+    const fit = survey.groups.filter(
+      (group) =>
+        findObstacle(group, arrival) === undefined &&
+        (source.isDraining || !weakens(group, arrival)),
     );
-    const chosen =
-      chooseGroup({ ...survey, groups }, region, bytes) ?? chooseGroup(survey, region, bytes);
-    if (chosen?.report !== undefined && !chosen.report.isDiskTight)
+    const choose = (groups: readonly SurveyedGroup[]): SurveyedGroup | undefined =>
+      chooseGroup({ ...survey, groups }, region, arrival);
+    const chosen = choose(fit.filter((group) => !keepsAside(group, database))) ?? choose(fit);
+    if (chosen !== undefined)
       return { database, from, to: chosen.number, reason: source.isDraining ? 'drain' : 'region' };
-    hopeless.add(region);
+    hopeless.add(need);
   }
   return undefined;
 }
 
 function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): PlannedMove | undefined {
   const measure = reason === 'writes' ? 'writesPerSecond' : 'bytes';
-  const groups = survey.groups.filter((group) => isActive(group) && group.report !== undefined);
+  const groups = survey.groups.filter((group) => isActive(group) && canSend(group));
   // A group that has just taken a database would look as empty as before, and get the next one too.
   if (reason === 'size' && groups.some(({ report }) => report?.lacksSizes === true))
     return undefined;
@@ -118,7 +153,7 @@ function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): Planned
           target === source ||
           keepsAside(target, database) ||
           !isInRegion(target, residence.region) ||
-          !hasRoom(target, load.bytes)
+          findConcerns(target, { source, bytes: load.bytes, region: residence.region }).length > 0
         )
           continue;
         // The target would give a database back.
@@ -158,17 +193,14 @@ function reliefOf({ report }: SurveyedGroup, bytes: number): number {
   return bytes >= (report?.diskBytes ?? 0) / 10_000 ? bytes : 0;
 }
 
-/** Data takes about twice its size on disk. */
-function hasRoom({ report }: SurveyedGroup, bytes: number, share = targetFreeShareMin): boolean {
-  if (report?.isDiskTight === true) return false;
-  if (report === undefined || report.diskBytes === 0) return true;
-  return (
-    report.diskFreeBytes - 2 * bytes >= share * Math.min(report.diskBytes, countedDiskBytesMax)
-  );
+function weakens(target: SurveyedGroup, arrival: Arrival): boolean {
+  return findConcerns(target, arrival).some(({ kind }) => kind === 'redundancy');
 }
 
-/** A larger disk needs no more free space than one of this size. */
-const countedDiskBytesMax = 50 * 1024 ** 3;
+/** A group learns of its moves from the directory. */
+function canSend({ report }: SurveyedGroup): boolean {
+  return report !== undefined && !report.directoryProblem;
+}
 
 function isActive({ isJoining, isDraining, isRemoved }: wire.Group): boolean {
   return !isJoining && !isDraining && !isRemoved;

@@ -16,8 +16,9 @@ import {
 import type { GroupContext } from './context.ts';
 import { batchBytesMax, digestPage } from './sender.ts';
 
-/** Beyond this, the activation fails, and the source serves the database again. */
+/** Beyond these, the activation fails, and the source serves the database again. */
 const clockWaitMsMax = 1000;
+const sealAgeMsMax = 60_000;
 
 export async function receiveStep(
   context: GroupContext,
@@ -36,7 +37,12 @@ export async function receiveStep(
   if (storesMore && (node.fullDisks.length > 0 || disk().isTight))
     throw new GroupConflictError(`group ${context.own.name} is short of disk space`);
   requirePlaceForBlobs(context, step);
-  const earlyMs = (step.activate?.sealedMs ?? 0) - logTimeOf(context);
+  const earlyMs = (step.activate?.sealedMs ?? 0) - context.logTime;
+  // The clock may have jumped since the sender compared the clocks.
+  if (step.action === 'activate' && -earlyMs > sealAgeMsMax)
+    throw new GroupConflictError(
+      `group ${context.own.name} has a log clock that is far ahead of the seal`,
+    );
   if (earlyMs > 0 && earlyMs <= clockWaitMsMax) await context.pause(earlyMs + 2);
   const { outcome } = await context.change(term, {
     step: takesAnySlot ? inFreeSlot(context, step) : step,
@@ -102,10 +108,6 @@ export function inspect(context: GroupContext, database: number): wire.IInspecti
     hasCopy: isCompleteCopy(held),
     ownedEpoch: acquiredIn(held),
     sealedMs: isCompleteCopy(held) ? held.sealedMs : 0,
-    nowMs: Math.floor(logTimeOf(context)),
+    nowMs: Math.floor(context.logTime),
   };
-}
-
-function logTimeOf({ deps }: GroupContext): number {
-  return Math.max(deps.clock.wall(), deps.machine.now);
 }

@@ -1,7 +1,7 @@
 /**
  * One attempt of the source's leader to hand a database over (Z-4). It rests on one invariant: every record that the
- * copy has passed is the same on the target, or is among the changed keys. So it holds no view for long, and checks
- * the whole copy before the seal, while clients are still served.
+ * copy has passed is the same on the target, in flight, or among the changed keys. So it holds no view for long, and
+ * checks the whole copy before the seal, while clients are still served.
  */
 import { GroupConflictError } from '../../api/index.ts';
 import type { Term } from '../../base/brand.ts';
@@ -23,8 +23,11 @@ import {
   type SlotChange,
   type Writes,
 } from '../../storage/index.ts';
+import { CallWindow } from './call-window.ts';
 import type { GroupContext } from './context.ts';
+import { findSkew } from './fitness.ts';
 import type { GroupLinks } from './links.ts';
+import { asSource, offsetOf } from './survey.ts';
 
 /** A batch exceeds this by less than its last record, and must fit in a log entry. */
 export const batchBytesMax = 256 * 1024;
@@ -42,8 +45,11 @@ const leadMin = 1.25;
 const holdMsMax = 250;
 const releaseMsMin = 100;
 
-/** Clients wait for the target's log time to reach the seal's (Z-7). */
-const clockLagMsMax = 250;
+/** An attempt that writes have outrun for this long ends, so that other moves get their turn. */
+const outrunMsMax = 60_000;
+
+const outrun = 'the database changes faster than the target takes it';
+const aborted = 'the attempt was aborted';
 
 export type Attempt = {
   readonly term: Term;
@@ -58,10 +64,15 @@ export class Sender {
   phase: 'copying' | 'verifying' | 'switching' = 'copying';
   /** Those that this phase has passed. */
   entries = 0;
+  /** When less was last left to do. */
+  advancedAt: number;
   readonly #context: GroupContext;
   readonly #links: GroupLinks;
   readonly #attempt: Attempt;
   readonly #limit: { readonly countMax: number; readonly bytesMax: number };
+  /** Only one of these has calls at a time: a comparison must see all earlier batches, and no later batch. */
+  readonly #copies: CallWindow;
+  readonly #comparisons: CallWindow;
   #batches = 0;
   /** The target has stored a blob under another key, so the records of blobs cannot be compared. */
   #hasAliases = false;
@@ -73,6 +84,17 @@ export class Sender {
     this.#links = links;
     this.#attempt = attempt;
     this.#limit = { countMax: context.deps.limits.batchRecords, bytesMax: batchBytesMax };
+    const { clock } = context.deps;
+    this.#copies = new CallWindow(clock, aborted);
+    this.#comparisons = new CallWindow(clock, 'the copy differs from the original');
+    this.advancedAt = clock.monotonic();
+  }
+
+  /** Why the attempt has not advanced since `advancedAt`. */
+  get hindrance(): string {
+    return this.#heldUntil > this.advancedAt + holdMsMax
+      ? outrun
+      : `group ${this.#context.nameOfGroup(this.#attempt.target)} is slow to respond`;
   }
 
   /** True while the database's writes outrun the copy. */
@@ -93,10 +115,14 @@ export class Sender {
     this.phase = 'verifying';
     await this.#eachPage(async (page, after) => await this.#compare(page, after));
     await this.#requireClock();
+    await this.#comparisons.drain();
     await this.#catchUp();
+    await this.#copies.drain();
     this.phase = 'switching';
+    this.#advance();
     requireDone(await context.change(term, { step: { database, epoch, seal: true } }));
     while (changed.keys.size > 0) await this.#send(changed.take(this.#limit));
+    await this.#copies.drain();
     const { sealedIndex, sealedMs } = context.directory.holdingOf(database);
     const activate = {
       digest: this.#digest,
@@ -113,16 +139,22 @@ export class Sender {
     let after = '';
     // Writes ahead of the scan may lengthen it, so it must pass more records than they change.
     let deficit = 0;
+    let pageCount = 0;
     this.entries = 0;
     do {
       const request = { ...this.#limit, after };
       const page = await this.#context.read(async (view) => await records.readPage(view, request));
       await use(page, after);
       for (const key of page.records.keys()) if (key.startsWith(entriesPrefix)) this.entries += 1;
-      const aheadCount =
-        changed.keys.size >= this.#limit.countMax / 4 ? await this.#catchUp(page.last) : 0;
+      // Changes interrupt the comparisons for two round trips, so they wait for two windows of those.
+      pageCount += 1;
+      const mayCatchUp = this.phase === 'copying' || pageCount >= 2 * this.#comparisons.size;
+      const isDue = mayCatchUp && changed.keys.size >= this.#limit.countMax / 4;
+      if (isDue) pageCount = 0;
+      const aheadCount = isDue ? await this.#catchUp(page.last) : 0;
       deficit = Math.max(0, deficit + leadMin * aheadCount - page.records.size);
       if (deficit > vainBatchesMax * this.#limit.countMax) this.#holdWrites();
+      if (aheadCount <= page.records.size) this.#advance();
       after = page.last;
     } while (after !== '');
   }
@@ -130,10 +162,14 @@ export class Sender {
   /** Sends changes until one batch has taken all that there were. Returns how many were of keys above `cursor`. */
   async #catchUp(cursor = ''): Promise<number> {
     const { changed } = this.#attempt;
-    let [fewest, vainBatches, aheadCount] = [Infinity, 0, 0];
+    let [fewest, before, vainBatches, aheadCount] = [Infinity, Infinity, 0, 0];
+    await this.#comparisons.drain();
     for (let isClose = false; !isClose;) {
-      vainBatches = changed.keys.size < fewest ? 0 : vainBatches + 1;
-      fewest = Math.min(fewest, changed.keys.size);
+      const left = changed.keys.size;
+      // Responses come in bursts, so a batch that has reduced what was left is not in vain.
+      vainBatches = left < fewest ? 0 : vainBatches + Number(left >= before);
+      if (left < fewest && fewest < Infinity) this.#advance();
+      [fewest, before] = [Math.min(fewest, left), left];
       if (vainBatches >= vainBatchesMax) this.#holdWrites();
       const batch = changed.take(this.#limit);
       isClose = changed.keys.size === 0;
@@ -143,8 +179,13 @@ export class Sender {
     return aheadCount;
   }
 
+  #advance(): void {
+    this.advancedAt = this.#context.deps.clock.monotonic();
+  }
+
   #holdWrites(): void {
     const now = this.#context.deps.clock.monotonic();
+    if (now > this.advancedAt + outrunMsMax) throw new GroupConflictError(outrun);
     if (now >= this.#heldUntil + releaseMsMin) this.#heldUntil = now + holdMsMax;
   }
 
@@ -155,13 +196,19 @@ export class Sender {
     this.#batches += 1;
     this.#digest = digestWrites(this.#digest, batch);
     const copy = { number: this.#batches, records: toStoredRecords(batch) };
-    const response = await this.#call({ step: { database: records.database, epoch, copy } });
-    if (response.outcome === 'exists') this.#hasAliases = true;
-    else requireDone(response);
+    this.#copies.add(async () => {
+      const { outcome } = await this.#call({ step: { database: records.database, epoch, copy } });
+      this.#hasAliases ||= outcome === 'exists';
+      return outcome === 'done' || outcome === 'exists';
+    });
+    // A whole window of batches would otherwise be made in one turn of the event loop.
+    await this.#context.pause(0);
+    await this.#copies.makeRoom();
   }
 
   async #compare({ records: found, last }: RecordPage, after: string): Promise<void> {
     const { records, changed, slots } = this.#attempt;
+    await this.#copies.drain();
     const skipped = [...changed.keys].filter((key) => key > after && (last === '' || key <= last));
     if (this.#hasAliases) skipped.push(...[...found.keys()].filter(isBlobRecordKey));
     const onTarget = (key: string): string => keyInSlot(key, slots);
@@ -172,24 +219,29 @@ export class Sender {
       skipped: skipped.map(onTarget).map(bytesOfText),
       digest: digestPage(recordsInSlot(found, slots), new Set(skipped.map(onTarget))),
     };
-    requireDone(await this.#call({ compare }), 'the copy differs from the original');
+    this.#comparisons.add(async () => (await this.#call({ compare })).outcome === 'done');
+    await this.#comparisons.makeRoom();
   }
 
+  /** A clock may have jumped since the attempt began. */
   async #requireClock(): Promise<void> {
-    const { clock, machine } = this.#context.deps;
-    const now = Math.max(clock.wall(), machine.now);
-    const { inspection } = await this.#call({ inspect: this.#attempt.records.database });
-    const lagMs = Math.round(now - (inspection?.nowMs ?? 0));
-    if (lagMs > clockLagMsMax)
-      throw new GroupConflictError(`the target's clock is ${lagMs} ms behind the source's`);
+    const context = this.#context;
+    const { records, target } = this.#attempt;
+    const askedMs = context.deps.clock.wall();
+    const { inspection } = await this.#call({ inspect: records.database });
+    const skew = findSkew(
+      { clock: offsetOf(context, inspection?.nowMs, askedMs) },
+      asSource(context),
+    );
+    if (skew !== undefined)
+      throw new GroupConflictError(`group ${context.nameOfGroup(target)} ${skew}`);
   }
 
   async #call(request: wire.IGroupRequest): Promise<wire.GroupResponse> {
     const context = this.#context;
     const { term, epoch, target, records, changed } = this.#attempt;
     context.requireTerm(term);
-    if (changed.hasOverflowed)
-      throw new GroupConflictError('the database changes faster than the target takes it');
+    if (changed.hasOverflowed) throw new GroupConflictError(outrun);
     const residence = context.directory.residenceOf(records.database);
     if (residence.epoch !== epoch || residence.isCancelled)
       throw new GroupConflictError('the move was cancelled');
@@ -204,9 +256,6 @@ export function digestPage(records: Writes, skipped: ReadonlySet<string>): strin
   );
 }
 
-function requireDone(
-  { outcome }: { readonly outcome: string },
-  problem = 'the attempt was aborted',
-): void {
-  if (outcome !== 'done') throw new GroupConflictError(problem);
+function requireDone({ outcome }: { readonly outcome: string }): void {
+  if (outcome !== 'done') throw new GroupConflictError(aborted);
 }

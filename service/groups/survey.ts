@@ -2,9 +2,17 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import type { GroupsOverview } from '../../api/index.ts';
+import type { groupWire as wire } from '../../storage/index.ts';
 import { isInRegion, regionOfGroup, type GroupContext } from './context.ts';
+import {
+  findConcerns,
+  findObstacle,
+  type Arrival,
+  type ClockOffset,
+  type SurveyedGroup,
+} from './fitness.ts';
 import type { GroupLinks } from './links.ts';
-import { planMove, type Survey, type SurveyedGroup } from './plan.ts';
+import { arrivalOf, planMove, type Survey } from './plan.ts';
 
 export const surveyMsMax = 2000;
 
@@ -14,26 +22,57 @@ export async function takeSurvey(
   deadline: MonotonicMs,
 ): Promise<Survey> {
   const groups = await Promise.all(
-    context.groups.map(async (group): Promise<SurveyedGroup> => {
-      try {
-        const { report } = await links.call(group.number, { report: true }, deadline);
-        return { report, problem: '', ...group };
-      } catch (error) {
-        ignoreFailure(error);
-        return { report: undefined, problem: reasonOf(error), ...group };
-      }
-    }),
+    context.groups.map(async (group) => await surveyGroup(context, links, group, deadline)),
   );
   return withDirectory(context, groups);
+}
+
+export async function surveyGroup(
+  context: GroupContext,
+  links: GroupLinks,
+  group: wire.Group,
+  deadline: MonotonicMs,
+): Promise<SurveyedGroup> {
+  const askedMs = context.deps.clock.wall();
+  try {
+    const { report } = await links.call(group.number, { report: true }, deadline);
+    return { report, problem: '', clock: offsetOf(context, report?.nowMs, askedMs), ...group };
+  } catch (error) {
+    ignoreFailure(error);
+    return { report: undefined, problem: reasonOf(error), ...group };
+  }
+}
+
+/** For a log time that was read between the wall time `askedMs` and now. */
+export function offsetOf(
+  { deps: { clock } }: GroupContext,
+  nowMs: number | undefined,
+  askedMs: number = clock.wall(),
+): ClockOffset | undefined {
+  return nowMs === undefined ? undefined : { minMs: nowMs - clock.wall(), maxMs: nowMs - askedMs };
+}
+
+/** This group as the source of a move, without a report. */
+export function asSource(context: GroupContext): SurveyedGroup {
+  return {
+    report: undefined,
+    problem: '',
+    clock: offsetOf(context, context.logTime),
+    ...context.own,
+  };
 }
 
 /** Joins earlier reports to the directory as it is now. */
 export function withDirectory(context: GroupContext, surveyed: readonly SurveyedGroup[]): Survey {
   const groups = context.groups.map((group) => {
-    const { report, problem = 'it was just added' } =
-      surveyed.find(({ number }) => number === group.number) ?? {};
+    const {
+      report,
+      clock,
+      problem = 'it was just added',
+    } = surveyed.find(({ number }) => number === group.number) ?? {};
     return {
       report,
+      clock,
       problem,
       ...(group.number === context.directory.ownNumber ? context.own : group),
     };
@@ -51,6 +90,23 @@ export function findOwnerless({ groups, residences }: Survey): readonly number[]
     .map(({ database }) => database);
 }
 
+/** Joins the source's report of a move to what the survey shows of both groups. */
+export function progressOf(survey: Survey, residence: wire.Residence): wire.MoveProgress {
+  const { database } = residence;
+  const arrival = arrivalOf(survey, residence);
+  const { source } = arrival;
+  const unbegun = { database, phase: 'waiting', entries: 0, totalEntries: 0, problem: '' };
+  if (source?.report === undefined)
+    return { ...unbegun, phase: 'unknown', problem: source?.problem ?? '' };
+  const progress = source.report.moves.find((move) => move.database === database) ?? unbegun;
+  if (progress.problem !== '' || progress.phase !== 'waiting') return progress;
+  const target = survey.groups.find(({ number }) => number === residence.target);
+  const cause =
+    findConcerns(source).find(({ kind }) => kind === 'directory') ??
+    (target && findObstacle(target, arrival));
+  return { ...progress, problem: cause?.text ?? '' };
+}
+
 type Copy = { readonly ownedEpoch?: number | undefined; readonly sealedMs?: number };
 
 /** A restored group serves old data until it is reconnected, so the time alone says little. */
@@ -58,8 +114,14 @@ export function byNewestCopy(a: Copy, b: Copy): number {
   return (b.ownedEpoch ?? 0) - (a.ownedEpoch ?? 0) || (b.sealedMs ?? 0) - (a.sealedMs ?? 0);
 }
 
-export function describeGroups(context: GroupContext, survey: Survey): GroupsOverview {
+export function describeGroups(
+  context: GroupContext,
+  survey: Survey,
+  moved: string,
+): GroupsOverview {
   const { groups, residences } = survey;
+  const asked = residences.find(({ database }) => context.nameOfDatabase(database) === moved);
+  const arrival = asked && arrivalOf(survey, asked);
   const byNumber = new Map(groups.map((group) => [group.number, group]));
   const balancerOn = groups[0]?.isBalancerOff !== true;
   const planned = planMove(survey, balancerOn);
@@ -74,18 +136,16 @@ export function describeGroups(context: GroupContext, survey: Survey): GroupsOve
   });
   return {
     groups: groups.map((group) =>
-      describeGroup(group, residences.filter((each) => each.group === group.number).length),
+      describeGroup(
+        group,
+        residences.filter((each) => each.group === group.number).length,
+        group === arrival?.source ? undefined : arrival,
+      ),
     ),
-    moves: residences.flatMap(({ database, group, target, isCancelled }) => {
+    moves: residences.flatMap((residence) => {
+      const { database, group, target, isCancelled } = residence;
       if (target === undefined) return [];
-      const report = byNumber.get(group)?.report;
-      const progress = report?.moves.find((move) => move.database === database);
-      const {
-        phase = report ? 'waiting' : 'unknown',
-        entries = 0,
-        totalEntries = 0,
-        problem = byNumber.get(group)?.problem ?? '',
-      } = progress ?? {};
+      const { phase, entries, totalEntries, problem } = progressOf(survey, residence);
       return [
         {
           phase: isCancelled ? 'cancelling' : phase,
@@ -123,7 +183,11 @@ export function describeGroups(context: GroupContext, survey: Survey): GroupsOve
   };
 }
 
-function describeGroup(group: SurveyedGroup, databases: number): GroupsOverview['groups'][number] {
+function describeGroup(
+  group: SurveyedGroup,
+  databases: number,
+  arrival: Arrival | undefined,
+): GroupsOverview['groups'][number] {
   const { name, clusterId, members: nodes, problem, isJoining, isDraining } = group;
   const { leader = '', writesPerSecond = 0, bytes = 0, copies = 0 } = group.report ?? {};
   const undrained = isJoining ? 'joining' : 'active';
@@ -139,5 +203,6 @@ function describeGroup(group: SurveyedGroup, databases: number): GroupsOverview[
     writesPerSecond,
     bytes,
     copies,
+    concerns: findConcerns(group, arrival),
   };
 }

@@ -35,8 +35,8 @@ export class GroupClient {
   }
 
   /** Takes 2 s if a group has no leader. Rejects with `UPGRADE_REQUIRED` on a node of an older release. */
-  async list(): Promise<GroupsOverview> {
-    return await this.#call(adminMethods.ListGroups, {});
+  async list(database = ''): Promise<GroupsOverview> {
+    return await this.#call(adminMethods.ListGroups, { database });
   }
 
   async add(group: wire.AddGroupRequest): Promise<void> {

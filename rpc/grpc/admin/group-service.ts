@@ -22,10 +22,10 @@ export class GroupService {
   }
 
   async listGroups(
-    _: wire.ListGroupsRequest,
+    { database }: wire.ListGroupsRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListGroupsResponse> {
-    return await this.#groups.overview(deadline);
+    return await this.#groups.overview(deadline, database);
   }
 
   addGroup(add: wire.AddGroupRequest): Change {

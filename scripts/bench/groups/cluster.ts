@@ -1,12 +1,12 @@
-/** Groups of three nodes on loopback, at default settings. */
+/** Groups on loopback, at default settings. */
 import { ClusterClient } from '../../../client/core/index.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import { nodeCommand, planGroups, waitFor } from '../../../tools/launcher/index.ts';
-import type { NodePlan } from '../../../tools/launcher/index.ts';
+import type { NodeLaunch, NodePlan } from '../../../tools/launcher/index.ts';
 import { clock } from '../load/grpc-load.ts';
 import type { Processes } from '../processes.ts';
 
-const shape = { nodes: 3, basePort: 26_512, groups: 9 };
+const shape = { basePort: 26_512, groups: 9 };
 
 export type BenchGroup = {
   readonly name: string;
@@ -24,21 +24,31 @@ export class BenchGroups {
   readonly #unstarted: (readonly NodePlan[])[];
 
   /** Starts no group. `processes` stops those that are added. */
-  constructor(processes: Processes) {
+  constructor(processes: Processes, nodes = 3) {
     this.#processes = processes;
-    this.#unstarted = [...planGroups(shape, processes.folder('groups'), ['--log-level=error'])];
+    this.#unstarted = [
+      ...planGroups({ ...shape, nodes }, processes.folder('groups'), ['--log-level=error']),
+    ];
     const options = { endpoints: endpointsOf(this.#unstarted[0]), timeoutMs: 30_000 };
     this.admin = processes.own(new ClusterClient(options, { clock }));
   }
 
+  /** Of the nodes that have not started. */
+  get peerPorts(): readonly number[] {
+    return this.#unstarted.flat().map(({ ports }) => ports[2]);
+  }
+
   /** Starts the next group, and resolves when it takes databases. */
-  async add(): Promise<BenchGroup> {
+  async add(launch: NodeLaunch = {}): Promise<BenchGroup> {
     const plans = this.#unstarted.shift() ?? [];
     const group = {
       name: plans[0]?.group ?? '',
       endpoints: endpointsOf(plans),
       httpUrls: plans.map(({ httpUrl }) => httpUrl),
-      pids: plans.flatMap(({ args }) => this.#processes.start(nodeCommand(args)).pid ?? []),
+      pids: plans.flatMap(
+        ({ args }) =>
+          this.#processes.start(nodeCommand(args, launch), launch.environment).pid ?? [],
+      ),
     };
     await this.leaderOf(group);
     return group;

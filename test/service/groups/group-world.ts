@@ -21,6 +21,11 @@ class TestGroup {
   isDown = false;
   isDiskTight = false;
   region = 'default';
+  /** It responds to calls, but cannot make any. */
+  isDeaf = false;
+  freeBytes = 0;
+  /** Of each database. */
+  size = undefined;
 
   constructor(world, name, driven, clusterId = name) {
     Object.assign(this, { world, name, driven, clusterId });
@@ -83,20 +88,27 @@ class TestGroup {
           proposeInternal,
         },
         usage: {
-          usageOf: (database) => machine.usage.countsOf(database),
+          usageOf: (database) => ({ ...machine.usage.countsOf(database), size: this.size }),
           refresh: () => Promise.resolve(),
         },
+        impairedVoters: () => 0,
         membership: () => ({
+          voters: [name],
           members: new Map([
             [name, { name, peerAddress: name, grpcAddress: name, region: this.region }],
           ]),
         }),
-        disk: () => ({ totalBytes: 0, freeBytes: 0, isTight: this.isDiskTight }),
+        disk: () => ({
+          totalBytes: this.freeBytes,
+          freeBytes: this.freeBytes,
+          isTight: this.isDiskTight,
+        }),
       },
       async (address, given) => {
         const [callee, request] = [world[address], overWire(wire.GroupRequest, given)];
         await world.beforeCall?.(request);
-        if (this.isDown || callee?.isDown !== false) return { wasSent: false, reason: 'down' };
+        if (this.isDown || this.isDeaf || callee?.isDown !== false)
+          return { wasSent: false, reason: 'down' };
         const response = overWire(wire.GroupResponse, await callee.groups.serve(request));
         world.afterCall?.(request);
         return [this, callee].some(({ isDown }) => isDown)
@@ -179,8 +191,8 @@ class TestGroup {
     return this.world.finish(this.groups.catalog.write(command, this.world.deadline));
   }
 
-  overview() {
-    return this.world.finish(this.groups.catalog.overview(this.world.deadline));
+  overview(moved?) {
+    return this.world.finish(this.groups.catalog.overview(this.world.deadline, moved));
   }
 }
 

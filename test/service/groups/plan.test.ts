@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { compareGroups } from '../../../service/groups/context.ts';
+import { findConcerns, redundancyOfVoters } from '../../../service/groups/fitness.ts';
 import { chooseGroup, planMove } from '../../../service/groups/plan.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 
@@ -84,6 +85,55 @@ test.each([
 ])('%s', (_, groups, databases, reason) => {
   expect(planMove(surveyOf(groups, databases), true)?.reason).toBe(reason);
   expect(planMove(surveyOf(groups, databases), false)).toBeUndefined();
+});
+
+/** Each voter is `region` or `region/zone`. */
+function staffed(voters, overrides = {}) {
+  const places = voters
+    .split(' ')
+    .map((each) => each.split('/'))
+    .map(([region, zone]) => ({ region, zone }));
+  const rest = { impairedVoters: 0, replicaRegions: [], leaseRegions: [], ...overrides };
+  return { redundancy: { ...redundancyOfVoters(places), ...rest } };
+}
+
+const offset = (minMs, maxMs = minMs) => ({ clock: { minMs, maxMs } });
+
+test.each([
+  ['as many voters', staffed('eu eu eu eu'), staffed('us us us'), []],
+  ['fewer voters', staffed('eu eu eu'), staffed('eu eu'), ['redundancy']],
+  ['a voter down', staffed('eu eu eu'), staffed('eu eu eu', { impairedVoters: 1 }), ['redundancy']],
+  ['fewer regions', staffed('eu us asia'), staffed('eu/a eu/b us'), ['redundancy']],
+  ['fewer zones', staffed('eu/a eu/b eu/c'), staffed('eu/a eu/b eu/b'), ['redundancy']],
+  ['no replica', staffed('eu', { replicaRegions: ['us'] }), staffed('eu'), ['reads']],
+  ['no leases', staffed('eu', { leaseRegions: ['eu'] }), staffed('eu'), ['reads']],
+  ['a fast clock', offset(0), offset(1100), ['clock']],
+  ['a slow clock', offset(0), offset(-300), ['clock']],
+  ['a slow response', offset(0), offset(-1500, 1500), []],
+  ['an old directory', {}, { directoryProblem: 'lags' }, ['directory']],
+])('a target with %s', (_, from, to, kinds) => {
+  const survey = surveyOf([from, to], [busy, busy]);
+  const [source, target] = survey.groups;
+  expect(findConcerns(target, { source }).map(({ kind }) => kind)).toEqual(kinds);
+  expect(planMove(survey, true)?.to).toBe(kinds.length === 0 ? 1 : undefined);
+});
+
+test('a weaker group gets a database only from a drain that has no other target', () => {
+  const [strong, weak] = [staffed('eu eu eu'), staffed('eu')];
+  const [draining, loaded] = [
+    { ...strong, isDraining: true },
+    { ...busy, group: 2 },
+  ];
+  expect(chooseGroup(surveyOf([weak, weak, strong], [loaded]), '').number).toBe(2);
+  expect(planMove(surveyOf([draining, weak, strong], [{}, loaded]), true).to).toBe(2);
+  expect(planMove(surveyOf([draining, weak], [{}]), true).to).toBe(1);
+  const abroad = surveyOf([{ ...strong, region: 'us' }, weak], [{ region: 'eu' }]);
+  expect(planMove(abroad, true)).toBeUndefined();
+});
+
+test('a database that fits nowhere does not hold up a drain', () => {
+  const survey = surveyOf([{ isDraining: true }, {}], [{ bytes: 31 * gib }, { bytes: gib }]);
+  expect(planMove(survey, false).database).toBe(1);
 });
 
 test('a drain avoids the group that has set a copy aside', () => {

@@ -9,6 +9,7 @@ type Case = {
   callerState?: string;
   problem?: string;
   misplaced?: string[];
+  concerns?: string[];
 };
 
 async function examine({
@@ -17,12 +18,15 @@ async function examine({
   callerState,
   problem = '',
   misplaced = [],
+  concerns = [],
 }: Case) {
   const { client, endpoints } = cluster;
   const listed = { name: 'g2', state, clusterId: '', nodes: [] };
   const load = { region: '', databases: 1, leader: 'n1', writesPerSecond: 0, bytes: 0, copies: 0 };
   const overview: GroupsOverview = {
-    groups: [{ ...listed, ...load, problem }],
+    groups: [
+      { ...listed, ...load, problem, concerns: concerns.map((kind) => ({ kind, text: kind })) },
+    ],
     moves: [],
     plan: [],
     balancerOn: true,
@@ -50,6 +54,7 @@ test.each<[string[], Case]>([
   [['GROUP_CUT_OFF'], { problem: 'no response' }],
   [['GROUP_UNREACHABLE'], { cluster: hidden }],
   [['GROUP_DOWN'], { cluster: hidden, problem: 'no response' }],
+  [['DIRECTORY_LAGS', 'GROUP_CLOCK_SKEW'], { concerns: ['directory', 'clock', 'room'] }],
   [['DATABASE_MISPLACED'], { misplaced: ['shop'] }],
 ])('finds %j', async (codes, given) => {
   expect((await examine(given)).map(({ code }) => code)).toEqual(codes);

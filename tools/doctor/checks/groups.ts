@@ -20,7 +20,12 @@ export function checkGroups(
     ]),
     // A detached group hears from no other.
     ...(overview?.detached === false
-      ? [...checkMoves(overview), ...checkDatabases(overview), ...checkCopies(overview)]
+      ? [
+          ...checkConcerns(overview),
+          ...checkMoves(overview),
+          ...checkDatabases(overview),
+          ...checkCopies(overview),
+        ]
       : []),
   ];
 }
@@ -157,6 +162,32 @@ function checkState({ name, state }: GroupView): readonly Finding[] {
     default:
       return [];
   }
+}
+
+/** The other concerns are found inside a group. */
+const byConcern: Readonly<Record<string, Pick<Finding, 'code' | 'remedy' | 'runbook'>>> = {
+  directory: {
+    code: 'DIRECTORY_LAGS',
+    remedy: "Check that its nodes reach the first group's peer ports.",
+    runbook: 'a-group-is-down',
+  },
+  clock: {
+    code: 'GROUP_CLOCK_SKEW',
+    remedy:
+      'Moves to and from it wait. Check NTP; a log clock that is ahead stands still until the time has caught up.',
+    runbook: 'clocks',
+  },
+};
+
+function checkConcerns({ groups }: GroupsOverview): readonly Finding[] {
+  const isFirstDown = groups[0]?.problem !== '';
+  return groups.flatMap(({ name, concerns }) =>
+    concerns.flatMap(({ kind, text: problem }): readonly Finding[] => {
+      const known = byConcern[kind];
+      if (known === undefined || (kind === 'directory' && isFirstDown)) return [];
+      return [{ ...known, severity: 'warning', groups: [name], nodes: [], problem, command: null }];
+    }),
+  );
 }
 
 function checkMoves({ moves }: GroupsOverview): readonly Finding[] {

@@ -37,7 +37,15 @@ async function open(endpoint: string) {
     }
   };
   set('g', { directory: { version: 5, groups } });
-  const load = { region: '', databases: 1, leader: 'n1', writesPerSecond: 0, bytes: 0, copies: 0 };
+  const load = {
+    region: '',
+    databases: 1,
+    leader: 'n1',
+    writesPerSecond: 0,
+    bytes: 0,
+    copies: 0,
+    concerns: [],
+  };
   const heard = (silent?: string) =>
     groups.map((each) => ({
       ...each,
