@@ -285,15 +285,21 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     hasState,
     isRemoved: () => isRemoved(nodeId),
     isolationReason: (): string => groups.context.isolationReason,
+    onChange: (): void => {
+      ports.onHealthChange?.();
+      relay.reportHealth();
+    },
   });
   const { scrub, readRecord, readLog } = startDamageCare(ports, core);
   if (settings.autoHeal === true && !isReplica && !dataDir.isSalvaged)
     watchRoomForSnapshots(ports, core);
   const groups: Groups = startGroups(settings, { ...ports, onFatal }, core, usage);
-  const relay = new Relay({
+  const relay: Relay = new Relay({
     clock,
     clusterId,
     routing: groups.routing,
+    gateway,
+    isReady: () => health.wasReady,
     dialPeer: withStreamTimeouts(ports.dialer.dialPeer, electionTimeoutMs, clock),
     onRefusal: (error) => requests.operations.unknown.reject(error),
   });

@@ -87,6 +87,11 @@ export class HealthMonitor {
     });
   }
 
+  /** At the last check. */
+  get wasReady(): boolean {
+    return this.#reported !== undefined && this.#reported.unready === undefined;
+  }
+
   /** Why the node was not ready at the last check, unless it only lacks a leader. Cheap enough for every read. */
   get readObstacle(): string | undefined {
     const unready = this.#reported?.unready;

@@ -7,7 +7,7 @@ import { ProbeFile } from './probe-file.ts';
 export function startHealth(
   { admission, isEmbedded, joinsAsGroup }: NodeSettings,
   ports: NodePorts,
-  parts: CoreParts & Pick<HealthDeps, 'hasState' | 'isRemoved' | 'isolationReason'>,
+  parts: CoreParts & Pick<HealthDeps, 'hasState' | 'isRemoved' | 'isolationReason' | 'onChange'>,
 ): HealthMonitor {
   const { dataDir, clock, logger, opened, onFatal } = ports;
   const monitor = new HealthMonitor({
@@ -24,7 +24,6 @@ export function startHealth(
     space: () => ({ isLow: parts.diskRoom().isLow, isWaiting: dataDir.room.isWaiting }),
     clock,
     logger,
-    onChange: () => ports.onHealthChange?.(),
     onFatal,
   });
   // Nobody can route around an embedded node, so it need not wake an idle disk.

@@ -137,7 +137,8 @@ export class KvService {
     caller?: Caller,
   ): Promise<Uint8Array> {
     const context = { database: access.database, now: this.#clock.wall() };
-    const command = decodeAtomicRequest(request, context);
+    const decoded = decodeAtomicRequest(request, context);
+    const command = caller?.writeId ? { ...decoded, session: caller.writeId } : decoded;
     const encode = command.areSeparate ? encodeSeparate : encodeResult;
     const record = caller && this.#audit?.beginWrite(caller, command);
     if (record === undefined) return this.#write(command, deadline, encode);

@@ -11,6 +11,7 @@ import {
   queueMethods,
 } from '../../api/index.ts';
 import type { Method } from '../../api/index.ts';
+import type { SessionRequest } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ServerCall } from '../../net/index.ts';
 import type { Codec } from '../../protos/codec.ts';
@@ -30,7 +31,10 @@ const methods = {
 type Methods = typeof methods;
 
 export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'> &
-  Partial<Pick<ServerCall, 'isCancelled' | 'onCancelled'>>;
+  Partial<Pick<ServerCall, 'isCancelled' | 'onCancelled'>> & {
+    /** The identity that a relaying node gave to a commit without its own. */
+    readonly writeId?: SessionRequest | undefined;
+  };
 
 export type LongLivedCall = Omit<WatchParams, 'keys'> & {
   /** Absent: no deadline. */

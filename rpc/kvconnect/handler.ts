@@ -13,6 +13,7 @@ import { isPromise } from '../../base/realms.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
 import { DatabaseMovingError, InvalidRequestError, NoLeaderError } from '../../api/index.ts';
 import { toRefusalError } from '../codec/refusals.ts';
+import { toSessionError } from '../codec/session-codec.ts';
 import { guardWatches, SharedBarrier } from '../../service/index.ts';
 import type { DatabaseChoice, Gateway, WatchPort } from '../../service/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../http/http-port.ts';
@@ -245,12 +246,13 @@ class KvConnect {
   readonly #eventualRead = (caller: Caller, request: HttpRequest): HandlerResult =>
     this.#reads.read(caller, request, 'eventual');
 
-  readonly #atomicWrite = ({ access }: Caller, { body }: HttpRequest): HandlerResult => {
+  readonly #atomicWrite = ({ access }: Caller, request: HttpRequest): HandlerResult => {
     if (access.isReadOnly) throw new InvalidRequestError('This database is read only.');
     const { database } = access;
-    const command = decodeAtomicCommand(body, { database, now: this.#deps.clock.wall() });
+    const command = decodeAtomicCommand(request.body, { database, now: this.#deps.clock.wall() });
     access.prefixes?.requireCommit(command);
-    return this.#write(command);
+    const session = request instanceof RelayedRequest ? request.writeId : undefined;
+    return this.#write(session === undefined ? command : { session, ...command });
   };
 
   /** Waits up to `holdMs` for a leader, and up to `outcomeMs` for the outcome. */
@@ -317,5 +319,6 @@ function toWriteResponse(result: CommandResult): HttpResponse {
   if (result.kind === 'committed') return protobuf(encodeCommitted(result.versionstamp));
   if (result.kind === 'conflict') return protobuf(encodeConflict(result.failedChecks));
   if (result.kind === 'rejected') throw toRefusalError(result);
-  throw new InvariantError(`an atomic write without a session returned ${result.kind}`);
+  if (result.kind === 'sessionRefused') throw toSessionError(result.reason);
+  throw new InvariantError(`an atomic write returned ${result.kind}`);
 }

@@ -1,6 +1,6 @@
 /**
- * The data path as calls of the relay: the chunks of a body are their responses. A watch continues across a move within
- * one response, because its client would pause before it reconnects.
+ * The data path as calls of the relay: the chunks of a body are their responses. A watch continues across a move or a
+ * failover within one response, because its client would pause before it reconnects.
  */
 import { droppedResponseError, kvMethods, OutcomeUnknownError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -9,7 +9,7 @@ import { isBytes } from '../../base/realms.ts';
 import type { ServerCall } from '../../net/index.ts';
 import { writeStream } from '../grpc/stream-writer.ts';
 import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
-import type { RelayedMethod } from '../relay/ports.ts';
+import type { RelayedCall, RelayedMethod } from '../relay/ports.ts';
 import { PulledCall } from '../relay/pulled-call.ts';
 import type { Relay } from '../relay/relay.ts';
 import type { Caller } from './callers.ts';
@@ -29,12 +29,14 @@ export class RelayedRequest implements HttpRequest {
   readonly path: string;
   readonly body: Uint8Array;
   readonly identity: ServerCall['head'];
+  readonly writeId: RelayedCall['writeId'];
   readonly gone = new AbortController();
 
-  constructor(path: string, { head }: ServerCall, body: Uint8Array) {
+  constructor(path: string, { head, writeId }: RelayedCall, body: Uint8Array) {
     this.path = path;
     this.body = body;
     this.identity = head;
+    this.writeId = writeId;
   }
 
   get signal(): AbortSignal {
@@ -67,6 +69,7 @@ export function relayedMethod(
   return {
     path,
     isWrite: isWrite(path),
+    repetitionOf: () => 'inSession',
     isLongLived: isWatch(path),
     isResumable: isWatch(path),
     waitMsMax: holdMs,

@@ -17,7 +17,7 @@ import type {
   WatchPort,
 } from '../../service/index.ts';
 import type { HttpResponse } from '../http/http-port.ts';
-import { DatabaseMovingError, keyBytesMax, watchGapMs } from '../../api/index.ts';
+import { DatabaseMovingError, keyBytesMax, StoppingError, watchGapMs } from '../../api/index.ts';
 import { decodeWatch, requireSize } from './datapath-decoder.ts';
 import { encodeWatchFrame, keepAliveFrame } from './datapath-encoder.ts';
 import { toErrorResponse } from './failures.ts';
@@ -41,7 +41,7 @@ export async function serveWatch(
   call: Omit<WatchParams, 'keys'> & {
     readonly body: Uint8Array;
     readonly signal: AbortSignal;
-    /** The body throws `DatabaseMovingError`, so that the relay can continue the watch. */
+    /** The body throws `DatabaseMovingError` and `StoppingError`, so that the relay can continue the watch. */
     readonly isRelayed?: boolean;
   },
 ): Promise<HttpResponse> {
@@ -102,7 +102,8 @@ async function* frames(
       yield frame;
     }
   } catch (error) {
-    if (isRelayed && error instanceof DatabaseMovingError) throw error;
+    if (isRelayed && (error instanceof DatabaseMovingError || error instanceof StoppingError))
+      throw error;
     // The client learns the error when it reconnects. Errors that are fatal to the node propagate.
     if (toErrorResponse(error) === undefined) throw error;
   }

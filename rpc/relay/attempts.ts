@@ -1,28 +1,32 @@
 /** One attempt at a client's call, on this node or on another. */
 import { droppedResponseError } from '../../api/index.ts';
 import type { CallFailure, CallHead, RequestSink, ServerCall } from '../../net/index.ts';
-import { FrameKind, type IRelayOpen, type RelayFrame } from '../../protos/gen/relay.ts';
+import {
+  FrameKind,
+  type IRelayFrame,
+  type IRelayOpen,
+  type RelayFrame,
+} from '../../protos/gen/relay.ts';
 import { codeOfFailure, errorOf, failureOf } from './failures.ts';
-import type { Line, LineCall } from './lines.ts';
+import type { Outcomes, RelayedCall } from './ports.ts';
 
-/** Takes an attempt's responses, and its one ending. */
-export interface Outcomes extends Pick<ServerCall, 'tryRespond' | 'tryWrite' | 'end' | 'fail'> {
-  onMoving(reason: string, group?: number): void;
-  /** Another node of the group may do better. */
-  onUnavailable(reason: string, mayHaveRun: boolean): void;
-}
-
-export class LocalAttempt implements ServerCall {
+export class LocalAttempt implements RelayedCall {
   readonly head: CallHead;
   readonly timeoutMs: number | undefined;
+  readonly writeId: RelayedCall['writeId'];
   onCancelled: (() => void) | undefined = undefined;
   readonly #call: ServerCall;
   /** Undefined once the attempt has ended. */
   #outcomes: Outcomes | undefined;
 
-  constructor(call: ServerCall, timeoutMs: number | undefined, outcomes: Outcomes) {
+  constructor(
+    call: ServerCall,
+    { timeoutMs, writeId }: Pick<RelayedCall, 'timeoutMs' | 'writeId'>,
+    outcomes: Outcomes,
+  ) {
     this.head = call.head;
     this.timeoutMs = timeoutMs;
+    this.writeId = writeId;
     this.#call = call;
     this.#outcomes = outcomes;
   }
@@ -33,6 +37,10 @@ export class LocalAttempt implements ServerCall {
 
   get isCancelled(): boolean {
     return this.#call.isCancelled;
+  }
+
+  get isLost(): boolean {
+    return this.#call.isLost === true;
   }
 
   tryRespond(message: Uint8Array): boolean {
@@ -62,20 +70,36 @@ export class LocalAttempt implements ServerCall {
 /** These describe the other node, and a client would take them to be about this one. */
 const nodeCodes = new Set(['NO_LEADER', 'STOPPING', 'DIVERGED', 'CORRUPTION']);
 
-export class RemoteAttempt implements LineCall, RequestSink {
-  readonly #line: Line;
+/** What an attempt needs of the stream to its node. */
+export interface AttemptLine {
+  readonly isReadyLeader: boolean;
+  avoidedUntil: number;
+  /** A new connection, or a write that succeeds, ends this early. */
+  avoid(problem: string): void;
+  /** Returns the id of the attempt's frames. */
+  add(attempt: RemoteAttempt): number;
+  /** Returns false if it was removed before. */
+  remove(id: number): boolean;
+  send(database: number, frame: IRelayFrame): void;
+}
+
+export class RemoteAttempt implements RequestSink {
+  readonly #line: AttemptLine;
   readonly #id: number;
   readonly #database: number;
   readonly #isWrite: boolean;
+  readonly #mayLeave: () => boolean;
   readonly #outcomes: Outcomes;
   readonly #whenTaken: (() => void)[] = [];
 
   constructor(
-    line: Line,
+    line: AttemptLine,
     call: {
       readonly open: IRelayOpen & { readonly database: number };
       readonly data: Uint8Array | undefined;
       readonly isWrite: boolean;
+      /** Returns true if the call, or its client, can continue on another node. */
+      readonly mayLeave: () => boolean;
     },
     outcomes: Outcomes,
   ) {
@@ -84,6 +108,7 @@ export class RemoteAttempt implements LineCall, RequestSink {
     this.#id = line.add(this);
     this.#database = open.database;
     this.#isWrite = call.isWrite;
+    this.#mayLeave = call.mayLeave;
     this.#outcomes = outcomes;
     line.send(open.database, { id: this.#id, kind: FrameKind.FRAME_KIND_OPEN, open, data });
   }
@@ -99,10 +124,17 @@ export class RemoteAttempt implements LineCall, RequestSink {
     this.#send(FrameKind.FRAME_KIND_END);
   }
 
-  /** Cancels it at the owner, and fails the call. */
-  abort(error: Error): void {
-    if (this.#leave()) this.#send(FrameKind.FRAME_KIND_CANCEL);
-    this.#outcomes.fail(failureOf(error));
+  /** Ends the attempt without an outcome. `isLost` is false only if the client itself has cancelled. */
+  cancel(isLost: boolean): void {
+    if (this.#leave())
+      this.#line.send(this.#database, { id: this.#id, kind: FrameKind.FRAME_KIND_CANCEL, isLost });
+  }
+
+  /** Its node is not ready, and another is. */
+  onUnready(): void {
+    if (!this.#mayLeave()) return;
+    this.cancel(true);
+    this.#outcomes.onUnavailable('its node is not ready', true);
   }
 
   onLost(reason: string): void {
@@ -114,14 +146,13 @@ export class RemoteAttempt implements LineCall, RequestSink {
     const outcomes = this.#outcomes;
     if (kind === FrameKind.FRAME_KIND_TAKEN) this.#whenTaken.shift()?.();
     else if (kind === FrameKind.FRAME_KIND_MESSAGE) {
-      if (!outcomes.tryWrite(data, () => this.#send(FrameKind.FRAME_KIND_TAKEN)))
-        this.abort(droppedResponseError(this.#isWrite));
+      if (!outcomes.tryWrite(data, () => this.#send(FrameKind.FRAME_KIND_TAKEN))) this.#drop();
     } else {
       this.#leave();
       if (kind === FrameKind.FRAME_KIND_LAST && this.#isWrite) this.#line.avoidedUntil = 0;
       if (kind === FrameKind.FRAME_KIND_END) outcomes.end();
       else if (kind !== FrameKind.FRAME_KIND_LAST) this.#onFailure(reason, data, group);
-      else if (!outcomes.tryRespond(data)) this.abort(droppedResponseError(this.#isWrite));
+      else if (!outcomes.tryRespond(data)) this.#drop();
     }
   }
 
@@ -135,7 +166,17 @@ export class RemoteAttempt implements LineCall, RequestSink {
     if (nodeCodes.has(code)) {
       this.#line.avoid(message);
       this.#outcomes.onUnavailable(message, error.outcome === 'unknown');
-    } else this.#outcomes.fail(failureOf(error));
+    } else if (code === 'TOO_STALE' && !this.#line.isReadyLeader) {
+      this.#line.avoid(message);
+      this.#outcomes.onUnavailable(message, false, error);
+    } else if (code === 'OUTCOME_UNKNOWN' && this.#isWrite && this.#mayLeave())
+      this.#outcomes.onUnavailable(message, true, error);
+    else this.#outcomes.fail(failureOf(error));
+  }
+
+  #drop(): void {
+    this.cancel(true);
+    this.#outcomes.fail(failureOf(droppedResponseError(this.#isWrite)));
   }
 
   #leave(): boolean {

@@ -6,11 +6,13 @@ import {
   OutcomeUnknownError,
 } from '../../api/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
+import { AtomicSession } from '../../protos/gen/relay.ts';
 import type { PipelinedRequest } from '../codec/pipeline-codec.ts';
 import type { CallWrapper } from '../grpc/call-wrapper.ts';
 import type { Caller, Route, RouteOf, Unary } from '../grpc/routes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isPromise } from '../../base/realms.ts';
+import type { Repetition } from './ports.ts';
 import { PulledCall } from './pulled-call.ts';
 import type { Relay } from './relay.ts';
 
@@ -25,7 +27,13 @@ export function relayedHandler(path: string, route: Route, { relay, calls }: Dep
     return handler;
   const isLongLived =
     route.streams === 'both' || (route.streams === 'responses' && route.isLongLived === true);
-  relay.add({ path, handler, isLongLived, isWrite: route.retry !== 'read' && !isLongLived });
+  relay.add({
+    path,
+    handler,
+    isLongLived,
+    isWrite: route.retry !== 'read' && !isLongLived,
+    repetitionOf: (request) => repetitionOf(route, request),
+  });
   const { routing } = relay;
   if (handler.kind === 'stream') {
     return {
@@ -44,6 +52,16 @@ export function relayedHandler(path: string, route: Route, { relay, calls }: Dep
       else handler.handle(call, request);
     },
   };
+}
+
+function repetitionOf({ path, retry }: Route, request: Uint8Array): Repetition | undefined {
+  if (path !== kvMethods.Atomic.path) return retry === 'idempotent' ? 'asIs' : undefined;
+  try {
+    return AtomicSession.decode(request).session === undefined ? 'inSession' : 'asIs';
+  } catch {
+    // The owner says what is wrong with the request.
+    return undefined;
+  }
 }
 
 /** Like `CallWrapper.run`, for a database that is here. If it turns out to be moving, the request follows it. */

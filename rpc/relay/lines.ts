@@ -7,22 +7,24 @@ import type { Timer } from '../../base/clock.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { Group } from '../../protos/gen/groups.ts';
-import { RelayMessage, type IRelayFrame, type RelayFrame } from '../../protos/gen/relay.ts';
+import { RelayMessage, type IRelayFrame } from '../../protos/gen/relay.ts';
 import { peerMethods, type PeerStream } from '../peer/channel.ts';
 import { decodeWire } from '../peer/codec/raft-codec.ts';
-import { avoidedMs, idleMs, redialMs } from './limits.ts';
+import { RemoteAttempt, type AttemptLine } from './attempts.ts';
+import { avoidedMs, dialWaitMs, idleMs, redialMs } from './limits.ts';
 import { Multiplexer } from './multiplexer.ts';
 import type { RelayDeps } from './ports.ts';
-
-export interface LineCall {
-  onFrame(frame: RelayFrame, data: Buffer): void;
-  onLost(reason: string): void;
-}
+import { openSessionPath, Sessions } from './sessions.ts';
 
 type LinesDeps = Pick<RelayDeps, 'clock' | 'dialPeer'> & { readonly onOpen: () => void };
 
 /** What is known of one group. `lines` is by address. */
-type Peers = { readonly clusterId: string; readonly lines: Map<string, Line>; leader: string };
+type Peers = {
+  readonly clusterId: string;
+  members: Group['members'];
+  readonly lines: Map<string, Line>;
+  leader: string;
+};
 
 export class Lines {
   readonly unsent = new FairShare(limits.arrivingBytesMax);
@@ -36,23 +38,26 @@ export class Lines {
   }
 
   /** Returns the best open line, and dials those that may be better. `outage` is set if every node has just failed. */
-  pick({ clusterId, members }: Group): {
+  pick({ clusterId, members }: Pick<Group, 'clusterId' | 'members'>): {
     readonly line: Line | undefined;
     readonly outage?: string;
   } {
     const peers = this.#groups.get(clusterId) ?? {
       clusterId,
+      members,
       lines: new Map<string, Line>(),
       leader: '',
     };
+    peers.members = members;
     this.#groups.set(clusterId, peers);
     const leader = peers.leader === '' ? undefined : this.#dial(peers, peers.leader);
-    if (leader?.isOpen === true && !leader.isAvoided) return { line: leader };
+    if (leader?.isHealthy === true) return { line: leader };
     const all = members.map(({ peerAddress }) => this.#dial(peers, peerAddress));
     if (leader !== undefined) all.push(leader);
     const [line] = all
       .filter(({ isOpen }) => isOpen)
-      .toSorted((a, b) => a.avoidedUntil - b.avoidedUntil);
+      .toSorted((a, b) => Number(b.isReady) - Number(a.isReady) || a.avoidedUntil - b.avoidedUntil);
+    if (line?.isHealthy === false && all.some(({ isNew }) => isNew)) return { line: undefined };
     if (all.some(({ isAvoided }) => !isAvoided)) return { line };
     return { line, outage: (line ?? all[0])?.problem ?? 'it has no members' };
   }
@@ -64,7 +69,7 @@ export class Lines {
   }
 
   #dial(peers: Peers, address: string): Line {
-    const line = peers.lines.get(address) ?? new Line(address, peers, this.unsent, this.#deps);
+    const line = peers.lines.get(address) ?? new Line(address, peers, this, this.#deps);
     peers.lines.set(address, line);
     line.dial();
     this.#sweep ??= this.#deps.clock.after(idleMs, () => this.#closeIdle());
@@ -82,33 +87,60 @@ export class Lines {
 }
 
 /** The stream to one node, which is dialed again on demand. */
-export class Line {
+export class Line implements AttemptLine {
   /** It takes new calls. */
   isOpen = false;
+  /** As its node last reported. */
+  isReady = true;
+  takesWriteIds = false;
+  readonly sessions: Sessions;
   avoidedUntil = 0;
   problem = '';
   readonly #address: string;
   readonly #peers: Peers;
-  readonly #unsent: FairShare;
+  readonly #lines: Lines;
   readonly #deps: LinesDeps;
-  readonly #calls = new Map<number, LineCall>();
+  readonly #calls = new Map<number, RemoteAttempt>();
   #link: { readonly stream: PeerStream; readonly frames: Multiplexer } | undefined;
   #redialAt = -Infinity;
+  #newUntil: number;
+  #review: Timer | undefined;
   #lastId = 0;
   #wasWanted = false;
 
-  constructor(address: string, peers: Peers, unsent: FairShare, deps: LinesDeps) {
+  constructor(address: string, peers: Peers, lines: Lines, deps: LinesDeps) {
     this.#address = address;
     this.#peers = peers;
-    this.#unsent = unsent;
+    this.#lines = lines;
     this.#deps = deps;
+    this.#newUntil = deps.clock.monotonic() + dialWaitMs;
+    this.sessions = new Sessions({
+      clock: deps.clock,
+      open: (database, outcomes) => {
+        const open = { path: openSessionPath, database };
+        const call = { open, data: undefined, isWrite: true, mayLeave: () => true };
+        return new RemoteAttempt(this, call, outcomes);
+      },
+    });
+  }
+
+  /** Its first connection is being made. */
+  get isNew(): boolean {
+    return this.#deps.clock.monotonic() < this.#newUntil;
+  }
+
+  get isHealthy(): boolean {
+    return this.isOpen && this.isReady && !this.isAvoided;
+  }
+
+  get isReadyLeader(): boolean {
+    return this.isHealthy && this.#peers.leader === this.#address;
   }
 
   get isAvoided(): boolean {
     return this.avoidedUntil !== 0 && this.#deps.clock.monotonic() < this.avoidedUntil;
   }
 
-  /** A new connection, or a write that succeeds, ends this early. */
   avoid(problem: string, forMs = avoidedMs): void {
     this.problem = problem;
     this.avoidedUntil = this.#deps.clock.monotonic() + forMs;
@@ -120,7 +152,7 @@ export class Line {
     if (this.#link !== undefined || clock.monotonic() < this.#redialAt) return;
     const frames = new Multiplexer({
       clock,
-      unsent: this.#unsent,
+      unsent: this.#lines.unsent,
       write: (bytes) => stream.write(bytes, () => undefined),
       onFrame: (frame, data) => this.#calls.get(frame.id)?.onFrame(frame, data),
     });
@@ -133,13 +165,11 @@ export class Line {
     stream.write(RelayMessage.encode({ to: this.#peers.clusterId }).finish(), () => undefined);
   }
 
-  /** Returns the id of the call's frames. */
-  add(call: LineCall): number {
+  add(call: RemoteAttempt): number {
     this.#calls.set((this.#lastId += 1), call);
     return this.#lastId;
   }
 
-  /** Returns false if it was removed before. */
   remove(id: number): boolean {
     return this.#calls.delete(id);
   }
@@ -152,6 +182,7 @@ export class Line {
     const isIdle = !this.#wasWanted && this.#calls.size === 0;
     this.#wasWanted = false;
     if (isIdle) this.close('idle');
+    else this.sessions.forgetIdle();
     return isIdle;
   }
 
@@ -160,21 +191,43 @@ export class Line {
     this.#link?.stream.close();
     this.#link = undefined;
     this.isOpen = false;
+    this.#newUntil = -Infinity;
+    this.#review?.cancel();
+    this.#review = undefined;
+    this.sessions.forgetAll();
     this.#redialAt = this.#deps.clock.monotonic() + redialMs;
     this.avoid(reason, Infinity);
     for (const call of this.#calls.values()) call.onLost(reason);
   }
 
+  /** While the node is not ready, looks for a better one for its calls. Stale data is better than none. */
+  #reviewLater(): void {
+    if (this.isReady) return;
+    this.#review ??= this.#deps.clock.after(redialMs, () => {
+      this.#review = undefined;
+      this.#reviewLater();
+      if (this.isReady || this.#calls.size === 0) return;
+      if (this.#lines.pick(this.#peers).line?.isHealthy !== true) return;
+      for (const call of this.#calls.values()) call.onUnready();
+    });
+  }
+
   #receive(bytes: Uint8Array): void {
     try {
       const message = decodeWire(() => RelayMessage.decode(bytes));
-      const { leader, isStopping } = message;
-      if (leader !== '') this.#peers.leader = leader;
+      const { leader, isStopping, isReady = true } = message;
+      if (leader !== '' && isReady) this.#peers.leader = leader;
       if (!this.isOpen && !isStopping) {
         this.avoidedUntil = 0;
         this.#deps.onOpen();
       }
       this.isOpen = !isStopping;
+      this.isReady = isReady;
+      this.takesWriteIds = message.takesWriteIds;
+      this.#newUntil = -Infinity;
+      // This is the only sign that a node of 0.3.0 is cut off.
+      if (message.isReady === undefined && leader === '') this.avoid('its node has no leader');
+      this.#reviewLater();
       this.#link?.frames.receive(message);
       if (isStopping && this.#calls.size === 0) this.close('its node is stopping');
     } catch (error) {

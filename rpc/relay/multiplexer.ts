@@ -15,7 +15,7 @@ type MultiplexerDeps = {
   readonly unsent: FairShare;
   readonly write: (bytes: Uint8Array) => void;
   /** Sent with every message. */
-  readonly status?: () => Pick<IRelayMessage, 'leader' | 'isStopping'>;
+  readonly status?: () => Omit<IRelayMessage, 'to' | 'frames' | 'credit'>;
   /** `data` is complete, and a copy. */
   readonly onFrame: (frame: RelayFrame, data: Buffer) => void;
 };

@@ -10,14 +10,16 @@ import {
 } from '../../api/index.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
-import type { CallFailure, CallHead, RequestSink, ServerCall } from '../../net/index.ts';
+import type { CallFailure, CallHead, RequestSink } from '../../net/index.ts';
 import { FrameKind, RelayMessage } from '../../protos/gen/relay.ts';
 import type { IRelayFrame, RelayFrame, RelayOpen } from '../../protos/gen/relay.ts';
+import { decodeSessionRequest } from '../codec/session-codec.ts';
 import { decodeWire } from '../peer/codec/raft-codec.ts';
 import type { RelaySession, StreamSink } from '../peer/ports.ts';
 import { failureOf } from './failures.ts';
 import { Multiplexer } from './multiplexer.ts';
-import type { RelayDeps, RelayedMethod } from './ports.ts';
+import type { RelayDeps, RelayedCall, RelayedMethod } from './ports.ts';
+import { openSessionPath, serveOpenSession } from './sessions.ts';
 
 const cachedHeadsMax = 1024;
 
@@ -46,7 +48,7 @@ export class RelayOwner {
   }
 
   accept(sink: StreamSink): RelaySession {
-    const { clock, routing, clusterId } = this.#deps;
+    const { clock, routing, clusterId, isReady } = this.#deps;
     const frames = new Multiplexer({
       clock,
       unsent: this.#load.unsent,
@@ -54,6 +56,8 @@ export class RelayOwner {
       status: () => ({
         leader: routing.leaderPeerAddress,
         isStopping: this.#onDrained !== undefined,
+        isReady: isReady(),
+        takesWriteIds: true,
       }),
       onFrame: (frame, data) => {
         if (frame.kind === FrameKind.FRAME_KIND_OPEN) this.#open(entry, frame, data);
@@ -75,7 +79,7 @@ export class RelayOwner {
       },
       close: () => {
         frames.close();
-        for (const call of entry.calls.values()) call.cancel();
+        for (const call of entry.calls.values()) call.cancel(true);
         this.#entries.delete(entry);
         if (this.#entries.size === 0) this.#onDrained?.();
       },
@@ -91,8 +95,12 @@ export class RelayOwner {
         resolve();
       };
       if (this.#entries.size === 0) this.#onDrained();
-      for (const { frames } of this.#entries) frames.flush();
+      this.sendStatus();
     });
+  }
+
+  sendStatus(): void {
+    for (const { frames } of this.#entries) frames.flush();
   }
 
   #open(entry: Entry, { id, open }: RelayFrame, request: Buffer): void {
@@ -112,8 +120,10 @@ export class RelayOwner {
       { entry, load: this.#load, routing: this.#deps.routing },
     );
     call.keep(request.length);
-    if (refusal !== undefined || handler === undefined)
-      call.fail(failureOf(refusal ?? new NoLeaderError('its node does not serve this method yet')));
+    if (refusal !== undefined) call.fail(failureOf(refusal));
+    else if (open.path === openSessionPath) void serveOpenSession(call, open.database, this.#deps);
+    else if (handler === undefined)
+      call.fail(failureOf(new NoLeaderError('its node does not serve this method yet')));
     else if (handler.kind === 'single') handler.handle(call, request);
     else call.requests = handler.open(call);
   }
@@ -148,11 +158,13 @@ export class RelayOwner {
 
 type OwnedCallDeps = Pick<RelayDeps, 'routing'> & { readonly entry: Entry; readonly load: Load };
 
-class OwnedCall implements ServerCall {
+class OwnedCall implements RelayedCall {
   readonly head: CallHead;
   readonly timeoutMs: number | undefined;
   readonly remoteAddress: string | undefined;
+  readonly writeId: RelayedCall['writeId'];
   isCancelled = false;
+  isLost = false;
   onCancelled: (() => void) | undefined = undefined;
   requests: RequestSink | undefined = undefined;
   readonly #id: number;
@@ -169,6 +181,7 @@ class OwnedCall implements ServerCall {
     this.head = head;
     this.timeoutMs = open.timeoutMs;
     this.remoteAddress = open.clientAddress;
+    this.writeId = open.writeId && decodeSessionRequest(open.writeId);
     this.#id = id;
     this.#database = open.database;
     this.#deps = deps;
@@ -176,19 +189,20 @@ class OwnedCall implements ServerCall {
     deps.load.calls.add(open.database, 1);
   }
 
-  take({ kind }: RelayFrame, data: Buffer): void {
+  take({ kind, isLost }: RelayFrame, data: Buffer): void {
     if (kind === FrameKind.FRAME_KIND_TAKEN) this.#whenTaken.shift()?.();
     else if (kind === FrameKind.FRAME_KIND_END) this.requests?.onEnd();
     else if (kind === FrameKind.FRAME_KIND_MESSAGE) {
       void Promise.resolve(this.requests?.onMessage(data)).then(() =>
         this.#send({ id: this.#id, kind: FrameKind.FRAME_KIND_TAKEN }),
       );
-    } else this.cancel();
+    } else this.cancel(isLost);
   }
 
-  cancel(): void {
+  cancel(isLost: boolean): void {
     if (this.isCancelled) return;
     this.isCancelled = true;
+    this.isLost = isLost;
     this.onCancelled?.();
   }
 

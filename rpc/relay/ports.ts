@@ -1,8 +1,9 @@
 /** What the parts of the relay share. */
+import type { SessionRequest } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
-import type { MethodHandler } from '../../net/index.ts';
-import type { Groups } from '../../service/index.ts';
+import type { MethodHandler, ServerCall } from '../../net/index.ts';
+import type { Gateway, Groups } from '../../service/index.ts';
 import type { DialPeer } from '../peer/channel.ts';
 
 export type RelayDeps = {
@@ -23,16 +24,34 @@ export type RelayDeps = {
     | 'findTarget'
     | 'onChange'
   >;
+  readonly gateway: Pick<Gateway, 'write'>;
+  /** Cheap. Call `Relay.reportHealth` when it changes. */
+  readonly isReady: () => boolean;
   /** Counts a failure that no handler has counted. */
   readonly onRefusal: (error: KvorumError) => void;
 };
+
+/** How a write can be repeated safely. With `inSession`, its handler must use the call's `writeId`. */
+export type Repetition = 'asIs' | 'inSession';
+
+export type RelayedCall = ServerCall & { readonly writeId?: SessionRequest | undefined };
+
+export interface Failures extends Pick<ServerCall, 'fail'> {
+  onMoving(reason: string, group?: number): void;
+  /** Another node of the group may do better. If none does, the call fails with `error`, or else with NO_LEADER. */
+  onUnavailable(reason: string, mayHaveRun: boolean, error?: KvorumError): void;
+}
+
+/** Takes an attempt's responses, and its one ending. */
+export interface Outcomes extends Failures, Pick<ServerCall, 'tryRespond' | 'tryWrite' | 'end'> {}
 
 export type RelayedMethod = {
   readonly path: string;
   /** Authorizes and serves a call on this node. It fails with DATABASE_MOVING only if it has written nothing. */
   readonly handler: MethodHandler;
-  /** It is never sent again if its response is lost. */
   readonly isWrite: boolean;
+  /** Without a result, a write is never sent again if its response is lost. */
+  readonly repetitionOf?: (request: Uint8Array) => Repetition | undefined;
   /** It has no default deadline, and ends when this node stops. */
   readonly isLongLived: boolean;
   /** The responses of a new call may follow those of an interrupted one. */

@@ -56,6 +56,11 @@ export class Relay {
     return this.#owner.accept(sink);
   }
 
+  /** Tells the entry nodes whether this node is ready. */
+  reportHealth(): void {
+    this.#owner.sendStatus();
+  }
+
   /** Ends the long-lived calls of this node's clients. Resolves when other nodes have left, or after `waitMs`. */
   async drain(waitMs: number): Promise<void> {
     if (this.#state === 'serving') this.#state = 'draining';

@@ -1,6 +1,6 @@
 /**
- * A client's call at its entry node. It makes one attempt after another until the owner responds. A write is repeated only
- * after a refusal that proves that it was not applied.
+ * A client's call at its entry node. It makes one attempt after another until the owner responds. A write that may have
+ * been applied is repeated only if the owner will recognize it, or if it is idempotent.
  */
 import { Backoff } from '../../base/backoff.ts';
 import {
@@ -18,7 +18,7 @@ import type { FairShare } from '../../base/fair-share.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { CallFailure, RequestSink, ServerCall } from '../../net/index.ts';
 import type { Group } from '../../protos/gen/groups.ts';
-import { LocalAttempt, RemoteAttempt, type Outcomes } from './attempts.ts';
+import { LocalAttempt, RemoteAttempt } from './attempts.ts';
 import { failureOf } from './failures.ts';
 import {
   frameCostBytes,
@@ -29,7 +29,8 @@ import {
   stalledUnitBytes,
 } from './limits.ts';
 import type { Line, Lines } from './lines.ts';
-import type { FindDatabase, RelayDeps, RelayedMethod } from './ports.ts';
+import type { FindDatabase, Outcomes, RelayDeps, RelayedMethod } from './ports.ts';
+import { RoutedWrite } from './routed-write.ts';
 
 export type RoutedCallDeps = Pick<RelayDeps, 'clock' | 'routing' | 'onRefusal'> & {
   readonly lines: Lines;
@@ -54,6 +55,8 @@ export class RoutedCall implements Outcomes, RequestSink {
   #database = 0;
   #attempt: LocalAttempt | RemoteAttempt | undefined;
   #requests: RequestSink | undefined;
+  /** Set when a write first goes to another node. */
+  #write: RoutedWrite | undefined;
   /** The groups of this round; the last is being asked. */
   #asked: Group[] = [];
   #timer: Timer | undefined;
@@ -122,6 +125,7 @@ export class RoutedCall implements Outcomes, RequestSink {
 
   tryRespond(message: Uint8Array): boolean {
     if (!this.#call.tryRespond(message)) return false;
+    this.#write?.release(true);
     this.#finish();
     return true;
   }
@@ -138,29 +142,39 @@ export class RoutedCall implements Outcomes, RequestSink {
   }
 
   fail(failure: CallFailure): void {
-    this.#finish();
-    this.#call.fail(failure);
+    if (this.#write?.shouldRepeat(failure) !== true) {
+      this.#conclude(failure);
+      return;
+    }
+    this.#endAttempt();
+    this.#endRound(() => new NoLeaderError(failure.message));
   }
 
   onMoving(reason: string, group?: number): void {
     const error = (): KvorumError => new DatabaseMovingError(reason);
     // A target that only points back at its source does not end the source's outage.
     if (this.#asked.length <= 1) this.#unavailableSince = undefined;
-    if (!this.#endAttempt()) this.fail(failureOf(error()));
+    if (!this.#endAttempt()) this.#conclude(failureOf(error()));
     else if (!this.#tryAsking(this.#deps.routing.findOther(group))) this.#endRound(error);
   }
 
-  onUnavailable(reason: string, mayHaveRun: boolean): void {
+  onUnavailable(reason: string, mayHaveRun: boolean, cause?: KvorumError): void {
     const message = `group ${this.#asked.at(-1)?.name} is unavailable: ${reason}`;
+    const error = (): KvorumError => cause ?? new NoLeaderError(message);
     const { clock, routing } = this.#deps;
-    if (mayHaveRun && this.#method.isWrite) this.#refuse(new OutcomeUnknownError(message));
-    else if (
-      this.#endAttempt() &&
-      clock.monotonic() - (this.#unavailableSince ??= clock.monotonic()) < limits.electionHoldMs
-    ) {
-      if (!this.#tryAsking(routing.findTarget(this.#database)))
-        this.#endRound(() => new NoLeaderError(message));
-    } else this.#refuse(new NoLeaderError(message));
+    const write = this.#write;
+    if (mayHaveRun && write !== undefined) {
+      if (!write.isRepeatable) {
+        this.#refuse(new OutcomeUnknownError(message));
+        return;
+      }
+      write.mayBeApplied = true;
+    }
+    const downMs = clock.monotonic() - (this.#unavailableSince ??= clock.monotonic());
+    // No other entry node could learn the outcome, so such a write waits until its deadline.
+    const mayWait = downMs < limits.electionHoldMs || write?.mayBeApplied === true;
+    if (!this.#endAttempt() || !mayWait) this.#refuse(error());
+    else if (!this.#tryAsking(routing.findTarget(this.#database))) this.#endRound(error);
   }
 
   #route(database: number | undefined): void {
@@ -181,7 +195,11 @@ export class RoutedCall implements Outcomes, RequestSink {
 
   #runHere(): void {
     const { handler } = this.#method;
-    const attempt = new LocalAttempt(this.#call, this.#timeoutMs(), this);
+    const attempt = new LocalAttempt(
+      this.#call,
+      { timeoutMs: this.#timeoutMs(), writeId: this.#write?.id },
+      this,
+    );
     this.#attempt = attempt;
     this.#asked.length = 0;
     if (handler.kind === 'single') handler.handle(attempt, this.#request ?? Buffer.of());
@@ -213,8 +231,34 @@ export class RoutedCall implements Outcomes, RequestSink {
   }
 
   #runAt(line: Line): void {
+    const { isWrite, repetitionOf } = this.#method;
+    if (isWrite) this.#write ??= new RoutedWrite(this.#request && repetitionOf?.(this.#request));
+    const write = this.#write;
+    if (line.takesWriteIds && write?.needsSession === true) this.#sendInSession(line, write);
+    else if (line.takesWriteIds || write?.id === undefined) this.#send(line);
+    else {
+      line.avoid('its node is too old to recognize a repeated write');
+      this.onUnavailable(line.problem, false);
+    }
+  }
+
+  #sendInSession(line: Line, write: RoutedWrite): void {
+    const session = line.sessions.find(this.#database);
+    if (session === undefined) {
+      this.#refuse(new OverloadedError('too many writes are waiting for another group'));
+      return;
+    }
+    write.join(session, { onOpen: () => this.#send(line), failures: this });
+    if (session.isOpen) this.#send(line);
+    else {
+      const waitMs = this.#leftOf(this.#allowedMs - marginOf(this.#allowedMs));
+      this.#timer = this.#deps.clock.after(waitMs, () => this.#refuse(this.#silenceError()));
+    }
+  }
+
+  #send(line: Line): void {
     const { clock, lines } = this.#deps;
-    const { path, handler, isWrite } = this.#method;
+    const { path, handler, isWrite, isLongLived } = this.#method;
     const { head, remoteAddress } = this.#call;
     if (!lines.unsent.hasRoom(this.#database, frameCostBytes + (this.#request?.length ?? 0))) {
       this.#refuse(new OverloadedError('too many requests are waiting to be sent to other groups'));
@@ -227,18 +271,24 @@ export class RoutedCall implements Outcomes, RequestSink {
       choice: head.database,
       clientAddress: remoteAddress,
       timeoutMs: this.#timeoutMs(),
+      writeId: this.#write?.id,
     };
     const data = handler.kind === 'single' ? this.#request : undefined;
-    const attempt = new RemoteAttempt(line, { open, data, isWrite }, this);
+    const mayLeave = (): boolean =>
+      this.#write?.isRepeatable ?? (isLongLived || !this.#hasResponded);
+    const attempt = new RemoteAttempt(line, { open, data, isWrite, mayLeave }, this);
     this.#attempt = attempt;
+    this.#timer?.cancel();
     this.#timer = clock.after(this.#leftOf(this.#allowedMs) + (isWrite ? 0 : readGraceMs), () => {
-      const error = isWrite
-        ? new DeadlineExceededError('unknown')
-        : new NoLeaderError(`group ${this.#asked.at(-1)?.name} did not respond in time`);
+      const error = isWrite ? new DeadlineExceededError('unknown') : this.#silenceError();
       this.#deps.onRefusal(error);
-      attempt.abort(error);
+      this.#abort(error);
     });
     if (handler.kind === 'stream') this.#replayTo(attempt);
+  }
+
+  #silenceError(): KvorumError {
+    return new NoLeaderError(`group ${this.#asked.at(-1)?.name} did not respond in time`);
   }
 
   #replayTo(requests: RequestSink): void {
@@ -252,6 +302,7 @@ export class RoutedCall implements Outcomes, RequestSink {
     this.#timer?.cancel();
     this.#attempt = undefined;
     this.#requests = undefined;
+    this.#write?.endAttempt();
     if (this.#hasResponded && this.#method.isResumable === true) {
       this.#hasResponded = false;
       this.#startedAt = this.#deps.clock.monotonic();
@@ -270,9 +321,9 @@ export class RoutedCall implements Outcomes, RequestSink {
     if (!this.#mayContinue()) return;
     const { clock, paused } = this.#deps;
     const now = clock.monotonic();
-    const waitMs = Math.min(this.#allowedMs, this.#method.waitMsMax ?? Infinity);
-    // An attempt that runs out of time would turn a known outcome into an unknown one.
-    const neededMs = this.#backoff.ms + Math.min(2 * limits.deadlineMarginMs, waitMs / 5);
+    const waitMsMax = this.#write?.mayBeApplied === true ? undefined : this.#method.waitMsMax;
+    const waitMs = Math.min(this.#allowedMs, waitMsMax ?? Infinity);
+    const neededMs = this.#backoff.ms + marginOf(waitMs);
     const isLong = now - (this.#waitsSince ??= now) >= limits.electionHoldMs;
     if (this.#leftOf(waitMs) <= neededMs || (isLong && !this.#tryStalling())) {
       this.#refuse(error());
@@ -317,12 +368,18 @@ export class RoutedCall implements Outcomes, RequestSink {
 
   #refuse(error: KvorumError): void {
     this.#deps.onRefusal(error);
-    this.fail(failureOf(error));
+    this.#conclude(failureOf(error));
   }
 
   #abort(error: KvorumError): void {
-    if (this.#attempt instanceof RemoteAttempt) this.#attempt.abort(error);
-    else this.fail(failureOf(error));
+    const { isCancelled, isLost = false } = this.#call;
+    if (this.#attempt instanceof RemoteAttempt) this.#attempt.cancel(isLost || !isCancelled);
+    this.#conclude(failureOf(error));
+  }
+
+  #conclude(failure: CallFailure): void {
+    this.#finish();
+    this.#call.fail(this.#write?.conclude(failure) ?? failure);
   }
 
   #stopWaiting(): void {
@@ -338,8 +395,14 @@ export class RoutedCall implements Outcomes, RequestSink {
 
   #finish(): void {
     this.#hasEnded = true;
+    this.#write?.release(false);
     this.#stopWaiting();
     this.#deps.open.delete(this);
     this.#deps.paused.delete(this);
   }
+}
+
+/** The time that an attempt needs at least. One that runs out of time would turn a known outcome into an unknown one. */
+function marginOf(totalMs: number): number {
+  return Math.min(2 * limits.deadlineMarginMs, totalMs / 5);
 }

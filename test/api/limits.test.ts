@@ -61,6 +61,7 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Groups that a call asks in a row': count(relay.hopsMax),
     'Wait for a move': `The call's deadline; ${seconds(holdMs)} in KV Connect`,
     'Wait for a group that is down': `${seconds(limits.electionHoldMs)} after the first failed attempt`,
+    'Sessions for commits without an identity': `${relay.sessionsMax} for each database and connection, of ${relay.sessionWritesMax} commits in flight each`,
     'Calls whose group is down, or that have waited 2 s': `${count(relay.stalledMax)}; a call counts once more for each ${relay.stalledUnitBytes / 1024} KiB`,
     'Default deadline': seconds(limits.defaultDeadlineMs),
     'Longest deadline': seconds(limits.deadlineMsMax),

@@ -2,7 +2,9 @@
 import { KvorumError } from '../../../base/errors.ts';
 import type { RequestSink, ServerCall } from '../../../net/index.ts';
 import { Group } from '../../../protos/gen/groups.ts';
+import { RelayMessage } from '../../../protos/gen/relay.ts';
 import type { DialPeer } from '../../../rpc/index.ts';
+import type { RelayedCall, Repetition } from '../../../rpc/relay/ports.ts';
 import { PulledCall } from '../../../rpc/relay/pulled-call.ts';
 import { Relay } from '../../../rpc/relay/relay.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -20,6 +22,17 @@ const groupOf = (number: number): Group => ({
   })),
 });
 
+const writes = new Map<string, Repetition | undefined>([
+  ['write', undefined],
+  ['commit', 'inSession'],
+  ['once', 'asIs'],
+]);
+
+function withoutNewFields(bytes: Uint8Array): Uint8Array {
+  const { frames, credit, leader, isStopping } = RelayMessage.decode(bytes);
+  return RelayMessage.encode({ frames, credit, leader, isStopping }).finish();
+}
+
 export class RelayNode {
   readonly relay: Relay;
   /** The group that this node believes to own every database; undefined while they are sealed. */
@@ -27,14 +40,20 @@ export class RelayNode {
   target: number | undefined;
   leader: string | undefined;
   isDown = false;
+  isReady = true;
+  /** It says only what a node of 0.3.0 does. */
+  isOld = false;
+  openSession: () => Promise<number>;
   /** It receives nothing, but its streams stay open. */
   isDeaf = false;
   notify = (): void => undefined;
   handle: (call: ServerCall, request: Buffer) => void;
-  readonly calls: ServerCall[] = [];
+  readonly calls: RelayedCall[] = [];
   readonly breakers = new Set<() => void>();
 
-  constructor(address: string, { clock, dialPeer }: World) {
+  constructor(address: string, world: World) {
+    const { clock, dialPeer } = world;
+    this.openSession = async () => await Promise.resolve((world.sessionCount += 1));
     const own = Number(address.slice(0, -1));
     const findOther = (number?: number) =>
       number === undefined || number === own ? undefined : groupOf(number);
@@ -45,6 +64,10 @@ export class RelayNode {
       dialPeer,
       clusterId: groupOf(own).clusterId,
       onRefusal: () => undefined,
+      isReady: () => this.isReady,
+      gateway: {
+        write: async () => ({ kind: 'sessionOpened', session: await this.openSession() }),
+      },
       routing: {
         isNeeded: true,
         publicClusterId: '',
@@ -73,15 +96,21 @@ export class RelayNode {
       },
       onEnd: () => call.end(),
     });
-    for (const path of ['read', 'write', 'feed', 'watch', 'listen']) {
+    for (const path of ['read', ...writes.keys(), 'feed', 'watch', 'listen']) {
       this.relay.add({
         path,
         handler: path === 'listen' ? { kind: 'stream', open } : { kind: 'single', handle },
-        isWrite: path === 'write',
-        isLongLived: path !== 'read' && path !== 'write',
+        isWrite: writes.has(path),
+        repetitionOf: () => writes.get(path),
+        isLongLived: path !== 'read' && !writes.has(path),
         isResumable: path === 'watch',
       });
     }
+  }
+
+  setReady(isReady: boolean): void {
+    this.isReady = isReady;
+    this.relay.reportHealth();
   }
 
   kill(): void {
@@ -96,6 +125,7 @@ export class World {
   readonly aliases = new Map<string, string>();
   /** From entries to owners. */
   sentBytes = 0;
+  sessionCount = 0;
   readonly #nodes = new Map<string, RelayNode>();
 
   node(address: string): RelayNode {
@@ -154,7 +184,8 @@ export class World {
       handlers.onEnd({ kind: 'lost', reason: 'connection lost' });
     };
     const session = node.relay.accept({
-      write: (bytes) => later(() => handlers.onMessage(bytes)),
+      write: (bytes) =>
+        later(() => handlers.onMessage(node.isOld ? withoutNewFields(bytes) : bytes)),
       end,
     });
     const receive = (bytes: Uint8Array): void => {

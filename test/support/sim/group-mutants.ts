@@ -121,6 +121,15 @@ export const groupMutants: readonly SimMutant[] = [
     knownSeed: 2,
   },
   {
+    rule: 'Z-17: the owner ignores the identity of a relayed commit',
+    file: 'rpc/grpc/kv-service',
+    find: `session: caller.writeId`,
+    replace: `session: undefined`,
+    groups: true,
+    seedsMax: 400,
+    knownSeed: 1,
+  },
+  {
     rule: 'Z-10: a seal touches no read',
     file: 'storage/kv/commands/groups',
     find: `wholeDatabase(step.database)`,
