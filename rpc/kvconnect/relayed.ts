@@ -96,6 +96,7 @@ export async function relayRequest(
   const { path, body, remoteAddress } = request;
   const head = { authorization: `Bearer ${token}`, database: access.databaseId };
   const call = new PulledCall(head, isWrite(path) ? outcomeMs : undefined, remoteAddress);
+  call.client = request;
   const cancel = (): void => call.cancel();
   if (request.signal.aborted) cancel();
   else request.signal.addEventListener('abort', cancel);

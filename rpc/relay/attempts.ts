@@ -39,6 +39,10 @@ export class LocalAttempt implements RelayedCall {
     return this.#call.isCancelled;
   }
 
+  get isReading(): boolean {
+    return this.#call.isReading === true;
+  }
+
   get isLost(): boolean {
     return this.#call.isLost === true;
   }
@@ -88,6 +92,7 @@ export class RemoteAttempt implements RequestSink {
   readonly #id: number;
   readonly #database: number;
   readonly #isWrite: boolean;
+  readonly #client: ServerCall | undefined;
   readonly #mayLeave: () => boolean;
   readonly #outcomes: Outcomes;
   readonly #whenTaken: (() => void)[] = [];
@@ -100,6 +105,7 @@ export class RemoteAttempt implements RequestSink {
       readonly isWrite: boolean;
       /** Returns true if the call, or its client, can continue on another node. */
       readonly mayLeave: () => boolean;
+      readonly client?: ServerCall;
     },
     outcomes: Outcomes,
   ) {
@@ -108,6 +114,7 @@ export class RemoteAttempt implements RequestSink {
     this.#id = line.add(this);
     this.#database = open.database;
     this.#isWrite = call.isWrite;
+    this.#client = call.client;
     this.#mayLeave = call.mayLeave;
     this.#outcomes = outcomes;
     line.send(open.database, { id: this.#id, kind: FrameKind.FRAME_KIND_OPEN, open, data });
@@ -128,6 +135,10 @@ export class RemoteAttempt implements RequestSink {
   cancel(isLost: boolean): void {
     if (this.#leave())
       this.#line.send(this.#database, { id: this.#id, kind: FrameKind.FRAME_KIND_CANCEL, isLost });
+  }
+
+  reportReading(): void {
+    if (this.#client?.isReading === true) this.#send(FrameKind.FRAME_KIND_READING);
   }
 
   /** Its node is not ready, and another is. */

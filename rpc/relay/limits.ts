@@ -20,8 +20,8 @@ export const avoidedMs = 5000;
 export const redialMs = 250;
 /** How long a call waits for a new connection, rather than use a node that is not ready. */
 export const dialWaitMs = 500;
-/** A stream that has no calls is closed after one to two times this. */
-export const idleMs = 20_000;
+/** A stream that has no calls is closed after one to two times this. Slow readers are reported as often, before they stall. */
+export const idleMs = (2 * limits.listStallMs) / 3;
 /** How long after its deadline the entry still waits for the first response of a read, which may be large. */
 export const readGraceMs = 5000;
 /** The commits of one session, counted from the oldest in flight. The owner keeps no more results. */

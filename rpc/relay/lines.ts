@@ -78,7 +78,7 @@ export class Lines {
 
   #closeIdle(): void {
     for (const { clusterId, lines } of this.#groups.values()) {
-      for (const [address, line] of lines) if (line.closeIfIdle()) lines.delete(address);
+      for (const [address, line] of lines) if (line.sweep()) lines.delete(address);
       if (lines.size === 0) this.#groups.delete(clusterId);
     }
     this.#sweep =
@@ -92,7 +92,8 @@ export class Line implements AttemptLine {
   isOpen = false;
   /** As its node last reported. */
   isReady = true;
-  takesWriteIds = false;
+  /** Its node runs 0.3.0. */
+  isOld = true;
   readonly sessions: Sessions;
   avoidedUntil = 0;
   problem = '';
@@ -178,11 +179,13 @@ export class Line implements AttemptLine {
     this.#link?.frames.send(database, frame);
   }
 
-  closeIfIdle(): boolean {
+  /** Runs every `idleMs`. Returns true if the line was idle, and is now closed. */
+  sweep(): boolean {
     const isIdle = !this.#wasWanted && this.#calls.size === 0;
     this.#wasWanted = false;
     if (isIdle) this.close('idle');
-    else this.sessions.forgetIdle();
+    this.sessions.forgetIdle();
+    if (!this.isOld) for (const call of this.#calls.values()) call.reportReading();
     return isIdle;
   }
 
@@ -223,10 +226,10 @@ export class Line implements AttemptLine {
       }
       this.isOpen = !isStopping;
       this.isReady = isReady;
-      this.takesWriteIds = message.takesWriteIds;
+      this.isOld = message.version === 0;
       this.#newUntil = -Infinity;
-      // This is the only sign that a node of 0.3.0 is cut off.
-      if (message.isReady === undefined && leader === '') this.avoid('its node has no leader');
+      // This is the only sign that an old node is cut off.
+      if (this.isOld && leader === '') this.avoid('its node has no leader');
       this.#reviewLater();
       this.#link?.frames.receive(message);
       if (isStopping && this.#calls.size === 0) this.close('its node is stopping');

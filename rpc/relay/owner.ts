@@ -57,7 +57,7 @@ export class RelayOwner {
         leader: routing.leaderPeerAddress,
         isStopping: this.#onDrained !== undefined,
         isReady: isReady(),
-        takesWriteIds: true,
+        version: 1,
       }),
       onFrame: (frame, data) => {
         if (frame.kind === FrameKind.FRAME_KIND_OPEN) this.#open(entry, frame, data);
@@ -117,7 +117,7 @@ export class RelayOwner {
     const refusal = this.#findRefusal(open.database, request.length);
     const call = new OwnedCall(
       { id, open, head: this.#headOf(open) },
-      { entry, load: this.#load, routing: this.#deps.routing },
+      { entry, load: this.#load, routing: this.#deps.routing, clock: this.#deps.clock },
     );
     call.keep(request.length);
     if (refusal !== undefined) call.fail(failureOf(refusal));
@@ -156,7 +156,10 @@ export class RelayOwner {
   }
 }
 
-type OwnedCallDeps = Pick<RelayDeps, 'routing'> & { readonly entry: Entry; readonly load: Load };
+type OwnedCallDeps = Pick<RelayDeps, 'routing' | 'clock'> & {
+  readonly entry: Entry;
+  readonly load: Load;
+};
 
 class OwnedCall implements RelayedCall {
   readonly head: CallHead;
@@ -172,6 +175,7 @@ class OwnedCall implements RelayedCall {
   readonly #deps: OwnedCallDeps;
   readonly #whenTaken: (() => void)[] = [];
   #keptBytes = 0;
+  #readAt = -Infinity;
   #hasEnded = false;
 
   constructor(
@@ -189,8 +193,13 @@ class OwnedCall implements RelayedCall {
     deps.load.calls.add(open.database, 1);
   }
 
+  get isReading(): boolean {
+    return this.#deps.clock.monotonic() - this.#readAt < limits.listStallMs;
+  }
+
   take({ kind, isLost }: RelayFrame, data: Buffer): void {
     if (kind === FrameKind.FRAME_KIND_TAKEN) this.#whenTaken.shift()?.();
+    else if (kind === FrameKind.FRAME_KIND_READING) this.#readAt = this.#deps.clock.monotonic();
     else if (kind === FrameKind.FRAME_KIND_END) this.requests?.onEnd();
     else if (kind === FrameKind.FRAME_KIND_MESSAGE) {
       void Promise.resolve(this.requests?.onMessage(data)).then(() =>

@@ -12,6 +12,8 @@ export class PulledCall implements ServerCall {
   readonly remoteAddress: string | undefined;
   isCancelled = false;
   onCancelled: (() => void) | undefined = undefined;
+  /** Set by a front end that streams the responses. */
+  client: Pick<ServerCall, 'isReading'> | undefined = undefined;
   /** Short, because handlers wait for `onSent`. */
   readonly #untaken: Response[] = [];
   #failure: CallFailure | undefined;
@@ -22,6 +24,10 @@ export class PulledCall implements ServerCall {
     this.head = head;
     this.timeoutMs = timeoutMs;
     this.remoteAddress = remoteAddress;
+  }
+
+  get isReading(): boolean {
+    return this.client?.isReading === true;
   }
 
   /** Returns undefined at the end. Rejects with an error that is meant for the client. */

@@ -234,8 +234,8 @@ export class RoutedCall implements Outcomes, RequestSink {
     const { isWrite, repetitionOf } = this.#method;
     if (isWrite) this.#write ??= new RoutedWrite(this.#request && repetitionOf?.(this.#request));
     const write = this.#write;
-    if (line.takesWriteIds && write?.needsSession === true) this.#sendInSession(line, write);
-    else if (line.takesWriteIds || write?.id === undefined) this.#send(line);
+    if (!line.isOld && write?.needsSession === true) this.#sendInSession(line, write);
+    else if (!line.isOld || write?.id === undefined) this.#send(line);
     else {
       line.avoid('its node is too old to recognize a repeated write');
       this.onUnavailable(line.problem, false);
@@ -276,7 +276,11 @@ export class RoutedCall implements Outcomes, RequestSink {
     const data = handler.kind === 'single' ? this.#request : undefined;
     const mayLeave = (): boolean =>
       this.#write?.isRepeatable ?? (isLongLived || !this.#hasResponded);
-    const attempt = new RemoteAttempt(line, { open, data, isWrite, mayLeave }, this);
+    const attempt = new RemoteAttempt(
+      line,
+      { open, data, isWrite, mayLeave, client: this.#call },
+      this,
+    );
     this.#attempt = attempt;
     this.#timer?.cancel();
     this.#timer = clock.after(this.#leftOf(this.#allowedMs) + (isWrite ? 0 : readGraceMs), () => {

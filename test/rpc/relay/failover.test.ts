@@ -3,6 +3,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import {
   DatabaseMovingError,
   DeadlineExceededError,
+  listStallMs,
   MutationRejectedError,
   NoLeaderError,
   OutcomeUnknownError,
@@ -253,3 +254,17 @@ test.each<[string, boolean, (call: { cancel(): void }) => unknown]>([
   await world.clock.advance(500);
   expect(first.calls).toMatchObject([{ isCancelled: true, isLost }]);
 });
+
+test.each([false, true])(
+  'the owner learns that a slow client reads; it runs 0.3.0: %s',
+  async (isOld) => {
+    Object.assign(first, { isOld, handle: emit('large') });
+    const { call } = world.call('feed', { reads: false });
+    call.client = { isReading: true };
+    await world.clock.advance(listStallMs);
+    expect(first.calls[0]?.isReading).toBe(!isOld);
+    call.client = { isReading: false };
+    await world.clock.advance(listStallMs);
+    expect(first.calls[0]?.isReading).toBe(false);
+  },
+);
