@@ -12,9 +12,9 @@ import type { Tag } from './tags.ts';
 const arrayLengthMax = 2 ** 32 - 1;
 /** With a budget. Each object costs the length of its pointer. */
 const pointerCharactersMax = 1024;
-/** No finer than milliseconds, which a Date would drop. */
+/** `Date` drops what is finer than a millisecond. */
 const isoTime =
-  /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3}0*)?)?)(Z|[+-]\d\d:?\d\d))?$/;
+  /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:?\d\d))?$/;
 
 type Fields = ReadonlyMap<string, JsonNode>;
 type Tagged = { readonly tag: Tag; readonly content: JsonNode; readonly fields: Fields };
@@ -255,7 +255,7 @@ function parseDate(text: string): Date {
   const printed = new Date(text.slice(0, 27));
   if (printed.toJSON() === text) return printed;
   const [, day = '', clock = '00:00', zone = 'Z'] = isoTime.exec(text.toUpperCase()) ?? [];
-  const date = new Date(`${day}T${clock}${zone.replace(/(?<=^.\d\d):?/, ':')}`);
+  const date = new Date(`${day}T${clock.slice(0, 12)}${zone.replace(/(?<=^.\d\d):?/, ':')}`);
   // `Date` checks every field, except that it lets 31 February run over into March.
   const exists = new Date(day).getUTCDate() === Number(day.slice(-2));
   if (exists && !Number.isNaN(date.getTime())) return date;

@@ -12,7 +12,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { anonymousBounds, narrowQuota } from '../socket/anonymous-limits.ts';
 import { PacedSocket } from '../socket/paced-socket.ts';
-import { type ResponseHead } from '../socket/exchange.ts';
+import { headOfLongUrl, type ResponseHead } from '../socket/exchange.ts';
 import { type Quota } from '../socket/server-limits.ts';
 import { Http1Exchange, type ExchangeConnection } from './exchange.ts';
 import type { ServerContext } from './server-context.ts';
@@ -280,7 +280,9 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
       return;
     }
     if (!isResponseEnded) {
-      const head = (arriving && this.#owner.refuse?.(arriving, status)) ?? {
+      const method = this.#reader.methodOfLongUrl;
+      const request = method === undefined ? arriving : headOfLongUrl(method);
+      const head = (request && this.#owner.refuse?.(request, status)) ?? {
         status,
         body: noBytes,
       };

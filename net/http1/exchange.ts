@@ -51,6 +51,7 @@ export class Http1Exchange implements Exchange {
   #admission: 'authenticated' | 'unauthenticated' | undefined = undefined;
   /** The body exceeded the quota and is discarded while `onBodyDropped` responds. */
   #isDropping = false;
+  #hasContinued = false;
   #isHandling = false;
   #isResponseEnded = false;
   #isClosed = false;
@@ -117,7 +118,13 @@ export class Http1Exchange implements Exchange {
       this.#refuse(admission, admission.body);
     else if (load.calls > bounds.callsMax) this.#refuseWith(503);
     else if (this.#contentLength > bounds.messageBytesMax) this.#refuseLength(this.#contentLength);
-    else if (this.head.expectsContinue) this.#connection.sendContinue(this);
+    else this.#continue();
+  }
+
+  #continue(): void {
+    if (!this.head.expectsContinue || this.#hasContinued) return;
+    this.#hasContinued = true;
+    this.#connection.sendContinue(this);
   }
 
   /** Takes body bytes. The caller must not reuse their memory. */
@@ -154,7 +161,8 @@ export class Http1Exchange implements Exchange {
     this.#isDropping = true;
     this.#isHandling = true;
     this.#arriving = undefined;
-    if (this.head.expectsContinue) this.isLast = true;
+    // Java 17 hangs on a final response that comes instead of 100 Continue.
+    this.#continue();
     onBodyDropped(this);
   }
 

@@ -27,6 +27,8 @@ const requestStart = /^(?:\r?$|(?:\r\n)?[A-Z]{0,7}(?:$| ))/;
 const requestStartBytes = 10;
 
 export class RequestReader {
+  /** Set if a request was refused because its first line alone is too long. */
+  methodOfLongUrl: string | undefined = undefined;
   readonly #sink: RequestSink;
   readonly #headBytesMax: number;
   readonly #fieldNames: ReadonlySet<string>;
@@ -115,7 +117,7 @@ export class RequestReader {
       return bytes.length;
     }
     const next = end + headEnd.length;
-    if (next - at > this.#headBytesMax) return this.#refuse(431, bytes);
+    if (next - at > this.#headBytesMax) return this.#refuseLongHead(bytes, at);
     const text = bytes.toString('latin1', at, next);
     const parsed = parseRequestHead(text.slice(0, -headEnd.length), this.#fieldNames);
     if (typeof parsed === 'number') return this.#refuse(parsed, bytes);
@@ -127,7 +129,7 @@ export class RequestReader {
   #checkPartialHead(searched: number): void {
     const { bytes } = this.#partialHead;
     const line = bytes.indexOf(lf, searched);
-    if (bytes.length > this.#headBytesMax) this.#refuse(431, bytes);
+    if (bytes.length > this.#headBytesMax) this.#refuseLongHead(bytes, 0);
     else if (!requestStart.test(bytes.toString('latin1', 0, requestStartBytes)))
       this.#refuse(400, bytes);
     else if (line !== -1 && bytes[line - 1] !== cr) this.#refuse(400, bytes);
@@ -163,6 +165,12 @@ export class RequestReader {
     this.#state = 'head';
     this.#chunks = undefined;
     this.#sink.onEnd();
+  }
+
+  #refuseLongHead(bytes: Buffer, at: number): number {
+    if (!bytes.subarray(at, at + this.#headBytesMax).includes(lf))
+      [this.methodOfLongUrl] = bytes.toString('latin1', at, at + requestStartBytes).split(' ');
+    return this.#refuse(431, bytes);
   }
 
   /** Returns the offset that skips the remaining input. */

@@ -12,7 +12,7 @@ import type {
   ExchangeHead,
   SmallResponse,
 } from '../socket/exchange.ts';
-import { isQuota } from '../socket/exchange.ts';
+import { headOfLongUrl, isQuota } from '../socket/exchange.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
 import type { RequestHead } from './request-head.ts';
@@ -62,7 +62,11 @@ export class PlainProtocol implements Protocol {
   }
 
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array {
-    if (head.isTooLong) return encodeHttpStatus(431);
+    const hasLongUrl = head.isTooLong && head.path === '';
+    const longUrl = hasLongUrl
+      ? this.#options.refuse?.(headOfLongUrl(head.method), 431)
+      : undefined;
+    if (head.isTooLong && longUrl === undefined) return encodeHttpStatus(431);
     if (head.method === 'CONNECT') return encodeHttpStatus(405);
     if (/^application\/grpc(?!-web)/.test(head.fields.get('content-type') ?? ''))
       return wrongPortBlock;
@@ -74,7 +78,7 @@ export class PlainProtocol implements Protocol {
       field: (name) => fields.get(name),
       identity: head,
     };
-    const admission = admit(request, deps.socket);
+    const admission = longUrl ?? admit(request, deps.socket);
     const isAuthenticated = isQuota(admission);
     const { bounds, load }: Quota = isAuthenticated ? admission : deps.quotaOf(unauthenticated);
     const refusal = isAuthenticated || admission === 'unauthenticated' ? undefined : admission;

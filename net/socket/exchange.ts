@@ -36,6 +36,11 @@ export function isQuota(admission: Admission): admission is Quota {
 /** Replaces the bare status with which the server refuses a request for its size, slowness or a quota. Must not throw. */
 export type Refuse = (head: ExchangeHead, status: number) => SmallResponse | undefined;
 
+/** What `Refuse` gets for a request whose URL alone exceeds the limit of a head. */
+export function headOfLongUrl(method: string): ExchangeHead {
+  return { method, target: '', field: () => undefined, identity: {} };
+}
+
 /** Decides on a request as soon as its head arrives. Must not throw. */
 export type Admit = (head: ExchangeHead, socket: Socket) => Admission;
 

@@ -1,5 +1,5 @@
 /** Lets the pages of chosen origins call the HTTP port. They still need a token, and cookies play no part. */
-import { lineResponse } from './http-port.ts';
+import { hasLongUrl, lineResponse } from './http-port.ts';
 import type {
   BufferedResponse,
   HttpHandler,
@@ -19,6 +19,7 @@ const preflight: BufferedResponse = {
   body: new Uint8Array(),
 };
 const notAllowed = lineResponse(403, "This origin is not in the node's setting cors-origins.");
+const anyOrigin = ['access-control-allow-origin', '*'] as const;
 const vary = ['vary', 'origin'] as const;
 
 /** `origins` may contain `*`. */
@@ -54,8 +55,13 @@ export function withCors(routes: HttpRoutes, origins: readonly string[] = []): H
     },
     handler: sharing(routes.handler),
     ...(routes.onBodyDropped && { onBodyDropped: sharing(routes.onBodyDropped) }),
-    explain: (head, refusal, wasHandled) =>
-      share(head, routes.explain?.(head, refusal, wasHandled) ?? refusal),
+    explain: (head, refusal, wasHandled) => {
+      const explained = routes.explain?.(head, refusal, wasHandled) ?? refusal;
+      if (!hasLongUrl(head)) return share(head, explained);
+      // The origin was not read. Any page may see this refusal, which is all that such a URL can get.
+      const response = head.method === 'OPTIONS' ? preflight : explained;
+      return { ...response, fields: [...(response.fields ?? []), anyOrigin] };
+    },
   };
 }
 

@@ -64,3 +64,8 @@ export function textResponse(status: number, text: string): BufferedResponse {
 export function lineResponse(status: number, line: string): BufferedResponse {
   return textResponse(status, `${line}\n`);
 }
+
+/** Of such a request, `explain` gets only the method (`headOfLongUrl`). */
+export function hasLongUrl({ path }: HttpHead): boolean {
+  return path === '';
+}

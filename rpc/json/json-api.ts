@@ -16,6 +16,8 @@ import type {
   HttpResponse,
   HttpRoutes,
 } from '../http/http-port.ts';
+import { hasLongUrl } from '../http/http-port.ts';
+import { httpBounds } from '../http/limits.ts';
 import { isJsonCall, parseJsonPath } from '../kvconnect/paths.ts';
 import { TokenCheck } from '../kvconnect/token-check.ts';
 import type { WebServices } from '../kvconnect/web-calls.ts';
@@ -27,6 +29,7 @@ import { describeApi } from './openapi.ts';
 import type { Pacer, Steps } from './pacer.ts';
 import { findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
 import { respondOnce, respondWithEvents } from './response.ts';
+import { isRead } from './route.ts';
 
 export type JsonApiDeps = {
   readonly gateway: Gateway;
@@ -48,6 +51,11 @@ const responseLost = new Failure(
   'OUTCOME_UNKNOWN',
   'This node is overloaded, and dropped the response.',
   { outcome: 'unknown' },
+);
+const longUrl = new Failure(
+  431,
+  'LIMIT_EXCEEDED',
+  `The URL is too long: ${httpBounds.headBytesMax} bytes are allowed, with the headers. To read many keys, POST {"keys":[...]} to /entries.`,
 );
 const refusals = [
   new Failure(408, 'OVERLOADED', `The request did not arrive within ${limits.arrivalMsMax} ms.`, {
@@ -72,9 +80,10 @@ export function withJsonApi(
     onBodyDropped: (request) =>
       isJsonCall(request) ? api.handle(request, true) : others.onBodyDropped(request),
     explain: (head, refusal, wasHandled) => {
+      if (hasLongUrl(head)) return longUrl.toResponse();
       if (!isJsonCall(head)) return refusal;
-      if (wasHandled && head.method !== 'GET' && head.method !== 'HEAD')
-        return responseLost.toResponse();
+      const route = findRoute(head, parseJsonPath(head.path));
+      if (wasHandled && !('status' in route) && !isRead(route)) return responseLost.toResponse();
       const failure = refusals.find(({ status }) => status === refusal.status);
       return refuse(
         head,
@@ -137,7 +146,7 @@ class JsonApi {
           remoteAddress: request.remoteAddress,
         },
         // Overload must not hide the outcome of a write.
-        route.verb === 'GET' || waitMsMax
+        isRead(route) || waitMsMax
           ? { bytes: services.jsonPacer.heldBytes, database: access.database }
           : undefined,
       );

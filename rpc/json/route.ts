@@ -69,3 +69,7 @@ export function route(definition: { readonly query: object }): object {
 export function takesIdempotencyKey({ method }: Route): boolean {
   return method.path === kvMethods.Atomic.path;
 }
+
+export function isRead({ verb, method }: Route): boolean {
+  return verb === 'GET' || method.path === kvMethods.Get.path;
+}

@@ -192,6 +192,9 @@ test.each([
     'expireIn',
   ],
   ['POST atomic', { checks: [{ key: 'up', versionstamp: null }] }, 409, 'check'],
+  ['GET list/page?cursor=null', undefined, 400, 'leave it out'],
+  ['GET list?cursor=None&reverse', undefined, 400, 'leave it out'],
+  ['GET list?start=pa&end=pz&cursor=null', undefined, 400, 'leave it out'],
   ['POST increment/bad', '"one"', 400, 'number'],
   ['GET changes?since=00000000ffffffff0000', undefined, 410, 'not from this cluster'],
 ])('%s is refused with its cause (%#)', async (line, json, status, cause) => {
@@ -202,6 +205,22 @@ test.each([
   });
   expect(response.body.error.message).toContain(cause);
   expect(await statusOf('GET keys/bad')).toBe(404);
+});
+
+test('null is a value only in a set', async () => {
+  const mutations = ['set', 'delete', 'increment'].map((type) => ({
+    type,
+    key: `null/${type}`,
+    value: null,
+  }));
+  expect(await statusOf('POST atomic', { mutations })).toBe(200);
+  expect(await bodyOf('POST increment/null/increment', null)).toMatchObject({ value: 2 });
+  expect(await bodyOf('GET list/null')).toMatchObject({ entries: [{ value: 2 }, { value: null }] });
+});
+
+test('a body has more keys than fit in a URL', async () => {
+  const keys = Array.from({ length: 1000 }, (_, at) => `many/${'x'.repeat(36)}${at}`);
+  expect((await bodyOf('POST entries', { keys })).entries.map(({ key }) => key)).toEqual(keys);
 });
 
 async function createToken(
@@ -236,6 +255,7 @@ test('every route checks the token, its database and its right to write', async 
   const required = { key: 'a', id: '0'.repeat(24), numbers: '1', name: 'a' };
   const bodies: Fields = {
     createIndex: '{"on":"users","fields":["email"]}',
+    getManyByBody: '{"keys":["a"]}',
     extend: '{"deliveries":[]}',
     schedule: '{"cron":"0 0 * * *","value":1}',
   };
@@ -253,7 +273,8 @@ test('every route checks the token, its database and its right to write', async 
       await response.body?.cancel();
     }
     const allowed = ['get', 'listIndexes', 'verifyIndex'].includes(name) ? 404 : 200;
-    expect([name, ...statuses]).toEqual([name, 401, 401, 404, method === 'GET' ? allowed : 403]);
+    const isRead = method === 'GET' || path === 'entries';
+    expect([name, ...statuses]).toEqual([name, 401, 401, 404, isRead ? allowed : 403]);
   }
   expect((await fetch(`${url}/v2/json/list?access_token=${token}`)).status).toBe(400);
 });
@@ -452,7 +473,15 @@ describe.skipIf(isMissing('curl', 'sh', ['-c', 'curl --version | grep HTTP2']))(
         expect(await bodyOf('GET keys/voilà')).toEqual([`é ${encoding}`]);
       }
       expect(await put(' '.repeat(3e6))).toMatch(/ 413 .*2097152 bytes/s);
-      expect(await put(' '.repeat(1e5), 'a-mistyped-token')).toMatch(/ 401 .*UNAUTHENTICATED/s);
+      expect(await put(' '.repeat(1e5), 'a-mistyped-token')).toMatch(
+        / 100 .* 401 .*UNAUTHENTICATED/s,
+      );
+      const long = async (method: string): Promise<string> => {
+        const target = `${url}/v2/json/entries?key=${'a'.repeat(17_000)}`;
+        return String((await run('curl', ['-si', version, '-X', method, target])).stdout);
+      };
+      expect(await long('OPTIONS')).toMatch(/ 200 .*allow-origin: \*/s);
+      expect(await long('GET')).toMatch(/ 431 .*allow-origin: \*.*LIMIT_EXCEEDED/s);
       const { stdout } = await run('curl', ['-fs', version, `${url}/v2/json/openapi.json`]);
       expect(JSON.parse(String(stdout))).toHaveProperty('openapi');
     },

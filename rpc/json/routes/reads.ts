@@ -1,5 +1,7 @@
 /** The routes that read entries. */
 import { kvMethods } from '../../../api/index.ts';
+import { decodeKey, resolveSelector } from '../../../api/model/index.ts';
+import { requireValid } from '../../../api/wire/index.ts';
 import { Consistency, type Entry } from '../../../protos/gen/kv.ts';
 import { matches, preconditionFailed } from '../conditions.ts';
 import { Failure } from '../failure.ts';
@@ -29,6 +31,8 @@ export const selector = {
   end: input.optional(input.key),
 };
 
+const paging = { reverse: input.optional(input.flag), cursor: input.optional(input.text) };
+
 /** Without a prefix or both bounds, the range is within all keys. */
 export function prefixOf({
   prefix,
@@ -36,6 +40,22 @@ export function prefixOf({
   end,
 }: Record<keyof typeof selector, Uint8Array | undefined>): Uint8Array | undefined {
   return prefix ?? (start && end ? undefined : new Uint8Array());
+}
+
+/** Words such as "null" and "None" are base64 too, and would resume beyond every key. */
+function cursorOf(query: input.Read<typeof selector & typeof paging>): string {
+  const { start, end, cursor = '', reverse = false } = query;
+  if (cursor === '') return cursor;
+  const prefix = prefixOf(query);
+  const bounds = { ...(prefix && { prefix }), ...(start && { start }), ...(end && { end }) };
+  // A reversed range ends at the cursor's key, and a forward range starts one byte after it.
+  const range = resolveSelector({ ...bounds, cursor, reverse });
+  requireValid(
+    range.kind === 'invalid' ||
+      decodeKey(reverse ? range.end : range.start.subarray(0, -1)).kind !== 'invalid',
+    'cursor is not from a page of this list. For the first page, leave it out; a cursor of null ends the list.',
+  );
+  return cursor;
 }
 
 export const entries = output.list(
@@ -87,6 +107,17 @@ export const readRoutes = {
     output: output.object({ entries, readVersionstamp: output.hex }),
     result: (response) => response,
   }),
+  getManyByBody: route({
+    verb: 'POST',
+    path: 'entries',
+    summary: 'Reads like GET, for more keys than fit in a URL.',
+    method: kvMethods.Get,
+    query: { withPrimaryKey, ...readOptions },
+    body: input.object({ keys: input.list(input.key) }),
+    request: (query, { keys }) => ({ keys, withExpiry: true, ...query }),
+    output: output.object({ entries, readVersionstamp: output.hex }),
+    result: (response) => response,
+  }),
   list: route({
     verb: 'GET',
     path: 'list',
@@ -96,8 +127,7 @@ export const readRoutes = {
     query: {
       ...selector,
       limit: input.optional(input.integer(1, 2 ** 32 - 1)),
-      reverse: input.optional(input.flag),
-      cursor: input.optional(input.text),
+      ...paging,
       withPrimaryKey,
       ...readOptions,
     },
@@ -105,6 +135,7 @@ export const readRoutes = {
     request: (query) => ({
       ...query,
       prefix: prefixOf(query),
+      cursor: cursorOf(query),
       limit: query.limit ?? pageEntriesDefault,
       withExpiry: true,
     }),

@@ -1,4 +1,5 @@
 /** The routes that make a commit. */
+import { isDeepStrictEqual } from 'node:util';
 import { kvMethods, queueLimits } from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
 import { invariant } from '../../../base/invariant.ts';
@@ -21,6 +22,7 @@ const kinds = {
   max: wire.MutationKind.MUTATION_KIND_MAX,
 };
 const one = encodeValue(decodeJsonValue('1'));
+const nullValue = encodeValue(decodeJsonValue('null'));
 
 const target = { key: input.key, expireIn: input.optional(input.milliseconds(0)) };
 const mutation = { type: input.choice(kinds), ...target, value: input.optional(input.value) };
@@ -77,7 +79,9 @@ export const writeRoutes = {
     rest: 'key',
     body: input.optional(input.value),
     request: ({ key, expireIn }, value) => ({
-      mutations: [{ kind: kinds.increment, key, value: value ?? one, expireInMs: expireIn }],
+      mutations: [
+        { kind: kinds.increment, key, value: unlessNull(value) ?? one, expireInMs: expireIn },
+      ],
     }),
     output: output.object({ ...counter, ...commit }),
     result: (response) => {
@@ -141,9 +145,10 @@ export const writeRoutes = {
 function toMutation({
   type: kind,
   key,
-  value,
+  value: given,
   expireIn,
 }: input.Read<typeof mutation>): wire.IMutation {
+  const value = kind === kinds.set ? given : unlessNull(given);
   requireValid(kind !== kinds.delete || value === undefined, 'A delete takes no value.');
   requireValid(
     expireIn === undefined || kind === kinds.set || kind === kinds.increment,
@@ -155,6 +160,11 @@ function toMutation({
     value: value ?? (kind === kinds.increment ? one : undefined),
     expireInMs: expireIn,
   };
+}
+
+/** Where null cannot be the value, it means an absent field. */
+function unlessNull(value: typeof nullValue | undefined): typeof nullValue | undefined {
+  return isDeepStrictEqual(value, nullValue) ? undefined : value;
 }
 
 function toEnqueue(options: input.Read<typeof enqueueOptions>, payload: Uint8Array): wire.IEnqueue {

@@ -188,6 +188,8 @@ test('deep nesting and exponential sharing give bounded JSON that reads back', (
 test.each([
   '1970-01-01',
   '1970-01-01 00:00:00.000000Z',
+  '1970-01-01T00:00:00.000456+00:00',
+  '1970-01-01T00:00:00.000999999Z',
   '1970-01-01T05:30+0530',
   '1969-12-31T19:00:00-05:00',
 ])('the date %s is read', ($date) => {
@@ -217,7 +219,7 @@ test.each([
   ['{"$bytes":"ff","$buffer":{"$bytes":"00","$type":"ArrayBuffer"}}', 'is not what $buffer holds'],
   ['{"$date":"2030-02-31"}', 'is not a date'],
   ['{"$date":"2030-01-31T18:00:00"}', 'a time with a zone'],
-  ['{"$date":"2030-01-31T18:00:00.0001Z"}', 'is not a date'],
+  ['{"$date":"2030-01-31T18:00:00.0001"}', 'is not a date'],
   ['{"$regexp":"/(/"}', 'is not a regular expression'],
   ['{"$error":"boom"}', 'write a plain object as'],
   ['{"$map":[[1,2],[1,3]]}', 'is a duplicate key'],
