@@ -15,6 +15,8 @@ export type Usage = {
   readonly writes: number;
   /** Those that were enqueued. */
   readonly messages: number;
+  /** Idempotency keys with their results. Absent if there are none, or the size has no limit. */
+  readonly resultBytes?: number;
   /** Undefined until this node has measured the database. */
   readonly size: MeasuredSize | undefined;
 };

@@ -48,4 +48,6 @@ export const featureVersions = {
   groupHistories: 4,
   /** A new id passes over those in use, and a blob that arrives with a taken id is stored under an alias (Z-8). */
   checkedIds: 4,
+  /** A limit on size also bounds stored results (X-10), `keysIfUndelivered` and schedules, and allows changes of expiry. */
+  fullQuotas: 4,
 } as const;

@@ -29,7 +29,8 @@ export function readsOf(
     offsetOf: (database) => machine.catalog.slots.offsetOf(database),
     quotaOf: (database) => machine.usage.quotaOf(database),
     get: (database, key) => machine.get(database, key),
-    hasIdempotencyKey: (database, key) => machine.hasIdempotencyKey(database, key),
+    hasIdempotencyKey: (database, key, request) =>
+      machine.hasIdempotencyKey(database, key, request),
     findBlob: (database, key) => machine.findBlob(database, key),
     readBlobChunk: (database, blob, chunk) => machine.readBlobChunk(database, blob, chunk),
     findList: (range, limit) => machine.findList(range, limit),

@@ -2,6 +2,7 @@
 import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { Entry } from '../../raft/index.ts';
 import type {
+  AtomicCommand,
   ClientCommand,
   CommandResult,
   EncodedList,
@@ -75,7 +76,11 @@ export interface KvReads
   readonly now: number;
   /** So many deleted ranges are still being reclaimed that further ones of this database should wait. */
   readonly mustAwaitReclaim: (database: number) => boolean;
-  readonly hasIdempotencyKey: (database: number, key: Uint8Array) => boolean;
+  readonly hasIdempotencyKey: (
+    database: number,
+    key: Uint8Array,
+    request?: AtomicCommand,
+  ) => boolean;
   readonly quotaOf: (database: number) => Quota;
   /** Some stored entry has a deadline. */
   readonly hasDeadlines: boolean;

@@ -43,6 +43,8 @@ type WriteGateDeps = {
 
 export class WriteGate {
   readonly rate: RateLimit;
+  /** Repeats have the same rate again. Beyond it they count as writes. */
+  readonly #repeats: RateLimit;
   readonly #state: WriteGateDeps['state'];
   readonly #queues: DatabaseQueues;
   readonly #inFlight = new FairShare(unitsInFlightMax);
@@ -53,12 +55,13 @@ export class WriteGate {
     const perSecondOf = (database: number): number => state.quotaOf(database).writesPerSecond;
     this.#state = state;
     this.rate = new RateLimit(clock, 'writes per second', perSecondOf);
+    this.#repeats = new RateLimit(clock, 'repeats per second', perSecondOf);
     this.#queues = new DatabaseQueues(clock, this.rate);
   }
 
   weigh(command: ClientCommand): GatedWrite {
     const cost = costOf(command);
-    const isExempt = cost === 'exempt' || this.#isLimitedRepeat(command);
+    const isExempt = cost === 'exempt' || this.#takeFreeRepeat(command);
     return {
       command,
       database: databaseOf(command),
@@ -130,14 +133,16 @@ export class WriteGate {
     return held >= unitsPerRound && held < this.#inFlight.total;
   }
 
-  /** The rate limit must not keep a client from learning that its write was applied. */
-  #isLimitedRepeat(command: ClientCommand): boolean {
-    return (
-      command.kind === 'atomic' &&
-      command.idempotency !== undefined &&
-      this.rate.isLimited(command.database) &&
-      this.#state.hasIdempotencyKey(command.database, command.idempotency.key)
-    );
+  /** The rate limit must not keep a client from learning that its write was applied. But a repeat is a log entry too. */
+  #takeFreeRepeat(command: ClientCommand): boolean {
+    if (command.kind !== 'atomic' || command.idempotency === undefined) return false;
+    const { database, idempotency } = command;
+    const isFree =
+      this.rate.isLimited(database) &&
+      this.#repeats.delayMs(database) === 0 &&
+      this.#state.hasIdempotencyKey(database, idempotency.key, command);
+    if (isFree) this.#repeats.take(database, 1);
+    return isFree;
   }
 
   #findObstacle(write: GatedWrite): 'capacity' | 'backlog' | undefined {

@@ -359,7 +359,7 @@ export class AppliedState {
     if (command.kind === 'replaceDatabase') usage.onReplaced(index);
     else if (command.kind === 'clearDatabase' && !catalog.isLive(command.database))
       usage.remove(command.database);
-    usage.track(this.#writes, index, this.#findCut);
+    usage.track(this.#writes, index, this.#findCut, this.executor.version.current);
     this.lastWrites.onApplied(command, index, this.#writes.keys, this.find);
   }
 

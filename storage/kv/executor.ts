@@ -17,7 +17,7 @@ import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import { wholeRecord } from './memtable/large-record.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
+import { isUserDataKey, textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import {
   featureVersions,
   formatVersionstamp,
@@ -105,17 +105,28 @@ export class Executor {
     const { session, idempotency } = command;
     if (idempotency !== undefined) {
       return executeIdempotent({ ...command, idempotency }, at, this, () =>
-        this.#commit(command, at),
+        this.#commitKeyed(command, at),
       );
     }
     if (session === undefined) return this.#commit(command, at);
     const { checksums } = this.#separateWrites;
-    return this.sessions.execute(
+    const effects = this.sessions.execute(
       { ...command, session },
       at,
       () => this.#commit(command, at),
       checksums,
     );
+    if (!this.usage.hasSizeLimits || !this.hasFullQuotas || effects.writes.size === 0)
+      return effects;
+    const { database } = command;
+    const evicted = this.sessions.evictBeyond(database, this.usage.allowanceOf(database));
+    return evicted.size === 0
+      ? effects
+      : { ...effects, writes: joinWrites(effects.writes, evicted) };
+  }
+
+  get hasFullQuotas(): boolean {
+    return this.version.current >= featureVersions.fullQuotas;
   }
 
   /** Returns the position with the index that the database's versionstamps carry (Z-6). */
@@ -133,6 +144,22 @@ export class Executor {
     const slot = this.catalog.slots.of(database);
     return this.deletedRanges.countOf(slot) > 0 || this.indexes.isRemoving(slot);
   };
+
+  /** At twice the allowance, each new result must remove an entry or a message, so those bound the results. */
+  #commitKeyed(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
+    const { database, mutations, acknowledgements = [] } = command;
+    const spent = this.usage.findResultsRefusal(database, 2);
+    if (spent === undefined) return this.#commit(command, at);
+    const prefix = userDataPrefix(this.catalog.slots.of(database));
+    const removes =
+      acknowledgements.length > 0 ||
+      mutations.some(
+        ({ kind, key }) =>
+          kind === 'delete' && this.findHead(prefix + textOfBytes(key)) !== undefined,
+      );
+    const outcome = removes ? this.#commit(command, at) : undefined;
+    return outcome?.result.kind === 'committed' ? outcome : refused(spent);
+  }
 
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
     const outcome = this.#execute(command, this.stamped(at, command.database));
@@ -154,7 +181,7 @@ export class Executor {
       const pointers = hasIndexes ? this.draftPointers(now) : undefined;
       return this.#commitSeparately(inSlot, at, pointers, full);
     }
-    if (full !== undefined && commitStoresMore(command)) return refused(full);
+    if (full !== undefined && commitStoresMore(command, this.hasFullQuotas)) return refused(full);
     if (!hasIndexes && isBulkOfSets(inSlot)) {
       const result = commitBulkOfSets(inSlot, at, this.findVisible, this.#separateWrites);
       return { result, writes: this.#trackSeparate(now) };

@@ -144,12 +144,12 @@ function toDatabase(listed: wire.Database): DatabaseEntry {
     ...(region !== '' && { region }),
   };
   if (usage === undefined) return database;
-  const { reads, writes, messages, entries, measuredMs } = usage;
+  const { reads, writes, messages, entries, measuredMs, resultBytes } = usage;
   const size = measuredMs === 0 ? undefined : { entries, bytes: usage.bytes, measuredMs };
   const { bytes = 0, readsPerSecond = 0, writesPerSecond = 0 } = quota ?? {};
   return {
     ...database,
-    usage: { reads, writes, messages, size },
+    usage: { reads, writes, messages, size, ...(resultBytes > 0 && { resultBytes }) },
     quota: { bytes, readsPerSecond, writesPerSecond },
   };
 }

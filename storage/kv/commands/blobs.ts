@@ -24,7 +24,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   writeBlob: {
     since: featureVersions.uploadedBlobs,
     storesMore: true,
-    cost: ({ data }) => ({ writes: 0, checks: 0, bytes: data.length }),
+    cost: ({ data }) => ({ writes: 1, checks: 0, bytes: data.length }),
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
     decode: (wire) => ({ kind: 'writeBlob', ...wire, blob: decodeCount(wire.blob) }),
     touches: () => nothing,

@@ -12,7 +12,13 @@ export const maintenanceCommands: Definitions<
     encode: (command) => command,
     decode: (wire) => ({ kind: 'raiseClusterVersion', ...wire, term: decodeTerm(wire.term) }),
     touches: () => nothing,
-    apply: (command, at, { version }) => version.raise(command, at),
+    apply(command, at, state) {
+      const hadFullQuotas = state.hasFullQuotas;
+      const effects = state.version.raise(command, at);
+      // Earlier measurements left out the idempotency keys.
+      if (state.hasFullQuotas && !hadFullQuotas) state.usage.measureAgain(at.index);
+      return effects;
+    },
   },
   expireEntries: {
     encode: (command) => command,

@@ -264,9 +264,22 @@ export function mutationOf({ kind }: Mutation): Definition<Mutation> {
   return mutations[kind];
 }
 
-export function commitStoresMore(command: AtomicCommand): boolean {
+/** With `isExpiryFree`, a change of expiry does not count. */
+export function commitStoresMore(command: AtomicCommand, isExpiryFree: boolean): boolean {
   const { enqueues = [] } = command;
-  return enqueues.length > 0 || command.mutations.some((each) => mutationOf(each).storesMore);
+  const stores = (each: Mutation): boolean =>
+    mutationOf(each).storesMore && !(isExpiryFree && each.kind === 'setExpiry');
+  return enqueues.length > 0 || command.mutations.some(stores);
+}
+
+/** Returns true if the commit deletes every key whose expiry it changes, which only requires that the entry exists. */
+export function deletesWhatItExpires(command: AtomicCommand): boolean {
+  const rewritten = new Set<KeyText>();
+  for (const { kind, key } of command.mutations) {
+    if (kind === 'setExpiry') rewritten.add(textOfBytes(key));
+    else if (kind === 'delete') rewritten.delete(textOfBytes(key));
+  }
+  return rewritten.size === 0;
 }
 
 export function decodeMutation(wire: Wire): Mutation {

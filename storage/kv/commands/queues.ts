@@ -11,6 +11,7 @@ import { executeQueueCommand } from '../queue/queues.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { Touches } from '../touches/touches.ts';
 import { nothing, wholeDatabase } from '../touches/touches.ts';
+import { DeadLetterSpace } from '../usage/dead-letter-space.ts';
 import type { Definitions, EarlierState } from './definition.ts';
 
 export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
@@ -75,8 +76,20 @@ function apply(command: AnyQueueCommand, at: ApplyPosition, state: Executor): Ef
   const resolved = 'term' in command ? command : slots.resolve(command);
   const pointers = state.draftPointers(at.now);
   const stamped = 'database' in resolved ? state.stamped(at, slots.ownerOf(resolved.database)) : at;
-  const { result, writes } = executeQueueCommand(resolved, stamped, { find, isLive, pointers });
+  const space =
+    'database' in resolved ? spaceOf(slots.ownerOf(resolved.database), state) : undefined;
+  const { result, writes } = executeQueueCommand(resolved, stamped, {
+    find,
+    isLive,
+    pointers,
+    space,
+  });
   return { result, writes: joinWrites(state.track(writes, at.now), pointers?.writes) };
+}
+
+function spaceOf(database: number, state: Executor): DeadLetterSpace | undefined {
+  if (!state.hasFullQuotas) return undefined;
+  return new DeadLetterSpace(state.findSizeRefusal(database), state.usage.freeBytesOf(database));
 }
 
 /** A rejected message may fall to its `keysIfUndelivered`, which never change. */

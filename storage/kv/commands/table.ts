@@ -11,7 +11,7 @@ import { catalogCommands } from './catalog.ts';
 import type { Behavior, CommandKind, Cost, Costed, Definitions } from './definition.ts';
 import { indexCommands } from './indexes.ts';
 import { maintenanceCommands } from './maintenance.ts';
-import { commitStoresMore, mutationOf } from './mutations.ts';
+import { commitStoresMore, deletesWhatItExpires, mutationOf } from './mutations.ts';
 import { queueCommands } from './queues.ts';
 import { scheduleCommands } from './schedules.ts';
 import { sessionCommands } from './sessions.ts';
@@ -73,7 +73,7 @@ export function clusterVersionOf(command: ClientCommand): number {
 /** Returns true if the command stores more than the record of its own execution. */
 export function storesMore(command: ClientCommand): boolean {
   if (command.kind !== 'atomic') return commands[command.kind].storesMore;
-  return commitStoresMore(command);
+  return commitStoresMore(command, deletesWhatItExpires(command));
 }
 
 export function costOf(command: ClientCommand): Cost {

@@ -53,11 +53,24 @@ export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> 
     },
   },
   recordSize: {
-    encode: (command) => command,
-    decode({ term, database, index, bytes, added }) {
-      if (!Number.isSafeInteger(added)) throw unknown('a size that is not a safe integer');
+    encode: ({ results, ...command }) => ({
+      ...command,
+      resultBytes: results?.bytes,
+      resultsAdded: results?.added,
+    }),
+    decode({ term, database, index, bytes, added, resultBytes, resultsAdded }) {
+      if (!Number.isSafeInteger(added) || !Number.isSafeInteger(resultsAdded))
+        throw unknown('a size that is not a safe integer');
       const measured = { index: decodeCount(index), bytes: decodeCount(bytes), added };
-      return { kind: 'recordSize', term: decodeTerm(term), database, ...measured };
+      const results = { bytes: decodeCount(resultBytes), added: resultsAdded };
+      const hasResults = resultBytes !== 0 || resultsAdded !== 0;
+      return {
+        kind: 'recordSize',
+        term: decodeTerm(term),
+        database,
+        ...measured,
+        ...(hasResults && { results }),
+      };
     },
     touches: () => nothing,
     apply(command, { term }, { usage }) {

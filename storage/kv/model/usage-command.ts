@@ -29,6 +29,8 @@ export type RecordSizeCommand = {
   readonly index: number;
   readonly bytes: number;
   readonly added: number;
+  /** The same for the records of idempotency keys. Absent if both are 0. */
+  readonly results?: { readonly bytes: number; readonly added: number };
   /** Never forwarded. */
   readonly origin?: never;
 };

@@ -36,6 +36,7 @@ import { decodeTimerKey, timerOf } from './queue-timers.ts';
 import type { RecordText } from '../model/record.ts';
 import { encodeRecord } from '../model/record.ts';
 import type { FindRecord } from '../effects.ts';
+import type { DeadLetterSpace } from '../usage/dead-letter-space.ts';
 
 /** A dead letter is deleted when its queue gets one whose number is this much higher. */
 const deadLettersMax = 10_000;
@@ -139,16 +140,19 @@ export class QueueCommit {
   }
 
   /** Schedules a retry, or dead-letters the message if none is left. Returns false if the delivery is stale. */
-  reject(delivery: Delivery, error = ''): boolean {
+  reject(delivery: Delivery, error = '', space?: DeadLetterSpace): boolean {
     const message = this.#findMessage(delivery);
     if (message === undefined) return false;
     // One more delivery is better than an unbounded entry, or than keys that are never written.
     const isPostponed = message.keysIfUndelivered.length > 0 && this.#pointers?.isSpent === true;
-    const waitMs = message.backoffMs[message.attempts] ?? (isPostponed ? 0 : undefined);
+    const waitMs =
+      message.backoffMs[message.attempts] ?? (isPostponed ? 0 : space?.postpone(message));
     const attempts = message.attempts + 1;
     if (waitMs === undefined) {
       this.#remove(delivery);
-      this.#deadLetter(delivery.key, { ...message, attempts }, error);
+      if (space?.keeps(message) === false) return true;
+      const allowed = space?.take(message, error) ?? { keys: message.keysIfUndelivered, error };
+      this.#deadLetter(delivery.key, { ...message, attempts }, allowed.error, allowed.keys);
       return true;
     }
     const place = decodeQueueKey(delivery.key);
@@ -219,7 +223,12 @@ export class QueueCommit {
     return message;
   }
 
-  #deadLetter(key: KeyText, message: QueuedMessage, cause: string): void {
+  #deadLetter(
+    key: KeyText,
+    message: QueuedMessage,
+    cause: string,
+    targets: readonly Uint8Array[],
+  ): void {
     const { now, versionstamp } = this.#at;
     const { database, topic, ...place } = decodeQueueKey(key);
     const id: MessageId = { versionstamp: place.versionstamp, position: place.position };
@@ -228,7 +237,7 @@ export class QueueCommit {
       formatVersionstamp(versionstamp),
     );
     let error = cause;
-    for (const target of message.keysIfUndelivered) {
+    for (const target of targets) {
       const dataKey = userDataPrefix(database) + textOfBytes(target);
       const refusal = this.#pointers?.commit([[dataKey, value]]);
       // No caller can be refused, so the dead letter keeps the payload and the reason.

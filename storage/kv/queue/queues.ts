@@ -4,6 +4,7 @@ import type { Command } from '../model/command.ts';
 import type { Effects, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { PointerDraft } from '../indexes/pointer-draft.ts';
+import type { DeadLetterSpace } from '../usage/dead-letter-space.ts';
 import { QueueCommit } from './queue-commit.ts';
 import type { Delivery } from './queue-keys.ts';
 import { decodeDelivery } from './queue-keys.ts';
@@ -21,13 +22,14 @@ export type QueuesState = {
   /** Returns true if the database accepts writes. */
   readonly isLive: (database: number) => boolean;
   readonly pointers?: PointerDraft | undefined;
+  readonly space?: DeadLetterSpace | undefined;
 };
 
 /** Treats a dropped database as empty. */
 export function executeQueueCommand(
   command: AnyQueueCommand,
   at: ApplyPosition,
-  { find, isLive, pointers }: QueuesState,
+  { find, isLive, pointers, space }: QueuesState,
 ): Effects {
   const commit = new QueueCommit(
     { versionstamp: versionstampAt(at.index), now: at.now },
@@ -50,7 +52,7 @@ export function executeQueueCommand(
     case 'settleMessages': {
       const failedAcknowledge = failures(command.acknowledge, (one) => commit.acknowledge(one));
       const failedReject = failures(command.reject, (one, position) =>
-        commit.reject(one, command.errors?.[position]),
+        commit.reject(one, command.errors?.[position], space),
       );
       const result = { kind: 'messagesSettled', failedAcknowledge, failedReject } as const;
       return { result, writes: commit.writes };
@@ -59,7 +61,7 @@ export function executeQueueCommand(
       // A later leader has different consumers.
       const deliveries = command.term === at.term ? command.deliveries : [];
       const failedReject = failures(deliveries, (one, position) =>
-        commit.reject(one, command.errors?.[position]),
+        commit.reject(one, command.errors?.[position], space),
       );
       const result = { kind: 'messagesSettled', failedAcknowledge: [], failedReject } as const;
       return { result, writes: commit.writes };

@@ -25,7 +25,7 @@ import { storageRange } from '../changes/change-range.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { EncodedRange } from './reader.ts';
 import type { StoredEntry } from '../model/record.ts';
-import { idempotencyKey } from '../session/idempotency.ts';
+import { idempotencyKey, isResultOf } from '../session/idempotency.ts';
 import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
 import type { Touches } from '../touches/touches.ts';
 import { touchesOf } from '../touches/entry-touches.ts';
@@ -155,8 +155,10 @@ export abstract class StateQueries {
     await use(changed).finally(() => changedKeys.delete(changed));
   }
 
-  hasIdempotencyKey(database: number, key: Uint8Array): boolean {
-    return this.state.executor.find(idempotencyKey(database, key)) !== undefined;
+  /** With `request`, the key must have been used for that request. */
+  hasIdempotencyKey(database: number, key: Uint8Array, request?: AtomicCommand): boolean {
+    const record = this.state.executor.find(idempotencyKey(database, key));
+    return record !== undefined && (request === undefined || isResultOf(request, record));
   }
 
   /** The number of uploaded blobs, including unfinished ones and those that await removal. */

@@ -49,7 +49,10 @@ type Columns = {
    * - `sweep`: the sweeper of its feature deletes it later.
    */
   readonly drop: 'scan' | 'apply' | 'sweep' | 'keep';
-  /** What counts for the database's size: the key and the user's `value`, the key and the `record`, or the `blob`. */
+  /**
+   * What counts for the database's size: the key and the user's `value`, the key and the `record`, or the `blob`. A kind
+   * that is `free` needs another bound, which docs/operations/tenants.md states.
+   */
   readonly size: 'value' | 'record' | 'blob' | 'free';
   /**
    * When a salvage reads a damaged record:
@@ -96,7 +99,7 @@ export const recordKinds = [
     restore: 'keep', load: 'records', drop: 'scan', size: 'value', salvage: 'skip', export: 'note' },
   { name: 'expiry', prefix: 'e', scope: 'group', owner: 'content', move: 'derive', backupOfOne: 'custom',
     restore: 'keep', load: 'derive', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
-  // Free, like a session: a deletion stores this record too, and must make a database smaller.
+  // Free, like a session: a deletion stores this record too, and must make a database smaller. X-10 bounds both.
   { name: 'idempotency', prefix: 'i', scope: 'group', owner: 'number', move: 'copy', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'sweep', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'journal', prefix: 'j', scope: 'node', owner: 'none', move: 'stay', backupOfOne: 'omit',

@@ -34,7 +34,8 @@ export function setSchedule(
   if (old === undefined && count >= schedulesMax)
     return rejected(`Too many schedules in this database: ${schedulesMax} are allowed.`);
   // A program declares its schedules at every start, and must start in order to delete.
-  const full = old === undefined ? state.findSizeRefusal(command.database) : undefined;
+  const storesMore = old === undefined || (state.hasFullQuotas && outgrows(command, old));
+  const full = storesMore ? state.findSizeRefusal(command.database) : undefined;
   if (full !== undefined) return refused(full);
   // A tick at `now` may have been enqueued already. One that is overdue must not be lost.
   const fromMs = Math.min(now + 1, old?.fromMs ?? Infinity);
@@ -88,6 +89,11 @@ export function enqueueTicks(
     commit.enqueue(slot, { tickMs, ...message, ...(skipIfQueued && { deduplication }) }, position);
   usage.countWrites(database, 0, writes);
   return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
+}
+
+/** With another topic, a schedule with `skipIfQueued` could queue one more tick. */
+function outgrows(next: Pick<StoredSchedule, 'payload' | 'topic'>, old: StoredSchedule): boolean {
+  return next.payload.length > old.payload.length || next.topic !== old.topic;
 }
 
 function hasSameTiming(one: Timing, other: Timing): boolean {

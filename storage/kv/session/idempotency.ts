@@ -11,10 +11,16 @@ import { noWrites, type Effects, type FindRecord } from '../effects.ts';
 import type { Expiries } from '../expiry/expiries.ts';
 import type { AtomicCommand, Idempotency } from '../model/command.ts';
 import { bytesOfText, idempotencyPrefix, textOfBytes, textOfWord } from '../model/keyspace.ts';
-import { decodeRecord, encodeRecord } from '../model/record.ts';
+import { decodeRecord, encodeRecord, type RecordText } from '../model/record.ts';
 import { digestRequest, isSame } from './request-digest.ts';
-import { decodeResponse, encodeResponse } from './session-record.ts';
+import { decodeResponse, encodeResponse, type StoredResponse } from './session-record.ts';
 import type { ApplyPosition } from './sessions.ts';
+
+type State = {
+  readonly find: FindRecord;
+  readonly expiries: Expiries;
+  readonly hasFullQuotas: boolean;
+};
 
 /** For a key without a deadline, and the furthest deadline. */
 const keptMsMax = 86_400_000;
@@ -25,11 +31,19 @@ export function idempotencyKey(database: number, key: Uint8Array): string {
   return idempotencyPrefix + textOfWord(database) + textOfBytes(key);
 }
 
+function responseOf(record: RecordText): StoredResponse {
+  return decodeResponse(textOfBytes(decodeRecord(record).value.bytes));
+}
+
+export function isResultOf(command: AtomicCommand, record: RecordText): boolean {
+  return isSame(responseOf(record).digest, digestRequest(command));
+}
+
 /** Calls `run` unless the request is a repeat or is refused. Neither changes anything. */
 export function executeIdempotent(
   command: AtomicCommand & { readonly idempotency: Idempotency },
   { index, now }: ApplyPosition,
-  { find, expiries }: { readonly find: FindRecord; readonly expiries: Expiries },
+  { find, expiries, hasFullQuotas }: State,
   run: () => Effects & { readonly result: AtomicResult },
 ): Effects {
   const { key, deadlineMs } = command.idempotency;
@@ -37,7 +51,7 @@ export function executeIdempotent(
   const digest = digestRequest(command);
   const stored = find(dataKey);
   if (stored !== undefined) {
-    const first = decodeResponse(textOfBytes(decodeRecord(stored).value.bytes));
+    const first = responseOf(stored);
     return {
       result: isSame(first.digest, digest) ? first.result : { kind: 'keyReused' },
       writes: noWrites,
@@ -50,7 +64,8 @@ export function executeIdempotent(
 
   const { result, writes, deletedRanges } = run();
   // The client sends the same request again, which must then be executed.
-  if (result.kind === 'rejected' && result.code === 'OVERLOADED')
+  const code = result.kind === 'rejected' ? result.code : undefined;
+  if (code === 'OVERLOADED' || (code === 'QUOTA_EXCEEDED' && hasFullQuotas))
     return { result, writes: noWrites };
   const expiresAt = now + Math.max(leftMs, keptMsMin);
   const versionstamp = formatVersionstamp(versionstampAt(index));

@@ -10,6 +10,8 @@ export type Use = {
   readonly lastUseIndex: LogIndex;
   readonly expiresAt: number;
   readonly database?: number;
+  /** The bytes of its stored responses. */
+  readonly bytes?: number;
 };
 
 export class SessionIndex {
@@ -17,6 +19,8 @@ export class SessionIndex {
   readonly #uses = new Map<number, Use>();
   /** The ids of each database, in the same order. No set is empty. */
   readonly #byDatabase = new Map<number, Set<number>>();
+  /** The sum of `Use.bytes` for each of those databases. */
+  readonly #bytes = new Map<number, number>();
   #newestUse = 0;
   /** A lower bound on expiry times. Only `isDue` raises it. */
   #earliest = Infinity;
@@ -29,9 +33,10 @@ export class SessionIndex {
   use(id: number, use: Use): void {
     invariant(use.lastUseIndex >= this.#newestUse, 'sessions must be used in log order');
     this.#newestUse = use.lastUseIndex;
+    const { database = 0, bytes = 0 } = use;
+    this.#bytes.set(database, this.bytesOf(database) + bytes - (this.#uses.get(id)?.bytes ?? 0));
     this.#uses.delete(id);
     this.#uses.set(id, use);
-    const { database = 0 } = use;
     const ids = this.#byDatabase.get(database);
     ids?.delete(id);
     if (ids === undefined) this.#byDatabase.set(database, new Set([id]));
@@ -40,11 +45,25 @@ export class SessionIndex {
   }
 
   remove(id: number): void {
-    const database = this.#uses.get(id)?.database ?? 0;
+    const { database = 0, bytes = 0 } = this.#uses.get(id) ?? {};
+    this.#bytes.set(database, this.bytesOf(database) - bytes);
     const ids = this.#byDatabase.get(database);
     ids?.delete(id);
-    if (ids?.size === 0) this.#byDatabase.delete(database);
+    if (ids?.size === 0) {
+      this.#byDatabase.delete(database);
+      this.#bytes.delete(database);
+    }
     this.#uses.delete(id);
+  }
+
+  bytesOf(database: number): number {
+    return this.#bytes.get(database) ?? 0;
+  }
+
+  /** Returns the least recently used session of the database, unless that is its only session. */
+  oldestOfSeveral(database: number): number | undefined {
+    const ids = this.#byDatabase.get(database);
+    return ids !== undefined && ids.size > 1 ? ids.values().next().value : undefined;
   }
 
   /** Returns the least recently used session. */

@@ -177,6 +177,17 @@ export class Sessions {
     return { result, writes: all, deletedRanges };
   }
 
+  /** Evicts the database's least recently used sessions while their responses exceed `bytesMax` (X-10). */
+  evictBeyond(database: number, bytesMax: number): Writes {
+    const writes = new Map<KeyText, RecordText | undefined>();
+    while (this.#index.bytesOf(database) > bytesMax && writes.size < sweptMax) {
+      const id = this.#index.oldestOfSeveral(database);
+      if (id === undefined) break;
+      this.#remove(id, writes);
+    }
+    return writes;
+  }
+
   #put(id: number, session: Session, writes: Map<KeyText, RecordText | undefined>): void {
     const before = this.#decoded.get(id);
     const key = before?.key ?? sessionKey(id);
@@ -220,20 +231,19 @@ function unacknowledged(
   return responses.filter((response) => responseSeq(response) > ackedUpTo);
 }
 
-function toUse({ ttlMs, lastUse, lastUseIndex, database }: Session): Use {
-  return { lastUseIndex, expiresAt: lastUse + ttlMs, database };
+function toUse({ ttlMs, lastUse, lastUseIndex, database, responses }: Session): Use {
+  let bytes = 0;
+  for (const response of responses) bytes += response.length;
+  return { lastUseIndex, expiresAt: lastUse + ttlMs, database, bytes };
 }
 
 export async function readSessionIndex(engine: Engine): Promise<SessionIndex> {
-  const found: { readonly id: number; readonly session: Session }[] = [];
+  const found: { readonly id: number; readonly use: Use }[] = [];
   await forEachRecord(engine, sessionsPrefix, (key, text) => {
-    found.push({ id: idOfSessionKey(key), session: { ...decodeSession(text), responses: [] } });
+    found.push({ id: idOfSessionKey(key), use: toUse(decodeSession(text)) });
   });
   const index = new SessionIndex();
-  for (const { id, session } of found.toSorted(
-    (a, b) => a.session.lastUseIndex - b.session.lastUseIndex,
-  )) {
-    index.use(id, toUse(session));
-  }
+  for (const { id, use } of found.toSorted((a, b) => a.use.lastUseIndex - b.use.lastUseIndex))
+    index.use(id, use);
   return index;
 }

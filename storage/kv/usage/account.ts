@@ -1,7 +1,7 @@
 /**
  * What the replicated state knows of one database's usage. The record has decimal numbers, separated by spaces:
  *
- *     "mu" database  ->  reads writes messages  bytes readsPerSecond writesPerSecond  [base added blindAt measuredAt since]
+ *     "mu" database  ->  reads writes messages  bytes readsPerSecond writesPerSecond  [base added blindAt measuredAt since [base added]]
  */
 import type { Quota } from '../../../api/model/index.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -17,6 +17,8 @@ export type TrackedSize = {
   /** 0 until the first measurement, before which `base` is unknown. */
   measuredAt: number;
   readonly since: number;
+  /** The same sum for the records of idempotency keys, which is never blind. From cluster version 4. */
+  results?: { base: number; added: number };
 };
 
 export type Counts = { reads: number; writes: number; messages: number };
@@ -38,21 +40,34 @@ export function unmeasuredSize(since: number): TrackedSize {
   return { base: 0, added: 0, blindAt: since, measuredAt: 0, since };
 }
 
+export function resultBytesOf(size: Readonly<TrackedSize> | undefined): number {
+  return size?.results === undefined ? 0 : size.results.base + size.results.added;
+}
+
 export function encodeAccount({ reads, writes, messages, quota, size }: Account): RecordText {
   const limits = [quota.bytes, quota.readsPerSecond, quota.writesPerSecond];
   const tracked = size ? [size.base, size.added, size.blindAt, size.measuredAt, size.since] : [];
-  return [reads, writes, messages, ...limits, ...tracked].join(' ');
+  const results = size?.results ? [size.results.base, size.results.added] : [];
+  return [reads, writes, messages, ...limits, ...tracked, ...results].join(' ');
 }
 
 /** Throws `CorruptionError` if the record is malformed. */
 export function decodeAccount(database: number, record: RecordText): Account {
-  if (!/^(?:\d+ ){3}(?:0 \d+ \d+|[1-9]\d* \d+ \d+(?: -?\d+){2}(?: \d+){3})$/.test(record))
+  if (
+    !/^(?:\d+ ){3}(?:0 \d+ \d+|[1-9]\d* \d+ \d+(?: -?\d+){2}(?: \d+){3}(?: -?\d+ -?\d+)?)$/.test(
+      record,
+    )
+  )
     throw new CorruptionError('the stored usage of a database is malformed');
   const numbers = record.split(' ').map(Number);
   const [reads = 0, writes = 0, messages = 0] = numbers;
   const [bytes = 0, readsPerSecond = 0, writesPerSecond = 0] = numbers.slice(3);
   const [base = 0, added = 0, blindAt = 0, measuredAt = 0, since = 0] = numbers.slice(6);
-  const size = bytes === 0 ? undefined : { base, added, blindAt, measuredAt, since };
+  const results = numbers.length > 11 && { base: numbers[11] ?? 0, added: numbers[12] ?? 0 };
+  const size =
+    bytes === 0
+      ? undefined
+      : { base, added, blindAt, measuredAt, since, ...(results && { results }) };
   const quota = { bytes, readsPerSecond, writesPerSecond };
   return { database, reads, writes, messages, quota, size };
 }

@@ -7,6 +7,8 @@
  * writes are added blind, without a lookup of what they replace. From there on the changes are exact, and at three
  * quarters the leader measures a size that has blind parts. So a quarter of the limit is written between two scans.
  * Overwrites alone never get that far, so the leader also measures such a size from half on, when it has time.
+ *
+ * Stored results have an allowance of their own (X-10): a deletion stores a result too, and must make room for data.
  */
 import { featureVersions } from '../../../api/model/index.ts';
 import type { Quota, Refusal } from '../../../api/model/index.ts';
@@ -18,18 +20,33 @@ import type { Writes } from '../effects.ts';
 import type { EncodedWrites } from '../memtable/encoded-writes.ts';
 import { recordTextAt, writeEndAt } from '../memtable/encoded-writes.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { isQueuesKey, textOfWord, usagePrefix, wordAt } from '../model/keyspace.ts';
+import {
+  idempotencyPrefix,
+  isQueuesKey,
+  textOfWord,
+  usagePrefix,
+  wordAt,
+} from '../model/keyspace.ts';
 import type { RecordSizeCommand } from '../model/usage-command.ts';
 import { isMessageKey } from '../queue/queue-keys.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { Account, Counts, TrackedSize } from './account.ts';
-import { decodeAccount, encodeAccount, newAccount, noQuota, unmeasuredSize } from './account.ts';
+import {
+  decodeAccount,
+  encodeAccount,
+  newAccount,
+  noQuota,
+  resultBytesOf,
+  unmeasuredSize,
+} from './account.ts';
 import type { CutRecord } from './record-size.ts';
-import { sizeOfRecord, slotOfRecord } from './record-size.ts';
+import { sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
 
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;
 const measuredFrom = 3 / 4;
+/** So that a tiny database can still be written exactly once. Part of the log format (N-6). */
+const allowanceBytesMin = 1024 * 1024;
 
 const noCounts: Counts = { reads: 0, writes: 0, messages: 0 };
 
@@ -38,7 +55,7 @@ export interface UsageReads {
   readonly hasSizeLimits: boolean;
   countsOf(database: number): Readonly<Counts>;
   quotaOf(database: number): Quota;
-  /** Returns the account as it is stored, for a move. */
+  /** Returns the account for a move, without its results: the target may not know them, and measures again. */
   recordOf(database: number): string;
   /** Undefined unless the database has a limit on its size. */
   trackedSizeOf(database: number): Readonly<TrackedSize> | undefined;
@@ -119,13 +136,35 @@ export class Ledger implements UsageReads {
     if (account?.size === undefined) return undefined;
     const { size, quota } = account;
     const bytes = size.base + size.added;
-    if (bytes < quota.bytes) return undefined;
+    if (bytes < quota.bytes) return this.findResultsRefusal(database, 1);
     if (size.measuredAt < size.blindAt || isShrinking(database)) {
       const message = `The database may have reached its limit of ${quota.bytes} bytes, and its size is being determined; try again later`;
       return { message, code: 'OVERLOADED' };
     }
     const message = `The database has ${bytes} bytes, and its limit is ${quota.bytes}; delete data, or have the limit raised`;
     return { message, code: 'QUOTA_EXCEEDED' };
+  }
+
+  /** Returns the bytes for the results of the database's idempotency keys, and again for those of its sessions. */
+  allowanceOf(database: number): number {
+    return Math.max(this.#limited.get(database)?.quota.bytes ?? Infinity, allowanceBytesMin);
+  }
+
+  /** Returns a refusal if the database's idempotency keys take that many `allowances`. */
+  findResultsRefusal(database: number, allowances: number): Refusal | undefined {
+    const [bytes, allowed] = [
+      resultBytesOf(this.trackedSizeOf(database)),
+      this.allowanceOf(database),
+    ];
+    if (bytes < allowances * allowed) return undefined;
+    const message = `The idempotency keys of the database and their results have ${bytes} bytes, and its limit allows ${allowed}; wait until keys expire, which takes up to a day, or have the limit raised`;
+    return { message, code: 'QUOTA_EXCEEDED' };
+  }
+
+  /** Returns a lower bound on the bytes until the limit. */
+  freeBytesOf(database: number): number {
+    const { quota = noQuota, size } = this.#limited.get(database) ?? {};
+    return size === undefined ? Infinity : quota.bytes - size.base - size.added;
   }
 
   /** `enqueued` are writes whose messages are all new. */
@@ -156,12 +195,22 @@ export class Ledger implements UsageReads {
   }
 
   /** Ignores a measurement of other data, or one older than the last. */
-  recordSize({ database, index, bytes, added }: RecordSizeCommand): void {
+  recordSize({ database, index, bytes, added, results }: RecordSizeCommand): void {
     const size = this.#limited.get(database)?.size;
     if (size === undefined || index < size.since || index <= size.measuredAt) return;
     this.#change(database);
     size.base = bytes - added;
     size.measuredAt = index;
+    const base = results === undefined ? 0 : results.bytes - results.added;
+    if (base !== 0 || size.results) size.results = { base, added: size.results?.added ?? 0 };
+  }
+
+  /** Has every limited database measured after the entry at `index`. Its size holds until then. */
+  measureAgain(index: number): void {
+    for (const database of [...this.#limited.keys()].toSorted((a, b) => a - b)) {
+      const account = this.#change(database);
+      account.size &&= carriedOver(account.size, index);
+    }
   }
 
   /** Forgets the sizes of the databases that the entry at `index` gave other data. */
@@ -173,14 +222,16 @@ export class Ledger implements UsageReads {
   }
 
   recordOf(database: number): string {
-    return encodeAccount(this.#accounts.get(database) ?? newAccount(database));
+    const account = structuredClone(this.#accounts.get(database) ?? newAccount(database));
+    delete account.size?.results;
+    return encodeAccount(account);
   }
 
   /** Takes the account of a database that arrives with the entry at `index`. Its size holds until it is measured here. */
   adopt(database: number, record: string, index: number): void {
     const { size, ...given } = decodeAccount(database, record);
     const account = Object.assign(this.#change(database), given);
-    account.size = size && { ...unmeasuredSize(index), base: size.base + size.added };
+    account.size = size && carriedOver(size, index);
     this.setQuota(database, given.quota, index);
   }
 
@@ -190,14 +241,23 @@ export class Ledger implements UsageReads {
   }
 
   /** Adds all writes of the entry at `index` to the limited sizes. `findOld` reads the state before it. */
-  track(writes: EncodedWrites, index: number, findOld: FindCut): void {
+  track(writes: EncodedWrites, index: number, findOld: FindCut, version: number): void {
     if (this.#limited.size === 0) return;
     const changes = new Map<Account, Map<KeyText, CutRecord | undefined>>();
     const large = new Map(writes.large.map((each) => [each.start, each]));
+    const writtenAt = (start: number): CutRecord | undefined => {
+      const { head, tail } = large.get(start) ?? {};
+      const record = head ?? recordTextAt(writes.bytes, start);
+      return record === undefined ? undefined : { record, cutBytes: tail?.length };
+    };
     let end = 0;
     for (const key of writes.keys) {
       const start = end;
       end = writeEndAt(writes.bytes, start);
+      if (key.startsWith(idempotencyPrefix) && version >= featureVersions.fullQuotas) {
+        this.#addResult(key, writtenAt(start), findOld);
+        continue;
+      }
       const blob = isBlobRecordKey(key)
         ? (recordTextAt(writes.bytes, start) ?? findOld(key)?.record)
         : undefined;
@@ -205,10 +265,8 @@ export class Ledger implements UsageReads {
       const account =
         slot === undefined ? undefined : this.#limited.get(this.#catalog.slots.ownerOf(slot));
       if (account === undefined) continue;
-      const { head, tail } = large.get(start) ?? {};
-      const record = head ?? recordTextAt(writes.bytes, start);
       const records = changes.get(account) ?? new Map<KeyText, CutRecord | undefined>();
-      records.set(key, record === undefined ? undefined : { record, cutBytes: tail?.length });
+      records.set(key, writtenAt(start));
       changes.set(account, records);
     }
     for (const [account, records] of changes) this.#addToSize(account, records, index, findOld);
@@ -222,6 +280,7 @@ export class Ledger implements UsageReads {
       digest.addNumber(account.messages);
       digest.addNumber(account.quota.bytes);
       if (account.size !== undefined) digest.addWord(account.size.base + account.size.added);
+      if (account.size?.results !== undefined) digest.addWord(resultBytesOf(account.size));
     }
   }
 
@@ -252,6 +311,15 @@ export class Ledger implements UsageReads {
     }
   }
 
+  #addResult(key: KeyText, record: CutRecord | undefined, findOld: FindCut): void {
+    const database = wordAt(key, idempotencyPrefix.length);
+    const size = this.#limited.get(database)?.size;
+    if (size === undefined) return;
+    this.#change(database);
+    size.results ??= { base: 0, added: 0 };
+    size.results.added += sizeOfResult(key, record) - sizeOfResult(key, findOld(key));
+  }
+
   #isServed(database: number): boolean {
     return this.#catalog.isLive(database) && this.#catalog.directory.serves(database);
   }
@@ -263,6 +331,10 @@ export class Ledger implements UsageReads {
     this.#changed.push(account);
     return account;
   }
+}
+
+function carriedOver({ base, added }: TrackedSize, index: number): TrackedSize {
+  return { ...unmeasuredSize(index), base: base + added };
 }
 
 type FindCut = (key: KeyText) => CutRecord | undefined;

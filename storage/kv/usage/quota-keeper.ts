@@ -1,8 +1,10 @@
 /** The leader's task that measures limited databases for the ledger. Each scan holds one view, so it is exact. */
+import { featureVersions } from '../../../api/model/index.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { RunningTask, Step } from '../../../base/scheduler.ts';
 import { CorruptionError, ViewEndedError } from '../../errors.ts';
 import { encodeCommand } from '../command-codec.ts';
+import { metaIdempotencyKey } from '../model/keyspace.ts';
 import type { KvStateMachine } from '../state-machine.ts';
 import type { SweeperDeps } from '../sweeper.ts';
 import type { SizeView } from './size-scan.ts';
@@ -22,6 +24,7 @@ type Measuring = SizeView & {
   readonly scan: SizeScan;
   /** Of the tracked size, as of the view. */
   readonly added: number;
+  readonly resultsAdded: number;
 };
 
 export type QuotaKeeperDeps = SweeperDeps & { readonly logger?: Logger };
@@ -88,7 +91,8 @@ export class QuotaKeeper {
       return { done: 0, idleMs: damagePauseMs };
     }
     view.close();
-    const measured = { database, index: view.appliedIndex, bytes: scan.bytes, added };
+    const results = { bytes: scan.resultBytes, added: measuring.resultsAdded };
+    const measured = { database, index: view.appliedIndex, bytes: scan.bytes, added, results };
     this.#proposed.add(database);
     this.#deps.propose(term, encodeCommand({ kind: 'recordSize', term, ...measured }), () =>
       this.#proposed.delete(database),
@@ -107,9 +111,18 @@ export class QuotaKeeper {
       if (this.#scans.length >= scansMax || this.#proposed.size >= proposalsMax) return;
       if (this.#proposed.has(database) || this.#scans.some((each) => each.database === database))
         continue;
-      const scan = new SizeScan(catalog.slots.of(database));
-      const added = usage.trackedSizeOf(database)?.added ?? 0;
-      this.#scans.push({ database, scan, added, ...this.#machine.openSizeView() });
+      const { added = 0, results } = usage.trackedSizeOf(database) ?? {};
+      const mayHaveResults =
+        this.#machine.clusterVersion >= featureVersions.fullQuotas &&
+        this.#machine.findStored(metaIdempotencyKey) !== undefined;
+      const scan = new SizeScan(catalog.slots.of(database), mayHaveResults ? database : undefined);
+      this.#scans.push({
+        database,
+        scan,
+        added,
+        resultsAdded: results?.added ?? 0,
+        ...this.#machine.openSizeView(),
+      });
     }
   }
 

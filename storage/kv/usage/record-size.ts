@@ -37,3 +37,8 @@ export function sizeOfRecord(key: KeyText, stored: CutRecord | undefined): numbe
   const bytes = size === 'value' ? valueBytesOf(record, cutBytes) : record.length + cutBytes;
   return key.length - userDataPrefixBytes + bytes;
 }
+
+/** For the record of an idempotency key. The expiry index has the key again. */
+export function sizeOfResult(key: KeyText, stored: CutRecord | undefined): number {
+  return stored === undefined ? 0 : 2 * key.length + valueBytesOf(stored.record, stored.cutBytes);
+}

@@ -1,14 +1,14 @@
 /** Adds up the records of one database in bounded steps. It reads only the head of a large value. */
 import type { Slot, WallMs } from '../../../base/brand.ts';
 import { aliasOf, blobKey, dueTimers, idOfTimerKey, ownerKey } from '../blobs/blob-record.ts';
-import { isUserDataKey, textOfWord, userDataPrefix } from '../model/keyspace.ts';
+import { idempotencyPrefix, isUserDataKey, textOfWord, userDataPrefix } from '../model/keyspace.ts';
 import { isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden } from '../ranges/tombstone.ts';
 import { spanOfPrefix, type ListedEntry, type Span } from '../read/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import { recordKinds, type ByKind } from '../records/kinds.ts';
-import { sizeOfRecord, slotOfRecord } from './record-size.ts';
+import { sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
 
 /** A view, and the log time and tombstones at its index. */
 export type SizeView = {
@@ -43,10 +43,12 @@ export class SizeScan {
   entries = 0;
   /** Includes expired and deleted entries until they are removed. */
   bytes = 0;
+  resultBytes = 0;
   /** What is left to scan. */
   readonly #parts: Part[];
 
-  constructor(slot: Slot) {
+  /** `resultsOf` is the number of the database, if its idempotency keys are to be measured too. */
+  constructor(slot: Slot, resultsOf?: number) {
     this.slot = slot;
     this.#parts = [
       ...recordKinds
@@ -54,6 +56,8 @@ export class SizeScan {
         .map(({ prefix }) => spanOfPrefix(prefix + textOfWord(slot))),
       ...recordKinds.flatMap((kind) => (kind.size === 'blob' ? blobParts[kind.name](slot) : [])),
     ];
+    if (resultsOf !== undefined)
+      this.#parts.push(spanOfPrefix(idempotencyPrefix + textOfWord(resultsOf)));
   }
 
   /** Returns true at the end. The sums are exact if all steps get the same view. A step that throws changes nothing. */
@@ -65,7 +69,8 @@ export class SizeScan {
     const records = idsOf === undefined ? page : await this.#readBlobs(view, page.map(idsOf));
     for (const stored of records) {
       const { key, record } = stored;
-      this.bytes += sizeOfRecord(key, stored);
+      if (key.startsWith(idempotencyPrefix)) this.resultBytes += sizeOfResult(key, stored);
+      else this.bytes += sizeOfRecord(key, stored);
       if (isUserDataKey(key) && !isExpired(record, now) && !isHidden(tombstones, key, record))
         this.entries += 1;
     }

@@ -9,6 +9,7 @@ import type { Logger } from '../../../base/logger.ts';
 import type { RunningTask, Scheduler, Step } from '../../../base/scheduler.ts';
 import { CorruptionError, ViewEndedError } from '../../errors.ts';
 import type { KvStateMachine } from '../state-machine.ts';
+import { resultBytesOf } from './account.ts';
 import { SizeScan } from './size-scan.ts';
 
 /** The least time between two rounds over all databases. */
@@ -62,7 +63,14 @@ export class UsageMeter {
     const size = this.#measurements.get(database)?.size;
     const isCurrent = size !== undefined && !this.#isStale(database);
     const measuredMs = this.#deps.clock.wall();
-    return { reads, writes, messages, size: isCurrent ? { ...size, measuredMs } : size };
+    const resultBytes = resultBytesOf(this.#machine.usage.trackedSizeOf(database));
+    return {
+      reads,
+      writes,
+      messages,
+      ...(resultBytes > 0 && { resultBytes }),
+      size: isCurrent ? { ...size, measuredMs } : size,
+    };
   }
 
   /** Measures those that have changed. Resolves when that is done or after `waitMs`, and never rejects. */

@@ -32,6 +32,13 @@ test.each<[string, ClientCommand]>([
 
 test.each<[string, ClientCommand]>([
   ['deletes', atomic([{ kind: 'delete', key }])],
+  [
+    'a delete of an entry that must exist',
+    atomic([
+      { kind: 'setExpiry', key },
+      { kind: 'delete', key },
+    ]),
+  ],
   ['range deletions', atomic([{ kind: 'deleteRange', key, end: key }])],
   ['aborting an upload', { kind: 'abortBlob', database: 0, blob: 1 }],
   ['checks and acknowledgements', atomic([], { enqueues: [] })],

@@ -78,6 +78,14 @@ test('a large write passes, and later ones pay for it, except those that never w
   expect(gate.rate.delayMs(1)).toBe(9010);
 });
 
+test('repeats beyond a rate of their own, and the chunks of a blob, count as writes', () => {
+  const { gate } = open(2);
+  const repeat = { ...sets(1), idempotency: { key: Uint8Array.of(1), deadlineMs: 0 } };
+  expect([1, 2, 3].map(() => gate.weigh(repeat).tokens)).toEqual([undefined, undefined, 1]);
+  const data = Uint8Array.of(1);
+  expect(gate.weigh({ kind: 'writeBlob', database: 1, blob: 1, chunk: 0, data }).tokens).toBe(1);
+});
+
 test('the deletion of a schedule counts toward the rate', async () => {
   const { write } = open(100);
   void write(sets(1, 1000));

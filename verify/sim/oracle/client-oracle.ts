@@ -166,7 +166,8 @@ export class ClientOracle {
     this.usage.onApplied(logged, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     const ofSession = this.sessions.apply(entry, command);
-    const verdict = this.model.idempotency.apply(logged, at, result) ?? ofSession;
+    const isKept = this.usage.isKept(applied.result);
+    const verdict = this.model.idempotency.apply(logged, at, result, isKept) ?? ofSession;
     if (verdict.kind === 'handled') {
       this.#findings.require(
         result === verdict.result,

@@ -23,12 +23,14 @@ export function usesQuotas(seed: number): boolean {
 export class QuotaUser {
   readonly #random: Random;
   readonly #deps: Deps;
+  readonly #hasKeys: boolean;
   #isStopped = false;
   isIdle = true;
 
   constructor(seed: number, deps: Deps) {
     this.#random = streamOf(seed, 'quota user');
     this.#deps = deps;
+    this.#hasKeys = seed % 40 === 30;
   }
 
   start(): void {
@@ -76,6 +78,10 @@ export class QuotaUser {
       this.#mutation(key),
     );
     const write = { kind: 'atomic', database, checks: [], mutations } as const;
+    if (this.#hasKeys && chance(random, 0.5)) {
+      const key = Uint8Array.from({ length: 4 }, () => pick(random, [1, 2, 3]));
+      return { ...write, idempotency: { key, deadlineMs: 0 } };
+    }
     if (mutations.length === 1 || chance(random, 0.5)) return write;
     return { ...write, areSeparate: true, isPartial: chance(random, 0.5) || undefined };
   }

@@ -10,7 +10,13 @@ import type { KvModel } from '../oracle/model/kv-model.ts';
 import { splitModelKey } from '../oracle/model/model-key.ts';
 import type { Findings } from '../world/findings.ts';
 
-type Limit = { readonly bytes: number; readonly since: number; readonly isMeasured: boolean };
+type Limit = {
+  readonly bytes: number;
+  readonly since: number;
+  readonly isMeasured: boolean;
+  /** The bytes of results from before `since`, on which all measurements must agree. */
+  readonly earlierResults?: number;
+};
 type Deps = {
   readonly model: KvModel;
   readonly catalog: CatalogModel;
@@ -22,7 +28,7 @@ export class UsageChecker {
   readonly #reads = new Map<number, number>();
   readonly #writes = new Map<number, number>();
   readonly #limits = new Map<number, Limit>();
-  #isCounting = false;
+  #version = 1;
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -35,7 +41,11 @@ export class UsageChecker {
     version: number,
   ): void {
     const { catalog, findings } = this.#deps;
-    this.#isCounting = version >= 3;
+    if (version >= 4 && this.#version < 4) {
+      for (const [database, { bytes }] of this.#limits)
+        this.#limits.set(database, { bytes, since: index, isMeasured: false });
+    }
+    this.#version = version;
     if (command?.kind === 'addReads') {
       for (const { database, count } of command.reads)
         if (catalog.isLive(database)) add(this.#reads, database, count);
@@ -54,9 +64,21 @@ export class UsageChecker {
         () => `entry ${index} measures ${command.bytes} bytes instead of ${bytes}`,
       );
       const limit = this.#limits.get(database);
-      if (limit !== undefined && command.index >= limit.since)
-        this.#limits.set(database, { ...limit, isMeasured: true });
+      if (limit === undefined || command.index < limit.since) return;
+      const earlierResults = (command.results?.bytes ?? 0) - (command.results?.added ?? 0);
+      findings.require(
+        earlierResults >= 0 && earlierResults === (limit.earlierResults ?? earlierResults),
+        'quota',
+        () => `entry ${index} measures other results than apply has counted`,
+      );
+      this.#limits.set(database, { ...limit, isMeasured: true, earlierResults });
     }
+  }
+
+  /** Returns false for a refusal that an idempotency key does not remember (X-8). */
+  isKept(result: Applied['result']): boolean {
+    const code = result?.kind === 'rejected' ? result.code : undefined;
+    return code !== 'OVERLOADED' && (code !== 'QUOTA_EXCEEDED' || this.#version < 4);
   }
 
   /** Returns the code with which the commit's sets must be refused, if any. `command` has a slot. */
@@ -74,7 +96,7 @@ export class UsageChecker {
 
   /** `command` has a slot. */
   onExecuted(command: AtomicCommand, outcome: CommitOutcome): void {
-    if (outcome.kind !== 'committed' || !this.#isCounting) return;
+    if (outcome.kind !== 'committed' || this.#version < 3) return;
     const count = command.mutations.length - (outcome.refusals?.length ?? 0);
     add(this.#writes, this.#deps.catalog.ownerOf(command.database), count);
   }

@@ -1,11 +1,17 @@
 import { serialize } from 'node:v8';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { encodeKey, type Enqueue, type Mutation } from '../../../../api/model/index.ts';
 import { asWallMs } from '../../../../base/brand.ts';
 import { decodeCommand, encodeCommand } from '../../../../storage/kv/command-codec.ts';
 import type { AtomicCommand, Command } from '../../../../storage/kv/model/command.ts';
-import { decodeAccount, encodeAccount } from '../../../../storage/kv/usage/account.ts';
+import { encodeDelivery, isMessageKey } from '../../../../storage/kv/queue/queue-keys.ts';
+import { decodeDeadLetter } from '../../../../storage/kv/queue/queue-records.ts';
+import {
+  decodeAccount,
+  encodeAccount,
+  resultBytesOf,
+} from '../../../../storage/kv/usage/account.ts';
 import { SizeScan } from '../../../../storage/kv/usage/size-scan.ts';
 import { SimDisk } from '../../../../verify/sim/disk/sim-disk.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
@@ -64,7 +70,7 @@ async function open(directory?: Parameters<typeof DrivenMachine.open>[0]) {
     driven.apply({ kind: 'setQuota', database, quota: { bytes } });
   const scan = async (database = 0) => {
     const source = driven.machine.openSizeView();
-    const sums = new SizeScan(driven.machine.catalog.slots.of(database));
+    const sums = new SizeScan(driven.machine.catalog.slots.of(database), database);
     while (!(await sums.step(source)));
     source.view.close();
     return sums;
@@ -72,14 +78,18 @@ async function open(directory?: Parameters<typeof DrivenMachine.open>[0]) {
   /** Returns the command that a leader would propose. */
   const measurement = async (database = 0): Promise<Command> => {
     const { usage, lastApplied } = driven.machine;
-    const added = usage.trackedSizeOf(database)?.added ?? 0;
+    const { added = 0, results } = usage.trackedSizeOf(database) ?? {};
+    const { bytes, resultBytes } = await scan(database);
     return {
       kind: 'recordSize',
       term,
       database,
       index: lastApplied,
       added,
-      bytes: (await scan(database)).bytes,
+      bytes,
+      ...(driven.machine.clusterVersion >= 4 && {
+        results: { bytes: resultBytes, added: results?.added ?? 0 },
+      }),
     };
   };
   const measure = async (database = 0) => driven.apply(await measurement(database));
@@ -104,6 +114,9 @@ test('the stored form stays as it is', () => {
   });
   expect(encodeAccount(account)).toBe(record);
   expect(encodeAccount(decodeAccount(1, '1 2 3 0 5 6'))).toBe('1 2 3 0 5 6');
+  const withResults = decodeAccount(1, `${record} 12 -13`);
+  expect(withResults.size?.results).toEqual({ base: 12, added: -13 });
+  expect(encodeAccount(withResults)).toBe(`${record} 12 -13`);
   for (const malformed of ['', '1 2 3 4 5 6', '1 2 3 0 5 6 7 8 9 10 11', '1 2 x 0 0 0'])
     expect(() => decodeAccount(1, malformed)).toThrow('malformed');
 });
@@ -378,3 +391,147 @@ test.each([1, 2, 3, 4])(
     expect(exactCount).toBeGreaterThan(0);
   },
 );
+
+const mebibyte = 2 ** 20;
+const raise: Command = { kind: 'raiseClusterVersion', term, version: 4 };
+const keyed = (id: number, command: AtomicCommand): AtomicCommand => ({
+  ...command,
+  idempotency: { key: Buffer.from(String(id).padStart(256)), deadlineMs: 0 },
+});
+const commitOf = (...mutations: Mutation[]) => atomic({ mutations });
+/** Its result has 16 kB. */
+const largeResult: AtomicCommand = {
+  ...commitOf({
+    kind: 'sum',
+    key: keyOf(0),
+    value: { bytes: serialize(1n << 128_000n), encoding: 'v8' },
+    min: new Uint8Array(),
+    max: new Uint8Array(),
+    clamp: false,
+  }),
+  returnsValues: true,
+};
+
+async function openLimited(bytes: number) {
+  const opened = await open();
+  const { driven } = opened;
+  driven.apply(raise);
+  opened.limit(bytes);
+  await opened.measure();
+  const rejectAll = async (attempts = 0) => {
+    const keys = (await driven.storedKeys('q')).filter((key) => isMessageKey(key));
+    const reject = keys.map((key) => encodeDelivery({ key, attempts }));
+    driven.apply({ kind: 'settleMessages', database: 0, acknowledge: [], reject });
+    return keys.length;
+  };
+  const deadLetters = async () =>
+    (await driven.storedKeys('q'))
+      .map((key) => driven.machine.findStored(key) ?? '')
+      .filter((record) => /^\d+ [\da-f]{24}/.test(record))
+      .map((record) => decodeDeadLetter(record));
+  return { ...opened, rejectAll, deadLetters };
+}
+
+describe('from cluster version 4', () => {
+  test('results are counted, also earlier ones, until they expire', async () => {
+    const { driven, limit, measure, scan } = await open();
+    const counted = () => resultBytesOf(driven.machine.usage.trackedSizeOf(0));
+    limit(mebibyte);
+    for (let id = 0; id < 50; id += 1) driven.apply(keyed(id, largeResult));
+    await measure();
+    expect([counted(), driven.commit(set(1, 1))]).toMatchObject([0, committed]);
+    driven.apply(raise);
+    expect(driven.machine.usage.findUnmeasured()).toEqual([0]);
+    driven.apply(keyed(50, largeResult));
+    await measure();
+    await driven.restart();
+    expect(counted()).toBe((await scan()).resultBytes);
+    expect(driven.apply(keyed(51, largeResult))).toMatchObject(exceeded);
+    expect(driven.apply(keyed(50, largeResult))).toMatchObject(committed);
+    expect(driven.machine.usage.recordOf(0).split(' ')).toHaveLength(11);
+    driven.now += 86_400_001;
+    await driven.cleanUp();
+    expect([counted(), driven.apply(keyed(51, largeResult))]).toMatchObject([0, committed]);
+  });
+
+  test('requests that remove nothing store a bounded amount, and deletes go on', async () => {
+    const { driven, scan } = await openLimited(1);
+    driven.commit(set(1, 1), set(2, 1));
+    for (let id = 0; id < 4000; id += 1) driven.apply(keyed(id, commitOf(remove(9))));
+    expect((await scan()).resultBytes / mebibyte).toBeCloseTo(2);
+    const checks = [{ key: keyOf(1), versionstamp: undefined }];
+    expect(driven.apply(keyed(-1, atomic({ checks, mutations: [remove(1)] })))).toMatchObject(
+      exceeded,
+    );
+    expect(driven.apply(keyed(-1, commitOf(remove(1))))).toMatchObject(committed);
+    expect(driven.commit(removeRange(0, 9))).toMatchObject(committed);
+  });
+
+  test('the oldest sessions give way, alike after a restart', async () => {
+    const { driven } = await openLimited(mebibyte);
+    const write = (id: number, seq: number) =>
+      driven.apply({ ...largeResult, session: { id, seq, ackedUpTo: 0 } });
+    const ids = [];
+    for (let count = 0; count < 4; count += 1) {
+      driven.apply({ kind: 'openSession', ttlMs: 60_000 });
+      const id = driven.machine.lastApplied;
+      ids.push(id);
+      for (let seq = 1; seq <= 20; seq += 1) expect(write(id, seq)).toMatchObject(committed);
+      await driven.restart();
+    }
+    const expired = { reason: 'expired' };
+    expect(ids.map((id) => write(id, 1))).toMatchObject([expired, expired, committed, committed]);
+  });
+
+  test('a full database changes expiries, and does not remember its refusals', async () => {
+    const { driven, limit, measure } = await open();
+    driven.commit(set(1, 100), set(2, 100));
+    limit(50);
+    await measure();
+    const ifExists = commitOf({ kind: 'setExpiry', key: keyOf(1) }, remove(1));
+    expect(driven.apply(keyed(1, ifExists))).toMatchObject(exceeded);
+    driven.apply(raise);
+    await measure();
+    expect(driven.apply(keyed(1, ifExists))).toMatchObject(exceeded);
+    expect(driven.apply(keyed(2, ifExists))).toMatchObject(committed);
+    const write = keyed(3, commitOf(set(3, 1)));
+    expect(driven.apply(write)).toMatchObject(exceeded);
+    driven.commit({ kind: 'setExpiry', key: keyOf(2), expiry: { kind: 'in', ms: 1 } });
+    driven.now += 10;
+    await driven.cleanUp();
+    expect(driven.apply(write)).toMatchObject(committed);
+    const isRepeat = (request: AtomicCommand) =>
+      driven.machine.hasIdempotencyKey(0, Buffer.from('3'.padStart(256)), request);
+    expect([isRepeat(write), isRepeat(ifExists)]).toEqual([true, false]);
+  });
+
+  test('keysIfUndelivered are left out in a full database, but not on an estimate', async () => {
+    const { driven, scan, measure, rejectAll, deadLetters } = await openLimited(100_000);
+    const enqueues = [0, 10].map((first) => ({
+      ...message(20_000),
+      keysIfUndelivered: Array.from({ length: 10 }, (_, at) => keyOf(first + at)),
+    }));
+    driven.apply({ ...atomic({}), enqueues });
+    expect([await rejectAll(), await rejectAll(1)]).toEqual([2, 1]);
+    expect(await deadLetters()).toHaveLength(1);
+    await measure();
+    await rejectAll(2);
+    expect((await deadLetters()).map(({ error }) => error)).toEqual([
+      undefined,
+      expect.stringContaining('were not written'),
+    ]);
+    expect((await scan()).entries).toBe(10);
+  });
+
+  test('a schedule does not grow a full database', async () => {
+    const { driven, measure, tick, rejectAll, deadLetters } = await openLimited(1);
+    const command = { kind: 'setSchedule', database: 0, ...schedule, skipIfQueued: true } as const;
+    driven.apply(command);
+    await measure();
+    expect(driven.apply(command)).toMatchObject({ existed: true });
+    for (const change of [{ payload: Buffer.alloc(3) }, { topic: 'other' }])
+      expect(driven.apply({ ...command, ...change })).toMatchObject(exceeded);
+    await tick();
+    expect([await rejectAll(), await deadLetters()]).toEqual([1, []]);
+  });
+});

@@ -20,11 +20,12 @@ export class IdempotencyModel {
     return this.#counts[index] ?? 0;
   }
 
-  /** Call it for every entry, after `expire`. Returns undefined without a key. The node's `result` is kept for repeats. */
+  /** Call it for every entry, after `expire`. Returns undefined without a key. The node's `result` may be kept for repeats. */
   apply(
     command: Command | undefined,
     { index, now }: Position,
     result: string,
+    isKept: boolean,
   ): SessionVerdict | undefined {
     this.#counts[index] = this.#first.size;
     if (command?.kind !== 'atomic' || command.idempotency === undefined) return undefined;
@@ -36,6 +37,7 @@ export class IdempotencyModel {
     if (first !== undefined) return handled('keyReused');
     const deadline = command.idempotency.deadlineMs || now + dayMs;
     if (now >= deadline || now + dayMs < deadline) return handled(`out of window at ${now}`);
+    if (!isKept) return { kind: 'executed' };
     this.#first.set(name, { request, result });
     this.#expiries.onWritten(name, index, Math.max(deadline, now + keptMsMin));
     this.#counts[index] = this.#first.size;
