@@ -40,6 +40,7 @@ import { groupCommand } from './group/group-commands.ts';
 import { inOneGroup } from './group/group-option.ts';
 import { transferCommands } from './transfer/commands.ts';
 import { formatFailure, describeUsageError, requireKnownCommand } from './common/usage-errors.ts';
+import { isOffline, requireTlsForCa, warnOfUnusedDatabase } from './common/unused-options.ts';
 import { completionCommand, completionRequest } from './completion/command.ts';
 import { listCandidates } from './completion/candidates.ts';
 import type { NodeConfig } from './config/config.ts';
@@ -149,6 +150,7 @@ class ProgramRun {
       })
       .configureHelp({ showGlobalOptions: true })
       .helpCommand(false)
+      .hook('preAction', (_, command) => warnOfUnusedDatabase(command, this.#deps.io))
       .on('beforeAllHelp', requireKnownCommand);
     const startNode = startCommand(async (given) => {
       this.exitCode = await start(given, this.#deps);
@@ -322,6 +324,7 @@ class ProgramRun {
     this.makesToken = makesToken;
     const token = await findClientToken(makesToken ? undefined : tokenFile, io);
     const tls = await readTlsTrust(caFile, io);
+    if (!isOffline(command)) requireTlsForCa(options, token, io);
     const client = openClient({ endpoints, timeoutMs, database, token, tls });
     const startedAt = clock.monotonic();
     let endInterrupts: (() => void) | undefined;

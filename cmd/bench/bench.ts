@@ -19,6 +19,7 @@ import {
 import { formatRegions, measureRegions, regionKeysMax } from './region-latency.ts';
 import type { RegionLatency } from './region-latency.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
+import { requireTlsForCa } from '../common/unused-options.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
 import { parseChoice } from '../input/choice.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
@@ -91,6 +92,7 @@ export async function runBench(raw: RawBenchOptions, context: BenchContext): Pro
 /** Returns the request headers that carry the token and the database name. */
 async function requestHeaders({ io, global }: BenchContext): Promise<readonly Field[]> {
   const token = await findClientToken(global.tokenFile, io);
+  requireTlsForCa(global, token, io);
   const fields: Field[] = token === undefined ? [] : [['authorization', `Bearer ${token}`]];
   if (global.database !== undefined) fields.push(['kvorum-database', global.database]);
   return fields;

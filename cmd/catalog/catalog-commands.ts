@@ -129,7 +129,7 @@ export function tokenCommand(run: Run): Command {
   );
   token.addCommand(
     new Command('list')
-      .description('list the tokens (ids and labels, never the secrets)')
+      .description('list the tokens, or those of --db (ids and labels, never the secrets)')
       .action((_: unknown, command: Command) => run(command, listTokens)),
   );
   token.addCommand(

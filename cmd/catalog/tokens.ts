@@ -4,6 +4,7 @@ import { keyToJson } from '../../api/tagged-json/index.ts';
 import { generateToken, findTokenProblem, hashToken, readTokenFile } from '../access-token.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
+import { requireDatabase } from '../common/database-names.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
@@ -79,7 +80,10 @@ export async function createToken(
 }
 
 export async function listTokens({ client, output, options }: Context): Promise<ExitCode> {
-  const tokens = await client.catalog.tokens();
+  const { database: only } = options;
+  if (only !== undefined) requireDatabase(await client.catalog.databases(), only);
+  const all = await client.catalog.tokens();
+  const tokens = all.filter(({ database }) => only === undefined || database === only);
   if (options.format === 'raw') {
     for (const { id } of tokens) await output.printResult(id, id);
     return exitCodes.done;

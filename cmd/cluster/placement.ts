@@ -13,7 +13,7 @@ import type { WriteCost } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { suggest } from '../input/choice.ts';
+import { suggest } from '../../base/suggest.ts';
 import { CommandError } from '../common/errors.ts';
 
 export type PlacementOptions = { readonly dryRun: boolean; readonly force: boolean };

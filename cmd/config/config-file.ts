@@ -1,7 +1,8 @@
 /** Reads a node's YAML file as text by setting. A value is kept as it was typed, so `name: 01` is not the number 1. */
 import { createRequire } from 'node:module';
 import type * as Yaml from 'yaml';
-import { parseChoice, suggest } from '../input/choice.ts';
+import { suggest } from '../../base/suggest.ts';
+import { parseChoice } from '../input/choice.ts';
 import type { Parsed } from '../input/parsed.ts';
 import { notUtf8 } from '../input/text.ts';
 

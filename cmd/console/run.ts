@@ -10,6 +10,7 @@ import { findClientToken } from '../common/client-token.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { readGlobalOptions, requireTextOutput } from '../common/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from '../common/global-options.ts';
+import { requireTlsForCa } from '../common/unused-options.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { formatAddress } from '../input/address.ts';
@@ -80,6 +81,7 @@ async function openCluster(
   const { endpoints, timeoutMs, database, tokenFile, caFile } = options;
   const token = await findClientToken(tokenFile, io);
   const tls = await readTlsTrust(caFile, io);
+  requireTlsForCa(options, token, io);
   if (identityFiles !== undefined) {
     // A wrong file is reported now, and not in the middle of an emergency.
     const { readIdentities } = await import('../backup/inputs.ts');

@@ -13,7 +13,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { tokenFiles } from '../config/token-files.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
-import { suggest } from '../input/choice.ts';
+import { suggest } from '../../base/suggest.ts';
 import { readTextFile } from '../input/text.ts';
 
 export type StartArguments = {

@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { openDatabase, TransferError } from '../../tools/transfer/index.ts';
 import type { Database, Format } from '../../tools/transfer/index.ts';
+import { requireTlsForCa } from '../common/unused-options.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { parseChoice } from '../input/choice.ts';
@@ -56,6 +57,7 @@ export class TransferRun {
     const { endpoints, timeoutMs, database: db, tokenFile, caFile } = this.options;
     const token = await findClientToken(tokenFile, io);
     const tls = await readTlsTrust(caFile, io);
+    requireTlsForCa(this.options, token, io);
     const database = openDatabase({ endpoints, timeoutMs, database: db, token, tls }, { clock });
     let endInterrupts: (() => void) | undefined;
     const interrupted = new Promise<never>((_, reject) => {

@@ -253,6 +253,20 @@ test('a client trusts the certificates that --tls-ca names', async () => {
   expect(await run.program('kv', 'get', 'a', '--tls-ca', 'none.pem')).toBe(exitCodes.usage);
 });
 
+test('a CA without a TLS endpoint is refused, unless it is a variable and no token is sent', async () => {
+  const run = new Run();
+  run.io.files.set('ca.pem', String(identity.cert));
+  const get = ['kv', 'get', 'a', '--endpoint'];
+  expect(await run.program(...get, 'h:1', '--tls-ca', 'ca.pem')).toBe(exitCodes.usage);
+  run.io.environment = { KVORUM_TLS_CA: 'ca.pem', DENO_KV_ACCESS_TOKEN: 'secret' };
+  expect(await run.program(...get, 'h:1')).toBe(exitCodes.usage);
+  expect(run.endpoints).toEqual([]);
+  expect(await run.program(...get, 'h:1,https://h:1')).toBe(exitCodes.notFound);
+  run.io.environment = { KVORUM_TLS_CA: 'ca.pem' };
+  expect(await run.program(...get, 'h:1')).toBe(exitCodes.notFound);
+  expect(run.io.stderr).toContain('warning: KVORUM_TLS_CA is set, but no endpoint uses TLS');
+});
+
 test('global options work before and after the command, and KVORUM_ENDPOINT sets the endpoints', async () => {
   const run = new Run();
   run.io.environment = { KVORUM_ENDPOINT: 'env:1,env:2' };

@@ -255,3 +255,17 @@ test.each(['UNAUTHENTICATED', 'PERMISSION_DENIED'])('%s exits with 5', async (co
   run.client.statusFailure = run.client.failure;
   expect(await run.program('status')).toBe(exitCodes.notAllowed);
 });
+
+test('token list --db lists only the tokens of that database', async () => {
+  const run = new Run();
+  await run.program('token list --db shop --output raw');
+  await run.program('token list --db default --output raw');
+  expect([run.io.stdout, run.io.stderr]).toEqual([`${tokenIdOf(2)}\n`, '']);
+  expect(await run.program('token list --db blog')).toBe(exitCodes.notFound);
+});
+
+test('a command that does not use --db warns, and runs', async () => {
+  const run = new Run();
+  expect(await run.program('db create blog --db shop')).toBe(exitCodes.done);
+  expect(run.io.stderr).toBe('warning: --db has no effect on kvorum db create\n');
+});
