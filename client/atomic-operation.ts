@@ -5,6 +5,8 @@ import { describeCommit } from './internal/describe-commit.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
 import { checkCount, planExpiry } from './internal/expiry.ts';
+import { checkArguments } from './internal/signatures.ts';
+import type { Scope } from './internal/arguments.ts';
 import { KvU64 } from './kv-u64.ts';
 import { rangeOf } from './list-iterator.ts';
 import type {
@@ -40,12 +42,19 @@ export class AtomicOperation {
   readonly #mutations: PlannedMutation[] = [];
   readonly #enqueues: PlannedEnqueue[] = [];
   readonly #acknowledge: readonly Uint8Array[];
+  readonly #scope: Scope;
 
   /** Use `Kv.atomic()` to create one. The commit also acknowledges the queue deliveries in `acknowledge`. */
-  constructor(codec: ValueCodec, commit: Commit, acknowledge: readonly Uint8Array[] = []) {
+  constructor(
+    codec: ValueCodec,
+    commit: Commit,
+    acknowledge: readonly Uint8Array[] = [],
+    scope: Scope = {},
+  ) {
     this.#codec = codec;
     this.#commit = commit;
     this.#acknowledge = acknowledge;
+    this.#scope = scope;
   }
 
   /** Makes the commit conditional: each key must have the given versionstamp, or be absent if that is `null`. */
@@ -65,52 +74,60 @@ export class AtomicOperation {
 
   /** Adds `n` (0 to 2^64 - 1) to the `KvU64` at `key`, modulo 2^64. An absent key is set to `n`. */
   sum(key: KvKey, n: bigint): this {
+    checkArguments('atomic.sum', arguments, this.#scope);
     return this.#combine('sum', key, n);
   }
 
   /** Sets the `KvU64` at `key` to the smaller of its value and `n`. An absent key is set to `n`. */
   min(key: KvKey, n: bigint): this {
+    checkArguments('atomic.min', arguments, this.#scope);
     return this.#combine('min', key, n);
   }
 
   /** Sets the `KvU64` at `key` to the larger of its value and `n`. An absent key is set to `n`. */
   max(key: KvKey, n: bigint): this {
+    checkArguments('atomic.max', arguments, this.#scope);
     return this.#combine('max', key, n);
   }
 
   /** Adds `delta` to the counter at `key`, like `Kv.increment`. The commit's result has it in `counters`. */
-  increment(key: KvKey, delta: KvCounterValue = 1, options?: KvSetOptions): this {
-    this.#mutations.push({ ...planSet(this.#codec, key, delta, options), type: 'increment' });
+  increment(key: KvKey, delta?: KvCounterValue, options?: KvSetOptions): this {
+    checkArguments('atomic.increment', arguments, this.#scope);
+    this.#mutations.push(planIncrement(this.#codec, key, delta, options));
     return this;
   }
 
   /** Sets `key` to `value`, replacing any existing entry. */
   set(key: KvKey, value: unknown, options?: KvSetOptions): this {
+    checkArguments('atomic.set', arguments, this.#scope);
     this.#mutations.push(planSet(this.#codec, key, value, options));
     return this;
   }
 
   /** Deletes `key` if it exists. */
   delete(key: KvKey): this {
+    checkArguments('atomic.delete', arguments, this.#scope);
     this.#mutations.push({ type: 'delete', key });
     return this;
   }
 
   /** Deletes all entries that `list` would return for `selector`, including those set earlier in this commit. */
   deleteRange(selector: KvListSelector): this {
-    const { start, end } = rangeOf(selector);
-    this.#mutations.push({ type: 'deleteRange', start, end });
+    checkArguments('atomic.deleteRange', arguments, this.#scope);
+    this.#mutations.push(planDeleteRange(selector));
     return this;
   }
 
   /** Changes or clears the expiry of `key`, and keeps its value. The commit fails like a check if the key is absent. */
   setExpiry(key: KvKey, expiry: KvExpiry): this {
+    checkArguments('atomic.setExpiry', arguments, this.#scope);
     this.#mutations.push({ type: 'setExpiry', key, expiry: planExpiry(expiry) });
     return this;
   }
 
   /** Enqueues a message if the commit succeeds. */
   enqueue(value: unknown, options?: KvEnqueueOptions): this {
+    checkArguments('atomic.enqueue', arguments, this.#scope);
     this.#enqueues.push(planEnqueue(this.#codec, value, options));
     return this;
   }
@@ -124,6 +141,7 @@ export class AtomicOperation {
    * @throws KvorumCallError for any other failed request. Nothing was written.
    */
   commit(options?: KvCommitOptions): Promise<KvCommitResult | KvCommitError> {
+    checkArguments('atomic.commit', arguments, this.#scope);
     return this.#commit(this.#plan(), options ?? {});
   }
 
@@ -167,6 +185,20 @@ export function planSet(
   const expireIn = options?.expireIn;
   if (expireIn !== undefined) checkCount('expireIn', expireIn);
   return { type: 'set', key, value: serializeValue(codec, value), expireIn };
+}
+
+export function planIncrement(
+  codec: ValueCodec,
+  key: KvKey,
+  delta: KvCounterValue = 1,
+  options?: KvSetOptions,
+): PlannedMutation {
+  return { ...planSet(codec, key, delta, options), type: 'increment' };
+}
+
+export function planDeleteRange(selector: KvListSelector): PlannedMutation {
+  const { start, end } = rangeOf(selector);
+  return { type: 'deleteRange', start, end };
 }
 
 function planMutation(codec: ValueCodec, mutation: KvMutation): PlannedMutation {

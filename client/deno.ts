@@ -5,4 +5,8 @@
 import { withExtensions } from './preload/extended-kv.ts';
 import { install, requireDenoKv } from './preload/install.ts';
 
-install(requireDenoKv('kvorum/deno'), { entry: import.meta.url, adapt: withExtensions });
+install(requireDenoKv('kvorum/deno'), {
+  entry: import.meta.url,
+  adapt: withExtensions,
+  takesOptions: true,
+});

@@ -6,12 +6,7 @@ export { Kv } from './kv.ts';
 export { KvListIterator } from './list-iterator.ts';
 export { KvU64 } from './kv-u64.ts';
 export { KvQueue } from './queue.ts';
-export type {
-  KvDeadLetter,
-  KvLeasedMessage,
-  KvQueuedMessage,
-  KvReceiveOptions,
-} from './queue-requests.ts';
+export type { KvDeadLetter, KvLeasedMessage, KvQueuedMessage } from './queue-requests.ts';
 export type { KvReceivedMessage } from './queue.ts';
 export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
 export type { KvSchedule, KvScheduleOptions } from './schedules.ts';
@@ -45,6 +40,7 @@ export type {
   KvListenOptions,
   KvMutation,
   KvReadOptions,
+  KvReceiveOptions,
   KvSetOptions,
   KvWatchOptions,
 } from './types.ts';

@@ -1,6 +1,6 @@
 import { anySignal } from '../base/any-signal.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
-import { AtomicOperation, planSet } from './atomic-operation.ts';
+import { AtomicOperation, planDeleteRange, planIncrement, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
 import { planDeleteBlob } from './blob-entries.ts';
 import { getBlob, getBlobStream, setBlob } from './blobs.ts';
@@ -21,7 +21,10 @@ import {
   toEntryMaybe,
   toKeyEntry,
 } from './internal/entries.ts';
-import { commitVersionstampPart, encodeReadKey, checkArray } from './internal/keys.ts';
+import { planExpiry } from './internal/expiry.ts';
+import { badArgument, commitVersionstampPart, encodeReadKey, checkArray } from './internal/keys.ts';
+import { checkArguments } from './internal/signatures.ts';
+import type { Scope } from './internal/arguments.ts';
 import { checkPositive, KvListIterator, rangeOf } from './list-iterator.ts';
 import { KvQueue } from './queue.ts';
 import { listenToQueue } from './queue-listener.ts';
@@ -74,15 +77,18 @@ export class Kv {
 
   readonly #calls: Calls;
   readonly #codec: ValueCodec;
+  readonly #scope: Scope;
 
   /** Use `openKv` to create one. */
   constructor(calls: Calls) {
     this.#calls = calls;
     this.#codec = calls.codec;
+    this.#scope = calls.scope;
   }
 
   /** Reads one entry. If the key is absent, `value` and `versionstamp` are `null`. */
   async get<T = unknown>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
+    checkArguments('kv.get', arguments, this.#scope);
     const encoded = encodeReadKey(key);
     this.#calls.checkOpen();
     const batched = options ? undefined : this.#calls.sender.batching?.get(encoded);
@@ -102,6 +108,7 @@ export class Kv {
     keys: KvKeys<T>,
     options?: KvReadOptions,
   ): Promise<KvEntriesMaybe<T>> {
+    checkArguments('kv.getMany', arguments, this.#scope);
     checkArray(keys);
     const requested: readonly KvKey[] = [...keys];
     const encoded = requested.map(encodeReadKey);
@@ -111,6 +118,7 @@ export class Kv {
 
   /** Writes an entry. The value can be any structured-cloneable data of up to 65,536 bytes when serialized. */
   set(key: KvKey, value: unknown, options?: KvSetOptions & KvCallOptions): Promise<KvCommitResult> {
+    checkArguments('kv.set', arguments, this.#scope);
     // Not an async function, to save a promise on this hot path.
     try {
       return this.#mutate(planSet(this.#codec, key, value, options), options);
@@ -121,6 +129,7 @@ export class Kv {
 
   /** Deletes an entry. Succeeds if the key is absent. */
   async delete(key: KvKey, options?: KvCallOptions): Promise<void> {
+    checkArguments('kv.delete', arguments, this.#scope);
     await this.#mutate({ type: 'delete', key }, options);
   }
 
@@ -135,14 +144,15 @@ export class Kv {
     delta?: T,
     options?: KvSetOptions & KvCallOptions,
   ): Promise<KvCounter<T> & { versionstamp: string }> {
-    return toCounter<T>(
-      committed(await this.atomic().increment(key, delta, options).commit(options)),
-    );
+    checkArguments('kv.increment', arguments, this.#scope);
+    const mutation = planIncrement(this.#codec, key, delta, options);
+    return toCounter<T>(committed(await this.#commitOne(mutation, options)));
   }
 
   /** Deletes all entries that `list` would return for `selector`, in one commit whose cost does not depend on their number. */
   async deleteRange(selector: KvListSelector, options?: KvCallOptions): Promise<KvCommitResult> {
-    return committed(await this.atomic().deleteRange(selector).commit(options));
+    checkArguments('kv.deleteRange', arguments, this.#scope);
+    return committed(await this.#commitOne(planDeleteRange(selector), options));
   }
 
   /**
@@ -154,7 +164,8 @@ export class Kv {
     expiry: KvExpiry,
     options?: KvCallOptions,
   ): Promise<KvCommitResult | KvCommitError> {
-    return await this.atomic().setExpiry(key, expiry).commit(options);
+    checkArguments('kv.setExpiry', arguments, this.#scope);
+    return await this.#commitOne({ type: 'setExpiry', key, expiry: planExpiry(expiry) }, options);
   }
 
   /** Iterates over the entries of a range in key order. Each batch of entries comes from its own snapshot. */
@@ -162,6 +173,7 @@ export class Kv {
     selector: KvListSelector,
     options: KvListOptions = {},
   ): KvListIterator<KvEntry<T>> {
+    checkArguments('kv.list', arguments, this.#scope);
     return new KvListIterator(this.#calls, selector, options, {
       keysOnly: false,
       toItem: (entry) => toEntry<T>(this.#codec, entry),
@@ -170,6 +182,7 @@ export class Kv {
 
   /** Like `list`, but does not fetch the values. */
   listKeys(selector: KvListSelector, options: KvListOptions = {}): KvListIterator<KvKeyEntry> {
+    checkArguments('kv.listKeys', arguments, this.#scope);
     return new KvListIterator(this.#calls, selector, options, {
       keysOnly: true,
       toItem: toKeyEntry,
@@ -178,6 +191,7 @@ export class Kv {
 
   /** Counts the entries of a range in one snapshot. Reads every key, so the cost grows with the count. */
   async count(selector: KvListSelector, options?: KvCountOptions): Promise<number> {
+    checkArguments('kv.count', arguments, this.#scope);
     const range = rangeOf(selector);
     const limit = options?.limit;
     checkPositive('Limit', limit);
@@ -193,34 +207,44 @@ export class Kv {
    * Stores up to 256 MiB under `key`. The blob appears whole or not at all. `timeoutMs` applies to each chunk. Use
    * `getBlob` and `deleteBlob` on such a key: `delete` leaves the chunks of a small `Uint8Array` behind.
    */
-  setBlob(
+  async setBlob(
     key: KvKey,
     source: KvBlobSource,
     options: KvSetOptions & KvCallOptions = {},
   ): Promise<KvCommitResult> {
-    return setBlob(this.#calls, { key, source, options }, async (mutations) =>
+    checkArguments('kv.setBlob', arguments, this.#scope);
+    return await setBlob(this.#calls, { key, source, options }, async (mutations) =>
       committed(await this.#commit({ ...emptyPlan, mutations }, options)),
     );
   }
 
   /** Reads one version of a blob into memory. Rejects with `TypeError` if `setBlob` did not write the entry. */
-  getBlob(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<Uint8Array>> {
-    return getBlob(this.#calls, key, options ?? {});
+  async getBlob(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<Uint8Array>> {
+    checkArguments('kv.getBlob', arguments, this.#scope);
+    return await getBlob(this.#calls, key, options ?? {});
   }
 
   /** Like `getBlob`, but fetches the bytes as you read them, and resumes on another node if its node fails. */
-  getBlobStream(key: KvKey, options?: KvReadOptions): Promise<KvBlobStreamEntry> {
-    return getBlobStream(this.#calls, key, options ?? {});
+  async getBlobStream(key: KvKey, options?: KvReadOptions): Promise<KvBlobStreamEntry> {
+    checkArguments('kv.getBlobStream', arguments, this.#scope);
+    return await getBlobStream(this.#calls, key, options ?? {});
   }
 
   /** Deletes a blob and all its chunks atomically. */
   async deleteBlob(key: KvKey, options: KvCallOptions = {}): Promise<void> {
+    checkArguments('kv.deleteBlob', arguments, this.#scope);
     await this.#commit({ ...emptyPlan, mutations: planDeleteBlob(key) }, options);
   }
 
   /** Starts an atomic operation. Chain checks and mutations, then call `commit()`. */
   atomic(): AtomicOperation {
-    return new AtomicOperation(this.#codec, (plan, options) => this.#commit(plan, options));
+    checkArguments('kv.atomic', arguments, this.#scope);
+    return new AtomicOperation(
+      this.#codec,
+      (plan, options) => this.#commit(plan, options),
+      [],
+      this.#scope,
+    );
   }
 
   /**
@@ -232,6 +256,7 @@ export class Kv {
     keys: KvKeys<T>,
     options: KvWatchOptions = {},
   ): ReadableStream<KvEntriesMaybe<T>> {
+    checkArguments('kv.watch', arguments, this.#scope);
     checkArray(keys);
     this.#calls.checkOpen();
     const requested: readonly KvKey[] = [...keys];
@@ -255,6 +280,7 @@ export class Kv {
     selector: KvListSelector,
     options: KvChangesOptions = {},
   ): AsyncIterableIterator<KvChangesEvent<T>, void> {
+    checkArguments('kv.changes', arguments, this.#scope);
     this.#calls.checkOpen();
     return changesOf<T>(this.#calls, selector, options);
   }
@@ -264,6 +290,7 @@ export class Kv {
     value: unknown,
     options?: KvEnqueueOptions & KvCallOptions,
   ): Promise<KvEnqueueResult> {
+    checkArguments('kv.enqueue', arguments, this.#scope);
     const enqueues = [planEnqueue(this.#codec, value, options)];
     const result = await this.#commit({ ...emptyPlan, enqueues }, options ?? {});
     if (!result.ok) throw new TypeError('Failed to enqueue value');
@@ -283,6 +310,9 @@ export class Kv {
   ): Promise<void> {
     const { closing } = this.#calls;
     if (closing.aborted) throw new Error('Queue already closed');
+    // Every message of the queue would fail, and become a dead letter.
+    if (typeof handler !== 'function') throw badArgument('The handler must be a function', handler);
+    checkArguments('kv.listenQueue', arguments, { ...this.#scope, topic: options.topic });
     const signal = options.signal === undefined ? closing : anySignal([closing, options.signal]);
     const params = { handler, options, signal };
     const listening = listenToQueue(this.#calls, params, (...delivery) =>
@@ -295,33 +325,40 @@ export class Kv {
   // oxlint-disable-next-line typescript/no-explicit-any -- as in `listenQueue`
   queue<T = any>(options: string | KvListenOptions = {}): KvQueue<T> {
     this.#calls.checkOpen();
-    return new KvQueue<T>(typeof options === 'string' ? { topic: options } : options, {
+    const given = typeof options === 'string' ? { topic: options } : options;
+    const queue = new KvQueue<T>(given, {
       calls: this.#calls,
       begin: (...delivery) => this.#acknowledging(...delivery),
     });
+    const args = [given, ...Array.from<unknown>(arguments).slice(1)];
+    checkArguments('kv.queue', args, { ...this.#scope, topic: given.topic });
+    return queue;
   }
 
   /**
    * Makes the cluster enqueue `value` once for each tick of a cron expression, such as `30 6 * * MON-FRI`. It replaces
    * the schedule of that name and loses no tick, so every instance of a program may call it when it starts.
    */
-  schedule(
+  async schedule(
     name: string,
     cron: string,
     value: unknown,
     options: KvScheduleOptions & KvCallOptions = {},
   ): Promise<{ readonly nextTick: Date }> {
-    return setSchedule(this.#calls, { name, cron, value }, options);
+    checkArguments('kv.schedule', arguments, this.#scope);
+    return await setSchedule(this.#calls, { name, cron, value }, options);
   }
 
   /** Deletes a schedule, but not its messages. Returns false if there was none, or if a retry found it deleted. */
-  unschedule(name: string, options: KvCallOptions = {}): Promise<boolean> {
-    return deleteSchedule(this.#calls, name, options);
+  async unschedule(name: string, options: KvCallOptions = {}): Promise<boolean> {
+    checkArguments('kv.unschedule', arguments, this.#scope);
+    return await deleteSchedule(this.#calls, name, options);
   }
 
   /** Lists the schedules by name. */
-  schedules(options: KvCallOptions = {}): Promise<KvSchedule[]> {
-    return listSchedules(this.#calls, options);
+  async schedules(options: KvCallOptions = {}): Promise<KvSchedule[]> {
+    checkArguments('kv.schedules', arguments, this.#scope);
+    return await listSchedules(this.#calls, options);
   }
 
   /**
@@ -329,30 +366,35 @@ export class Kv {
    * `timeoutMs` applies to each request; `signal` ends the wait, but not the build. An index with the same definition
    * is kept, so every instance of a program may call this when it starts.
    */
-  createIndex(name: string, options: KvIndexOptions & KvCallOptions): Promise<void> {
-    return createIndex(this.#calls, name, options);
+  async createIndex(name: string, options: KvIndexOptions & KvCallOptions): Promise<void> {
+    checkArguments('kv.createIndex', arguments, this.#scope);
+    return await createIndex(this.#calls, name, options);
   }
 
   /** Lists the indexes by name. */
-  indexes(options: KvCallOptions = {}): Promise<KvIndex[]> {
-    return listIndexes(this.#calls, options);
+  async indexes(options: KvCallOptions = {}): Promise<KvIndex[]> {
+    checkArguments('kv.indexes', arguments, this.#scope);
+    return await listIndexes(this.#calls, options);
   }
 
   /** Compares an index with its entries. Returns how many entries it checked, and the first differences. */
-  verifyIndex(
+  async verifyIndex(
     name: string,
     options: KvCallOptions = {},
   ): Promise<{ checked: number; problems: string[] }> {
-    return withIndexes(this.#calls, [name], options, (all) => all.verify(name));
+    checkArguments('kv.verifyIndex', arguments, this.#scope);
+    return await withIndexes(this.#calls, [name], options, (all) => all.verify(name));
   }
 
   /** Drops an index, but not the indexed entries. Returns false if there was none, or if a retry found it dropped. */
-  dropIndex(name: string, options: KvCallOptions = {}): Promise<boolean> {
-    return withIndexes(this.#calls, [name], options, (all) => all.drop(name), true);
+  async dropIndex(name: string, options: KvCallOptions = {}): Promise<boolean> {
+    checkArguments('kv.dropIndex', arguments, this.#scope);
+    return await withIndexes(this.#calls, [name], options, (all) => all.drop(name), true);
   }
 
   /** Returns a placeholder for the last part of a key passed to `set`. The commit replaces it with its versionstamp. */
   commitVersionstamp(): symbol {
+    checkArguments('kv.commitVersionstamp', arguments, this.#scope);
     return commitVersionstampPart;
   }
 
@@ -361,11 +403,13 @@ export class Kv {
    * as `atLeastVersionstamp` sees them too.
    */
   seenVersionstamp(): string {
+    checkArguments('kv.seenVersionstamp', arguments, this.#scope);
     return formatVersionstamp(this.#calls.client.seenVersionstamp);
   }
 
   /** Closes the database: pending calls reject and watches end. Throws `BadResource` if it is already closed. */
   close(): void {
+    checkArguments('kv.close', arguments, this.#scope);
     this.#calls.checkOpen();
     void this.#calls.close();
   }
@@ -392,7 +436,7 @@ export class Kv {
         on.ended(isSettled);
       }
     };
-    return new AtomicOperation(this.#codec, commit, [delivery]);
+    return new AtomicOperation(this.#codec, commit, [delivery], this.#scope);
   }
 
   async #commit(
@@ -408,6 +452,10 @@ export class Kv {
       (_, position) => result.versionstamp + position.toString(16).padStart(4, '0'),
     );
     return Object.defineProperty(result, 'messageIds', { value });
+  }
+
+  #commitOne(mutation: PlannedMutation, options: KvCallOptions | undefined): ReturnType<Commit> {
+    return this.#commit({ ...emptyPlan, mutations: [mutation] }, options ?? {});
   }
 
   /** Commits one mutation, batched with others if there are no options. Throws synchronously for invalid input. */

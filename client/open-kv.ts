@@ -8,8 +8,16 @@ import { ProcessHold, SystemClock, SystemRandom } from '../base/system.ts';
 import { Calls } from './internal/calls.ts';
 import { Kv } from './kv.ts';
 import { headerValue } from './internal/header-value.ts';
-import { memoryPath, parseEndpoint, resolveTarget, urlsOf } from './target.ts';
-import type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
+import { splitEndpoints } from './internal/settings.ts';
+import { memoryPath, parseEndpoint, resolveCluster, resolveTarget, urlsOf } from './target.ts';
+import type {
+  AnyTarget,
+  ClusterTarget,
+  ConnectOptions,
+  KvTarget,
+  OpenKvOptions,
+  OpenPathOptions,
+} from './target.ts';
 import { notApplied, KvorumCallError } from './core/errors.ts';
 import { nativeRuntime, requireSockets, requireSupportedRuntime } from './native/runtime.ts';
 import { Channel } from './transport/channel.ts';
@@ -39,6 +47,8 @@ type OpenUrlOptions = {
   readonly env: (name: string) => string | undefined;
   /** The default time limit of the database's calls. */
   readonly timeoutMs?: number;
+  /** The second argument of `Deno.openKv`, which overrides the environment. */
+  readonly given?: unknown;
 };
 
 class NotGrpcError extends TypeError {
@@ -57,20 +67,26 @@ class NotGrpcError extends TypeError {
  * @example
  * const kv = await openKv({ endpoints: ['node1:4513', 'node2:4513'], token });
  * const shop = await openKv({ endpoints: ['https://kv.example/shop'], token });
+ * const same = await openKv('https://kv.example/shop', { accessToken });
+ * const configured = await openKv({ env: process.env });
  * const local = await openKv('./data');
  *
  * @throws TypeError if `target` is none of these, or the server is not Kvorum.
  * @throws KvorumCallError if no node is reachable or the token is rejected.
  * @throws Error with `code` `LOCKED` if another process has the directory open. See docs/reference/errors.md for others.
  */
-export async function openKv(target: KvTarget): Promise<Kv> {
+export function openKv(
+  target: AnyTarget,
+  options?: ConnectOptions & Omit<OpenPathOptions, 'path'>,
+): Promise<Kv>;
+/** The form for a callback, as in `urls.map(openKv)`. */
+export function openKv(target: KvTarget): Promise<Kv>;
+export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   requireSupportedRuntime();
-  const options = resolveTarget(target);
+  const options = resolveTarget(...args);
   const hold = new ProcessHold();
   return await hold.until(
-    'path' in options
-      ? openDirectory(options, target, hold)
-      : openCluster(options, urlsOf(target), hold),
+    'path' in options ? openDirectory(options, args[0], hold) : openCluster(options, hold),
   );
 }
 
@@ -81,31 +97,46 @@ export async function openKv(target: KvTarget): Promise<Kv> {
 export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
   const { env, timeoutMs = timeoutMsDefault } = options;
   requireSockets();
-  const urls = urlsOf(url);
+  const urls = urlsOf([url]);
   // No token of Kvorum has other characters.
   if (urls === undefined || /[^!-~]/.test(options.token?.trim() ?? '')) return undefined;
-  const token = headerValue('token', options.token);
-  const list = env('KVORUM_ENDPOINT')?.trim() ?? '';
-  const named = list === '' ? undefined : list.split(',').map((one) => parseEndpoint(one.trim()));
-  const isDefault = urlsOf(env('DENO_KV_DEFAULT_PATH') ?? '')?.[0]?.href === urls[0]?.href;
+  const given: ConnectOptions =
+    options.given === undefined ? {} : resolveCluster([url, options.given]);
+  const denoToken = headerValue('token', options.token);
+  const { token = denoToken, tls } = given;
+  // Deno would ignore these two, and so open another database.
+  const mayLeaveToDeno = token === denoToken && given.database === undefined;
+  const named = splitEndpoints(env('KVORUM_ENDPOINT')?.trim() || undefined)?.map(parseEndpoint);
+  const isDefault = urlsOf([env('DENO_KV_DEFAULT_PATH') ?? ''])?.[0]?.href === urls[0]?.href;
   const hold = new ProcessHold();
   const wanted = {
     urls,
     named,
     isDefault,
     token,
+    tls,
     allowsAnyPath: true,
     timeoutMs: timeoutMsDefault,
   };
   const route = await hold.until(findRoute(wanted, new SystemClock({ isBackground: true })));
-  if (route.kind !== 'route') return undefined;
+  if (route.kind !== 'route') {
+    if (mayLeaveToDeno) return undefined;
+    throw noRouteError(route, url);
+  }
   const monotonic = !/^\s*(?:false|0)\s*$/i.test(env('KVORUM_MONOTONIC') ?? '');
-  const claims = { timeoutMs, monotonic, ...leaseFrom(env), ...(token !== undefined && { token }) };
+  const claims = {
+    timeoutMs,
+    monotonic,
+    ...leaseFrom(env),
+    ...given,
+    ...(token !== undefined && { token }),
+  };
   try {
     return await hold.until(followRoute(route, claims, { hold, openMs: timeoutMsDefault }));
   } catch (error) {
     // A proxy may pass only the paths of KV Connect.
     if (
+      mayLeaveToDeno &&
       error instanceof KvorumCallError &&
       error.code === 'GRPC' &&
       error.outcome === 'not-applied'
@@ -128,8 +159,7 @@ function leaseFrom(env: OpenUrlOptions['env']): { readonly leaseMs?: number } {
 
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */
 async function openCluster(
-  options: OpenKvOptions,
-  urls: readonly URL[] | undefined,
+  { urls, named, ...options }: ClusterTarget,
   hold: ProcessHold,
 ): Promise<Kv> {
   requireSockets();
@@ -143,7 +173,7 @@ async function openCluster(
   }
   const { token, tls, timeoutMs = timeoutMsDefault } = options;
   const clock = new SystemClock({ isBackground: true });
-  const route = await findRoute({ urls, token, tls, timeoutMs }, clock);
+  const route = await findRoute({ urls, named, token, tls, timeoutMs }, clock);
   if (route.kind !== 'route') throw noRouteError(route, urls.at(-1)?.href ?? '');
   return await followRoute(route, options, { hold });
 }
@@ -170,7 +200,7 @@ function noRouteError(found: NoRoute, endpoint: string): Error {
 
 async function openDirectory(
   { path, log, ...options }: OpenPathOptions,
-  given: KvTarget,
+  given: unknown,
   hold: ProcessHold,
 ): Promise<Kv> {
   // Imported lazily, so that a client of a cluster loads no server code.
@@ -228,5 +258,5 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   opening.isOver = true;
   const isEmbedded = deps.closeNode !== undefined;
   if (!isEmbedded) client.useNearestNodes();
-  return new Kv(new Calls({ timeoutMs }, { client, clock, ...nativeRuntime, ...deps }));
+  return new Kv(new Calls(options, { client, clock, ...nativeRuntime, ...deps }));
 }

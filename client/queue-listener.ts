@@ -39,9 +39,12 @@ export type BeginCommit = (
   on: { readonly begun: () => void; readonly ended: (isSettled: boolean) => void },
 ) => AtomicOperation;
 
+/** A symbol, because the option is for the preloads and not for programs. */
+export const graceMsOption = Symbol.for('kvorum.graceMs');
+
 export type ListenerOptions = KvListenOptions & {
   /** How long a stopping listener waits for a handler before it releases the message. Default: no limit. */
-  readonly graceMs?: number;
+  readonly [graceMsOption]?: number;
 };
 
 export function concurrencyOf({ concurrency = concurrencyDefault }: KvListenOptions): number {
@@ -70,7 +73,7 @@ export async function listenToQueue<T>(
   begin: BeginCommit,
 ): Promise<void> {
   const { handler, options, signal } = params;
-  const { topic = '', graceMs } = options;
+  const { topic = '', [graceMsOption]: graceMs } = options;
   const running = new Set<(outcome: MessageOutcome) => void>();
   let timer: Timer | undefined;
   const startGrace = (): void => {

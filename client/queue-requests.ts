@@ -5,9 +5,11 @@ import { hexOf } from '../base/byte-arrays.ts';
 import { messageIdPattern, QueueCalls } from './core/queue/queue-calls.ts';
 import { failedWith } from './core/queue/queue-handlers.ts';
 import type { Calls } from './internal/calls.ts';
+import { checkArguments } from './internal/signatures.ts';
+import type { Scope } from './internal/arguments.ts';
 import { concurrencyMax, leaseOf, within } from './queue-listener.ts';
 import type { BeginCommit, KvMessage } from './queue-listener.ts';
-import type { KvCallOptions, KvListenOptions } from './types.ts';
+import type { KvCallOptions, KvListenOptions, KvPageOptions, KvReceiveOptions } from './types.ts';
 import { tickOf } from './schedules.ts';
 
 /** A message from `peek`. */
@@ -40,17 +42,6 @@ export type KvLeasedMessage<T> = KvMessage & {
   readonly extend: (options?: KvCallOptions) => Promise<boolean>;
 };
 
-export type KvReceiveOptions = KvCallOptions & {
-  /** The most messages to return, 1 to 1000. Default: 1. */
-  limit?: number;
-  /** How long the caller keeps them. Default: the queue's `leaseMs`, or 30,000. */
-  leaseMs?: number;
-  /** How long to wait for the first message; at least 100 are used. Default: 1000. */
-  waitMs?: number;
-};
-
-/** `limit` is 100 by default, and may be `Infinity`. */
-type ListOptions = KvCallOptions & { limit?: number };
 /** Dead letters or their numbers. */
 type Letters = readonly (number | { readonly number: number })[];
 
@@ -64,6 +55,7 @@ export class QueueRequests<T> {
   readonly #calls: Calls;
   readonly #begin: BeginCommit;
   readonly #topic: string;
+  readonly #scope: Scope;
   readonly #lease: Pick<KvListenOptions, 'leaseMs'>;
 
   constructor(options: KvListenOptions, { calls, begin }: QueueDeps) {
@@ -75,16 +67,19 @@ export class QueueRequests<T> {
     this.#calls = calls;
     this.#begin = begin;
     this.#topic = topic;
+    this.#scope = { ...calls.scope, topic };
     this.#lease = leaseOf(options);
   }
 
   /** Counts the messages that are due, delayed or in flight. */
   async length(options: KvCallOptions = {}): Promise<number> {
+    checkArguments('queue.length', arguments, this.#scope);
     return await this.#run(options, (queues) => queues.length(this.#topic));
   }
 
   /** Returns the first messages by due time, without delivering them. */
-  async peek(options: ListOptions = {}): Promise<KvQueuedMessage<T>[]> {
+  async peek(options: KvPageOptions = {}): Promise<KvQueuedMessage<T>[]> {
+    checkArguments('queue.peek', arguments, this.#scope);
     const found = await this.#run(options, (queues) => queues.peek(this.#topic, limitOf(options)));
     return found.map(({ id, payload, attempt, dueMs }) => ({
       id,
@@ -99,6 +94,7 @@ export class QueueRequests<T> {
    * no longer settle it. It takes time in proportion to the messages that are due earlier.
    */
   async cancel(id: string, options: KvCallOptions = {}): Promise<boolean> {
+    checkArguments('queue.cancel', arguments, this.#scope);
     if (!messageIdPattern.test(id))
       throw new TypeError(`A message id has 24 hex digits: received ${id}`);
     return await this.#run(options, (queues) => queues.cancel(this.#topic, id), true);
@@ -106,11 +102,13 @@ export class QueueRequests<T> {
 
   /** Cancels all messages that were enqueued before the call, and returns how many. Dead letters stay. */
   async purge(options: KvCallOptions = {}): Promise<number> {
+    checkArguments('queue.purge', arguments, this.#scope);
     return await this.#run(options, (queues) => queues.purge(this.#topic), true);
   }
 
   /** Returns the oldest dead letters. */
-  async deadLetters(options: ListOptions = {}): Promise<KvDeadLetter<T>[]> {
+  async deadLetters(options: KvPageOptions = {}): Promise<KvDeadLetter<T>[]> {
+    checkArguments('queue.deadLetters', arguments, this.#scope);
     const found = await this.#run(options, (queues) =>
       queues.deadLetters(this.#topic, limitOf(options)),
     );
@@ -125,13 +123,16 @@ export class QueueRequests<T> {
   }
 
   /** Enqueues these dead letters, or all, as new messages. Returns how many there were. */
-  retryDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
-    return this.#change('retry', letters, options);
+  async retryDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
+    checkArguments('queue.retryDeadLetters', arguments, this.#scope);
+    return await this.#change('retry', letters, options);
   }
 
   /** Deletes these dead letters, or all. Returns how many there were. */
-  purgeDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
-    return this.#change('purge', letters, options);
+  async purgeDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
+    const method = letters ? 'queue.purgeDeadLetters(letters)' : 'queue.purgeDeadLetters';
+    checkArguments(method, arguments, this.#scope);
+    return await this.#change('purge', letters, options);
   }
 
   /**
@@ -139,6 +140,7 @@ export class QueueRequests<T> {
    * or exit, and keeps them for `leaseMs` all the same. A message that is not settled by then counts as rejected.
    */
   async receiveMany(options: KvReceiveOptions = {}): Promise<KvLeasedMessage<T>[]> {
+    checkArguments('queue.receiveMany', arguments, this.#scope);
     const { limit = 1, waitMs = receiveWaitMsDefault } = options;
     const { clock } = this.#calls;
     const until = clock.monotonic() + countOf('waitMs', waitMs, 0);
@@ -178,9 +180,18 @@ export class QueueRequests<T> {
       ...tickOf(tickMs),
       value: this.#decode(payload),
       atomic,
-      accept: async (options) => (await atomic().commit(options)).ok,
-      reject: (error = '', options = {}) => this.#reject(delivery, error, options),
-      extend: async (options = {}) => {
+      accept: async (...args) => {
+        checkArguments('message.accept', args, this.#scope);
+        return (await atomic().commit(...args)).ok;
+      },
+      reject: async (...args) => {
+        checkArguments('leasedMessage.reject', args, this.#scope);
+        const [error = '', options = {}] = args;
+        return await this.#reject(delivery, error, options);
+      },
+      extend: async (...args) => {
+        checkArguments('leasedMessage.extend', args, this.#scope);
+        const [options = {}] = args;
         const { failed } = await this.#calls.withClient(options, (client) =>
           client.call(queueMethods.Extend, { extend: { deliveries: [delivery] } }),
         );
@@ -250,7 +261,7 @@ export class QueueRequests<T> {
   }
 }
 
-function limitOf({ limit = queuePageDefault }: ListOptions): number {
+function limitOf({ limit = queuePageDefault }: KvPageOptions): number {
   return countOf('limit', limit, 1);
 }
 

@@ -2,6 +2,8 @@ import { anySignal } from '../base/any-signal.ts';
 import type { Timer } from '../base/clock.ts';
 import { isError } from '../base/realms.ts';
 import type { Calls } from './internal/calls.ts';
+import { checkArguments } from './internal/signatures.ts';
+import type { Scope } from './internal/arguments.ts';
 import { BadResource } from './errors.ts';
 import { concurrencyOf, leaseOf } from './queue-listener.ts';
 import type { BeginCommit, KvMessage } from './queue-listener.ts';
@@ -42,6 +44,7 @@ type Waiting = {
 export class KvQueue<T = unknown> extends QueueRequests<T> {
   readonly #calls: Calls;
   readonly #begin: BeginCommit;
+  readonly #scope: Scope;
   readonly #subscription: { topic: string; inFlightMax: number; leaseMs?: number };
   readonly #closing = new AbortController();
   readonly #ends: AbortSignal[];
@@ -59,6 +62,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
     const { topic = '', signal } = options;
     this.#calls = deps.calls;
     this.#begin = deps.begin;
+    this.#scope = { ...deps.calls.scope, topic };
     this.#subscription = { topic, inFlightMax: concurrencyOf(options), ...leaseOf(options) };
     const ends = [this.#closing.signal, deps.calls.closing];
     this.#ends = signal === undefined ? ends : [...ends, signal];
@@ -82,6 +86,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
    * `BadResource` once the queue is closed.
    */
   async receive(options: KvCallOptions = {}): Promise<KvReceivedMessage<T>> {
+    checkArguments('queue.receive', arguments, this.#scope);
     const { signal } = options;
     if (this.#end.aborted) throw this.#endReason();
     signal?.throwIfAborted();
@@ -106,6 +111,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
 
   /** Closes the queue, and waits until unsettled messages have been returned for redelivery. Idempotent. */
   async close(): Promise<void> {
+    checkArguments('queue.close', arguments, this.#scope);
     this.#closing.abort();
     if (this.#listening !== undefined) await this.#calls.holdProcess(this.#listening);
   }
@@ -207,8 +213,15 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
         // The caller asserts the type.
         value: this.#calls.codec.deserialize(payload) as T,
         atomic,
-        accept: async (options) => (await atomic().commit(options)).ok,
-        reject: (error = '') => this.#settle(arrived, failedWith(error)),
+        accept: async (...args) => {
+          checkArguments('message.accept', args, this.#scope);
+          return (await atomic().commit(...args)).ok;
+        },
+        reject: (...args) => {
+          checkArguments('message.reject', args, this.#scope);
+          const [error = ''] = args;
+          this.#settle(arrived, failedWith(error));
+        },
       };
     } catch (error) {
       this.#settle(arrived, failedWith(error));

@@ -1,30 +1,38 @@
-/** Parses and validates the argument of `openKv`. */
+/** Parses and validates the arguments of `openKv`. */
+import { readFileSync } from 'node:fs';
+import { toObject } from '../base/realms.ts';
 import { findCaProblem, type TlsTrust } from '../net/index.ts';
-import { headerValue } from './internal/header-value.ts';
+import { checkSignature, report } from './internal/arguments.ts';
+import type { ShapeOf, Unused } from './internal/arguments.ts';
+import {
+  accessShape,
+  asksForMemory,
+  commonShape,
+  mergeOptions,
+  namesDatabase,
+  opensAnother,
+  readSettings,
+} from './internal/settings.ts';
+import type { AccessOptions, CommonOptions, Location } from './internal/settings.ts';
 
 export const memoryPath = ':memory:';
 const grpcForm = /^(https?:\/\/)?([^/:[\]]+|\[[^\]]+\]):(\d+)\/?$/;
 
-type CommonOptions = {
-  /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
-  readonly timeoutMs?: number;
-  /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
-  readonly monotonic?: boolean;
+/** How to connect to a cluster, apart from its address. */
+export type ConnectOptions = AccessOptions & {
+  /** The CA to trust for `https://` endpoints, of which there must be at least one. Default: the runtime's CAs. */
+  readonly tls?: TlsTrust;
+  /** The default `leaseMs` of `listenQueue` and `receive`. */
+  readonly leaseMs?: number;
 };
 
 /** Options for connecting to a cluster. */
-export type OpenKvOptions = CommonOptions & {
+export type OpenKvOptions = ConnectOptions & {
   /**
    * One or more nodes, tried in order: either gRPC addresses (`host:port`, or `https://host:port` for TLS), or KV Connect
    * URLs (`https://host/kv/shop`).
    */
   readonly endpoints: readonly string[];
-  /** An access token from `kvorum token create`. Surrounding whitespace is ignored. */
-  readonly token?: string;
-  /** The database name. Default: the one in the URL, or the token's, or else the default database. */
-  readonly database?: string;
-  /** The CA to trust for `https://` endpoints. Default: the runtime's CAs. */
-  readonly tls?: TlsTrust;
 };
 
 /** Options for an embedded node, which runs in this process. */
@@ -45,53 +53,87 @@ export type OpenPathOptions = CommonOptions & {
 /** A node address (`'host:4513'`) or URL, a list of them, a directory (`'./data'`), `':memory:'`, or options. */
 export type KvTarget = string | readonly string[] | OpenKvOptions | OpenPathOptions;
 
-/** Throws `TypeError` unless `target` names a directory, node addresses or URLs. */
-export function resolveTarget(target: KvTarget): OpenKvOptions | OpenPathOptions {
-  if (typeof target === 'string') {
-    return isPath(target) || target === memoryPath ? { path: target } : resolveTarget([target]);
-  }
-  const given: unknown = target;
-  if (typeof given !== 'object' || given === null) throw noTarget();
-  const monotonic: unknown = Reflect.get(given, 'monotonic');
+export type ClusterTarget = OpenKvOptions & {
+  /** The endpoints, if all are URLs. `http://host:port` may be a gRPC address too. */
+  readonly urls?: readonly URL[];
+  /** See `RouteOptions`. */
+  readonly named?: readonly string[];
+};
+
+/** `KvTarget` stays as it was released, because programs narrow it. */
+export type AnyTarget = KvTarget | URL | (ConnectOptions & Location);
+
+const clusterShape: ShapeOf<OpenKvOptions> = {
+  ...accessShape,
+  endpoints: 'parsed',
+  tls: 'object',
+  leaseMs: 'number',
+};
+const tlsShape: ShapeOf<TlsTrust> = { ca: 'parsed' };
+const pathShape: ShapeOf<OpenPathOptions> = { path: 'parsed', log: 'function', ...commonShape };
+
+/** Throws `TypeError` unless the arguments name a directory, node addresses or URLs. */
+export function resolveTarget(...args: readonly unknown[]): ClusterTarget | OpenPathOptions {
+  const [target, ...more] = args;
+  const { path, monotonic }: { path?: unknown; monotonic?: unknown } = toObject(target);
   if (monotonic !== undefined && typeof monotonic !== 'boolean') {
     throw new TypeError('monotonic must be true or false');
   }
-  if ('path' in target) {
-    if (typeof target.path === 'string' && target.path !== '') return target;
-    throw new TypeError(
-      `not a directory: ${JSON.stringify(target.path)}; expected a path like ./data`,
-    );
-  }
-  const options = 'endpoints' in target ? target : { endpoints: target };
-  if (!Array.isArray(options.endpoints)) throw noTarget();
-  const needsUrl = options.endpoints.some(
-    (endpoint) => isUrl(endpoint) && !grpcForm.test(endpoint),
-  );
-  const areUrls = needsUrl && options.endpoints.every(isUrl);
-  const endpoints = options.endpoints.map((endpoint) =>
-    areUrls && isUrl(endpoint) ? new URL(endpoint).href : parseEndpoint(endpoint),
-  );
-  if (endpoints.length === 0) throw new TypeError('openKv needs the address of at least one node');
-  const { token: givenToken, database: givenDatabase, ...others }: OpenKvOptions = options;
-  const token = headerValue('token', givenToken);
-  const database = headerValue('database', givenDatabase);
-  const { ca } = others.tls ?? {};
-  const problem = ca === undefined ? undefined : findCaProblem(ca);
+  if (typeof target === 'string' && (isPath(target) || target === memoryPath))
+    return resolvePath([{ path: target }, ...more]);
+  return path === undefined ? resolveCluster(args) : resolvePath(args);
+}
+
+function resolvePath(args: readonly unknown[]): OpenPathOptions {
+  const { path, ...options }: Partial<OpenPathOptions> = mergeOptions(args, pathShape);
+  if (typeof path !== 'string' || path === '')
+    throw new TypeError(`not a directory: ${JSON.stringify(path)}; expected a path like ./data`);
+  const harm = (unused: Unused): string | undefined => {
+    const { name = '', value } = unused;
+    const isRemote = /^(?:endpoints?|urls?)$/.test(name) && String(value) !== '';
+    // A directory has one database, which two names would share.
+    const isShared = (namesDatabase(unused) && value !== 'default') || asksForMemory(unused);
+    return isRemote || (isShared && path !== memoryPath) ? opensAnother : undefined;
+  };
+  checkSignature('openKv with a path', { parameters: [pathShape, pathShape], harm }, args, options);
+  // An earlier release may have stored data there.
+  if (/^https?:\/\//i.test(path))
+    report('openKv: path is a directory; pass a URL as endpoints', options);
+  return { ...options, path };
+}
+
+export function resolveCluster(args: readonly unknown[]): ClusterTarget {
+  const {
+    endpoints: given,
+    named,
+    ...options
+  } = readSettings(args, {
+    shape: clusterShape,
+    readFile: (path) => readFileSync(path, 'utf8'),
+  });
+  if (given === undefined) throw noTarget();
+  if (given.length === 0) throw new TypeError('openKv needs the address of at least one node');
+  const urls = urlsOf(given);
+  const endpoints =
+    urls && given.some((endpoint) => !grpcForm.test(endpoint))
+      ? urls.map(({ href }) => href)
+      : given.map(parseEndpoint);
+  const { tls } = options;
+  if (typeof tls === 'object')
+    checkSignature('openKv, in tls', { parameters: [tlsShape] }, [tls], options);
+  const problem = tls?.ca === undefined ? undefined : findCaProblem(tls.ca);
   if (problem !== undefined) throw new TypeError(`tls.ca ${problem}`);
   return {
-    ...others,
+    ...options,
     endpoints,
-    ...(token !== undefined && { token }),
-    ...(database !== undefined && { database }),
+    ...(urls && { urls }),
+    ...(named && { named: named.map(parseEndpoint) }),
   };
 }
 
-/** Returns the endpoints of a valid target if all are URLs. `http://host:port` may be a gRPC address too. */
-export function urlsOf(target: KvTarget): readonly URL[] | undefined {
-  const given: unknown[] = [
-    typeof target === 'object' && 'endpoints' in target ? target.endpoints : target,
-  ].flat();
-  return given.every(isUrl) ? given.map((url) => new URL(url)) : undefined;
+/** Returns undefined unless all endpoints are URLs. */
+export function urlsOf(endpoints: readonly string[]): readonly URL[] | undefined {
+  return endpoints.every(isUrl) ? endpoints.map((url) => new URL(url)) : undefined;
 }
 
 function isUrl(endpoint: unknown): endpoint is string {
@@ -100,7 +142,7 @@ function isUrl(endpoint: unknown): endpoint is string {
 
 function noTarget(): TypeError {
   return new TypeError(
-    "openKv needs the address of a node, like '127.0.0.1:4513', a directory, like './data', or { endpoints: ['127.0.0.1:4513'] }; there is no default database",
+    "openKv needs the address of a node, like '127.0.0.1:4513', a directory, like './data', { endpoints: ['127.0.0.1:4513'] }, or { env: process.env }; there is no default database",
   );
 }
 

@@ -182,6 +182,18 @@ export type KvListenOptions = {
   signal?: AbortSignal;
 };
 
+export type KvReceiveOptions = KvCallOptions & {
+  /** The most messages to return, 1 to 1000. Default: 1. */
+  limit?: number;
+  /** How long the caller keeps them. Default: the queue's `leaseMs`, or 30,000. */
+  leaseMs?: number;
+  /** How long to wait for the first message; at least 100 are used. Default: 1000. */
+  waitMs?: number;
+};
+
+/** `limit` is 100 by default, and may be `Infinity`. */
+export type KvPageOptions = KvCallOptions & { limit?: number };
+
 /** Passes if the key has this versionstamp, or is absent for `null`. An entry from `get` can serve as one. */
 export type AtomicCheck = { key: KvKey; versionstamp: string | null };
 

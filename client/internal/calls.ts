@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { isError } from '../../base/realms.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
+import type { Scope } from './arguments.ts';
 import type { Sender } from './sender.ts';
 import { badArgument, wrongType, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from '../types.ts';
@@ -52,6 +53,7 @@ export class Calls {
   readonly clock: Clock;
   readonly #timeoutMs: number;
   readonly sender: Sender;
+  readonly scope: Scope;
   readonly #deps: CallsDeps;
   readonly #closing = new AbortController();
   /** Rejects each call in flight. Unbounded: the program decides how many there are. */
@@ -61,9 +63,10 @@ export class Calls {
   readonly #consumers = new Set<Promise<void>>();
   #closed: Promise<void> | undefined;
 
-  constructor(options: { readonly timeoutMs: number }, deps: CallsDeps) {
+  constructor(options: Scope & { readonly timeoutMs: number }, deps: CallsDeps) {
     this.#timeoutMs = options.timeoutMs;
     this.#deps = deps;
+    this.scope = { strict: options.strict, database: options.database };
     this.codec = deps.codec;
     this.client = deps.client;
     this.clock = deps.clock;

@@ -2,6 +2,7 @@
 import { AtomicOperation as ClientAtomicOperation } from '../atomic-operation.ts';
 import { Kv as ClientKv } from '../kv.ts';
 import type { KvQueue } from '../queue.ts';
+import { graceMsOption } from '../queue-listener.ts';
 import type { KvQueueHandler, ListenerOptions } from '../queue-listener.ts';
 import type { KvEnqueueOptions, KvEnqueueResult, KvListenOptions } from '../types.ts';
 import { TopicWarning } from './topic-warning.ts';
@@ -35,13 +36,13 @@ class Kv extends ClientKv {
     options?: KvListenOptions,
   ): Promise<void> {
     warning.onListen(options);
-    const denoLike: ListenerOptions = { graceMs };
+    const denoLike: ListenerOptions = { [graceMsOption]: graceMs };
     await super.listenQueue(handler, options ?? denoLike);
   }
 
-  override queue<T>(options: string | KvListenOptions = {}): KvQueue<T> {
+  override queue<T>(options: string | KvListenOptions = {}, ...surplus: []): KvQueue<T> {
     warning.onListen(typeof options === 'string' ? { topic: options } : options);
-    return super.queue(options);
+    return super.queue(options, ...surplus);
   }
 }
 

@@ -1,6 +1,7 @@
 /** What both preloads do: replace `Deno.openKv`, here and in every Worker. */
 import { deno } from '../internal/deno-runtime.ts';
 import type { DenoKvApi, DenoRuntime } from '../internal/deno-runtime.ts';
+import { denoUrlOf } from '../internal/environment.ts';
 import type { Kv } from '../kv.ts';
 import { openUrl } from '../open-kv.ts';
 import { preloadInWorkers } from './workers.ts';
@@ -12,6 +13,8 @@ type Preload = {
   readonly adapt: (kv: Kv) => object;
   /** The time limit of a call. Default: as for `openKv`. */
   readonly timeoutMs?: number;
+  /** Whether `Deno.openKv` takes the second argument of `openKv`. Deno ignores that argument. */
+  readonly takesOptions?: boolean;
 };
 
 export function requireDenoKv(name: string): DenoRuntime & DenoKvApi {
@@ -25,7 +28,7 @@ function hasKv(runtime: DenoRuntime): runtime is DenoRuntime & DenoKvApi {
 
 export function install(
   runtime: DenoRuntime & DenoKvApi,
-  { entry, adapt, ...options }: Preload,
+  { entry, adapt, takesOptions, ...options }: Preload,
 ): void {
   const openWithDeno = runtime.openKv;
 
@@ -35,23 +38,20 @@ export function install(
       ? runtime.env.get(variable)
       : undefined;
 
-  async function openKv(path?: unknown): Promise<object> {
-    const url = urlOf(path, env);
+  async function openKv(path?: unknown, ...more: unknown[]): Promise<object> {
+    const url = denoUrlOf(path, env);
     if (url === undefined) return await openWithDeno(path);
     const token = runtime.env.get('DENO_KV_ACCESS_TOKEN');
-    const kv = await openUrl(url, { token, env, ...options });
+    const kv = await openUrl(url, {
+      token,
+      env,
+      given: takesOptions ? more[0] : undefined,
+      ...options,
+    });
     return kv === undefined ? await openWithDeno(path) : adapt(kv);
   }
 
   // `Deno.openKv` is a getter without a setter.
   Object.defineProperty(runtime, 'openKv', { value: openKv, configurable: true });
   preloadInWorkers(runtime, entry);
-}
-
-/** Resolves the argument of `Deno.openKv` as Deno does. Returns undefined for a local database. */
-function urlOf(path: unknown, env: (name: string) => string | undefined): string | undefined {
-  const given = path ?? env('DENO_KV_DEFAULT_PATH');
-  if (typeof given !== 'string' || given === '') return undefined;
-  const target = `${env('DENO_KV_PATH_PREFIX') ?? ''}${given}`;
-  return /^https?:\/\//.test(target) ? target : undefined;
 }

@@ -8,7 +8,7 @@ import { BadResource } from '../errors.ts';
 import { denoInspect } from '../internal/deno-runtime.ts';
 import type { Inspect } from '../internal/deno-runtime.ts';
 import type { Kv } from '../kv.ts';
-import { concurrencyMax } from '../queue-listener.ts';
+import { concurrencyMax, graceMsOption } from '../queue-listener.ts';
 import type { ListenerOptions } from '../queue-listener.ts';
 import type {
   AtomicCheck,
@@ -27,7 +27,7 @@ const keysMax = 10;
 /** How long `close` lets the writes that were started before it finish. */
 const closeMsMax = 10_000;
 /** Deno runs any number of handlers, and does not wait for them after `close`. A moment's wait saves redeliveries. */
-const listenerOptions: ListenerOptions = { concurrency: concurrencyMax, graceMs: 500 };
+const listenerOptions: ListenerOptions = { concurrency: concurrencyMax, [graceMsOption]: 500 };
 const mutationTypes = new Set(['set', 'delete', 'sum', 'min', 'max']);
 
 type StandIns = { readonly atomic: ToStandIn; readonly list: ToStandIn };

@@ -1,22 +1,19 @@
+import { toObject } from '../../base/realms.ts';
 import { CoreClient } from '../core/client.ts';
 import { Calls } from '../internal/calls.ts';
-import { headerValue } from '../internal/header-value.ts';
+import { report } from '../internal/arguments.ts';
+import { accessShape, readSettings } from '../internal/settings.ts';
+import type { AccessOptions, Location } from '../internal/settings.ts';
 import { Kv } from '../kv.ts';
 import { fetchChannel } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
 import { clock, codec, shareSignal } from './runtime.ts';
 
-export type OpenKvOptions = {
-  /** URLs of one database, tried in order: a node's HTTP port (`http://host:4512`) or a proxy (`https://host/kv/shop`). */
+export type OpenKvOptions = AccessOptions & {
+  /** URLs of one database, tried in order: a node's HTTP port (`http://host:4512`) or a proxy (`https://host/kv/shop`, or `/kv` in a page). */
   readonly endpoints: string | readonly string[];
   /** An access token from `kvorum token create`. Surrounding whitespace is ignored. */
   readonly token: string;
-  /** The database name. Default: the one in the URL, or the token's, or else the default database. */
-  readonly database?: string;
-  /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
-  readonly timeoutMs?: number;
-  /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
-  readonly monotonic?: boolean;
 };
 
 /**
@@ -27,16 +24,26 @@ export type OpenKvOptions = {
  *
  * @throws TypeError if a URL or the token is missing or malformed.
  */
-export async function openKv(options: OpenKvOptions): Promise<Kv> {
-  const given: Partial<OpenKvOptions> = { ...options };
-  const { timeoutMs = 10_000, monotonic = true } = given;
-  // A list from an environment variable has commas.
-  const endpoints = String(given.endpoints ?? '')
-    .match(/[^\s,]+/g)
-    ?.map(parseUrl);
-  const token = headerValue('token', given.token);
-  const database = headerValue('database', given.database);
-  if (!endpoints || !token) throw new TypeError('openKv needs { endpoints: [url], token }');
+export function openKv(
+  target: string | readonly string[] | URL | (AccessOptions & Location),
+  options?: AccessOptions,
+): Promise<Kv>;
+/** The form for a callback, as in `all.map(openKv)`. */
+export function openKv(options: OpenKvOptions): Promise<Kv>;
+export async function openKv(...args: readonly unknown[]): Promise<Kv> {
+  const settings = readSettings(args, {
+    shape: { ...accessShape, tls: 'parsed' },
+    resolve: (url) => url && parseUrl(resolveInPage(url)),
+  });
+  const { token, database, timeoutMs = 10_000, monotonic = true } = settings;
+  const endpoints = settings.endpoints?.filter((url) => url !== '') ?? [];
+  if (!endpoints[0] || !token) throw new TypeError('openKv needs { endpoints: [url], token }');
+  if (settings.tls) {
+    report(
+      'openKv: the web client cannot use tls; make the runtime trust the CA, as with NODE_EXTRA_CA_CERTS or DENO_CERT',
+      settings,
+    );
+  }
   const fields: [string, string][] = [['authorization', `Bearer ${token}`]];
   if (database) fields.push(['kvorum-database', database]);
   const client = new CoreClient(
@@ -44,8 +51,24 @@ export async function openKv(options: OpenKvOptions): Promise<Kv> {
     { clock, openChannel: (url) => fetchChannel(url, fields, endpoints.length > 1, clock) },
   );
   return new Kv(
-    new Calls({ timeoutMs }, { client, clock, codec, shareSignal, sender: keyedSender }),
+    new Calls(
+      { ...settings, timeoutMs },
+      { client, clock, codec, shareSignal, sender: keyedSender },
+    ),
   );
+}
+
+type Page = {
+  readonly document?: { readonly baseURI: string };
+  readonly location?: { readonly href: string };
+};
+
+/** Resolves a path as `fetch` does. A bare word is more likely a host that lacks its scheme. */
+function resolveInPage(endpoint: string): string {
+  if (!/^\.{0,2}\//.test(endpoint)) return endpoint;
+  const { document, location }: Page = toObject(globalThis);
+  const base = document?.baseURI ?? location?.href;
+  return URL.canParse(endpoint, base) ? new URL(endpoint, base).href : endpoint;
 }
 
 function parseUrl(url: string): string {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { AtomicOperation } from '../../client/atomic-operation.ts';
-import { listenToQueue } from '../../client/queue-listener.ts';
+import { graceMsOption, listenToQueue } from '../../client/queue-listener.ts';
 import type { KvQueueHandler } from '../../client/queue-listener.ts';
 import { openKv } from '../../client/open-kv.ts';
 import { serializeV8 } from '../../client/native/v8-writer.ts';
@@ -103,7 +103,7 @@ test('a stopped listener releases the message of a handler that outlasts the gra
   const handler = async () => await new Promise<void>(() => stop.abort());
   await listenToQueue(
     callsOf(queues),
-    { handler, options: { graceMs: 0 }, signal: stop.signal },
+    { handler, options: { [graceMsOption]: 0 }, signal: stop.signal },
     () => {
       throw new Error('not expected');
     },

@@ -28,7 +28,7 @@ describe('a string', () => {
     ['https://node1', 'https://node1/'],
     ['http://node1:4512/shop', 'http://node1:4512/shop'],
   ])('is an address: %s', (text, endpoint) => {
-    expect(resolveTarget(text)).toEqual({ endpoints: [endpoint] });
+    expect(resolveTarget(text)).toHaveProperty('endpoints', [endpoint]);
   });
 
   test.each(['data', 'data/kv', '.data', ':memory', 'kv.sqlite3', '', 'ftp://node1'])(
@@ -43,7 +43,7 @@ describe('a string', () => {
 test('tls.ca must be a certificate', () => {
   const endpoints = ['https://node1:4513'];
   const tls = { ca: identity.cert };
-  expect(resolveTarget({ endpoints, tls })).toEqual({ endpoints, tls });
+  expect(resolveTarget({ endpoints, tls })).toMatchObject({ endpoints, tls });
   const wrong = { endpoints, tls: { ca: 'ca.pem' } };
   expect(() => resolveTarget(wrong)).toThrow('tls.ca holds no certificate in PEM');
 });
@@ -66,16 +66,16 @@ describe('a token and a database', () => {
           new TypeError(`${name} must be ASCII characters without spaces`),
         );
       }
-      const wrong = { endpoints, token: 5 as unknown as string };
+      const wrong = { endpoints, token: 5 };
       expect(() => resolveTarget(wrong)).toThrow('token must be');
     },
   );
 });
 
-test.each([undefined, null, 5, {}, { endpoint: 'node1:4513' }, { endpoints: 'node1:4513' }])(
+test.each([undefined, null, 5, {}, { endpoint: 'node1:4513' }, { endpoints: 4513 }])(
   'an invalid target is rejected with examples: %j',
   (target) => {
-    const opening = (): unknown => resolveTarget(target as unknown as string);
+    const opening = (): unknown => resolveTarget(target);
     expect(opening).toThrow(TypeError);
     expect(opening).toThrow(/openKv needs .*'127\.0\.0\.1:4513'.*'\.\/data'.*endpoints: \[/);
   },

@@ -49,6 +49,13 @@ test('kvorum/deno warns once of a topic without a listener', async () => {
   expect(stderr).toMatch(/^kvorum\/deno: [^\n]*"mail"[^\n]*preload\.js[^\n]*\n$/);
 });
 
+test('kvorum/deno takes options, and does not replace a refused token', async () => {
+  expect((await run('options', { preload: 'deno.js' })).result).toEqual([
+    expect.stringContaining('did you mean timeoutMs?'),
+    expect.stringContaining('KvorumCallError'),
+  ]);
+});
+
 test('a program cannot tell kvorum/preload from a local database', async () => {
   // In a local database that write races with the close.
   const result = { ...local, 'a write just before close': 'true' };

@@ -257,7 +257,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'tools/console/server': anything,
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
-  client: ['buffer', 'events', 'v8', 'worker_threads'],
+  client: ['buffer', 'events', 'fs', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path', 'v8'],
   deploy: ['http', 'https'],
   examples: [],

@@ -25,6 +25,14 @@ const steps: Record<string, (kv: Deno.Kv) => Promise<unknown>> = {
     await kv.atomic().enqueue('first', options).commit();
     await kv.enqueue('second', options);
   },
+  options: async () => {
+    const open = Deno.openKv as unknown as (url: string, options: object) => Promise<Kv>;
+    const kv = await open(path, { strict: true });
+    return [
+      await outcomeOf(() => kv.indexes({ timeout: 1 } as never)),
+      await outcomeOf(() => open(path, { accessToken: 'not-a-known-token' })),
+    ];
+  },
   write: async (kv) => {
     await writeValues(kv, 'deno');
     const secret = await crypto.subtle.generateKey({ name: 'HMAC', hash: 'SHA-256' }, true, [

@@ -9,7 +9,8 @@ declare const settings: Settings;
 declare const Deno: { openKv(url: string): Promise<Kv>; KvU64: typeof KvU64 };
 
 // In the global scope, and never closed: the program must still end.
-const shared = await openKv(settings);
+const { faulty, ...access } = settings;
+const shared = await openKv(access);
 const [healthy = ''] = settings.endpoints;
 
 async function write(kv: Kv, U64: typeof KvU64, writer: string) {
@@ -46,8 +47,8 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
   readUnmodified: async () => await read(await Deno.openKv(healthy)),
   /** Each kind of call starts at each faulty URL. */
   async failover(runtime: string) {
-    const results = Object.entries(settings.faulty).map(async ([fault, url]) => {
-      const open = () => openKv({ ...settings, endpoints: [url, healthy] });
+    const results = Object.entries(faulty).map(async ([fault, url]) => {
+      const open = () => openKv({ ...access, endpoints: [url, healthy] });
       const key = [runtime, fault];
       await (await open()).increment(key);
       const watch = (await open()).watch([key]).getReader();
@@ -63,12 +64,12 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
   },
   async failures() {
     const set = async (options: object) =>
-      await failureOf((await openKv({ ...settings, ...options })).set(['a'], 1));
+      await failureOf((await openKv({ ...access, ...options })).set(['a'], 1));
     return [
       await set({ token: 'wrong' }),
       await set({ endpoints: `${healthy}/missing` }),
-      await set({ endpoints: settings.faulty['notFound'] }),
-      await set({ endpoints: settings.faulty['dead'], timeoutMs: 200 }),
+      await set({ endpoints: faulty['notFound'] }),
+      await set({ endpoints: faulty['dead'], timeoutMs: 200 }),
     ];
   },
   async count() {

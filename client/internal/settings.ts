@@ -1,0 +1,205 @@
+/** Reads the arguments of `openKv` for every client. Each client then parses the endpoints that it can reach. */
+import { classOf, toObject } from '../../base/realms.ts';
+import { isNear } from '../../base/suggest.ts';
+import { checkSignature, isAbsent, isOptions, report } from './arguments.ts';
+import type { Shape, ShapeOf, Unused } from './arguments.ts';
+import { readEnvironment, variablesOf } from './environment.ts';
+import { headerValue } from './header-value.ts';
+
+export type CommonOptions = {
+  /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
+  readonly timeoutMs?: number;
+  /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
+  readonly monotonic?: boolean;
+  /** Makes `openKv`, and the methods that Deno lacks, refuse an unused argument instead of warning. Default: false. */
+  readonly strict?: boolean;
+};
+
+export type AccessOptions = CommonOptions & {
+  /** An access token from `kvorum token create`. Surrounding whitespace is ignored. */
+  readonly token?: string;
+  /** The name that `@deno/kv` has for `token`. */
+  readonly accessToken?: string | undefined;
+  /** The database name. Default: the one in the URL, or the token's, or else the default database. */
+  readonly database?: string;
+};
+
+export type Location =
+  | { readonly endpoints: string | readonly string[] }
+  /** The variables that `kvorum up` or `kvorum init` wrote, which give the endpoints and their token. */
+  | { readonly env: object };
+
+export const commonShape: ShapeOf<CommonOptions> = {
+  timeoutMs: 'number',
+  monotonic: 'boolean',
+  strict: 'boolean',
+};
+
+export const accessShape: ShapeOf<AccessOptions & { endpoints: unknown; env: object }> = {
+  endpoints: 'parsed',
+  env: 'object',
+  token: 'parsed',
+  accessToken: 'parsed',
+  database: 'parsed',
+  ...commonShape,
+};
+
+type Given = AccessOptions & {
+  readonly endpoints?: unknown;
+  readonly env?: unknown;
+  readonly tls?: { readonly ca?: string | Uint8Array };
+};
+
+type Settings = Omit<Given, 'endpoints' | 'env' | 'accessToken'> & {
+  /** Undefined if the arguments have no address. */
+  readonly endpoints: readonly string[] | undefined;
+  readonly named?: readonly string[];
+};
+
+type Client = {
+  readonly shape: Shape;
+  /** Returns the endpoint that a text stands for. Default: the text. */
+  readonly resolve?: (endpoint: string) => string;
+  /** Absent in a client that has only `fetch`. */
+  readonly readFile?: (path: string) => string;
+};
+
+/** Returns the options of `shape` from `openKv(target, options)`. Throws `TypeError` if the two contradict each other. */
+export function mergeOptions(args: readonly unknown[], shape: Shape): object {
+  const merged: Record<string, unknown> = {};
+  for (const options of args.slice(0, 2).filter((each) => isOptions(each, shape))) {
+    for (const name of Object.keys(shape)) {
+      const value: unknown = Reflect.get(options, name);
+      if (value === undefined) continue;
+      if ((merged[name] ??= value) !== value) throw new TypeError(`openKv: ${name} is given twice`);
+    }
+  }
+  return merged;
+}
+
+/** Throws `TypeError` if going on could open another database, or send a secret in clear text or to another server. */
+export function readSettings([target, ...more]: readonly unknown[], client: Client): Settings {
+  const { shape, resolve = (endpoint) => endpoint } = client;
+  const args = [isOptions(target, shape) ? target : { endpoints: target }, ...more];
+  const { accessToken, ...merged }: Given = mergeOptions(args, shape);
+  const ownToken = tokenOf(merged.token, accessToken);
+  const {
+    endpoints: list,
+    env: _,
+    token: text,
+    database: name,
+    ...others
+  } = withEnvironment({ ...merged, token: ownToken ?? '' }, client);
+  const token = headerValue('token', text);
+  const database = headerValue('database', name);
+  const endpoints = splitEndpoints(list)?.map(resolve);
+  const settings = { ...others, endpoints, ...(token && { token }), ...(database && { database }) };
+  // The caller's error has examples.
+  if (!endpoints?.length) return settings;
+  const harm = (unused: Unused): string | undefined => harmOf(unused, settings);
+  for (const unused of endpoints.flatMap(settingsInUrl)) {
+    const effect = harm(unused);
+    if (effect) throw new TypeError(`openKv: "${unused.name}" in a URL is unused, so ${effect}`);
+  }
+  if (harm({ name: 'tls', value: settings.tls })) {
+    throw new TypeError(
+      'openKv: tls or KVORUM_TLS_CA is set, but no endpoint uses TLS; write https://host:port',
+    );
+  }
+  checkSignature('openKv', { parameters: [shape, shape], harm }, args, settings);
+  return settings;
+}
+
+/** Accepts an address, a `URL`, a list in one string, or an array of these. Returns undefined for anything else. */
+export function splitEndpoints(given: unknown): string[] | undefined {
+  if (Array.isArray(given))
+    return given.flatMap((each) => splitEndpoints(each) ?? (isAbsent(each) ? '' : String(each)));
+  if (typeof given !== 'string' && classOf(given) !== 'URL') return undefined;
+  const text = String(given);
+  const parts = text.match(/[^\s,]+/g) ?? [''];
+  // The path of a URL may have a comma.
+  const isOneUrl = /:\/\/[^\s,/]+\//.test(text) && parts.some((part) => !/:|^\.*\//.test(part));
+  return isOneUrl ? [text] : parts;
+}
+
+export function namesDatabase({ name = '', value }: Unused): boolean {
+  const isName = /^(?:(?:db|database)_?(?:name|id)?|namespace|tenant)$/i.test(name);
+  return typeof value === 'string' && value !== '' && (isName || isNear(name, 'database'));
+}
+
+/** In the words of `@deno/kv`. */
+export function asksForMemory({ name, value }: Unused): boolean {
+  return name === 'inMemory' ? value === true : name === 'implementation' && value === 'in-memory';
+}
+
+export const opensAnother = 'the call could open another database';
+
+function tokenOf(token: unknown, accessToken: unknown): string | undefined {
+  const first = headerValue('token', token);
+  const second = headerValue('accessToken', accessToken ?? undefined);
+  if (first && second && first !== second)
+    throw new TypeError('openKv: token and accessToken differ; pass only one');
+  return first ?? second;
+}
+
+function withEnvironment(given: Given, { readFile }: Client): Given & Pick<Settings, 'named'> {
+  if (typeof given.env !== 'object' || given.env === null) return given;
+  const env = variablesOf(given.env);
+  if (given.endpoints !== undefined) {
+    const problem = 'openKv: env is unused beside endpoints';
+    if (!given.token && (env('DENO_KV_ACCESS_TOKEN') ?? env('KVORUM_TOKEN_FILE')))
+      throw new TypeError(`${problem}, and its token may be for another server; pass token`);
+    report(problem, given);
+    return given;
+  }
+  const found = readEnvironment(env, readFile !== undefined);
+  const read = (path: string | undefined): string | undefined => {
+    const text = path === undefined ? undefined : readFile?.(path);
+    if (text?.trim() === '') throw new TypeError(`openKv: ${path} is empty`);
+    return text;
+  };
+  const ca = given.tls?.ca === undefined ? read(found.caFile) : undefined;
+  const named = splitEndpoints(found.named);
+  return {
+    ...given,
+    endpoints: found.endpoints,
+    token: given.token || (read(found.tokenFile) ?? found.token ?? ''),
+    ...(ca && { tls: { ...given.tls, ca } }),
+    ...(named && { named }),
+  };
+}
+
+/** Other databases take settings in a connection string. */
+function settingsInUrl(endpoint: string): Unused[] {
+  if (!URL.canParse(endpoint)) return [];
+  const { username, password, searchParams } = new URL(endpoint);
+  const found: Unused[] = [{ name: 'password', value: password || username }];
+  searchParams.forEach((value, name) => found.push({ name, value }));
+  return found;
+}
+
+/** What other clients call these settings. */
+const tlsNames = /^(?:use_?)?(?:tls|tsl|ssl|https$|secure$|cert|ca$|ca_?(?:cert|file)|root_?c)/i;
+const tokenNames =
+  /token|^(?:auth|authorization|bearer|credentials?|password|secret|(?:api|access)_?key)$/i;
+
+/** An unused setting is harmless if the setting that it resembles is there too. */
+function harmOf(unused: Unused, { endpoints = [], token, database }: Settings): string | undefined {
+  const { name, value } = unused;
+  // The second argument may be a token or a database, but `urls.map(openKv)` passes a number.
+  if (name === undefined) return typeof value === 'string' ? opensAnother : undefined;
+  const values: unknown[] = typeof value === 'object' ? Object.values(toObject(value)) : [value];
+  if (value === false || values.every((each) => isAbsent(each) || each === '')) return undefined;
+  if (tlsNames.test(name)) {
+    const isSecure = endpoints.some((endpoint) => /^https:/i.test(endpoint));
+    return isSecure ? undefined : 'the client would send clear text: no endpoint has https://';
+  }
+  const isToken =
+    name === 'headers'
+      ? values.some((each) => /^bearer /i.test(String(each)))
+      : tokenNames.test(name) || isNear(name, 'token') || isNear(name, 'accessToken');
+  const losesToken = isToken && !token && !['number', 'boolean'].includes(typeof value);
+  const losesDatabase =
+    namesDatabase(unused) && !database && !endpoints[0]?.endsWith(`/${String(value)}`);
+  return losesToken || losesDatabase || asksForMemory(unused) ? opensAnother : undefined;
+}

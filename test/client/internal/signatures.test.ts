@@ -1,0 +1,119 @@
+import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import { openKv } from '../../../client/index.ts';
+
+const kv = await openKv(':memory:');
+const strict = await openKv(':memory:', { strict: true });
+const warnings: string[] = [];
+beforeEach(() => {
+  warnings.length = 0;
+  vi.spyOn(console, 'warn').mockImplementation((text) => warnings.push(text));
+});
+afterAll(async () => {
+  vi.restoreAllMocks();
+  for (const each of [kv, strict]) await each[Symbol.asyncDispose]();
+});
+
+/** Calls a method as JavaScript may. */
+async function call(target: object, method: string, ...args: unknown[]) {
+  const result: unknown = Reflect.apply(Reflect.get(target, method), target, args);
+  return result instanceof Promise ? await result : undefined;
+}
+
+const handler = () => undefined;
+const all = { prefix: ['kept'] };
+const targets = { kv, atomic: kv.atomic(), unnamed: kv.queue(), mail: kv.queue('mail') };
+
+test.each<[keyof typeof targets, string, unknown[]]>([
+  ['kv', 'queue', [{ name: 'mail' }]],
+  ['kv', 'queue', [{ id: 'mail' }]],
+  ['kv', 'queue', [undefined, { topic: 'mail' }]],
+  ['kv', 'queue', [Promise.resolve('mail')]],
+  ['kv', 'listenQueue', [handler, 'mail']],
+  ['kv', 'listenQueue', [handler, { queue: 'mail' }]],
+  ['kv', 'listenQueue', [handler, { topic: 7 }]],
+  ['kv', 'listenQueue', ['mail', handler]],
+  ['unnamed', 'purge', [{ topic: 'mail' }]],
+  ['unnamed', 'purge', ['mail']],
+  ['unnamed', 'receive', [{ topic: 'mail' }]],
+  ['unnamed', 'receiveMany', [{ topci: 'mail' }]],
+  ['unnamed', 'purgeDeadLetters', [[1], { topic: 'mail' }]],
+  ['mail', 'purge', [[]]],
+  ['mail', 'purge', [new Set(['id'])]],
+  ['mail', 'purge', [{ olderThan: 5 }]],
+  ['mail', 'purge', [{}, handler]],
+  ['mail', 'purgeDeadLetters', [undefined, { limit: 1 }]],
+  ['kv', 'deleteRange', [{ prefix: '' }]],
+  ['kv', 'deleteRange', [{ ...all, ende: ['kept', 0] }]],
+  ['kv', 'deleteRange', [all, { limit: 1 }]],
+  ['atomic', 'deleteRange', [all, { dryRun: true }]],
+  ['kv', 'deleteBlob', [['kept', 1], { dryRun: true }]],
+  ['kv', 'increment', [['kept', 1], 1, { database: 'shop' }]],
+])('%s.%s refuses %j', async (target, method, args) => {
+  await kv.atomic().set(['kept', 1], 1).enqueue(1).enqueue(1, { topic: 'mail' }).commit();
+  await expect(call(targets[target], method, ...args)).rejects.toThrow(/, so the call|handler/);
+  const { value } = await kv.get(['kept', 1]);
+  expect([value, await targets.unnamed.purge(), await targets.mail.purge()]).toEqual([1, 1, 1]);
+});
+
+test('options that a program shares among calls keep working', async () => {
+  const shared = { topic: 'shared', concurrency: 2, timeoutMs: 5000, limit: undefined };
+  await kv.enqueue(1, shared);
+  expect(await kv.queue({ ...shared, name: 'worker' } as never).purge(shared)).toBe(1);
+  expect(await call(kv, 'deleteRange', all, { consistency: 'strong' })).toMatchObject({ ok: true });
+});
+
+test.each<[string, unknown[], string]>([
+  ['increment', [['n'], 1, { expireAt: 5 }], '"expireAt" is unknown; did you mean expireIn?'],
+  ['increment', [['n'], 1, { min: 0 }], 'the options are expireIn, timeoutMs, signal'],
+  ['increment', [['n'], 1, 60_000], 'argument 3 is not an object of options'],
+  ['createIndex', ['i', { on: ['u'], fields: ['e'], wait: false, uniqe: true }], 'mean unique?'],
+  ['listKeys', [all, { reverse: 'true' }], 'the type string instead of boolean'],
+  ['queue', ['mail', { concurrency: 1 }], 'argument 2 is unused'],
+])('%s warns once of %j, and refuses it if strict', async (method, args, text) => {
+  await call(kv, method, ...args);
+  await call(kv, method, ...args);
+  expect(warnings).toEqual([expect.stringContaining(text)]);
+  await expect(call(strict, method, ...args)).rejects.toThrow(text);
+});
+
+test("Deno's methods ignore an unknown option, and only warn if strict", async () => {
+  await call(kv, 'set', ['a'], 1, { expiresIn: 5, database: 'library' });
+  expect(warnings).toEqual([]);
+  expect(await call(strict, 'set', ['a'], 1, { expiresIn: 5 })).toMatchObject({ ok: true });
+  expect(warnings).toEqual([expect.stringContaining('did you mean expireIn?')]);
+});
+
+test('valid options cause no warning', async () => {
+  const options = { expireIn: 60_000, timeoutMs: 5000, signal: new AbortController().signal };
+  await strict.increment(['n'], 1, options);
+  await strict.setBlob(['b'], new Blob(['text']), options);
+  await strict.count(all, new AbortController());
+  expect(warnings).toEqual([]);
+});
+
+test('every public method reports a surplus argument', async () => {
+  const own = await openKv(':memory:', { strict: true });
+  await own.atomic().enqueue(1).enqueue(2).commit();
+  const queue = own.queue();
+  const messages = [...(await queue.receiveMany()), await queue.receive()];
+  const methods = [...messages, queue, own.atomic(), own].flatMap((target) => {
+    const names: string[] = [];
+    for (let at: object = target; at !== Object.prototype; at = Object.getPrototypeOf(at))
+      names.push(...Object.getOwnPropertyNames(at));
+    return names
+      .filter((name) => name !== 'constructor' && typeof Reflect.get(target, name) === 'function')
+      .map((name) => ({ target, name }));
+  });
+  const silent = [];
+  for (const { target, name } of methods) {
+    warnings.length = 0;
+    const args: unknown[] =
+      name === 'listenQueue' ? [handler, { signal: AbortSignal.abort() }] : [];
+    args[8] = 1;
+    await call(target, name, ...args).catch((error) => warnings.push(String(error)));
+    if (!warnings.join().includes('argument 9')) silent.push(name);
+  }
+  await own[Symbol.asyncDispose]();
+  // A message's `atomic` has no parameter, `check` and `mutate` take any number, and `then` always throws.
+  expect(silent).toEqual(['atomic', 'atomic', 'check', 'mutate', 'then']);
+});
