@@ -144,7 +144,7 @@ export const electionHoldMs = 2000;
 export const upgradeWaitMs = 1500;
 /** The node times out this much before the caller (at most a tenth of the timeout), so its response arrives in time. */
 export const deadlineMarginMs = 100;
-/** A call fails if its request has not fully arrived within this time. */
+/** A call fails if its request has not arrived within this time, unless its connection makes progress (net/socket/progress.ts). */
 export const arrivalMsMax = 10_000;
 /** A node whose state may be staler than this ends a stream with `NO_LEADER` rather than `UNAUTHENTICATED`. */
 export const catalogAgeMsMax = 1000;
@@ -160,6 +160,8 @@ export const tokenWaitMsMax = 4000;
 export const watchGapMs = 20;
 /** A watch sends a keepalive after this much silence. */
 export const watchKeepAliveMs = 5000;
+/** A client leaves a stream that has missed three keepalives. */
+export const streamSilenceMsMax = 3 * watchKeepAliveMs;
 /** A gRPC watch waits this long for a read barrier, then starts from the local state. */
 export const watchCatchUpMs = 1000;
 /** A stream ends when the client has read nothing for this long. */

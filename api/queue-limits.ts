@@ -1,4 +1,5 @@
 /** The queue limits that a client can reach. See also docs/guide/watch-queues.md. */
+import { electionHoldMs, streamSilenceMsMax } from './limits.ts';
 
 /** Messages plus mutations in one atomic write; also acknowledgements in one write or settle request. */
 export const settledMax = 1000;
@@ -25,7 +26,13 @@ export const inFlightDefault = 10;
 /** How long a consumer may hold a message without settling or extending it. */
 export const claimMsMin = 1000;
 export const claimMsMax = 3_600_000;
-export const claimMsDefault = 30_000;
+/** A consumer renews after a third of its lease, so the rest outlasts the detection of a silent node. */
+export const claimMsDefault = 2 * streamSilenceMsMax;
+export const renewalsPerClaim = 3;
+/** How long a node holds a `Poll`. Short, because a client that stops must wait for it: cancelling could lose a delivery. */
+export const pollWaitMsMax = 1000;
+/** A client leaves a node that is silent for this long during a poll or a settlement, which may await an election. */
+export const pollSilenceMsMax = pollWaitMsMax + 2 * electionHoldMs;
 /** Unsettled messages across all consumers of a node. Beyond it: RESOURCE_EXHAUSTED. */
 export const claimsMax = 100_000;
 /** Consumers on one node: half of `callsInFlightMax`. Beyond it: RESOURCE_EXHAUSTED. */

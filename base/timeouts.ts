@@ -26,6 +26,21 @@ export function startTimeout(clock: Clock, timeoutMs: number, onTimeout: () => v
   };
 }
 
+/** Calls `onStall` after the first period of `stallMs` at whose end the client is not reading. */
+export function afterStall(
+  clock: Clock,
+  stallMs: number,
+  client: { readonly isReading?: boolean | undefined },
+  onStall: () => void,
+): Timer {
+  const check = (): void => {
+    if (client.isReading === true) timer = clock.after(stallMs, check);
+    else onStall();
+  };
+  let timer = clock.after(stallMs, check);
+  return { cancel: () => timer.cancel() };
+}
+
 const grownMsMax = 30_000;
 const halvingMs = 60_000;
 const keysMax = 1024;

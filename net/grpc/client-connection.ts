@@ -17,6 +17,7 @@ import { formatAuthority, formatEndpoint, type Endpoint } from '../socket/endpoi
 import { ConnectError, HandshakeError, PeerProtocolError } from '../socket/errors.ts';
 import {
   errorCode,
+  frameBytesMax,
   frameFlag,
   FrameReader,
   frameType,
@@ -62,6 +63,15 @@ export type ConnectionOptions = Endpoint & {
   readonly lookup?: LookupFunction;
   /** Called when TCP connects, when the connection opens, and for each frame of a response. Pings are no progress. */
   readonly onProgress?: () => void;
+  readonly observer?: LinkObserver;
+};
+
+/** Learns the speed of a connection. `isPartial` says that more of the same transfer must follow. */
+type LinkObserver = {
+  readonly onReceived: (isPartial: boolean) => void;
+  /** The peer has confirmed request bytes, with flow-control credit. */
+  readonly onCredited: (isPartial: boolean) => void;
+  readonly onPingAck: () => void;
 };
 
 /** The request side of a client-streaming call. */
@@ -100,6 +110,9 @@ export class Connection {
   #fields: readonly Field[];
   readonly #creditAtBytes: number;
   readonly #onProgress: (() => void) | undefined;
+  readonly #observer: LinkObserver | undefined;
+  /** Whether the last DATA frame of the current read left its message incomplete. */
+  #isInsideMessage: boolean | undefined;
   readonly #reader = new FrameReader();
   readonly #output: ClientOutput;
   readonly #headerDecoder = new HeaderDecoder();
@@ -165,6 +178,7 @@ export class Connection {
     const { host, port, tls, fields = [], streamWindowBytes = windowBytesMax } = options;
     this.#fields = fields;
     this.#onProgress = options.onProgress;
+    this.#observer = options.observer;
     this.#creditAtBytes = Math.min(creditAtBytesMax, streamWindowBytes / 2);
     this.#endpoint = { host, port, ...(tls !== undefined && { tls }) };
     this.#opened = new Deferred();
@@ -274,6 +288,8 @@ export class Connection {
   checkAlive(): void {
     if (this.#state === 'closed') return;
     if (this.#isSilent) {
+      // A peer that wakes up learns from this that the callers have not ended; see `ServerCall.isLost`.
+      this.#output.goAway(errorCode.cancel);
       this.#end('the peer does not respond');
       return;
     }
@@ -390,6 +406,9 @@ export class Connection {
         this.#goAway(error);
       }
     });
+    const isPartial = this.#reader.isInsideFrame || this.#isInsideMessage;
+    this.#isInsideMessage = undefined;
+    if (isPartial !== undefined) this.#observer?.onReceived(isPartial);
   }
 
   #dispatch(frame: Frame): void {
@@ -422,6 +441,7 @@ export class Connection {
       case frameType.ping:
         if (payload.length !== 8) throw violation('PING has a wrong size', errorCode.frameSize);
         if ((flags & frameFlag.ack) === 0) this.#output.ping(payload, frameFlag.ack);
+        else this.#observer?.onPingAck();
         break;
       case frameType.goAway:
         this.#onGoAway(payload);
@@ -441,10 +461,13 @@ export class Connection {
       this.#uncreditedBytes = 0;
     }
     const call = this.#findCall(streamId);
+    // The rest of a cancelled response fills the link too.
+    this.#isInsideMessage = payload.length === frameBytesMax;
     if (call === undefined) return;
     call.uncreditedBytes += payload.length;
     this.#onProgress?.();
     const problem = call.receive(unpadded(payload, flags));
+    this.#isInsideMessage = call.isInsideMessage;
     if (problem !== undefined) this.#abandon(streamId, call, problem);
     else if ((flags & frameFlag.endStream) !== 0) {
       this.#abandon(streamId, call, 'the response has no status');
@@ -500,8 +523,10 @@ export class Connection {
     if (payload.length !== 4)
       throw violation('WINDOW_UPDATE has a wrong size', errorCode.frameSize);
     const increment = payload.readUInt32BE(0) & 0x7fffffff;
-    if (streamId === 0) this.#output.growWindow(increment);
-    else {
+    if (streamId === 0) {
+      this.#output.growWindow(increment);
+      this.#observer?.onCredited(this.#output.isInTransit);
+    } else {
       const call = this.#findCall(streamId);
       if (call !== undefined) this.#output.growCallWindow(call, increment);
     }

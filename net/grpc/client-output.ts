@@ -29,6 +29,7 @@ export class ClientOutput {
   /** Calls blocked by flow control. */
   readonly #blocked = new Map<number, Call>();
   #sendWindow = initialWindowBytes;
+  #sendWindowMax = initialWindowBytes;
   #streamWindow = initialWindowBytes;
   #peerFrameBytesMax = frameBytesMax;
   /** Callbacks of the messages that are completely in the writer. */
@@ -45,6 +46,11 @@ export class ClientOutput {
   /** The initial send window of a new stream. */
   get streamWindow(): number {
     return this.#streamWindow;
+  }
+
+  /** More than a frame of what was sent awaits the peer's credit. */
+  get isInTransit(): boolean {
+    return this.#sendWindowMax - this.#sendWindow > frameBytesMax;
   }
 
   /** Sends the connection preface (RFC 9113 §3.4) at once. */
@@ -148,6 +154,7 @@ export class ClientOutput {
   /** Throws `PeerProtocolError` if the window overflows (RFC 9113 §6.9.1). */
   growWindow(bytes: number): void {
     this.#sendWindow += bytes;
+    this.#sendWindowMax = Math.max(this.#sendWindowMax, this.#sendWindow);
     if (this.#sendWindow > windowBytesMax) {
       throw violation('the window grows too large', errorCode.flowControl);
     }

@@ -38,8 +38,12 @@ export interface ServerCall {
   readonly timeoutMs: number | undefined;
   /** The client's IP address, while it is connected. */
   readonly remoteAddress?: string | undefined;
+  /** True while the client works through a backlog on its connection, so a write that waits has not stalled. */
+  readonly isReading?: boolean | undefined;
   /** True once the client has disconnected, cancelled or been dropped. */
   readonly isCancelled: boolean;
+  /** The call was cancelled because its path failed, and not because its caller ended it. */
+  readonly isLost?: boolean | undefined;
   /** Called at most once, if the stream closes before the handler ends the call. Must not throw. */
   onCancelled: (() => void) | undefined;
   /**
@@ -178,6 +182,14 @@ export class ServerStream implements ServerCall, Stream {
 
   get remoteAddress(): string | undefined {
     return this.#output.remoteAddress;
+  }
+
+  get isReading(): boolean {
+    return this.#output.isReading;
+  }
+
+  get isLost(): boolean {
+    return this.#output.isLost;
   }
 
   get isCancelled(): boolean {

@@ -12,6 +12,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { anonymousBounds, narrowQuota } from '../socket/anonymous-limits.ts';
 import { PacedSocket } from '../socket/paced-socket.ts';
+import { OutputProgress, Progress } from '../socket/progress.ts';
 import { headOfLongUrl, type ResponseHead } from '../socket/exchange.ts';
 import { type Quota } from '../socket/server-limits.ts';
 import { Http1Exchange, type ExchangeConnection } from './exchange.ts';
@@ -36,6 +37,8 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
   readonly #owner: ServerContext;
   readonly #onClosed: (connection: Http1Connection) => void;
   readonly #reader: RequestReader;
+  readonly #reading: OutputProgress;
+  readonly #sending: Progress;
   /** In request order. The first `#writtenCount` have their responses in the socket's buffer. */
   readonly #exchanges: Http1Exchange[] = [];
   #writtenCount = 0;
@@ -73,6 +76,8 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     this.#onClosed = deps.onClosed;
     const { bounds, fieldNames, nowMs, scheduler, gate } = deps.owner;
     this.#reader = new RequestReader({ headBytesMax: bounds.headBytesMax, fieldNames }, this);
+    this.#reading = new OutputProgress(bounds.unreadMsMax);
+    this.#sending = new Progress(bounds.arrivalMsMax);
     this.#waitingSinceMs = nowMs;
     this.#sinceMs = nowMs;
     this.#isAnonymous = gate !== undefined;
@@ -84,6 +89,10 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     socket.on('end', () => this.#onClientEnded());
     socket.on('error', () => this.destroy());
     socket.on('close', () => this.destroy());
+  }
+
+  get isReading(): boolean {
+    return this.#reading.isMoving(this.#owner.nowMs);
   }
 
   get unauthenticated(): Quota {
@@ -108,15 +117,18 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
   sweep(): void {
     const { nowMs, bounds } = this.#owner;
     const waitingMs = nowMs - this.#waitingSinceMs;
-    if (this.#exchanges.some((exchange) => isUnread(exchange, nowMs, bounds.unreadMsMax))) {
+    this.#reading.sweep(this.socket, nowMs);
+    const hasUnread = this.#exchanges.some((each) => isUnread(each, nowMs, bounds.unreadMsMax));
+    if (hasUnread && !this.isReading) {
       this.destroy();
     } else if (this.#state === 'ending') {
       if (this.#exchanges.length > 0) return;
       this.#lingeringSinceMs ??= nowMs;
       if (nowMs - this.#lingeringSinceMs >= lingerMs) this.destroy();
     } else if (!this.#reader.isIdle) {
-      const isLate =
-        waitingMs >= (this.#isOverdue() ? anonymousBounds.drainAfterMs : bounds.arrivalMsMax);
+      const isLate = this.#isOverdue()
+        ? waitingMs >= anonymousBounds.drainAfterMs
+        : waitingMs >= bounds.arrivalMsMax && !this.#sending.isMoving(nowMs);
       if (isLate && !this.#reader.isStopped) this.#refuse(408);
     } else if (this.#exchanges.length === 0) {
       if (waitingMs > bounds.keepAliveMs) this.destroy();
@@ -166,6 +178,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
 
   onBody(chunk: Buffer): void {
     this.#owner.scheduler.onFrame();
+    this.#sending.add(chunk.length, this.#owner.nowMs);
     this.#arriving?.receive(chunk);
   }
 

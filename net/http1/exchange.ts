@@ -12,6 +12,7 @@ import type { RequestHead } from './request-head.ts';
 /** The connection as an exchange sees it. Output waits for the responses to earlier requests. */
 export interface ExchangeConnection {
   readonly socket: Socket;
+  readonly isReading: boolean;
   /** The quota of unauthenticated requests on this connection. */
   readonly unauthenticated: Quota;
   /** Sends 100 Continue. */
@@ -84,6 +85,10 @@ export class Http1Exchange implements Exchange {
 
   get identity(): object {
     return this.head;
+  }
+
+  get isReading(): boolean {
+    return this.#connection.isReading;
   }
 
   get isCancelled(): boolean {

@@ -210,6 +210,10 @@ export class FrameReader {
   #rest = emptyBuffer;
   #restLength = 0;
 
+  get isInsideFrame(): boolean {
+    return this.#restLength > 0;
+  }
+
   /**
    * Calls `onFrame` for each complete frame. The caller may then overwrite `received`. Throws `PeerProtocolError` on an
    * oversized frame.

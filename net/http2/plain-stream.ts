@@ -224,6 +224,10 @@ class PlainStream implements Stream, Exchange {
     return this.#output.remoteAddress;
   }
 
+  get isReading(): boolean {
+    return this.#output.isReading;
+  }
+
   get isCancelled(): boolean {
     return this.#isClosed;
   }

@@ -28,6 +28,7 @@ import {
 } from './frames.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { PacedSocket } from '../socket/paced-socket.ts';
+import { OutputProgress, Progress } from '../socket/progress.ts';
 import { requestsPerTurn, type ReadScheduler } from '../socket/read-scheduler.ts';
 import { keptBytesOf, RequestHeadDecoder, type RequestHead } from './request-head.ts';
 import { ServerOutput, type OutputOwner } from './server-output.ts';
@@ -49,6 +50,10 @@ const longLivedMs = 1000;
 const quietMs = 5000;
 /** Reading pauses while more output than this is buffered. */
 const backlogBytesMax = 1_048_576;
+/** The progress of other requests on its connection excuses a late request for at most this long. */
+const lateMsMax = 600_000;
+/** An anonymous connection drains later by its round trip, up to this. A client needs two to send its token. */
+const roundTripMsMax = 3000;
 /** How long the client has to read the final GOAWAY. */
 const lingerMs = 1000;
 /** As the last stream id of a GOAWAY, it announces a graceful shutdown (RFC 9113 §6.8). */
@@ -75,6 +80,10 @@ export interface ServerContext {
 type State = 'preface' | 'open' | 'failed' | 'closed';
 
 export class ServerConnection implements OutputOwner {
+  readonly reading: OutputProgress;
+  readonly #sending: Progress;
+  /** Until the client acknowledged our SETTINGS. */
+  #roundTripMs: number | undefined = undefined;
   readonly #socket: Socket;
   readonly #owner: ServerContext;
   readonly #input: PacedSocket;
@@ -116,6 +125,8 @@ export class ServerConnection implements OutputOwner {
   constructor(socket: Socket, owner: ServerContext) {
     this.#socket = socket;
     this.#owner = owner;
+    this.reading = new OutputProgress(owner.bounds.unreadMsMax);
+    this.#sending = new Progress(owner.bounds.arrivalMsMax);
     this.#heads = new RequestHeadDecoder(owner.protocol.fieldNames);
     this.#output = new ServerOutput(socket, this);
     this.#budget = new FrameBudget({
@@ -238,12 +249,13 @@ export class ServerConnection implements OutputOwner {
   #sweep(): void {
     const { nowMs, bounds } = this.#owner;
     this.#budget.renew(nowMs);
+    this.reading.sweep(this.#socket, nowMs);
     const waitingMs = nowMs - (this.#output.waitingSinceMs ?? nowMs);
     const silentMs = nowMs - this.#receivedMs;
     if (silentMs >= quietMs) this.#output.releaseBuffer();
     if (this.#state === 'failed') {
       if (nowMs - this.#failedMs >= lingerMs) this.destroy();
-    } else if (waitingMs >= bounds.unreadMsMax) this.destroy();
+    } else if (waitingMs >= bounds.unreadMsMax && !this.#output.isReading) this.#drop();
     else if (!this.#hasSettings && nowMs - this.#sinceMs >= bounds.arrivalMsMax) {
       throw violation('the client sends no preface');
     } else if (this.#blocks.isOpen && nowMs - this.#headerBlockSinceMs >= bounds.arrivalMsMax) {
@@ -252,7 +264,8 @@ export class ServerConnection implements OutputOwner {
       this.#keepAlive(silentMs);
       if (this.#isAnonymous && !this.#recheck()) {
         this.#boundUnsent();
-        if (nowMs - this.#sinceMs >= anonymousBounds.drainAfterMs) this.drain();
+        const ageMs = nowMs - this.#sinceMs - (this.#roundTripMs ?? 0);
+        if (ageMs >= anonymousBounds.drainAfterMs) this.drain();
       }
       this.#sweepStreams();
       if (this.#streams.size > 0) this.#busyMs = nowMs;
@@ -280,13 +293,19 @@ export class ServerConnection implements OutputOwner {
 
   #keepAlive(silentMs: number): void {
     const { bounds, nowMs } = this.#owner;
-    // During a backlog the client is not read, so its silence says nothing; `unreadMsMax` applies.
-    if (silentMs < bounds.keepaliveIntervalMs || this.#output.waitingBytes > backlogBytesMax) {
+    // During a backlog the client is not read, or a PING would wait behind it; `unreadMsMax` applies.
+    const hasBacklog = this.#output.waitingBytes > backlogBytesMax || this.#output.isReading;
+    if (silentMs < bounds.keepaliveIntervalMs || hasBacklog) {
       this.#pingedMs = undefined;
     } else if (this.#pingedMs === undefined) {
       this.#pingedMs = nowMs;
       this.#output.ping(keepalivePing, 0);
-    } else if (nowMs - this.#pingedMs >= bounds.keepaliveTimeoutMs) this.destroy();
+    } else if (nowMs - this.#pingedMs >= bounds.keepaliveTimeoutMs) this.#drop();
+  }
+
+  #drop(): void {
+    this.#output.isLost = true;
+    this.destroy();
   }
 
   #sweepStreams(): void {
@@ -294,12 +313,13 @@ export class ServerConnection implements OutputOwner {
     const { bounds, nowMs } = this.#owner;
     // Time out early, so that the client gets a status before the gate closes its connection.
     const earlyMs = this.#isAnonymous ? bounds.arrivalMsMax - anonymousBounds.drainAfterMs : 0;
+    const graceMs = !this.#isAnonymous && this.#sending.isMoving(nowMs) ? lateMsMax : 0;
     for (const stream of this.#streams.values()) {
       if (stream.isResponseEnded) {
         stream.responseEndedMs ??= nowMs;
-        if (nowMs - stream.responseEndedMs >= bounds.unreadMsMax)
+        if (nowMs - stream.responseEndedMs >= bounds.unreadMsMax && !this.#output.isReading)
           this.#reset(stream, errorCode.cancel);
-      } else if (stream.arrivalMsLeft(nowMs) <= earlyMs) {
+      } else if (stream.arrivalMsLeft(nowMs) + graceMs <= earlyMs) {
         stream.refuseLate();
       }
     }
@@ -406,6 +426,7 @@ export class ServerConnection implements OutputOwner {
       return;
     }
     stream.bodyBytes += body.length;
+    this.#sending.add(body.length, this.nowMs);
     if (!stream.receive(body)) return;
     if (endStream) this.#finishRequest(stream);
     else stream.giveCredit();
@@ -518,7 +539,10 @@ export class ServerConnection implements OutputOwner {
       throw violation('SETTINGS has a wrong size', errorCode.frameSize);
     }
     this.#budget.countIdleFrame();
-    if (isAck) return;
+    if (isAck) {
+      this.#roundTripMs ??= Math.min(this.nowMs - this.#sinceMs, roundTripMsMax);
+      return;
+    }
     this.#hasSettings = true;
     for (let at = 0; at < payload.length; at += 6) {
       const wrong = this.#output.applySetting(
@@ -545,6 +569,7 @@ export class ServerConnection implements OutputOwner {
   #onGoAway(streamId: number, payload: Buffer): void {
     if (streamId !== 0) throw violation('GOAWAY on a stream');
     if (payload.length < 8) throw violation('GOAWAY has a wrong size', errorCode.frameSize);
+    if (payload.readUInt32BE(4) === errorCode.cancel) this.#output.isLost = true;
     // The client opens no more streams; its open ones complete (RFC 9113 §6.8).
     this.#budget.countIdleFrame();
     this.#isDraining = true;

@@ -17,6 +17,7 @@ import {
   settingId,
   windowBytesMax,
 } from './frames.ts';
+import type { Progress } from '../socket/progress.ts';
 import type { Stream } from './stream.ts';
 
 const noBytes = new Uint8Array();
@@ -40,9 +41,12 @@ export interface OutputOwner {
   onWritten(): void;
   /** The time of the last sweep. */
   readonly nowMs: number;
+  readonly reading?: Progress;
 }
 
 export class ServerOutput {
+  /** One side gave the connection up because the other was silent. */
+  isLost = false;
   readonly #socket: Socket;
   readonly #owner: OutputOwner;
   readonly #writer = new FrameWriter();
@@ -76,6 +80,10 @@ export class ServerOutput {
 
   get remoteAddress(): string | undefined {
     return this.#socket.remoteAddress;
+  }
+
+  get isReading(): boolean {
+    return this.#owner.reading?.isMoving(this.#owner.nowMs) === true;
   }
 
   /** The initial send window of a new stream. */
@@ -209,7 +217,7 @@ export class ServerOutput {
   tryGrowStreamWindow(stream: Stream, bytes: number): boolean {
     stream.sendWindow += bytes;
     if (stream.sendWindow > windowBytesMax) return false;
-    if (stream.unsent.length > 0) this.#sendUnsent(stream);
+    if (stream.unsent.length > 0) this.#unblock(stream);
     return true;
   }
 
@@ -302,8 +310,14 @@ export class ServerOutput {
   #resume(): void {
     for (const stream of this.#blocked) {
       if (this.#sendWindow <= 0) return;
-      this.#sendUnsent(stream);
+      this.#unblock(stream);
     }
+  }
+
+  #unblock(stream: Stream): void {
+    const { sendWindow } = stream;
+    this.#sendUnsent(stream);
+    this.#owner.reading?.add(sendWindow - stream.sendWindow, this.#owner.nowMs);
   }
 
   #sendUnsent(stream: Stream): void {

@@ -54,6 +54,8 @@ export interface Exchange extends ExchangeHead {
   readonly body: Uint8Array;
   /** The client's IP address, while it is connected. */
   readonly remoteAddress?: string | undefined;
+  /** True while the client works through a backlog on its connection, so a write that waits has not stalled. */
+  readonly isReading?: boolean | undefined;
   /** True once the client has disconnected, cancelled or been dropped. */
   readonly isCancelled: boolean;
   /** Called at most once, if the exchange closes before the handler ends it. Must not throw. */

@@ -25,11 +25,11 @@ export type ServerBounds = {
   readonly responseBytesMax: number;
   /** A response up to this size is exempt from that limit. */
   readonly smallResponseBytesMax: number;
-  /** Timeout for receiving a whole request, a preface or a header block. */
+  /** Timeout for receiving a preface, a header block, or a request that makes no `Progress`. */
   readonly arrivalMsMax: number;
   /** A connection without calls gets GOAWAY after this long. */
   readonly idleMsMax: number;
-  /** Timeout for flushing a finished response. */
+  /** Timeout for flushing a finished response that makes no `Progress`. */
   readonly unreadMsMax: number;
   /** A silent client gets a PING after this long. */
   readonly keepaliveIntervalMs: number;

@@ -3,13 +3,16 @@ import type { Sink } from '../../service/index.ts';
 
 /** Writes the messages of a long-lived stream to a gRPC call. */
 export class CallSink implements Sink {
-  readonly isTimed = true;
   readonly #call: ServerCall;
   readonly #fail: (error: unknown) => void;
 
   constructor(call: ServerCall, fail: (error: unknown) => void) {
     this.#call = call;
     this.#fail = fail;
+  }
+
+  get isTimed(): boolean {
+    return this.#call.isReading !== true;
   }
 
   tryWrite(message: Uint8Array, onSent: () => void): boolean {

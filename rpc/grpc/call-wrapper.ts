@@ -366,7 +366,8 @@ export class CallWrapper {
     let session: DuplexSession | undefined;
     const begun = this.#openLongLived(route, call, (context, fail, checkExpiry) => {
       const abort = new AbortController();
-      session = route.handle({ ...context, signal: abort.signal });
+      const isLost = (): boolean => call.isLost === true;
+      session = route.handle({ ...context, signal: abort.signal, isLost });
       const deps = {
         clock: this.#deps.clock,
         method: route,
@@ -454,7 +455,9 @@ export class CallWrapper {
 /** Once `check` throws, closes the stream and ends the call instead of writing. */
 function checkedSink(sink: Sink, check: () => void, close: () => void): Sink {
   return {
-    isTimed: sink.isTimed,
+    get isTimed() {
+      return sink.isTimed;
+    },
     end: (error) => sink.end(error),
     tryWrite(message, onSent) {
       try {

@@ -318,7 +318,7 @@ export class PipelineStream implements RequestSink {
     this.#stallTimer = clock.after(listStallMs, () => {
       this.#stallTimer = undefined;
       if (this.#unsentBytes === 0) return;
-      if (this.#lastSentMs >= sinceMs) {
+      if (this.#lastSentMs >= sinceMs || this.#call.isReading === true) {
         this.#armStallTimer();
         return;
       }

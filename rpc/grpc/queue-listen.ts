@@ -33,6 +33,8 @@ export type ListenCall = {
   readonly deadline: MonotonicMs | undefined;
   /** Aborted when the client disconnects or cancels. */
   readonly signal: AbortSignal;
+  /** See `ServerCall.isLost`. The client may then resume on another node. */
+  readonly isLost?: () => boolean;
   /** Throws a `KvorumError` if the client is no longer authorized. */
   readonly checkAccess: () => void;
 };
@@ -119,14 +121,22 @@ export class ListenSession {
         if (response !== undefined) {
           yield encodeResponse(queueMethods.Listen, response);
           sentAt = clock.monotonic();
+          this.#confirm(response);
         } else await this.#wait(sentAt + limits.watchKeepAliveMs);
       }
     } finally {
       this.#hasEnded = true;
       signal.removeEventListener('abort', onGone);
       this.#resumeReading?.();
-      if (this.#consumer !== undefined) this.#deps.hub.end(this.#consumer, !signal.aborted);
+      const isMoving = !signal.aborted || this.#call.isLost?.() === true;
+      if (this.#consumer !== undefined) this.#deps.hub.end(this.#consumer, isMoving);
     }
+  }
+
+  #confirm({ delivered }: wire.IListenResponse): void {
+    if (!delivered?.messages || this.#consumer === undefined) return;
+    const deliveries = delivered.messages.flatMap(({ delivery }) => (delivery ? [delivery] : []));
+    this.#deps.hub.confirm(this.#consumer, deliveries);
   }
 
   #take(request: wire.ListenRequest): Promise<void> | undefined {

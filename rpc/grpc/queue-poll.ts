@@ -11,12 +11,11 @@ import type { Gateway } from '../../service/index.ts';
 import { toReceive, toSubscription, type Subscription } from '../codec/queue-codec.ts';
 import { requireServing, takeMessages } from './queue-listen.ts';
 import type { ListenDeps } from './queue-listen.ts';
+import { pollWaitMsMax } from '../../api/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { requireDeliveries } from '../codec/enqueue-codec.ts';
 import type { Caller } from './routes.ts';
 
-/** Short, because a client that stops must wait for its last poll: cancelling it could lose a delivery. */
-const waitMsMax = 1000;
 /** How long the renewal of the leases may wait for a leader. */
 const extendMsMax = 2000;
 
@@ -41,7 +40,7 @@ export async function poll(
   const held = [...giveBack, ...subscription.held];
   // This node may not have applied the messages that another one delivered.
   if (held.length > 0) await gateway.readBarrier({ deadline });
-  const until = Math.min(deadline, clock.monotonic() + waitMsMax);
+  const until = Math.min(deadline, clock.monotonic() + pollWaitMsMax);
   const onEnd = (given: readonly Uint8Array[]): void => {
     if (given.length > 0) void keepLeases(given, database, deps);
   };
@@ -120,7 +119,7 @@ async function consumeOnce(
   }
 }
 
-/** Ending a consumer cuts its leases to a few seconds, which a handler that blocks its process would exceed. */
+/** Renews the leases. A leader older than 0.4.0 has just cut them to a few seconds. */
 async function keepLeases(
   deliveries: readonly Uint8Array[],
   database: number,

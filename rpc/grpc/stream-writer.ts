@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { isBytes } from '../../base/realms.ts';
+import { afterStall } from '../../base/timeouts.ts';
 import {
   OverloadedError,
   SlowReaderError,
@@ -72,7 +73,7 @@ async function sendMessage(
   { clock, onGone }: StreamWriterDeps,
 ): Promise<'sent' | 'cancelled' | 'stalled' | 'refused'> {
   return await new Promise((resolve) => {
-    const timer = clock.after(listStallMs, () => {
+    const timer = afterStall(clock, listStallMs, call, () => {
       resolve('stalled');
     });
     const settle = (how: 'sent' | 'cancelled' | 'refused'): void => {

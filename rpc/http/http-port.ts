@@ -18,6 +18,8 @@ export type HttpRequest = HttpHead & {
   readonly body: Uint8Array;
   /** The client's IP address, while it is connected. */
   readonly remoteAddress?: string | undefined;
+  /** See `Exchange.isReading`. */
+  readonly isReading?: boolean | undefined;
   /** Aborted when the client disconnects, cancels or is dropped; at shutdown, only after the grace period. */
   readonly signal: AbortSignal;
 };

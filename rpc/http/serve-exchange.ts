@@ -2,6 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isBytes, isPromise } from '../../base/realms.ts';
+import { afterStall } from '../../base/timeouts.ts';
 import type { ResponseHead, Exchange, ExchangeHead } from '../../net/index.ts';
 import { isReportable } from '../../api/wire/index.ts';
 import { textResponse } from './http-port.ts';
@@ -38,7 +39,7 @@ export type ServeDeps = {
   readonly handler: HttpHandler;
   readonly explain?: HttpRoutes['explain'];
   readonly clock: Clock;
-  /** A streamed response is aborted when a chunk stays unflushed for this long. */
+  /** A streamed response is aborted when a chunk stays unflushed for this long, and the client is not reading. */
   readonly stallMs: number;
   /** The handler threw; the process must end. */
   readonly onBug: (error: unknown) => void;
@@ -97,6 +98,10 @@ class ServedRequest implements HttpRequest {
 
   get remoteAddress(): string | undefined {
     return this.#exchange.remoteAddress;
+  }
+
+  get isReading(): boolean {
+    return this.#exchange.isReading === true;
   }
 
   get identity(): object {
@@ -161,7 +166,7 @@ class ServedRequest implements HttpRequest {
   /** Returns false if the client is gone or too slow, or the chunk exceeds the quota. */
   async #write(chunk: Uint8Array): Promise<boolean> {
     return await new Promise((resolve) => {
-      const timer = this.#deps.clock.after(this.#deps.stallMs, () => settle(false));
+      const timer = afterStall(this.#deps.clock, this.#deps.stallMs, this, () => settle(false));
       const settle = (isSent: boolean): void => {
         timer.cancel();
         this.#onGone = undefined;

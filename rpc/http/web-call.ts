@@ -52,6 +52,7 @@ export class WebCall implements ServerCall {
   onCancelled: (() => void) | undefined = undefined;
   isCancelled = false;
   readonly #respond: (response: HttpResponse) => void;
+  readonly #isReading: () => boolean;
   /** Undefined unless the response is streamed. Short, because handlers wait for `onSent`. */
   #unsent: Chunk[] | undefined;
   #hasEnded = false;
@@ -61,6 +62,7 @@ export class WebCall implements ServerCall {
   constructor(
     request: Pick<ServerCall, 'head' | 'timeoutMs' | 'remoteAddress'> & {
       readonly signal: AbortSignal;
+      readonly isReading: () => boolean;
     },
     respond: (response: HttpResponse) => void,
   ) {
@@ -68,8 +70,13 @@ export class WebCall implements ServerCall {
     this.timeoutMs = request.timeoutMs;
     this.remoteAddress = request.remoteAddress;
     this.#respond = respond;
+    this.#isReading = request.isReading;
     this.isCancelled = request.signal.aborted;
     request.signal.addEventListener('abort', () => this.#cancel());
+  }
+
+  get isReading(): boolean {
+    return this.#isReading();
   }
 
   tryRespond(message: Uint8Array): boolean {

@@ -58,9 +58,14 @@ const longUrl = new Failure(
   `The URL is too long: ${httpBounds.headBytesMax} bytes are allowed, with the headers. To read many keys, POST {"keys":[...]} to /entries.`,
 );
 const refusals = [
-  new Failure(408, 'OVERLOADED', `The request did not arrive within ${limits.arrivalMsMax} ms.`, {
-    retryable: true,
-  }),
+  new Failure(
+    408,
+    'OVERLOADED',
+    `The request did not arrive in time: it stalled for ${limits.arrivalMsMax} ms.`,
+    {
+      retryable: true,
+    },
+  ),
   new Failure(
     413,
     'LIMIT_EXCEEDED',

@@ -47,10 +47,12 @@ export async function serveWebCall(
 }
 
 function serve(
-  { header, body, signal, remoteAddress }: HttpRequest,
+  request: HttpRequest,
   handler: Extract<MethodHandler, { readonly kind: 'single' }>,
   database: string | undefined,
 ): Promise<HttpResponse> {
+  const { header, body, signal, remoteAddress } = request;
+  const isReading = (): boolean => request.isReading === true;
   const message = unframe(body);
   if (message === undefined) {
     throw new InvalidRequestError('The body must be one uncompressed gRPC-Web message.');
@@ -63,6 +65,9 @@ function serve(
     cluster: header('kvorum-cluster'),
   };
   return new Promise((respond) => {
-    handler.handle(new WebCall({ head, timeoutMs, remoteAddress, signal }, respond), message);
+    handler.handle(
+      new WebCall({ head, timeoutMs, remoteAddress, signal, isReading }, respond),
+      message,
+    );
   });
 }

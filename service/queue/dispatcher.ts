@@ -5,7 +5,7 @@
  *   a message is due         the longest-waiting consumer gets it, with a claim
  *   it is settled            the claim ends when that log entry is applied, no matter who proposed it
  *   the claim expires        the leader proposes to reject the message; likewise if the consumer disconnects
- *   the node disconnects     its consumers have a grace period to resume on another node
+ *   the node disconnects     its consumers keep their claims, and may resume them on another node
  *   the leader changes       consumers report what they hold, and all other messages are redelivered
  *   the database moves       nothing is delivered or rejected while it is frozen; then as after a change of leader
  *
@@ -47,8 +47,8 @@ const tickMs = 100;
 const newLeaderGraceMs = 200;
 /** The same after a move. It is longer, because the clients themselves subscribe again. */
 const moveGraceMs = 600;
-/** The grace period for consumers to reclaim their deliveries after their node disconnects. */
-const orphanGraceMs = 3000;
+/** How long a claim outlives its node if the message is not known to have reached the client. */
+export const unconfirmedGraceMs = 3000;
 /** The delay before a failed rejection is proposed again. */
 const retryMs = 100;
 /** A database's dispatch pauses at its share of this many claims. Those of stateless consumers count toward no node's limit. */
@@ -67,6 +67,10 @@ type Claim = Delivery & {
   until: number;
   /** What the dead letter says if the claim is forfeited. */
   error: string;
+  /** The message has reached the client, so only the lease or the consumer ends the claim. */
+  isConfirmed: boolean;
+  /** Other consumers that report this delivery. A client may leave a silent node before the leader does. */
+  successors: readonly Consumer[] | undefined;
 };
 
 type Consumer = {
@@ -75,7 +79,7 @@ type Consumer = {
   readonly claimMs: number;
   readonly handlers: DispatchHandlers;
   /** Ordered by expiry. */
-  readonly claims: Set<Claim>;
+  claims: Set<Claim>;
   /** How many more messages it accepts. */
   credit: number;
 };
@@ -270,11 +274,16 @@ export class Dispatcher {
       if (delivery === undefined || !this.#deps.state.holds(delivery)) continue;
       const claim = this.#claims.get(delivery.key);
       if (claim !== undefined) {
-        if (claim.consumer === undefined || !this.#orphans.has(claim.consumer)) continue;
+        if (claim.consumer === undefined) continue;
+        if (!this.#orphans.has(claim.consumer)) {
+          claim.successors = [...(claim.successors ?? []).filter(isConnected), consumer];
+          this.#renew(claim, claim.consumer);
+          continue;
+        }
         claim.consumer.claims.delete(claim);
       }
       queue.feed.withhold(delivery.key);
-      this.#claim(consumer, delivery);
+      this.#claim(consumer, delivery, true);
     }
     return consumer;
   }
@@ -309,9 +318,11 @@ export class Dispatcher {
 
   #end(consumer: Consumer, { given, isMoving }: ConsumerEnd): void {
     const { database } = consumer.queue;
+    this.#passOn(consumer);
     const keys = new Set(given.map((bytes) => decodeDelivery(database, bytes)?.key));
     this.#free([...consumer.claims].filter(({ key }) => !keys.has(key)));
     if (isMoving) {
+      for (const claim of consumer.claims) claim.isConfirmed = true;
       this.#orphan(consumer);
       return;
     }
@@ -324,18 +335,29 @@ export class Dispatcher {
     const claims = deliveries.flatMap((bytes) => {
       const delivery = decodeDelivery(consumer.queue.database, bytes);
       const claim = delivery && this.#claims.get(delivery.key);
+      if (claim?.successors) claim.successors = claim.successors.filter((one) => one !== consumer);
       return claim?.consumer === consumer && claim.attempts === delivery?.attempts ? [claim] : [];
     });
     this.#free(claims);
   }
 
-  /** Starts the grace period in which the consumer's client may reclaim its deliveries through another node. */
-  #orphan(consumer: Consumer): void {
-    const until = this.#leaseTime() + orphanGraceMs;
+  /** Gives each claim of a departing consumer to another that holds the same delivery, if there is one. */
+  #passOn(consumer: Consumer): void {
     for (const claim of consumer.claims) {
-      claim.until = Math.min(claim.until, until);
+      const successor = claim.successors?.find((one) => one !== consumer && isConnected(one));
+      if (successor !== undefined) this.#renew(claim, successor);
+    }
+  }
+
+  /** Keeps the claims of a consumer whose client may resume them through another node. */
+  #orphan(consumer: Consumer): void {
+    this.#passOn(consumer);
+    const until = this.#leaseTime() + unconfirmedGraceMs;
+    for (const claim of consumer.claims) {
+      if (!claim.isConfirmed) claim.until = Math.min(claim.until, until);
       claim.error = disconnected;
     }
+    consumer.claims = new Set([...consumer.claims].toSorted((a, b) => a.until - b.until));
     if (consumer.claims.size > 0) {
       this.#orphans.add(consumer);
       consumer.queue.orphanCount += 1;
@@ -377,18 +399,34 @@ export class Dispatcher {
       const consumer = claim?.consumer;
       const isHeld = claim !== undefined && claim.attempts === delivery?.attempts;
       if (!isHeld || consumer === undefined) return [position];
-      claim.until = now + consumer.claimMs;
-      claim.error = leaseExpired;
-      consumer.claims.delete(claim);
-      consumer.claims.add(claim);
+      this.#renew(claim, consumer, now);
       return [];
     });
   }
 
-  #claim(consumer: Consumer, { key, attempts }: Delivery): void {
+  /** Starts a new lease, held by `consumer`. */
+  #renew(claim: Claim, consumer: Consumer, now: number = this.#leaseTime()): void {
+    claim.consumer?.claims.delete(claim);
+    claim.consumer = consumer;
+    claim.until = now + consumer.claimMs;
+    claim.error = leaseExpired;
+    claim.isConfirmed = true;
+    consumer.claims.add(claim);
+  }
+
+  #claim(consumer: Consumer, { key, attempts }: Delivery, isConfirmed: boolean): void {
     const until = this.#leaseTime() + consumer.claimMs;
     const { database } = consumer.queue;
-    const claim = { key, attempts, database, consumer, until, error: leaseExpired };
+    const claim: Claim = {
+      key,
+      attempts,
+      database,
+      consumer,
+      until,
+      error: leaseExpired,
+      isConfirmed,
+      successors: undefined,
+    };
     // A resumed claim replaces an orphan's.
     if (!this.#claims.has(key)) this.#claimShares.add(database, 1);
     this.#claims.set(key, claim);
@@ -436,7 +474,7 @@ export class Dispatcher {
       }
       const message = feed.take(isAllowed);
       if (message === undefined) break;
-      this.#claim(consumer, message);
+      this.#claim(consumer, message, false);
       const deliveries = assigned.get(consumer) ?? [];
       done += deliveries.length === 0 ? work.consumer : work.message;
       deliveries.push(encodeDelivery(message));
@@ -536,6 +574,10 @@ export class Dispatcher {
       });
     });
   }
+}
+
+function isConnected(consumer: Consumer): boolean {
+  return consumer.queue.consumers.has(consumer);
 }
 
 function expiredOf(claims: ReadonlySet<Claim>, now: number): readonly Claim[] {

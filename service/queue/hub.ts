@@ -22,7 +22,7 @@ import { NoLeaderError, OverloadedError, StoppingError, queueLimits } from '../.
 import { AckBatcher } from './ack-batcher.ts';
 import { QueueConsumer } from './consumer.ts';
 import type { ConsumerOptions } from './consumer.ts';
-import type { Dispatcher } from './dispatcher.ts';
+import { unconfirmedGraceMs, type Dispatcher } from './dispatcher.ts';
 
 /** The delay before reconnecting to a leader that did not accept the link. It doubles while links keep ending. */
 const retryMs = { first: 50, max: 400 };
@@ -163,6 +163,13 @@ export class QueueHub {
     const known = deliveries.flatMap((bytes) => decodeDelivery(database, bytes) ?? []);
     this.#giveBack(consumer, consumer.drop(known));
     this.#send(consumer.takeGrant());
+  }
+
+  /** Reports that these deliveries were sent to the client, so that their leases outlive this node. */
+  confirm({ options }: QueueConsumer, deliveries: readonly Uint8Array[]): void {
+    if (options.claimMs <= unconfirmedGraceMs) return;
+    // No extension has the number 0, so the response is ignored.
+    this.#send([{ kind: 'extend', request: 0, database: options.database, deliveries }]);
   }
 
   /** Renews the claims on these deliveries. Returns the positions of those without one. Throws `NoLeaderError`. */

@@ -50,7 +50,7 @@ export interface Encoder<State> {
 
 /** The transport side of a stream. */
 export interface Sink {
-  /** True if the stream must time out a stalled write; false if the transport does that. */
+  /** True if the stream must time out a stalled write; false if the transport does that, or sees the client read. */
   readonly isTimed: boolean;
   /** Returns false if the send buffer is full. Calls `onSent` once the message is sent, which may be never. */
   tryWrite(message: Uint8Array, onSent: () => void): boolean;

@@ -70,7 +70,7 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Idle upload of a blob': seconds(limits.blobIdleMsMax),
     'Idle restore of a database': seconds(loadIdleMs),
     'Read of a blob after its removal': seconds(uploadedBlob.graceMs),
-    'Arrival of a whole request': seconds(limits.arrivalMsMax),
+    'Request that does not advance': seconds(limits.arrivalMsMax),
     'Stream that is not read': seconds(limits.listStallMs),
     'Response that is not read': seconds(limits.unreadMsMax),
     'Duration of a list': seconds(limits.streamedReadMsMax),

@@ -68,7 +68,7 @@ test('a client that has lost access cannot settle', async () => {
   const checkAccess = (): void => {
     if (!isAllowed) throw new PermissionDeniedError('not any more');
   };
-  const consumer = await node.listen({}, { checkAccess });
+  const consumer = await node.listen({ leaseMs: 3500 }, { checkAccess });
   await node.enqueue(['x']);
   isAllowed = false;
   consumer.acknowledge(0);

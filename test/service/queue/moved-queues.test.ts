@@ -52,7 +52,7 @@ test('consumers and polls end at the seal, and nothing is read after it', async 
 });
 
 test('a frozen queue delivers and rejects nothing, and continues after an abort', async () => {
-  await node.listen();
+  await node.listen({ leaseMs: 4000 });
   await node.enqueue(['held']);
   await node.enqueue(['due'], { delayMs: 500 });
   // The consumer of a node that has not applied the seal.
@@ -78,7 +78,7 @@ test('a frozen queue delivers and rejects nothing, and continues after an abort'
 });
 
 test('after an arrival, a consumer has time to resume its message, and can acknowledge it', async () => {
-  const before = await node.listen();
+  const before = await node.listen({ leaseMs: 4000 });
   await node.enqueue(['held', 'abandoned']);
   await apply(seal);
   await node.kv.clock.advance(5000);

@@ -210,6 +210,8 @@ export class TestConsumer {
   readonly settled: wire.ISettled[] = [];
   readonly lapsed: string[] = [];
   keepAlives = 0;
+  /** See `ServerCall.isLost`. */
+  isLost = false;
   /** How the stream ended; undefined while it is open. */
   end: { readonly error?: unknown } | undefined;
   readonly #session: ListenSession;
@@ -225,7 +227,13 @@ export class TestConsumer {
     const { signal } = this.#gone;
     const deadline =
       deadlineMs === undefined ? undefined : asMonotonicMs(kv.clock.monotonic() + deadlineMs);
-    this.#session = service.listen({ database: 0, deadline, signal, checkAccess });
+    this.#session = service.listen({
+      database: 0,
+      deadline,
+      signal,
+      checkAccess,
+      isLost: () => this.isLost,
+    });
     void this.#read();
   }
 

@@ -155,16 +155,16 @@ test('a consumer whose node stops keeps its messages and settles them on the nex
   expect(ListDeadLettersResponse.decode(letters).deadLetters).toEqual([]);
 });
 
-test('the messages of a consumer lost with its node are redelivered after 3 s', async () => {
+test('the messages of a consumer lost with its node are redelivered after their lease', async () => {
   const follower = node.follower();
   await node.enqueue(['a'], { backoffMs: [100] });
-  const lost = await node.listen({}, { at: follower });
+  const lost = await node.listen({ leaseMs: 6000 }, { at: follower });
   expect(lost.texts).toEqual(['a']);
   follower.hub.stop();
   follower.hub.close();
   lost.abort();
   const other = await node.listen();
-  await node.kv.clock.advance(2800);
+  await node.kv.clock.advance(5800);
   expect(other.texts).toEqual([]);
   await node.kv.clock.advance(500);
   expect(other.messages.map(({ attempt }) => attempt)).toEqual([2]);
