@@ -2,7 +2,6 @@
 import { isBlob, isBytes } from '../base/realms.ts';
 import { blobBytesMax } from '../api/limits.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
-import { BadResource } from './errors.ts';
 import type { Calls } from './internal/calls.ts';
 import { decodeStoredKey, badArgument, encodeReadKey } from './internal/keys.ts';
 import type {
@@ -27,7 +26,7 @@ export async function uploadBlob<Result>(
   calls.checkOpen();
   options.signal?.throwIfAborted();
   const { pieces, cancel } = openSource(source);
-  const end = linkedSignal(calls, options.signal);
+  const end = calls.link(options.signal);
   const progress = { isCommitting: false };
   const commitUploaded = async (uploaded: Uploaded): Promise<Result> => {
     progress.isCommitting = true;
@@ -44,7 +43,7 @@ export async function uploadBlob<Result>(
     cancel?.(explained);
     throw explained;
   } finally {
-    end.release();
+    end.abort();
   }
 }
 
@@ -56,17 +55,17 @@ export async function downloadBlob(
 ): Promise<KvBlobStreamEntry> {
   const encoded = encodeReadKey(key);
   const readOptions = calls.readOptionsOf(options);
-  const end = linkedSignal(calls, options.signal);
+  const end = calls.link(options.signal);
   const parts = calls.client.blobs.read(encoded, { ...readOptions, signal: end.signal });
   const next = async (): Promise<BlobPart | undefined> => {
     try {
       end.signal.throwIfAborted();
       const { done, value } = await calls.holdProcess(parts.next());
-      if (done === true) end.release();
+      if (done === true) end.abort();
       return done === true ? undefined : value;
     } catch (error) {
       const explained = explain(error, end.signal);
-      end.release();
+      end.abort();
       throw explained;
     }
   };
@@ -84,7 +83,7 @@ export async function downloadBlob(
         else controller.enqueue(plainBytes(part.data));
       },
       cancel: async () => {
-        end.release();
+        end.abort();
         await calls.holdProcess(parts.return());
       },
     },
@@ -146,23 +145,6 @@ function checkSize(size: number): void {
   if (size > blobBytesMax) {
     throw new TypeError(`Blob too large: ${size} bytes (max ${blobBytesMax} bytes)`);
   }
-}
-
-/** The signal aborts with the reason of `given`, with `BadResource` when the database closes, or on `release`. */
-function linkedSignal(
-  calls: Calls,
-  given: AbortSignal | undefined,
-): { readonly signal: AbortSignal; readonly release: () => void } {
-  const end = new AbortController();
-  const { signal } = end;
-  const onClose = (): void => end.abort(new BadResource());
-  const onAbort = (): void => end.abort(given?.reason);
-  calls.share(given);
-  calls.closing.addEventListener('abort', onClose, { signal });
-  given?.addEventListener('abort', onAbort, { signal });
-  if (calls.closing.aborted) onClose();
-  if (given?.aborted === true) onAbort();
-  return { signal, release: () => end.abort() };
 }
 
 function explain(error: unknown, signal: AbortSignal): unknown {

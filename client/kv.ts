@@ -1,4 +1,3 @@
-import { anySignal } from '../base/any-signal.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
 import { AtomicOperation, planDeleteRange, planIncrement, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
@@ -308,17 +307,20 @@ export class Kv {
     handler: KvQueueHandler<T>,
     options: KvListenOptions = {},
   ): Promise<void> {
-    const { closing } = this.#calls;
-    if (closing.aborted) throw new Error('Queue already closed');
+    if (this.#calls.isClosed) throw new Error('Queue already closed');
     // Every message of the queue would fail, and become a dead letter.
     if (typeof handler !== 'function') throw badArgument('The handler must be a function', handler);
     checkArguments('kv.listenQueue', arguments, { ...this.#scope, topic: options.topic });
-    const signal = options.signal === undefined ? closing : anySignal([closing, options.signal]);
-    const params = { handler, options, signal };
-    const listening = listenToQueue(this.#calls, params, (...delivery) =>
-      this.#acknowledging(...delivery),
-    );
-    await this.#calls.holdProcess(this.#calls.trackConsumer(listening));
+    const end = this.#calls.link(options.signal);
+    try {
+      const params = { handler, options, signal: end.signal };
+      const listening = listenToQueue(this.#calls, params, (...delivery) =>
+        this.#acknowledging(...delivery),
+      );
+      await this.#calls.holdProcess(this.#calls.trackConsumer(listening));
+    } finally {
+      end.abort();
+    }
   }
 
   /** Returns a queue, by default the unnamed one, to receive, inspect or delete its messages. */
@@ -415,7 +417,7 @@ export class Kv {
   }
 
   [Symbol.dispose](): void {
-    if (!this.#calls.closing.aborted) this.close();
+    if (!this.#calls.isClosed) this.close();
   }
 
   /** Closes the database, and waits until the connections are closed and an embedded node has stopped. */

@@ -1,4 +1,3 @@
-import { anySignal } from '../base/any-signal.ts';
 import type { Timer } from '../base/clock.ts';
 import { isError } from '../base/realms.ts';
 import type { Calls } from './internal/calls.ts';
@@ -46,9 +45,9 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
   readonly #begin: BeginCommit;
   readonly #scope: Scope;
   readonly #subscription: { topic: string; inFlightMax: number; leaseMs?: number };
-  readonly #closing = new AbortController();
-  readonly #ends: AbortSignal[];
-  #anyEnd: AbortSignal | undefined;
+  #isClosed = false;
+  readonly #signal: AbortSignal | undefined;
+  #link: AbortController | undefined;
   readonly #waiting = new Set<Waiting>();
   /** Unsettled messages. */
   readonly #held = new Set<Arrived>();
@@ -64,8 +63,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
     this.#begin = deps.begin;
     this.#scope = { ...deps.calls.scope, topic };
     this.#subscription = { topic, inFlightMax: concurrencyOf(options), ...leaseOf(options) };
-    const ends = [this.#closing.signal, deps.calls.closing];
-    this.#ends = signal === undefined ? ends : [...ends, signal];
+    this.#signal = signal;
   }
 
   /**
@@ -73,11 +71,12 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
    * listener keeps the queue in memory, and one that never receives is never closed.
    */
   get #end(): AbortSignal {
-    if (this.#anyEnd === undefined) {
-      this.#anyEnd = anySignal(this.#ends);
-      this.#anyEnd.addEventListener('abort', () => this.#onClose());
+    if (this.#link === undefined) {
+      this.#link = this.#calls.link(this.#signal);
+      if (this.#isClosed) this.#link.abort();
+      this.#link.signal.addEventListener('abort', () => this.#onClose());
     }
-    return this.#anyEnd;
+    return this.#link.signal;
   }
 
   /**
@@ -112,7 +111,8 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
   /** Closes the queue, and waits until unsettled messages have been returned for redelivery. Idempotent. */
   async close(): Promise<void> {
     checkArguments('queue.close', arguments, this.#scope);
-    this.#closing.abort();
+    this.#isClosed = true;
+    this.#link?.abort();
     if (this.#listening !== undefined) await this.#calls.holdProcess(this.#listening);
   }
 
@@ -251,7 +251,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
   }
 
   #endReason(): unknown {
-    const isClosed = this.#closing.signal.aborted || this.#calls.closing.aborted;
+    const isClosed = this.#isClosed || this.#calls.isClosed;
     return isClosed ? new BadResource() : this.#end.reason;
   }
 }

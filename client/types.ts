@@ -35,7 +35,10 @@ export type KvListSelector =
 
 /** Options that every call accepts. */
 export type KvCallOptions = {
-  /** The time limit in milliseconds, retries included. Default: the `timeoutMs` given to `openKv`, or 10,000. */
+  /**
+   * The time limit in milliseconds, retries included. Default: the `timeoutMs` given to `openKv`, or 10,000; the default
+   * does not expire while a transfer advances.
+   */
   timeoutMs?: number;
   /**
    * Cancels the call, which rejects with the signal's reason, or with `OutcomeUnknownError` for a write already sent.

@@ -54,7 +54,14 @@ export class LastFailure {
   }
 }
 
-type Limits = { readonly deadline: MonotonicMs; readonly signal?: AbortSignal | undefined };
+/** Returns the timing of an attempt that may be silent for only a part of its call's time, until `dueAt`. */
+export function attemptTiming(call: CallTiming, dueAt: number, mayBeSlow = false): CallTiming {
+  const deadline = Math.min(call.deadline, dueAt);
+  const graceMsMax = call.deadline - deadline + (call.graceMsMax ?? 0);
+  return { deadline, graceMsMax, mayBeSlow, signal: call.signal };
+}
+
+type Limits = Pick<CallTiming, 'signal' | 'graceMsMax'> & { readonly deadline: MonotonicMs };
 
 type AttemptDeps<Value> = {
   readonly clock: Clock;
@@ -64,11 +71,11 @@ type AttemptDeps<Value> = {
 /** Connects if necessary, then calls. On a connected channel it adds no promise of its own. */
 export function connectAndCall<Value>(
   channel: ClientChannel,
-  { deadline, signal }: Limits,
+  { deadline, signal, graceMsMax }: Limits,
   { clock, call }: AttemptDeps<Value>,
 ): Promise<Value> {
   const leftMs = deadline - clock.monotonic();
-  const timing = { deadline: clock.wall() + leftMs, signal };
+  const timing = { deadline: clock.wall() + leftMs, signal, graceMsMax };
   if (channel.isConnected === true) return call(channel, timing);
   return requireConnection(channel, leftMs, clock).then(() => call(channel, timing));
 }

@@ -7,11 +7,12 @@ import { encodeConsistency, type ReadConsistency } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
 import { explainUnknownMethod } from './older-nodes.ts';
 import { resumableStream, type ResumableDeps } from './streams/resumable-stream.ts';
+import type { CallOptions } from './router.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
 import type { Clock } from '../../base/clock.ts';
 
-/** `timeoutMs` applies to each chunk, not to the whole blob. */
-type BlobOptions = { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined };
+/** `timeoutMs` limits silence, not the time of the whole blob. */
+type BlobOptions = CallOptions;
 
 export type BlobPart = {
   /** Only in the first part. */

@@ -5,6 +5,8 @@ import { notApplied } from './errors.ts';
 
 const chunksInFlightMax = 4;
 const keepAliveMs = blobIdleMsMax / 3;
+/** Chunks go one by one until one is this quick: sharing a slow link, none might arrive before the upload expires. */
+const quickChunkMs = keepAliveMs / chunksInFlightMax;
 /** An upload that cannot be removed in this time expires on its own. */
 const abortTimeoutMs = 1000;
 
@@ -40,7 +42,7 @@ export async function uploadBlob<Result>(
   const { signal } = options;
   /** Aborts with the first failure, which cancels the other chunks. */
   const end = new AbortController();
-  const callOptions = { ...options, signal: end.signal };
+  const callOptions = { ...options, signal: end.signal, excludesTransferTime: true };
   let begun: Promise<number> | undefined;
   // On demand, so that the source is read at once: an error of an unread Node.js stream would end the process.
   const begin = (): Promise<number> => (begun ??= calls.begin(callOptions));
@@ -60,7 +62,7 @@ export async function uploadBlob<Result>(
     // Fails without waiting for the source, which may be stalled.
     const bytes = await new Promise<number>((resolve, reject) => {
       end.signal.addEventListener('abort', () => reject(end.signal.reason));
-      sendChunks(upload.source, write, end).then(resolve, reject);
+      sendChunks(upload.source, write, end, clock).then(resolve, reject);
     });
     return await upload.commit({ blob: await begin(), bytes });
   } catch (error) {
@@ -80,16 +82,26 @@ async function sendChunks(
   source: BlobPieces,
   write: (chunk: number, data: Uint8Array) => Promise<void>,
   end: AbortController,
+  clock: Clock,
 ): Promise<number> {
   const inFlight: Promise<void>[] = [];
+  let window = 1;
+  const send = async (chunk: number, data: Uint8Array): Promise<void> => {
+    const sentAt = clock.monotonic();
+    await write(chunk, data);
+    const tookMs = clock.monotonic() - sentAt;
+    if (tookMs < quickChunkMs) window = chunksInFlightMax;
+    else if (tookMs > keepAliveMs) window = 1;
+  };
+  const isFull = (): boolean => inFlight.length >= window;
   let count = 0;
   let bytes = 0;
   for await (const data of chunksOf(source, end.signal)) {
     bytes += data.length;
     if (bytes > blobBytesMax)
       throw notApplied('TOO_LARGE', `Blob too large (max ${blobBytesMax} bytes)`);
-    inFlight.push(write(count++, data).catch((error: unknown) => end.abort(error)));
-    if (inFlight.length === chunksInFlightMax) await inFlight.shift();
+    inFlight.push(send(count++, data).catch((error: unknown) => end.abort(error)));
+    while (isFull()) await inFlight.shift();
   }
   await Promise.all(inFlight);
   return bytes;

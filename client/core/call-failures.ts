@@ -50,8 +50,8 @@ export function toCallError(end: CallEnd, endpoint: string): KvorumCallError {
   });
 }
 
-export function deadlineError(endpoint: string, wasSent: boolean): KvorumCallError {
-  return new KvorumCallError('no response before the deadline', {
+export function deadlineError(endpoint: string, wasSent: boolean, hint = ''): KvorumCallError {
+  return new KvorumCallError(`no response before the deadline${hint}`, {
     code: 'DEADLINE_EXCEEDED',
     retryable: false,
     outcome: wasSent ? 'unknown' : 'not-applied',

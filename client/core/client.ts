@@ -8,6 +8,7 @@ import { kvMethods } from '../../api/methods.ts';
 import { requestBytesMax } from '../../api/limits.ts';
 import type { SessionRequest } from '../../api/model/index.ts';
 import { invariant } from '../../base/invariant.ts';
+import { attemptTiming, idempotentAttemptMs } from './attempt.ts';
 import { BlobClient } from './blob-client.ts';
 import {
   decodeAtomicResponse,
@@ -100,6 +101,11 @@ export class CoreClient {
     return this.seen.versionstamp;
   }
 
+  /** See `Router.movedAt`. */
+  get movedAt(): number {
+    return this.router.movedAt;
+  }
+
   /** Calls a unary method of `api/methods.ts` at any node, and retries as its row allows. */
   call<Request, Response>(
     method: Method<Request, Response>,
@@ -188,14 +194,14 @@ export class CoreClient {
     options: CallOptions,
   ): Promise<AtomicOutcome> {
     const { clock } = this.#deps;
-    const { timeoutMs = this.#timeoutMs, signal } = options;
+    const { timeoutMs = this.#timeoutMs, signal, excludesTransferTime } = options;
     const { path, response } = kvMethods.AtomicOnce;
     const attempts = new SessionAttempts();
     const startedAt = clock.wall();
     for (let tookMs = 0; ;) {
       const deadlineMs = startedAt + this.#skewMs + Math.min(timeoutMs + keyMarginMs, keyMsMax);
       const request = this.#encodeWrite(write, undefined, { key, deadlineMs });
-      const limits = { timeoutMs: timeoutMs - tookMs, signal };
+      const limits = { timeoutMs: timeoutMs - tookMs, signal, excludesTransferTime };
       const bytes = await this.#callIdempotent(
         path,
         request,
@@ -243,11 +249,13 @@ export class CoreClient {
     let transferMs = Math.floor(request.length / slowBytesPerMs);
     const { clock } = this.#deps;
     let attemptMs = this.#writeTimeout.firstMs;
+    let mayBeSlow = attemptMs >= 2 * idempotentAttemptMs;
     /** Undefined while no attempt is in flight: one that cannot connect sends nothing. */
     let sentAt: number | undefined;
     const tookMs = (): number => (sentAt === undefined ? 0 : clock.monotonic() - sentAt);
     const mayRetry = (error: KvorumCallError): boolean => {
       attemptMs = this.#writeTimeout.onFailure(error, tookMs(), attemptMs);
+      mayBeSlow ||= error.outcome === 'unknown' && tookMs() >= idempotentAttemptMs;
       sentAt = undefined;
       return attempts.mayRetry(error);
     };
@@ -257,10 +265,10 @@ export class CoreClient {
     };
     return this.router
       .call(options, { mayRetry, purpose: 'write' }, (channel, timing) => {
-        const deadline = Math.min(timing.deadline, clock.wall() + attemptMs + transferMs);
+        const dueAt = clock.wall() + attemptMs + transferMs;
         transferMs *= 2;
         sentAt = clock.monotonic();
-        return channel.unary(path, request, { deadline, signal: timing.signal });
+        return channel.unary(path, request, attemptTiming(timing, dueAt, mayBeSlow));
       })
       .then(onResponse, (error: unknown) => {
         throw error instanceof KvorumCallError ? attempts.conclude(error) : error;

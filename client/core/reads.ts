@@ -12,6 +12,8 @@ import {
   type ReadConsistency,
 } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
+import { attemptTiming } from './attempt.ts';
+import { afterSilence } from './link-pace.ts';
 import { requireExpiries } from './older-nodes.ts';
 import { failureAt } from './streams/resumable-stream.ts';
 import type { CallOptions, RetryPolicy, Router } from './router.ts';
@@ -45,12 +47,9 @@ export class Reads {
     const attempts = new ReadAttempts(options, this.#deps);
     let response: Uint8Array;
     try {
-      response = await router.call(options, attempts, (channel, { deadline, signal }) => {
+      response = await router.call(options, attempts, (channel, call) => {
         const request = encodeGetRequest(keys, options, seen.boundOf(options));
-        const timing = {
-          deadline: Math.min(deadline, clock.wall() + attempts.begin(channel)),
-          signal,
-        };
+        const timing = attemptTiming(call, clock.wall() + attempts.begin(channel));
         return channel.unary(kvMethods.Get.path, request, timing);
       });
     } catch (error) {
@@ -72,9 +71,15 @@ export class Reads {
     const pageMs = timeoutOf === 'page' ? timeoutMs : Infinity;
     const attempts = new ReadAttempts(selector, this.#deps);
     const { first, rest } = await router
-      .call(options, attempts, async (channel, { deadline, signal }) => {
+      .call(options, attempts, async (channel, { deadline, signal, graceMsMax }) => {
         const request = encodeListRequest(selector, seen.boundOf(selector));
-        const timing = { deadline, signal, firstPageMs: attempts.begin(channel), pageMs };
+        const timing = {
+          deadline,
+          signal,
+          graceMsMax,
+          firstPageMs: attempts.begin(channel),
+          pageMs,
+        };
         const messages = listOn(channel, request, timing, clock);
         return { first: await messages.next(), rest: messages };
       })
@@ -113,7 +118,7 @@ class ReadAttempts implements RetryPolicy {
     this.#deps = deps;
   }
 
-  /** Returns the attempt's timeout. It grows, because a large response may need longer. */
+  /** Returns the attempt's timeout. It grows, because the node or the link may be slow. */
   begin(channel: ClientChannel): number {
     const isEventual = this.purpose === 'eventual';
     const timeoutMs = this.#scale * this.#deps.router.patienceMs(channel, isEventual);
@@ -148,7 +153,7 @@ class ReadAttempts implements RetryPolicy {
 }
 
 /**
- * Streams a list from one node. Fails if the first page takes longer than `firstPageMs` or a later one than `pageMs`.
+ * Streams a list from one node. Fails after a silence of `firstPageMs` before the first page, or of `pageMs` later.
  * `deadline` applies to the whole list if `pageMs` is infinite, and otherwise to the first page.
  */
 async function* listOn(
@@ -157,6 +162,7 @@ async function* listOn(
   {
     deadline,
     signal,
+    graceMsMax,
     firstPageMs,
     pageMs,
   }: CallTiming & { readonly firstPageMs: number; readonly pageMs: number },
@@ -169,7 +175,7 @@ async function* listOn(
   const abortAfter = (ms: number): Timer | undefined =>
     ms === Infinity
       ? undefined
-      : clock.after(ms, () => {
+      : afterSilence({ clock, pace: channel.pace }, ms, () => {
           end.abort(failureAt(channel, `sent no entries for ${Math.round(ms)} ms`));
         });
   const isWhole = pageMs === Infinity;
@@ -177,7 +183,7 @@ async function* listOn(
   let timer = abortAfter(
     isWhole && firstPageMs >= leftMs ? Infinity : Math.min(firstPageMs, leftMs),
   );
-  const timing = { deadline: isWhole ? deadline : Infinity, signal: end.signal };
+  const timing = { deadline: isWhole ? deadline : Infinity, signal: end.signal, graceMsMax };
   try {
     for await (const message of channel.stream(kvMethods.List.path, request, timing)) {
       timer?.cancel();

@@ -14,13 +14,19 @@ import {
   retry,
 } from './attempt.ts';
 import type { KvorumCallError } from './errors.ts';
+import { transferMsMax, type LinkPace } from './link-pace.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
 import { inTurn, StreamRoute, type StreamRouteDeps } from './streams/stream-route.ts';
 import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './transport.ts';
 
+/** How often the timeout of a call starts anew because an attempt failed after a slow transfer. */
+const restartsMax = 3;
+
 export type CallOptions = {
   readonly timeoutMs?: number;
+  /** The timeout does not expire while a transfer advances; see `LinkPace`. */
+  readonly excludesTransferTime?: boolean | undefined;
   /** Cancels the call with gRPC's CANCELLED. A write that was already sent may have been applied. */
   readonly signal?: AbortSignal | undefined;
 };
@@ -52,6 +58,7 @@ export class Router {
   readonly #deps: RouterDeps;
   readonly #timeoutMs: number;
   #position = 0;
+  #lastPace: LinkPace | undefined;
   #isClosed = false;
 
   constructor(
@@ -61,6 +68,11 @@ export class Router {
     this.#deps = deps;
     this.channels = options.endpoints.map((endpoint) => deps.openChannel(endpoint));
     this.#timeoutMs = options.timeoutMs;
+  }
+
+  /** When a transfer last advanced on the channel in use. */
+  get movedAt(): number {
+    return this.#lastPace?.movedAt ?? -Infinity;
   }
 
   /** The configured endpoint in use. */
@@ -85,12 +97,12 @@ export class Router {
 
   call<Value>(options: CallOptions, policy: RetryPolicy, call: Attempt<Value>): Promise<Value> {
     const { clock } = this.#deps;
-    const limits = { deadline: this.#deadlineOf(options), signal: options.signal };
+    const graceMsMax = options.excludesTransferTime === true ? transferMsMax : 0;
+    const limits = { deadline: this.#deadlineOf(options), signal: options.signal, graceMsMax };
+    let restartsLeft = graceMsMax > 0 ? restartsMax : 0;
+    let attemptedAt: number = clock.monotonic();
     // Capped at half the timeout, so that a call with a short timeout still retries.
-    const leaderlessMsMin = Math.min(
-      leaderlessAttemptMsMin,
-      (limits.deadline - clock.monotonic()) / 2,
-    );
+    const leaderlessMsMin = Math.min(leaderlessAttemptMsMin, (limits.deadline - attemptedAt) / 2);
     let { purpose } = policy;
     let near: ClientChannel | undefined;
     let channel: ClientChannel;
@@ -99,6 +111,7 @@ export class Router {
     const attempt = (): Promise<Value> => {
       near = this.#nearFor(purpose);
       channel = near ?? this.#otherFor(purpose);
+      this.#lastPace = channel.pace;
       return connectAndCall(channel, limits, { clock, call });
     };
     const learn = (): void => {
@@ -115,6 +128,11 @@ export class Router {
       if (!shouldRetry || this.#isClosed || limits.signal?.aborted === true) throw failure;
       this.#leave(channel);
       this.hints?.forget(channel);
+      const movedAt = channel.pace?.movedAt ?? -Infinity;
+      if (restartsLeft > 0 && movedAt > attemptedAt + attemptMsMin) {
+        restartsLeft -= 1;
+        limits.deadline = asMonotonicMs(movedAt + (options.timeoutMs ?? this.#timeoutMs));
+      }
       // Every endpoint would pass the write on to the same leader.
       const isOverloaded = purpose === 'write' && failure.code === 'OVERLOADED';
       const pauseMs = isOverloaded || failures % this.channels.length === 0 ? backoffMs : 0;
@@ -124,6 +142,7 @@ export class Router {
       // Not before this point: a call that has run out of time may just have had too little.
       if (policy.mayBeImpossible !== true) this.nearest?.avoid(channel);
       else if (this.nearest !== undefined) purpose = 'write';
+      attemptedAt = clock.monotonic() + pauseMs;
       return pauseMs;
     };
     return retry(clock, { attempt, onFailure, onSuccess: learn });

@@ -1,8 +1,13 @@
 /** What the core needs from a transport: a channel to each endpoint. */
+import type { LinkPace } from './link-pace.ts';
 
 export type CallTiming = {
   /** Unix time in milliseconds. */
   readonly deadline: number;
+  /** How long the call may outlast its deadline on a slow link; see `afterSilence`. Default: 0. */
+  readonly graceMsMax?: number | undefined;
+  /** Recent writes were slow, so a transport that cannot see this request move should assume that it does. */
+  readonly mayBeSlow?: boolean;
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -11,6 +16,9 @@ export interface ClientChannel {
   readonly endpoint: string;
   /** The node's last report of its state. A new object on every change. */
   readonly nodeState?: NodeState | undefined;
+  readonly pace?: LinkPace;
+  /** A likely cause of silence, to append to the message of an error. */
+  readonly silenceHint?: string;
   /** If true, the caller can skip `connect`. */
   readonly isConnected?: boolean;
   /** As with `fetch`: no ping finds a hung node, and a dead one cannot be told from a lost response. */

@@ -8,6 +8,7 @@ import type { Sender } from './sender.ts';
 import { badArgument, wrongType, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from '../types.ts';
 import { retry } from '../core/attempt.ts';
+import { transferDeadline } from '../core/link-pace.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
 import type { AtomicOutcome, AtomicWrite, ClientEntry, ListPage } from '../core/codec/kv-codec.ts';
@@ -55,7 +56,9 @@ export class Calls {
   readonly sender: Sender;
   readonly scope: Scope;
   readonly #deps: CallsDeps;
-  readonly #closing = new AbortController();
+  #isClosed = false;
+  /** Not an `AbortController`: in a worker, one belongs to the request that created it. */
+  readonly #onClose = new Set<() => void>();
   /** Rejects each call in flight. Unbounded: the program decides how many there are. */
   readonly #pending = new InFlight<(reason: Error) => void>();
   #callCount = 0;
@@ -71,12 +74,30 @@ export class Calls {
     this.client = deps.client;
     this.clock = deps.clock;
     this.sender = deps.sender(this);
-    // Every watch, change feed and consumer listens to this signal.
-    this.share(this.closing);
   }
 
-  get closing(): AbortSignal {
-    return this.#closing.signal;
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /**
+   * Returns a controller that aborts with the reason of `given`, or with `BadResource` when the database closes. The
+   * caller must abort it when done, which unlinks it.
+   */
+  link(given: AbortSignal | undefined): AbortController {
+    const end = new AbortController();
+    const onClose = (): void => end.abort(new BadResource());
+    const onAbort = (): void => end.abort(given?.reason);
+    this.share(given);
+    this.#onClose.add(onClose);
+    given?.addEventListener('abort', onAbort);
+    end.signal.addEventListener('abort', () => {
+      this.#onClose.delete(onClose);
+      given?.removeEventListener('abort', onAbort);
+    });
+    if (this.#isClosed) onClose();
+    if (given?.aborted === true) onAbort();
+    return end;
   }
 
   /** Call this before listening to a signal that other calls may have too. */
@@ -85,7 +106,7 @@ export class Calls {
   }
 
   checkOpen(): void {
-    if (this.closing.aborted) throw new BadResource();
+    if (this.#isClosed) throw new BadResource();
   }
 
   /** Keeps the process alive until `work` settles. */
@@ -93,7 +114,7 @@ export class Calls {
     return this.#deps.hold?.until(work) ?? work;
   }
 
-  /** Makes `close` wait up to `consumerDrainMsMax` for `work`, which must end by itself on `closing`. */
+  /** Makes `close` wait up to `consumerDrainMsMax` for `work`, which must end by itself; see `link`. */
   trackConsumer(work: Promise<void>): Promise<void> {
     this.#consumers.add(work);
     return work.finally(() => this.#consumers.delete(work));
@@ -106,7 +127,8 @@ export class Calls {
 
   async #close(): Promise<void> {
     this.sender.batching?.flush();
-    this.#closing.abort();
+    this.#isClosed = true;
+    for (const onClose of this.#onClose) onClose();
     const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(new BadResource());
     const closed = Promise.resolve(this.sender.pacing?.close()).then(() => this.client.close());
@@ -158,13 +180,18 @@ export class Calls {
     );
   }
 
+  #leftMs({ timeoutMs = 0, excludesTransferTime }: ReadOptions, deadline: number): number {
+    const movedAt = excludesTransferTime === true ? this.client.movedAt : undefined;
+    return Math.max(0, transferDeadline(deadline, timeoutMs, movedAt) - this.clock.monotonic());
+  }
+
   /** Reads the keys in one request, and splits it in half if the response would be too large. */
   async #getOrSplit(
     keys: readonly Uint8Array[],
     readOptions: ReadOptions,
     deadline: number,
   ): Promise<readonly ClientEntry[]> {
-    const timeoutMs = Math.max(0, deadline - this.clock.monotonic());
+    const timeoutMs = this.#leftMs(readOptions, deadline);
     const left = { ...readOptions, timeoutMs };
     this.checkOpen();
     try {
@@ -191,11 +218,11 @@ export class Calls {
     add: (total: Total, page: ListPage) => Total,
   ): Promise<Total> {
     return await this.#runRead(options, undefined, async (readOptions, deadline) => {
-      const leftMs = (): number => deadline - this.clock.monotonic();
+      const leftMs = (): number => this.#leftMs(readOptions, deadline);
       const attempt = async (): Promise<Total> => {
         let total = empty;
         const measure = this.sender.pacing?.onRange();
-        const left = { ...readOptions, timeoutMs: Math.max(0, leftMs()) };
+        const left = { ...readOptions, timeoutMs: leftMs() };
         for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
           measure?.(page.entries);
           total = add(total, page);
@@ -204,7 +231,7 @@ export class Calls {
         return total;
       };
       const onFailure = (error: KvorumCallError, backoffMs: number): number => {
-        const isOver = this.closing.aborted || leftMs() - backoffMs < retryMsMin;
+        const isOver = this.#isClosed || leftMs() - backoffMs < retryMsMin;
         if (isOver || !error.retryable) throw error;
         return backoffMs;
       };
@@ -235,7 +262,8 @@ export class Calls {
     work: (client: Pick<CoreClient, 'call'>) => Promise<T>,
     isWrite = false,
   ): Promise<T> {
-    const timed = { ...options, timeoutMs: this.#timeoutOf(options) };
+    const excludesTransferTime = options.timeoutMs === undefined;
+    const timed = { ...options, timeoutMs: this.#timeoutOf(options), excludesTransferTime };
     const call: CoreClient['call'] = (method, request) => {
       this.checkOpen();
       options.signal?.throwIfAborted();
@@ -294,6 +322,7 @@ export class Calls {
     return {
       consistency: checkConsistency(consistency),
       timeoutMs,
+      excludesTransferTime: options.timeoutMs === undefined,
       signal,
       withExpiry: options.withExpiry,
       withPrimaryKey: options.withPrimaryKey,
@@ -312,8 +341,9 @@ function explainCommitFailure(error: unknown, isSent: boolean): unknown {
     if (error.code === 'MUTATION_REJECTED') return new TypeError(error.message, { cause: error });
     if (error.outcome === 'not-applied') return error;
   } else if (!isSent) return error;
+  const reason = error instanceof KvorumCallError ? ` (${error.message})` : '';
   return new OutcomeUnknownError(
-    'The outcome of the write is unknown; read its keys before you retry',
+    `The outcome of the write is unknown; read its keys before you retry${reason}`,
     { cause: error },
   );
 }

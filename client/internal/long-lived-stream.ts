@@ -10,15 +10,8 @@ export function longLivedStream<T>(
   signal: AbortSignal | undefined,
   open: (end: AbortSignal) => AsyncGenerator<T, void, undefined>,
 ): Required<Omit<AsyncIterableIterator<T, void>, 'throw'>> {
-  const end = new AbortController();
-  const signals = signal === undefined ? [calls.closing] : [calls.closing, signal];
-  const release = (): void => {
-    for (const one of signals) one.removeEventListener('abort', release);
-    end.abort();
-  };
-  calls.share(signal);
-  for (const one of signals) one.addEventListener('abort', release);
-  if (signals.some(({ aborted }) => aborted)) release();
+  const end = calls.link(signal);
+  const release = (): void => end.abort();
   const values = open(end.signal);
   const readNext = (): Promise<IteratorResult<T, void>> => {
     const result = values.next();

@@ -31,6 +31,7 @@ type Waiting = {
 
 export class Pacer {
   readonly #clock: Clock;
+  readonly #movedAt: () => number;
   /** In FIFO order. */
   readonly #queue = new Set<Waiting>();
   #windowBytes = windowBytes.first;
@@ -39,7 +40,9 @@ export class Pacer {
   /** When a call last succeeded, or the queue became non-empty. */
   #progressAt = -Infinity;
 
-  constructor(clock: Clock) {
+  /** `movedAt` returns when a transfer last advanced, which is progress too. */
+  constructor(clock: Clock, movedAt: () => number = () => -Infinity) {
+    this.#movedAt = movedAt;
     this.#clock = clock;
   }
 
@@ -74,7 +77,9 @@ export class Pacer {
     const clock = this.#clock;
     const queuedAt = clock.monotonic();
     const leftMs = (): number => {
-      const since = call.excludesQueueTime ? Math.max(queuedAt, this.#progressAt) : queuedAt;
+      const since = call.excludesQueueTime
+        ? Math.max(queuedAt, this.#progressAt, this.#movedAt())
+        : queuedAt;
       return Math.max(0, since + call.timeoutMs - clock.monotonic());
     };
     const dequeue = (): void => {

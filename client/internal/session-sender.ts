@@ -14,8 +14,9 @@ export function sessionSender(calls: Calls, defer: (task: () => void) => void): 
   const writer = new Writer(client, { clock });
   const gets = new GetBatcher((keys) => calls.get(keys, {}), defer);
   const writes = new WriteBatcher((write) => calls.commit(write, {}), defer);
+  const pacer = (): Pacer => new Pacer(clock, () => client.movedAt);
   // Separate, so that eventual reads go on while the others wait for a quorum.
-  const pacers = { commit: new Pacer(clock), strong: new Pacer(clock), eventual: new Pacer(clock) };
+  const pacers = { commit: pacer(), strong: pacer(), eventual: pacer() };
   const entrySize = new SizeEstimate(2 * 1024);
   const rangeSize = new SizeEstimate(8 * 1024);
   return {

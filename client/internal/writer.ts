@@ -8,6 +8,7 @@ import { isError } from '../../base/realms.ts';
 import { BadResource } from '../errors.ts';
 import { notApplied, KvorumCallError } from '../core/errors.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
+import { transferDeadline } from '../core/link-pace.ts';
 import type { CallOptions } from '../core/router.ts';
 import type { ClientSession } from '../core/session.ts';
 import type { CoreClient } from '../core/client.ts';
@@ -39,9 +40,11 @@ type PooledSession = {
   usedAt: number;
 };
 
+type WriterClient = Pick<CoreClient, 'openSession'> & { readonly movedAt?: number };
+
 type CommitOptions = CallOptions & {
   readonly timeoutMs: number;
-  /** Time spent waiting for a session does not count, as long as other commits complete. */
+  /** Time spent waiting for a session does not count, as long as other commits complete. Nor do transfers. */
   readonly excludesQueueTime?: boolean;
 };
 
@@ -55,7 +58,7 @@ type Waiting = {
 };
 
 export class Writer {
-  readonly #client: Pick<CoreClient, 'openSession'>;
+  readonly #client: WriterClient;
   readonly #clock: Clock;
   readonly #sessions = new Set<PooledSession>();
   /** In FIFO order. */
@@ -67,7 +70,7 @@ export class Writer {
   #progressAt = -Infinity;
   #isClosed = false;
 
-  constructor(client: Pick<CoreClient, 'openSession'>, deps: { readonly clock: Clock }) {
+  constructor(client: WriterClient, deps: { readonly clock: Clock }) {
     this.#client = client;
     this.#clock = deps.clock;
   }
@@ -91,10 +94,19 @@ export class Writer {
       taken = pooled;
       onSent();
       const leftMs = excludesQueueTime ? timeoutMs : Math.max(0, deadline - now);
-      return pooled.session.atomic(write, { timeoutMs: leftMs, signal });
+      return pooled.session.atomic(write, {
+        timeoutMs: leftMs,
+        signal,
+        excludesTransferTime: excludesQueueTime,
+      });
     };
     const waitsUntil = (): number =>
-      excludesQueueTime ? Math.max(deadline, this.#progressAt + timeoutMs) : deadline;
+      excludesQueueTime
+        ? Math.max(
+            this.#progressAt + timeoutMs,
+            transferDeadline(deadline, timeoutMs, this.#client.movedAt),
+          )
+        : deadline;
     for (;;) {
       try {
         const outcome = await this.#sendOrQueue(send, waitsUntil, signal);
@@ -227,7 +239,10 @@ export class Writer {
   async #tryOpen(timeoutMs = Math.min(this.#waitingMs(), openMsMax)): Promise<boolean> {
     try {
       const usedAt = this.#clock.wall();
-      const session = await this.#client.openSession(sessionTtlMs, { timeoutMs });
+      const session = await this.#client.openSession(sessionTtlMs, {
+        timeoutMs,
+        excludesTransferTime: true,
+      });
       this.#sessions.add({ session, usedAt });
       return true;
     } catch (error) {

@@ -7,6 +7,7 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { ClientConnection, ConnectError, Field, TlsTrust } from '../../net/index.ts';
 import { cancelledError, deadlineError, toCallError } from '../core/call-failures.ts';
+import { afterSilence, type LinkPace } from '../core/link-pace.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { Link, type Dial } from './link.ts';
 import { pipelineTagOf } from './pipeline-codec.ts';
@@ -78,6 +79,10 @@ export class Channel implements ClientChannel {
     );
   }
 
+  get pace(): LinkPace {
+    return this.#link.pace;
+  }
+
   get nodeState(): NodeState | undefined {
     return this.#nodeState;
   }
@@ -104,11 +109,11 @@ export class Channel implements ClientChannel {
     if (tag === undefined || state === undefined || state.lacksPipeline) {
       return this.#unpipelined(path, request, timing);
     }
-    const { signal } = timing;
+    const { signal, graceMsMax } = timing;
     const timeoutMs = timing.deadline - this.#clock.wall();
     const deadline = asMonotonicMs(this.#clock.monotonic() + timeoutMs);
     const pipeline = this.#pipelineOn(state);
-    const response = pipeline.send({ tag, bytes: request, deadline, signal });
+    const response = pipeline.send({ tag, bytes: request, deadline, signal, graceMsMax });
     if (pipeline.hasResponded) return response;
     return response.catch(async (error: unknown) => {
       if (!(error instanceof PipelineUnsupportedError)) throw error;
@@ -121,9 +126,9 @@ export class Channel implements ClientChannel {
   async *stream(
     path: string,
     request: Uint8Array,
-    { deadline, signal, isNewest }: CallTiming & StreamReadOptions,
+    { deadline, signal, isNewest, graceMsMax = 0, mayBeSlow }: CallTiming & StreamReadOptions,
   ): AsyncGenerator<Uint8Array, void, undefined> {
-    const { endpoint } = this;
+    const { endpoint, pace } = this;
     const state = this.#currentState();
     const timeoutMs = deadline - this.#clock.wall();
     if (signal?.aborted === true) throw cancelledError(endpoint, false);
@@ -138,11 +143,15 @@ export class Channel implements ClientChannel {
     signal?.addEventListener('abort', onAbort, { once: true });
     let timer: Timer | undefined;
     if (timeoutMs < Infinity) {
-      timer = this.#clock.after(timeoutMs, () => messages.fail(deadlineError(endpoint, true)));
+      const expire = (): void => messages.fail(deadlineError(endpoint, true));
+      timer = afterSilence({ clock: this.#clock, pace }, timeoutMs, expire, graceMsMax);
     }
+    const isHidden = mayBeSlow === true && isWebEndpoint(endpoint);
+    const endUpload = isHidden ? pace.assumeUpload(request.length) : undefined;
     yield* readAll(messages, () => {
       signal?.removeEventListener('abort', onAbort);
       timer?.cancel();
+      endUpload?.();
       call.cancel('the caller cancelled the stream');
     });
   }
@@ -203,6 +212,7 @@ export class Channel implements ClientChannel {
     if (state.pipeline?.isOpen === true) return state.pipeline;
     state.pipeline = new Pipeline(state.connection, this.endpoint, {
       clock: this.#clock,
+      pace: this.pace,
       onBusy: () => this.#keepAlive(state),
       onNodeState: (nodeState) => {
         this.#nodeState = nodeState;

@@ -1,6 +1,7 @@
 /**
  * The connection to one endpoint: dialed on demand and redialed with backoff. A host whose packets are dropped closes
- * nothing, so the link pings while calls are pending and drops a silent connection within 4 s.
+ * nothing, so the link pings while calls are pending and drops a silent connection within 4 s, or later
+ * if the round trip is long.
  */
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -15,6 +16,7 @@ import {
   type Field,
   type TlsTrust,
 } from '../../net/index.ts';
+import { LinkPace } from '../core/link-pace.ts';
 import { ForeignEndpointError, UnservedEndpointError, type ClusterPin } from './cluster-pin.ts';
 import { ConnectionPool, type PooledConnection } from './connection-pool.ts';
 import { isWebEndpoint, WebConnection } from './web-connection.ts';
@@ -33,7 +35,9 @@ export type Dial = (signal: AbortSignal) => Promise<ClientConnection>;
 
 export class Link {
   readonly endpoint: string;
+  readonly pace: LinkPace;
   readonly #clock: Clock;
+  #pingedAt = 0;
   readonly #dial: Dial;
   #connection: ClientConnection | undefined;
   #attempt: Promise<boolean> | undefined;
@@ -64,14 +68,28 @@ export class Link {
     clock: Clock,
   ) {
     this.endpoint = endpoint;
+    const pace = (this.pace = new LinkPace(clock));
+    // A dial may have been slow because the node was paused. A ping only lowers the estimate: it may have queued.
+    const onPingAck = (): void =>
+      pace.setRoundTrip(Math.min(pace.delayMs, 2 * (clock.monotonic() - this.#pingedAt)));
     const dialOne = async (signal: AbortSignal): Promise<PooledConnection> =>
       await withinMs(connectMsMax, { clock, signal }, async (limited) => {
         if (isWebEndpoint(endpoint)) {
           const url = new URL(endpoint);
           const session = await openSession(url, tls, limited);
-          return new WebConnection(session, url.pathname, pin?.withCluster(fields) ?? fields);
+          return new WebConnection(session, url.pathname, pin?.withCluster(fields) ?? fields, {
+            pace,
+            onPingAck,
+          });
         }
-        const target = { ...parseEndpoint(endpoint, tls), fields, streamWindowBytes, isBackground };
+        const observer = { onReceived: pace.track(), onCredited: pace.track(), onPingAck };
+        const target = {
+          ...parseEndpoint(endpoint, tls),
+          fields,
+          streamWindowBytes,
+          isBackground,
+          observer,
+        };
         return await (pin?.open(endpoint, target, limited) ?? Connection.open(target, limited));
       });
     this.#dial = dial ?? (async (signal) => new ConnectionPool(await dialOne(signal), dialOne));
@@ -116,12 +134,12 @@ export class Link {
   /** Pings the node for as long as `isAwaited` returns true. */
   keepAlive(connection: ClientConnection, isAwaited: () => boolean): void {
     if (this.#pingTimers.has(connection)) return;
-    const timer = this.#clock.after(keepAliveMs, () => {
+    const timer = this.#clock.after(keepAliveMs + this.pace.delayMs, () => {
       // After this process was paused, timers run before I/O, so the ping response may still be unread.
       this.#clock.soon(() => {
         this.#pingTimers.delete(connection);
         if (!isAwaited()) return;
-        connection.checkAlive();
+        if (!this.pace.isUploading) this.#ping(connection);
         this.keepAlive(connection, isAwaited);
       });
     });
@@ -140,11 +158,19 @@ export class Link {
     this.#pingTimers.clear();
   }
 
+  #ping(connection: ClientConnection): void {
+    this.#pingedAt = this.#clock.monotonic();
+    connection.checkAlive();
+  }
+
   async #open(): Promise<boolean> {
     const abortDial = new AbortController();
     this.#abortDial = abortDial;
     try {
+      const dialedAt = this.#clock.monotonic();
       const connection = await this.#dial(abortDial.signal);
+      this.pace.setRoundTrip(this.#clock.monotonic() - dialedAt);
+      if (this.pace.delayMs > 0) this.#ping(connection);
       this.#connection = connection;
       this.#backoff.reset();
       this.#connectError = undefined;

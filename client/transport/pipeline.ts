@@ -3,7 +3,7 @@
  * request was sent, because only then can it have been applied. At most `unwrittenBytesMax` wait in the socket; other
  * requests wait here, and fail as not applied if they time out.
  */
-import type { MonotonicMs } from '../../base/brand.ts';
+import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import type { CallEnd, ClientConnection, RequestStream } from '../../net/index.ts';
@@ -18,6 +18,7 @@ import {
   type ResponseSink,
   type OutgoingRequest,
 } from './pipeline-codec.ts';
+import type { LinkPace } from '../core/link-pace.ts';
 import type { NodeState } from '../core/transport.ts';
 
 /** A message takes no further request once it has this size. */
@@ -32,6 +33,7 @@ const idsMax = 2 ** 32;
 
 type Pending = OutgoingRequest & {
   readonly deadline: MonotonicMs;
+  readonly graceMsMax: number;
   readonly resolve: (response: Uint8Array) => void;
   readonly reject: (error: unknown) => void;
   wasSent: boolean;
@@ -42,11 +44,13 @@ export type PipelineCall = {
   readonly tag: number;
   readonly bytes: Uint8Array;
   readonly deadline: MonotonicMs;
+  readonly graceMsMax?: number | undefined;
   readonly signal: AbortSignal | undefined;
 };
 
 export type PipelineDeps = {
   readonly clock: Clock;
+  readonly pace?: LinkPace;
   /** Called when the pipeline stops being idle. */
   readonly onBusy: () => void;
   readonly onNodeState: (nodeState: NodeState) => void;
@@ -115,7 +119,7 @@ export class Pipeline {
   }
 
   /** Rejects with `KvorumCallError` or `PipelineUnsupportedError`. */
-  send({ tag, bytes, deadline, signal }: PipelineCall): Promise<Uint8Array> {
+  send({ tag, bytes, deadline, signal, graceMsMax = 0 }: PipelineCall): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       const timeoutMs = Math.ceil(deadline - this.#deps.clock.monotonic());
       if (timeoutMs <= 0 || signal?.aborted === true) {
@@ -131,6 +135,7 @@ export class Pipeline {
         bytes,
         timeoutMs,
         deadline,
+        graceMsMax,
         resolve,
         reject,
         wasSent: false,
@@ -238,10 +243,15 @@ export class Pipeline {
     const now = this.#deps.clock.monotonic();
     let next: MonotonicMs | undefined;
     for (const pending of this.#pending.values()) {
-      if (pending.deadline <= now) {
+      const { deadline, timeoutMs, graceMsMax } = pending;
+      const dueAt =
+        deadline > now
+          ? deadline
+          : asMonotonicMs(now + (this.#deps.pace?.graceMs(deadline, timeoutMs, graceMsMax) ?? 0));
+      if (dueAt <= now) {
         this.#take(pending.id);
         pending.reject(deadlineError(this.#endpoint, pending.wasSent));
-      } else if (next === undefined || pending.deadline < next) next = pending.deadline;
+      } else if (next === undefined || dueAt < next) next = dueAt;
     }
     if (next !== undefined) this.#wakeAt(next);
   }

@@ -9,6 +9,7 @@ import { formatGrpcTimeout } from '../../net/index.ts';
 import type { CallEnd, CallHandler, Field, RequestStream } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { encodeFailure } from '../../api/wire/index.ts';
+import type { LinkPace, OnBytes } from '../core/link-pace.ts';
 import type { PooledConnection } from './connection-pool.ts';
 import { frameOf, WebFrames } from './web-frames.ts';
 
@@ -19,6 +20,8 @@ export function isWebEndpoint(endpoint: string): boolean {
   return /^https?:\/\/[^/]+\//.test(endpoint);
 }
 
+type WebConnectionDeps = { readonly pace: LinkPace; readonly onPingAck: () => void };
+
 export class WebConnection implements PooledConnection {
   readonly closed: Promise<void>;
   readonly #session: ClientHttp2Session;
@@ -27,9 +30,18 @@ export class WebConnection implements PooledConnection {
   readonly #calls = new Set<WebCall>();
   /** Nothing has arrived since the last PING. */
   #isSilent = false;
+  /** As of that PING. Flow-control credit for a slow request shows only here. */
+  #readBytes = 0;
+  readonly #deps: WebConnectionDeps;
 
   /** `path` is the data path, and `fields` go with every call. */
-  constructor(session: ClientHttp2Session, path: string, fields: readonly Field[]) {
+  constructor(
+    session: ClientHttp2Session,
+    path: string,
+    fields: readonly Field[],
+    deps: WebConnectionDeps,
+  ) {
+    this.#deps = deps;
     this.#session = session;
     this.#path = path;
     this.#headers = { ':method': 'POST', 'content-type': contentType };
@@ -59,12 +71,14 @@ export class WebConnection implements PooledConnection {
     { timeoutMs = Infinity }: { readonly timeoutMs?: number } = {},
   ): RequestStream {
     const headers = { ':path': this.#path + path, 'grpc-timeout': formatGrpcTimeout(timeoutMs) };
+    const onBytes = this.#deps.pace.track();
     const call: WebCall = new WebCall(handler, {
       request: (bytes) =>
         this.isOpen
           ? this.#session.request({ 'content-length': bytes, ...this.#headers, ...headers })
           : undefined,
-      onData: () => {
+      onData: (isPartial) => {
+        onBytes(isPartial);
         this.#isSilent = false;
       },
       onEnd: () => this.#calls.delete(call),
@@ -75,12 +89,17 @@ export class WebConnection implements PooledConnection {
 
   /** Closes the connection if nothing has arrived since the previous check; otherwise sends a PING. */
   checkAlive(): void {
-    if (this.#isSilent) this.close();
+    if (this.#session.destroyed) return;
+    const readBytes = this.#session.socket.bytesRead || 0;
+    if (this.#isSilent && readBytes === this.#readBytes) this.close();
+    this.#readBytes = readBytes;
     // A draining session cannot ping; its calls have their own time limits.
     if (!this.isOpen) return;
     this.#isSilent = true;
     this.#session.ping((error) => {
-      if (!error) this.#isSilent = false;
+      if (error) return;
+      this.#isSilent = false;
+      this.#deps.onPingAck();
     });
   }
 
@@ -97,7 +116,7 @@ export class WebConnection implements PooledConnection {
 type WebCallDeps = {
   /** Starts the request, for a body of this size. Returns undefined if the connection is closed. */
   readonly request: (bytes: number) => ClientHttp2Stream | undefined;
-  readonly onData: () => void;
+  readonly onData: OnBytes;
   readonly onEnd: () => void;
 };
 
@@ -135,8 +154,8 @@ class WebCall implements RequestStream {
       this.#finish(endOfHttpStatus(status));
     });
     stream.on('data', (bytes: Buffer) => {
-      this.#deps.onData();
       const status = frames.push(bytes);
+      this.#deps.onData(frames.isInsideFrame);
       if (status === undefined) return;
       // The server ends the stream next. Resetting it would cost a proxy its connection to the node.
       this.#finish(status, status.kind !== 'responded');

@@ -25,6 +25,10 @@ export class WebFrames {
     this.#onMessage = onMessage;
   }
 
+  get isInsideFrame(): boolean {
+    return this.#partial !== undefined;
+  }
+
   /** Returns the end of the call once the status has arrived, or the bytes are malformed. */
   push(chunk: Buffer): CallEnd | undefined {
     this.#partial?.append(chunk);

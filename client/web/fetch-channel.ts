@@ -1,10 +1,12 @@
-/** gRPC-Web calls to one URL, each a single `fetch`. Calls share nothing, so each may belong to another request of a worker. */
+/** gRPC-Web calls to one URL, each a single `fetch`. Calls share no I/O object, so each may belong to another request of a worker. */
+import { queueMethods } from '../../api/methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { isError } from '../../base/realms.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
+import { afterSilence, LinkPace } from '../core/link-pace.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
+import { diagnose } from './fetch-failure.ts';
 import { frameOf, readFrames } from './frames.ts';
 
 const contentType = 'application/grpc-web';
@@ -12,6 +14,11 @@ const contentType = 'application/grpc-web';
 const timeoutMsMax = 1e7;
 /** With these a server refuses a request unprocessed. Any other status may follow a write. */
 const refusals = [400, 403, 404, 405, 413, 415];
+/** What a browser opens to one host over HTTP/1.1. */
+const browserConnectionsMax = 6;
+/** The time to a response is a round trip only if the request is small, and the node does not hold it. */
+const smallRequestBytesMax = 4096;
+const heldPaths: readonly string[] = [queueMethods.Poll.path, queueMethods.Receive.path];
 
 type Messages = AsyncGenerator<Uint8Array, void, undefined>;
 
@@ -22,6 +29,18 @@ export function fetchChannel(
   hasOthers: boolean,
   clock: Clock,
 ): ClientChannel {
+  const pace = new LinkPace(clock);
+  let lastRoundTripMs = Infinity;
+  /** A single slow response may be the node's fault. */
+  const onRoundTrip = (ms: number): void => {
+    pace.setRoundTrip(Math.min(ms, lastRoundTripMs));
+    lastRoundTripMs = ms;
+  };
+  let streamCount = 0;
+  const silenceHint = (): string =>
+    streamCount === browserConnectionsMax
+      ? '; over HTTP/1.1 a browser opens only six connections to a host, and watches or feeds hold all six: use HTTPS with HTTP/2, or fewer streams'
+      : '';
   const failure = (what: string, httpStatus?: number, cause?: unknown): KvorumCallError => {
     const isRefusal = refusals.includes(httpStatus ?? 0);
     return new KvorumCallError(`${endpoint} ${what}`, {
@@ -38,7 +57,7 @@ export function fetchChannel(
   async function* call(
     path: string,
     request: Uint8Array,
-    { deadline, signal }: CallTiming,
+    { deadline, signal, graceMsMax = 0, mayBeSlow }: CallTiming,
   ): Messages {
     const timeoutMs = Math.ceil(deadline - clock.wall());
     if (signal?.aborted) throw cancelledError(endpoint, false);
@@ -47,9 +66,13 @@ export function fetchChannel(
     const cancel = (): void => end.abort(cancelledError(endpoint, true));
     const headers: [string, string][] = [...fields, ['content-type', contentType]];
     let timer, status;
+    let hasResponse = false;
+    const sentAt = clock.monotonic();
+    const endUpload = mayBeSlow ? pace.assumeUpload(request.length) : undefined;
     if (timeoutMs < timeoutMsMax) {
       headers.push(['grpc-timeout', `${timeoutMs}m`]);
-      timer = clock.after(timeoutMs, () => end.abort(deadlineError(endpoint, true)));
+      const expire = (): void => end.abort(deadlineError(endpoint, true, silenceHint()));
+      timer = afterSilence({ clock, pace }, timeoutMs, expire, graceMsMax);
     }
     signal?.addEventListener('abort', cancel);
     try {
@@ -61,6 +84,8 @@ export function fetchChannel(
         redirect: 'manual',
         signal: end.signal,
       });
+      hasResponse = true;
+      if (deadline === Infinity) streamCount += 1;
       const { status: httpStatus, body } = response;
       if (httpStatus === 401)
         throw notApplied('UNAUTHENTICATED', 'Invalid access token.', endpoint);
@@ -70,15 +95,26 @@ export function fetchChannel(
           httpStatus,
         );
       }
-      status = yield* readFrames(body);
+      if (request.length <= smallRequestBytesMax && !heldPaths.includes(path))
+        onRoundTrip(clock.monotonic() - sentAt);
+      status = yield* readFrames(body, pace.track());
     } catch (error) {
       if (error instanceof KvorumCallError) throw error;
-      // Node.js says only "fetch failed", and has the reason in the cause.
-      const reason = String(isError(error) && isError(error.cause) ? error.cause : error);
-      // `fetch` does not say whether it sent the request.
-      throw end.signal.reason ?? failure(`did not respond: ${reason}`, undefined, error);
+      if (end.signal.aborted) throw end.signal.reason;
+      const { reason, isUnsent, isUntrusted } = diagnose(error);
+      if (hasResponse || !isUnsent) throw failure(`did not respond: ${reason}`, undefined, error);
+      throw new KvorumCallError(`no connection to ${endpoint}: ${reason}`, {
+        code: 'GRPC',
+        retryable: hasOthers || !isUntrusted,
+        outcome: 'not-applied',
+        grpcCode: grpcCodes.UNAVAILABLE,
+        endpoint,
+        cause: error,
+      });
     } finally {
       timer?.cancel();
+      endUpload?.();
+      if (hasResponse && deadline === Infinity) streamCount -= 1;
       signal?.removeEventListener('abort', cancel);
       // After the status, an abort would only cost the connection.
       if (!status) end.abort();
@@ -88,6 +124,10 @@ export function fetchChannel(
 
   return {
     endpoint,
+    pace,
+    get silenceHint() {
+      return silenceHint();
+    },
     isConnected: true,
     hidesConnections: true,
     connect: () => Promise.resolve(true),

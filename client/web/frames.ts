@@ -1,6 +1,7 @@
 /** Reads and writes the bodies of gRPC-Web. A frame has a flag byte, a length of 4 bytes, and a message or the status. */
 import { bytesOfBase64, concatBytes, decodeUtf8 } from '../../base/byte-arrays.ts';
 import type { CallEnd } from '../../base/call-end.ts';
+import type { OnBytes } from '../core/link-pace.ts';
 
 const prefixBytes = 5;
 const statusFlag = 0x80;
@@ -18,6 +19,7 @@ export function frameOf(message: Uint8Array): Uint8Array {
 /** Yields the messages, and returns the status. Throws if the body ends without one, or is malformed. */
 export async function* readFrames(
   body: ReadableStream<Uint8Array>,
+  onBytes?: OnBytes,
 ): AsyncGenerator<Uint8Array, Status, undefined> {
   const reader = body.getReader();
   let rest: Uint8Array = new Uint8Array();
@@ -28,6 +30,7 @@ export async function* readFrames(
       if (!value) throw new Error('the response ended early');
       chunks.push(value);
       length += value.length;
+      onBytes?.(true);
     }
     const bytes = chunks.length > 1 ? concatBytes(chunks) : rest;
     rest = bytes.subarray(count);
@@ -39,6 +42,7 @@ export async function* readFrames(
     if (flag & ~statusFlag || length > frameBytesMax)
       throw new Error('the response is not gRPC-Web');
     const payload = await take(length);
+    if (rest.length === 0) onBytes?.(false);
     if (flag) return statusOf(decodeUtf8(payload));
     yield payload;
   }

@@ -1,16 +1,16 @@
 /** One Listen call to one node: it receives deliveries and sends their settlements. */
-import { watchKeepAliveMs } from '../../../api/limits.ts';
+import { streamSilenceMsMax } from '../../../api/limits.ts';
+import { renewalsPerClaim } from '../../../api/queue-limits.ts';
 import { hexOf } from '../../../base/byte-arrays.ts';
 import { queueMethods } from '../../../api/methods.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { requireConnection } from '../attempt.ts';
+import { afterSilence } from '../link-pace.ts';
 import { withIdleTimeout } from '../streams/resumable-stream.ts';
 import type { BidiStream, ClientChannel } from '../transport.ts';
 
-/** Three missed keepalives. A node responds to a settlement sooner, or ends the call. */
-const silenceMsMax = 3 * watchKeepAliveMs;
 /** How long a stopping consumer waits for `no_more`. */
 const stopMsMax = 2000;
 
@@ -84,7 +84,7 @@ export class ListenCall {
       this.#write({ subscribe: { topic, maxInFlight, held: [...held], ...rest } });
       this.#deps.onSubscribed();
       const source = { channel: this.#channel, clock: this.#deps.clock };
-      const silenceMs = this.#channel.isInProcess === true ? Infinity : silenceMsMax;
+      const silenceMs = this.#channel.isInProcess === true ? Infinity : streamSilenceMsMax;
       for (;;) {
         const next = await withIdleTimeout(messages.next(), silenceMs, source);
         if (next.done === true) break;
@@ -112,7 +112,8 @@ export class ListenCall {
   async stopDeliveries(): Promise<void> {
     if (this.#call.signal.aborted) return;
     await new Promise<void>((resolve) => {
-      const timer = this.#deps.clock.after(stopMsMax, resolve);
+      const link = { clock: this.#deps.clock, pace: this.#channel.pace };
+      const timer = afterSilence(link, stopMsMax, resolve);
       this.#stopping.push(() => {
         timer.cancel();
         resolve();
@@ -160,7 +161,7 @@ export class ListenCall {
   }
 
   #renewLater(leaseMs: number): void {
-    this.#renewal = this.#deps.clock.after(leaseMs / 3, () => {
+    this.#renewal = this.#deps.clock.after(leaseMs / renewalsPerClaim, () => {
       this.#write({ extend: {} });
       this.#renewLater(leaseMs);
     });

@@ -3,14 +3,14 @@
  * subscription, so a load balancer may send each call to another node.
  */
 import { queueMethods, type Method } from '../../../api/methods.ts';
+import { pollSilenceMsMax } from '../../../api/queue-limits.ts';
 import type { ISettle } from '../../../protos/gen/queue.ts';
 import { requireConnection } from '../attempt.ts';
+import { transferMsMax } from '../link-pace.ts';
 import { toMessage } from './listen-call.ts';
 import type { ConsumerCall, ConsumerHandlers, ListenCallDeps } from './listen-call.ts';
 import type { ClientChannel } from '../transport.ts';
 
-/** A node holds a poll for at most a second, and a settlement for the length of an election. */
-const callMsMax = 5000;
 /** How often a consumer that wants nothing reports what it holds, which renews the leases. */
 const renewMs = 500;
 
@@ -111,9 +111,9 @@ export class PollCall implements ConsumerCall {
     request: Request,
   ): Promise<Response> {
     const { clock } = this.#deps;
-    const timing = { deadline: clock.wall() + callMsMax };
+    const timing = { deadline: clock.wall() + pollSilenceMsMax, graceMsMax: transferMsMax };
     const bytes = method.request.encode(request).finish();
-    await requireConnection(this.#channel, callMsMax, clock);
+    await requireConnection(this.#channel, pollSilenceMsMax, clock);
     return method.response.decode(await this.#channel.unary(method.path, bytes, timing));
   }
 }

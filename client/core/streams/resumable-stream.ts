@@ -1,17 +1,19 @@
 /** Failover for watches and change feeds: if a node fails, goes silent or is partitioned, the next one takes over. */
 import { Backoff } from '../../../base/backoff.ts';
-import { watchKeepAliveMs } from '../../../api/limits.ts';
+import { streamSilenceMsMax, watchKeepAliveMs } from '../../../api/limits.ts';
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { backoffMsMax, firstBackoffMs, requireConnection } from '../attempt.ts';
+import {
+  backoffMsMax,
+  firstBackoffMs,
+  idempotentAttemptMs,
+  requireConnection,
+} from '../attempt.ts';
 import { isNonGrpcServer } from '../call-failures.ts';
 import { KvorumCallError, notApplied } from '../errors.ts';
+import { afterSilence } from '../link-pace.ts';
 import type { ClientChannel, StreamReadOptions } from '../transport.ts';
 
-/** A node responds immediately, so one that takes longer, connecting included, is paused or partitioned. */
-const firstMessageMs = 2000;
-/** Three missed keepalives. */
-const silenceMsMax = 3 * watchKeepAliveMs;
 /** A live node that is this stale is partitioned or no longer a member. */
 const stalenessMsMax = 2 * watchKeepAliveMs;
 
@@ -56,14 +58,19 @@ export async function* resumableStream<Value>(
   let servedAt = clock.monotonic();
   const backoff = new Backoff({ first: firstBackoffMs, max: backoffMsMax });
   let failoverCount = 0;
+  /** Attempts in a row that ran out of time before their first message. */
+  let silentCount = 0;
   const isAborted = (): boolean => signal?.aborted === true;
   while (!isAborted()) {
     const channel = endpoints.current();
     const beganAt = clock.monotonic();
     let failure = failureAt(channel, 'ended the stream');
     let hasNearer = false;
+    // A node responds immediately. If all are silent, the link may have a delay that no connection has measured.
+    const rounds = channel.hidesConnections ? Math.floor(silentCount / endpoints.count) : 0;
+    const firstMs = Math.min(idempotentAttemptMs * 4 ** rounds, streamSilenceMsMax);
     try {
-      for await (const message of messagesOf(call, { channel, clock })) {
+      for await (const message of messagesOf(call, firstMs, { channel, clock })) {
         const value = call.read(message, {
           channel,
           endpointCount: endpoints.count,
@@ -71,6 +78,7 @@ export async function* resumableStream<Value>(
         });
         servedAt = clock.monotonic();
         failoverCount = 0;
+        silentCount = 0;
         if (value !== undefined) {
           yield value;
           servedAt = clock.monotonic();
@@ -91,8 +99,10 @@ export async function* resumableStream<Value>(
       failoverCount += 1;
       continue;
     }
+    const wasArriving = failoverCount === 0 && (channel.pace?.movedAt ?? -Infinity) > beganAt;
+    if (servedAt <= beganAt && clock.monotonic() - beganAt > firstMs / 2) silentCount += 1;
     // The time spent detecting a silent node does not count, because the others have not been tried yet.
-    if (servedAt >= beganAt) servedAt = clock.monotonic();
+    if (servedAt >= beganAt || wasArriving) servedAt = clock.monotonic();
     if (clock.monotonic() - servedAt + backoff.ms >= timeoutMs) throw failure;
     endpoints.moveOn();
     failoverCount += 1;
@@ -127,6 +137,7 @@ type Source = { readonly channel: ClientChannel; readonly clock: Clock };
 /** Yields the messages of one call to one node, and fails if the node goes silent. Cancels the call on exit. */
 async function* messagesOf(
   call: Pick<ResumableCall<unknown>, 'path' | 'request' | 'signal' | 'isNewest'>,
+  firstMessageMs: number,
   source: Source,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { channel, clock } = source;
@@ -143,7 +154,7 @@ async function* messagesOf(
     const first = await withIdleTimeout(messages.next(), leftMs, source);
     for (let next = first; next.done !== true;) {
       yield next.value;
-      next = await withIdleTimeout(messages.next(), silenceMsMax, source);
+      next = await withIdleTimeout(messages.next(), streamSilenceMsMax, source);
     }
   } finally {
     signal?.removeEventListener('abort', onAbort);
@@ -151,14 +162,14 @@ async function* messagesOf(
   }
 }
 
-/** Settles like `next`, or rejects with a retryable error after `timeoutMs`. */
+/** Settles like `next`, or rejects with a retryable error after `timeoutMs` of silence. */
 export function withIdleTimeout<T>(
   next: Promise<T>,
   timeoutMs: number,
   { channel, clock }: Source,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = clock.after(timeoutMs, () =>
+    const timer = afterSilence({ clock, pace: channel.pace }, timeoutMs, () =>
       reject(failureAt(channel, `was silent for ${Math.round(timeoutMs)} ms`)),
     );
     next.finally(() => timer.cancel()).then(resolve, reject);
@@ -166,8 +177,11 @@ export function withIdleTimeout<T>(
 }
 
 /** Returns a retryable error that makes the caller fail over. */
-export function failureAt({ endpoint }: ClientChannel, what: string): KvorumCallError {
-  return notApplied('UNREACHABLE', `${endpoint} ${what}`, endpoint);
+export function failureAt(
+  { endpoint, silenceHint = '' }: ClientChannel,
+  what: string,
+): KvorumCallError {
+  return notApplied('UNREACHABLE', `${endpoint} ${what}${silenceHint}`, endpoint);
 }
 
 /**

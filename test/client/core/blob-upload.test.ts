@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { limits } from '../../../api/index.ts';
+import { pause } from '../../../base/clock.ts';
 import { uploadBlob } from '../../../client/core/blob-upload.ts';
 import type { BlobChunk, BlobPieces } from '../../../client/core/blob-upload.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -50,8 +51,13 @@ test('pieces of any size become full chunks, even if the source reuses its buffe
   await fc.assert(property, { seed: 1, numRuns: 20 });
 });
 
-test('the source is not read while four chunks are in flight', async () => {
-  const { clock, seen, upload } = setUp(async () => await never);
+test.each([
+  [0, 4],
+  [5000, 1],
+])('after a chunk of %i ms, the source is not read while %i are in flight', async (ms, count) => {
+  const { clock, seen, upload } = setUp(
+    async ({ chunk }): Promise<void> => await (chunk === 0 ? pause(clock, ms) : never),
+  );
   let pulls = 0;
   const endless = function* () {
     for (;;) {
@@ -60,8 +66,8 @@ test('the source is not read while four chunks are in flight', async () => {
     }
   };
   void upload(endless());
-  await clock.run();
-  expect([pulls, seen.written.length]).toEqual([4, 4]);
+  await clock.advance(ms);
+  expect([pulls, seen.written.length]).toEqual([1 + count, 1 + count]);
 });
 
 test('a stalled source is kept alive until the signal aborts, which removes the upload', async () => {

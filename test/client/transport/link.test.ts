@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { pause } from '../../../base/clock.ts';
 import { Link } from '../../../client/transport/link.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { Collected, serveHttp2, serveTcp } from '../../net/http2/support.ts';
@@ -72,4 +73,23 @@ test('a closed link does not connect', async () => {
   const { link } = open(server.port);
   link.close();
   expect(await link.connect(1000)).toBe(false);
+});
+
+test('after a slow dial, a ping gets that much more time', async () => {
+  const clock = new ManualClock();
+  const checkedAt: number[] = [];
+  const connection = {
+    isOpen: true,
+    callsInFlight: 1,
+    stream: () => expect.unreachable(),
+    checkAlive: () => void checkedAt.push(clock.monotonic()),
+    close: () => undefined,
+  };
+  const dial = async () => await pause(clock, 3000).then(() => connection);
+  const link = new Link('n1:1', { fields: [], dial }, clock);
+  await Promise.all([link.connect(10_000), clock.advance(3000)]);
+  const connectedAt = clock.monotonic();
+  link.keepAlive(connection, () => true);
+  await clock.advance(10_000);
+  expect(checkedAt.map((at) => at - connectedAt)).toEqual([0, 5000, 10_000]);
 });

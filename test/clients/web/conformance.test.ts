@@ -150,7 +150,8 @@ test('a cold commit or get is one request, at any URL of a database', async () =
 test('a network error names its reason', async () => {
   const kv = await open(`http://127.0.0.1:${(await freePorts(1))[0]}`);
   await expect(kv.queue().purge()).rejects.toMatchObject({
-    cause: { message: expect.stringContaining('ECONNREFUSED') as unknown },
+    message: expect.stringContaining('ECONNREFUSED') as unknown,
+    outcome: 'not-applied',
   });
 });
 

@@ -69,7 +69,7 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
       await set({ token: 'wrong' }),
       await set({ endpoints: `${healthy}/missing` }),
       await set({ endpoints: faulty['notFound'] }),
-      await set({ endpoints: faulty['dead'], timeoutMs: 200 }),
+      await set({ endpoints: faulty['hung'], timeoutMs: 200 }),
     ];
   },
   async count() {
