@@ -1,6 +1,6 @@
 export const indexScores = (kv) => kv.createIndex('ranking', { on: ['scores'], fields: ['.'] });
 
-export const addPoints = (kv, player, points) => kv.increment(['scores', player], points);
+export const addPoints = (kv, player, points) => kv.increment(['scores', player], Number(points));
 
 export async function best(kv, limit) {
   const rows = [];
@@ -10,5 +10,6 @@ export async function best(kv, limit) {
 }
 
 export async function rankOf(kv, points) {
-  return 1 + (await kv.count({ prefix: ['ranking'], start: ['ranking', points + 1] }));
+  // As a key part, `true` sorts after every player with these points.
+  return 1 + (await kv.count({ prefix: ['ranking'], start: ['ranking', Number(points), true] }));
 }

@@ -9,7 +9,7 @@ export async function findAccount(kv, login) {
   const { primaryKey, value } = await kv.get(['accounts_by_login', login], {
     withPrimaryKey: true,
   });
-  return primaryKey ? { id: primaryKey[1], ...value } : null;
+  return primaryKey ? { ...value, id: primaryKey[1] } : null;
 }
 
 /** 3. Once no old reader is left, deploy writers that set only the account. */

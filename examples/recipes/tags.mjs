@@ -3,8 +3,14 @@ export const indexPosts = (kv) =>
 
 /** Returns a page of posts, newest first, and the cursor of the next unless it is the last. */
 export async function tagged(kv, tag, { limit = 20, cursor } = {}) {
-  const entries = kv.list({ prefix: ['posts_by_tag', tag] }, { reverse: true, limit, cursor });
+  const options = { reverse: true, limit: limit + 1, cursor };
+  const entries = kv.list({ prefix: ['posts_by_tag', tag] }, options);
   const posts = [];
-  for await (const { value } of entries) posts.push(value);
-  return { posts, cursor: posts.length === limit ? entries.cursor : undefined };
+  let next;
+  for await (const { value } of entries) {
+    if (posts.length >= limit) return { posts, cursor: next };
+    posts.push(value);
+    next = entries.cursor;
+  }
+  return { posts, cursor: undefined };
 }

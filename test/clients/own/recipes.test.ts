@@ -66,6 +66,9 @@ describe.each([
     const results = await all((client) => admit(client, 'ada', { limit: 5, windowMs: hourMs }));
     expect(results.filter(({ allowed }) => allowed)).toHaveLength(5);
     expect(new Set(results.map(({ resetAt }) => resetAt)).size).toBe(1);
+    expect(await admit(kv, 'ada', { limit: 1, windowMs: 2 * hourMs })).toMatchObject({
+      allowed: true,
+    });
     const brief = { limit: 1, windowMs: 200 };
     expect(await admit(kv, 'bob', brief)).toMatchObject({ allowed: true, remaining: 0 });
     await waitFor(
@@ -87,8 +90,11 @@ describe.each([
     const cookies = await all<string>((client, caller) => signIn(client, 'ada', caller));
     const resumeAll = () => all((client, caller) => resume(client, cookies[caller]));
     expect(await resumeAll()).toEqual(callers.map((data) => ({ user: 'ada', data })));
-    for (const forged of [undefined, null, 'x'.repeat(4000), 'ada', `${cookies[0]}m`])
+    for (const forged of [undefined, null, 'x'.repeat(4000), 'ada', `${cookies[0]}m`]) {
       expect(await resume(kv, forged)).toBeNull();
+      await signOut(kv, forged);
+    }
+    await expect(signIn(kv, 7, 'dark')).rejects.toThrow('user must be');
     await Promise.all([resumeAll(), signOutEverywhere(kv, 'ada'), resumeAll()]);
     expect(await resumeAll()).toEqual(callers.map(() => null));
     expect(await resume(kv, other)).toEqual({ user: 'adam', data: 'dark' });
@@ -98,6 +104,8 @@ describe.each([
 
   test('no edit of a flag is lost, and a rollout only adds users', async () => {
     const enabled = (name: string) => all((client, caller) => isEnabled(client, name, caller));
+    await changeFlag(kv, 'dark', (flag: object) => Object.assign(flag, { percent: 100 }));
+    await expect(changeFlag(kv, 'dark', () => undefined)).rejects.toThrow('must return');
     expect(await enabled('beta')).not.toContain(true);
     await all((client, caller) =>
       changeFlag(client, 'beta', (flag: { users: number[] }) => ({
@@ -162,6 +170,8 @@ describe.each([
     expect(await paused.atomic().set(['report'], 1).commit()).toMatchObject({ ok: false });
     await paused.release();
     expect(await tryLock(kv, 'report', hourMs)).toBeNull();
+    expect([await paused.renew(), await next.renew()]).toMatchObject([{ ok: false }, { ok: true }]);
+    await next.atomic().setExpiry(['locks', 'report'], { expireIn: hourMs }).commit();
     expect(await next.release()).toMatchObject({ ok: true });
   });
 
@@ -185,6 +195,8 @@ describe.each([
     ]);
     await addPoints(kv, 'p1', 4);
     expect([await rankOf(kv, 26), await rankOf(kv, 18)]).toEqual([1, 3]);
+    await addPoints(kv, 'p1', 0.5);
+    expect(await rankOf(kv, 26)).toBe(2);
   });
 
   test('the pages of a tag have its published posts, newest first', async () => {
@@ -198,6 +210,7 @@ describe.each([
     expect(first.posts).toEqual([posts[0], posts[6]]);
     const next = { limit: 2, cursor: first.cursor };
     expect(await tagged(kv, 't0', next)).toEqual({ posts: [posts[9]], cursor: undefined });
+    expect((await tagged(kv, 't0', { limit: 3 })).cursor).toBeUndefined();
     expect((await tagged(kv, 'all')).posts).toHaveLength(11);
   });
 
