@@ -20,7 +20,7 @@ const bytesMax = chunksMax * chunkBytes;
 
 type EntryMutation = Extract<PlannedMutation, { readonly key: KvKey }>;
 
-function chunkKeys(key: KvKey): readonly KvKey[] {
+export function chunkKeys(key: KvKey): readonly KvKey[] {
   return Array.from({ length: chunksMax }, (_, number) => [...key, chunkPart, number]);
 }
 
@@ -38,6 +38,12 @@ export function isStreamed(head: unknown): boolean {
   return (
     typeof head === 'object' && head !== null && 'blob' in head && head.blob === uploadedBlob.layout
   );
+}
+
+/** Takes the entries of `blobKeys`. Returns true for a header with no chunks beside it, as an index shows it. */
+export function lacksChunks([head, first]: readonly KvEntryMaybe<unknown>[]): boolean {
+  if (head === undefined || head.versionstamp === null || isStreamed(head.value)) return false;
+  return lengthOf(head.value) > 0 && first?.versionstamp === null;
 }
 
 /** `bytes` must pass `fitsEntries`. */

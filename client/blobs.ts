@@ -2,8 +2,17 @@
  * Chooses between the two layouts of a blob. A byte array that fits one commit is stored in entries (blob-entries.ts),
  * which every release reads and which needs no upload. Anything else is streamed (blob-streams.ts).
  */
+import { compareBytes } from '../base/byte-arrays.ts';
 import { planSet } from './atomic-operation.ts';
-import { blobKeys, fitsEntries, isStreamed, joinBlob, planSetBlob } from './blob-entries.ts';
+import {
+  blobKeys,
+  chunkKeys,
+  fitsEntries,
+  isStreamed,
+  joinBlob,
+  lacksChunks,
+  planSetBlob,
+} from './blob-entries.ts';
 import { downloadBlob, uploadBlob } from './blob-streams.ts';
 import type { Calls } from './internal/calls.ts';
 import { encodeOnlyMutation, type PlannedMutation } from './internal/commit.ts';
@@ -18,6 +27,9 @@ import type {
   KvReadOptions,
   KvSetOptions,
 } from './types.ts';
+
+/** An index key may pass to another entry between two reads. */
+const indexReadsMax = 10;
 
 /** Implements `Kv.setBlob`. */
 export async function setBlob<Result>(
@@ -86,8 +98,38 @@ async function readEntries(
   key: KvKey,
   options: KvReadOptions,
 ): Promise<KvEntryMaybe<Uint8Array> | undefined> {
-  const keys = blobKeys(key);
-  const found = await calls.get(keys.map(encodeReadKey), options);
-  const entries = toEntriesMaybe<unknown[]>(calls.codec, found, keys);
+  let entries = await read(calls, blobKeys(key), options);
+  if (lacksChunks(entries)) entries = await readThroughIndex(calls, key, options);
   return isStreamed(entries[0]?.value) ? undefined : joinBlob(key, entries);
+}
+
+/** Reads an index key, and the chunks under its primary key, from one snapshot. */
+async function readThroughIndex(
+  calls: Calls,
+  key: KvKey,
+  options: KvReadOptions,
+): Promise<readonly KvEntryMaybe<unknown>[]> {
+  let owner = key;
+  for (let reads = 0; reads < indexReadsMax; reads += 1) {
+    const entries = await read(calls, [key, ...chunkKeys(owner)], {
+      ...options,
+      withPrimaryKey: true,
+    });
+    const [head] = entries;
+    if (head === undefined || head.versionstamp === null) return entries;
+    const { primaryKey = key } = head;
+    if (options.withPrimaryKey !== true) delete head.primaryKey;
+    if (compareBytes(encodeReadKey(primaryKey), encodeReadKey(owner)) === 0) return entries;
+    owner = primaryKey;
+  }
+  throw new TypeError('this index key keeps passing to other blobs; read one by its primary key');
+}
+
+async function read(
+  calls: Calls,
+  keys: readonly KvKey[],
+  options: KvReadOptions,
+): Promise<readonly KvEntryMaybe<unknown>[]> {
+  const found = await calls.get(keys.map(encodeReadKey), options);
+  return toEntriesMaybe<unknown[]>(calls.codec, found, keys);
 }
