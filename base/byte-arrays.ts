@@ -84,6 +84,11 @@ export function encodeUtf8(text: string): Uint8Array {
   return pooled?.from(text, 'utf8') ?? new TextEncoder().encode(text);
 }
 
+/** Returns false if the text has half of a surrogate pair, which UTF-8 turns into U+FFFD. */
+export function isWellFormed(text: string): boolean {
+  return !/\p{Cs}/u.test(text);
+}
+
 const utf8 = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** A malformed sequence becomes U+FFFD. */

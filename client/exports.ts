@@ -9,6 +9,7 @@ export { KvQueue } from './queue.ts';
 export type { KvDeadLetter, KvLeasedMessage, KvQueuedMessage } from './queue-requests.ts';
 export type { KvReceivedMessage } from './queue.ts';
 export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
+export type { KvCronSchedule } from './internal/cron-object.ts';
 export type { KvSchedule, KvScheduleOptions } from './schedules.ts';
 export { KvorumCallError } from './core/errors.ts';
 export type {

@@ -25,6 +25,8 @@ export type KvIndex = Required<Omit<KvIndexOptions, 'wait'>> & {
   readonly failure: string;
   /** Entries that made the build fail. */
   readonly failedKeys: KvKey[];
+  /** Only if it leaves out entries whose field is an `ArrayBuffer`, because it is older than cluster version 4. */
+  readonly skipsArrayBuffers?: boolean;
 };
 
 export async function createIndex(
@@ -42,10 +44,11 @@ export async function createIndex(
 
 export async function listIndexes(calls: Calls, options: KvCallOptions): Promise<KvIndex[]> {
   const indexes = await withIndexes(calls, [], options, (all) => all.list());
-  return indexes.map(({ prefix, ...index }) => ({
+  return indexes.map(({ prefix, readsBuffers, ...index }) => ({
     ...index,
     on: decodeStoredKey(prefix),
     failedKeys: index.failedKeys.map(decodeStoredKey),
+    ...(!readsBuffers && { skipsArrayBuffers: true }),
   }));
 }
 

@@ -10,6 +10,7 @@ import type { KvIndex, KvIndexOptions } from './indexes.ts';
 import { encodeCommit, encodeOnlyMutation } from './internal/commit.ts';
 import type { CommitPlan, PlannedMutation } from './internal/commit.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
+import type { KvCronSchedule } from './internal/cron-object.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import {
   committed,
@@ -293,7 +294,8 @@ export class Kv {
     const enqueues = [planEnqueue(this.#codec, value, options)];
     const result = await this.#commit({ ...emptyPlan, enqueues }, options ?? {});
     if (!result.ok) throw new TypeError('Failed to enqueue value');
-    const sent = Object.assign(result, { id: result.messageIds?.[0] ?? '' });
+    const dropped = result.duplicates && { duplicate: true };
+    const sent = Object.assign(result, { id: result.messageIds?.[0] ?? '', ...dropped });
     return Object.defineProperty(sent, 'id', { enumerable: false });
   }
 
@@ -343,7 +345,7 @@ export class Kv {
    */
   async schedule(
     name: string,
-    cron: string,
+    cron: string | KvCronSchedule,
     value: unknown,
     options: KvScheduleOptions & KvCallOptions = {},
   ): Promise<{ readonly nextTick: Date }> {

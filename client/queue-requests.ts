@@ -122,7 +122,7 @@ export class QueueRequests<T> {
     }));
   }
 
-  /** Enqueues these dead letters, or all, as new messages. Returns how many there were. */
+  /** Enqueues these dead letters, or all, as new messages, and returns how many. `skipIfQueued` can hold ticks back. */
   async retryDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
     checkArguments('queue.retryDeadLetters', arguments, this.#scope);
     return await this.#change('retry', letters, options);

@@ -1,6 +1,7 @@
 /** Implements the methods of `Kv` for schedules. The node checks the fields. */
 import { QueueCalls } from './core/queue/queue-calls.ts';
 import type { Calls } from './internal/calls.ts';
+import { cronOf, type KvCronSchedule } from './internal/cron-object.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import { checkStrings } from './internal/keys.ts';
 import type { KvCallOptions } from './types.ts';
@@ -25,9 +26,11 @@ export type KvSchedule = Required<KvScheduleOptions> & {
 
 export async function setSchedule(
   calls: Calls,
-  { name, cron, value }: Pick<KvSchedule, 'name' | 'cron' | 'value'>,
+  given: Pick<KvSchedule, 'name' | 'value'> & { readonly cron: string | KvCronSchedule },
   options: KvScheduleOptions & KvCallOptions,
 ): Promise<Pick<KvSchedule, 'nextTick'>> {
+  const { name, value } = given;
+  const cron = cronOf(given.cron);
   const { timeZone = '', topic = '', skipIfQueued, backoffSchedule: intervalsMs } = options;
   checkStrings('name, cron, timeZone and topic', name, cron, timeZone, topic);
   // Other cron libraries spell it so, and the schedule would silently run in UTC.

@@ -169,7 +169,7 @@ export type KvEnqueueOptions = {
   topic?: string;
   /**
    * Drops this message if one with the same key is still in the queue or was enqueued in the last 5 minutes. Up to 128
-   * bytes of UTF-8.
+   * bytes of UTF-8. The result reports a drop.
    */
   deduplicationKey?: string;
 };
@@ -232,11 +232,15 @@ export type KvCommitResult = {
   readonly values?: readonly (Operand | number | bigint | undefined)[];
   /** The result of each `increment`, in order. Absent if there is none. */
   readonly counters?: readonly KvCounter[];
+  /** The index, among the commit's messages, of each that was dropped for its `deduplicationKey`. Absent if there is none. */
+  readonly duplicates?: readonly number[];
 };
 
 export type KvEnqueueResult = KvCommitResult & {
   /** Names the message for `cancel`. Not enumerable, so the result still equals Deno's. */
   readonly id: string;
+  /** True if the message was dropped for its `deduplicationKey`, and otherwise absent. Needs cluster version 4. */
+  readonly duplicate?: boolean;
 };
 
 /** A commit that wrote nothing, because a check, a `setExpiry` or a message acknowledgement failed. */

@@ -172,6 +172,8 @@ export type AtomicResult =
       readonly values?: readonly (Value | undefined)[];
       /** One per increment, in order; absent if there are none. */
       readonly counters?: readonly Counter[];
+      /** Positions of the enqueues that were dropped as duplicates; absent if there are none. */
+      readonly duplicates?: readonly number[];
       /** In order; absent if there are none. The other commits keep the versionstamps of their positions. */
       readonly refusals?: readonly RefusedCommit[];
     }

@@ -24,6 +24,8 @@ export type IndexDefinition = {
   readonly prefix: Uint8Array;
   readonly fields: readonly string[];
   readonly unique: boolean;
+  /** An `ArrayBuffer` counts as bytes. Apply sets it at the creation, since the pointers depend on it (Y-3). */
+  readonly readsBuffers?: boolean | undefined;
 };
 
 export type IndexState = 'building' | 'ready' | 'failed';

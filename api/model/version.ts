@@ -50,4 +50,14 @@ export const featureVersions = {
   checkedIds: 4,
   /** A limit on size also bounds stored results (X-10), `keysIfUndelivered` and schedules, and allows changes of expiry. */
   fullQuotas: 4,
+  /** The result of a commit, which is stored for a repeat, names the messages that were dropped as duplicates. */
+  reportedDuplicates: 4,
+  /** A range deletion under an index's name is refused (Y-7). */
+  refusedIndexRanges: 4,
+  /** A new index takes an `ArrayBuffer` as bytes (Y-3). */
+  indexedBuffers: 4,
+  /** A retry of dead letters respects `skipIfQueued`. */
+  exclusiveTickRetries: 4,
+  /** An older leader cannot evaluate ranges that wrap, or `L-3`. */
+  denoCronForms: 4,
 } as const;

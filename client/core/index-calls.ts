@@ -1,8 +1,9 @@
 /** Manages indexes. The node validates, waits and words the errors. These calls reject with `KvorumCallError`. */
 import { indexMethods } from '../../api/methods.ts';
+import { isError } from '../../base/realms.ts';
 import type * as wire from '../../protos/gen/index.ts';
 import type { CoreClient } from './client.ts';
-import { explainingUnknownMethods } from './older-nodes.ts';
+import { explainingUnknownMethods, isUnknownMethod } from './older-nodes.ts';
 
 /** A verification stops once it has found this many. */
 const problemsMax = 100;
@@ -23,6 +24,14 @@ export class IndexCalls {
 
   async list(request: wire.IListIndexesRequest = {}): Promise<readonly IndexInfo[]> {
     return (await this.#client.call(indexMethods.ListIndexes, request)).indexes;
+  }
+
+  /** Like `list`, but a release without indexes has none. */
+  listIfSupported(): Promise<readonly IndexInfo[]> {
+    return this.list().catch((error: unknown) => {
+      if (isError(error) && isUnknownMethod(error.cause)) return [];
+      throw error;
+    });
   }
 
   /** Rejects with INDEX_CONFLICT if the build fails, and with INDEX_NOT_FOUND if the index is dropped. */

@@ -1,6 +1,7 @@
 /** Validates and encodes queue messages, with the errors of Deno's runtime. */
 import { valueBytesMax } from '../../api/limits.ts';
-import { encodeUtf8 } from '../../base/byte-arrays.ts';
+import { encodeUtf8, isWellFormed } from '../../base/byte-arrays.ts';
+import { isA, isBytes } from '../../base/realms.ts';
 import type { KeyPart } from '../../api/model/index.ts';
 import { badArgument, encodeParts, wrongType, checkArray, partsOf, tooLarge } from './keys.ts';
 import type { KvEnqueueOptions } from '../types.ts';
@@ -12,6 +13,8 @@ const intervalsMax = 5;
 const intervalMsMax = 60 * 60 * 1000;
 /** What Deno counts toward the commit size per backoff interval. */
 const intervalBytes = 4;
+/** Starts a numeric deduplication key. UTF-8 has no such byte. */
+const numberMark = 0xfe;
 
 export type PlannedEnqueue = {
   readonly payload: Uint8Array;
@@ -74,8 +77,18 @@ export function encodeEnqueue(
     keysIfUndelivered: keys.map((parts) => encodeParts(parts)),
     backoffMs: backoffSchedule?.map(Math.trunc),
     topic,
-    deduplicationKey: encodeUtf8(deduplicationKey),
+    deduplicationKey: encodeDeduplicationKey(deduplicationKey),
   };
+}
+
+/** Refuses what would lose information, since equal bytes drop a message. Untyped programs also pass bytes and numbers. */
+function encodeDeduplicationKey(key: unknown): Uint8Array {
+  if (typeof key === 'string' && isWellFormed(key)) return encodeUtf8(key);
+  if (isBytes(key)) return Uint8Array.from(key);
+  if (isA(key, 'ArrayBuffer')) return new Uint8Array(key.slice(0));
+  if (typeof key === 'bigint' || (typeof key === 'number' && Number.isFinite(key)))
+    return Uint8Array.of(numberMark, ...encodeUtf8(`${typeof key} ${key}`));
+  throw badArgument('deduplicationKey must be a well-formed string, such as "welcome/ada"', key);
 }
 
 export function checkPayloadSize(payload: Uint8Array): void {

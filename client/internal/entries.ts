@@ -78,6 +78,7 @@ export function toCommitResult(
       ok: true,
       versionstamp,
       ...(counters && { counters }),
+      ...(outcome.duplicates && { duplicates: outcome.duplicates }),
       ...(returnValues && { values: toCombinedValues(codec, outcome.values ?? []) }),
     };
   }

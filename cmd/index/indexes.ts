@@ -135,12 +135,13 @@ function describeState({ state, scanned, failure, failedKeys }: IndexInfo): stri
   return `failed: ${escapeControls(failure)} (${failedKeys.map((key) => pathOf(key)).join(', ')})`;
 }
 
-function toJson({ name, prefix, failedKeys, ...others }: IndexInfo): object {
+function toJson({ name, prefix, failedKeys, readsBuffers, ...others }: IndexInfo): object {
   return {
     name,
     on: keyToJson(decodeStoredKey(prefix)),
     ...others,
     failedKeys: failedKeys.map((key) => keyToJson(decodeStoredKey(key))),
+    ...(!readsBuffers && { skipsArrayBuffers: true }),
   };
 }
 

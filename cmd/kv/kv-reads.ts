@@ -8,6 +8,7 @@ import { parseInteger } from '../input/number.ts';
 import { valueOf } from '../input/parsed.ts';
 import { hexOf } from './change-display.ts';
 import { formatTime } from './expiry-syntax.ts';
+import { warnOfSkippedIndex } from './index-ranges.ts';
 import { parseKey } from './key-syntax.ts';
 import { encode, encodeRange, notFound } from './kv-context.ts';
 import { parseRange } from './range-syntax.ts';
@@ -96,7 +97,7 @@ export type Selection = ReadOptions &
 export async function kvList(context: Context, selection: Selection): Promise<ExitCode> {
   let cursor = '';
   let readAt: ReadAt | undefined;
-  const request = toListRequest(selection);
+  const request = await toListRequest(context, selection);
   await context.output.beginList();
   for await (const chunk of context.client.list(request, perPage)) {
     await context.output.printEntries(chunk.entries);
@@ -107,7 +108,7 @@ export async function kvList(context: Context, selection: Selection): Promise<Ex
 }
 
 export async function kvCount(context: Context, selection: Selection): Promise<ExitCode> {
-  const count = await countEntries(context.client, toListRequest(selection));
+  const count = await countEntries(context.client, await toListRequest(context, selection));
   await context.output.printResult(String(count), { count });
   return exitCodes.done;
 }
@@ -122,14 +123,18 @@ export async function countEntries(
   return count;
 }
 
-function toListRequest(selection: Selection): ListSelector {
+async function toListRequest(context: Context, selection: Selection): Promise<ListSelector> {
   const { prefix, start, end, limit, cursor, ...rest } = selection;
-  return {
-    ...encodeRange(parseRange({ prefix, start, end })),
+  const range = parseRange({ prefix, start, end });
+  const request = {
+    ...encodeRange(range),
     ...(limit !== undefined && {
       limit: valueOf('--limit', parseInteger(limit, { min: 1, max: 2 ** 32 - 1 })),
     }),
     ...(cursor !== undefined && { cursor }),
     ...rest,
   };
+  // Listing the indexes needs a quorum, which an eventual read must not.
+  if (selection.consistency !== 'eventual') await warnOfSkippedIndex(context, range);
+  return request;
 }

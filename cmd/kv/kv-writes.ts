@@ -10,6 +10,7 @@ import { requireConfirmation } from '../common/confirm.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import type { AtomicStep } from './atomic-syntax.ts';
 import { hexOf } from './change-display.ts';
+import { requireOutsideIndexes } from './index-ranges.ts';
 import { formatKey, parseKey } from './key-syntax.ts';
 import { encode, encodeRange, notFound } from './kv-context.ts';
 import { countEntries } from './kv-reads.ts';
@@ -64,6 +65,7 @@ export async function kvDeleteRange(
   const { client, io } = context;
   // Refuses an invalid range before the prompt.
   toRangeDeletion(range);
+  if (dryRun || (!yes && io.stdinIsTerminal)) await requireOutsideIndexes(context, range);
   const preview = (what: string): string => `permanently delete ${what} ${describeRange(range)}`;
   const request = {
     ...encodeRange(range),
@@ -192,7 +194,11 @@ async function toMutation(
   context: Context,
   step: Exclude<AtomicStep, { kind: 'check' }>,
 ): Promise<Mutation> {
-  if (step.kind === 'deleteRange') return toRangeDeletion(step.range);
+  if (step.kind === 'deleteRange') {
+    const deletion = toRangeDeletion(step.range);
+    await requireOutsideIndexes(context, step.range);
+    return deletion;
+  }
   const key = encode(step.key);
   if (step.kind === 'delete') return { kind: 'delete', key };
   if (step.kind === 'setExpiry') {

@@ -27,8 +27,18 @@ export async function sendMessage(
   const payload = await readMessage(text, type, io);
   onSending('queues');
   const sent = { payload, topic, delayMs, deduplicationKey: Buffer.from(deduplicationKey) };
-  const versionstamp = Buffer.from(await client.queues.send(sent)).toString('hex');
-  await output.printResult(versionstamp, { ok: true, versionstamp, id: `${versionstamp}0000` });
+  const result = await client.queues.send(sent);
+  const versionstamp = Buffer.from(result.versionstamp).toString('hex');
+  if (result.isDuplicate)
+    output.note(
+      'dropped as a duplicate: a message with this --dedup key is queued, or was sent recently',
+    );
+  await output.printResult(versionstamp, {
+    ok: true,
+    versionstamp,
+    id: `${versionstamp}0000`,
+    ...(result.isDuplicate && { duplicate: true }),
+  });
   return exitCodes.done;
 }
 
@@ -233,6 +243,10 @@ export async function changeDeadLetters(
   }
   onSending('queues');
   const count = await client.queues.changeDeadLetters(kind, topic, numbers);
+  if (kind === 'retry' && count < numbers.length)
+    output.note(
+      `not enqueued: ${numbers.length - count}; a schedule with --skip-if-queued has one message at a time, so retry later`,
+    );
   await output.printResult(`${kind === 'retry' ? 'enqueued again' : 'removed'}: ${count}`, {
     ok: true,
     count,

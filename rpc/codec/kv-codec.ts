@@ -183,12 +183,12 @@ export function encodeAtomicResponse(
     const conflict = { failedChecks, failedAcknowledge, missingEntries };
     return AtomicResponse.encode({ conflict }).finish();
   }
-  const { versionstamp, refusals } = result;
+  const { versionstamp, refusals, duplicates } = result;
   const counters = result.counters?.map(({ value, expireAtMs }) => ({
     value: encodeValue(value),
     expireAtMs,
   }));
-  if (result.values === undefined && counters === undefined && !areSeparate)
+  if ((result.values ?? counters ?? duplicates) === undefined && !areSeparate)
     return encodeCommitted(versionstamp);
   // An omitted value has neither data nor encoding.
   const values = result.values?.map((value) => (value === undefined ? {} : encodeValue(value)));
@@ -197,6 +197,7 @@ export function encodeAtomicResponse(
     values,
     counters,
     refusals,
+    duplicates,
     separate: areSeparate || undefined,
   };
   return AtomicResponse.encode({ committed }).finish();

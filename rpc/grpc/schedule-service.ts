@@ -9,6 +9,7 @@ import type { CallAccess, Gateway } from '../../service/index.ts';
 import {
   encodeSchedule,
   findScheduleProblem,
+  findZoneProblem,
   parseTiming,
   readSchedules,
 } from '../../storage/index.ts';
@@ -42,6 +43,10 @@ export class ScheduleService {
   ): Promise<wire.ISetScheduleResponse> {
     const schedule = toSchedule(request.schedule, this.#deps.clock.wall());
     const old = await this.#find(database, schedule.name, deadline);
+    // A program that stored such a zone under an earlier release must still start.
+    const problem =
+      old?.timeZone === schedule.timeZone ? undefined : findZoneProblem(schedule.timeZone);
+    if (problem !== undefined) throw new InvalidRequestError(problem);
     // Every instance declares its schedules at its start, which must work on a full disk too.
     const isSame = old !== undefined && encodeSchedule(old, 0) === encodeSchedule(schedule, 0);
     const { fromMs } = isSame

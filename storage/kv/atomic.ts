@@ -22,6 +22,8 @@ import { QueueCommit } from './queue/queue-commit.ts';
 /** Has no writes unless the result is `committed`. */
 export type AtomicOutcome = Effects & {
   readonly result: AtomicResult;
+  /** Positions of the enqueues that were dropped as duplicates. */
+  readonly duplicates?: readonly number[] | undefined;
   readonly blobOwners?: CommitDraft['blobOwners'];
   readonly largeValues?: CommitDraft['largeValues'];
 };
@@ -90,6 +92,7 @@ export function executeAtomic(
     deletedRanges,
     blobOwners,
     largeValues,
+    duplicates: queues?.duplicates,
   };
 }
 

@@ -139,12 +139,13 @@ export function encodeCommandResult(result: CommandResult): Uint8Array {
 
 function resultToWire(result: CommandResult): wire.IResult {
   if (result.kind === 'committed') {
-    const { versionstamp, values, refusals } = result;
+    const { versionstamp, refusals, duplicates } = result;
+    const values = result.values?.map(encodeCombined);
     const counters = result.counters?.map(({ value, expireAtMs }) => ({
       value: encodeCombined(value),
       expireAtMs,
     }));
-    return { committed: { versionstamp, values: values?.map(encodeCombined), counters, refusals } };
+    return { committed: { versionstamp, values, counters, refusals, duplicates } };
   }
   if (result.kind === 'sessionRefused') {
     return { sessionRefused: { reason: numberByRefusal[result.reason] } };
@@ -197,6 +198,7 @@ function decodeCommitted({
   values,
   counters,
   refusals,
+  duplicates,
 }: wire.Committed): CommandResult {
   if (versionstamp.length !== versionstampBytes) throw unknown('a malformed versionstamp');
   return {
@@ -204,6 +206,7 @@ function decodeCommitted({
     versionstamp,
     ...(values.length > 0 && { values: values.map(decodeCombined) }),
     ...(counters.length > 0 && { counters: counters.map(decodeCounter) }),
+    ...(duplicates.length > 0 && { duplicates }),
     ...(refusals.length > 0 && {
       refusals: refusals.map((each) => ({ position: each.position, ...decodeRefusal(each) })),
     }),

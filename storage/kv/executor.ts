@@ -10,7 +10,7 @@ import { commitStoresMore } from './commands/mutations.ts';
 import type { Effects, FindRecord, Writes } from './effects.ts';
 import { joinWrites, noWrites } from './effects.ts';
 import { Expiries } from './expiry/expiries.ts';
-import { resolveChecks } from './indexes/index-checks.ts';
+import { findRangeRefusal, resolveChecks } from './indexes/index-checks.ts';
 import type { Indexes } from './indexes/indexes.ts';
 import { PointerDraft, type DraftSource } from './indexes/pointer-draft.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
@@ -186,12 +186,17 @@ export class Executor {
       const result = commitBulkOfSets(inSlot, at, this.findVisible, this.#separateWrites);
       return { result, writes: this.#trackSeparate(now) };
     }
+    if (hasIndexes && this.version.current >= featureVersions.refusedIndexRanges) {
+      const readOnly = findRangeRefusal(inSlot, this.indexes.set);
+      if (readOnly !== undefined) return refused(readOnly);
+    }
     const resolved = hasIndexes ? resolveChecks(inSlot, this.indexes.set, this.find) : inSlot;
     if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);
     const { hasRawValues } = this.#separateWrites;
     const outcome = executeAtomic(resolved, { versionstamp, now, hasRawValues }, this.findVisible);
-    const { result, deletedRanges, blobOwners, largeValues } = outcome;
+    const { deletedRanges, blobOwners, largeValues } = outcome;
+    const result = this.#withDuplicates(outcome);
     this.#separateWrites.largeValues = largeValues;
     // Every refusal must come before the first change to what is mirrored in memory.
     const pointers = hasIndexes ? this.draftPointers(now, deletedRanges) : undefined;
@@ -207,6 +212,14 @@ export class Executor {
       writes: this.track(joinWrites(writes, tombstones), now, blobOwners),
       deletedRanges,
     };
+  }
+
+  #withDuplicates({ result, duplicates }: AtomicOutcome): AtomicOutcome['result'] {
+    if (duplicates === undefined || duplicates.length === 0 || result.kind !== 'committed')
+      return result;
+    return this.version.current >= featureVersions.reportedDuplicates
+      ? { duplicates, ...result }
+      : result;
   }
 
   #commitSeparately(

@@ -198,3 +198,19 @@ test('bad input is refused with its cause', async () => {
   for (const name of [7, ['mail'], { topic: 7 }])
     expect(() => kv.queue(name as never)).toThrow('must be a string');
 });
+
+test('a result reports duplicates, and keys that differ are never equal', async () => {
+  const topic = 'duplicates';
+  const add = (key: unknown) => kv.enqueue(1, { topic, deduplicationKey: key as string });
+  for (const key of ['7', 7, 7n, '😀', Uint8Array.of(1), Uint8Array.of(2).buffer])
+    expect([(await add(key)).duplicate, (await add(key)).duplicate]).toEqual([undefined, true]);
+  for (const key of [['welcome', 'ada'], {}, null, Number.NaN, '\uD83D', Uint16Array.of(256)])
+    await expect(add(key)).rejects.toThrow('deduplicationKey must be');
+  const commit = kv
+    .atomic()
+    .enqueue(1, { topic })
+    .enqueue(1, { topic, deduplicationKey: '7' })
+    .commit();
+  expect(await commit).toMatchObject({ ok: true, duplicates: [1] });
+  expect(await kv.queue(topic).length()).toBe(7);
+});

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
+import { cronOf } from '../../client/internal/cron-object.ts';
 
 test('an embedded database sets, lists and deletes schedules', async () => {
   await using kv = await openKv(':memory:');
@@ -15,7 +16,11 @@ test('an embedded database sets, lists and deletes schedules', async () => {
     { name: 'leap day', cron: '0 9 29 2 *', value: { to: 1n }, nextTick, ...options },
   ]);
   await expect(kv.schedule('leap day', '0 0 30 2 *', 1)).rejects.toThrow('matches no date');
-  await expect(kv.schedule('leap day', { hour: 1 } as never, 1)).rejects.toThrow('must be strings');
+  await expect(kv.schedule('leap day', { hours: 1 } as never, 1)).rejects.toThrow('hours');
+  await expect(kv.schedule(1 as never, '@daily', 1)).rejects.toThrow('must be strings');
+  await expect(kv.schedule('leap day', '@daily', 1, { timeZone: 'BST' })).rejects.toThrow('IANA');
+  await kv.schedule('leap day', { dayOfWeek: { start: 6, end: 2 } }, 1);
+  expect(await kv.schedules()).toMatchObject([{ cron: '0 0 * * FRI-MON' }]);
   expect(await kv.unschedule('leap')).toBe(false);
   expect(await kv.unschedule('leap day')).toBe(true);
   expect(await kv.schedules()).toEqual([]);
@@ -28,3 +33,20 @@ test('a received message has the time of its tick', async () => {
   expect(message).toMatchObject({ value: 'hello', tick: nextTick });
   await message.accept();
 }, 30_000);
+
+test.each([
+  [{}, '* * * * *'],
+  [{ hour: { every: 6 } }, '0 */6 * * *'],
+  [{ month: { exact: [1, 7] } }, '0 0 1 1,7 *'],
+  [{ minute: { start: 5 }, dayOfWeek: 1 }, '5/1 * * * SUN'],
+  [{ dayOfMonth: { start: 1, end: 9, every: 2 } }, '0 0 1-9/2 * *'],
+])("Deno's schedule %j is %s", (schedule, cron) => {
+  expect(cronOf(schedule)).toBe(cron);
+});
+
+test.each([new Date(0), null, { dayOfWeek: 0 }, { hour: { end: 3 } }, { hour: '3' }])(
+  '%j is no schedule',
+  (schedule) => {
+    expect(() => cronOf(schedule as never)).toThrow(TypeError);
+  },
+);

@@ -156,6 +156,7 @@ export class FakeClient {
   }
 
   readonly sent: Parameters<QueueClient['send']>[0][] = [];
+  isDuplicate = false;
   arriving: Parameters<Parameters<QueueClient['listen']>[0]['handle']>[0][] = [];
   /** Whether each message was acknowledged, by message id. */
   readonly handled = new Map<string, boolean>();
@@ -166,7 +167,8 @@ export class FakeClient {
     send: async (message) => {
       this.sent.push(message);
       await this.#hangOrFail();
-      return Buffer.from('00000000000000070000', 'hex');
+      const versionstamp = Buffer.from('00000000000000070000', 'hex');
+      return { versionstamp, isDuplicate: this.isDuplicate };
     },
     peek: async (_, limit) => await Promise.resolve(this.arriving.slice(0, limit)),
     stats: async () =>
@@ -251,6 +253,11 @@ export class FakeClient {
 
   async loadDatabase(): Promise<void> {
     await this.#hangOrFail();
+  }
+
+  /** Lists the indexes of the default database. */
+  call() {
+    return this.forDatabase('default').call();
   }
 
   forDatabase(name: string) {

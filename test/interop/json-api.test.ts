@@ -107,6 +107,22 @@ async function kvorum(...args: string[]): Promise<string> {
   return String((await run(process.execPath, [program, ...args], { environment })).stdout).trim();
 }
 
+test('a response reports a duplicate, and a list that misses an index', async () => {
+  const enqueue = 'POST enqueue/once?deduplicationKey=a';
+  expect(await bodyOf(enqueue, 1)).not.toHaveProperty('duplicate');
+  expect(await bodyOf(enqueue, 1)).toMatchObject({ duplicate: true });
+  const message = { topic: 'once', value: 1 };
+  const enqueues = [message, { deduplicationKey: 'a', ...message }];
+  expect(await bodyOf('POST atomic', { enqueues })).toMatchObject({ duplicates: [1] });
+  const halved = { enqueues: [{ deduplicationKey: '\uD83D', ...message }] };
+  expect(await call('POST atomic', halved)).toMatchObject({ status: 400 });
+
+  await call('PUT indexes/missed', { on: 'missing', fields: ['n'] });
+  expect(await bodyOf('GET list?start=missed/x')).toHaveProperty('warning');
+  await call('DELETE indexes/missed');
+  expect(await bodyOf('GET list?start=missed/x')).not.toHaveProperty('warning');
+});
+
 test('the versionstamp is the ETag of reads, writes and deletes', async () => {
   expect(await statusOf('PUT keys/e', 1, { 'if-match': '*' })).toBe(412);
   const { headers, body } = await call('PUT keys/e', null, { 'if-none-match': '*' });

@@ -3,7 +3,7 @@ import { open, type FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { deserialize, serialize } from 'node:v8';
 import { briefReasonOf } from '../../base/errors.ts';
-import { IndexCalls, isUnknownMethod } from '../../client/core/index.ts';
+import { IndexCalls } from '../../client/core/index.ts';
 import type { IndexInfo, KvorumClient } from '../../client/core/index.ts';
 import { indexKeysOf, type IndexKeysOf } from '../../storage/kv/indexes/index.ts';
 import { TransferError } from './errors.ts';
@@ -15,10 +15,7 @@ const lengthBytes = 4;
 const pageBytes = 1024 * 1024;
 
 export async function listIndexes(kv: Pick<KvorumClient, 'call'>): Promise<readonly IndexInfo[]> {
-  return await new IndexCalls(kv).list().catch((error: unknown) => {
-    if (error instanceof Error && isUnknownMethod(error.cause)) return [];
-    throw error;
-  });
+  return await new IndexCalls(kv).listIfSupported();
 }
 
 export function isAtOrUnder(prefix: Uint8Array, key: Uint8Array): boolean {

@@ -219,6 +219,7 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
       versionstamp: committed.versionstamp,
       ...(values.length > 0 && { values }),
       ...(counters.length > 0 && { counters }),
+      ...(committed.duplicates.length > 0 && { duplicates: committed.duplicates }),
       ...(committed.separate && { areSeparate: true }),
       ...(committed.separate &&
         committed.refusals.length > 0 && { refusals: committed.refusals.map(decodeRefusal) }),

@@ -35,10 +35,10 @@ export class QueueCalls {
     return this.#client.call(queueMethods.Receive, request);
   }
 
-  /** Returns the versionstamp of the commit. */
-  async send(message: SentMessage): Promise<Uint8Array> {
+  async send(message: SentMessage): Promise<{ versionstamp: Uint8Array; isDuplicate: boolean }> {
     const { committed } = await this.#client.call(kvMethods.Atomic, { enqueues: [message] });
-    return committed?.versionstamp ?? new Uint8Array();
+    const { versionstamp = new Uint8Array(), duplicates = [] } = committed ?? {};
+    return { versionstamp, isDuplicate: duplicates.length > 0 };
   }
 
   /** Returns the first `limit` messages by due time. */

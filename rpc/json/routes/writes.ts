@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { kvMethods, queueLimits } from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
+import { isWellFormed } from '../../../base/byte-arrays.ts';
 import { invariant } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { decodeJsonValue } from '../../codec/json-codec.ts';
@@ -116,9 +117,10 @@ export const writeRoutes = {
     output: output.object({
       ...commit,
       counters: output.list(output.mapped(output.object(counter), counterOf)),
+      duplicates: output.optional(output.list(output.integer)),
     }),
     result: ({ committed, conflict }) =>
-      committed ??
+      (committed && { ...committed, duplicates: duplicatesOf(committed) }) ??
       new Failure(409, 'CHECK_FAILED', 'A check or an acknowledgement failed.', {
         failedChecks: conflict?.failedChecks,
         failedAcknowledge: conflict?.failedAcknowledge,
@@ -133,10 +135,11 @@ export const writeRoutes = {
     rest: 'topic',
     body: input.message,
     request: (options, payload) => ({ enqueues: [toEnqueue(options, payload)] }),
-    output: output.object({ id: output.hex, ...commit }),
+    output: output.object({ id: output.hex, ...commit, duplicate: output.optional(output.flag) }),
     result: (response) => {
-      const { versionstamp } = committedOf(response);
-      return { id: idBytes({ versionstamp, position: 0 }), versionstamp };
+      const { versionstamp, duplicates } = committedOf(response);
+      const duplicate = duplicates.length > 0 || undefined;
+      return { id: idBytes({ versionstamp, position: 0 }), versionstamp, duplicate };
     },
   }),
 };
@@ -168,19 +171,25 @@ function unlessNull(value: typeof nullValue | undefined): typeof nullValue | und
 }
 
 function toEnqueue(options: input.Read<typeof enqueueOptions>, payload: Uint8Array): wire.IEnqueue {
+  const { deduplicationKey = '' } = options;
+  requireValid(isWellFormed(deduplicationKey), 'deduplicationKey has half of a surrogate pair.');
   return {
     payload,
     topic: options.topic,
     delayMs: options.delay,
     backoffSchedule: options.backoffSchedule && { intervalsMs: options.backoffSchedule },
     keysIfUndelivered: options.keysIfUndelivered,
-    deduplicationKey: Buffer.from(options.deduplicationKey ?? ''),
+    deduplicationKey: Buffer.from(deduplicationKey),
   };
 }
 
 function committedOf({ committed }: wire.AtomicResponse): wire.Committed {
   invariant(committed !== undefined, 'a commit without checks cannot conflict');
   return committed;
+}
+
+function duplicatesOf({ duplicates }: wire.Committed): readonly number[] | undefined {
+  return duplicates.length > 0 ? duplicates : undefined;
 }
 
 function counterOf(found: wire.Counter | undefined): {

@@ -23,8 +23,13 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
       // A program declares its indexes at every start, which stores nothing.
       const isNew = same === undefined || !isMaintained(same);
       const full = isNew ? state.findSizeRefusal(command.database) : undefined;
+      const readsBuffers = state.version.current >= featureVersions.indexedBuffers;
       return full === undefined
-        ? indexes.create(slot, command, state.stamped(at, command.database).index)
+        ? indexes.create(
+            slot,
+            { ...command, readsBuffers },
+            state.stamped(at, command.database).index,
+          )
         : refused(full);
     },
   },

@@ -79,6 +79,7 @@ function apply(command: AnyQueueCommand, at: ApplyPosition, state: Executor): Ef
   const space =
     'database' in resolved ? spaceOf(slots.ownerOf(resolved.database), state) : undefined;
   const { result, writes } = executeQueueCommand(resolved, stamped, {
+    clusterVersion: state.version.current,
     find,
     isLive,
     pointers,

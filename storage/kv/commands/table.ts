@@ -3,6 +3,7 @@ import { featureVersions } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { needsVersion3 } from '../load/load-version.ts';
+import { hasDenoForms } from '../schedule/deno-forms.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { backupCommands } from './backup.ts';
@@ -64,6 +65,8 @@ export function clusterVersionOf(command: ClientCommand): number {
   if (command.kind === 'createToken' && 'scope' in command && command.scope !== undefined)
     return featureVersions.narrowedTokens;
   if (command.kind === 'loadDatabase' && needsVersion3(command.action)) return 3;
+  if (command.kind === 'setSchedule' && hasDenoForms(command.cron))
+    return featureVersions.denoCronForms;
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);

@@ -35,7 +35,7 @@ const parsedFields = new WeakMap<readonly string[], readonly Field[]>();
  */
 export function readFields(
   { bytes, encoding }: Value,
-  definitions: readonly Pick<IndexDefinition, 'fields'>[],
+  definitions: readonly Pick<IndexDefinition, 'fields' | 'readsBuffers'>[],
 ): readonly FieldsOutcome[] {
   const indexes = definitions.map(({ fields }) => fieldsOf(fields));
   let root: Parsed = encoding === 'le64' ? readU64(bytes) : bytes;
@@ -47,7 +47,10 @@ export function readFields(
     if (!(error instanceof Unreadable)) throw error;
     return indexes.map(() => unreadable);
   }
-  return indexes.map((fields) => partsOf(root, fields, bytes.length));
+  return indexes.map((fields, position) => {
+    const readsBuffers = definitions[position]?.readsBuffers === true;
+    return partsOf(root, fields, bytes.length, readsBuffers);
+  });
 }
 
 function fieldsOf(texts: readonly string[]): readonly Field[] {
@@ -76,8 +79,16 @@ function wantedBy(indexes: readonly (readonly Field[])[]): Wanted {
   return { names: all, elementsMax };
 }
 
-function partsOf(root: Parsed, fields: readonly Field[], valueBytes: number): FieldsOutcome {
-  const found = fields.map((field) => ({ text: field.text, values: valuesOf(root, field) }));
+function partsOf(
+  root: Parsed,
+  fields: readonly Field[],
+  valueBytes: number,
+  readsBuffers: boolean,
+): FieldsOutcome {
+  const found = fields.map((field) => ({
+    text: field.text,
+    values: valuesOf(root, field, readsBuffers),
+  }));
   // No limit applies to an entry that is not in the index.
   if (found.some(({ values }) => values?.length === 0)) return absent;
   let parts = [''];
@@ -107,22 +118,28 @@ function partsOf(root: Parsed, fields: readonly Field[], valueBytes: number): Fi
 }
 
 /** Returns undefined if there are too many elements. */
-function valuesOf(root: Parsed, { names, elementNames }: Field): readonly KeyPart[] | undefined {
-  const target = follow(root, names);
+function valuesOf(
+  root: Parsed,
+  { names, elementNames }: Field,
+  readsBuffers: boolean,
+): readonly KeyPart[] | undefined {
+  const target = follow(root, names, readsBuffers);
   if (elementNames === undefined) return isKeyPart(target) ? [target] : [];
   if (!(target instanceof Container) || target.elements === undefined) return [];
   if (target.elements.length > indexedElementsMax) return undefined;
-  const values = target.elements.map((element) => follow(element, elementNames)).filter(isKeyPart);
+  const values = target.elements
+    .map((element) => follow(element, elementNames, readsBuffers))
+    .filter(isKeyPart);
   // A reference repeats a long value in two bytes. Numbers stay out of the Set, which would turn -0 into 0.
   const others = new Set(values.filter((value) => typeof value !== 'number'));
   return [...values.filter((value) => typeof value === 'number'), ...others];
 }
 
-function follow(start: Parsed, names: readonly string[]): Parsed {
+function follow(start: Parsed, names: readonly string[], readsBuffers: boolean): Parsed {
   let value = start;
   for (const name of names)
     value = value instanceof Container ? value.properties?.get(name) : undefined;
-  return value;
+  return readsBuffers && value instanceof Container ? (value.bytes ?? value) : value;
 }
 
 function isKeyPart(value: Parsed): value is KeyPart {

@@ -1,8 +1,9 @@
-/** Checks on index keys (Y-8). */
-import type { AtomicResult } from '../../../api/model/index.ts';
+/** The parts of a commit that name index keys: checks (Y-8), and mutations that write no key (Y-7). */
+import type { AtomicResult, Refusal } from '../../../api/model/index.ts';
 import type { FindRecord } from '../effects.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { indexOfSpan } from './index-reads.ts';
 import type { IndexSet } from './index-set.ts';
 import { readOnly } from './pointer-draft.ts';
 import { pointerKeyOfName } from './pointers.ts';
@@ -36,4 +37,16 @@ export function resolveChecks(
     if (index !== undefined) return { kind: 'rejected', ...readOnly(index) };
   }
   return checks === command.checks ? command : { ...command, checks };
+}
+
+/** Refuses the deletion of a range that a list would read from an index. The command's database is a slot. */
+export function findRangeRefusal(command: AtomicCommand, indexes: IndexSet): Refusal | undefined {
+  for (const mutation of command.mutations) {
+    if (mutation.kind !== 'deleteRange') continue;
+    const prefix = userDataPrefix(command.database);
+    const [start, end] = [prefix + textOfBytes(mutation.key), prefix + textOfBytes(mutation.end)];
+    const index = indexOfSpan(indexes, { start, end });
+    if (index !== undefined) return readOnly(index);
+  }
+  return undefined;
 }

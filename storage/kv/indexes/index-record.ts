@@ -76,16 +76,25 @@ export function encodeIndex(index: IndexRecord): RecordText {
   return asBuffer(wire.IndexRecord.encode(message).finish()).toString('base64url');
 }
 
+/** Returns true for the record of an index that nodes below cluster version 4 would maintain differently. */
+export function isIndexOfVersion4(key: KeyText, record: RecordText | undefined): boolean {
+  if (record === undefined || !key.startsWith(indexesPrefix)) return false;
+  return decodeIndex(key, record).readsBuffers === true;
+}
+
 /** Throws `CorruptionError` if the key or the record is malformed. */
 export function decodeIndex(key: KeyText, record: RecordText): StoredIndex {
   try {
-    const { failure, ...message } = wire.IndexRecord.decode(Buffer.from(record, 'base64url'));
+    const { failure, readsBuffers, ...message } = wire.IndexRecord.decode(
+      Buffer.from(record, 'base64url'),
+    );
     const state = nameOf(numberByState, message.state);
     if (state === undefined) throw new RangeError('unknown state');
     const place = asBuffer(bytesOfText(key.slice(indexesPrefix.length)));
     return withSpans({
       ...message,
       ...(failure && { failure }),
+      ...(readsBuffers && { readsBuffers }),
       slot: place.readUInt32BE(0),
       id: place.readUInt32BE(4),
       state,

@@ -12,9 +12,18 @@ import { covers, partsOf, pointerKey } from './pointers.ts';
 /** Returns an entry's encoded keys in the index, or why it cannot be in it. */
 export type IndexKeysOf = (key: Uint8Array, value: Value) => readonly Uint8Array[] | string;
 
-export function indexKeysOf({ name, prefix, fields, unique }: IndexDefinition): IndexKeysOf {
+export function indexKeysOf(definition: IndexDefinition): IndexKeysOf {
+  const { name, prefix, fields, unique, readsBuffers } = definition;
   const unstored = { slot: 0, id: 0, createdAt: 0, scanned: 0, isDropped: false, next: '' };
-  const index = withSpans({ name, prefix, fields, unique, state: 'ready', ...unstored });
+  const index = withSpans({
+    name,
+    prefix,
+    fields,
+    unique,
+    readsBuffers,
+    state: 'ready',
+    ...unstored,
+  });
   const start = index.names.start.slice(userDataPrefixBytes);
   return (key, value) => {
     const dataKey = userDataPrefix(0) + textOfBytes(key);

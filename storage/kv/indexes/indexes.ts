@@ -89,7 +89,7 @@ export class Indexes {
     createdAt: number,
     status: Pick<IndexStatus, 'state' | 'failure'> = { state: 'building' },
   ): Effects {
-    const { name, fields, unique } = definition;
+    const { name, fields, unique, readsBuffers = false } = definition;
     const same = this.#set.findByName(slot, name);
     if (same !== undefined && isMaintained(same) && isSameIndex(same, definition))
       return changed(true, noWrites);
@@ -98,7 +98,8 @@ export class Indexes {
     // A copy, because the command shares the memory of a whole batch of the log.
     const prefix = Uint8Array.from(definition.prefix);
     const progress = { state, ...(failure && { failure }), scanned: 0, isDropped: false, next: '' };
-    const index = withSpans({ name, prefix, fields, unique, slot, id, createdAt, ...progress });
+    const defined = { name, prefix, fields, unique, ...(readsBuffers && { readsBuffers }) };
+    const index = withSpans({ slot, id, createdAt, ...defined, ...progress });
     const conflict = this.#findConflict(index, same);
     if (conflict !== undefined) {
       const message = `Cannot create index "${name}": ${conflict}`;

@@ -2,7 +2,12 @@
  * Indexes in a load. Its first step has only their definitions, and apply derives the pointers from the entries that
  * follow. So a ready index is ready when the database is published, and no input can make the two disagree.
  */
-import { indexKeyBytesMax, validateIndex, validateKey } from '../../../api/model/index.ts';
+import {
+  featureVersions,
+  indexKeyBytesMax,
+  validateIndex,
+  validateKey,
+} from '../../../api/model/index.ts';
 import { asWallMs, type WallMs } from '../../../base/brand.ts';
 import { joinWrites, noWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -47,12 +52,13 @@ export function isValidDefinition([key, record]: SnapshotRecord): boolean {
 export function loadDefinitions(
   records: readonly SnapshotRecord[],
   { slot, createdAt }: Pick<StoredIndex, 'slot' | 'createdAt'>,
-  { indexes }: Executor,
+  { indexes, version }: Executor,
 ): { readonly writes: Writes; readonly isComplete: boolean } {
   let writes = noWrites;
   for (const [key, record] of records) {
     const index = decodeIndex(key, record);
-    const created = indexes.create(slot, index, createdAt, index);
+    const readsBuffers = version.current >= featureVersions.indexedBuffers && index.readsBuffers;
+    const created = indexes.create(slot, { ...index, readsBuffers }, createdAt, index);
     if (created.result?.kind === 'rejected') return { writes, isComplete: false };
     writes = joinWrites(writes, created.writes);
   }

@@ -56,6 +56,8 @@ export type QueueCommitAt = {
 type QueueWrite = Pick<AtomicCommand, 'database' | 'acknowledgements' | 'enqueues'>;
 
 export class QueueCommit {
+  /** The positions of the enqueues that were dropped as duplicates. */
+  readonly duplicates: number[] = [];
   readonly #at: QueueCommitAt;
   readonly #stored: FindRecord;
   readonly #writes: Map<KeyText, RecordText | undefined>;
@@ -116,7 +118,10 @@ export class QueueCommit {
     const key = deduplication?.key;
     if (deduplication !== undefined) {
       const outcome = this.#reserve(queue, deduplication);
-      if (outcome === 'duplicate') return undefined;
+      if (outcome === 'duplicate') {
+        this.duplicates.push(position);
+        return undefined;
+      }
       if (outcome === 'full') return tooManyKeys;
     }
     const deadlineMs = Math.max(enqueue.deadlineMs, now + delayMs);
@@ -164,24 +169,31 @@ export class QueueCommit {
     return true;
   }
 
-  /** Deletes dead letters and, with `isRetry`, enqueues them again. Returns how many it found. */
-  changeDeadLetters(queue: QueueName, numbers: readonly number[], isRetry: boolean): number {
+  /** Returns how many dead letters it found. */
+  purgeDeadLetters(queue: QueueName, numbers: readonly number[]): number {
+    return numbers.filter(
+      (number) => this.#removeDeadLetter(queue, deadLetterKey(queue, number)) !== undefined,
+    ).length;
+  }
+
+  /**
+   * Enqueues dead letters again, and returns how many. With `keepsTickKeys`, a tick takes the key by which its schedule
+   * has one message at a time, and stays a dead letter if it cannot.
+   */
+  retryDeadLetters(queue: QueueName, numbers: readonly number[], keepsTickKeys: boolean): number {
     let count = 0;
     for (const number of numbers) {
-      const record = this.#removeDeadLetter(queue, deadLetterKey(queue, number));
+      const letterKey = deadLetterKey(queue, number);
+      const record = this.#find(letterKey);
       if (record === undefined) continue;
-      if (isRetry) {
-        const { payload, keysIfUndelivered, backoffMs, tickMs } = decodeDeadLetter(record).message;
-        const enqueue = {
-          payload,
-          keysIfUndelivered,
-          backoffMs,
-          tickMs,
-          deadlineMs: 0,
-          delayMs: 0,
-        };
-        this.enqueue(queue.database, { ...enqueue, topic: queue.topic }, count);
-      }
+      const { payload, keysIfUndelivered, backoffMs, tickMs, deduplicationKey } =
+        decodeDeadLetter(record).message;
+      const key = keepsTickKeys && tickMs !== undefined ? deduplicationKey : undefined;
+      if (key !== undefined && !this.#isFree(queue, key)) continue;
+      this.#removeDeadLetter(queue, letterKey);
+      const message = { payload, keysIfUndelivered, backoffMs, tickMs, deadlineMs: 0, delayMs: 0 };
+      const exclusive = key && { deduplication: { key, windowMs: 0 } };
+      this.enqueue(queue.database, { topic: queue.topic, ...message, ...exclusive }, count);
       count += 1;
     }
     return count;
@@ -264,6 +276,11 @@ export class QueueCommit {
     this.#writes.set(key, undefined);
     this.#count(queue, { deadLetters: -1 });
     return record;
+  }
+
+  #isFree(queue: QueueName, key: Uint8Array): boolean {
+    const hasRoom = this.#summaryOf(queue).takenKeys < reservationsMax;
+    return hasRoom && this.#find(reservationKey(queue, key)) === undefined;
   }
 
   /** Reserves a deduplication key, unless another message holds it. */

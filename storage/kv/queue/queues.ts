@@ -10,7 +10,7 @@ import type { Delivery } from './queue-keys.ts';
 import { decodeDelivery } from './queue-keys.ts';
 import { timerKeyOfWire } from './queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { versionstampAt } from '../../../api/model/index.ts';
+import { featureVersions, versionstampAt } from '../../../api/model/index.ts';
 
 export type AnyQueueCommand = Extract<
   Command,
@@ -18,6 +18,7 @@ export type AnyQueueCommand = Extract<
 >;
 
 export type QueuesState = {
+  readonly clusterVersion: number;
   readonly find: FindRecord;
   /** Returns true if the database accepts writes. */
   readonly isLive: (database: number) => boolean;
@@ -29,7 +30,7 @@ export type QueuesState = {
 export function executeQueueCommand(
   command: AnyQueueCommand,
   at: ApplyPosition,
-  { find, isLive, pointers, space }: QueuesState,
+  { clusterVersion, find, isLive, pointers, space }: QueuesState,
 ): Effects {
   const commit = new QueueCommit(
     { versionstamp: versionstampAt(at.index), now: at.now },
@@ -67,8 +68,11 @@ export function executeQueueCommand(
       return { result, writes: commit.writes };
     }
     case 'changeDeadLetters': {
-      const { numbers, isRetry } = command;
-      const count = isWritable ? commit.changeDeadLetters(command, numbers, isRetry) : 0;
+      const numbers = isWritable ? command.numbers : [];
+      const keepsTickKeys = clusterVersion >= featureVersions.exclusiveTickRetries;
+      const count = command.isRetry
+        ? commit.retryDeadLetters(command, numbers, keepsTickKeys)
+        : commit.purgeDeadLetters(command, numbers);
       return { result: { kind: 'deadLettersChanged', count }, writes: commit.writes };
     }
     case 'endQueueTimers': {

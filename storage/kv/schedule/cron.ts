@@ -2,12 +2,16 @@
 import { Cron, CronPattern } from 'croner';
 import { isError } from '../../../base/realms.ts';
 import type { Schedule, Timing } from '../model/schedule.ts';
+import { parseWithDenoForms } from './deno-forms.ts';
 import { inZone, type TickFrom } from './time-zone.ts';
 
 const nameBytesMax = 100;
 const cronLengthMax = 256;
 /** So that all schedules of a database fit in one response. */
 const payloadBytesMax = 8192;
+
+/** IANA's names of three letters. Node.js knows more, and takes "BST" for Bangladesh and "AST" for Alaska. */
+const shortZones = new Set('CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET'.split(' '));
 
 const dialect = {
   // "5/15", which Deno.cron accepts.
@@ -28,10 +32,13 @@ export function parseTiming({ cron, timeZone }: Timing): TickFrom | string {
     return `The time zone ${JSON.stringify(timeZone.slice(0, 64))} is unknown. Give an IANA name, such as "Europe/Berlin".`;
   }
   try {
-    const parsed = new Cron(cron, { utcOffset: 0, ...dialect });
-    const localFrom: TickFrom = (fromMs) => parsed.nextRun(new Date(fromMs - 1))?.getTime();
-    if (timeZone === 'UTC') return localFrom;
-    return inZone(localFrom, timeZone, new CronPattern(cron, undefined, dialect).isFixedTime);
+    let isFixedTime = false;
+    const localFrom = parseWithDenoForms(cron, (plain) => {
+      const parsed = new Cron(plain, { utcOffset: 0, ...dialect });
+      isFixedTime = timeZone !== 'UTC' && new CronPattern(plain, undefined, dialect).isFixedTime;
+      return (fromMs) => parsed.nextRun(new Date(fromMs - 1))?.getTime();
+    });
+    return timeZone === 'UTC' ? localFrom : inZone(localFrom, timeZone, isFixedTime);
   } catch (error) {
     if (!isError(error)) throw error;
     return `The cron expression "${cron}" is invalid: ${error.message.replace('CronPattern: ', '')}`;
@@ -50,6 +57,13 @@ export function findScheduleProblem(schedule: Schedule, fromMs: number): string 
   return tickFrom(fromMs) === undefined
     ? `The cron expression "${cron}" matches no date.`
     : undefined;
+}
+
+/** Returns why a zone that Node.js knows must not be chosen, if anything. A stored schedule may have such a zone. */
+export function findZoneProblem(timeZone: string): string | undefined {
+  const name = timeZone.toUpperCase();
+  if (!/^[A-Z]{3}$|^SYSTEMV\//.test(name) || shortZones.has(name)) return undefined;
+  return `The time zone "${timeZone}" is not an IANA name, and may mean another place than you expect. Give a name such as "Europe/London".`;
 }
 
 function isTimeZone(timeZone: string): boolean {

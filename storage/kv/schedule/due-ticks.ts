@@ -6,8 +6,9 @@ import type { EnqueueTicksCommand } from '../model/schedule.ts';
 import { decodeTimerKey, wireOfTimerKey } from '../queue/queue-timers.ts';
 import { parseTiming } from './cron.ts';
 import { decodeSchedule, slotOfSchedule } from './schedule-record.ts';
+import type { TickFrom } from './time-zone.ts';
 
-/** Of the ticks that are later than this, only the first is enqueued. */
+/** A tick that is later than this is enqueued only if no newer tick is due. */
 const catchUpMs = 3_600_000;
 /** Per command, so that it never delays the entries after it. */
 const ticksMax = 16;
@@ -27,13 +28,17 @@ export function planTicks(
   const { name, cron, timeZone, skipIfQueued } = decodeSchedule(key, record);
   const tickFrom = parseTiming({ cron, timeZone });
   if (typeof tickFrom === 'string') return `${name}: ${tickFrom}`;
-  // With `skipIfQueued`, the first tick's message would have held back the others.
+  // With `skipIfQueued`, one tick's message would hold back the others.
   const oldestMs = skipIfQueued ? now + 1 : now - catchUpMs;
   const ticksMs: number[] = [];
   let nextMs = tickFrom(time);
+  if (nextMs !== undefined && nextMs < oldestMs) {
+    const recentMs = tickFrom(oldestMs) ?? Infinity;
+    nextMs = recentMs <= now ? recentMs : findNewestTick(tickFrom, nextMs, now);
+  }
   while (nextMs !== undefined && nextMs <= now && ticksMs.length < ticksMax) {
     ticksMs.push(nextMs);
-    nextMs = tickFrom(Math.max(nextMs + 1, oldestMs));
+    nextMs = tickFrom(nextMs + 1);
   }
   if (nextMs === undefined) return undefined;
   return {
@@ -45,4 +50,16 @@ export function planTicks(
     ticksMs,
     nextMs,
   };
+}
+
+/** Returns the last tick from the tick `firstMs` up to `now`. It bisects, since a year may have millions. */
+function findNewestTick(tickFrom: TickFrom, firstMs: number, now: number): number {
+  let [newestMs, endMs] = [firstMs, now];
+  while (newestMs < endMs && (tickFrom(newestMs + 1) ?? Infinity) <= endMs) {
+    const middleMs = Math.ceil((newestMs + endMs) / 2);
+    const tickMs = tickFrom(middleMs) ?? Infinity;
+    if (tickMs <= endMs) newestMs = tickMs;
+    else endMs = middleMs - 1;
+  }
+  return newestMs;
 }

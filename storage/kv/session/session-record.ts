@@ -7,10 +7,13 @@
  *     response:   seq ":" digestHigh ":" digestLow ":" result      (the digest halves are signed)
  *     result:     "c" committed | "x" conflict | "r" refusal
  *     refusal:    message in base64url [";" error code]
- *     committed:  versionstamp in hex [";" comma-separated values, each an encoding digit and base64url]
+ *     committed:  versionstamp in hex ["~" comma-separated positions of duplicates]
+ *                 [";" comma-separated values, each an encoding digit and base64url]
  *                 and for each counter: "#" such a value "@" its expiry
  *                 and for each distinct refusal of separate commits: "!" comma-separated positions "@" refusal
  *     conflict:   failed checks [";" failed acknowledgements [";" missing entries]], each comma-separated
+ *
+ * Release 0.3.0 stops reading the hex at "~", so a response can move to a group that still runs that release.
  *
  * All responses share the session's record, so LevelDB gets one write per checkpoint and no tombstone per request.
  */
@@ -117,7 +120,7 @@ export function decodeResponse(response: ResponseText): StoredResponse {
 function encodeResult(result: AtomicResult): string {
   switch (result.kind) {
     case 'committed':
-      return `c${formatVersionstamp(result.versionstamp)}${encodeValues(result.values)}${result.counters?.map(encodeCounter).join('') ?? ''}${encodeRefusals(result.refusals)}`;
+      return `c${formatVersionstamp(result.versionstamp)}${encodeDuplicates(result.duplicates)}${encodeValues(result.values)}${result.counters?.map(encodeCounter).join('') ?? ''}${encodeRefusals(result.refusals)}`;
     case 'conflict':
       return `x${encodeConflict(result)}`;
     case 'rejected':
@@ -133,12 +136,14 @@ function decodeResult(text: string): AtomicResult {
     case 'c': {
       const [applied = '', ...refusals] = content.split('!');
       const [head = '', ...counters] = applied.split('#');
-      const [stamp = '', values, ...rest] = head.split(';');
+      const [commit = '', values, ...rest] = head.split(';');
+      const [stamp = '', duplicates] = commit.split('~');
       const versionstamp = Buffer.from(stamp, 'hex');
       if (versionstamp.length !== versionstampBytes || rest.length > 0) throw malformed();
       return {
         kind: 'committed',
         versionstamp,
+        ...(duplicates !== undefined && { duplicates: duplicates.split(',').map(decodeNumber) }),
         ...(values !== undefined && { values: values.split(',').map(decodeValue) }),
         ...(counters.length > 0 && { counters: counters.map(decodeCounter) }),
         ...(refusals.length > 0 && { refusals: decodeRefusals(refusals) }),
@@ -185,6 +190,10 @@ function decodeRefusals(groups: readonly string[]): readonly RefusedCommit[] {
       refusals.push({ position: decodeNumber(each), ...refusal });
   }
   return refusals.toSorted((a, b) => a.position - b.position);
+}
+
+function encodeDuplicates(positions: readonly number[] | undefined): string {
+  return positions === undefined ? '' : `~${positions.join(',')}`;
 }
 
 function encodeValues(values: readonly (Value | undefined)[] = []): string {

@@ -4,7 +4,7 @@ import { readGlobalOptions } from '../../../cmd/common/global-options.ts';
 import type { Context } from '../../../cmd/common/context.ts';
 import { kvChanges, kvCount, kvGet, kvList, kvWatch } from '../../../cmd/kv/kv-reads.ts';
 import type { Selection } from '../../../cmd/kv/kv-reads.ts';
-import { kvAtomic, kvDelete, kvSet, kvSum } from '../../../cmd/kv/kv-writes.ts';
+import { kvAtomic, kvDelete, kvDeleteRange, kvSet, kvSum } from '../../../cmd/kv/kv-writes.ts';
 import { Output } from '../../../cmd/common/output.ts';
 import { decodeKey, encodeKey, type KeyPart } from '../../../api/model/index.ts';
 import { FakeClient } from '../fake-client.ts';
@@ -269,4 +269,23 @@ describe('list and count', () => {
     const { context } = open();
     await expect(kvList(context, { ...everything, ...selection })).rejects.toThrow(problem);
   });
+});
+
+test('a range inside an index is not deleted, and a list that leaves the index warns', async () => {
+  const { context, client, io } = open();
+  client.definitions.set('default', { indexes: [{ name: 'by', state: 'ready' }], schedules: [] });
+  const [start, end] = [
+    ['by', 'a'],
+    ['by', 'b'],
+  ];
+  for (const range of [{ prefix: ['by'] }, { start, end }, { start }, { end }]) {
+    for (const consent of [{ dryRun: true }, { yes: true }])
+      await expect(kvDeleteRange(context, range, consent)).rejects.toThrow('read-only');
+  }
+  await kvDeleteRange(context, { start: ['a'], end: ['c'] }, { yes: true });
+  expect(client.writes).toHaveLength(1);
+  await kvList(context, { ...everything, prefix: 'by/', start: 'by/a' });
+  expect(io.stderr).not.toContain('warning');
+  await kvList(context, { ...everything, start: 'by/a' });
+  expect(io.stderr).toContain('give by/ as the prefix');
 });

@@ -58,6 +58,14 @@ test('send enqueues a value, and shows its versionstamp', async () => {
   expect(await run.program('send', '5', '--type', 'u64')).toBe(exitCodes.usage);
 });
 
+test('send says when the message was dropped', async () => {
+  const run = new Run();
+  run.client.isDuplicate = true;
+  expect(await run.program('send', '1', '--dedup', 'k', '--output', 'json')).toBe(exitCodes.done);
+  expect(JSON.parse(run.io.stdout)).toMatchObject({ ok: true, duplicate: true });
+  expect(run.io.stderr).toContain('dropped as a duplicate');
+});
+
 test('listen prints and acknowledges one message per line', async () => {
   const text = new Run();
   expect(await text.program('listen')).toBe(exitCodes.interrupted);

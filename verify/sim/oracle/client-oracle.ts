@@ -238,8 +238,11 @@ export class ClientOracle {
     const hasStaleAck = this.queues.hasStaleAcknowledgement(executed, at, seen);
     const full = this.usage.findRefusal(executed, applied.result);
     const tried = this.model.apply(entry.index, hasStaleAck ? undefined : executed, full);
-    const outcome: CommitOutcome = tried ?? { kind: 'conflict', failedChecks, missingEntries: [] };
-    if (outcome.kind === 'committed') this.queues.model.commit(executed, at);
+    let outcome: CommitOutcome = tried ?? { kind: 'conflict', failedChecks, missingEntries: [] };
+    if (outcome.kind === 'committed') {
+      const duplicates = this.queues.model.commit(executed, at);
+      if (this.#gate.version >= 4) outcome = { duplicates, ...outcome };
+    }
     this.usage.onExecuted(executed, outcome);
     const expected = describeOutcome(outcome);
     this.#findings.require(

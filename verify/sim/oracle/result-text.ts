@@ -57,18 +57,23 @@ export function isOutcome(result: Applied['result'], outcome: CommitOutcome): bo
 export function describeOutcome(outcome: CommitOutcome): string {
   if (outcome.kind === 'conflict') return describeConflict(outcome);
   if (outcome.kind === 'rejected') return `rejected with ${outcome.code ?? defaultCode}`;
-  return `committed${describeCounters(outcome.counters)}${describeRefusals(outcome.refusals)}`;
+  return `committed${describeCounters(outcome.counters)}${describeRefusals(outcome.refusals)}${describeDuplicates(outcome.duplicates)}`;
 }
 
 function describeCommit({
   counters,
   refusals,
+  duplicates,
 }: Extract<Applied['result'], { readonly kind: 'committed' }>): string {
   const contents = counters?.map(({ value, expireAtMs }) => ({
     value: modelValue(value),
     expiresAt: expireAtMs,
   }));
-  return describeCounters(contents) + describeRefusals(refusals);
+  return describeCounters(contents) + describeRefusals(refusals) + describeDuplicates(duplicates);
+}
+
+function describeDuplicates(positions: readonly number[] = []): string {
+  return positions.map((position) => `, message ${position} dropped`).join('');
 }
 
 export function describeRefusals(refusals: readonly Refused[] = []): string {

@@ -401,3 +401,39 @@ test.each(['expiry', 'range'])('a build and a removal by %s split heavy steps', 
   await step();
   expect([...(await stored('d')), ...(await stored('p'))]).toEqual([]);
 });
+
+test('from version 4, a range deletion under the name refuses its commit', async () => {
+  const { driven, pointers } = await open({});
+  const commit = (id: number, end: KeyPart[]) => {
+    const range = {
+      kind: 'deleteRange',
+      key: encodeKey(['by', 'a']),
+      end: encodeKey(end),
+    } as const;
+    return driven.apply(atomic({ mutations: [set(id, { email: id }), range] }));
+  };
+  expect(commit(1, ['by', 'z'])).toMatchObject(committed);
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
+  expect(commit(2, ['by', 'z'])).toEqual({ kind: 'rejected', message: saying('read-only') });
+  expect(commit(3, ['c'])).toMatchObject(committed);
+  expect(await pointers()).toHaveLength(2);
+});
+
+test('only an index that is created from version 4 on takes an ArrayBuffer as bytes', async () => {
+  const { driven, create, pointers } = await open({});
+  const write = (id: number, email: unknown) =>
+    driven.apply(atomic({ mutations: [set(id, { email })] }));
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
+  expect(create()).toMatchObject({ existed: true });
+  write(1, Uint8Array.of(7).buffer);
+  expect(await pointers()).toEqual([]);
+  create({ name: 'newer' });
+  await driven.cleanUp();
+  await driven.restart();
+  expect([write(2, Uint8Array.of(7).buffer), write(2, Uint8Array.of(7))]).toMatchObject([
+    violation,
+    violation,
+  ]);
+  write(1, null);
+  expect(await pointers()).toEqual([]);
+});

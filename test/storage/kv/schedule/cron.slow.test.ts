@@ -1,7 +1,11 @@
 /** What the manual says about cron expressions, and what the leader assumes of the library. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { findScheduleProblem, parseTiming } from '../../../../storage/kv/schedule/cron.ts';
+import {
+  findScheduleProblem,
+  findZoneProblem,
+  parseTiming,
+} from '../../../../storage/kv/schedule/cron.ts';
 
 function ticks(cron: string, timeZone: string, fromMs: number, count: number): number[] {
   const tickFrom = parseTiming({ cron, timeZone });
@@ -24,6 +28,22 @@ test.each([
   ['0 0 L * *', 'UTC', '01-01T12:00', '01-31T00:00 02-28T00:00'],
   ['5/30 * * * *', 'UTC', '01-01T12:05', '01-01T12:05 01-01T12:35'],
   ['*/20 * * * * *', 'UTC', '01-01T12:00:00.001', '01-01T12:00:20'],
+  [
+    '0 22-1 * * *',
+    'UTC',
+    '01-01T12:00',
+    '01-01T22:00 01-01T23:00 01-02T00:00 01-02T01:00 01-02T22:00',
+  ],
+  ['0 21-4/2 * * *', 'UTC', '01-01T22:00', '01-01T23:00 01-02T01:00 01-02T03:00 01-02T21:00'],
+  ['0 0 * * fri-MON', 'UTC', '01-02T12:00', '01-03T00:00 01-04T00:00 01-08T00:00'],
+  ['0 0 * * 7-1', 'UTC', '01-01T12:00', '01-03T00:00 01-04T00:00 01-10T00:00'],
+  ['0 0 * * L', 'UTC', '01-01T12:00', '01-02T00:00 01-09T00:00'],
+  ['0 0 1 NOV-FEB *', 'UTC', '01-01T12:00', '02-01T00:00 11-01T00:00'],
+  ['0 0 30-1 * *', 'UTC', '01-30T12:00', '01-31T00:00 02-01T00:00 03-01T00:00'],
+  ['0 9 L-3 * *', berlin, '01-01T12:00', '01-28T08:00 02-25T08:00 03-28T07:00'],
+  ['0 0 L-3 * MON', 'UTC', '01-20T12:00', '01-25T00:00 01-28T00:00 02-01T00:00'],
+  ['0 0 L-1W * *', 'UTC', '01-01T12:00', '01-29T00:00 02-26T00:00 03-30T00:00'],
+  ['0 0 L-30W * *', 'UTC', '03-02T12:00', '05-03T00:00 07-01T00:00 08-02T00:00'],
   ['@daily', 'asia/kolkata', '01-01T12:00', '01-01T18:30'],
   ['30 2 * * *', berlin, '03-27T12:00', '03-28T01:00 03-29T00:30'],
   ['30 2,14 * * *', berlin, '03-28T00:00', '03-28T01:00 03-28T12:30'],
@@ -87,6 +107,8 @@ test.each([
   [{ cron: '2030-01-01T00:00:00' }, 'not a cron expression'],
   [{ cron: '60 * * * *' }, 'is invalid'],
   [{ cron: '*/0 * * * *' }, 'is invalid'],
+  [{ cron: '0 25-2 * * *' }, 'is invalid'],
+  [{ cron: '0 0 L-29W 2 *' }, 'matches no date'],
   [{ cron: '@reboot' }, 'is invalid'],
   [{ cron: `${'1,'.repeat(200)}1 * * * *` }, 'at most 256'],
   [{ timeZone: 'Berlin' }, 'time zone "Berlin" is unknown'],
@@ -97,6 +119,19 @@ test.each([
   [{ payload: new Uint8Array(8193) }, 'not 8193'],
 ])('a bad schedule is refused with its cause (%#)', (change, cause) => {
   expect(findScheduleProblem({ ...valid, ...change }, at('01-01T00:00'))).toContain(cause);
+});
+
+test.each(['BST', 'ist', 'PST', 'SystemV/EST5'])(
+  '%s cannot be chosen, but works if stored',
+  (timeZone) => {
+    expect(findZoneProblem(timeZone)).toContain('not an IANA name');
+    expect(findScheduleProblem({ ...valid, timeZone }, at('01-01T00:00'))).toBeUndefined();
+  },
+);
+
+test("IANA's names can be chosen, also the old ones", () => {
+  const names = [...Intl.supportedValuesOf('timeZone'), 'utc', 'CET', 'GB', 'US/Pacific'];
+  expect(names.filter((name) => findZoneProblem(name) !== undefined)).toEqual([]);
 });
 
 test('any expression is refused or keeps ticking', () => {

@@ -121,11 +121,16 @@ test('a command has no effect if it is early, of another term, outdated or repea
   expect(await messages()).toHaveLength(1);
 });
 
-test('after a year, it enqueues the first missed tick and those of the last hour', async () => {
+test('after a year, it enqueues the ticks of the last hour, or else the newest', async () => {
   const { ticksAt } = await open();
   const lastHour = Array.from({ length: 61 }, (_, at) => 365 * day - 60 + at);
-  expect(await ticksAt(365 * day)).toEqual([101, ...lastHour]);
-  expect(await (await open({ cron: '@daily' })).ticksAt(3.5 * day)).toEqual([day]);
+  expect(await ticksAt(365 * day)).toEqual(lastHour);
+  for (const skipIfQueued of [false, true]) {
+    for (const late of [0, 30, day / 2]) {
+      const daily = await open({ cron: '@daily', skipIfQueued });
+      expect(await daily.ticksAt(3 * day + late)).toEqual([3 * day]);
+    }
+  }
 });
 
 test('ticks wait while a disk is full', async () => {
@@ -136,13 +141,44 @@ test('ticks wait while a disk is full', async () => {
 
 test('skipIfQueued keeps one message, whose tick survives retries and the dead letters', async () => {
   const { driven, ticksAt, rejectAll } = await open({ skipIfQueued: true, backoffMs: [5] });
-  expect(await ticksAt(150)).toEqual([101]);
+  expect(await ticksAt(150)).toEqual([150]);
   await rejectAll(0);
-  expect(await ticksAt(151)).toEqual([101]);
+  expect(await ticksAt(151)).toEqual([150]);
   await rejectAll(1);
   expect(await ticksAt(152)).toEqual([152]);
   driven.apply({ kind: 'changeDeadLetters', database: 0, topic: '', numbers: [1], isRetry: true });
-  expect(await ticksAt(152)).toEqual([152, 101]);
+  expect(await ticksAt(152)).toEqual([152, 150]);
+});
+
+test('from version 4, a retry of dead letters respects skipIfQueued', async () => {
+  const { driven, ticksAt, rejectAll } = await open({ skipIfQueued: true });
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
+  for (const time of [101, 102]) {
+    await ticksAt(time);
+    await rejectAll(0);
+  }
+  const retry = () =>
+    driven.apply({
+      kind: 'changeDeadLetters',
+      database: 0,
+      topic: '',
+      numbers: [1, 2],
+      isRetry: true,
+    });
+  expect([retry(), retry()]).toMatchObject([{ count: 1 }, { count: 0 }]);
+  expect(await ticksAt(103)).toEqual([101]);
+  await rejectAll(0);
+  expect(retry()).toMatchObject({ count: 1 });
+  expect(await ticksAt(104)).toEqual([102]);
+});
+
+test.each([
+  ['0 0 L * FRI-SUN', 3],
+  ['@daily', 3],
+  ['0 22-2 * * *', 4],
+  ['0 0 L-3 * *', 4],
+])('%s needs version %i', (cron, version) => {
+  expect(clusterVersionOf({ kind: 'setSchedule', database: 0, ...schedule, cron })).toBe(version);
 });
 
 test('a database has at most 100 schedules, and a deleted one leaves nothing', async () => {

@@ -28,6 +28,7 @@ export type CommitOutcome =
   | {
       readonly kind: 'committed';
       readonly counters?: readonly Content[];
+      readonly duplicates?: readonly number[];
       readonly refusals?: readonly Refused[];
     }
   | { readonly kind: 'rejected'; readonly code?: string | undefined }

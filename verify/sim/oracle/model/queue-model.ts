@@ -98,18 +98,20 @@ export class QueueModel {
     );
   }
 
-  /** Applies the acknowledgements and enqueues of a committed operation. */
+  /** Applies the acknowledgements and enqueues of a committed operation. Returns the positions of the duplicates. */
   commit(
     { database, acknowledgements = [], enqueues = [], mutations }: AtomicCommand,
     at: At,
-  ): void {
+  ): readonly number[] {
     for (const bytes of acknowledgements) {
       const message = this.#find(database, bytes);
       if (message === undefined) continue;
       if (mutations.length > 0) this.processed.add(textOf(message.enqueue.payload));
       this.#acknowledge(message, at);
     }
-    for (const [position, enqueue] of enqueues.entries()) this.#enqueue(enqueue, position, at);
+    return enqueues.flatMap((enqueue, position) =>
+      this.#enqueue(enqueue, position, at) ? [] : [position],
+    );
   }
 
   /** Applies a command that acknowledges or rejects messages. Returns undefined for any other command. */
@@ -148,7 +150,8 @@ export class QueueModel {
     return isValid ? this.#messages.get(nameOf(delivery)) : undefined;
   }
 
-  #enqueue(enqueue: Enqueue, position: number, { index, now }: At): void {
+  /** Returns false for a duplicate. */
+  #enqueue(enqueue: Enqueue, position: number, { index, now }: At): boolean {
     this.enqueued.add(textOf(enqueue.payload));
     const deadlineMs = Math.max(enqueue.deadlineMs, now + (enqueue.delayMs ?? 0));
     const attempt = { attempts: 0, deadlineMs, from: index, until: Infinity };
@@ -157,11 +160,13 @@ export class QueueModel {
       const { key, windowMs } = enqueue.deduplication;
       const name = `${enqueue.topic ?? ''} ${textOf(key)}`;
       const taken = this.#deduplication.get(name);
-      if (taken !== undefined && (taken.until > now || this.#present.has(taken.message))) return;
+      if (taken !== undefined && (taken.until > now || this.#present.has(taken.message)))
+        return false;
       this.#deduplication.set(name, { until: now + windowMs, message });
     }
     this.#messages.set(`${index}/${position}`, message);
     this.#present.add(message);
+    return true;
   }
 
   #acknowledge(message: Message, at: At): void {
