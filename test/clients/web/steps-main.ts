@@ -13,6 +13,10 @@ const { faulty, ...access } = settings;
 const shared = await openKv(access);
 const [healthy = ''] = settings.endpoints;
 
+async function failureOfSet(options: object) {
+  return await failureOf((await openKv({ ...access, ...options })).set(['a'], 1));
+}
+
 async function write(kv: Kv, U64: typeof KvU64, writer: string) {
   for (const [name, value] of Object.entries(sampleValues((n) => new U64(n))))
     await kv.set(['values', writer, name], value);
@@ -63,13 +67,11 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
     return Object.fromEntries(await Promise.all(results));
   },
   async failures() {
-    const set = async (options: object) =>
-      await failureOf((await openKv({ ...access, ...options })).set(['a'], 1));
     return [
-      await set({ token: 'wrong' }),
-      await set({ endpoints: `${healthy}/missing` }),
-      await set({ endpoints: faulty['notFound'] }),
-      await set({ endpoints: faulty['hung'], timeoutMs: 200 }),
+      await failureOfSet({ token: 'wrong' }),
+      await failureOfSet({ endpoints: `${healthy}/missing` }),
+      await failureOfSet({ endpoints: faulty['notFound'] }),
+      await failureOfSet({ endpoints: faulty['hung'], timeoutMs: 200 }),
     ];
   },
   async count() {
