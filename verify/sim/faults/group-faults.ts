@@ -59,6 +59,13 @@ export const groupDeaf = kindOf('group-deaf', 1, (context, { number }) =>
   ),
 );
 
+/** The aimed form of the fault `reset`. */
+export const groupReset = kindOf('reset', 1, ({ cluster }, host, group) => {
+  for (const other of cluster.hosts)
+    if (!group.includes(other)) cluster.network.reset(other.number, host.number);
+  return `streams between ${host.name} and other groups are reset`;
+});
+
 export const groupFaults: readonly FaultKind[] = [
   groupCrash,
   groupPartition,

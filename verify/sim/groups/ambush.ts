@@ -1,8 +1,14 @@
-/** Aims faults and requests at the steps of a move, which are too short for chance to find. */
+/** Aims faults and requests at the steps of a move and at relayed commits, which are too short for chance to find. */
 import type { Random } from '../../../base/random.ts';
 import type { LogWrite } from '../../../raft/index.ts';
 import { logUniform, type FaultKind } from '../faults/fault.ts';
-import { groupCrash, groupDeaf, groupFaults, groupPartition } from '../faults/group-faults.ts';
+import {
+  groupCrash,
+  groupDeaf,
+  groupFaults,
+  groupPartition,
+  groupReset,
+} from '../faults/group-faults.ts';
 import type { FaultSchedule } from '../faults/schedule.ts';
 import { chance, pick, pickWeighted, streamOf } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
@@ -34,7 +40,10 @@ export class Ambush {
   onWriteIssued(host: Host, { entries }: LogWrite): void {
     const process = this.#world.cluster.processOn(host.number);
     for (const entry of entries) {
-      const step = stepOf(commandOf(entry));
+      const command = commandOf(entry);
+      if (command?.kind === 'atomic' && command.session !== undefined)
+        this.#maybeLoseResponse(host);
+      const step = stepOf(command);
       if (step === undefined || process === undefined) continue;
       if (this.#leads(host)) {
         this.#maybeInject(step, host);
@@ -64,6 +73,12 @@ export class Ambush {
     const tenant = this.#tenants.find(({ calls }) => calls.model.number === database);
     if (chance(this.#random, 0.6))
       this.#world.cluster.scheduler.after(0, () => tenant?.race(host, readers));
+  }
+
+  /** Makes a relay repeat a commit that will be applied (Z-17). */
+  #maybeLoseResponse(host: Host): void {
+    if (this.#leads(host) && chance(this.#random, 0.15))
+      this.#world.cluster.scheduler.after(0, () => this.#faults.aim(groupReset, host));
   }
 
   #maybeInject(step: Step, host: Host): void {
