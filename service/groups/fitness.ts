@@ -1,4 +1,5 @@
 /** Whether a group is fit to take a database. The command, placement, the balancer and the sender all ask here. */
+import { featureVersions } from '../../api/model/index.ts';
 import { formatBytes, formatSeconds } from '../../base/format.ts';
 import type { groupWire as wire } from '../../storage/index.ts';
 
@@ -16,7 +17,7 @@ export type SurveyedGroup = wire.Group & {
 const obstacles = ['down', 'directory', 'clock', 'space'] as const;
 
 export type Concern = {
-  readonly kind: (typeof obstacles)[number] | 'room' | 'redundancy' | 'reads';
+  readonly kind: (typeof obstacles)[number] | 'room' | 'redundancy' | 'reads' | 'version';
   readonly text: string;
 };
 
@@ -49,12 +50,22 @@ export function findConcerns(target: SurveyedGroup, arrival: Arrival = {}): read
     ['room', shortage || hasRoom(target, bytes) ? undefined : 'has little disk space to spare'],
     ['redundancy', source && findWeakness(target, source, region)],
     ['reads', source && findLostReads(target, source, region)],
+    [
+      'version',
+      source && clusterVersionOf(target) < clusterVersionOf(source)
+        ? `has a lower cluster version than ${source.name}`
+        : undefined,
+    ],
   ];
   return found.flatMap(([kind, text]) => (text ? [{ kind, text: `group ${name} ${text}` }] : []));
 }
 
 export function findObstacle(target: SurveyedGroup, arrival?: Arrival): Concern | undefined {
   return findConcerns(target, arrival).find(({ kind }) => obstacles.some((each) => each === kind));
+}
+
+export function clusterVersionOf({ report }: SurveyedGroup): number {
+  return report?.clusterVersion ?? featureVersions.groups;
 }
 
 /** Data takes about twice its size on disk. */

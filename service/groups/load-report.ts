@@ -59,6 +59,7 @@ export class LoadReporter {
       diskFreeBytes: freeBytes,
       isDiskTight: isTight || deps.node.fullDisks.length > 0,
       nowMs: Math.floor(this.#context.logTime),
+      clusterVersion: deps.machine.clusterVersion,
       redundancy: this.#redundancy(),
       databases: [...new Set([...top('writesPerSecond'), ...top('bytes')])],
       moves: moving.map(({ database }) => ({

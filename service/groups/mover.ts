@@ -10,7 +10,7 @@ import {
 } from '../../storage/index.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
 import { findDuty, type Duty } from './duties.ts';
-import { findObstacle } from './fitness.ts';
+import { clusterVersionOf, findObstacle } from './fitness.ts';
 import { decideOnCopy, staysAside } from './kept-copy.ts';
 import type { GroupLinks } from './links.ts';
 import { batchBytesMax, Sender, stepMsMax } from './sender.ts';
@@ -242,7 +242,8 @@ export class Mover {
     const group = context.directory.groups.get(target);
     if (!isCancelled && (group === undefined || !isInRegion(group, region)))
       throw new GroupConflictError(`the target has a node outside region ${region}`);
-    if (!isCancelled && group !== undefined) await this.#requireFit(group, database);
+    const targetVersion =
+      isCancelled || group === undefined ? 0 : await this.#requireFit(group, database);
     const arrival = isCancelled
       ? undefined
       : await this.#links.call(
@@ -269,6 +270,7 @@ export class Mover {
         records,
         changed,
         slots,
+        targetVersion,
       });
       this.#senders.set(database, sender);
       await sender.run();
@@ -281,7 +283,8 @@ export class Mover {
     );
   }
 
-  async #requireFit(group: wire.Group, database: number): Promise<void> {
+  /** Returns the group's cluster version. */
+  async #requireFit(group: wire.Group, database: number): Promise<number> {
     const context = this.#context;
     const { usage, disk } = context.deps;
     const target = await surveyGroup(context, this.#links, group, context.deadlineIn(askMsMax));
@@ -292,6 +295,7 @@ export class Mover {
     const bytes = usage.usageOf(database).size?.bytes;
     const obstacle = findObstacle(target, { source: asSource(context), bytes });
     if (obstacle !== undefined) throw new GroupConflictError(obstacle.text);
+    return clusterVersionOf(target);
   }
 
   async #clear(database: number, commit: (step: wire.IMoveStep) => Promise<void>): Promise<void> {

@@ -50,6 +50,7 @@ const penalties: Readonly<Record<Concern['kind'], number>> = {
   redundancy: 40,
   room: 20,
   reads: 10,
+  version: 10,
 };
 
 /** Returns the least loaded of the fittest groups. */

@@ -9,7 +9,6 @@ import {
   fromStoredRecords,
   isCompared,
   isCompleteCopy,
-  isIndexOfVersion4,
   placeBlobs,
   textOfBytes,
   type groupWire as wire,
@@ -38,7 +37,6 @@ export async function receiveStep(
   if (storesMore && (node.fullDisks.length > 0 || disk().isTight))
     throw new GroupConflictError(`group ${context.own.name} is short of disk space`);
   requirePlaceForBlobs(context, step);
-  requireKnownIndexes(context, step);
   const earlyMs = (step.activate?.sealedMs ?? 0) - context.logTime;
   // The clock may have jumped since the sender compared the clocks.
   if (step.action === 'activate' && -earlyMs > sealAgeMsMax)
@@ -72,18 +70,6 @@ function requirePlaceForBlobs({ deps: { machine }, own }: GroupContext, step: wi
   if (placed?.hasAliases !== false)
     throw new GroupConflictError(
       `the ids of blobs collide, so group ${own.name} needs cluster version ${featureVersions.checkedIds}; finish its upgrade`,
-    );
-}
-
-function requireKnownIndexes({ deps: { machine }, own }: GroupContext, step: wire.MoveStep): void {
-  if (step.action !== 'copy' || machine.clusterVersion >= featureVersions.indexedBuffers) return;
-  if (
-    [...fromStoredRecords(step.copy.records)].some(([key, record]) =>
-      isIndexOfVersion4(key, record),
-    )
-  )
-    throw new GroupConflictError(
-      `an index of the database needs cluster version ${featureVersions.indexedBuffers} in group ${own.name}; finish its upgrade`,
     );
 }
 

@@ -16,6 +16,7 @@ import {
   recordsInSlot,
   toStoredRecords,
   userDataPrefix,
+  versionToMove,
   type ChangedKeys,
   type DatabaseRecords,
   type groupWire as wire,
@@ -55,6 +56,7 @@ export type Attempt = {
   readonly term: Term;
   readonly epoch: number;
   readonly target: number;
+  readonly targetVersion: number;
   readonly records: DatabaseRecords;
   readonly changed: ChangedKeys;
   readonly slots: SlotChange;
@@ -192,6 +194,7 @@ export class Sender {
   async #send(writes: Writes): Promise<void> {
     if (writes.size === 0) return;
     const { records, epoch, slots } = this.#attempt;
+    this.#requireVersion(writes);
     const batch = recordsInSlot(writes, slots);
     this.#batches += 1;
     this.#digest = digestWrites(this.#digest, batch);
@@ -204,6 +207,20 @@ export class Sender {
     // A whole window of batches would otherwise be made in one turn of the event loop.
     await this.#context.pause(0);
     await this.#copies.makeRoom();
+  }
+
+  /** An older target would store a record that it does not understand. */
+  #requireVersion(writes: Writes): void {
+    const context = this.#context;
+    const { target, targetVersion } = this.#attempt;
+    if (targetVersion >= context.deps.machine.clusterVersion) return;
+    for (const [key, record] of writes) {
+      const needed = versionToMove(key, record);
+      if (needed > targetVersion)
+        throw new GroupConflictError(
+          `an index or a schedule of the database needs cluster version ${needed} in group ${context.nameOfGroup(target)}; finish its upgrade`,
+        );
+    }
   }
 
   async #compare({ records: found, last }: RecordPage, after: string): Promise<void> {

@@ -8,7 +8,7 @@ export { planGroups } from './groups.ts';
 export { Link, LinkState, noLinkFaults } from './link.ts';
 export type { LinkFaults } from './link.ts';
 export { planCluster, planJoiningNode, planNodes, portsOf } from './plan.ts';
-export type { ClusterShape, NodePlan } from './plan.ts';
+export type { ClusterShape, NodeLaunch, NodePlan } from './plan.ts';
 export { poll, waitFor } from './poll.ts';
 export { findUsedPorts, tryListen } from './ports.ts';
 export { buildRoot, kvorumProgram, LocalProcess, nodeCommand } from './process.ts';

@@ -2,7 +2,7 @@
 import { featureVersions } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
-import { needsVersion3 } from '../load/load-version.ts';
+import { versionToLoad } from '../load/load-version.ts';
 import { hasDenoForms } from '../schedule/deno-forms.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
@@ -64,7 +64,8 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
 export function clusterVersionOf(command: ClientCommand): number {
   if (command.kind === 'createToken' && 'scope' in command && command.scope !== undefined)
     return featureVersions.narrowedTokens;
-  if (command.kind === 'loadDatabase' && needsVersion3(command.action)) return 3;
+  if (command.kind === 'loadDatabase')
+    return Math.max(commands.loadDatabase.since, versionToLoad(command.action));
   if (command.kind === 'setSchedule' && hasDenoForms(command.cron))
     return featureVersions.denoCronForms;
   if (command.kind !== 'atomic') return commands[command.kind].since;

@@ -1,41 +1,51 @@
-/** Keeps restored records that a node of cluster version 2 could not read out of its log (N-6). */
-import type { LoadAction } from '../../../api/model/index.ts';
+/** Keeps restored and moved records out of the log of a group whose nodes could not read them (N-6). */
+import { featureVersions, type LoadAction } from '../../../api/model/index.ts';
+import { isIndexOfVersion4 } from '../indexes/index-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { findTimerTarget, isMessageKey } from '../queue/queue-keys.ts';
 import { decodeDeadLetter } from '../queue/queue-records.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
-import { isScheduleKey } from '../schedule/schedule-record.ts';
+import { hasDenoForms } from '../schedule/deno-forms.ts';
+import { decodeSchedule, isScheduleKey } from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
 
-const isOfVersion3: ByKind<
-  'load',
-  'first' | 'records',
-  (key: KeyText, record: RecordText) => boolean
-> = {
-  entry: () => false,
-  slot: () => true,
-  index: () => true,
-  queue: isQueueRecordOfVersion3,
-};
+const versionOf: ByKind<'load', 'first' | 'records', (key: KeyText, record: RecordText) => number> =
+  {
+    entry: () => 1,
+    slot: () => 3,
+    index: () => 3,
+    queue: versionOfQueueRecord,
+  };
 
-/** `action` must have passed `findLoadProblem`. */
-export function needsVersion3(action: LoadAction): boolean {
-  if (action.kind !== 'records') return false;
+/** Returns the cluster version that the records need. `action` must have passed `findLoadProblem`. */
+export function versionToLoad(action: LoadAction): number {
+  if (action.kind !== 'records') return 1;
   const decoded = decodeChunk(action.chunk);
-  if (typeof decoded === 'string' || decoded.kind !== 'records') return false;
-  return decoded.records.some(([key, record]) => {
+  if (typeof decoded === 'string' || decoded.kind !== 'records') return 1;
+  let version = 1;
+  for (const [key, record] of decoded.records) {
     const kind = kindOf(key);
-    return (
-      (kind?.load === 'first' || kind?.load === 'records') && isOfVersion3[kind.name](key, record)
-    );
-  });
+    if (kind?.load === 'first' || kind?.load === 'records')
+      version = Math.max(version, versionOf[kind.name](key, record));
+  }
+  return version;
 }
 
-function isQueueRecordOfVersion3(key: KeyText, record: RecordText): boolean {
-  if (isMessageKey(key)) return decodeQueuedMessage(record).tickMs !== undefined;
-  if (findTimerTarget(key)?.kind !== 'deadLetter') return isScheduleKey(key);
+/** Unlike a load, a move does not build an index anew. */
+export function versionToMove(key: KeyText, record: RecordText | undefined): number {
+  if (isIndexOfVersion4(key, record)) return featureVersions.indexedBuffers;
+  return record !== undefined && kindOf(key)?.name === 'queue'
+    ? versionOfQueueRecord(key, record)
+    : 1;
+}
+
+function versionOfQueueRecord(key: KeyText, record: RecordText): number {
+  if (isMessageKey(key)) return decodeQueuedMessage(record).tickMs === undefined ? 1 : 3;
+  if (isScheduleKey(key))
+    return hasDenoForms(decodeSchedule(key, record).cron) ? featureVersions.denoCronForms : 3;
+  if (findTimerTarget(key)?.kind !== 'deadLetter') return 1;
   const { error, message } = decodeDeadLetter(record);
-  return error !== undefined || message.tickMs !== undefined;
+  return error === undefined && message.tickMs === undefined ? 1 : 3;
 }

@@ -347,13 +347,14 @@ test.each([1, 2, 3])(
       ),
     );
     expect(moved).toEqual(original);
-    const blobsOf = ({ machine }, number) =>
+    const { machine } = g1;
+    const blobsOf = (number) =>
       [0, 1, 2].flatMap((file) => {
         const found = machine.findBlob(number, key('file', file));
         return found ? [machine.readBlobChunk(number, found.blob, 1)] : [];
       });
-    expect(blobsOf(g1, kept)).not.toEqual([]);
-    expect(blobsOf(g1, database)).toEqual(blobsOf(g1, kept));
+    expect(blobsOf(kept)).not.toEqual([]);
+    expect(blobsOf(database)).toEqual(blobsOf(kept));
   },
 );
 
@@ -361,8 +362,9 @@ test.each([
   [3, 2 ** 30],
   [2 ** 30, 3],
 ])('the alias of a blob follows it from slot %i to slot %i', (from, to) => {
-  const keyIn = (slot) => chunkKey(aliasOf(slot, 77), 1);
-  expect(keyInSlot(keyIn(from), { from, to })).toBe(keyIn(to));
+  expect(keyInSlot(chunkKey(aliasOf(from, 77), 1), { from, to })).toBe(
+    chunkKey(aliasOf(to, 77), 1),
+  );
 });
 
 test('a replacement that is repeated after all three databases have moved swaps their data', async () => {

@@ -1,4 +1,4 @@
-/** An index of cluster version 4 reaches a group whose nodes may not know how to maintain it (Y-3). */
+/** An index or a schedule of cluster version 4 reaches a group whose nodes may not know how to maintain it (Y-3). */
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
 import { readForLoad } from '../../../storage/index.ts';
@@ -8,17 +8,32 @@ import { GroupWorld } from './group-world.ts';
 const definition = { name: 'by', prefix: encodeKey(['u']), fields: ['hash'], unique: true };
 const raise = (group, version) => group.apply({ kind: 'raiseClusterVersion', term, version });
 
-test('its database moves only once the target has that version', async () => {
+const schedule = {
+  name: 'night',
+  timeZone: 'UTC',
+  topic: '',
+  payload: Uint8Array.of(1),
+  backoffMs: [],
+  skipIfQueued: false,
+};
+
+test.each([
+  { kind: 'createIndex', ...definition },
+  { kind: 'setSchedule', cron: '0 22-2 * * *', ...schedule },
+])('after $kind, the database moves only once the target has that version', async (command) => {
   const world = await GroupWorld.open(2, 3);
   const database = await world.create('shop', 'g1');
   raise(world.g1, 4);
-  world.g1.apply({ kind: 'createIndex', database, ...definition });
+  world.g1.apply({ database, ...command });
+  let sentCount = 0;
+  world.beforeCall = ({ step }) => (sentCount += step?.copy ? 1 : 0);
   await world.g1.administer({ move: { database, group: 'g2' } });
   await world.pass(1000);
-  expect(world.ownersOf(database)).toEqual(['g1']);
+  // A target of an earlier release would not refuse the batch.
+  expect([world.ownersOf(database), sentCount]).toEqual([['g1'], 0]);
   raise(world.g2, 4);
   await world.whenSettled(database);
-  expect(world.g2.machine.indexes.all).toMatchObject([{ readsBuffers: true }]);
+  expect(await world.g2.records('nq')).toEqual(await world.g1.records('nq'));
 });
 
 test.each([
