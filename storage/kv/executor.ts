@@ -48,6 +48,9 @@ export type ExecutorState = {
   readonly blobCount: number;
 };
 
+/** Covers the web client, which cannot delete without a key. Part of the log format (N-6). */
+const briefKeyMsMax = 600_000;
+
 const tooManyRanges = rejected(
   'Too many deleted ranges are still being reclaimed; try again later',
 );
@@ -145,10 +148,17 @@ export class Executor {
     return this.deletedRanges.countOf(slot) > 0 || this.indexes.isRemoving(slot);
   };
 
-  /** At twice the allowance, each new result must remove an entry or a message, so those bound the results. */
+  /** Deletes may exceed the allowance. In the end each must remove an entry or a message, which bounds them. */
   #commitKeyed(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
     const { database, mutations, acknowledgements = [] } = command;
-    const spent = this.usage.findResultsRefusal(database, 2);
+    const over = this.usage.findResultsRefusal(database, 1);
+    if (over === undefined) return this.#commit(command, at);
+    if (commitStoresMore(command, true)) return refused(over);
+    const deadlineMs = command.idempotency?.deadlineMs ?? 0;
+    const isBrief = deadlineMs > 0 && deadlineMs - at.now <= briefKeyMsMax;
+    const spent = isBrief
+      ? this.usage.findResultsOverflow(database)
+      : this.usage.findResultsRefusal(database, 2);
     if (spent === undefined) return this.#commit(command, at);
     const prefix = userDataPrefix(this.catalog.slots.of(database));
     const removes =

@@ -169,11 +169,12 @@ describe("Deno's sum", () => {
   });
 });
 
+const call = async (proxy: { url: string }, path: string, init: RequestInit) =>
+  await fetch(`${proxy.url.replace('https', 'http')}/kv/v2/json/${path}`, init);
+
 describe('the JSON API', () => {
   /** Without TLS on the listener, which `fetch` would not trust. */
   const plain = example.replace('443 ssl http2', '443');
-  const call = async (proxy: { url: string }, path: string, init: RequestInit) =>
-    await fetch(`${proxy.url.replace('https', 'http')}/kv/v2/json/${path}`, init);
   const put = { method: 'PUT', body: '1', headers: { authorization: `Bearer ${clusterToken}` } };
 
   test('gets each key as it was sent, also when the first node is down', async () => {

@@ -1,5 +1,4 @@
 /** The routes that make a commit. */
-import { isDeepStrictEqual } from 'node:util';
 import { kvMethods, queueLimits } from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
 import { isWellFormed } from '../../../base/byte-arrays.ts';
@@ -167,7 +166,12 @@ function toMutation({
 
 /** Where null cannot be the value, it means an absent field. */
 function unlessNull(value: typeof nullValue | undefined): typeof nullValue | undefined {
-  return isDeepStrictEqual(value, nullValue) ? undefined : value;
+  const isNull =
+    value?.encoding === nullValue.encoding &&
+    value?.data &&
+    nullValue.data &&
+    Buffer.compare(value.data, nullValue.data) === 0;
+  return isNull === true ? undefined : value;
 }
 
 function toEnqueue(options: input.Read<typeof enqueueOptions>, payload: Uint8Array): wire.IEnqueue {

@@ -60,10 +60,12 @@ export class SessionIndex {
     return this.#bytes.get(database) ?? 0;
   }
 
-  /** Returns the least recently used session of the database, unless that is its only session. */
-  oldestOfSeveral(database: number): number | undefined {
-    const ids = this.#byDatabase.get(database);
-    return ids !== undefined && ids.size > 1 ? ids.values().next().value : undefined;
+  /** Returns the database's sessions that have responses: the largest first, and in a tie the least recently used. */
+  largestOf(database: number): readonly number[] {
+    const bytesOf = (id: number): number => this.#uses.get(id)?.bytes ?? 0;
+    return [...(this.#byDatabase.get(database) ?? [])]
+      .filter((id) => bytesOf(id) > 0)
+      .toSorted((a, b) => bytesOf(b) - bytesOf(a));
   }
 
   /** Returns the least recently used session. */

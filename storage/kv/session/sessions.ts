@@ -177,12 +177,13 @@ export class Sessions {
     return { result, writes: all, deletedRanges };
   }
 
-  /** Evicts the database's least recently used sessions while their responses exceed `bytesMax` (X-10). */
+  /** Evicts the database's largest sessions if their responses exceed `bytesMax` (X-10). */
   evictBeyond(database: number, bytesMax: number): Writes {
+    if (this.#index.bytesOf(database) <= bytesMax) return noWrites;
     const writes = new Map<KeyText, RecordText | undefined>();
-    while (this.#index.bytesOf(database) > bytesMax && writes.size < sweptMax) {
-      const id = this.#index.oldestOfSeveral(database);
-      if (id === undefined) break;
+    for (const id of this.#index.largestOf(database).slice(0, sweptMax)) {
+      // With a quarter free, the next writes need not sort again.
+      if (this.#index.bytesOf(database) <= (3 / 4) * bytesMax) break;
       this.#remove(id, writes);
     }
     return writes;

@@ -136,7 +136,7 @@ export class Ledger implements UsageReads {
     if (account?.size === undefined) return undefined;
     const { size, quota } = account;
     const bytes = size.base + size.added;
-    if (bytes < quota.bytes) return this.findResultsRefusal(database, 1);
+    if (bytes < quota.bytes) return this.findResultsOverflow(database);
     if (size.measuredAt < size.blindAt || isShrinking(database)) {
       const message = `The database may have reached its limit of ${quota.bytes} bytes, and its size is being determined; try again later`;
       return { message, code: 'OVERLOADED' };
@@ -159,6 +159,17 @@ export class Ledger implements UsageReads {
     if (bytes < allowances * allowed) return undefined;
     const message = `The idempotency keys of the database and their results have ${bytes} bytes, and its limit allows ${allowed}; wait until keys expire, which takes up to a day, or have the limit raised`;
     return { message, code: 'QUOTA_EXCEEDED' };
+  }
+
+  /**
+   * The last bound on idempotency keys, which sets without keys and deletes with keys can reach. It leaves out the keys
+   * from before the limit or the upgrade, so that those never stop a write without a key.
+   */
+  findResultsOverflow(database: number): Refusal | undefined {
+    const added = this.trackedSizeOf(database)?.results?.added ?? 0;
+    return added < 3 * this.allowanceOf(database)
+      ? undefined
+      : this.findResultsRefusal(database, 1);
   }
 
   /** Returns a lower bound on the bytes until the limit. */

@@ -448,6 +448,7 @@ describe('from cluster version 4', () => {
     expect(counted()).toBe((await scan()).resultBytes);
     expect(driven.apply(keyed(51, largeResult))).toMatchObject(exceeded);
     expect(driven.apply(keyed(50, largeResult))).toMatchObject(committed);
+    expect(driven.commit(set(1, 1))).toMatchObject(committed);
     expect(driven.machine.usage.recordOf(0).split(' ')).toHaveLength(11);
     driven.now += 86_400_001;
     await driven.cleanUp();
@@ -464,23 +465,41 @@ describe('from cluster version 4', () => {
       exceeded,
     );
     expect(driven.apply(keyed(-1, commitOf(remove(1))))).toMatchObject(committed);
+    const brief = (id: number, mutation: Mutation) => {
+      const idempotency = {
+        key: Buffer.from(String(id).padEnd(256)),
+        deadlineMs: driven.now + 130_000,
+      };
+      return driven.apply({ ...commitOf(mutation), idempotency });
+    };
+    expect(brief(-2, removeRange(5, 9))).toMatchObject(committed);
+    for (let id = 0; id < 2000; id += 1) brief(id, remove(9));
+    expect((await scan()).resultBytes / mebibyte).toBeCloseTo(3);
+    expect(brief(-3, remove(2))).toMatchObject(committed);
+    expect(driven.commit(set(1, 1))).toMatchObject(exceeded);
     expect(driven.commit(removeRange(0, 9))).toMatchObject(committed);
   });
 
-  test('the oldest sessions give way, alike after a restart', async () => {
+  test('the largest session gives way, alike after a restart', async () => {
     const { driven } = await openLimited(mebibyte);
     const write = (id: number, seq: number) =>
       driven.apply({ ...largeResult, session: { id, seq, ackedUpTo: 0 } });
     const ids = [];
-    for (let count = 0; count < 4; count += 1) {
+    for (const count of [0, 1, 30, 20, 28]) {
       driven.apply({ kind: 'openSession', ttlMs: 60_000 });
       const id = driven.machine.lastApplied;
       ids.push(id);
-      for (let seq = 1; seq <= 20; seq += 1) expect(write(id, seq)).toMatchObject(committed);
+      for (let seq = 1; seq <= count; seq += 1) expect(write(id, seq)).toMatchObject(committed);
       await driven.restart();
     }
     const expired = { reason: 'expired' };
-    expect(ids.map((id) => write(id, 1))).toMatchObject([expired, expired, committed, committed]);
+    expect(ids.map((id) => write(id, 1))).toMatchObject([
+      committed,
+      committed,
+      expired,
+      committed,
+      expired,
+    ]);
   });
 
   test('a full database changes expiries, and does not remember its refusals', async () => {
