@@ -26,15 +26,20 @@ export function startTimeout(clock: Clock, timeoutMs: number, onTimeout: () => v
   };
 }
 
-/** Calls `onStall` after the first period of `stallMs` at whose end the client is not reading. */
+/** A client may be reading only the other streams of its connection. */
+const stallPeriodsMax = 20;
+
+/** Calls `onStall` after the first period of `stallMs` at whose end the client is not reading, or after the last. */
 export function afterStall(
   clock: Clock,
   stallMs: number,
   client: { readonly isReading?: boolean | undefined },
   onStall: () => void,
 ): Timer {
+  let periods = 0;
   const check = (): void => {
-    if (client.isReading === true) timer = clock.after(stallMs, check);
+    periods += 1;
+    if (client.isReading === true && periods < stallPeriodsMax) timer = clock.after(stallMs, check);
     else onStall();
   };
   let timer = clock.after(stallMs, check);

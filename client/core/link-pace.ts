@@ -8,6 +8,8 @@ import type { Clock, Timer } from '../../base/clock.ts';
 
 /** No transfer extends a timeout by more than this. */
 export const transferMsMax = streamedReadMsMax;
+/** Other calls' transfers excuse a missing response for at most this long: they may come from another node. */
+export const queuedMsMax = 30_000;
 const slowTransferMs = 100;
 /** The timeouts themselves allow for a round trip below the minimum. */
 const roundTripMs = { min: 500, max: 6000 };
@@ -95,12 +97,12 @@ export function afterSilence(
   { clock, pace }: { readonly clock: Clock; readonly pace: LinkPace | undefined },
   timeoutMs: number,
   onSilent: () => void,
-  graceMsMax: number = transferMsMax,
+  graceMsMax: () => number = () => transferMsMax,
 ): Timer {
   if (pace === undefined) return clock.after(timeoutMs, onSilent);
   const dueAt = clock.monotonic() + timeoutMs;
   const check = (): void => {
-    const graceMs = pace.graceMs(dueAt, timeoutMs, graceMsMax);
+    const graceMs = pace.graceMs(dueAt, timeoutMs, graceMsMax());
     if (graceMs === 0) onSilent();
     else timer = clock.after(graceMs, check);
   };

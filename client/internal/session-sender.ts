@@ -14,9 +14,9 @@ export function sessionSender(calls: Calls, defer: (task: () => void) => void): 
   const writer = new Writer(client, { clock });
   const gets = new GetBatcher((keys) => calls.get(keys, {}), defer);
   const writes = new WriteBatcher((write) => calls.commit(write, {}), defer);
-  const pacer = (): Pacer => new Pacer(clock, () => client.movedAt);
+  const newPacer = (): Pacer => new Pacer(clock, () => client.movedAt);
   // Separate, so that eventual reads go on while the others wait for a quorum.
-  const pacers = { commit: pacer(), strong: pacer(), eventual: pacer() };
+  const pacers = { commit: newPacer(), strong: newPacer(), eventual: newPacer() };
   const entrySize = new SizeEstimate(2 * 1024);
   const rangeSize = new SizeEstimate(8 * 1024);
   return {

@@ -144,7 +144,7 @@ export class Channel implements ClientChannel {
     let timer: Timer | undefined;
     if (timeoutMs < Infinity) {
       const expire = (): void => messages.fail(deadlineError(endpoint, true));
-      timer = afterSilence({ clock: this.#clock, pace }, timeoutMs, expire, graceMsMax);
+      timer = afterSilence({ clock: this.#clock, pace }, timeoutMs, expire, () => graceMsMax);
     }
     const isHidden = mayBeSlow === true && isWebEndpoint(endpoint);
     const endUpload = isHidden ? pace.assumeUpload(request.length) : undefined;

@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
-import { afterSilence, LinkPace } from '../core/link-pace.ts';
+import { afterSilence, LinkPace, queuedMsMax } from '../core/link-pace.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
 import { diagnose } from './fetch-failure.ts';
 import { frameOf, readFrames } from './frames.ts';
@@ -72,7 +72,9 @@ export function fetchChannel(
     if (timeoutMs < timeoutMsMax) {
       headers.push(['grpc-timeout', `${timeoutMs}m`]);
       const expire = (): void => end.abort(deadlineError(endpoint, true, silenceHint()));
-      timer = afterSilence({ clock, pace }, timeoutMs, expire, graceMsMax);
+      timer = afterSilence({ clock, pace }, timeoutMs, expire, () =>
+        hasResponse || mayBeSlow ? graceMsMax : Math.min(graceMsMax, queuedMsMax),
+      );
     }
     signal?.addEventListener('abort', cancel);
     try {

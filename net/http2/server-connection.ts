@@ -50,7 +50,7 @@ const longLivedMs = 1000;
 const quietMs = 5000;
 /** Reading pauses while more output than this is buffered. */
 const backlogBytesMax = 1_048_576;
-/** The progress of other requests on its connection excuses a late request for at most this long. */
+/** The progress of its connection excuses a late request or an unread response for at most this long. */
 const lateMsMax = 600_000;
 /** An anonymous connection drains later by its round trip, up to this. A client needs two to send its token. */
 const roundTripMsMax = 3000;
@@ -317,7 +317,10 @@ export class ServerConnection implements OutputOwner {
     for (const stream of this.#streams.values()) {
       if (stream.isResponseEnded) {
         stream.responseEndedMs ??= nowMs;
-        if (nowMs - stream.responseEndedMs >= bounds.unreadMsMax && !this.#output.isReading)
+        if (
+          nowMs - stream.responseEndedMs >=
+          (this.#output.isReading ? lateMsMax : bounds.unreadMsMax)
+        )
           this.#reset(stream, errorCode.cancel);
       } else if (stream.arrivalMsLeft(nowMs) + graceMs <= earlyMs) {
         stream.refuseLate();

@@ -71,6 +71,8 @@ type Claim = Delivery & {
   isConfirmed: boolean;
   /** Other consumers that report this delivery. A client may leave a silent node before the leader does. */
   successors: readonly Consumer[] | undefined;
+  /** A successor has given the message back since the last renewal. */
+  isGivenBack: boolean;
 };
 
 type Consumer = {
@@ -335,7 +337,10 @@ export class Dispatcher {
     const claims = deliveries.flatMap((bytes) => {
       const delivery = decodeDelivery(consumer.queue.database, bytes);
       const claim = delivery && this.#claims.get(delivery.key);
-      if (claim?.successors) claim.successors = claim.successors.filter((one) => one !== consumer);
+      if (claim?.successors?.includes(consumer) === true) {
+        claim.successors = claim.successors.filter((one) => one !== consumer);
+        claim.isGivenBack = true;
+      }
       return claim?.consumer === consumer && claim.attempts === delivery?.attempts ? [claim] : [];
     });
     this.#free(claims);
@@ -346,6 +351,7 @@ export class Dispatcher {
     for (const claim of consumer.claims) {
       const successor = claim.successors?.find((one) => one !== consumer && isConnected(one));
       if (successor !== undefined) this.#renew(claim, successor);
+      else if (claim.isGivenBack) this.#free([claim]);
     }
   }
 
@@ -411,6 +417,7 @@ export class Dispatcher {
     claim.until = now + consumer.claimMs;
     claim.error = leaseExpired;
     claim.isConfirmed = true;
+    claim.isGivenBack = false;
     consumer.claims.add(claim);
   }
 
@@ -426,6 +433,7 @@ export class Dispatcher {
       error: leaseExpired,
       isConfirmed,
       successors: undefined,
+      isGivenBack: false,
     };
     // A resumed claim replaces an orphan's.
     if (!this.#claims.has(key)) this.#claimShares.add(database, 1);

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { GrowingTimeouts, startTimeout } from '../../base/timeouts.ts';
+import { afterStall, GrowingTimeouts, startTimeout } from '../../base/timeouts.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
 test.each([
@@ -36,4 +36,16 @@ test('the oldest of too many keys is forgotten', () => {
   const timeouts = new GrowingTimeouts(new ManualClock());
   for (let key = 0; key <= 1024; key++) timeouts.grow(String(key), 1);
   expect([timeouts.get('0', 1), timeouts.get('1', 1)]).toEqual([1, 2]);
+});
+
+test.each([
+  [false, 1000],
+  [true, 20_000],
+])('a write to a client that reads (%s) stalls after %i ms', async (isReading, ms) => {
+  const clock = new ManualClock();
+  const startedAt = clock.monotonic();
+  const stalls: number[] = [];
+  afterStall(clock, 1000, { isReading }, () => stalls.push(clock.monotonic() - startedAt));
+  await clock.advance(60_000);
+  expect(stalls).toEqual([ms]);
 });

@@ -132,3 +132,11 @@ test('opening creates no object that a worker binds to a request', async () => {
   const kv = await openKv({ endpoints: 'https://n1', token: 't' });
   expect(() => kv.queue('mail')).not.toThrow();
 });
+
+test("another call's transfer excuses a missing response for 30 s", async () => {
+  const { channel, client, sentAt, outcomeOf } = setUp(large, { delayMs: Infinity });
+  if (channel.pace === undefined) throw new Error('the channel has no pace');
+  vi.spyOn(channel.pace, 'movedAt', 'get').mockReturnValue(100_000);
+  await outcomeOf(client.get([], byDefault), 33_000);
+  expect(sentAt).toEqual([0, 32]);
+});

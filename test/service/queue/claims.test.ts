@@ -76,3 +76,11 @@ test('a running job outlives its node, although its lease was never renewed', as
   await node.kv.clock.advance(leaseMs - 500);
   expect(other.texts).toEqual([]);
 });
+
+test('a message that is given back through the new node loses no attempt', async () => {
+  const { link, held } = await handOut(['job']);
+  const resumed = await node.listen({ leaseMs, held, wanted: 0 });
+  resumed.send({ giveBack: { deliveries: held } });
+  link.close();
+  expect((await node.listen()).messages).toMatchObject([{ attempt: 1 }]);
+});
