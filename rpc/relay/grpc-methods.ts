@@ -2,8 +2,10 @@
 import {
   backupMethods,
   DatabaseMovingError,
+  indexMethods,
   kvMethods,
   OutcomeUnknownError,
+  queueMethods,
 } from '../../api/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
 import { AtomicSession } from '../../protos/gen/relay.ts';
@@ -17,6 +19,23 @@ import { PulledCall } from './pulled-call.ts';
 import type { Relay } from './relay.ts';
 
 type Deps = { readonly relay: Relay; readonly calls: CallWrapper; readonly clock: Clock };
+
+const { Settle, DeleteSchedule } = queueMethods;
+const { DropIndex } = indexMethods;
+
+const absenceTests = new Map<string, (response: Uint8Array) => boolean>([
+  [DeleteSchedule.path, (bytes) => !DeleteSchedule.response.decode(bytes).existed],
+  [DropIndex.path, (bytes) => !DropIndex.response.decode(bytes).existed],
+  [
+    Settle.path,
+    (bytes) => {
+      const { settled } = Settle.response.decode(bytes);
+      return (
+        settled !== undefined && settled.failedAcknowledge.length + settled.failedReject.length > 0
+      );
+    },
+  ],
+]);
 
 /** Returns the handler for clients of the route at `path`. */
 export function relayedHandler(path: string, route: Route, { relay, calls }: Deps): MethodHandler {
@@ -33,6 +52,7 @@ export function relayedHandler(path: string, route: Route, { relay, calls }: Dep
     isLongLived,
     isWrite: route.retry !== 'read' && !isLongLived,
     repetitionOf: (request) => repetitionOf(route, request),
+    reportsAbsence: absenceTests.get(route.path),
   });
   const { routing } = relay;
   if (handler.kind === 'stream') {

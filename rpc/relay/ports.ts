@@ -52,6 +52,8 @@ export type RelayedMethod = {
   readonly isWrite: boolean;
   /** Without a result, a write is never sent again if its response is lost. */
   readonly repetitionOf?: (request: Uint8Array) => Repetition | undefined;
+  /** Returns true if the response says that something was already gone, which an earlier attempt may have caused. */
+  readonly reportsAbsence?: ((response: Uint8Array) => boolean) | undefined;
   /** It has no default deadline, and ends when this node stops. */
   readonly isLongLived: boolean;
   /** The responses of a new call may follow those of an interrupted one. */

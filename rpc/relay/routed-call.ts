@@ -124,6 +124,10 @@ export class RoutedCall implements Outcomes, RequestSink {
   }
 
   tryRespond(message: Uint8Array): boolean {
+    if (this.#write?.mayBeApplied === true && this.#method.reportsAbsence?.(message) === true) {
+      this.#refuse(new OutcomeUnknownError('the response to the write was lost'));
+      return true;
+    }
     if (!this.#call.tryRespond(message)) return false;
     this.#write?.release(true);
     this.#finish();

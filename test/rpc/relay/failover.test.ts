@@ -79,6 +79,12 @@ describe('a write whose response is lost', () => {
     expect([seen, idsAt(world.node(`${owner}a`))]).toEqual([[`${owner}a`], ['1.1']]);
   });
 
+  test('stays unknown if its repetition finds nothing left to do', async () => {
+    second.handle = (call) => call.tryRespond(Buffer.from('gone'));
+    expect(await interrupt('once')).toEqual(['OUTCOME_UNKNOWN unknown']);
+    expect(await world.ask('once')).toEqual(['gone']);
+  });
+
   test('waits out a long election', async () => {
     const { handle } = second;
     second.handle = failWith(new NoLeaderError());

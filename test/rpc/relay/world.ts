@@ -102,6 +102,7 @@ export class RelayNode {
         handler: path === 'listen' ? { kind: 'stream', open } : { kind: 'single', handle },
         isWrite: writes.has(path),
         repetitionOf: () => writes.get(path),
+        reportsAbsence: (response) => Buffer.from(response).toString() === 'gone',
         isLongLived: path !== 'read' && !writes.has(path),
         isResumable: path === 'watch',
       });
