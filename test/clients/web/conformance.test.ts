@@ -149,7 +149,7 @@ test('a cold commit or get is one request, at any URL of a database', async () =
 
 test('a network error names its reason', async () => {
   const kv = await open(`http://127.0.0.1:${(await freePorts(1))[0]}`);
-  await expect(kv.queue().purge()).rejects.toMatchObject({
+  await expect(kv.queue().purge({ timeoutMs: 2100 })).rejects.toMatchObject({
     message: expect.stringContaining('ECONNREFUSED') as unknown,
     outcome: 'not-applied',
   });
