@@ -15,8 +15,9 @@ export const httpBounds: HttpBounds = {
   // Each watch holds a stream, and Deno uses one connection.
   streamsPerConnectionMax: limits.streamsPerConnectionMax,
   resetsMax: 2000,
-  streamWindowBytes: 256 * 1024,
-  connectionWindowBytes: 1024 * 1024,
+  // A request needs no credit, which on a slow link could wait behind a large response until the request counts as stalled.
+  streamWindowBytes: limits.requestBytesMax,
+  connectionWindowBytes: 2 * limits.requestBytesMax,
   callsMax: limits.callsInFlightMax,
   requestBytesMax: limits.arrivingBytesMax,
   messageBytesMax: limits.requestBytesMax,

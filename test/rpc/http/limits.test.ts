@@ -11,3 +11,8 @@ test('unauthenticated requests get a sixteenth of the quota, and never exceed a 
   const tight = { ...httpBounds, callsMax: 8, messageBytesMax: 1000 };
   expect(httpUnauthenticatedBounds(tight)).toMatchObject({ callsMax: 1, messageBytesMax: 1000 });
 });
+
+test('the largest request needs no flow-control credit, which may wait behind a download', () => {
+  expect(httpBounds.streamWindowBytes).toBeGreaterThanOrEqual(httpBounds.messageBytesMax);
+  expect(httpBounds.connectionWindowBytes).toBeGreaterThan(httpBounds.streamWindowBytes);
+});
