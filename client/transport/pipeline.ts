@@ -29,6 +29,8 @@ const messageBytesMax = 512 * 1024;
  */
 const messageRequestsMax = 64;
 const unwrittenBytesMax = 1024 * 1024;
+/** A stream is replaced if a request expires after this much silence. Shorter than any attempt's default timeout. */
+const silenceMsMax = 1000;
 const idsMax = 2 ** 32;
 
 type Pending = OutgoingRequest & {
@@ -75,6 +77,8 @@ export class Pipeline {
   #timerAt = Infinity;
   #isDraining = false;
   #hasResponded = false;
+  /** When the first request after the node's last message was made. */
+  #awaitedSince = Infinity;
   #end: CallEnd | undefined;
   readonly #flushNow = (): void => {
     this.#isFlushDue = false;
@@ -114,14 +118,16 @@ export class Pipeline {
     return this.#hasResponded;
   }
 
+  /** True if the stream exists, and no request waits. */
   get isIdle(): boolean {
-    return this.#pending.size === 0;
+    return this.#pending.size === 0 && this.#end === undefined;
   }
 
   /** Rejects with `KvorumCallError` or `PipelineUnsupportedError`. */
   send({ tag, bytes, deadline, signal, graceMsMax = 0 }: PipelineCall): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
-      const timeoutMs = Math.ceil(deadline - this.#deps.clock.monotonic());
+      const now = this.#deps.clock.monotonic();
+      const timeoutMs = Math.ceil(deadline - now);
       if (timeoutMs <= 0 || signal?.aborted === true) {
         const toError = timeoutMs <= 0 ? deadlineError : cancelledError;
         reject(toError(this.#endpoint, false));
@@ -144,6 +150,7 @@ export class Pipeline {
       if (this.#pending.size === 0) this.#deps.onBusy();
       this.#pending.set(id, pending);
       this.#queue.push(pending);
+      this.#awaitedSince = Math.min(this.#awaitedSince, now);
       this.#wakeAt(deadline);
       if (signal !== undefined) this.#listenForAbort(signal, pending);
       if (this.#end !== undefined) this.#onEnd(this.#end);
@@ -204,6 +211,7 @@ export class Pipeline {
 
   #onMessage(message: Uint8Array): void {
     this.#hasResponded = true;
+    this.#awaitedSince = Infinity;
     try {
       readResponses(message, this.#sink);
     } catch (error) {
@@ -251,9 +259,12 @@ export class Pipeline {
       if (dueAt <= now) {
         this.#take(pending.id);
         pending.reject(deadlineError(this.#endpoint, pending.wasSent));
+        // A proxy responds to pings for a frozen node, and chooses another node only for a new stream.
+        this.#isDraining ||= now - this.#awaitedSince >= silenceMsMax;
       } else if (next === undefined || dueAt < next) next = dueAt;
     }
     if (next !== undefined) this.#wakeAt(next);
+    else if (this.#isDraining) this.#stream.cancel('the node does not respond');
   }
 }
 

@@ -1,7 +1,10 @@
 /** The pipeline over real sockets, against a real server and against misbehaving ones. */
 import { getEventListeners } from 'node:events';
 import type { ServerHttp2Stream } from 'node:http2';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { asMonotonicMs } from '../../../base/brand.ts';
+import { Pipeline } from '../../../client/transport/pipeline.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { Channel } from '../../../client/transport/channel.ts';
 import {
@@ -225,4 +228,26 @@ test('the stream to a stopping node is half-closed, and its responses still arri
   });
   expect(await channel.unary(getPath, getA, within(5000))).toHaveLength(0);
   expect(messages).toHaveLength(1);
+});
+
+test('a silent stream takes no further request, and is cancelled after its last one', async () => {
+  const clock = new ManualClock();
+  const cancel = vi.fn<() => void>();
+  const connection = { stream: () => ({ write() {}, end() {}, cancel }) as never };
+  const pipeline = new Pipeline(connection, 'proxy', { clock, onBusy() {}, onNodeState() {} });
+  const calls = [100, 2000, 3000].map((ms) => {
+    const deadline = asMonotonicMs(clock.monotonic() + ms);
+    return failureOf(pipeline.send({ tag: 0, bytes: getA, deadline, signal: undefined }));
+  });
+  const states: unknown[] = [];
+  for (const [at, ms] of [100, 1900, 1000].entries()) {
+    await clock.advance(ms);
+    await calls[at];
+    states.push([pipeline.isOpen, cancel.mock.calls.length]);
+  }
+  expect(states).toEqual([
+    [true, 0],
+    [false, 0],
+    [false, 1],
+  ]);
 });
