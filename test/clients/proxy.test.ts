@@ -3,7 +3,6 @@
  */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
@@ -19,14 +18,13 @@ import {
   slowElections,
   tlsFiles,
 } from '../support/cluster/kv-cluster.ts';
-import { Nginx } from '../support/net/nginx.ts';
+import { readNginxExample, startNginx } from '../support/net/manual-nginx.ts';
 import { clients } from './case.ts';
 import type { Client } from './case.ts';
 import { root } from './client-process.ts';
 import { InteractiveClient } from './dialogue/interactive-client.ts';
 
-const page = readFileSync(join(root, 'docs/operations/proxy.md'), 'utf8');
-const example = /^```nginx\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? '';
+const example = readNginxExample(root);
 const access = { token: clusterToken, tls: { ca: readFileSync(certificateFile) } };
 
 let blackHole: Listening;
@@ -57,28 +55,10 @@ const httpPorts = (): number[] => cluster.nodes.map(({ httpUrl }) => Number(new 
 
 const firstNode = () => ({ host: '127.0.0.1', port: httpPorts()[0] ?? 0 });
 
-/** Replaces the line of the n-th server by the n-th of `addresses`, or removes it. */
-const servers = (addresses: readonly string[]) => (_: string, node: string) => {
-  const address = addresses[Number(node) - 1];
-  return address === undefined ? '' : `server ${address};`;
-};
-
-/** Starts nginx with `config`, replacing only addresses, file paths and the certificate's host name. */
 async function start(config: string, ports: readonly number[] = httpPorts()) {
-  const [port] = await freePorts(1);
-  const nginx = await Nginx.start(
-    config
-      .replaceAll(/server 10\.0\.0\.(\d):4512;/g, servers(ports.map((one) => `127.0.0.1:${one}`)))
-      .replaceAll(
-        /server 10\.0\.0\.(\d):4513;/g,
-        servers(cluster.nodes.map((node) => node.endpoint)),
-      )
-      .replace('listen 443', `listen 127.0.0.1:${port}`)
-      .replaceAll(/\/etc\/nginx\/kvorum\/(?:ca|proxy-cert)\.pem/g, certificateFile)
-      .replace('/etc/nginx/kvorum/proxy-key.pem', tlsFiles.key)
-      .replaceAll('kvorum.internal', 'localhost'),
-  );
-  return Object.assign(nginx, { url: `https://127.0.0.1:${port}` });
+  const http = ports.map((port) => `127.0.0.1:${port}`);
+  const grpc = cluster.nodes.map(({ endpoint }) => endpoint);
+  return await startNginx(config, http, grpc);
 }
 
 function startClient(name: Client, path: string): InteractiveClient {

@@ -1,4 +1,5 @@
 /** A real cluster of several Raft groups, g1, g2 and so on. Each is a `TestCluster` with nodes n1, n2 and so on. */
+import { readFileSync } from 'node:fs';
 import { SystemClock } from '../../../base/system.ts';
 import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { createDatabase, type CreatedDatabase } from '../../../scripts/lib/databases.ts';
@@ -7,9 +8,11 @@ import type { ClusterOptions, TestNode } from './cluster-process.ts';
 
 const waitMsMax = 60_000;
 
-type GroupOptions = Pick<ClusterOptions, 'token' | 'nodeOptions'> & {
+type GroupOptions = Pick<ClusterOptions, 'token' | 'nodeOptions' | 'tls'> & {
   /** In each group; 1 by default. */
   readonly nodes?: number;
+  /** Overrides `nodes`, by group name. */
+  readonly sizes?: Readonly<Record<string, number>>;
   /** That of a release, for the first start of each node. */
   readonly program?: string;
   /** Extra flags by group name, such as a region. */
@@ -57,10 +60,13 @@ export class GroupCluster {
 
   /** A client whose endpoints are the nodes of one group. It is closed with the cluster. */
   client(group = 'g1'): ClusterClient {
-    const endpoints = this.group(group).nodes.map(({ endpoint }) => endpoint);
+    const tls = this.#options.tls && { ca: readFileSync(this.#options.tls.certificate) };
+    const endpoints = this.group(group).nodes.map(
+      ({ endpoint }) => (tls ? 'https://' : '') + endpoint,
+    );
     const client =
       this.#clients.get(group) ??
-      new ClusterClient({ endpoints, timeoutMs: 20_000 }, { clock: new SystemClock() });
+      new ClusterClient({ endpoints, tls, timeoutMs: 20_000 }, { clock: new SystemClock() });
     this.#clients.set(group, client);
     return client;
   }
@@ -131,7 +137,7 @@ export class GroupCluster {
     const name = `g${this.#groups.size + 1}`;
     const first = this.#groups.get('g1')?.nodes.map(({ peerAddress }) => peerAddress);
     const joins = first ? [`--group=${name}`, `--first-group=${first.join(',')}`] : [];
-    const group = await TestCluster.prepare(nodes, {
+    const group = await TestCluster.prepare(this.#options.sizes?.[name] ?? nodes, {
       ...this.#options,
       nodeOptions: [...nodeOptions, ...joins, ...(groupOptions[name] ?? [])],
     });

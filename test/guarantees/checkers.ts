@@ -1,0 +1,171 @@
+/** Each guarantee, written once: a pure function from what one client saw on one route to the breaches. */
+import type { Guarantee } from './matrix.ts';
+import type { Observation, Operation } from './program/protocol.ts';
+
+/** The manual's table may allow these. */
+export const excusable = [
+  'is not offered',
+  'waits for the node',
+  'may be applied twice',
+  'may have an unknown outcome',
+  'may break off',
+  'may be delivered again',
+  'may get a resync',
+] as const;
+
+export type Breach = {
+  readonly kind:
+    | (typeof excusable)[number]
+    | 'fails'
+    | 'hangs'
+    | 'is lost'
+    | 'is stale'
+    | 'is wrong'
+    | 'is out of order'
+    | 'has a gap'
+    | 'loses an attempt';
+  readonly detail: string;
+};
+
+export type Period = { readonly fromMs: number; readonly toMs: number };
+
+export type History = {
+  readonly observations: readonly Observation[];
+  /** The write of each value of the register, from 0. */
+  readonly register: readonly Period[];
+  readonly hasFeed: boolean;
+  /** Server-sent events resume a watch with the current state, even if the client has seen it. */
+  readonly repeatsStates: boolean;
+  /** While the victims were down. A move has none. */
+  readonly outage?: Period | undefined;
+  readonly recoveredMs: number;
+  /** How often each sum was applied, by its number. */
+  readonly applied: ReadonlyMap<number, number>;
+  /** The attempts of the job that a second consumer got. */
+  readonly redeliveries: readonly number[];
+  readonly isUploadIntact: boolean;
+};
+
+export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>> = {
+  /** A write is applied once, and does not fail. */
+  *write(history) {
+    yield* keepsGoing(history, 'sum');
+    for (const [number, { error }] of select(history, 'sum').entries()) {
+      const count = history.applied.get(number) ?? 0;
+      const detail = `sum ${number} was applied ${count} times`;
+      if (count > 1) yield { kind: 'may be applied twice', detail };
+      if (count === 0 && error === undefined) yield { kind: 'is lost', detail };
+    }
+  },
+
+  /** A strong read is fresh. */
+  *read(history) {
+    yield* keepsGoing(history, 'get');
+    for (const read of select(history, 'get')) yield* isFresh(history, read);
+  },
+
+  /** A job keeps its claim. */
+  *job(history) {
+    yield* finishes(history, 'receive');
+    yield* finishes(history, 'settle');
+    const [received] = select(history, 'receive');
+    for (const attempt of history.redeliveries) {
+      const kind = attempt === received?.value ? 'may be delivered again' : 'loses an attempt';
+      yield { kind, detail: `a second consumer got attempt ${attempt}` };
+    }
+  },
+
+  /** A stream resumes, or says why not. */
+  *stream(history) {
+    yield* keepsGoing(history, 'watch');
+    if (history.hasFeed) yield* keepsGoing(history, 'feed');
+    for (const operation of ['watch', 'feed'] as const) {
+      let last: Observation['value'];
+      for (const { value } of select(history, operation)) {
+        const detail = `${operation}: ${value} after ${last}`;
+        if (value === 'resync') yield { kind: 'may get a resync', detail };
+        if (typeof value === 'number' && typeof last === 'number') {
+          const least = operation === 'watch' && history.repeatsStates ? last : last + 1;
+          if (value < least) yield { kind: 'is out of order', detail };
+          if (operation === 'feed' && value > least) yield { kind: 'has a gap', detail };
+        }
+        last = value;
+      }
+    }
+  },
+
+  /** A transfer that progresses finishes. */
+  *transfer(history) {
+    yield* finishes(history, 'upload');
+    yield* finishes(history, 'download');
+    yield* finishes(history, 'large watch');
+    if (select(history, 'upload').some(({ error }) => !error) && !history.isUploadIntact)
+      yield { kind: 'is lost', detail: 'upload: the stored content differs' };
+  },
+};
+
+/** True if, within the period, a call began and succeeded, or a stream delivered a write that began. */
+export function advances(
+  history: Pick<History, 'observations' | 'register'>,
+  operation: Operation,
+  { fromMs, toMs }: Period,
+): boolean {
+  return select(history, operation).some(({ beginMs, endMs, value, error }) => {
+    const causedMs = isStream(operation)
+      ? (history.register[Number(value)]?.fromMs ?? -1)
+      : beginMs;
+    return error === undefined && causedMs > fromMs && endMs <= toMs;
+  });
+}
+
+/** True for a stream that has failed, and so cannot advance. */
+export function hasEnded(history: Pick<History, 'observations'>, operation: Operation): boolean {
+  return isStream(operation) && select(history, operation).at(-1)?.error !== undefined;
+}
+
+function isStream(operation: Operation): boolean {
+  return operation === 'watch' || operation === 'feed';
+}
+
+function select({ observations }: Pick<History, 'observations'>, wanted: Operation): Observation[] {
+  return observations.filter(({ operation }) => operation === wanted);
+}
+
+function kindOf(error: string): Breach['kind'] {
+  if (/outcome.*unknown/i.test(error)) return 'may have an unknown outcome';
+  return error.includes('failed to read response body') ? 'may break off' : 'fails';
+}
+
+function* succeeds(history: History, operation: Operation): Iterable<Breach> {
+  for (const { error } of select(history, operation)) {
+    if (error === undefined) continue;
+    yield { kind: kindOf(error), detail: `${operation}: ${error}` };
+  }
+}
+
+function* keepsGoing(history: History, operation: Operation): Iterable<Breach> {
+  yield* succeeds(history, operation);
+  if (!advances(history, operation, { fromMs: history.recoveredMs, toMs: Infinity }))
+    yield { kind: 'hangs', detail: `${operation}: no progress after the event` };
+  else if (history.outage && !advances(history, operation, history.outage))
+    yield { kind: 'waits for the node', detail: `${operation}: no progress during the outage` };
+}
+
+function* finishes(history: History, operation: Operation): Iterable<Breach> {
+  yield* succeeds(history, operation);
+  const [result] = select(history, operation);
+  if (result === undefined) yield { kind: 'hangs', detail: `${operation}: no result` };
+  if (result?.value === false) yield { kind: 'is wrong', detail: `${operation}: not ok` };
+}
+
+function* isFresh(
+  { register }: History,
+  { beginMs, endMs, value, error }: Observation,
+): Iterable<Breach> {
+  if (error !== undefined) return;
+  const acknowledged = register.findLastIndex(({ toMs }) => toMs < beginMs);
+  const begun = register.findLastIndex(({ fromMs }) => fromMs <= endMs);
+  const detail = `get: ${value} instead of ${acknowledged} to ${begun}`;
+  if (typeof value !== 'number' || value > begun) yield { kind: 'is wrong', detail };
+  else if (value < acknowledged) yield { kind: 'is stale', detail };
+}

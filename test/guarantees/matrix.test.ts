@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import { shareOf } from '../support/share.ts';
+import { excusable } from './checkers.ts';
+import { guaranteesOf, isExcused, parseExceptions } from './exceptions.ts';
+import { cells, clients, events, guarantees, isHit, rounds, routes } from './matrix.ts';
+
+const situations = rounds.flatMap((round) =>
+  cells.map((cell) => ({ ...cell, round, hasNewLeader: round.victims.includes('leader') })),
+);
+
+test('the rounds cover every pair of guarantee, client, route and event, except jobs in Deno', () => {
+  const runs = situations.flatMap((it) =>
+    guaranteesOf(it).map((guarantee): string[] => [guarantee, it.client, it.route, it.round.event]),
+  );
+  const dimensions: (readonly string[])[] = [guarantees, clients, routes, events];
+  const pairs = dimensions.flatMap((values, at) =>
+    values.flatMap((one) =>
+      dimensions
+        .slice(at + 1)
+        .flat()
+        .map((other) => [one, other]),
+    ),
+  );
+  expect(pairs).toHaveLength(134);
+  const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
+  expect(missing).toEqual([['job', 'Deno']]);
+});
+
+test.each(routes)('each fault hits a node of the route %s', (route) => {
+  const hitting = rounds.filter((round) => isHit(route, round)).map(({ event }) => event);
+  expect([...new Set(hitting)]).toEqual(['kill', 'freeze', 'restart']);
+});
+
+test("CI's share is one round", () => {
+  expect(shareOf(rounds, 1)).toHaveLength(1);
+});
+
+test.each([
+  ['Deno/relay', 'kill the leader', 'write', []],
+  ['main/follower', 'freeze other nodes', 'job', []],
+  ['web/slow-link', 'kill other nodes', 'transfer', []],
+  ['Deno/leader', 'kill the leader', 'write', ['waits for the node', 'may be applied twice']],
+  ['Deno/nginx', 'kill the leader', 'write', ['may have an unknown outcome']],
+  ['main/follower', 'kill the leader', 'job', ['may be delivered again']],
+] as const)(
+  'for %s in the round "%s", the manual allows a %s only %j',
+  (cell, round, guarantee, allowed) => {
+    const found = situations
+      .filter((it) => it.name === cell && it.round.name === round)
+      .map((it) => excusable.filter((kind) => isExcused(it, guarantee, kind)));
+    expect(found).toEqual([allowed]);
+  },
+);
+
+test.each([
+  ['| Deno | at night | write | may be applied twice |', '"at night" is none of'],
+  ['| Deno | always | write | is lost |', '"is lost" is none of'],
+])('the table cannot have the row %s', (row, message) => {
+  expect(() => parseExceptions(`## Exceptions\n| head |\n| --- |\n${row}`)).toThrow(message);
+});

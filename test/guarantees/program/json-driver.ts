@@ -1,0 +1,108 @@
+/** Drives the JSON API as docs/guide/json.md says: idempotency keys, retries on any node, and an EventSource. */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { EventSourceParserStream } from 'eventsource-parser/stream';
+import { leaseMs, timeoutMs } from './protocol.ts';
+import type { Driver, Key } from './workload.ts';
+
+const retryMs = 500;
+const attemptMs = { small: 8000, large: timeoutMs };
+const retriedStatuses = new Set([502, 503, 504]);
+
+const query = (name: string, keys: readonly Key[]): string =>
+  keys.map((key) => `${name}=${encodeURIComponent(JSON.stringify(key))}`).join('&');
+const valuesOf = (entries: { value: unknown }[]): unknown[] => entries.map(({ value }) => value);
+
+export function jsonDriver(urls: readonly string[], token: string): Driver {
+  let failures = 0;
+  async function call(path: string, body?: object, limitMs = attemptMs.small) {
+    const headers = { authorization: `Bearer ${token}`, 'idempotency-key': randomUUID() };
+    const request = { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) };
+    for (const deadline = Date.now() + timeoutMs; ; await sleep(retryMs)) {
+      const turn = failures;
+      const url = `${urls[turn % urls.length]}/v2/json/${path}`;
+      const { status, text } = await fetch(url, {
+        ...request,
+        signal: AbortSignal.timeout(limitMs),
+      })
+        .then(async (response) => ({ status: response.status, text: await response.text() }))
+        .catch((error: unknown) => ({ status: 504, text: String(error) }));
+      if (status === 200) return JSON.parse(text);
+      if (!retriedStatuses.has(status) || Date.now() > deadline)
+        throw new Error(`${status} ${text}`);
+      failures = turn + 1;
+    }
+  }
+  const listen = (path: string) => eventSource(`${urls[0]}/v2/json/${path}&access_token=${token}`);
+
+  return {
+    async sum(key) {
+      await call('atomic', { mutations: [{ type: 'increment', key }] });
+    },
+    async getMany(keys) {
+      const limitMs = keys.length > 1 ? attemptMs.large : attemptMs.small;
+      return valuesOf((await call(`entries?${query('key', keys)}`, undefined, limitMs)).entries);
+    },
+    async setMany(keys, values) {
+      const mutations = keys.map((key, at) => ({ type: 'set', key, value: values[at] }));
+      await call('atomic', { mutations }, attemptMs.large);
+    },
+    async *watch(keys) {
+      for await (const { event, data } of listen(`watch?${query('key', keys)}`))
+        if (event === 'message') yield valuesOf(data.entries);
+    },
+    async *feed(prefix) {
+      for (;;) {
+        for await (const { event, data } of listen(`changes?${query('prefix', [prefix])}`)) {
+          if (event === 'message') yield* valuesOf(data.changes).map(Number);
+          if (event === 'failure' && data.error.code === 'RESYNC') break;
+        }
+        yield 'resync';
+      }
+    },
+    async receive(topic) {
+      let messages: { delivery: string; attempt: number }[] = [];
+      while (messages.length === 0)
+        ({ messages } = await call(`receive?topic=${topic}`, {}, attemptMs.large));
+      const deliveries = messages.map(({ delivery }) => delivery);
+      // A failed renewal shows as a lost claim.
+      const renew = () => void call('extend', { deliveries }).catch(() => undefined);
+      const timer = setInterval(renew, leaseMs / 6);
+      const acknowledge = async () => {
+        await call('atomic', { acknowledge: deliveries }).finally(() => clearInterval(timer));
+        return true;
+      };
+      return { attempt: messages[0]?.attempt ?? 0, acknowledge };
+    },
+  };
+}
+
+/** Like a browser's EventSource, it has one URL and no timeout, reconnects after any end, and gives up at any status but 200. */
+async function* eventSource(url: string) {
+  let lastId = '';
+  let delayMs = 1000;
+  const onRetry = (ms: number) => void (delayMs = ms);
+  for (; ; await sleep(delayMs)) {
+    const headers = { accept: 'text/event-stream', ...(lastId && { 'last-event-id': lastId }) };
+    const response = await fetch(url, { headers }).catch(() => undefined);
+    if (response === undefined) continue;
+    if (response.status !== 200 || response.body === null) {
+      const text = await response.text();
+      // A stopping node's last response, to a request that it has not read. The guide's page opens the stream again.
+      if (response.status === 503 && text === '') continue;
+      throw new Error(`the EventSource closed: ${response.status} ${text}`);
+    }
+    const events = response.body
+      .pipeThrough(new TextDecoderStream())
+      .pipeThrough(new EventSourceParserStream({ onRetry }));
+    try {
+      for await (const { id, event = 'message', data } of events) {
+        lastId = id ?? lastId;
+        yield { event, data: JSON.parse(data) };
+      }
+    } catch (error) {
+      // `fetch` reports a broken connection as a TypeError.
+      if (!(error instanceof TypeError)) throw error;
+    }
+  }
+}

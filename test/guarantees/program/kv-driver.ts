@@ -1,0 +1,55 @@
+/** Drives the clients that have Deno's API. */
+import { Buffer } from 'node:buffer';
+import type { Kv } from '../../../client/index.ts';
+import { blobKey, partsOf } from './protocol.ts';
+import type { Driver } from './workload.ts';
+
+export function denoDriver(kv: Kv): Driver {
+  return {
+    async sum(key) {
+      await kv.atomic().sum(key, 1n).commit();
+    },
+    async getMany(keys) {
+      return (await kv.getMany(keys)).map(({ value }) => value);
+    },
+    async setMany(keys, values) {
+      await keys.reduce((commit, key, at) => commit.set(key, values[at]), kv.atomic()).commit();
+    },
+    async *watch(keys) {
+      for await (const entries of kv.watch(keys)) yield entries.map(({ value }) => value);
+    },
+  };
+}
+
+/** For the main and the web client. */
+export function kvorumDriver(kv: Kv): Driver {
+  return {
+    ...denoDriver(kv),
+    async *feed(prefix) {
+      for await (const event of kv.changes({ prefix })) {
+        if (event.kind === 'resync') yield 'resync';
+        if (event.kind === 'commit') yield* event.changes.map(({ value }) => Number(value));
+      }
+    },
+    async receive(topic) {
+      const message = await kv.queue({ topic, concurrency: 1 }).receive();
+      const acknowledge = async () => (await message.atomic().set([topic], true).commit()).ok;
+      return { attempt: message.attempt, acknowledge };
+    },
+    async uploadBlob(owner, size, midway) {
+      async function* source() {
+        yield Buffer.from(partsOf(size).join(''));
+        await midway;
+      }
+      await kv.setBlob(blobKey(owner, size), source());
+    },
+    async downloadBlob(owner, size, midway) {
+      const chunks: string[] = [];
+      for await (const chunk of (await kv.getBlobStream(blobKey(owner, size))).value ?? []) {
+        chunks.push(Buffer.from(chunk).toString());
+        await midway;
+      }
+      return chunks;
+    },
+  };
+}

@@ -1,0 +1,60 @@
+/** What the suite and the clients' programs share. Deno runs this folder too. */
+import type { Guarantee } from '../matrix.ts';
+
+/** A program's argument. */
+export type Plan = {
+  readonly token: string;
+  readonly cells: readonly {
+    readonly name: string;
+    readonly endpoints: readonly string[];
+    readonly guarantees: readonly Guarantee[];
+    readonly isSlow: boolean;
+  }[];
+};
+
+/** The lines of a program's input, in order. */
+export type Cue = 'transfer' | 'event' | 'end';
+
+/** The operations that observe each guarantee. */
+export const operationsOf = {
+  write: ['sum'],
+  read: ['get'],
+  job: ['receive', 'settle'],
+  stream: ['watch', 'feed'],
+  transfer: ['upload', 'download', 'large watch'],
+} as const;
+
+export type Operation = (typeof operationsOf)[Guarantee][number];
+
+/** A line of a program's output: a finished call, or an item of a stream. Times are those of `Date.now()`. */
+export type Observation = {
+  readonly cell: string;
+  readonly operation: Operation;
+  readonly beginMs: number;
+  readonly endMs: number;
+  readonly value?: number | boolean | 'resync';
+  readonly error?: string;
+};
+
+/** The suite keeps counting this key up. */
+export const registerKey = ['register', 'count'];
+/** The default. */
+export const leaseMs = 30_000;
+/** Of each call. It is long because the suite checks outcomes, not speed. */
+export const timeoutMs = 60_000;
+
+/**
+ * The sizes of transfers, in parts of 60 KB. Ten take the slow link 12 s, which is more than any default timeout. Other
+ * routes get few, to save CPU time, but a blob still has two chunks.
+ */
+export const sizesOf = (isSlow: boolean) =>
+  isSlow ? { entries: 10, watch: 3, blob: 10 } : { entries: 1, watch: 1, blob: 5 };
+export const partsOf = (size: number): string[] =>
+  Array.from({ length: size }, (_, at) => `part${at}-`.repeat(10_000));
+export const partKeys = (owner: string, size: number): string[][] =>
+  Array.from({ length: size }, (_, at) => [owner, 'parts', `p${at}`]);
+export const blobKey = (owner: string, size: number) => [owner, 'blob', size];
+export const isIntact = (pieces: readonly unknown[], size: number): boolean =>
+  pieces.join('') === partsOf(size).join('');
+/** The owner of what every client downloads. */
+export const library = 'library';

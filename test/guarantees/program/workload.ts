@@ -1,0 +1,150 @@
+/** Exercises each guarantee, in the same way for every client, and prints what it observes. */
+import process from 'node:process';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Guarantee } from '../matrix.ts';
+import { isIntact, library, partKeys, partsOf, registerKey, sizesOf } from './protocol.ts';
+import type { Cue, Observation, Operation, Plan } from './protocol.ts';
+
+export type Key = readonly (string | number)[];
+
+type Job = { readonly attempt: number; acknowledge(): Promise<boolean> };
+
+/** A client, used as its guide says. */
+export type Driver = {
+  sum(key: Key): Promise<void>;
+  getMany(keys: readonly Key[]): Promise<unknown[]>;
+  setMany(keys: readonly Key[], values: readonly string[]): Promise<void>;
+  watch(keys: readonly Key[]): AsyncIterable<unknown[]>;
+  feed?(prefix: Key): AsyncIterable<number | 'resync'>;
+  receive?(topic: string): Promise<Job>;
+  /** These stop after a chunk until `midway` resolves. */
+  uploadBlob?(owner: string, size: number, midway: Promise<void>): Promise<void>;
+  downloadBlob?(owner: string, size: number, midway: Promise<void>): Promise<string[]>;
+};
+
+/** Between the calls of a loop. */
+export const restMs = 1500;
+
+/** Prints `done` after the last call, and exits when the input closes. */
+export async function runWorkload(
+  plan: Plan,
+  open: (endpoints: readonly string[]) => Promise<Driver> | Driver,
+): Promise<void> {
+  const input = createInterface({ input: process.stdin }).on('close', () => process.exit(0));
+  const cue = (name: Cue) =>
+    new Promise<void>((resolve) => input.on('line', (line) => line === name && resolve()));
+  const cues = { transfer: cue('transfer'), event: cue('event'), end: cue('end') };
+  await Promise.all(
+    plan.cells.map(async (cell) => {
+      const driver = await open(cell.endpoints);
+      // One call warms the process up, because on a busy machine many first calls would time out and be repeated.
+      if (!cell.isSlow) await driver.getMany([registerKey]);
+      const workload = new Workload(cell, driver, cues);
+      await Promise.all(cell.guarantees.map(async (guarantee) => await workload[guarantee]()));
+    }),
+  );
+  process.stdout.write('done\n');
+}
+
+class Workload implements Record<Guarantee, () => Promise<void> | void> {
+  readonly #cell: Plan['cells'][number];
+  readonly #driver: Driver;
+  readonly #cues: Record<Cue, Promise<void>>;
+
+  constructor(cell: Plan['cells'][number], driver: Driver, cues: Record<Cue, Promise<void>>) {
+    this.#cell = cell;
+    this.#driver = driver;
+    this.#cues = cues;
+  }
+
+  /** Each sum has its own key, which therefore counts how often that sum was applied. */
+  async write(): Promise<void> {
+    let number = 0;
+    await this.#repeat('sum', () => this.#driver.sum([this.#cell.name, 'sums', number++]));
+  }
+
+  async read(): Promise<void> {
+    await this.#repeat('get', async () => (await this.#driver.getMany([registerKey]))[0]);
+  }
+
+  async job(): Promise<void> {
+    let job: Job | undefined;
+    await this.#observe('receive', async () => {
+      job = await this.#driver.receive?.(this.#cell.name);
+      return job?.attempt;
+    });
+    await this.#cues.end;
+    await this.#observe('settle', async () => (await job?.acknowledge()) ?? false);
+  }
+
+  stream(): void {
+    void this.#follow('watch', this.#driver.watch([registerKey]));
+    const feed = this.#driver.feed?.(registerKey.slice(0, 1));
+    if (feed !== undefined) void this.#follow('feed', feed);
+  }
+
+  async transfer(): Promise<void> {
+    const { name, isSlow } = this.#cell;
+    const { entries, watch, blob } = sizesOf(isSlow);
+    const driver = this.#driver;
+    await this.#cues.transfer;
+    // On a fast route, a transfer would otherwise be over before the event.
+    const midway = isSlow ? Promise.resolve() : this.#cues.event;
+    await Promise.all([
+      this.#observe('upload', async () => {
+        if (driver.uploadBlob) return await driver.uploadBlob(name, blob, midway);
+        await midway;
+        await driver.setMany(partKeys(name, entries), partsOf(entries));
+      }),
+      this.#observe('download', async () => {
+        if (driver.downloadBlob)
+          return isIntact(await driver.downloadBlob(library, blob, midway), blob);
+        await midway;
+        return isIntact(await driver.getMany(partKeys(library, entries)), entries);
+      }),
+      this.#observe('large watch', async () => {
+        await midway;
+        for await (const values of driver.watch(partKeys(library, watch)))
+          return isIntact(values, watch);
+        throw new Error('the stream ended without a reason');
+      }),
+    ]);
+  }
+
+  async #repeat(operation: Operation, call: () => Promise<unknown>): Promise<void> {
+    // A cue ends the rest, so a call is in flight at the event.
+    for (const cue of [this.#cues.event, this.#cues.end]) {
+      do await this.#observe(operation, call);
+      while (await Promise.race([cue, sleep(restMs, true)]));
+    }
+  }
+
+  async #follow(operation: Operation, items: AsyncIterable<unknown>): Promise<void> {
+    const beginMs = Date.now();
+    await this.#observe(operation, async () => {
+      for await (const item of items) this.#print(operation, beginMs, { value: [item].flat()[0] });
+      throw new Error('the stream ended without a reason');
+    });
+  }
+
+  async #observe(operation: Operation, call: () => Promise<unknown>): Promise<void> {
+    const beginMs = Date.now();
+    try {
+      this.#print(operation, beginMs, { value: await call() });
+    } catch (error) {
+      this.#print(operation, beginMs, { error: textOf(error) });
+    }
+  }
+
+  #print(operation: Operation, beginMs: number, result: object): void {
+    const cell = this.#cell.name;
+    const line: Observation = { cell, operation, beginMs, endMs: Date.now(), ...result };
+    process.stdout.write(`${JSON.stringify(line)}\n`);
+  }
+}
+
+function textOf(error: unknown): string {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause === undefined ? String(error) : `${String(error)}: ${textOf(cause)}`;
+}
