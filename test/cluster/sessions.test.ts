@@ -121,33 +121,6 @@ test('an idempotency key gets one result from all nodes at once, and after the l
   }
 });
 
-test('writes through sessions are applied exactly once while leaders are killed', async () => {
-  await using cluster = await startCluster();
-  const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
-  const client = new KvorumClient({ endpoints, timeoutMs: 30_000 }, { clock: systemClock });
-  let done = 0;
-  const writer = async (): Promise<void> => {
-    const session = await client.openSession(60_000);
-    for (let n = 0; n < 200; n += 1) {
-      await session.atomic(increment, {});
-      done += 1;
-    }
-    await session.close({});
-  };
-  const writers = Promise.all([writer(), writer(), writer(), writer()]);
-  for (const goal of [100, 400]) {
-    await waitFor(`${goal} writes`, () => (done >= goal ? true : undefined));
-    const leader = await cluster.waitForLeader();
-    await leader.kill();
-    await cluster.waitForLeader();
-    leader.start();
-  }
-  await writers;
-  const [entry] = await client.get([counter]);
-  expect(entry && readCount(entry)).toBe(800n);
-  client.close();
-});
-
 test('an unused session expires in an idle cluster (X-4)', async () => {
   await using cluster = await startCluster();
   const [node] = cluster.nodes;

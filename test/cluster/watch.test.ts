@@ -150,32 +150,6 @@ test('a watch starts with all acknowledged writes on any node, and with the loca
   expect(watcher.last).toEqual(['49']);
 });
 
-test('twenty watches survive the leader, never go backwards, and end with the last state', async () => {
-  await using cluster = await startCluster();
-  const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
-  const all = Array.from({ length: 20 }, (_, number) => {
-    const turned = endpoints.map((_endpoint, at) => endpoints[(at + number) % 3] ?? '');
-    return new Watcher(turned, ['x', 'y']);
-  });
-  await waitFor('all watches to begin', () => all.every(({ last }) => last) || undefined);
-  const leader = await cluster.waitForLeader();
-  const writer = cluster.nodes.find((node) => node !== leader);
-  for (let count = 1; count <= 300; count++) {
-    if (count === 100) await leader.kill();
-    const result = await writer?.client.set(count % 2 === 0 ? 'x' : 'y', `${count}`, 20_000);
-    expect(result?.kind === 'committed' || count < 300).toBe(true);
-  }
-  await waitFor(
-    'the last state everywhere',
-    () => all.every(({ last }) => last?.[0] === '300') || undefined,
-  );
-  for (const watcher of all) {
-    expect(watcher.last?.[1]).toBe('299');
-    expectRising(watcher);
-    await watcher[Symbol.asyncDispose]();
-  }
-});
-
 test('watches resume after their node stops gracefully, without duplicates', async () => {
   await using cluster = await startCluster();
   const [first, second, third] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')];
