@@ -147,6 +147,10 @@ export class Cluster {
     }
   }
 
+  get segmentBytes(): number {
+    return this.#options.node.segmentBytes;
+  }
+
   /** Hosts that are or were in use. */
   get hosts(): readonly Host[] {
     return this.#hosts;

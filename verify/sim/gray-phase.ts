@@ -26,6 +26,8 @@ const limits = {
   'the leader': { timeouts: 30, steps: 100 },
   'every node': { timeouts: 30, steps: 100 },
 };
+/** Segments of this size hold about one batch, so each batch ahead of a write may take five syncs for a new segment. */
+const tinySegments = { bytesMax: 1024, addedSteps: 30 };
 /** Election timeouts in which the cluster must route around a disk, and notice that one hangs. */
 const adaptTimeouts = 20;
 /** Election timeouts for which the result must last. */
@@ -92,7 +94,9 @@ export class GrayPhase {
     const isHung = this.#failure === hungDisk;
     const canWrite = !isHung || victim !== undefined;
     const { timeouts, steps } = limits[this.#restarted];
-    this.#boundMs = timeouts * timeoutMs + (isHung ? 0 : steps * stepMs);
+    const isTiny = this.#isDisk && cluster.segmentBytes <= tinySegments.bytesMax;
+    const stepCount = steps + (isTiny ? tinySegments.addedSteps : 0);
+    this.#boundMs = timeouts * timeoutMs + (isHung ? 0 : stepCount * stepMs);
     const hosts = cluster.healthyMembers.filter((host) => host !== victim);
     this.#writers = hosts.map((host) => this.#startWriter(host));
     const hold = async (forMs: number, isDone: () => boolean): Promise<boolean> =>
