@@ -122,7 +122,10 @@ export class HttpServer {
     const refuse: Refuse = (head, status) => {
       const refusal = { status, body: new Uint8Array() };
       const explained = explain?.(headOf(head), refusal, false);
-      return explained === refusal ? undefined : explained;
+      if (explained !== undefined && explained !== refusal) return explained;
+      // Deno repeats a request only after a 5xx. On a slow link it is late at a node that does not know its token yet.
+      const isLateDeno = status === 408 && head.field('user-agent')?.startsWith('Deno/') === true;
+      return isLateDeno ? { ...refusal, status: 503 } : undefined;
     };
     const unauthenticated = {
       bounds: httpUnauthenticatedBounds(bounds),
@@ -144,7 +147,7 @@ export class HttpServer {
     const { load } = this;
     const protocol = new PlainProtocol(
       {
-        fieldNames: diverts ? new Set([...headerNames, 'user-agent']) : headerNames,
+        fieldNames: new Set([...headerNames, 'user-agent']),
         diverts:
           diverts &&
           (({ method, path, fields }) =>

@@ -204,16 +204,22 @@ describe('an HTTP/1.1 client that', () => {
 });
 
 describe('an HTTP/2 client that', () => {
-  test('stops in its body gets 408 after 10 s', async () => {
+  test.each([
+    ['curl/8.0', '408'],
+    ['Deno/2.9.6', '503'],
+  ])('is %s and stops in its body gets %s after 10 s', async (agent, status) => {
     const clock = new ManualClock();
     const port = await start({ clock });
     using peer = await RawPeer.open(port.port, hello);
-    peer.send(headers(1, '/echo', {}), frame(frameType.data, 0, 1, Buffer.from('abc')));
+    peer.send(
+      headers(1, '/echo', { 'user-agent': agent }),
+      frame(frameType.data, 0, 1, Buffer.from('abc')),
+    );
     await peer.settled();
     await clock.advance(9000);
     expect(port.server.load.requestBytes).toBe(3);
     await clock.advance(2000);
-    expect(await peer.trailers(1)).toEqual({ ':status': '408' });
+    expect(await peer.trailers(1)).toMatchObject({ ':status': status });
     expect(await peer.resetCode(1)).toBe(errorCode.noError);
     await expect.poll(() => port.server.load).toEqual(nothing);
   });
