@@ -101,6 +101,9 @@ export class GroupLinks {
   ): Promise<void> {
     const context = this.#context;
     if (typeof callee !== 'number') return;
+    // An operator has given the group up since the call began, so what only that group knows must stop nobody.
+    if (context.directory.groups.get(callee)?.isRemoved === true)
+      throw new GroupUnavailableError(`group ${context.nameOfGroup(callee)} was removed`);
     if (successor !== undefined) context.hearOf(successor);
     const { term } = context;
     if (term !== undefined) await yieldToSuccessor(context, term);

@@ -377,6 +377,19 @@ describe('after a group is given up', () => {
     expect([namesIn(g3), has(g1, database, 'a')]).toEqual([['app'], true]);
   });
 
+  test('its late response to an earlier call does not stop the first group', async () => {
+    const world = await GroupWorld.open();
+    const putBack = await world.g1.copy();
+    await world.create('later', 'g2');
+    world.g2.isDown = true;
+    const g1 = await putBack();
+    const asked = g1.groups.links.call(1, { hello: true }, world.deadline);
+    await g1.administer({ remove: { name: 'g2', force: true } });
+    world.g2.isDown = false;
+    await expect(world.finish(asked)).rejects.toThrow('g2 was removed');
+    expect(put(g1, 0, 'a')).toBe('committed');
+  });
+
   test('the group can be brought back with its databases', async () => {
     const { world, database } = await loseOwner();
     world.g3.isDown = false;
