@@ -27,7 +27,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `directory.residenceOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 2,
+    knownSeed: 5,
   },
   {
     rule: 'Z-4: the source keeps the sessions',
@@ -63,7 +63,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `ended('done')`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 3,
+    knownSeed: 1,
   },
   {
     rule: 'Z-6: the database gets no offset',
@@ -100,7 +100,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `void 0`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 13,
+    knownSeed: 6,
   },
   {
     rule: 'Z-9: messages stay behind',
@@ -109,7 +109,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `kind.move !== 'stay' && kind.name !== 'queue'`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 3,
+    knownSeed: 5,
   },
   {
     rule: 'Z-9: a feed continues on the next owner without a resync',
@@ -136,7 +136,7 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `nothing`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 6,
+    knownSeed: 29,
   },
   {
     rule: 'Z-14: a replaced group serves beside its successor',
