@@ -39,7 +39,7 @@ export class BenchGroups {
   }
 
   /** Starts the next group, and resolves when it takes databases. */
-  async add(launch: NodeLaunch = {}): Promise<BenchGroup> {
+  async add(launch: Partial<NodeLaunch> = {}): Promise<BenchGroup> {
     const plans = this.#unstarted.shift() ?? [];
     const group = {
       name: plans[0]?.group ?? '',
