@@ -6,7 +6,7 @@ export const routes = ['leader', 'follower', 'replica', 'relay', 'nginx', 'slow 
 export const events = ['kill', 'freeze', 'restart', 'move'] as const;
 
 export type Guarantee = (typeof guarantees)[number];
-export type Client = (typeof clients)[number];
+type Client = (typeof clients)[number];
 export type Route = (typeof routes)[number];
 export type Role = 'leader' | 'follower' | 'spare follower' | 'replica' | 'relay' | 'spare relay';
 
