@@ -25,6 +25,10 @@ export const watchKeysMax = 1000;
 
 // Kvorum's extensions. api/model/blob.ts defines the limits of blobs; a test compares them.
 
+/** Range checks in one request, in addition to `checksMax`; their entries; and the bytes of their keys and bounds. */
+export const rangeChecksMax = 100;
+export const checkedEntriesMax = 10_000;
+export const rangeCheckBytesMax = 819_200;
 /** Range deletions in one atomic write. */
 export const rangeDeletesMax = 100;
 export const blobChunkBytesMax = 256 * 1024;

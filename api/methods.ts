@@ -58,6 +58,7 @@ export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
   Changes: { access: 'read', retry: 'read', metric: 'changes', isLongLived: true },
   Atomic: { access: 'write', retry: 'write', metric: 'atomic' },
   AtomicOnce: { access: 'write', retry: 'idempotent', metric: 'atomic' },
+  Validate: { access: 'read', retry: 'read', metric: 'list', isRechecked: true },
   OpenSession: { access: 'write', retry: 'idempotent', metric: 'session' },
   CloseSession: { access: 'write', retry: 'idempotent', metric: 'session' },
   // Each request in it is authorized and counted as a call of its own.

@@ -46,6 +46,7 @@ export const featureVersions = {
 
   /** Groups notice that one of them was put back or replaced, and delete nothing on an inference (Z-13 to Z-16). */
   groupHistories: 4,
+  rangeChecks: 4,
   /** A new id passes over those in use, and a blob that arrives with a taken id is stored under an alias (Z-8). */
   checkedIds: 4,
   /** A limit on size also bounds stored results (X-10), `keysIfUndelivered` and schedules, and allows changes of expiry. */

@@ -55,6 +55,7 @@ export const narrowedRules: {
   Changes: 'inHandler',
   Atomic: { request: commit },
   AtomicOnce: { request: commit },
+  Validate: 'inHandler',
   OpenSession: { response: ({ session }, { ids }) => ({ session: ids.seal(session ?? 0) }) },
   CloseSession: { request: ({ session }, { ids }) => ({ session: ids.open(session) }) },
   Probe: 'allowed',
