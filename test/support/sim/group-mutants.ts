@@ -53,8 +53,8 @@ export const groupMutants: readonly SimMutant[] = [
     find: `mustAsk ? await asked :`,
     replace: `mustAsk ? await asked.catch(() => ({ outcome: 'done' })) :`,
     groups: true,
-    seedsMax: 1000,
-    knownSeed: 21,
+    seedsMax: 400,
+    knownSeed: 25,
   },
   {
     rule: 'Z-5: the target confirms an abort after it has activated',

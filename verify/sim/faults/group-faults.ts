@@ -50,6 +50,15 @@ export const groupPartition = kindOf('group-partition', 4, (context, host, group
   return blockFor(context, links, chance(random, 0.05) ? outageMs : logUniform(random, 100, 3000));
 });
 
+/** The longest form of `groupPartition`: nothing leaves the group. */
+export const groupOutage = kindOf(groupPartition.name, 1, (context, _host, group) =>
+  blockFor(
+    context,
+    allPairs(context).filter(([from, to]) => has(group, from) && !has(group, to)),
+    outageMs,
+  ),
+);
+
 /** The host's acknowledgements still arrive, so an entry commits, and it does not learn that. */
 export const groupDeaf = kindOf('group-deaf', 1, (context, { number }) =>
   blockFor(

@@ -6,6 +6,7 @@ import {
   groupCrash,
   groupDeaf,
   groupFaults,
+  groupOutage,
   groupPartition,
   groupReset,
 } from '../faults/group-faults.ts';
@@ -23,6 +24,8 @@ export class Ambush {
   readonly #random: Random;
   /** A run has faults at a few steps only, or no move would reach the later ones. */
   readonly #steps: ReadonlySet<string>;
+  /** In some runs, the source never hears of an activation, and must stay sealed (Z-5). */
+  #activationsUntilOutage: number;
 
   constructor(faults: FaultSchedule, tenants: readonly Tenant[], world: World) {
     const random = streamOf(world.seed, 'ambush');
@@ -34,6 +37,9 @@ export class Ambush {
       pick(random, ['seal', 'activate']),
       ...stepNames.filter(() => chance(random, 0.25)),
     ]);
+    this.#activationsUntilOutage = chance(streamOf(world.seed, 'silent target'), 0.1)
+      ? 3
+      : Infinity;
   }
 
   /** The step may yet be lost. */
@@ -61,12 +67,14 @@ export class Ambush {
   onApplied(step: Step, host: Host): void {
     const { cluster } = this.#world;
     this.#maybeInject(step, host);
-    if (step.name === 'activate')
-      this.#race(
-        step,
-        host,
-        cluster.hosts.filter((each) => cluster.groupOf(each) !== cluster.groupOf(host)),
-      );
+    if (step.name !== 'activate') return;
+    this.#activationsUntilOutage -= 1;
+    if (this.#activationsUntilOutage === 0) this.#faults.aim(groupOutage, host);
+    this.#race(
+      step,
+      host,
+      cluster.hosts.filter((each) => cluster.groupOf(each) !== cluster.groupOf(host)),
+    );
   }
 
   #race({ database }: Step, host: Host, readers: readonly Host[]): void {
