@@ -170,6 +170,8 @@ const clientErrors = {
   INVALID_ARGUMENT: ['not-applied', 'final', 'usage', 400],
   /** The value or blob is too large; nothing was stored. */
   TOO_LARGE: ['not-applied', 'final', 'limit', 413],
+  /** Other writes changed what a transaction read, until its timeout; nothing was written. Read less, or raise `timeoutMs`. */
+  TRANSACTION_CONFLICT: ['not-applied', 'retry', 'unavailable', 409],
 } as const satisfies Record<string, ClientRow>;
 
 const fatalErrors = {

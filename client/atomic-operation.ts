@@ -201,7 +201,7 @@ export function planDeleteRange(selector: KvListSelector): PlannedMutation {
   return { type: 'deleteRange', start, end };
 }
 
-function planMutation(codec: ValueCodec, mutation: KvMutation): PlannedMutation {
+export function planMutation(codec: ValueCodec, mutation: KvMutation): PlannedMutation {
   const key = mutation.key;
   const type: unknown = mutation.type;
   switch (mutation.type) {

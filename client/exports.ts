@@ -11,6 +11,7 @@ export type { KvReceivedMessage } from './queue.ts';
 export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
 export type { KvCronSchedule } from './internal/cron-object.ts';
 export type { KvSchedule, KvScheduleOptions } from './schedules.ts';
+export type { KvTransaction } from './transaction/transaction.ts';
 export { KvorumCallError } from './core/errors.ts';
 export type {
   AtomicCheck,
@@ -43,5 +44,7 @@ export type {
   KvReadOptions,
   KvReceiveOptions,
   KvSetOptions,
+  KvTransactionListOptions,
+  KvTransactionReadOptions,
   KvWatchOptions,
 } from './types.ts';

@@ -7,7 +7,7 @@ import type { Calls } from './internal/calls.ts';
 import { changesOf } from './changes.ts';
 import { createIndex, listIndexes, withIndexes } from './indexes.ts';
 import type { KvIndex, KvIndexOptions } from './indexes.ts';
-import { encodeCommit, encodeOnlyMutation } from './internal/commit.ts';
+import { emptyPlan, encodeCommit, encodeOnlyMutation } from './internal/commit.ts';
 import type { CommitPlan, PlannedMutation } from './internal/commit.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
 import type { KvCronSchedule } from './internal/cron-object.ts';
@@ -31,6 +31,9 @@ import { listenToQueue } from './queue-listener.ts';
 import type { BeginCommit, KvQueueHandler } from './queue-listener.ts';
 import { deleteSchedule, listSchedules, setSchedule } from './schedules.ts';
 import type { KvSchedule, KvScheduleOptions } from './schedules.ts';
+import type { Attempt, Delivery } from './transaction/attempt.ts';
+import { TransactionRun } from './transaction/run.ts';
+import { KvTransaction } from './transaction/transaction.ts';
 import type {
   KvBlobSource,
   KvBlobStreamEntry,
@@ -63,12 +66,10 @@ import { watchStream } from './watch-stream.ts';
 import type { ValueCodec } from './internal/values.ts';
 import type { AtomicWrite } from './core/codec/kv-codec.ts';
 
-const emptyPlan: CommitPlan = { checks: [], mutations: [], enqueues: [], acknowledge: [] };
-
 /**
- * An open database, with the API of `Deno.Kv` plus blobs, change feeds and named queues. It keeps the process alive
- * only while a call is pending. Invalid arguments fail with `TypeError` and failed requests with `KvorumCallError`.
- * A write that may have been applied fails with `OutcomeUnknownError` instead.
+ * An open database, with the API of `Deno.Kv` plus transactions, blobs, change feeds and named queues. It keeps the
+ * process alive only while a call is pending. Invalid arguments fail with `TypeError` and failed requests with
+ * `KvorumCallError`. A write that may have been applied fails with `OutcomeUnknownError` instead.
  */
 export class Kv {
   static {
@@ -78,6 +79,8 @@ export class Kv {
   readonly #calls: Calls;
   readonly #codec: ValueCodec;
   readonly #scope: Scope;
+  /** Lets a transaction find the delivery of a message, through `KvMessage.atomic`. */
+  readonly #deliveries = new WeakMap<object, Delivery>();
 
   /** Use `openKv` to create one. */
   constructor(calls: Calls) {
@@ -245,6 +248,25 @@ export class Kv {
       [],
       this.#scope,
     );
+  }
+
+  /**
+   * Runs `callback` as a strictly serializable transaction, and returns its result. If another commit changes what the
+   * callback has read, it runs again, so it should have no effects except through `tx`. If it throws, nothing is written.
+   *
+   * @throws KvorumCallError with the code `TRANSACTION_CONFLICT` if conflicts last until the timeout. Nothing was written.
+   * @throws OutcomeUnknownError if the commit may or may not have been applied. The callback does not run again.
+   */
+  async transaction<T>(
+    callback: (tx: KvTransaction) => T | PromiseLike<T>,
+    options?: KvCallOptions,
+  ): Promise<T> {
+    checkArguments('kv.transaction', arguments, this.#scope);
+    if (typeof callback !== 'function')
+      throw badArgument('The callback must be a function', callback);
+    const call = (attempt: Attempt): T | PromiseLike<T> =>
+      callback(new KvTransaction(this.#calls, attempt, this.#deliveries));
+    return await new TransactionRun(this.#calls, call, options ?? {}).run();
   }
 
   /**
@@ -440,7 +462,9 @@ export class Kv {
         on.ended(isSettled);
       }
     };
-    return new AtomicOperation(this.#codec, commit, [delivery], this.#scope);
+    const operation = new AtomicOperation(this.#codec, commit, [delivery], this.#scope);
+    this.#deliveries.set(operation, [delivery, on]);
+    return operation;
   }
 
   async #commit(

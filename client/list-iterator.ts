@@ -10,6 +10,16 @@ const batchSizeDefault = 100;
 const derivedBatchSizeMax = 500;
 const batchSizeMax = 1000;
 
+/** Returns a function that gives the entries of a range one by one, and then undefined. */
+type Scan = (range: RangeRead, options: KvListOptions) => () => Promise<ClientEntry | undefined>;
+
+type Reading<Item> = {
+  readonly keysOnly: boolean;
+  readonly toItem: (entry: ClientEntry) => Item;
+  /** Replaces the batches, for a transaction, which must know how far the program has read. */
+  readonly scan?: Scan;
+};
+
 /** The result of `Kv.list` and `Kv.listKeys`. It fetches entries in batches, each from its own snapshot. */
 export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefined> {
   static {
@@ -22,6 +32,8 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   readonly #batchSize: number;
   readonly #keysOnly: boolean;
   readonly #toItem: (entry: ClientEntry) => Item;
+  readonly #scan: Scan | undefined;
+  #scanNext: ReturnType<Scan> | undefined;
   #batch: readonly ClientEntry[] = [];
   #position = 0;
   #isLastBatch = false;
@@ -35,10 +47,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     calls: Calls,
     selector: KvListSelector,
     options: KvListOptions,
-    {
-      keysOnly,
-      toItem,
-    }: { readonly keysOnly: boolean; readonly toItem: (entry: ClientEntry) => Item },
+    { keysOnly, toItem, scan }: Reading<Item>,
   ) {
     const { limit, batchSize, cursor } = options;
     checkPositive('Limit', limit);
@@ -49,6 +58,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     this.#options = { ...options };
     this.#keysOnly = keysOnly;
     this.#toItem = toItem;
+    this.#scan = scan;
     this.#cursor = (cursor ?? '') === '' ? undefined : cursor;
   }
 
@@ -64,8 +74,9 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
 
   async next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#options.limit !== undefined && this.#count >= this.#options.limit) return done;
-    if (this.#position === this.#batch.length && !this.#isLastBatch) await this.#readBatch();
-    const entry = this.#batch[this.#position];
+    if (this.#scan) this.#scanNext ??= this.#scan(this.#nextRange(), this.#options);
+    else if (this.#position === this.#batch.length && !this.#isLastBatch) await this.#readBatch();
+    const entry = this.#scanNext ? await this.#scanNext() : this.#batch[this.#position];
     if (entry === undefined) {
       this.#cursor = '';
       this.#lastKey = undefined;
@@ -95,6 +106,12 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   }
 
   async #readBatch(): Promise<void> {
+    this.#batch = await this.#calls.readEntries(this.#nextRange(), this.#options);
+    this.#position = 0;
+    this.#isLastBatch = this.#batch.length < this.#batchSize;
+  }
+
+  #nextRange(): RangeRead {
     const reverse = this.#options.reverse === true;
     const cursor = this.#findCursor() ?? '';
     const { start, end, commonPrefix } = resolveRange(this.#selector, { cursor, reverse });
@@ -102,18 +119,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     if (this.#batchSize > batchSizeMax) {
       throw new TypeError(`Too many entries (max ${batchSizeMax})`);
     }
-    const range: RangeRead = {
-      start,
-      end,
-      limit: this.#batchSize,
-      reverse,
-      keysOnly: this.#keysOnly,
-    };
-    this.#batch = await this.#calls.read<ClientEntry[]>(range, this.#options, [], (all, page) =>
-      all.concat(page.entries),
-    );
-    this.#position = 0;
-    this.#isLastBatch = this.#batch.length < this.#batchSize;
+    return { start, end, limit: this.#batchSize, reverse, keysOnly: this.#keysOnly };
   }
 
   #findCursor(): string | undefined {

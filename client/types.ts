@@ -74,6 +74,11 @@ export type KvListOptions = KvReadOptions & {
   batchSize?: number;
 };
 
+/** A transaction's reads are always strong, and have the transaction's time limit and signal. */
+export type KvTransactionReadOptions = Pick<KvReadOptions, 'withExpiry' | 'withPrimaryKey'>;
+export type KvTransactionListOptions = KvTransactionReadOptions &
+  Omit<KvListOptions, keyof KvReadOptions>;
+
 export type KvCountOptions = KvReadOptions & {
   /** Stops counting at this number. */
   limit?: number;

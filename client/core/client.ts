@@ -15,6 +15,7 @@ import {
   encodeAtomicRequest,
   type AtomicOutcome,
   type AtomicWrite,
+  type ClientCheck,
   type ClientEntry,
   type GetResult,
   type Idempotency,
@@ -136,6 +137,11 @@ export class CoreClient {
   /** Like `get`, but also returns the snapshot's versionstamp and staleness. */
   read(keys: readonly Uint8Array[], options: ReadOptions = {}): Promise<GetResult> {
     return this.#reads.get(keys, options);
+  }
+
+  /** Evaluates checks in one snapshot, as a strong read. Returns the positions of those that fail. */
+  validate(checks: readonly ClientCheck[], options: CallOptions = {}): Promise<readonly number[]> {
+    return this.#reads.validate(checks, options);
   }
 
   /** Yields the pages of a list from one snapshot. Fails over only until the first page has arrived. */

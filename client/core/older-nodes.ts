@@ -50,6 +50,15 @@ export function explainUnknownMutation(error: KvorumCallError): KvorumCallError 
     : error;
 }
 
+export const checkTransaction = 'check the lists of a transaction, or more than 100 of its keys';
+
+/** For a commit whose keys the client has validated. A range check has an empty key. Returns any other error unchanged. */
+export function explainRefusedChecks(error: unknown): unknown {
+  const refusal = /^key cannot be empty|^Too many checks.* 100 (?:are|checks) /;
+  const isOlder = error instanceof KvorumCallError && refusal.test(error.message);
+  return isOlder ? explainOlderNode(error, checkTransaction) : error;
+}
+
 /** Throws if the node ignored `withExpiry`: its entries would seem never to expire. */
 export function requireExpiries<Read extends { readonly entries: readonly ClientEntry[] }>(
   read: Read,

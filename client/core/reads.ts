@@ -6,6 +6,7 @@ import {
   decodeListResponse,
   encodeGetRequest,
   encodeListRequest,
+  type ClientCheck,
   type GetResult,
   type ListPage,
   type ListSelector,
@@ -14,7 +15,7 @@ import {
 import { KvorumCallError } from './errors.ts';
 import { attemptTiming } from './attempt.ts';
 import { afterSilence } from './link-pace.ts';
-import { requireExpiries } from './older-nodes.ts';
+import { checkTransaction, explainUnknownMethod, requireExpiries } from './older-nodes.ts';
 import { failureAt } from './streams/resumable-stream.ts';
 import type { CallOptions, RetryPolicy, Router } from './router.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
@@ -59,6 +60,22 @@ export class Reads {
     attempts.succeed(result.readAt.stalenessMs);
     seen.addEntries(result.entries, result.readAt.versionstamp);
     return requireExpiries(result, options);
+  }
+
+  /** See `CoreClient.validate`. */
+  async validate(checks: readonly ClientCheck[], options: CallOptions): Promise<readonly number[]> {
+    const { clock, router } = this.#deps;
+    const { path, request, response } = kvMethods.Validate;
+    const bytes = request.encode({ checks }).finish();
+    const attempts = new ReadAttempts({}, this.#deps);
+    try {
+      const verdict = await router.call(options, attempts, (channel, call) =>
+        channel.unary(path, bytes, attemptTiming(call, clock.wall() + attempts.begin(channel))),
+      );
+      return response.decode(verdict).failedChecks;
+    } catch (error) {
+      throw explainUnknownMethod(error, checkTransaction);
+    }
   }
 
   /** See `CoreClient.list`. */

@@ -6,7 +6,10 @@ const itemBytes = 256;
 
 export function bytesOfWrite({ checks, mutations, enqueues = [] }: AtomicWrite): number {
   let bytes = itemBytes * (mutations.length + enqueues.length);
-  for (const { key } of checks) bytes += key.length;
+  for (const { key, range } of checks) {
+    bytes += key.length;
+    if (range) for (const entry of range.entries) bytes += entry.key.length;
+  }
   for (const { payload } of enqueues) bytes += payload.length;
   for (const mutation of mutations) {
     bytes += mutation.key.length + ('value' in mutation ? mutation.value.bytes.length : 0);

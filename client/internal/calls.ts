@@ -1,6 +1,7 @@
 /** Runs the reads and commits of a `Kv`: applies timeouts and signals, and maps failures to Deno KV's errors. */
 import type { Clock } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
+import type { Random } from '../../base/random.ts';
 import { isError } from '../../base/realms.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import type { Scope } from './arguments.ts';
@@ -11,7 +12,13 @@ import { retry } from '../core/attempt.ts';
 import { transferDeadline } from '../core/link-pace.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import type { AtomicOutcome, AtomicWrite, ClientEntry, ListPage } from '../core/codec/kv-codec.ts';
+import type {
+  AtomicOutcome,
+  AtomicWrite,
+  ClientCheck,
+  ClientEntry,
+  ListPage,
+} from '../core/codec/kv-codec.ts';
 import type { CallOptions } from '../core/router.ts';
 import type { CoreClient } from '../core/client.ts';
 import type { ReadOptions } from '../core/reads.ts';
@@ -20,6 +27,7 @@ export type CallsDeps = {
   readonly client: CoreClient;
   readonly codec: ValueCodec;
   readonly clock: Clock;
+  readonly random: Random;
   readonly sender: (calls: Calls) => Sender;
   /** Lets any number of calls listen to a signal, in a runtime that would warn of a leak. */
   readonly shareSignal?: (signal: AbortSignal) => void;
@@ -52,6 +60,7 @@ export class Calls {
   readonly client: CoreClient;
   readonly codec: ValueCodec;
   readonly clock: Clock;
+  readonly random: Random;
   readonly #timeoutMs: number;
   readonly sender: Sender;
   readonly scope: Scope;
@@ -73,6 +82,7 @@ export class Calls {
     this.codec = deps.codec;
     this.client = deps.client;
     this.clock = deps.clock;
+    this.random = deps.random;
     this.sender = deps.sender(this);
   }
 
@@ -174,7 +184,7 @@ export class Calls {
       read(readOptions, this.clock.monotonic() + leftMs);
     const excludesQueueTime = options.timeoutMs === undefined;
     const limits = { timeoutMs, excludesQueueTime, signal };
-    return this.#run(
+    return this.run(
       () => this.sender.pacing?.read(consistency, keyCount, limits, start) ?? start(timeoutMs),
       signal,
     );
@@ -239,17 +249,26 @@ export class Calls {
     });
   }
 
+  readEntries(range: RangeRead, options: KvReadOptions): Promise<readonly ClientEntry[]> {
+    return this.read<ClientEntry[]>(range, options, [], (all, page) => all.concat(page.entries));
+  }
+
+  /** See `CoreClient.validate`. */
+  validate(checks: readonly ClientCheck[], options: KvReadOptions): Promise<readonly number[]> {
+    return this.#runRead(options, undefined, (limits) => this.client.validate(checks, limits));
+  }
+
   /** Commits at most once. Rejects with `OutcomeUnknownError` if that is the outcome. Throws if it cannot start. */
   commit(write: AtomicWrite, options: CallOptions): Promise<AtomicOutcome> {
     this.sender.batching?.flush();
     const { signal } = options;
-    const timeoutMs = this.#timeoutOf(options);
+    const timeoutMs = this.timeoutOf(options);
     const excludesQueueTime = options.timeoutMs === undefined;
     let isSent = false;
     const onSent = (): void => {
       isSent = true;
     };
-    return this.#run(
+    return this.run(
       () => this.sender.commit(write, { timeoutMs, excludesQueueTime, signal }, onSent),
       signal,
       (error) => explainCommitFailure(error, isSent),
@@ -263,13 +282,13 @@ export class Calls {
     isWrite = false,
   ): Promise<T> {
     const excludesTransferTime = options.timeoutMs === undefined;
-    const timed = { ...options, timeoutMs: this.#timeoutOf(options), excludesTransferTime };
+    const timed = { ...options, timeoutMs: this.timeoutOf(options), excludesTransferTime };
     const call: CoreClient['call'] = (method, request) => {
       this.checkOpen();
       options.signal?.throwIfAborted();
       return this.client.call(method, request, timed);
     };
-    return await this.#run(
+    return await this.run(
       () => work({ call }),
       options.signal,
       (error) => (isWrite ? explainCommitFailure(error, true) : error),
@@ -280,7 +299,7 @@ export class Calls {
    * Runs `work`, and rejects as soon as `signal` aborts or the database closes; throws if either has happened already.
    * Uses a single promise, because each extra one costs as much as encoding the request.
    */
-  #run<T>(
+  run<T>(
     work: () => Promise<T>,
     signal: AbortSignal | undefined,
     explain?: (error: unknown) => unknown,
@@ -311,14 +330,14 @@ export class Calls {
     });
   }
 
-  #timeoutOf({ timeoutMs = this.#timeoutMs }: CallOptions): number {
+  timeoutOf({ timeoutMs = this.#timeoutMs }: CallOptions): number {
     if (typeof timeoutMs === 'number' && timeoutMs >= 0) return Math.min(timeoutMs, timeoutMsMax);
     throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
   }
 
   readOptionsOf(options: KvReadOptions): ReadOptions & { readonly timeoutMs: number } {
     const { consistency, maxStalenessMs, atLeastVersionstamp, monotonic, signal } = options;
-    const timeoutMs = this.#timeoutOf(options);
+    const timeoutMs = this.timeoutOf(options);
     return {
       consistency: checkConsistency(consistency),
       timeoutMs,

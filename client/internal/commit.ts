@@ -52,6 +52,8 @@ export type CommitPlan = {
   readonly acknowledge: readonly Uint8Array[];
 };
 
+export const emptyPlan: CommitPlan = { checks: [], mutations: [], enqueues: [], acknowledge: [] };
+
 /** Throws `TypeError` for input that Deno rejects locally. The result shares no bytes with the caller. */
 export function encodeCommit(plan: CommitPlan): AtomicWrite {
   const { checks, mutations, enqueues, acknowledge } = plan;
@@ -66,9 +68,7 @@ export function encodeCommit(plan: CommitPlan): AtomicWrite {
   const targets = mutations.map(targetOf);
   const undelivered = enqueues.map(undeliveredParts);
   if (checks.length > checksMax) throw new TypeError(`Too many checks (max ${checksMax})`);
-  if (mutations.length + enqueues.length > mutationsMax) {
-    throw new TypeError(`Too many mutations (max ${mutationsMax})`);
-  }
+  checkMutationCount(mutations.length + enqueues.length);
   const write: AtomicWrite = {
     checks: checks.map((check, position) => encodeCheck(check, checkParts[position] ?? [])),
     mutations: mutations.map((mutation, position) =>
@@ -85,10 +85,14 @@ export function encodeCommit(plan: CommitPlan): AtomicWrite {
   return write;
 }
 
+export function checkMutationCount(count: number): void {
+  if (count > mutationsMax) throw new TypeError(`Too many mutations (max ${mutationsMax})`);
+}
+
 /** Like `encodeCommit` for a single mutation, which cannot exceed the limits of a whole commit. */
 export function encodeOnlyMutation(planned: PlannedMutation): Mutation {
   const mutation = encodeMutation(planned, targetOf(planned));
-  checkWrittenKey(mutation.key);
+  if (mutation.kind !== 'deleteRange') checkWrittenKey(mutation.key);
   if ('value' in mutation) checkValueSize(mutation.value);
   return mutation;
 }
@@ -164,7 +168,7 @@ function expiryIn(expireIn: number): Expiry {
 
 const noBytes = new Uint8Array(0);
 
-function checkSizes({ checks, mutations, enqueues = [] }: AtomicWrite): void {
+export function checkSizes({ checks, mutations, enqueues = [] }: AtomicWrite): void {
   let totalBytes = enqueuedBytes(enqueues);
   let valuedKeyBytes = 0;
   let rangeCount = 0;
@@ -173,7 +177,7 @@ function checkSizes({ checks, mutations, enqueues = [] }: AtomicWrite): void {
     if ('end' in item) {
       totalBytes += item.end.length;
       rangeCount += 1;
-    } else checkWrittenKey(item.key);
+    } else if (!('range' in item)) checkWrittenKey(item.key);
   }
   if (rangeCount > rangeDeletesMax) {
     throw new TypeError(`Too many range deletions (max ${rangeDeletesMax})`);

@@ -40,7 +40,7 @@ export function toEntryMaybe<T>(
 
 export function toEntriesMaybe<T extends readonly unknown[]>(
   codec: ValueCodec,
-  entries: readonly ClientEntry[],
+  entries: readonly (ClientEntry | undefined)[],
   keys: readonly KvKey[],
 ): KvEntriesMaybe<T> {
   return keys.map((key, position) =>

@@ -13,22 +13,27 @@ type Merged<T> = (T extends object ? (member: T) => void : never) extends (all: 
   : never;
 
 const call: ShapeOf<types.KvCallOptions> = { timeoutMs: 'number', signal: 'object' };
+const details: ShapeOf<types.KvTransactionReadOptions> = {
+  withExpiry: 'boolean',
+  withPrimaryKey: 'boolean',
+};
 const read: ShapeOf<types.KvReadOptions> = {
   consistency: 'parsed',
   maxStalenessMs: 'number',
   atLeastVersionstamp: 'parsed',
   monotonic: 'boolean',
-  withExpiry: 'boolean',
-  withPrimaryKey: 'boolean',
+  ...details,
   ...call,
 };
 const count: ShapeOf<types.KvCountOptions> = { limit: 'parsed', ...read };
-const list: ShapeOf<types.KvListOptions> = {
+const paging = {
   cursor: 'parsed',
   reverse: 'boolean',
   batchSize: 'parsed',
-  ...count,
-};
+  limit: 'parsed',
+} as const;
+const list: ShapeOf<types.KvListOptions> = { ...paging, ...read };
+const transactionList: ShapeOf<types.KvTransactionListOptions> = { ...paging, ...details };
 const selector: ShapeOf<Merged<types.KvListSelector>> = {
   prefix: 'array',
   start: 'array',
@@ -170,6 +175,7 @@ const signatures = {
   'kv.indexes': own([call]),
   'kv.verifyIndex': own([null, call]),
   'kv.dropIndex': own([null, call], lostCondition),
+  'kv.transaction': own([null, call]),
   'kv.seenVersionstamp': own([]),
 
   'atomic.sum': fromDeno(null, null),
@@ -183,6 +189,22 @@ const signatures = {
   // The empty shape tells a filter from options that were meant for the commit.
   'atomic.deleteRange': own([selector, {}], lostFilter),
   'atomic.setExpiry': own([null, expiry], lostCondition),
+
+  'tx.get': own([null, details]),
+  'tx.getMany': own([null, details]),
+  'tx.list': own([selector, transactionList]),
+  'tx.listKeys': own([selector, transactionList]),
+  'tx.count': own([selector, { limit: 'parsed' }]),
+  'tx.set': own([null, null, set], lostCondition),
+  'tx.delete': own([null, {}], lostCondition),
+  'tx.deleteRange': own([selector, {}], lostFilter),
+  'tx.increment': own([null, null, set]),
+  'tx.sum': own([null, null]),
+  'tx.min': own([null, null]),
+  'tx.max': own([null, null]),
+  'tx.setExpiry': own([null, expiry], lostCondition),
+  'tx.enqueue': own([null, enqueue]),
+  'tx.accept': own([null]),
 
   'queue.length': own([call]),
   'queue.peek': own([page]),

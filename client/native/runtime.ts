@@ -1,6 +1,7 @@
 /** What a `Kv` takes from Node.js, Deno or Bun. */
 import { setMaxListeners } from 'node:events';
 import { deserializeOrThrow, serialize } from '../../api/values/index.ts';
+import { SystemRandom } from '../../base/system.ts';
 import { awaitingConsumers } from '../consumer-thread/client.ts';
 import type { CallsDeps } from '../internal/calls.ts';
 import { deno } from '../internal/deno-runtime.ts';
@@ -28,12 +29,15 @@ export function requireSockets(denoVersion = deno?.version.deno): void {
   );
 }
 
-export const nativeRuntime: Required<Pick<CallsDeps, 'codec' | 'sender' | 'shareSignal'>> = {
+export const nativeRuntime: Required<
+  Pick<CallsDeps, 'codec' | 'random' | 'sender' | 'shareSignal'>
+> = {
   // Bun's engine is not V8.
   codec:
     'Bun' in globalThis
       ? { serialize, deserialize: (bytes) => deserializeOrThrow(bytes, toBuffer) }
       : { serialize: serializeV8, deserialize: deserializeV8 },
+  random: new SystemRandom(),
   sender: (calls) => awaitingConsumers(sessionSender(calls, (task) => process.nextTick(task))),
   shareSignal: (signal) => setMaxListeners(0, signal),
 };

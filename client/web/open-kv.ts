@@ -7,7 +7,7 @@ import type { AccessOptions, Location } from '../internal/settings.ts';
 import { Kv } from '../kv.ts';
 import { fetchChannel } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
-import { clock, codec, shareSignal } from './runtime.ts';
+import { clock, codec, random, shareSignal } from './runtime.ts';
 
 export type OpenKvOptions = AccessOptions & {
   /** URLs of one database, tried in order: a node's HTTP port (`http://host:4512`) or a proxy (`https://host/kv/shop`, or `/kv` in a page). */
@@ -53,7 +53,7 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   return new Kv(
     new Calls(
       { ...settings, timeoutMs },
-      { client, clock, codec, shareSignal, sender: keyedSender },
+      { client, clock, codec, random, shareSignal, sender: keyedSender },
     ),
   );
 }

@@ -2,6 +2,7 @@
 import { deserializeOrThrow, serialize, viewTypes } from '../../api/values/index.ts';
 import { asMonotonicMs, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
 import type { ValueCodec } from '../internal/values.ts';
 
 /** A longer timer would fire at once. */
@@ -16,6 +17,8 @@ export const clock: Clock = {
   },
   soon: (callback) => void setTimeout(callback),
 };
+
+export const random: Random = { next: () => Math.random() };
 
 /** Refuses to write what this or another runtime could not read. */
 export const codec: ValueCodec = {

@@ -82,12 +82,24 @@ export type WatchState = {
   readonly versionstamp: Uint8Array | undefined;
 };
 
+/** See RangeCheck in protos/kv.proto. It grows as its list is read. */
+export type ClientRangeCheck = {
+  readonly start: Uint8Array;
+  readonly end: Uint8Array;
+  readonly reverse: boolean;
+  lastKey: Uint8Array | undefined;
+  readonly entries: Pick<ClientEntry, 'key' | 'versionstamp'>[];
+};
+
+/** An absent versionstamp means that the key must not exist. With `range`, the key is empty. */
+export type ClientCheck = {
+  readonly key: Uint8Array;
+  readonly versionstamp: Uint8Array | undefined;
+  readonly range?: ClientRangeCheck;
+};
+
 export type AtomicWrite = {
-  /** An absent versionstamp means that the key must not exist. */
-  readonly checks: readonly {
-    readonly key: Uint8Array;
-    readonly versionstamp: Uint8Array | undefined;
-  }[];
+  readonly checks: readonly ClientCheck[];
   readonly mutations: readonly Mutation[];
   readonly enqueues?: readonly EnqueueRequest[];
   /** Queue deliveries to acknowledge. The commit fails if one is already settled or redelivered. */

@@ -1,0 +1,75 @@
+/** What one attempt of a transaction has read, as the checks that validate it (A-1, A-2). */
+import {
+  checkedEntriesMax,
+  keyChecksMax,
+  rangeCheckBytesMax,
+  rangeChecksMax,
+} from '../../api/limits.ts';
+import { compareBytes, hexOf } from '../../base/byte-arrays.ts';
+import type { ClientCheck, ClientEntry, ClientRangeCheck } from '../core/codec/kv-codec.ts';
+import { notApplied } from '../core/errors.ts';
+
+const noBytes = new Uint8Array(0);
+
+/** A method that would exceed a limit throws, and the checks still cover what was read before. */
+export class ReadSet {
+  readonly checks: ClientCheck[] = [];
+  /** At least the number of snapshots that the reads came from. */
+  snapshots = 0;
+  /** Two reads of a key differed, so no state can pass. */
+  isContradictory = false;
+  readonly #keys = new Map<string, ClientCheck>();
+  readonly #ranges = new Set<ClientRangeCheck>();
+  #entryCount = 0;
+  #rangeBytes = 0;
+
+  addKey(key: Uint8Array, versionstamp: Uint8Array | undefined): void {
+    // No entry has the empty key, and a node refuses to check it.
+    if (key.length === 0) return;
+    const id = hexOf(key);
+    const earlier = this.#keys.get(id);
+    if (earlier !== undefined) {
+      this.isContradictory ||= !passes(earlier, versionstamp);
+      return;
+    }
+    requireAtMost(this.#keys.size + 1, keyChecksMax, 'keys with get and getMany');
+    const check = { key, versionstamp };
+    this.#keys.set(id, check);
+    this.checks.push(check);
+  }
+
+  /** Extends the checked part of a range to `lastKey`, where `stored` was found, or else to the end of the range. */
+  extend(range: ClientRangeCheck, lastKey?: Uint8Array, stored?: ClientEntry): void {
+    const isNew = !this.#ranges.has(range);
+    const bytes =
+      this.#rangeBytes +
+      (isNew ? range.start.length + range.end.length : 0) +
+      (stored?.key.length ?? 0) +
+      (lastKey?.length ?? 0) -
+      (range.lastKey?.length ?? 0);
+    requireAtMost(bytes, rangeCheckBytesMax, 'bytes of keys in its lists');
+    if (stored) requireAtMost(this.#entryCount + 1, checkedEntriesMax, 'entries in its lists');
+    if (isNew) {
+      requireAtMost(this.#ranges.size + 1, rangeChecksMax, 'lists');
+      this.#ranges.add(range);
+      this.checks.push({ key: noBytes, versionstamp: undefined, range });
+    }
+    this.#rangeBytes = bytes;
+    range.lastKey = lastKey;
+    if (stored === undefined) return;
+    this.#entryCount += 1;
+    range.entries.push({ key: stored.key, versionstamp: stored.versionstamp });
+  }
+}
+
+export function passes(check: ClientCheck, versionstamp: Uint8Array | undefined): boolean {
+  return compareBytes(check.versionstamp ?? noBytes, versionstamp ?? noBytes) === 0;
+}
+
+function requireAtMost(count: number, max: number, what: string): void {
+  if (count <= max) return;
+  throw notApplied(
+    'LIMIT_EXCEEDED',
+    `a transaction can read at most ${max} ${what}; split the work into several transactions`,
+  );
+}
