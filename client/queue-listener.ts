@@ -5,6 +5,7 @@ import type { AtomicOperation } from './atomic-operation.ts';
 import type { KvListenOptions } from './types.ts';
 import type { ValueCodec } from './internal/values.ts';
 import type { Calls } from './internal/calls.ts';
+import { errorText } from './core/queue/error-text.ts';
 import { failedWith, type MessageOutcome } from './core/queue/queue-handlers.ts';
 import type { QueueMessage } from './core/queue/listen-call.ts';
 import { tickOf } from './schedules.ts';
@@ -125,11 +126,24 @@ async function runHandler<T>(
     // The caller asserts the type.
     await handler(codec.deserialize(payload) as T, { id, attempt, atomic, ...tickOf(tickMs) });
   } catch (error) {
-    // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
-    console.error('Exception in queue handler', error);
+    report(error);
     return progress.isSettled ? 'acknowledged' : failedWith(error);
   }
   if (progress.isSettled) return 'acknowledged';
   // If the handler's commit failed, the message had no effect and must be redelivered.
   return progress.hasBegun ? { error: "the handler's commit failed" } : 'done';
+}
+
+function report(error: unknown): void {
+  try {
+    print(error);
+  } catch {
+    // Printing runs the error's getters.
+    print(errorText(error));
+  }
+}
+
+function print(error: unknown): void {
+  // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
+  console.error('Exception in queue handler', error);
 }

@@ -74,10 +74,22 @@ describe('a message', () => {
     expect(outcome).toBe('acknowledged');
   });
 
+  test('fails if its error cannot be printed', async () => {
+    const shown = vi
+      .spyOn(console, 'error')
+      .mockReturnValue()
+      .mockImplementationOnce(() => {
+        throw new Error('a getter failed');
+      });
+    expect(await settled(() => Promise.reject(new Error('odd')))).toEqual({ error: 'Error: odd' });
+    expect(shown).toHaveBeenLastCalledWith('Exception in queue handler', 'Error: odd');
+  });
+
   test.each([
     [{ status: 500 }, { error: '{"status":500}' }],
     ['x'.repeat(5000), { error: 'x'.repeat(1024) }],
-    [{ __proto__: null }, 'failed'],
+    [{ __proto__: null }, { error: '{}' }],
+    [new Error('a', { cause: 'b' }), { error: 'Error: a; caused by b' }],
   ])('fails whatever its handler throws (%#)', async (thrown, outcome) => {
     vi.spyOn(console, 'error').mockReturnValue();
     expect(await settled(vi.fn<() => Promise<void>>().mockRejectedValue(thrown))).toEqual(outcome);

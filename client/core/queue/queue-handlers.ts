@@ -4,7 +4,7 @@
  * messages, releases those that it has not started, and settles the rest.
  */
 import { anySignal } from '../../../base/any-signal.ts';
-import { errorBytesMax } from '../../../api/queue-limits.ts';
+import { errorText } from './error-text.ts';
 import { ListenCall } from './listen-call.ts';
 import type {
   ConsumerCall,
@@ -34,13 +34,7 @@ export type MessageOutcome =
 
 /** Returns the outcome for a thrown value, which may be anything. */
 export function failedWith(thrown: unknown): MessageOutcome {
-  try {
-    const text = String(thrown);
-    const error = text === '[object Object]' ? JSON.stringify(thrown) : text;
-    return { error: error.slice(0, errorBytesMax) };
-  } catch {
-    return 'failed';
-  }
+  return { error: errorText(thrown) };
 }
 
 export type ListenOptions = {
