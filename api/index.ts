@@ -11,6 +11,7 @@ export * from './limits.ts';
 export * from './methods.ts';
 export * from './peer-errors.ts';
 export type * from './placement.ts';
+export * from './message-states.ts';
 export * from './queue-limits.ts';
 export * from './starting.ts';
 export * from './status-codec.ts';

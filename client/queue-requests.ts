@@ -1,9 +1,10 @@
 /** The methods of a `KvQueue` that are plain requests: they leave nothing running, and need no `close`. */
+import type { MessageState } from '../api/message-states.ts';
 import { queueMethods } from '../api/methods.ts';
 import { queuePageDefault, receiveWaitMsDefault, receiveWaitMsMin } from '../api/queue-limits.ts';
 import { hexOf } from '../base/byte-arrays.ts';
 import { messageIdPattern, QueueCalls } from './core/queue/queue-calls.ts';
-import { failedWith } from './core/queue/queue-handlers.ts';
+import { errorText } from './core/queue/error-text.ts';
 import type { Calls } from './internal/calls.ts';
 import { checkArguments } from './internal/signatures.ts';
 import type { Scope } from './internal/arguments.ts';
@@ -20,14 +21,23 @@ export type KvQueuedMessage<T> = {
   /** The current or next delivery, from 1. */
   readonly attempt: number;
   readonly dueAt: Date;
+  /**
+   * A `due` message waits for a consumer, a `delayed` message for `dueAt`, and a `held` message for an earlier message
+   * with its `orderingKey`. A consumer has a lease on a `running` message. `unknown`: the leader could not say.
+   */
+  readonly state: MessageState;
+  /** As `queue.hasConsumer()`. */
+  readonly hasConsumer: boolean | null;
+  /** The time of the tick, if a schedule enqueued the message. */
+  readonly tick?: Date;
 };
 
 /** A message whose attempts all failed. */
-export type KvDeadLetter<T> = Pick<KvQueuedMessage<T>, 'id' | 'value'> & {
+export type KvDeadLetter<T> = Pick<KvQueuedMessage<T>, 'id' | 'value' | 'tick'> & {
   /** Names it for `retryDeadLetters` and `purgeDeadLetters`. */
   readonly number: number;
   readonly attempts: number;
-  /** Why the last attempt failed; empty if its consumer gave no reason. */
+  /** Why the last attempt failed, with the error's causes; empty if its consumer gave no reason. */
   readonly error: string;
   readonly diedAt: Date;
 };
@@ -81,12 +91,21 @@ export class QueueRequests<T> {
   async peek(options: KvPageOptions = {}): Promise<KvQueuedMessage<T>[]> {
     checkArguments('queue.peek', arguments, this.#scope);
     const found = await this.#run(options, (queues) => queues.peek(this.#topic, limitOf(options)));
-    return found.map(({ id, payload, attempt, dueMs }) => ({
+    return found.map(({ id, payload, attempt, dueMs, state, hasConsumer, tickMs }) => ({
       id,
       value: this.#tryDecode(payload),
       attempt,
       dueAt: new Date(dueMs),
+      state,
+      hasConsumer,
+      ...tickOf(tickMs),
     }));
+  }
+
+  /** Whether a consumer listens on any node, or has polled in the last 3 s. Null if the leader could not say. */
+  async hasConsumer(options: KvCallOptions = {}): Promise<boolean | null> {
+    checkArguments('queue.hasConsumer', arguments, this.#scope);
+    return await this.#run(options, (queues) => queues.hasConsumer(this.#topic));
   }
 
   /**
@@ -112,13 +131,14 @@ export class QueueRequests<T> {
     const found = await this.#run(options, (queues) =>
       queues.deadLetters(this.#topic, limitOf(options)),
     );
-    return found.map(({ number, id, payload, attempts, error, diedMs }) => ({
+    return found.map(({ number, id, payload, attempts, error, diedMs, tickMs }) => ({
       number,
       id,
       value: this.#tryDecode(payload),
       attempts,
       error,
       diedAt: new Date(diedMs),
+      ...tickOf(tickMs),
     }));
   }
 
@@ -201,11 +221,7 @@ export class QueueRequests<T> {
   }
 
   async #reject(delivery: Uint8Array, error: unknown, options: KvCallOptions): Promise<boolean> {
-    const outcome = failedWith(error);
-    const settle = {
-      reject: [delivery],
-      errors: typeof outcome === 'string' ? [] : [outcome.error],
-    };
+    const settle = { reject: [delivery], errors: [errorText(error)] };
     const { settled } = await this.#calls.withClient(
       options,
       (client) => client.call(queueMethods.Settle, { settle }),

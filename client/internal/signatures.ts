@@ -208,6 +208,7 @@ const signatures = {
 
   'queue.length': own([call]),
   'queue.peek': own([page]),
+  'queue.hasConsumer': own([call]),
   'queue.cancel': own([null, call], lostCondition),
   'queue.purge': own([call], lostFilter),
   'queue.deadLetters': own([page]),

@@ -130,7 +130,7 @@ function listenCommand(run: Run): Command {
 }
 
 function peekCommand(run: Run): Command {
-  return topicCommand('peek', 'show pending and in-flight messages without consuming them')
+  return topicCommand('peek', 'show messages and their states without consuming them')
     .option('--limit <count>', 'maximum number of messages', '100')
     .action(
       async ({ topic, limit }: TopicOption & { readonly limit: string }, command: Command) => {

@@ -106,20 +106,44 @@ export async function peekAtQueue(
   { topic, limit }: { readonly topic: string; readonly limit: number },
 ): Promise<ExitCode> {
   const messages = await client.queues.peek(topic, limit);
-  const rows = messages.map(({ id, attempt, dueMs, payload }) => [
+  const rows = messages.map(({ id, attempt, dueMs, state, payload }) => [
     id,
     `${attempt}`,
     formatTime(dueMs),
+    state,
     valueToText({ encoding: 'v8', bytes: payload }),
   ]);
   await output.printResult(
-    formatTable(['ID', 'ATTEMPT', 'DUE', 'VALUE'], rows, options),
+    formatTable(['ID', 'ATTEMPT', 'DUE', 'STATE', 'VALUE'], rows, options),
     messages.map(({ payload, ...message }) => ({
       ...message,
       value: valueToJson({ encoding: 'v8', bytes: payload }),
     })),
   );
+  if (options.format === 'table') {
+    const [first] = messages;
+    const hasConsumer = first ? first.hasConsumer : await client.queues.hasConsumer(topic);
+    output.note(`consumer: ${describeConsumer(hasConsumer)}`);
+  }
   return exitCodes.done;
+}
+
+function describeConsumer(hasConsumer: boolean | null | undefined): string {
+  if (hasConsumer === true) return 'connected';
+  return hasConsumer === false ? 'none' : 'unknown';
+}
+
+/** Like `formatTable`, but leaves out each of the `optional` columns that is empty in all rows. */
+function formatSparseTable(
+  { header, optional }: Readonly<Record<'header' | 'optional', readonly string[]>>,
+  rows: readonly (readonly string[])[],
+  options: Context['options'],
+): string {
+  const isShown = header.map(
+    (name, at) => !optional.includes(name) || rows.some((row) => row[at] !== '–'),
+  );
+  const select = (row: readonly string[]): string[] => row.filter((_, at) => isShown[at] === true);
+  return formatTable(select(header), rows.map(select), options);
 }
 
 export async function showLength({ client, output }: Context, topic: string): Promise<ExitCode> {
@@ -173,15 +197,20 @@ function describeQueue(topic: string): string {
 
 export async function showQueues({ client, output, options }: Context): Promise<ExitCode> {
   const queues = await client.queues.stats();
-  const rows = queues.map(({ topic, messages, firstDueMs, deadLetters }) => [
+  const rows = queues.map(({ topic, messages, firstDueMs, deadLetters, hasConsumer }) => [
     topic === '' ? '(no name)' : topic,
     `${messages}`,
     firstDueMs === undefined ? '–' : formatTime(firstDueMs),
     `${deadLetters}`,
+    describeConsumer(hasConsumer),
   ]);
   await output.printResult(
-    formatTable(['QUEUE', 'MESSAGES', 'FIRST DUE', 'DEAD LETTERS'], rows, options),
-    queues.map((queue) => ({ ...queue, firstDueMs: queue.firstDueMs ?? null })),
+    formatTable(['QUEUE', 'MESSAGES', 'FIRST DUE', 'DEAD LETTERS', 'CONSUMER'], rows, options),
+    queues.map((queue) => ({
+      ...queue,
+      firstDueMs: queue.firstDueMs ?? null,
+      hasConsumer: queue.hasConsumer ?? null,
+    })),
   );
   return exitCodes.done;
 }
@@ -191,15 +220,20 @@ export async function listDeadLetters(
   topic: string,
 ): Promise<ExitCode> {
   const letters = await client.queues.deadLetters(topic);
-  const rows = letters.map(({ number, diedMs, attempts, payload, error }) => [
+  const rows = letters.map(({ number, diedMs, attempts, tickMs, payload, error }) => [
     `${number}`,
     formatTime(diedMs),
     `${attempts}`,
+    tickMs === undefined ? '–' : formatTime(tickMs),
     valueToText({ encoding: 'v8', bytes: payload }),
     error === '' ? '–' : escapeControls(JSON.stringify(error)),
   ]);
   await output.printResult(
-    formatTable(['NUMBER', 'GIVEN UP', 'ATTEMPTS', 'VALUE', 'ERROR'], rows, options),
+    formatSparseTable(
+      { header: ['NUMBER', 'GIVEN UP', 'ATTEMPTS', 'TICK', 'VALUE', 'ERROR'], optional: ['TICK'] },
+      rows,
+      options,
+    ),
     letters.map(({ payload, ...letter }) => ({
       ...letter,
       value: valueToJson({ encoding: 'v8', bytes: payload }),

@@ -1,10 +1,16 @@
 /** The messages of the Queue service. Decoders throw `InvalidRequestError`. */
 import { isCount } from '../../base/brand.ts';
 import type * as wire from '../../protos/gen/queue.ts';
-import type { Delivery, QueuedMessage } from '../../storage/index.ts';
+import type { Activity } from '../../service/index.ts';
+import type { Delivery, QueuedMessage, StoredMessage } from '../../storage/index.ts';
 import { decodeQueueKey, textOfBytes } from '../../storage/index.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from './enqueue-codec.ts';
-import { InvalidRequestError, queueLimits } from '../../api/index.ts';
+import {
+  InvalidRequestError,
+  messageStates,
+  queueLimits,
+  type MessageState,
+} from '../../api/index.ts';
 import { versionstampBytes } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 
@@ -121,6 +127,31 @@ export function toWireMessage(
     dueMs: deadlineMs,
     tickMs,
   };
+}
+
+/** Returns the state of each inspected message. Without the leader's `activity`, a due message may be running. */
+export function statesOf(
+  messages: readonly StoredMessage[],
+  activity: Activity | undefined,
+  nowMs: number,
+): readonly wire.MessageState[] {
+  const reported = new Map<number, MessageState>();
+  for (const state of ['running', 'due', 'delayed'] as const)
+    for (const position of activity?.[state] ?? []) reported.set(position, state);
+  const stateOf = ({ key }: StoredMessage, position: number): MessageState => {
+    if (activity !== undefined) return reported.get(position) ?? 'unknown';
+    return decodeQueueKey(key).deadlineMs > nowMs ? 'delayed' : 'unknown';
+  };
+  return messages.map((message, position) => messageStates.indexOf(stateOf(message, position)));
+}
+
+/** Takes the position of an inspected topic. Returns undefined if the leader did not say. */
+export function hasConsumerAt(
+  position: number,
+  activity: Activity | undefined,
+): boolean | undefined {
+  if (activity?.withConsumer.includes(position) === true) return true;
+  return activity?.withoutConsumer.includes(position) === true ? false : undefined;
 }
 
 export function idBytes({

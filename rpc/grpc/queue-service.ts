@@ -35,8 +35,10 @@ import {
   stampedIndexOf,
 } from '../../service/index.ts';
 import type {
+  Activity,
   CallAccess,
   Gateway,
+  Inspection,
   QueueHub,
   Removal,
   Removed,
@@ -46,7 +48,9 @@ import { DeadlineExceededError, OutcomeUnknownError, queueLimits } from '../../a
 import {
   decodePurgeCursor,
   encodePurgeCursor,
+  hasConsumerAt,
   idBytes,
+  statesOf,
   toWireMessage,
   pageOf,
   requireMessageId,
@@ -173,6 +177,7 @@ export class QueueService {
     deadline: MonotonicMs,
     { database }: CallAccess,
   ): Promise<wire.IPeekResponse> {
+    const { clock, gateway } = this.#deps;
     const { after } = request;
     if (after.length > 0) requireDeliveries('after', [after]);
     const topic = requireTopic(request.topic);
@@ -180,14 +185,11 @@ export class QueueService {
     const found = await this.read(database, deadline, async (view, slot) => {
       const last = after.length === 0 ? undefined : decodeDelivery(slot, after);
       const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
-      return await readMessages(
-        view,
-        { database: slot, topic },
-        {
-          ...page,
-          ...(last !== undefined && { from: `${last.key}\0` }),
-        },
-      );
+      const from = last !== undefined && { from: `${last.key}\0` };
+      return {
+        slot,
+        ...(await readMessages(view, { database: slot, topic }, { ...page, ...from })),
+      };
     });
     const messages = found.items.map(({ key, record }) => {
       const delivery = { key, attempts: attemptsOfMessage(record) };
@@ -197,9 +199,17 @@ export class QueueService {
         backoffMs: message.backoffMs.slice(message.attempts),
         keysIfUndelivered: message.keysIfUndelivered,
       };
-      return Object.assign(toWireMessage({ ...delivery, bytes }, message), { retries });
+      return Object.assign(toWireMessage({ ...delivery, bytes }, message), {
+        retries,
+        delivery: bytes,
+      });
     });
-    return { messages, more: found.hasMore };
+    if (request.storedOnly) return { messages, more: found.hasMore };
+    const deliveries = messages.map(({ delivery }) => delivery);
+    const activity = await this.#inspect(found.slot, { topics: [topic], deliveries }, deadline);
+    const states = statesOf(found.items, activity, Math.max(clock.wall(), gateway.state.now));
+    for (const [position, message] of messages.entries()) message.state = states[position];
+    return { messages, more: found.hasMore, hasConsumer: hasConsumerAt(0, activity) };
   }
 
   async stats(
@@ -210,9 +220,9 @@ export class QueueService {
     const after = request.after === undefined ? undefined : requireTopic(request.after);
     const only = request.topic === undefined ? undefined : requireTopic(request.topic);
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
-    const { more, queues } = await this.read(database, deadline, async (view, slot) => {
+    const found = await this.read(database, deadline, async (view, slot) => {
       const summaries = await readSummaries(view, { database: slot, after, only }, page);
-      const stats: wire.IQueueStats[] = [];
+      const stats: (wire.IQueueStats & { topic: string })[] = [];
       for (const { topic, summary } of summaries.items) {
         const { messages, deadLetters } = summary;
         const one = { countMax: 1, bytesMax: 1 };
@@ -224,9 +234,24 @@ export class QueueService {
           ...(first !== undefined && { firstDueMs: decodeQueueKey(first.key).deadlineMs }),
         });
       }
-      return { more: summaries.hasMore, queues: stats };
+      return { more: summaries.hasMore, queues: stats, slot };
     });
+    const { queues, more } = found;
+    if (request.storedOnly || queues.length === 0) return { queues, more };
+    const topics = queues.map(({ topic }) => topic);
+    const activity = await this.#inspect(found.slot, { topics, deliveries: [] }, deadline);
+    for (const [position, queue] of queues.entries())
+      queue.hasConsumer = hasConsumerAt(position, activity);
     return { queues, more };
+  }
+
+  async #inspect(
+    slot: number,
+    inspection: Inspection,
+    deadline: MonotonicMs,
+  ): Promise<Activity | undefined> {
+    const { hub, isSalvaged = false } = this.#deps;
+    return isSalvaged ? undefined : await hub.inspect(slot, inspection, deadline);
   }
 
   async listDeadLetters(
@@ -247,6 +272,7 @@ export class QueueService {
     const deadLetters = found.items.map(({ number, diedAt, id, message, error }) => ({
       number,
       id: idBytes(id),
+      tickMs: message.tickMs,
       attempts: message.attempts,
       payload: message.payload,
       diedMs: diedAt,

@@ -33,6 +33,10 @@ export const value = scalar<wire.Value | undefined>(schemas.Value, (stored) => {
   return stored && encoding ? encodeJsonValue({ encoding, bytes: stored.data }) : 'null';
 });
 
+export function oneOf<Name extends string>(names: readonly Name[]): Output<Name> {
+  return scalar<Name>({ type: 'string', enum: names }, JSON.stringify);
+}
+
 export function nullable<T>({ schema, write }: Output<T>): Output<T | undefined> {
   return {
     schema: { ...schema, nullable: true },

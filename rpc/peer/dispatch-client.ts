@@ -109,16 +109,21 @@ export class RemoteDispatch implements DispatchLink {
 }
 
 function sizeOf(request: DispatchRequest): number {
-  return deliveriesOf(request).reduce((bytes, delivery) => bytes + delivery.length, 64);
+  return itemsOf(request).reduce((bytes, item) => bytes + item.length, 64);
 }
 
-function deliveriesOf(request: DispatchRequest): readonly Uint8Array[] {
+function itemsOf(request: DispatchRequest): readonly (Uint8Array | string)[] {
   switch (request.kind) {
     case 'start':
       return request.held;
     case 'giveBack':
-    case 'extend':
       return request.deliveries;
+    case 'extend': {
+      const { deliveries, inspection } = request;
+      return inspection
+        ? [...deliveries, ...inspection.deliveries, ...inspection.topics]
+        : deliveries;
+    }
     case 'end':
       return request.given;
     case 'grant':

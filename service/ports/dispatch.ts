@@ -32,7 +32,20 @@ export type DispatchRequest =
       readonly request: number;
       readonly database: number;
       readonly deliveries: readonly Uint8Array[];
+      /** Asks for `activity`, which a leader older than 0.4.0 does not send. */
+      readonly inspection?: Inspection | undefined;
     };
+
+/** Asks which of these queues have a consumer, and for the states of these messages. */
+export type Inspection = {
+  readonly topics: readonly string[];
+  readonly deliveries: readonly Uint8Array[];
+};
+
+/** Positions of an inspection's topics and deliveries. The leader does not know about those that are in no list. */
+export type Activity = Readonly<
+  Record<'withConsumer' | 'withoutConsumer' | 'running' | 'due' | 'delayed', readonly number[]>
+>;
 
 export type ConsumerEnd = {
   /** The deliveries that reached the client. The consumer's other deliveries go to other consumers. */
@@ -50,7 +63,12 @@ export type DispatchEvent =
       readonly appliedIndex: LogIndex;
     }
   /** `failed` lists the positions of the deliveries that have no claim. */
-  | { readonly kind: 'extended'; readonly request: number; readonly failed: readonly number[] };
+  | {
+      readonly kind: 'extended';
+      readonly request: number;
+      readonly failed: readonly number[];
+      readonly activity?: Activity | undefined;
+    };
 
 /** A node's connection to the leader's dispatcher. */
 export interface DispatchLink {

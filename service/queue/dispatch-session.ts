@@ -1,9 +1,11 @@
 /** The leader's end of one node's dispatch link. Maps that node's consumer numbers to the dispatcher's consumers. */
 import type {
+  Activity,
   ConsumerEnd,
   DispatchHandlers,
   DispatchLink,
   DispatchRequest,
+  Inspection,
 } from '../ports/dispatch.ts';
 
 export type StartRequest = Extract<DispatchRequest, { readonly kind: 'start' }>;
@@ -18,6 +20,7 @@ export type SessionPorts<Consumer> = {
   readonly orphan: (consumer: Consumer) => void;
   /** Returns the positions of the deliveries that have no claim. */
   readonly extend: (database: number, deliveries: readonly Uint8Array[]) => readonly number[];
+  readonly inspect: (database: number, inspection: Inspection) => Activity;
   readonly onClosed: () => void;
 };
 
@@ -56,7 +59,9 @@ export class DispatchSession<Consumer> implements DispatchLink {
   #handle(request: DispatchRequest): void {
     if (request.kind === 'extend') {
       const failed = this.#ports.extend(request.database, request.deliveries);
-      this.#handlers.onEvent({ kind: 'extended', request: request.request, failed });
+      const activity =
+        request.inspection && this.#ports.inspect(request.database, request.inspection);
+      this.#handlers.onEvent({ kind: 'extended', request: request.request, failed, activity });
       return;
     }
     const known = this.#consumers.get(request.consumer);

@@ -29,15 +29,23 @@ import type {
 import {
   commitIndexOf,
   decodeDelivery,
+  decodeQueueKey,
   encodeCommand,
   encodeDelivery,
   queueNameOf,
 } from '../../storage/index.ts';
-import type { ConsumerEnd, DispatchHandlers, DispatchLink } from '../ports/dispatch.ts';
+import type {
+  Activity,
+  ConsumerEnd,
+  DispatchHandlers,
+  DispatchLink,
+  Inspection,
+} from '../ports/dispatch.ts';
 import { DispatchSession } from './dispatch-session.ts';
 import type { SessionPorts, StartRequest } from './dispatch-session.ts';
 import { claimsMax } from '../../api/index.ts';
 import { QueueFeed } from './feed.ts';
+import { Presence } from './presence.ts';
 import { endOfBatch } from './rejection-batch.ts';
 import type { SizeOfRejection } from './rejection-batch.ts';
 
@@ -146,9 +154,13 @@ export class Dispatcher {
   #frozen = new Set<number>();
   /** When the grace period ends, for each slot that was frozen until just now. */
   readonly #thawing = new Map<number, number>();
+  readonly #presence: Presence;
+  /** The term in which this node led at the last check. It begins to dispatch only when a link needs that. */
+  #leading: Term | undefined;
 
   constructor(deps: DispatcherDeps) {
     this.#deps = deps;
+    this.#presence = new Presence(deps.clock);
   }
 
   get claimCount(): number {
@@ -172,6 +184,11 @@ export class Dispatcher {
     const { clock, state, leaderTerm, isEmbedded = false } = this.#deps;
     const leading = this.#isStopped ? undefined : leaderTerm();
     const term = leading !== undefined && state.appliedTerm === leading ? leading : asTerm(0);
+    if (leading !== undefined && (leading !== this.#leading || term === 0) && !isEmbedded) {
+      this.#presence.onNewLeader();
+      this.#presence.onFrozen(this.#findFrozen());
+    }
+    this.#leading = leading;
     if (term === this.#term) return;
     this.#reset();
     this.#term = term;
@@ -183,13 +200,21 @@ export class Dispatcher {
 
   /** Call in the turn of the apply. */
   onCatalogChanged(): void {
+    if (this.#leading === undefined) return;
+    const frozen = this.#findFrozen();
+    this.#presence.onFrozen(frozen);
     if (this.#term === 0) return;
-    const { directory, slots } = this.#deps.catalog();
     const before = this.#frozen;
-    this.#frozen = new Set();
-    for (const database of directory.holdings.keys())
-      if (directory.isFrozen(database)) this.#frozen.add(slots.of(database));
+    this.#frozen = frozen;
     for (const slot of before) if (!this.#frozen.has(slot)) this.#thaw(slot);
+  }
+
+  #findFrozen(): Set<number> {
+    const { directory, slots } = this.#deps.catalog();
+    const frozen = new Set<number>();
+    for (const database of directory.holdings.keys())
+      if (directory.isFrozen(database)) frozen.add(slots.of(database));
+    return frozen;
   }
 
   /** While the slot was frozen, its messages changed without a report, and rejections had no effect. */
@@ -263,6 +288,7 @@ export class Dispatcher {
     end: (consumer, end) => this.#end(consumer, end),
     orphan: (consumer) => this.#orphan(consumer),
     extend: (database, deliveries) => this.#extend(database, deliveries),
+    inspect: (database, inspection) => this.#inspect(database, inspection),
   };
 
   #start(request: StartRequest, handlers: DispatchHandlers): Consumer {
@@ -357,6 +383,7 @@ export class Dispatcher {
 
   /** Keeps the claims of a consumer whose client may resume them through another node. */
   #orphan(consumer: Consumer): void {
+    this.#presence.expectBack(consumer.queue.name);
     this.#passOn(consumer);
     const until = this.#leaseTime() + unconfirmedGraceMs;
     for (const claim of consumer.claims) {
@@ -408,6 +435,43 @@ export class Dispatcher {
       this.#renew(claim, consumer, now);
       return [];
     });
+  }
+
+  #inspect(database: number, { topics, deliveries }: Inspection): Activity {
+    const activity: Record<keyof Activity, number[]> = {
+      withConsumer: [],
+      withoutConsumer: [],
+      running: [],
+      due: [],
+      delayed: [],
+    };
+    for (const [position, topic] of topics.entries()) {
+      const name = queueNameOf({ database, topic });
+      const isRegistered = (this.#queues.get(name)?.consumers.size ?? 0) > 0;
+      const hasConsumer = isRegistered || this.#presence.hasConsumer(database, name);
+      if (hasConsumer !== undefined)
+        activity[hasConsumer ? 'withConsumer' : 'withoutConsumer'].push(position);
+    }
+    for (const [position, bytes] of deliveries.entries()) {
+      const delivery = decodeDelivery(database, bytes);
+      const state = delivery && this.#stateOf(database, delivery);
+      if (state !== undefined) activity[state].push(position);
+    }
+    return activity;
+  }
+
+  /** Returns undefined if the attempt has ended, or a consumer may yet report that it holds the message. */
+  #stateOf(database: number, delivery: Delivery): 'running' | 'due' | 'delayed' | undefined {
+    const { clock, state } = this.#deps;
+    const { key, attempts } = delivery;
+    const claim = this.#claims.get(key);
+    if (claim !== undefined)
+      return claim.attempts === attempts && claim.consumer !== undefined ? 'running' : undefined;
+    if (decodeQueueKey(key).deadlineMs > Math.max(clock.wall(), state.now)) return 'delayed';
+    const mayBeReported =
+      this.#presence.isMoving(database) ||
+      (this.#presence.isLeaderNew && !this.#isOfThisTerm(key, database));
+    return !mayBeReported && state.holds(delivery) ? 'due' : undefined;
   }
 
   /** Starts a new lease, held by `consumer`. */
@@ -518,6 +582,7 @@ export class Dispatcher {
       this.check();
       if (this.#term === 0) return;
       this.#tickCount += 1;
+      this.#presence.prune();
       const now = this.#leaseTime();
       for (const { consumers } of this.#queues.values()) {
         for (const { claims } of consumers) this.#forfeit(expiredOf(claims, now));

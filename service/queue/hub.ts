@@ -12,10 +12,12 @@ import { FairShare } from '../../base/fair-share.ts';
 import type { CatalogReads, Delivery, QueueChange, QueueChanges } from '../../storage/index.ts';
 import { decodeDelivery, encodeDelivery } from '../../storage/index.ts';
 import type {
+  Activity,
   DispatchEvent,
   DispatchHandlers,
   DispatchLink,
   DispatchRequest,
+  Inspection,
 } from '../ports/dispatch.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { NoLeaderError, OverloadedError, StoppingError, queueLimits } from '../../api/index.ts';
@@ -28,6 +30,8 @@ import { unconfirmedGraceMs, type Dispatcher } from './dispatcher.ts';
 const retryMs = { first: 50, max: 400 };
 /** The timeout of one wait for a message's entry to be applied. The wait is then repeated. */
 const applyMsMax = 10_000;
+/** How long a listing waits for the leader's knowledge of consumers. */
+const inspectMsMax = 2000;
 
 export type QueueHubDeps = {
   readonly clock: Clock;
@@ -50,11 +54,12 @@ export type QueueHubDeps = {
 };
 
 type HandOut = Extract<DispatchEvent, { readonly kind: 'handOut' }>;
+type Extend = Extract<DispatchRequest, { readonly kind: 'extend' }>;
+type Extended = Extract<DispatchEvent, { readonly kind: 'extended' }>;
 
 type Extension = {
-  readonly database: number;
-  readonly deliveries: readonly Uint8Array[];
-  readonly settle: (failed: readonly number[] | undefined) => void;
+  readonly request: Extend;
+  readonly settle: (response: Extended | undefined) => void;
 };
 
 export class QueueHub {
@@ -178,28 +183,50 @@ export class QueueHub {
     deliveries: readonly Uint8Array[],
     deadline: MonotonicMs,
   ): Promise<readonly number[]> {
-    const { clock } = this.#deps;
     if (!this.#extensionShares.hasRoom(database)) {
       throw new OverloadedError(
         'too many extensions are waiting for the leader: this database is at its share',
       );
     }
-    const request = this.#nextId;
+    const response = await this.#ask({ database, deliveries }, deadline);
+    if (response === undefined) throw this.#isStopped ? new StoppingError() : new NoLeaderError();
+    return response.failed;
+  }
+
+  /** Returns undefined if the leader cannot say in time. Leaves the caller half of the time until `deadline`. */
+  async inspect(
+    database: number,
+    inspection: Inspection,
+    deadline: MonotonicMs,
+  ): Promise<Activity | undefined> {
+    if (this.#isStopped || !this.#extensionShares.hasRoom(database)) return undefined;
+    const now = this.#deps.clock.monotonic();
+    const until = asMonotonicMs(now + Math.min(inspectMsMax, (deadline - now) / 2));
+    return (await this.#ask({ database, deliveries: [], inspection }, until))?.activity;
+  }
+
+  /** Repeats the request on each new link. Resolves with undefined at the deadline, or when this node stops. */
+  #ask(
+    fields: Omit<Extend, 'kind' | 'request'>,
+    deadline: MonotonicMs,
+  ): Promise<Extended | undefined> {
+    const { clock } = this.#deps;
+    const { database } = fields;
+    const id = this.#nextId;
     this.#nextId += 1;
-    const failed = await new Promise<readonly number[] | undefined>((resolve) => {
+    const request: Extend = { kind: 'extend', request: id, ...fields };
+    return new Promise((resolve) => {
       const timer = clock.after(Math.max(0, deadline - clock.monotonic()), () => settle(undefined));
-      const settle = (result: readonly number[] | undefined): void => {
+      const settle = (response: Extended | undefined): void => {
         timer.cancel();
-        if (this.#extensions.delete(request)) this.#extensionShares.add(database, -1);
-        resolve(result);
+        if (this.#extensions.delete(id)) this.#extensionShares.add(database, -1);
+        resolve(response);
       };
-      this.#extensions.set(request, { database, deliveries, settle });
+      this.#extensions.set(id, { request, settle });
       this.#extensionShares.add(database, 1);
       if (this.#link === undefined) this.#connect();
-      else this.#link.link.send([{ kind: 'extend', request, database, deliveries }]);
+      else this.#link.link.send([request]);
     });
-    if (failed === undefined) throw this.#isStopped ? new StoppingError() : new NoLeaderError();
-    return failed;
   }
 
   /** Call after each apply. Cheap unless the catalog has changed. */
@@ -292,9 +319,7 @@ export class QueueHub {
     const opened = { term, link };
     this.#link = opened;
     link.send([...this.#consumers.values()].flatMap((consumer) => consumer.register()));
-    for (const [request, { database, deliveries }] of this.#extensions) {
-      link.send([{ kind: 'extend', request, database, deliveries }]);
-    }
+    for (const { request } of this.#extensions.values()) link.send([request]);
   }
 
   #connectLater(): void {
@@ -305,7 +330,7 @@ export class QueueHub {
   #onDispatched(event: DispatchEvent, from: object): void {
     this.#backoff.reset();
     if (event.kind === 'extended') {
-      this.#extensions.get(event.request)?.settle(event.failed);
+      this.#extensions.get(event.request)?.settle(event);
       return;
     }
     this.#acceptWhenApplied(event, from);

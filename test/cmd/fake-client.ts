@@ -170,10 +170,22 @@ export class FakeClient {
       const versionstamp = Buffer.from('00000000000000070000', 'hex');
       return { versionstamp, isDuplicate: this.isDuplicate };
     },
-    peek: async (_, limit) => await Promise.resolve(this.arriving.slice(0, limit)),
+    peek: async (_, limit) =>
+      await Promise.resolve(
+        this.arriving
+          .slice(0, limit)
+          .map((message) => ({ state: 'running', hasConsumer: true, ...message })),
+      ),
+    hasConsumer: async () => await Promise.resolve(null),
     stats: async () =>
       await Promise.resolve([
-        { topic: '', messages: 2, deadLetters: 0, firstDueMs: 1_700_000_000_000 },
+        {
+          topic: '',
+          messages: 2,
+          deadLetters: 0,
+          firstDueMs: 1_700_000_000_000,
+          hasConsumer: false,
+        },
         { topic: 'mail', messages: 0, deadLetters: 1, firstDueMs: undefined },
       ]),
     deadLetters: async () => await Promise.resolve(this.letters),

@@ -16,7 +16,7 @@ const intact: History = {
       steps.map((step) => observe(operation, step, step)),
     ),
     observe('receive', 0, 1),
-    ...(['settle', 'upload', 'download', 'large watch'] as const).map((operation) =>
+    ...(['peek', 'settle', 'upload', 'download', 'large watch'] as const).map((operation) =>
       observe(operation, 0, true),
     ),
   ],
@@ -72,6 +72,7 @@ test.each<[Guarantee, Breach['kind'], Partial<History>]>([
   ['job', 'may be delivered again', { redeliveries: [1] }],
   ['job', 'loses an attempt', { redeliveries: [2] }],
   ['job', 'is wrong', edit('settle', 0, { value: false })],
+  ['job', 'may be delivered again', edit('peek', 0, { value: false })],
   ['job', 'hangs', edit('receive', 0)],
   ['stream', 'is out of order', edit('watch', 1, {}, { value: 0 })],
   ['stream', 'is out of order', edit('feed', 1, {}, {})],

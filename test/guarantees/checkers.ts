@@ -68,6 +68,9 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
   *job(history) {
     yield* finishes(history, 'receive');
     yield* finishes(history, 'settle');
+    yield* succeeds(history, 'peek');
+    if (select(history, 'peek').some(({ value }) => value === false))
+      yield { kind: 'may be delivered again', detail: 'peek: the job is not shown as running' };
     const [received] = select(history, 'receive');
     for (const attempt of history.redeliveries) {
       const kind = attempt === received?.value ? 'may be delivered again' : 'loses an attempt';

@@ -319,6 +319,7 @@ test('a message is received, extended, rejected, retried and acknowledged', asyn
   expect(messages).toMatchObject([{ id, value: { n: 1 }, attempt: 1 }]);
   const deliveries = messages.map(({ delivery }) => delivery);
   expect(await bodyOf('POST extend', { deliveries })).toEqual({ failed: [] });
+  expect(await bodyOf('GET messages/jobs/a')).toMatchObject({ messages: [{ state: 'running' }] });
   await call('POST settle', { reject: deliveries, errors: ['no ink'] });
   expect(await bodyOf('GET dead-letters/jobs/a')).toMatchObject({
     deadLetters: [{ number: 1, id, error: 'no ink' }],

@@ -1,4 +1,5 @@
 /** Sends, inspects and deletes queue messages. Any node serves these calls, which reject with `KvorumCallError`. */
+import { messageStateOf, type MessageState } from '../../../api/message-states.ts';
 import { kvMethods, queueMethods } from '../../../api/methods.ts';
 import { bytesOfHex, hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
@@ -6,7 +7,7 @@ import type { CoreClient } from '../client.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainingUnknownMethods } from '../older-nodes.ts';
 import { collect, paginate } from '../pages.ts';
-import type { QueueMessage } from './listen-call.ts';
+import { toMessage, type QueueMessage } from './listen-call.ts';
 
 const pageSize = 1000;
 
@@ -20,6 +21,12 @@ export type SentMessage = {
   readonly delayMs: number;
   /** Empty disables deduplication. */
   readonly deduplicationKey: Uint8Array;
+};
+
+type PeekedMessage = QueueMessage & {
+  readonly state: MessageState;
+  /** Of its queue; null if that is unknown. */
+  readonly hasConsumer: boolean | null;
 };
 
 export type DeadLetter = Omit<wire.DeadLetter, 'id'> & { readonly id: string };
@@ -42,20 +49,39 @@ export class QueueCalls {
   }
 
   /** Returns the first `limit` messages by due time. */
-  async peek(topic: string, limit: number): Promise<readonly QueueMessage[]> {
-    const all = await collect(this.pages(topic, limit));
-    return all.map(({ id, attempt, payload, dueMs }) => ({
-      id: hexOf(id),
-      attempt,
-      payload,
-      dueMs,
-    }));
+  async peek(topic: string, limit: number): Promise<readonly PeekedMessage[]> {
+    let after: Uint8Array | undefined;
+    const pages = paginate<PeekedMessage>(async (_, wanted) => {
+      const request = { topic, after, limit: Math.min(pageSize, wanted) };
+      const {
+        messages,
+        more,
+        hasConsumer = null,
+      } = await this.#client.call(queueMethods.Peek, request);
+      after = messages.at(-1)?.delivery;
+      const page = messages.map((message) => {
+        const { delivery: _delivery, ...fields } = toMessage(message);
+        return Object.assign(fields, { state: messageStateOf(message.state), hasConsumer });
+      });
+      return [page, more];
+    }, limit);
+    return await collect(pages);
   }
 
-  /** Yields the messages by due time, in pages. Each page is read from a snapshot of its own. */
+  /** Returns null if that is unknown. */
+  async hasConsumer(topic: string): Promise<boolean | null> {
+    return (await this.#client.call(queueMethods.Peek, { topic, limit: 1 })).hasConsumer ?? null;
+  }
+
+  /** Yields the messages of `peek` without their states. Each page is read from a snapshot of its own. */
   pages(topic: string, limit = Infinity): AsyncGenerator<readonly wire.Message[]> {
     return paginate<wire.Message>(async (last, wanted) => {
-      const request = { topic, after: last?.delivery, limit: Math.min(pageSize, wanted) };
+      const request = {
+        topic,
+        after: last?.delivery,
+        limit: Math.min(pageSize, wanted),
+        storedOnly: true,
+      };
       const { messages, more } = await this.#client.call(queueMethods.Peek, request);
       return [messages, more];
     }, limit);
@@ -72,7 +98,10 @@ export class QueueCalls {
 
   /** Counts the messages that are due, delayed or in flight. */
   async length(topic: string): Promise<number> {
-    const { queues, more } = await this.#client.call(queueMethods.Stats, { topic });
+    const { queues, more } = await this.#client.call(queueMethods.Stats, {
+      topic,
+      storedOnly: true,
+    });
     // A node of an older release lists all queues.
     const all = more ? await this.stats() : queues;
     return all.find((queue) => queue.topic === topic)?.messages ?? 0;

@@ -1,5 +1,5 @@
 /** The routes that consume and manage queues. */
-import { queueLimits, queueMethods } from '../../../api/index.ts';
+import { messageStateOf, messageStates, queueLimits, queueMethods } from '../../../api/index.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
 import * as input from '../inputs.ts';
 import * as output from '../outputs.ts';
@@ -9,15 +9,26 @@ import { topic } from './writes.ts';
 const limit = input.optional(input.integer(1, queueLimits.queuePageMax));
 const deliveries = input.list(input.delivery);
 const positions = output.list(output.integer);
+const hasConsumer = output.nullable(output.flag);
+const messageFields = {
+  id: output.hex,
+  value: output.message,
+  delivery: output.hex,
+  attempt: output.integer,
+  dueMs: output.time,
+  tickMs: output.optional(output.time),
+};
 const messages = output.list(
+  output.mapped(output.object(messageFields), (message: wire.Message) => ({
+    value: message.payload,
+    ...message,
+  })),
+);
+const peeked = output.list(
   output.mapped(
     output.object({
-      id: output.hex,
-      value: output.message,
-      delivery: output.hex,
-      attempt: output.integer,
-      dueMs: output.time,
-      tickMs: output.optional(output.time),
+      ...messageFields,
+      state: output.mapped(output.oneOf(messageStates), messageStateOf),
     }),
     (message: wire.Message) => ({ value: message.payload, ...message }),
   ),
@@ -30,6 +41,7 @@ const deadLetter = output.mapped(
     attempts: output.integer,
     error: output.text,
     diedMs: output.time,
+    tickMs: output.optional(output.time),
   }),
   (letter: wire.DeadLetter) => ({ value: letter.payload, ...letter }),
 );
@@ -97,6 +109,7 @@ export const queueRoutes = {
           messages: output.integer,
           deadLetters: output.integer,
           firstDueMs: output.optional(output.time),
+          hasConsumer,
         }),
       ),
       more: output.flag,
@@ -107,12 +120,12 @@ export const queueRoutes = {
     verb: 'GET',
     path: 'messages',
     summary:
-      'Lists messages by due time, without leasing them. The next page is after the last delivery.',
+      'Lists messages and their states, without leasing them. The next page is after the last delivery.',
     method: queueMethods.Peek,
     query: { topic, limit, after: input.optional(input.delivery) },
     rest: 'topic',
     request: (query) => query,
-    output: output.object({ messages, more: output.flag }),
+    output: output.object({ messages: peeked, more: output.flag, hasConsumer }),
     result: (response) => response,
   }),
   cancel: route({

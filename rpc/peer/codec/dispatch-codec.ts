@@ -74,5 +74,5 @@ function eventFromWire({ handOut, extended }: wire.DispatchEvent): DispatchEvent
     };
   }
   if (!extended) throw new PeerProtocolError('unknown kind of dispatch event');
-  return { kind: 'extended', request: fromU64(extended.request), failed: extended.failed };
+  return { kind: 'extended', ...extended, request: fromU64(extended.request) };
 }

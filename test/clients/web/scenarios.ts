@@ -97,7 +97,8 @@ const scenarios: Record<string, Scenario> = {
     const queue = kv.queue(topic);
     const later = await kv.enqueue('later', { topic, delay: 600_000 });
     yield later;
-    yield queue.peek();
+    // `hasConsumer` is null while the leader is new.
+    yield (await queue.peek()).map(({ hasConsumer, ...peeked }) => [peeked, hasConsumer === true]);
     yield queue.cancel(later.id);
     await kv.enqueue(1n, {
       topic,
@@ -107,7 +108,7 @@ const scenarios: Record<string, Scenario> = {
     });
     const message = await queue.receive();
     yield message;
-    message.reject(new Error('no good'));
+    message.reject(new Error('no good', { cause: new RangeError('too far') }));
     for await (const [entry] of kv.watch([[topic]])) if (entry.value === 1n) break;
     yield queue.deadLetters();
     yield queue.retryDeadLetters();

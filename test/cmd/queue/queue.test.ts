@@ -117,12 +117,15 @@ test('peek and stats print tables', async () => {
   const run = new Run();
   await run.program('peek', '--limit', '1');
   await run.program('stats');
-  expect(run.io.stdout).toBe(`ID  ATTEMPT  DUE                       VALUE
-00  1        2023-11-14T22:13:20.000Z  "one"
-QUEUE      MESSAGES  FIRST DUE                 DEAD LETTERS
-(no name)  2         2023-11-14T22:13:20.000Z  0
-mail       0         –                         1
+  expect(run.io.stdout).toBe(`ID  ATTEMPT  DUE                       STATE    VALUE
+00  1        2023-11-14T22:13:20.000Z  running  "one"
+QUEUE      MESSAGES  FIRST DUE                 DEAD LETTERS  CONSUMER
+(no name)  2         2023-11-14T22:13:20.000Z  0             none
+mail       0         –                         1             unknown
 `);
+  run.client.arriving = [];
+  await run.program('peek');
+  expect(run.io.stderr).toBe('consumer: connected\nconsumer: unknown\n');
 });
 
 test('dead letters can be listed and retried, and are purged only after confirmation', async () => {

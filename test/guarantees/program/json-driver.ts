@@ -72,7 +72,8 @@ export function jsonDriver(urls: readonly string[], token: string): Driver {
         await call('atomic', { acknowledge: deliveries }).finally(() => clearInterval(timer));
         return true;
       };
-      return { attempt: messages[0]?.attempt ?? 0, acknowledge };
+      const peekState = async () => (await call(`messages?topic=${topic}`)).messages[0]?.state;
+      return { attempt: messages[0]?.attempt ?? 0, peekState, acknowledge };
     },
   };
 }

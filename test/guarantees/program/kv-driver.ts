@@ -34,7 +34,8 @@ export function kvorumDriver(kv: Kv): Driver {
     async receive(topic) {
       const message = await kv.queue({ topic, concurrency: 1 }).receive();
       const acknowledge = async () => (await message.atomic().set([topic], true).commit()).ok;
-      return { attempt: message.attempt, acknowledge };
+      const peekState = async () => (await kv.queue(topic).peek())[0]?.state;
+      return { attempt: message.attempt, peekState, acknowledge };
     },
     async uploadBlob(owner, size, midway) {
       async function* source() {

@@ -19,7 +19,7 @@ export type Cue = 'transfer' | 'event' | 'end';
 export const operationsOf = {
   write: ['sum'],
   read: ['get'],
-  job: ['receive', 'settle'],
+  job: ['receive', 'peek', 'settle'],
   stream: ['watch', 'feed'],
   transfer: ['upload', 'download', 'large watch'],
 } as const;

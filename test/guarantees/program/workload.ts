@@ -8,7 +8,11 @@ import type { Cue, Observation, Operation, Plan } from './protocol.ts';
 
 export type Key = readonly (string | number)[];
 
-type Job = { readonly attempt: number; acknowledge(): Promise<boolean> };
+type Job = {
+  readonly attempt: number;
+  peekState(): Promise<string | undefined>;
+  acknowledge(): Promise<boolean>;
+};
 
 /** A client, used as its guide says. */
 export type Driver = {
@@ -75,6 +79,12 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
       return job?.attempt;
     });
     await this.#cues.end;
+    await this.#observe('peek', async () => {
+      for (; ; await sleep(restMs)) {
+        const state = await job?.peekState();
+        if (state !== 'unknown') return state === 'running';
+      }
+    });
     await this.#observe('settle', async () => (await job?.acknowledge()) ?? false);
   }
 

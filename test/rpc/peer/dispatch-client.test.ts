@@ -25,6 +25,13 @@ const requests: readonly DispatchRequest[] = [
   { kind: 'start', consumer: 1, database: 7, topic: 'a', claimMs: 1000, held: [Uint8Array.of(1)] },
   { kind: 'grant', consumer: 1, count: 10 },
   { kind: 'extend', request: 2, database: 7, deliveries: [Uint8Array.of(2)] },
+  {
+    kind: 'extend',
+    request: 3,
+    database: 7,
+    deliveries: [],
+    inspection: { topics: ['', 'a'], deliveries: [Uint8Array.of(2)] },
+  },
   { kind: 'giveBack', consumer: 1, deliveries: [Uint8Array.of(3)] },
   { kind: 'end', consumer: 1, given: [Uint8Array.of(4)], isMoving: true },
 ];
@@ -66,6 +73,12 @@ test("the link delivers the leader's events", () => {
   const events: readonly DispatchEvent[] = [
     { kind: 'handOut', consumer: 1, deliveries: [Uint8Array.of(1)], appliedIndex: asLogIndex(9) },
     { kind: 'extended', request: 2, failed: [0] },
+    {
+      kind: 'extended',
+      request: 3,
+      failed: [],
+      activity: { withConsumer: [0], withoutConsumer: [1], running: [0], due: [], delayed: [] },
+    },
   ];
   handlers.onMessage(encodeDispatchEvents(events));
   expect(delivered).toEqual(events);

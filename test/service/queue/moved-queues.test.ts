@@ -94,6 +94,18 @@ test('after an arrival, a consumer has time to resume its message, and can ackno
   expect(resumed.settled).toMatchObject([{ failedAcknowledge: [] }]);
 });
 
+test('after an arrival, peek knows no state until consumers have had time to return', async () => {
+  const peek = () => node.kv.run(node.service.peek(wire.PeekRequest.decode(empty), ...call));
+  await node.enqueue(['a']);
+  await apply(seal);
+  await node.kv.clock.advance(5000);
+  await apply(...comeBack());
+  const { MESSAGE_STATE_UNSPECIFIED: unknown, MESSAGE_STATE_DUE: due } = wire.MessageState;
+  expect(await peek()).toMatchObject({ messages: [{ state: unknown }], hasConsumer: undefined });
+  await node.kv.clock.advance(3000);
+  expect(await peek()).toMatchObject({ messages: [{ state: due }], hasConsumer: false });
+});
+
 test('a database that returns has the messages of its copy', async () => {
   const before = await node.listen();
   await node.enqueue(['copied', 'settled elsewhere']);

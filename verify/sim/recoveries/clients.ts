@@ -80,11 +80,12 @@ export class Clients {
         keys.push(textOf(key));
       }
     const queued = new Set<string>();
-    for (const { payload } of await new QueueCalls(client).peek('', Infinity)) {
-      const key = keyOf('writes', textOf(payload));
-      model.onSeen(database, key, textOf(payload));
-      queued.add(key);
-    }
+    for await (const page of new QueueCalls(client).pages(''))
+      for (const { payload } of page) {
+        const key = keyOf('writes', textOf(payload));
+        model.onSeen(database, key, textOf(payload));
+        queued.add(key);
+      }
     this.#world.count('reads checked');
     return keys.filter((key) => model.writes.get(key)?.kind !== 'message' || queued.has(key));
   }

@@ -82,7 +82,8 @@ export class ScheduleUser {
   }
 
   async #peek(topic: string, after?: Uint8Array): Promise<readonly TickMessage[]> {
-    const { messages, more } = await this.#call(queueMethods.Peek, { topic, after, limit: 1000 });
+    const request = { topic, after, limit: 1000, storedOnly: true };
+    const { messages, more } = await this.#call(queueMethods.Peek, request);
     const page = messages.map(({ enqueuedVersionstamp, dueMs, tickMs = 0, payload }) => ({
       index: indexOfVersionstamp(enqueuedVersionstamp),
       dueMs,

@@ -73,7 +73,9 @@ async function listQueues(client: QueueCalls): Promise<Queues> {
   const all = await client.stats(queuesMax + 1);
   const queues = all
     .slice(0, queuesMax)
-    .map(({ firstDueMs = null, ...counts }) => Object.assign(counts, { firstDueMs }));
+    .map(({ firstDueMs = null, hasConsumer = null, ...counts }) =>
+      Object.assign(counts, { firstDueMs, hasConsumer }),
+    );
   return { queues, hasMore: all.length > queuesMax };
 }
 
@@ -83,16 +85,20 @@ async function listMessages(client: QueueCalls, name: string): Promise<Messages>
     client.deadLetters(name, messagesMax),
   ]);
   return {
-    waiting: waiting.map(({ id, attempt, dueMs, payload }) => ({
+    hasConsumer: waiting[0] ? waiting[0].hasConsumer : await client.hasConsumer(name),
+    waiting: waiting.map(({ id, attempt, dueMs, state, tickMs, payload }) => ({
       id,
       attempt,
       dueMs,
+      state,
+      tickMs,
       value: describePayload(payload),
     })),
-    deadLetters: dead.map(({ number, attempts, diedMs, error, payload }) => ({
+    deadLetters: dead.map(({ number, attempts, diedMs, tickMs, error, payload }) => ({
       number,
       attempts,
       diedMs,
+      tickMs,
       error,
       value: describePayload(payload),
     })),

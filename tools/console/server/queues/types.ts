@@ -10,6 +10,7 @@
  *   POST   /api/schedules                    ScheduleRequest
  *   POST   /api/schedules/delete             { name }
  */
+import type { MessageState } from '../../../../api/index.ts';
 import type { ValueNode } from '../data/types.ts';
 
 export type Queues = { readonly queues: readonly Queue[]; readonly hasMore: boolean };
@@ -19,18 +20,23 @@ export type Queue = {
   readonly messages: number;
   readonly deadLetters: number;
   readonly firstDueMs: number | null;
+  /** Null if that is unknown. */
+  readonly hasConsumer: boolean | null;
 };
 
 /** The first of each kind. */
 export type Messages = {
   readonly waiting: readonly Message[];
   readonly deadLetters: readonly DeadLetter[];
+  readonly hasConsumer: Queue['hasConsumer'];
 };
 
 export type Message = {
   readonly id: string;
   readonly attempt: number;
   readonly dueMs: number;
+  readonly state: MessageState;
+  readonly tickMs: number | undefined;
   readonly value: ValueNode;
 };
 
@@ -38,6 +44,7 @@ export type DeadLetter = {
   readonly number: number;
   readonly attempts: number;
   readonly diedMs: number;
+  readonly tickMs: number | undefined;
   readonly error: string;
   readonly value: ValueNode;
 };

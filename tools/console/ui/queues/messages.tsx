@@ -11,6 +11,7 @@ import { formatCount, plural, RelativeTime, Table, toast } from '../components/i
 import type { Column } from '../components/index.ts';
 import { InlineValue, ValueTree } from '../data/value.tsx';
 import type { Db } from '../data/view.ts';
+import { ConsumerBadge, StateBadge } from './badges.tsx';
 
 export const refreshMs = 2000;
 
@@ -18,7 +19,7 @@ export function nameOf(topic: string): string {
   return topic === '' ? '(no name)' : topic;
 }
 
-type Shown = { value: ValueNode; id?: string; error?: string };
+type Shown = { value: ValueNode; id?: string; error?: string; tickMs: number | undefined };
 type Change = DeadLetterChange | Deletion;
 type Props = { db: Db; topic: string; counts: Queue | undefined; isReadOnly: boolean };
 
@@ -53,6 +54,7 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
   );
   const waitingColumns: Column<Message>[] = [
     valueColumn,
+    { header: 'State', render: ({ state }) => <StateBadge state={state} /> },
     { header: 'Attempt', numeric: true, render: ({ attempt }) => attempt },
     { header: 'Due', numeric: true, render: ({ dueMs }) => <RelativeTime atMs={dueMs} /> },
     {
@@ -111,6 +113,7 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
         flush
         actions={
           <>
+            {query.data && <ConsumerBadge hasConsumer={query.data.hasConsumer} />}
             <Share shown={query.data?.waiting.length} all={counts?.messages} />
             {Boolean(query.data?.waiting.length) && deleteButton('Purge', { topic, all: true })}
           </>
@@ -136,6 +139,11 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
           {shown.id !== undefined && (
             <p className="muted">
               Id <code>{shown.id}</code>
+            </p>
+          )}
+          {shown.tickMs !== undefined && (
+            <p className="muted">
+              Tick <code>{new Date(shown.tickMs).toISOString()}</code>
             </p>
           )}
           <ValueTree root={shown.value} />

@@ -13,6 +13,7 @@ import type { Column } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
 import { useIsReadOnly } from '../data/queries.ts';
 import type { Db } from '../data/view.ts';
+import { ConsumerBadge } from './badges.tsx';
 import { nameOf, QueueMessages, refreshMs } from './messages.tsx';
 import { Schedules } from './schedules.tsx';
 import { SendDialog } from './send-dialog.tsx';
@@ -80,6 +81,7 @@ function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactN
         <Link href={withQuery('/queues', { db, topic })}>{nameOf(topic)}</Link>
       ),
     },
+    { header: 'Status', render: ({ hasConsumer }) => <ConsumerBadge hasConsumer={hasConsumer} /> },
     { header: 'Messages', numeric: true, render: ({ messages }) => formatCount(messages) },
     { header: 'Oldest', numeric: true, render: ({ firstDueMs }) => describeAge(firstDueMs, nowMs) },
     {
