@@ -19,3 +19,4 @@ export type * from './status.ts';
 export * from './token-kinds.ts';
 export * as limits from './limits.ts';
 export * as queueLimits from './queue-limits.ts';
+export { isOrderingKey, orderedSuffix, orderingKeyRule, wireTopicOf } from './ordering-key.ts';

@@ -18,6 +18,8 @@ export const deadlineSlackMs = 3_600_000;
 export const deduplicationKeyBytesMax = 128;
 export const deduplicationMsMax = 86_400_000;
 export const deduplicationMsDefault = 300_000;
+/** Bytes of an ordering key, in UTF-8. */
+export const orderingKeyBytesMax = 128;
 /** Bytes of an encoded delivery. */
 export const deliveryBytesMax = 160;
 /** Unsettled messages per consumer. */

@@ -21,6 +21,8 @@ export type KvMessage = {
   readonly attempt: number;
   /** The time of the tick, if a schedule enqueued the message. */
   readonly tick?: Date;
+  /** Absent unless the message was enqueued with one. */
+  readonly orderingKey?: string;
   /**
    * Starts an atomic operation that also acknowledges the message, so that its writes take effect once however often
    * the message is delivered. If a handler calls `commit()` and no such commit succeeds, the message is redelivered
@@ -109,7 +111,7 @@ export async function listenToQueue<T>(
 async function runHandler<T>(
   codec: ValueCodec,
   handler: KvQueueHandler<T>,
-  { id, attempt, payload, tickMs }: QueueMessage,
+  { id, attempt, payload, tickMs, orderingKey }: QueueMessage,
   begin: (on: Parameters<BeginCommit>[1]) => AtomicOperation,
 ): Promise<MessageOutcome> {
   const progress = { isSettled: false, hasBegun: false };
@@ -124,7 +126,13 @@ async function runHandler<T>(
     });
   try {
     // The caller asserts the type.
-    await handler(codec.deserialize(payload) as T, { id, attempt, atomic, ...tickOf(tickMs) });
+    await handler(codec.deserialize(payload) as T, {
+      id,
+      attempt,
+      atomic,
+      ...tickOf(tickMs),
+      ...(orderingKey !== undefined && { orderingKey }),
+    });
   } catch (error) {
     report(error);
     return progress.isSettled ? 'acknowledged' : failedWith(error);

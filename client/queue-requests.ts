@@ -191,13 +191,14 @@ export class QueueRequests<T> {
     return leased;
   }
 
-  #toLeased({ id, attempt, payload, delivery, tickMs }: Received): KvLeasedMessage<T> {
+  #toLeased({ id, attempt, payload, delivery, tickMs, orderingKey }: Received): KvLeasedMessage<T> {
     const atomic: KvMessage['atomic'] = () =>
       this.#begin(delivery, { begun: ignore, ended: ignore });
     return {
       id: hexOf(id),
       attempt,
       ...tickOf(tickMs),
+      ...(orderingKey !== undefined && { orderingKey }),
       value: this.#decode(payload),
       atomic,
       accept: async (...args) => {

@@ -210,6 +210,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
         id,
         attempt,
         ...tickOf(message.tickMs),
+        ...(message.orderingKey !== undefined && { orderingKey: message.orderingKey }),
         // The caller asserts the type.
         value: this.#calls.codec.deserialize(payload) as T,
         atomic,

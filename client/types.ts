@@ -177,6 +177,11 @@ export type KvEnqueueOptions = {
    * bytes of UTF-8. The result reports a drop.
    */
   deduplicationKey?: string;
+  /**
+   * The queue's messages with this key are delivered one at a time, in the order of their enqueues. 1 to 128 bytes of
+   * UTF-8. Needs cluster version 4.
+   */
+  orderingKey?: string;
 };
 
 export type KvListenOptions = {

@@ -121,8 +121,8 @@ Examples:
 
 export const listenHelp = `
 A message is acknowledged once it is printed. With --exec, it is acknowledged if the command exits with 0, and
-redelivered otherwise. The command receives KVORUM_MESSAGE_ID and KVORUM_ATTEMPT in its environment, and
-KVORUM_TICK for a scheduled message.
+redelivered otherwise. The command receives KVORUM_MESSAGE_ID and KVORUM_ATTEMPT in its environment,
+KVORUM_TICK for a scheduled message, and KVORUM_ORDERING_KEY for an ordered one.
 
 If a node fails, the listener fails over to another endpoint. Ctrl-C or SIGTERM waits for running commands to finish;
 a second one terminates them, and their messages are redelivered.

@@ -66,6 +66,7 @@ export class NodeStreams {
         return stateMachine.findMessage(delivery);
       },
       sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
+      sizeOfRelease: (delivery) => stateMachine.sizeOfRelease(delivery),
     });
   }
 

@@ -137,6 +137,7 @@ export {
   decodeQueueKey,
   encodeDelivery,
   commitIndexOf,
+  isHeldKey,
   isTopic,
   messagesRange,
   queueNameOf,
@@ -144,7 +145,9 @@ export {
 export type { Delivery, QueueName } from './kv/queue/queue-keys.ts';
 export {
   findDatabaseWithQueues,
+  readAllMessages,
   readDeadLetters,
+  readHeldMessages,
   readMessages,
   readSummaries,
 } from './kv/queue/queue-reader.ts';

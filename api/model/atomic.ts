@@ -133,6 +133,8 @@ export type Enqueue = {
   readonly topic?: string;
   /** Drops the message if one with this key is still queued or was enqueued less than `windowMs` ago. */
   readonly deduplication?: { readonly key: Uint8Array; readonly windowMs: number };
+  /** Holds the message until the queue has no earlier message with this key (A-11). Never empty. */
+  readonly orderingKey?: string | undefined;
   /** The time of the tick, if a schedule enqueues the message. Never part of a command. */
   readonly tickMs?: number | undefined;
 };

@@ -13,3 +13,4 @@ export type * from './usage.ts';
 export * from './version.ts';
 export * from './versionstamp.ts';
 export * from './index-errors.ts';
+export { isTopic } from './topic.ts';

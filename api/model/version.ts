@@ -59,6 +59,8 @@ export const featureVersions = {
   indexedBuffers: 4,
   /** A retry of dead letters respects `skipIfQueued`. */
   exclusiveTickRetries: 4,
+  /** Messages with the same ordering key are delivered one at a time (A-11). */
+  orderingKeys: 4,
   /** An older leader cannot evaluate ranges that wrap, or `L-3`. */
   denoCronForms: 4,
 } as const;

@@ -25,7 +25,7 @@ import {
 } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
 import { deadlineError } from './call-failures.ts';
-import { explainUnknownMethod } from './older-nodes.ts';
+import { explainingOrdering, explainUnknownMethod } from './older-nodes.ts';
 import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
 import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './router.ts';
 import { SeenCommits } from './streams/seen-commits.ts';
@@ -187,10 +187,10 @@ export class CoreClient {
   /** Applies all mutations if all checks pass. A failed check is a result, not an error. */
   async atomic(write: AtomicWrite, options: CallOptions = {}): Promise<AtomicOutcome> {
     const request = this.#encodeWrite(write);
-    const response = await this.router.call(options, policies.write, (channel, timing) =>
+    const response = this.router.call(options, policies.write, (channel, timing) =>
       channel.unary(kvMethods.Atomic.path, request, timing),
     );
-    return this.#decodeOutcome(response);
+    return this.#decodeOutcome(await explainingOrdering(write.enqueues, response));
   }
 
   /** Like `atomic`, but resends the write after an unknown outcome too. `key` must be new. */
@@ -208,13 +208,8 @@ export class CoreClient {
       const deadlineMs = startedAt + this.#skewMs + Math.min(timeoutMs + keyMarginMs, keyMsMax);
       const request = this.#encodeWrite(write, undefined, { key, deadlineMs });
       const limits = { timeoutMs: timeoutMs - tookMs, signal, excludesTransferTime };
-      const bytes = await this.#callIdempotent(
-        path,
-        request,
-        limits,
-        (same) => same,
-        attempts,
-      ).catch((error: unknown) => {
+      const sent = this.#callIdempotent(path, request, limits, (same) => same, attempts);
+      const bytes = await explainingOrdering(write.enqueues, sent).catch((error: unknown) => {
         throw attempts.mayBeApplied ? error : explainUnknownMethod(error, 'serve this client');
       });
       const { outOfWindow } = response.decode(bytes);
@@ -234,7 +229,10 @@ export class CoreClient {
       close: (session, limits) => this.call(kvMethods.CloseSession, { session }, limits),
       atomic: (write, session, limits) => {
         const request = this.#encodeWrite(write, session);
-        return this.#callIdempotent(kvMethods.Atomic.path, request, limits, this.#decodeOutcome);
+        return explainingOrdering(
+          write.enqueues,
+          this.#callIdempotent(kvMethods.Atomic.path, request, limits, this.#decodeOutcome),
+        );
       },
     };
     try {

@@ -1,7 +1,8 @@
 /** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
 import type { Method } from '../../api/methods.ts';
+import { isTopic } from '../../api/model/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import type { ClientEntry } from './codec/kv-codec.ts';
+import type { ClientEntry, EnqueueRequest } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
 
 /** Its whole response to a newer mutation. This client sends no other unknown kind. */
@@ -57,6 +58,28 @@ export function explainRefusedChecks(error: unknown): unknown {
   const refusal = /^key cannot be empty|^Too many checks.* 100 (?:are|checks) /;
   const isOlder = error instanceof KvorumCallError && refusal.test(error.message);
   return isOlder ? explainOlderNode(error, checkTransaction) : error;
+}
+
+/** Explains an older node's refusal of a commit with these messages. */
+export function explainingOrdering<Result>(
+  enqueues: readonly Pick<EnqueueRequest, 'topic' | 'orderingKey'>[] | undefined,
+  commit: Promise<Result>,
+): Promise<Result> {
+  if (enqueues?.some(({ orderingKey }) => orderingKey !== undefined) !== true) return commit;
+  return commit.catch((error: unknown) => {
+    throw explainUnknownOrdering(error, enqueues);
+  });
+}
+
+/** A node that refuses valid names of queues has met the suffix of an ordered message. Returns any other error unchanged. */
+function explainUnknownOrdering(
+  error: unknown,
+  enqueues: readonly { readonly topic: string }[],
+): unknown {
+  if (!(error instanceof KvorumCallError) || error.code !== 'INVALID_REQUEST') return error;
+  const isUnknown =
+    error.message.includes('The name of a queue ') && enqueues.every(({ topic }) => isTopic(topic));
+  return isUnknown ? explainOlderNode(error, 'order messages by a key') : error;
 }
 
 /** Throws if the node ignored `withExpiry`: its entries would seem never to expire. */

@@ -38,13 +38,15 @@ function describeEnqueue(
   { payload, options }: PlannedEnqueue,
   inspect: Inspect,
 ): string {
-  const { delay, keysIfUndelivered, backoffSchedule, topic, deduplicationKey } = options;
+  const { delay, keysIfUndelivered, backoffSchedule, topic, deduplicationKey, orderingKey } =
+    options;
   const shown = [
     (delay ?? 0) !== 0 && `delay: ${delay}`,
     (keysIfUndelivered ?? []).length > 0 && `keysIfUndelivered: ${inspect(keysIfUndelivered)}`,
     backoffSchedule !== undefined && `backoffSchedule: ${inspect(backoffSchedule)}`,
     topic !== undefined && `topic: ${inspect(topic)}`,
     deduplicationKey !== undefined && `deduplicationKey: ${inspect(deduplicationKey)}`,
+    orderingKey !== undefined && `orderingKey: ${inspect(orderingKey)}`,
   ].filter((option) => option !== false);
   const message = inspect(codec.deserialize(payload));
   return shown.length === 0

@@ -1,5 +1,6 @@
 /** Validates and encodes queue messages, with the errors of Deno's runtime. */
 import { valueBytesMax } from '../../api/limits.ts';
+import { isOrderingKey, orderingKeyRule } from '../../api/ordering-key.ts';
 import { encodeUtf8, isWellFormed } from '../../base/byte-arrays.ts';
 import { isA, isBytes } from '../../base/realms.ts';
 import type { KeyPart } from '../../api/model/index.ts';
@@ -67,10 +68,12 @@ export function encodeEnqueue(
   { payload, options }: PlannedEnqueue,
   keys: readonly (readonly KeyPart[])[],
 ): EnqueueRequest {
-  const { delay, backoffSchedule, topic = '', deduplicationKey = '' } = options;
+  const { delay, backoffSchedule, topic = '', deduplicationKey = '', orderingKey } = options;
   if (typeof (topic as unknown) !== 'string') {
     throw badArgument('topic must be a string', topic);
   }
+  if (orderingKey !== undefined && !isOrderingKey(orderingKey))
+    throw badArgument(`orderingKey must be ${orderingKeyRule}`, orderingKey);
   return {
     payload,
     delayMs: Math.trunc(delay ?? 0),
@@ -78,6 +81,7 @@ export function encodeEnqueue(
     backoffMs: backoffSchedule?.map(Math.trunc),
     topic,
     deduplicationKey: encodeDeduplicationKey(deduplicationKey),
+    orderingKey,
   };
 }
 

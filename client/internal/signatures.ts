@@ -54,6 +54,7 @@ const enqueue: ShapeOf<types.KvEnqueueOptions> = {
   backoffSchedule: 'parsed',
   topic: 'parsed',
   deduplicationKey: 'string',
+  orderingKey: 'string',
 };
 const listen: ShapeOf<types.KvListenOptions> = {
   topic: 'string',

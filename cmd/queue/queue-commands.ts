@@ -78,16 +78,19 @@ function sendCommand(run: Run): Command {
       'skip the message if one with this key is queued or was queued recently',
       '',
     )
+    .option('--ordering-key <key>', 'deliver messages with this key one at a time, in order')
     .addHelpText('after', sendHelp)
     .action(
       async (
         value: string,
-        raw: TopicOption & Readonly<Record<'type' | 'delay' | 'dedup', string>>,
+        raw: TopicOption &
+          Readonly<Record<'type' | 'delay' | 'dedup', string>> & { readonly orderingKey?: string },
         command: Command,
       ) => {
         const type = valueOf('--type', parseChoice(raw.type, messageTypes));
         const delayMs = valueOf('--delay', parseDuration(raw.delay));
-        const message = { value, type, topic: raw.topic, delayMs, deduplicationKey: raw.dedup };
+        const { topic, dedup: deduplicationKey, orderingKey } = raw;
+        const message = { value, type, topic, delayMs, deduplicationKey, orderingKey };
         await run(command, (context) => sendMessage(context, message));
       },
     );

@@ -1,4 +1,5 @@
 /** Actions of the `queue` commands. Payloads are formatted like `kv` values. */
+import { isOrderingKey, orderingKeyRule } from '../../api/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 import { messageIdPattern } from '../../client/core/index.ts';
 import type { Context } from '../common/context.ts';
@@ -21,12 +22,21 @@ export async function sendMessage(
     readonly topic: string;
     readonly delayMs: number;
     readonly deduplicationKey: string;
+    readonly orderingKey?: string | undefined;
   },
 ): Promise<ExitCode> {
-  const { value: text, type, topic, delayMs, deduplicationKey } = message;
+  const { value: text, type, topic, delayMs, deduplicationKey, orderingKey } = message;
+  if (orderingKey !== undefined && !isOrderingKey(orderingKey))
+    throw new UsageError(`--ordering-key must be ${orderingKeyRule}`);
   const payload = await readMessage(text, type, io);
   onSending('queues');
-  const sent = { payload, topic, delayMs, deduplicationKey: Buffer.from(deduplicationKey) };
+  const sent = {
+    payload,
+    topic,
+    delayMs,
+    orderingKey,
+    deduplicationKey: Buffer.from(deduplicationKey),
+  };
   const result = await client.queues.send(sent);
   const versionstamp = Buffer.from(result.versionstamp).toString('hex');
   if (result.isDuplicate)
@@ -76,6 +86,10 @@ export async function listenToQueue(
           KVORUM_ATTEMPT: `${message.attempt}`,
           ...(message.tickMs !== undefined && {
             KVORUM_TICK: new Date(message.tickMs).toISOString(),
+          }),
+          // A variable cannot hold a zero byte.
+          ...(message.orderingKey !== undefined && {
+            KVORUM_ORDERING_KEY: message.orderingKey.replaceAll('\0', '\uFFFD'),
           }),
         };
         running += 1;

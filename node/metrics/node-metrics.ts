@@ -65,13 +65,23 @@ function perQueue(
 const queueMetrics: readonly Definition[] = [
   perQueue(
     'kvorum_queue_messages',
-    'Messages that are delayed, due or being handled. Leader only.',
+    'Messages that are delayed, held, due or being handled. Leader only.',
     ({ messages }) => messages,
   ),
   perQueue(
     'kvorum_queue_oldest_message_age_seconds',
     'Time since the oldest message became due. Leader only.',
     ({ ageMs }) => ageMs / 1000,
+  ),
+  perQueue(
+    'kvorum_queue_held_messages',
+    'Messages that wait for an earlier one with their ordering key. Leader only.',
+    ({ held }) => held?.count ?? 0,
+  ),
+  perQueue(
+    'kvorum_queue_oldest_held_message_age_seconds',
+    'Time since the oldest held message was enqueued. Leader only.',
+    ({ held }) => (held?.ageMs ?? 0) / 1000,
   ),
   perQueue(
     'kvorum_queue_dead_letters',

@@ -4,6 +4,7 @@ import {
   decodeQueueKey,
   defaultDatabaseName,
   findDatabaseWithQueues,
+  readHeldMessages,
   readMessages,
   readSummaries,
   ViewEndedError,
@@ -26,8 +27,10 @@ type QueueDepth = {
   readonly topic: string;
   readonly messages: number;
   readonly deadLetters: number;
-  /** How long the oldest message has been due; 0 if none is. */
+  /** How long the oldest message has been due; 0 if none is. A held message is not due. */
   readonly ageMs: number;
+  /** Absent without held messages. `ageMs` counts from the oldest one's enqueue. */
+  readonly held?: { readonly count: number; readonly ageMs: number } | undefined;
 };
 
 export type SurveyedQueues = {
@@ -111,13 +114,19 @@ export class QueueSurvey {
     const { items } = await readSummaries(view, { database }, { countMax, bytesMax: Infinity });
     const depths: QueueDepth[] = [];
     for (const { topic, summary } of items) {
-      const { messages, deadLetters } = summary;
+      const { messages, deadLetters, held: count = 0 } = summary;
       const one = { countMax: 1, bytesMax: 1 };
       const [first] =
         messages === 0 ? [] : (await readMessages(view, { database, topic }, one)).items;
       const dueAtMs = first === undefined ? Infinity : decodeQueueKey(first.key).deadlineMs;
       const ageMs = Math.max(0, clock.wall() - dueAtMs);
-      depths.push({ database: name, topic, messages, deadLetters, ageMs });
+      const [oldest] =
+        count === 0 ? [] : (await readHeldMessages(view, { database, topic }, one)).items;
+      const held = oldest && {
+        count,
+        ageMs: Math.max(0, clock.wall() - decodeQueueKey(oldest.key).deadlineMs),
+      };
+      depths.push({ database: name, topic, messages, deadLetters, ageMs, held });
     }
     return depths;
   }
@@ -130,6 +139,13 @@ function foldOthers(depths: readonly QueueDepth[]): readonly QueueDepth[] {
     messages: all.messages + one.messages,
     deadLetters: all.deadLetters + one.deadLetters,
     ageMs: Math.max(all.ageMs, one.ageMs),
+    held:
+      all.held && one.held
+        ? {
+            count: all.held.count + one.held.count,
+            ageMs: Math.max(all.held.ageMs, one.held.ageMs),
+          }
+        : (all.held ?? one.held),
   }));
   return [...depths.slice(0, namedMax), { ...folded, database: others, topic: others }];
 }

@@ -4,13 +4,18 @@ import type { WallMs } from '../../base/brand.ts';
 import type * as kvWire from '../../protos/gen/kv.ts';
 import type { Enqueue } from '../../api/model/index.ts';
 import { decodeDelivery, isTopic } from '../../storage/index.ts';
-import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';
+import {
+  InvalidRequestError,
+  LimitExceededError,
+  orderedSuffix,
+  queueLimits,
+} from '../../api/index.ts';
 import { requireKey, requireValueSize } from './mutation-codec.ts';
 
 /** `now` bounds the deadline. Throws `InvalidRequestError`. */
 export function decodeEnqueue(wire: kvWire.Enqueue, now: WallMs): Enqueue {
-  const { payload, keysIfUndelivered } = wire;
-  const topic = requireTopic(wire.topic);
+  const { payload, keysIfUndelivered, orderingKey } = wire;
+  const topic = requireTopic(orderingKey === '' ? wire.topic : topicOfOrdered(wire));
   requireAtMost(
     keysIfUndelivered.length,
     queueLimits.undeliveredKeysMax,
@@ -26,7 +31,17 @@ export function decodeEnqueue(wire: kvWire.Enqueue, now: WallMs): Enqueue {
     backoffMs: decodeBackoff(wire.backoffSchedule),
     ...(topic !== '' && { topic }),
     ...(deduplication !== undefined && { deduplication }),
+    ...(orderingKey !== '' && { orderingKey }),
   };
+}
+
+function topicOfOrdered({ topic, orderingKey }: kvWire.Enqueue): string {
+  const bytes = Buffer.byteLength(orderingKey);
+  requireAtMost(bytes, queueLimits.orderingKeyBytesMax, 'bytes of an ordering key');
+  if (topic.endsWith(orderedSuffix)) return topic.slice(0, -orderedSuffix.length);
+  throw new InvalidRequestError(
+    `With an ordering_key, append "${orderedSuffix}" to the topic, so that a node of an older release cannot ignore the key.`,
+  );
 }
 
 /** Returns the queue name, or throws `InvalidRequestError`. */

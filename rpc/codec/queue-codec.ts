@@ -115,7 +115,7 @@ function within(
 /** Builds a Message of protos/queue.proto. `bytes` is the encoded delivery. */
 export function toWireMessage(
   { key, attempts, bytes }: Delivery & { readonly bytes: Uint8Array },
-  { payload, tickMs }: QueuedMessage,
+  { payload, tickMs, orderingKey, dueMs }: QueuedMessage,
 ): wire.IMessage {
   const { versionstamp, position, deadlineMs } = decodeQueueKey(key);
   return {
@@ -124,8 +124,9 @@ export function toWireMessage(
     attempt: attempts + 1,
     payload,
     enqueuedVersionstamp: versionstamp,
-    dueMs: deadlineMs,
+    dueMs: dueMs ?? deadlineMs,
     tickMs,
+    orderingKey,
   };
 }
 

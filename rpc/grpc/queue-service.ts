@@ -21,6 +21,7 @@ import {
   decodeQueuedMessage,
   decodeQueueKey,
   encodeDelivery,
+  readAllMessages,
   readDeadLetters,
   readMessages,
   readSummaries,
@@ -76,7 +77,12 @@ export type QueueServiceDeps = {
   /** Reads this node's applied state; undefined if the delivery is no longer current. */
   readonly findMessage: (delivery: Delivery) => QueuedMessage | undefined;
   readonly sizeOfRejection: SizeOfRejection;
+  /** Returns how many characters an acknowledgement writes for the held message that it releases. */
+  readonly sizeOfRelease: (delivery: Delivery) => number;
 };
+
+/** This many acknowledgements share a log entry without a look at what they release. */
+const unmeasuredMax = 64;
 
 type DeadLettersAction = Action<Promise<wire.IChangeDeadLettersResponse>>;
 
@@ -188,7 +194,7 @@ export class QueueService {
       const from = last !== undefined && { from: `${last.key}\0` };
       return {
         slot,
-        ...(await readMessages(view, { database: slot, topic }, { ...page, ...from })),
+        ...(await readAllMessages(view, { database: slot, topic }, { ...page, ...from })),
       };
     });
     const messages = found.items.map(({ key, record }) => {
@@ -276,6 +282,7 @@ export class QueueService {
       attempts: message.attempts,
       payload: message.payload,
       diedMs: diedAt,
+      orderingKey: message.orderingKey,
       error,
     }));
     return { deadLetters, more: found.hasMore };
@@ -291,6 +298,7 @@ export class QueueService {
         const { count, next } = await this.#remove(database, deadline, {
           topic,
           from: '',
+          triesHeadsEarly: true,
           matches: (key) => key.endsWith(suffix),
           shouldStop: (removed) => removed > 0 || this.#deps.clock.monotonic() >= deadline,
         });
@@ -410,7 +418,7 @@ export class QueueService {
     return hasMore ? (items.at(-1)?.number ?? Infinity) : Infinity;
   }
 
-  /** Uses one log entry, or several if the rejections would write too much. */
+  /** Uses one log entry, or several if it would write too much. */
   async #settle(
     { database, acknowledge, reject, errors }: Settlement & { readonly database: number },
     deadline: MonotonicMs,
@@ -422,29 +430,43 @@ export class QueueService {
     const failedAcknowledge: number[] = [];
     const failedReject: number[] = [];
     let start = 0;
+    let acknowledged = 0;
     do {
-      const end = endOfBatch(
-        rejected,
-        start,
-        sizeOfRejection,
-        hasErrors ? queueLimits.errorBytesMax : 0,
-      );
+      const acknowledgedEnd = this.#endOfAcknowledgements(database, acknowledge, acknowledged);
+      // The rejections follow all acknowledgements, as they do within an entry.
+      const end =
+        acknowledgedEnd < acknowledge.length
+          ? start
+          : endOfBatch(rejected, start, sizeOfRejection, hasErrors ? queueLimits.errorBytesMax : 0);
       const batch = {
-        acknowledge: start === 0 ? acknowledge : [],
+        acknowledge: acknowledge.slice(acknowledged, acknowledgedEnd),
         reject: reject.slice(start, end),
         errors: hasErrors ? errors.slice(start, end) : [],
       };
       const command = { kind: 'settleMessages', database, ...batch } as const;
-      const result = await runStep(start === 0, async () => await this.#write(command, deadline));
+      const result = await runStep(
+        start + acknowledged === 0,
+        async () => await this.#write(command, deadline),
+      );
       invariant(
         result.kind === 'messagesSettled',
         'settleMessages returned another kind of result',
       );
-      failedAcknowledge.push(...result.failedAcknowledge);
+      for (const position of result.failedAcknowledge)
+        failedAcknowledge.push(acknowledged + position);
       for (const position of result.failedReject) failedReject.push(start + position);
       start = end;
-    } while (start < reject.length);
+      acknowledged = acknowledgedEnd;
+    } while (start < reject.length || acknowledged < acknowledge.length);
     return { failedAcknowledge, failedReject };
+  }
+
+  #endOfAcknowledgements(database: number, all: readonly Uint8Array[], start: number): number {
+    const first = start + unmeasuredMax;
+    if (first >= all.length) return all.length;
+    const slot = this.#deps.slots().of(database);
+    const rest = all.slice(first).map((bytes) => decodeDelivery(slot, bytes));
+    return first + endOfBatch(rest, 0, this.#deps.sizeOfRelease);
   }
 
   async #write(command: QueueCommand, deadline: MonotonicMs): ReturnType<Gateway['write']> {

@@ -25,6 +25,7 @@ import {
   type Refusal,
 } from '../../api/model/index.ts';
 import { commitBulkOfSets, isBulkOfSets } from './load/bulk-sets.ts';
+import { countEnqueued } from './queue/queue-changes.ts';
 import type { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
 import type { Span } from './read/range-scan.ts';
@@ -176,7 +177,8 @@ export class Executor {
     const { result, writes } = outcome;
     if (result.kind === 'committed' && this.version.current >= featureVersions.usage) {
       const count = command.mutations.length - (result.refusals?.length ?? 0);
-      this.usage.countWrites(command.database, count, command.enqueues && writes);
+      const messages = command.enqueues ? countEnqueued(writes, result.versionstamp) : 0;
+      this.usage.countWrites(command.database, count, messages);
     }
     return outcome;
   }

@@ -5,8 +5,8 @@ import { DamagedRecordError } from '../errors.ts';
 import { encodeBlob, idOfBlobKey } from './blobs/blob-record.ts';
 import { encodeMessage } from './groups/group-records.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { queuesPrefixBytes, wordAt, groupsPrefix } from './model/keyspace.ts';
-import { queueSummaryKey } from './queue/queue-keys.ts';
+import { wordAt, groupsPrefix } from './model/keyspace.ts';
+import { isSummaryKey } from './queue/queue-keys.ts';
 import { emptySummary, encodeQueueSummary } from './queue/queue-records.ts';
 import { kindOf, type ByKind } from './records/kinds.ts';
 
@@ -14,7 +14,6 @@ import { kindOf, type ByKind } from './records/kinds.ts';
 const lostMax = 1000;
 /** Stands in for a count: apply must not take it below 0, or give out an id that is in use. */
 const many = 2 ** 30;
-const summaryType = queueSummaryKey({ database: 0, topic: '' }).charAt(queuesPrefixBytes);
 
 const standIns: ByKind<'salvage', 'standIn', (key: KeyText) => string | undefined> = {
   // A blob whose content is gone.
@@ -29,7 +28,7 @@ const standIns: ByKind<'salvage', 'standIn', (key: KeyText) => string | undefine
   retiredToken: () => '0',
   // Only a summary has counts that other records depend on.
   queue: (key) =>
-    key.charAt(queuesPrefixBytes) === summaryType
+    isSummaryKey(key)
       ? encodeQueueSummary({ ...emptySummary, messages: many, takenKeys: many })
       : undefined,
 };

@@ -223,13 +223,14 @@ async function* readMessages(
   for (const topic of new Set(['', ...stats.map((queue) => queue.topic)])) {
     for await (const page of queues.pages(topic)) {
       if (page.length === 0) continue;
-      yield page.map(({ payload, dueMs, retries }) => ({
+      yield page.map(({ payload, dueMs, retries, orderingKey }) => ({
         kind: 'message',
         topic,
         payload,
         dueMs,
         backoffMs: retries?.backoffMs ?? [],
         keysIfUndelivered: retries?.keysIfUndelivered ?? [],
+        orderingKey,
       }));
     }
   }

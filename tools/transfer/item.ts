@@ -27,6 +27,8 @@ export type Message = {
   /** The retries that are left. */
   readonly backoffMs: readonly number[];
   readonly keysIfUndelivered: readonly Uint8Array[];
+  /** The messages of a key travel in their order. */
+  readonly orderingKey?: string | undefined;
   readonly line?: number;
 };
 

@@ -1,4 +1,5 @@
 /** Encodes KV requests and decodes their responses. */
+import { wireTopicOf } from '../../../api/ordering-key.ts';
 import { encodeMutation, encodingOf, refusalCodes } from '../../../api/model/index.ts';
 import type {
   AtomicResult,
@@ -125,6 +126,7 @@ export type EnqueueRequest = {
   readonly deduplicationKey: Uint8Array;
   /** The minimum time for which the key stays reserved. */
   readonly deduplicationMs?: number;
+  readonly orderingKey?: string | undefined;
 };
 
 /** The result of a write. A rejected write throws instead. */
@@ -254,8 +256,9 @@ function decodeRefusal({ position, message, code: name }: kvWire.Refusal): Refus
   return { position, message, ...(code && { code }) };
 }
 
-function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvWire.IEnqueue {
-  return { backoffSchedule: backoffMs && { intervalsMs: backoffMs }, ...enqueue };
+function encodeEnqueue({ backoffMs, topic: name, ...enqueue }: EnqueueRequest): kvWire.IEnqueue {
+  const topic = wireTopicOf(name, enqueue.orderingKey);
+  return { topic, backoffSchedule: backoffMs && { intervalsMs: backoffMs }, ...enqueue };
 }
 
 export function encodeConsistency(

@@ -21,6 +21,7 @@ export type QueueMessage = {
   readonly payload: Uint8Array;
   readonly dueMs: number;
   readonly tickMs?: number | undefined;
+  readonly orderingKey?: string | undefined;
 };
 
 export type Delivered = QueueMessage & { readonly delivery: Uint8Array };
@@ -175,6 +176,7 @@ export function toMessage({
   payload,
   dueMs,
   tickMs,
+  orderingKey,
 }: wire.Message): Delivered {
-  return { delivery, id: hexOf(id), attempt, payload, dueMs, tickMs };
+  return { delivery, id: hexOf(id), attempt, payload, dueMs, tickMs, orderingKey };
 }

@@ -1,11 +1,12 @@
 /** Sends, inspects and deletes queue messages. Any node serves these calls, which reject with `KvorumCallError`. */
 import { messageStateOf, type MessageState } from '../../../api/message-states.ts';
 import { kvMethods, queueMethods } from '../../../api/methods.ts';
+import { wireTopicOf } from '../../../api/ordering-key.ts';
 import { bytesOfHex, hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
 import type { CoreClient } from '../client.ts';
 import { KvorumCallError } from '../errors.ts';
-import { explainingUnknownMethods } from '../older-nodes.ts';
+import { explainingOrdering, explainingUnknownMethods } from '../older-nodes.ts';
 import { collect, paginate } from '../pages.ts';
 import { toMessage, type QueueMessage } from './listen-call.ts';
 
@@ -21,6 +22,7 @@ export type SentMessage = {
   readonly delayMs: number;
   /** Empty disables deduplication. */
   readonly deduplicationKey: Uint8Array;
+  readonly orderingKey?: string | undefined;
 };
 
 type PeekedMessage = QueueMessage & {
@@ -43,7 +45,11 @@ export class QueueCalls {
   }
 
   async send(message: SentMessage): Promise<{ versionstamp: Uint8Array; isDuplicate: boolean }> {
-    const { committed } = await this.#client.call(kvMethods.Atomic, { enqueues: [message] });
+    const enqueues = [{ ...message, topic: wireTopicOf(message.topic, message.orderingKey) }];
+    const { committed } = await explainingOrdering(
+      [message],
+      this.#client.call(kvMethods.Atomic, { enqueues }),
+    );
     const { versionstamp = new Uint8Array(), duplicates = [] } = committed ?? {};
     return { versionstamp, isDuplicate: duplicates.length > 0 };
   }

@@ -17,6 +17,7 @@ const messageFields = {
   attempt: output.integer,
   dueMs: output.time,
   tickMs: output.optional(output.time),
+  orderingKey: output.optional(output.text),
 };
 const messages = output.list(
   output.mapped(output.object(messageFields), (message: wire.Message) => ({
@@ -42,6 +43,7 @@ const deadLetter = output.mapped(
     error: output.text,
     diedMs: output.time,
     tickMs: output.optional(output.time),
+    orderingKey: output.optional(output.text),
   }),
   (letter: wire.DeadLetter) => ({ value: letter.payload, ...letter }),
 );

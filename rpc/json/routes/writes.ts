@@ -1,5 +1,11 @@
 /** The routes that make a commit. */
-import { kvMethods, queueLimits } from '../../../api/index.ts';
+import {
+  kvMethods,
+  isOrderingKey,
+  orderingKeyRule,
+  queueLimits,
+  wireTopicOf,
+} from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
 import { isWellFormed } from '../../../base/byte-arrays.ts';
 import { invariant } from '../../../base/invariant.ts';
@@ -37,6 +43,7 @@ const enqueueOptions = {
   backoffSchedule,
   keysIfUndelivered: input.optional(input.list(input.key)),
   deduplicationKey: input.optional(input.text),
+  orderingKey: input.optional(input.text),
 };
 
 const commit = { versionstamp: output.hex };
@@ -175,11 +182,16 @@ function unlessNull(value: typeof nullValue | undefined): typeof nullValue | und
 }
 
 function toEnqueue(options: input.Read<typeof enqueueOptions>, payload: Uint8Array): wire.IEnqueue {
-  const { deduplicationKey = '' } = options;
+  const { deduplicationKey = '', orderingKey } = options;
   requireValid(isWellFormed(deduplicationKey), 'deduplicationKey has half of a surrogate pair.');
+  requireValid(
+    orderingKey === undefined || isOrderingKey(orderingKey),
+    `orderingKey must be ${orderingKeyRule}.`,
+  );
   return {
     payload,
-    topic: options.topic,
+    topic: wireTopicOf(options.topic ?? '', orderingKey),
+    orderingKey,
     delayMs: options.delay,
     backoffSchedule: options.backoffSchedule && { intervalsMs: options.backoffSchedule },
     keysIfUndelivered: options.keysIfUndelivered,

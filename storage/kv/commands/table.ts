@@ -71,6 +71,8 @@ export function clusterVersionOf(command: ClientCommand): number {
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
+  if (command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)
+    version = Math.max(version, featureVersions.orderingKeys);
   return version;
 }
 

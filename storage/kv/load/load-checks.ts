@@ -21,13 +21,22 @@ import {
   deadLetterKey,
   decodeQueueKey,
   findTimerTarget,
+  headPlace,
+  heldKey,
+  isHeldKey,
+  isLinkKey,
   isMessageKey,
   isTopic,
   numberOfDeadLetter,
   queueSummaryKey,
   reservationKey,
 } from '../queue/queue-keys.ts';
-import { decodeDeadLetter, decodeQueueSummary, decodeReservation } from '../queue/queue-records.ts';
+import {
+  decodeDeadLetter,
+  decodeLink,
+  decodeQueueSummary,
+  decodeReservation,
+} from '../queue/queue-records.ts';
 import type { QueuedMessage } from '../queue/queued-message.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
@@ -49,6 +58,7 @@ const chunkBytesMax = 1024 * 1024;
 /** What ordinary writes can store, as in api/limits.ts. A versionstamped key grows by 22 bytes. */
 const keyBytesMax = 2048 + 22;
 const valueBytesMax = 65_536;
+const orderingKeyBytesMax = 128;
 const listLengthMax = 10;
 /** Apply adds to times and counts, which must stay safe integers, and to attempts, which must fit in 32 bits. */
 const numberMax = 2 ** 52;
@@ -116,6 +126,12 @@ function isQueueRecord(key: KeyText, record: RecordText): boolean {
   if (isMessageKey(key)) {
     return decodeQueueKey(key).deadlineMs < numberMax && isMessage(decodeQueuedMessage(record));
   }
+  if (isHeldKey(key)) {
+    const { dueMs = Infinity, ...message } = decodeQueuedMessage(record);
+    const hasTimes = Math.max(dueMs, decodeQueueKey(key).deadlineMs) < numberMax;
+    return hasTimes && isMessage(message);
+  }
+  if (isLinkKey(key)) return Object.values(decodeLink(record)).every((place) => isNeighbor(place));
   if (key === scheduleCountKey(0)) return /^\d{1,3}$/.test(record);
   if (isScheduleKey(key)) return isSchedule(key, record);
   const target = findTimerTarget(key);
@@ -136,6 +152,11 @@ function isQueueRecord(key: KeyText, record: RecordText): boolean {
   return hasKey && diedAt < numberMax && isMessage(message);
 }
 
+function isNeighbor(place: string): boolean {
+  if (place === headPlace) return true;
+  return decodeQueueKey(heldKey({ database: 0, topic: '' }, place)).deadlineMs < numberMax;
+}
+
 function isSchedule(key: KeyText, record: RecordText): boolean {
   const schedule = decodeSchedule(key, record);
   return (
@@ -151,6 +172,8 @@ function isMessage(message: QueuedMessage): boolean {
   const { attempts, payload, backoffMs, keysIfUndelivered, deduplicationKey } = message;
   return (
     attempts < attemptsMax &&
+    message.dueMs === undefined &&
+    Buffer.byteLength(message.orderingKey ?? '') <= orderingKeyBytesMax &&
     payload.length <= valueBytesMax &&
     (deduplicationKey?.length ?? 0) <= keyBytesMax &&
     Math.max(backoffMs.length, keysIfUndelivered.length) <= listLengthMax &&

@@ -3,9 +3,15 @@ import { featureVersions, type LoadAction } from '../../../api/model/index.ts';
 import { isIndexOfVersion4 } from '../indexes/index-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { findTimerTarget, isMessageKey } from '../queue/queue-keys.ts';
-import { decodeDeadLetter } from '../queue/queue-records.ts';
-import { decodeQueuedMessage } from '../queue/queued-message.ts';
+import {
+  findTimerTarget,
+  isHeldKey,
+  isLinkKey,
+  isMessageKey,
+  isSummaryKey,
+} from '../queue/queue-keys.ts';
+import { decodeDeadLetter, decodeQueueSummary } from '../queue/queue-records.ts';
+import { decodeQueuedMessage, type QueuedMessage } from '../queue/queued-message.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
 import { hasDenoForms } from '../schedule/deno-forms.ts';
 import { decodeSchedule, isScheduleKey } from '../schedule/schedule-record.ts';
@@ -42,10 +48,18 @@ export function versionToMove(key: KeyText, record: RecordText | undefined): num
 }
 
 function versionOfQueueRecord(key: KeyText, record: RecordText): number {
-  if (isMessageKey(key)) return decodeQueuedMessage(record).tickMs === undefined ? 1 : 3;
+  if (isMessageKey(key)) return versionOfMessage(decodeQueuedMessage(record));
+  if (isHeldKey(key) || isLinkKey(key)) return featureVersions.orderingKeys;
+  if (isSummaryKey(key))
+    return decodeQueueSummary(record).held === undefined ? 1 : featureVersions.orderingKeys;
   if (isScheduleKey(key))
     return hasDenoForms(decodeSchedule(key, record).cron) ? featureVersions.denoCronForms : 3;
   if (findTimerTarget(key)?.kind !== 'deadLetter') return 1;
   const { error, message } = decodeDeadLetter(record);
-  return error === undefined && message.tickMs === undefined ? 1 : 3;
+  return Math.max(error === undefined ? 1 : 3, versionOfMessage(message));
+}
+
+function versionOfMessage({ tickMs, orderingKey }: QueuedMessage): number {
+  if (orderingKey !== undefined) return featureVersions.orderingKeys;
+  return tickMs === undefined ? 1 : 3;
 }

@@ -3,8 +3,8 @@ import { invariant } from '../../../base/invariant.ts';
 import type { Command } from '../model/command.ts';
 import type { Writes } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { isQueuesKey } from '../model/keyspace.ts';
-import { isMessageKey } from './queue-keys.ts';
+import { isQueuesKey, textOfBytes } from '../model/keyspace.ts';
+import { isHeldKey, isMessageKey } from './queue-keys.ts';
 import { attemptsOfMessage } from './queued-message.ts';
 
 /** `attempts` counts the message's failed deliveries; it is undefined if the message was deleted. */
@@ -52,4 +52,15 @@ const queueKinds: ReadonlySet<Command['kind']> = new Set([
 function concernsQueues(command: Command): boolean {
   if (command.kind !== 'atomic') return queueKinds.has(command.kind);
   return command.enqueues !== undefined || command.acknowledgements !== undefined;
+}
+
+/** Counts the messages that a commit enqueued. Its `writes` may also have older messages, which it released. */
+export function countEnqueued(writes: Writes, versionstamp: Uint8Array): number {
+  const stamp = textOfBytes(versionstamp);
+  let count = 0;
+  for (const [key, record] of writes) {
+    if (record === undefined || !isQueuesKey(key)) continue;
+    if ((isMessageKey(key) || isHeldKey(key)) && key.endsWith(stamp, key.length - 2)) count += 1;
+  }
+  return count;
 }

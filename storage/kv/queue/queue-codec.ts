@@ -16,6 +16,7 @@ export function encodeEnqueue(enqueue: Enqueue): storageWire.IEnqueue {
     topic: topic === '' ? undefined : topic,
     deduplicationKey: deduplication?.key,
     deduplicationMs: deduplication && encodeCount(deduplication.windowMs),
+    orderingKey: enqueue.orderingKey,
   };
 }
 
@@ -34,6 +35,7 @@ export function decodeEnqueue(wire: storageWire.Enqueue, isDelivered: boolean): 
     delayMs: decodeCount(wire.delayMs),
     ...enqueue,
     ...(topic !== '' && { topic }),
+    ...(wire.orderingKey !== '' && { orderingKey: wire.orderingKey }),
     ...(key.length > 0 && {
       deduplication: { key, windowMs: decodeCount(wire.deduplicationMs) },
     }),

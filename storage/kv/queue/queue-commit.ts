@@ -10,12 +10,14 @@ import type { AtomicCommand } from '../model/command.ts';
 import { formatVersionstamp, type Enqueue } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { OrderedList } from './ordering.ts';
 import type { Delivery, MessageId, QueueName } from './queue-keys.ts';
 import {
   deadLetterKey,
   decodeDelivery,
   decodeQueueKey,
   findTimerTarget,
+  isHeldKey,
   queueKey,
   queueSummaryKey,
   reservationKey,
@@ -42,8 +44,11 @@ import type { DeadLetterSpace } from '../usage/dead-letter-space.ts';
 const deadLettersMax = 10_000;
 /** Limit on the reserved deduplication keys per queue. */
 const reservationsMax = 1_000_000;
+/** Limit on the held messages that one atomic operation releases, which are stored again. 64 of any size fit. */
+const releasedBytesMax = 8 * 1024 * 1024;
 
-/** Rejects the whole write. */
+/** Each rejects the whole write. */
+const tooMuchReleased = `The acknowledgements release too many bytes of held messages (max ${releasedBytesMax}); acknowledge fewer messages in one commit`;
 const tooManyKeys = `Too many deduplication keys of one queue are taken (max ${reservationsMax})`;
 
 export type QueueCommitAt = {
@@ -64,6 +69,7 @@ export class QueueCommit {
   readonly #pointers: PointerDraft | undefined;
   /** Summaries as updated by this commit. */
   readonly #summaries = new Map<KeyText, QueueSummary>();
+  #releasedBytes = 0;
 
   /** Adds to `writes`, the commit's writes so far. `stored` reads the state before the commit. */
   constructor(
@@ -95,6 +101,7 @@ export class QueueCommit {
     for (const bytes of acknowledgements) {
       const delivery = decodeDelivery(database, bytes);
       if (delivery !== undefined) this.acknowledge(delivery);
+      if (this.#releasedBytes > releasedBytesMax) return tooMuchReleased;
     }
     for (const [position, enqueue] of enqueues.entries()) {
       const refusal = this.enqueue(database, enqueue, position);
@@ -107,7 +114,8 @@ export class QueueCommit {
   enqueue(database: number, enqueue: Enqueue, position: number): string | undefined {
     const { delayMs, topic = '', deduplication, payload, keysIfUndelivered, backoffMs } = enqueue;
     const { versionstamp, now } = this.#at;
-    const message = { payload, keysIfUndelivered, backoffMs, attempts: 0, tickMs: enqueue.tickMs };
+    const { tickMs, orderingKey } = enqueue;
+    const message = { payload, keysIfUndelivered, backoffMs, attempts: 0, tickMs, orderingKey };
     if (delayMs === undefined) {
       // A legacy entry must replay to exactly the writes that it first produced.
       const place = { database, deadlineMs: enqueue.deadlineMs, versionstamp, position };
@@ -125,21 +133,28 @@ export class QueueCommit {
       if (outcome === 'full') return tooManyKeys;
     }
     const deadlineMs = Math.max(enqueue.deadlineMs, now + delayMs);
+    const stored = key === undefined ? message : { ...message, deduplicationKey: key };
+    const heldAt = this.#listOf(queue, orderingKey)?.append({ versionstamp, position }, now);
+    if (heldAt !== undefined) {
+      this.#writes.set(heldAt, encodeQueuedMessage({ dueMs: deadlineMs, ...stored }));
+      this.#count(queue, { messages: 1, held: 1 });
+      return undefined;
+    }
     this.#writes.set(
       queueKey({ database, topic, deadlineMs, versionstamp, position }),
-      encodeQueuedMessage(key === undefined ? message : { ...message, deduplicationKey: key }),
+      encodeQueuedMessage(stored),
     );
     this.#count(queue, { messages: 1 });
     return undefined;
   }
 
-  /** Returns true if the delivery is current: the message exists and has the same attempt count. */
+  /** Returns true if the delivery is current: the message exists, is not held, and has the same attempt count. */
   #isCurrent({ key, attempts }: Delivery): boolean {
     const record = this.#find(key);
-    return record !== undefined && attemptsOfMessage(record) === attempts;
+    return record !== undefined && !isHeldKey(key) && attemptsOfMessage(record) === attempts;
   }
 
-  /** Deletes the message. Returns false, and does nothing, if the delivery is stale. */
+  /** Deletes the message, even a held one. Returns false, and does nothing, if the delivery is stale. */
   acknowledge(delivery: Delivery): boolean {
     return this.#remove(delivery) !== undefined;
   }
@@ -147,7 +162,7 @@ export class QueueCommit {
   /** Schedules a retry, or dead-letters the message if none is left. Returns false if the delivery is stale. */
   reject(delivery: Delivery, error = '', space?: DeadLetterSpace): boolean {
     const message = this.#findMessage(delivery);
-    if (message === undefined) return false;
+    if (message === undefined || isHeldKey(delivery.key)) return false;
     // One more delivery is better than an unbounded entry, or than keys that are never written.
     const isPostponed = message.keysIfUndelivered.length > 0 && this.#pointers?.isSpent === true;
     const waitMs =
@@ -186,14 +201,18 @@ export class QueueCommit {
       const letterKey = deadLetterKey(queue, number);
       const record = this.#find(letterKey);
       if (record === undefined) continue;
-      const { payload, keysIfUndelivered, backoffMs, tickMs, deduplicationKey } =
+      const { payload, keysIfUndelivered, backoffMs, tickMs, deduplicationKey, orderingKey } =
         decodeDeadLetter(record).message;
       const key = keepsTickKeys && tickMs !== undefined ? deduplicationKey : undefined;
       if (key !== undefined && !this.#isFree(queue, key)) continue;
       this.#removeDeadLetter(queue, letterKey);
       const message = { payload, keysIfUndelivered, backoffMs, tickMs, deadlineMs: 0, delayMs: 0 };
       const exclusive = key && { deduplication: { key, windowMs: 0 } };
-      this.enqueue(queue.database, { topic: queue.topic, ...message, ...exclusive }, count);
+      this.enqueue(
+        queue.database,
+        { topic: queue.topic, orderingKey, ...message, ...exclusive },
+        count,
+      );
       count += 1;
     }
     return count;
@@ -232,7 +251,38 @@ export class QueueCommit {
     this.#count(queue, { messages: -1 });
     const { deduplicationKey } = message;
     if (deduplicationKey !== undefined) this.#release(queue, deduplicationKey);
+    const list = this.#listOf(queue, message.orderingKey);
+    if (list === undefined) return message;
+    if (isHeldKey(delivery.key)) this.#removeHeld(queue, list, delivery.key);
+    else this.#advance(queue, list);
     return message;
+  }
+
+  #listOf(queue: QueueName, orderingKey: string | undefined): OrderedList | undefined {
+    if (orderingKey === undefined) return undefined;
+    return new OrderedList(queue, orderingKey, { find: this.#find, writes: this.#writes });
+  }
+
+  #removeHeld(queue: QueueName, list: OrderedList, key: KeyText): void {
+    list.unlink(key);
+    this.#writes.set(key, undefined);
+    this.#count(queue, { held: -1 });
+  }
+
+  /** Makes the next message the head, in place of a deleted one. */
+  #advance(queue: QueueName, list: OrderedList): void {
+    const next = list.findNext();
+    if (next === undefined) {
+      list.delete();
+      return;
+    }
+    this.#removeHeld(queue, list, next.key);
+    const { dueMs = 0, ...message } = decodeQueuedMessage(next.record);
+    // With its old deadline, each message of a backlog would go ahead of all newer messages of other keys.
+    const deadlineMs = Math.max(dueMs, this.#at.now);
+    const key = queueKey({ ...decodeQueueKey(next.key), deadlineMs });
+    this.#writes.set(key, encodeQueuedMessage(message));
+    this.#releasedBytes += next.record.length;
   }
 
   #deadLetter(
@@ -345,12 +395,13 @@ export class QueueCommit {
   #count(queue: QueueName, change: Partial<QueueSummary>): void {
     const before = this.#summaryOf(queue);
     const sum = (name: keyof QueueSummary): number =>
-      Math.max(0, before[name] + (change[name] ?? 0));
+      Math.max(0, (before[name] ?? 0) + (change[name] ?? 0));
     const after = {
-      messages: sum('messages'),
+      messages: Math.max(sum('messages'), sum('held')),
       deadLetters: sum('deadLetters'),
       newestDeadLetter: sum('newestDeadLetter'),
       takenKeys: sum('takenKeys'),
+      held: sum('held'),
     };
     const key = queueSummaryKey(queue);
     this.#summaries.set(key, after);

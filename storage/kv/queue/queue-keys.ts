@@ -6,10 +6,12 @@
  *     2   queue summary: topic
  *     3   dead letter: topic, 0, number u64
  *     4   reserved deduplication key: topic, 0, key
+ *     5   held message: topic, 0, place
+ *     6   link of an ordering key's list: topic, 0, length u8, ordering key, and the place unless it is the head's
  *     16  and 17: see schedule/schedule-record.ts
  *
- * A message's key ends with deadline u64, versionstamp (10 bytes) and position u16, all big-endian. Messages therefore
- * sort by due time, then by commit.
+ * A message's key ends with its place: deadline u64, versionstamp (10 bytes) and position u16, all big-endian. Messages
+ * therefore sort by due time, then by commit. A held message has the time of its enqueue instead of a deadline.
  */
 import { isCount } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
@@ -23,7 +25,7 @@ import {
   textOfBytes,
   textOfWord,
 } from '../model/keyspace.ts';
-import { logIndexOfVersionstamp, versionstampBytes } from '../../../api/model/index.ts';
+import { isTopic, logIndexOfVersionstamp, versionstampBytes } from '../../../api/model/index.ts';
 
 /** Deno KV's single queue is the default queue, whose topic is empty. */
 export type QueueName = { readonly database: number; readonly topic: string };
@@ -40,34 +42,79 @@ export type MessageKeyParts = MessageId & {
   readonly deadlineMs: number;
 };
 
+/** The end of a message's key. */
+export type Place = string;
+
+/** Stands for the head of an ordering key, whose own place changes with each retry. */
+export const headPlace: Place = '';
+
 const named = '\u0001';
 const summary = '\u0002';
 const deadLetter = '\u0003';
 const reservation = '\u0004';
+const held = '\u0005';
+const link = '\u0006';
 /** Terminates a topic, which cannot contain it. */
 const end = '\0';
 
 const placeBytes = 8 + versionstampBytes + 2;
 const attemptsBytes = 4;
 
-/** Returns true for a valid queue name, including the empty one. The characters are safe in keys and in shells. */
-export function isTopic(text: string): boolean {
-  return /^[\w.:/-]{0,128}$/.test(text);
-}
+export { isTopic };
 
 export function queueKey(place: MessageKeyParts): KeyText {
-  const { database, topic = '', deadlineMs, versionstamp, position } = place;
+  const { database, topic = '', deadlineMs } = place;
+  return messagesBase({ database, topic }) + placeAt(deadlineMs, place);
+}
+
+export function placeAt(deadlineMs: number, { versionstamp, position }: MessageId): Place {
   invariant(isCount(deadlineMs), () => `not a time: ${deadlineMs}`);
   invariant(position >>> 16 === 0, () => `a commit with more than 65536 enqueues: ${position}`);
   return (
-    messagesBase({ database, topic }) +
     textOfWord(Math.floor(deadlineMs / 0x1_0000_0000)) +
     textOfWord(deadlineMs) +
     idText({ versionstamp, position })
   );
 }
 
-/** Returns the range [start, end) of the queue's messages. */
+export function placeOf(key: KeyText): Place {
+  return key.slice(-placeBytes);
+}
+
+export function isPlace(text: string): boolean {
+  return text === headPlace || (text.startsWith(end) && parseKeyParts(text) !== undefined);
+}
+
+export function heldKey({ database, topic }: QueueName, place: Place): KeyText {
+  return queuesPrefix(database) + held + topic + end + place;
+}
+
+/** Returns the range [start, end) of the queue's held messages, which is after its `messagesRange`. */
+export function heldRange(queue: QueueName): { readonly start: KeyText; readonly end: KeyText } {
+  return { start: heldKey(queue, end), end: heldKey(queue, named) };
+}
+
+/** `key` must be in the queue key space. */
+export function isHeldKey(key: KeyText): boolean {
+  return key.charAt(queuesPrefixBytes) === held;
+}
+
+export function linkKey(
+  { database, topic }: QueueName,
+  orderingKey: string,
+  place: Place,
+): KeyText {
+  const text = textOfBytes(Buffer.from(orderingKey));
+  const length = String.fromCharCode(text.length);
+  return queuesPrefix(database) + link + topic + end + length + text + place;
+}
+
+/** `key` must be in the queue key space. */
+export function isLinkKey(key: KeyText): boolean {
+  return key.charAt(queuesPrefixBytes) === link;
+}
+
+/** Returns the range [start, end) of the queue's messages that are not held. */
 export function messagesRange(queue: QueueName): {
   readonly start: KeyText;
   readonly end: KeyText;
@@ -90,7 +137,7 @@ function messagesBase({ database, topic }: QueueName): KeyText {
   return topic === '' ? prefix : prefix + named + topic + end;
 }
 
-/** `key` must be in the queue key space. */
+/** `key` must be in the queue key space. False for a held message. */
 export function isMessageKey(key: KeyText): boolean {
   return key.charCodeAt(queuesPrefixBytes) <= 1;
 }
@@ -104,11 +151,12 @@ export function decodeQueueKey(key: KeyText): Required<MessageKeyParts> {
 }
 
 function parseKeyParts(rest: string): Omit<Required<MessageKeyParts>, 'database'> | undefined {
-  const isNamed = rest.startsWith(named);
+  const isHeld = rest.startsWith(held);
+  const isNamed = isHeld || rest.startsWith(named);
   const topicEnd = isNamed ? rest.indexOf(end) : 0;
   const topic = isNamed ? rest.slice(1, Math.max(topicEnd, 1)) : '';
   const place = asBuffer(bytesOfText(rest.slice(isNamed ? topicEnd + 1 : 0)));
-  if (place.length !== placeBytes || !isTopic(topic) || isNamed === (topic === ''))
+  if (place.length !== placeBytes || !isTopic(topic) || (!isHeld && isNamed === (topic === '')))
     return undefined;
   const deadlineMs = Number(place.readBigUInt64BE());
   if (!isCount(deadlineMs)) return undefined;
@@ -146,6 +194,11 @@ export function decodeDelivery(database: number, bytes: Uint8Array): Delivery | 
 
 export function queueSummaryKey({ database, topic }: QueueName): KeyText {
   return queuesPrefix(database) + summary + topic;
+}
+
+/** `key` must be in the queue key space. */
+export function isSummaryKey(key: KeyText): boolean {
+  return key.charAt(queuesPrefixBytes) === summary;
 }
 
 /** Followed by the dead letter's number, in 8 bytes. */

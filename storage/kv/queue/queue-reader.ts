@@ -5,6 +5,7 @@ import type { QueueName } from './queue-keys.ts';
 import {
   deadLetterKey,
   deadLettersPrefix,
+  heldRange,
   messagesRange,
   numberOfDeadLetter,
   queueSummaryKey,
@@ -27,7 +28,7 @@ export type PageOf<Item> = { readonly items: readonly Item[]; readonly hasMore: 
 /** A raw message; queue-keys.ts and queued-message.ts decode its parts. */
 export type StoredMessage = { readonly key: KeyText; readonly record: RecordText };
 
-/** Reads a queue's messages in due order, starting at the key `from`. */
+/** Reads a queue's messages that are not held, in due order, starting at the key `from`. */
 export async function readMessages(
   view: ReadView,
   queue: QueueName,
@@ -35,6 +36,32 @@ export async function readMessages(
 ): Promise<PageOf<StoredMessage>> {
   const { start, end } = messagesRange(queue);
   return await read(view, { start: from === undefined || from < start ? start : from, end }, page);
+}
+
+/** Reads a queue's held messages in the order of their enqueues, starting at the key `from`. */
+export async function readHeldMessages(
+  view: ReadView,
+  queue: QueueName,
+  { from = '', ...page }: Page & { readonly from?: KeyText },
+): Promise<PageOf<StoredMessage>> {
+  const { start, end } = heldRange(queue);
+  return await read(view, { start: from < start ? start : from, end }, page);
+}
+
+/** Reads the held messages after the others, so that the messages of each ordering key come in order. */
+export async function readAllMessages(
+  view: ReadView,
+  queue: QueueName,
+  page: Page & { readonly from?: KeyText },
+): Promise<PageOf<StoredMessage>> {
+  const first = await readMessages(view, queue, page);
+  if (first.hasMore) return first;
+  const { items, hasMore } = await readHeldMessages(view, queue, {
+    ...page,
+    countMax: page.countMax - first.items.length,
+    bytesMax: page.bytesMax - bytesOf(first.items),
+  });
+  return { items: [...first.items, ...items], hasMore };
 }
 
 /** Reads a database's queue summaries in name order, starting after the topic `after`; or that of `only`. */
@@ -94,13 +121,18 @@ async function read(
   range: { readonly start: KeyText; readonly end: KeyText },
   page: Page,
 ): Promise<PageOf<StoredMessage>> {
+  if (range.start >= range.end) return { items: [], hasMore: false };
   const scan = view.scanStored(range);
   try {
     const items = await scan.next(page);
-    let bytes = 0;
-    for (const { key, record } of items) bytes += key.length + record.length;
-    return { items, hasMore: items.length >= page.countMax || bytes >= page.bytesMax };
+    return { items, hasMore: items.length >= page.countMax || bytesOf(items) >= page.bytesMax };
   } finally {
     await scan.close();
   }
+}
+
+function bytesOf(items: readonly StoredMessage[]): number {
+  let bytes = 0;
+  for (const { key, record } of items) bytes += key.length + record.length;
+  return bytes;
 }

@@ -2,9 +2,10 @@
  * Queue records other than messages: space-separated ASCII with decimal numbers. The decoders throw `CorruptionError`
  * on malformed input.
  *
- *     summary       messages deadLetters newestDeadLetter takenKeys
+ *     summary       messages deadLetters newestDeadLetter takenKeys [held]
  *     dead letter   diedAt id[,error] message    id: 24 hex digits; error: base64url; message: see queued-message.ts
  *     reservation   until isWaiting              isWaiting: 1 while the message is queued, else 0
+ *     link          previous next                places in base64url; "-" for the head
  */
 import type { QueuedMessage } from './queued-message.ts';
 import {
@@ -13,8 +14,8 @@ import {
   encodeQueuedMessage,
   malformed,
 } from './queued-message.ts';
-import type { MessageId } from './queue-keys.ts';
-import { idText } from './queue-keys.ts';
+import type { MessageId, Place } from './queue-keys.ts';
+import { headPlace, idText, isPlace } from './queue-keys.ts';
 import type { RecordText } from '../model/record.ts';
 import { versionstampBytes } from '../../../api/model/index.ts';
 
@@ -25,6 +26,8 @@ export type QueueSummary = {
   readonly newestDeadLetter: number;
   /** Reserved deduplication keys. */
   readonly takenKeys: number;
+  /** How many of `messages` wait for an earlier one with their ordering key. A decoded summary omits 0. */
+  readonly held?: number;
 };
 
 /** A message that ran out of retries. */
@@ -40,6 +43,9 @@ export type StoredDeadLetter = {
 /** A deduplication key, reserved until log time `until` and for as long as its message is queued. */
 export type Reservation = { readonly until: number; readonly isWaiting: boolean };
 
+/** A message's neighbors in the list of its ordering key. */
+export type Link = { readonly previous: Place; readonly next: Place };
+
 export const emptySummary: QueueSummary = {
   messages: 0,
   deadLetters: 0,
@@ -52,17 +58,18 @@ export const emptySummary: QueueSummary = {
  * numbers, which clients may still hold, are never reused.
  */
 export function encodeQueueSummary(summary: QueueSummary): RecordText | undefined {
-  const { messages, deadLetters, newestDeadLetter, takenKeys } = summary;
+  const { messages, deadLetters, newestDeadLetter, takenKeys, held = 0 } = summary;
   if (messages + deadLetters + newestDeadLetter + takenKeys === 0) return undefined;
-  return `${messages} ${deadLetters} ${newestDeadLetter} ${takenKeys}`;
+  const text = `${messages} ${deadLetters} ${newestDeadLetter} ${takenKeys}`;
+  return held === 0 ? text : `${text} ${held}`;
 }
 
 export function decodeQueueSummary(record: RecordText): QueueSummary {
-  const [messages = -1, deadLetters = -1, newestDeadLetter = -1, takenKeys = -1, ...rest] = record
-    .split(' ')
-    .map(decodeNumber);
-  if (takenKeys < 0 || rest.length > 0) throw malformed();
-  return { messages, deadLetters, newestDeadLetter, takenKeys };
+  const [messages = -1, deadLetters = -1, newestDeadLetter = -1, takenKeys = -1, held, ...rest] =
+    record.split(' ').map(decodeNumber);
+  if (takenKeys < 0 || held === 0 || (held ?? 0) > messages || rest.length > 0) throw malformed();
+  const summary = { messages, deadLetters, newestDeadLetter, takenKeys };
+  return held === undefined ? summary : { held, ...summary };
 }
 
 export function encodeDeadLetter({
@@ -104,4 +111,24 @@ export function decodeReservation(record: RecordText): Reservation {
   const [until = '', isWaiting, ...rest] = record.split(' ');
   if ((isWaiting !== '0' && isWaiting !== '1') || rest.length > 0) throw malformed();
   return { until: decodeNumber(until), isWaiting: isWaiting === '1' };
+}
+
+export function encodeLink({ previous, next }: Link): RecordText {
+  return `${encodePlace(previous)} ${encodePlace(next)}`;
+}
+
+export function decodeLink(record: RecordText): Link {
+  const [previous = '', next = '', ...rest] = record.split(' ');
+  if (rest.length > 0) throw malformed();
+  return { previous: decodePlace(previous), next: decodePlace(next) };
+}
+
+function encodePlace(place: Place): string {
+  return place === headPlace ? '-' : Buffer.from(place, 'latin1').toString('base64url');
+}
+
+function decodePlace(text: string): Place {
+  const place = text === '-' ? headPlace : Buffer.from(text, 'base64url').toString('latin1');
+  if (!isPlace(place) || encodePlace(place) !== text) throw malformed();
+  return place;
 }

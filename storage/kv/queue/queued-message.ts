@@ -1,14 +1,16 @@
 /**
  * A stored queue message: space-separated ASCII. Its due time and identity are in its key (`queueKey`).
  *
- *     attempts backoff keys payload [deduplication [tick]]
+ *     attempts backoff keys payload [deduplication [tick [ordering [due]]]]
  *
  *     attempts       number of failed deliveries
  *     backoff        comma-separated ms before each redelivery; "-" if none
  *     keys           comma-separated keysIfUndelivered in base64url; "-" if none
  *     payload        base64url, not padded
- *     deduplication  the deduplication key in base64url; "-" if there is only a tick
- *     tick           the time of a schedule's tick; needs cluster version 3
+ *     deduplication  the deduplication key in base64url; "-" if none
+ *     tick           the time of a schedule's tick; "-" if none; needs cluster version 3
+ *     ordering       the ordering key in base64url; needs cluster version 4
+ *     due            the deadline of a held message
  */
 import { isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -18,11 +20,13 @@ import type { RecordText } from '../model/record.ts';
 
 export type QueuedMessage = Pick<
   Enqueue,
-  'payload' | 'keysIfUndelivered' | 'backoffMs' | 'tickMs'
+  'payload' | 'keysIfUndelivered' | 'backoffMs' | 'tickMs' | 'orderingKey'
 > & {
   /** The number of failed deliveries. */
   readonly attempts: number;
   readonly deduplicationKey?: Uint8Array;
+  /** Only in a held message, whose key has no deadline. */
+  readonly dueMs?: number;
 };
 
 const none = '-';
@@ -33,14 +37,23 @@ export function encodeQueuedMessage(message: QueuedMessage): RecordText {
   const keys =
     keysIfUndelivered.length === 0 ? none : keysIfUndelivered.map((key) => base64(key)).join(',');
   const text = `${message.attempts} ${backoff} ${keys} ${base64(message.payload)}`;
-  const { deduplicationKey, tickMs } = message;
-  if (tickMs !== undefined)
-    return `${text} ${deduplicationKey ? base64(deduplicationKey) : none} ${tickMs}`;
-  return deduplicationKey === undefined ? text : `${text} ${base64(deduplicationKey)}`;
+  const { deduplicationKey, tickMs, orderingKey, dueMs } = message;
+  const deduplication = deduplicationKey === undefined ? none : base64(deduplicationKey);
+  if (orderingKey !== undefined) {
+    const ordered = `${text} ${deduplication} ${tickMs ?? none} ${base64(Buffer.from(orderingKey))}`;
+    return dueMs === undefined ? ordered : `${ordered} ${dueMs}`;
+  }
+  if (tickMs !== undefined) return `${text} ${deduplication} ${tickMs}`;
+  return deduplicationKey === undefined ? text : `${text} ${deduplication}`;
 }
 
 export function attemptsOfMessage(record: RecordText): number {
   return Number.parseInt(record, 10);
+}
+
+export function orderingKeyOfMessage(record: RecordText): string | undefined {
+  const ordering = record.split(' ')[6];
+  return ordering === undefined ? undefined : decodeText(ordering);
 }
 
 /** Estimates the bytes written if the message is dead-lettered: one copy, plus one per key in `keysIfUndelivered`. */
@@ -52,13 +65,14 @@ export function rejectionSize(record: RecordText): number {
 
 /** Throws `CorruptionError` if the record is malformed. */
 export function decodeQueuedMessage(record: RecordText): QueuedMessage {
-  const [attempts, backoff, keys, payload, deduplicationKey = none, tick, ...rest] =
+  const [attempts, backoff, keys, payload, deduplicationKey = none, tick, ordering, due, ...rest] =
     record.split(' ');
   if (
     attempts === undefined ||
     backoff === undefined ||
     keys === undefined ||
     payload === undefined ||
+    (tick === none && ordering === undefined) ||
     rest.length > 0
   ) {
     throw malformed();
@@ -69,12 +83,19 @@ export function decodeQueuedMessage(record: RecordText): QueuedMessage {
     keysIfUndelivered: keys === none ? [] : keys.split(',').map(decodeBytes),
     payload: decodeBytes(payload),
     ...(deduplicationKey !== none && { deduplicationKey: decodeBytes(deduplicationKey) }),
-    ...(tick !== undefined && { tickMs: decodeNumber(tick) }),
+    ...(tick !== undefined && tick !== none && { tickMs: decodeNumber(tick) }),
+    ...(ordering !== undefined && { orderingKey: decodeText(ordering) }),
+    ...(due !== undefined && { dueMs: decodeNumber(due) }),
   };
 }
 
 function base64(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('base64url');
+}
+
+function decodeText(text: string): string {
+  if (text === '') throw malformed();
+  return asBuffer(decodeBytes(text)).toString();
 }
 
 function decodeBytes(text: string): Uint8Array {

@@ -14,7 +14,8 @@ import { chunkKey, findBlobIn, findOwnedBlob } from '../blobs/blob-record.ts';
 import { readUploadedBlobSize } from '../model/blob.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import type { EncodedList, ListLimit } from './list-cache.ts';
-import type { Delivery } from '../queue/queue-keys.ts';
+import { releaseSize } from '../queue/ordering.ts';
+import { isHeldKey, type Delivery } from '../queue/queue-keys.ts';
 import type { QueuedMessage } from '../queue/queued-message.ts';
 import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from '../queue/queued-message.ts';
 import { indexOfSpan } from '../indexes/index-reads.ts';
@@ -254,13 +255,18 @@ export abstract class StateQueries {
   /** Returns true unless the delivery is stale. Blocks for one lookup. */
   isDeliveryCurrent({ key, attempts }: Delivery): boolean {
     const record = this.state.find(key);
-    return record !== undefined && attemptsOfMessage(record) === attempts;
+    return record !== undefined && !isHeldKey(key) && attemptsOfMessage(record) === attempts;
   }
 
-  /** Returns the message's `rejectionSize`, or undefined if it does not exist. */
-  sizeOfRejection({ key }: Delivery): number | undefined {
-    const record = this.state.find(key);
-    return record === undefined ? undefined : rejectionSize(record);
+  /** Returns the most that a rejection writes, or undefined if the message does not exist. */
+  sizeOfRejection(delivery: Delivery): number | undefined {
+    const record = this.state.find(delivery.key);
+    return record === undefined ? undefined : rejectionSize(record) + this.sizeOfRelease(delivery);
+  }
+
+  /** Returns the message's `releaseSize`. */
+  sizeOfRelease({ key }: Delivery): number {
+    return releaseSize(key, (each) => this.state.find(each));
   }
 
   /** Returns the message unless the delivery is stale. Blocks for one lookup. */

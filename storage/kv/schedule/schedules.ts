@@ -7,6 +7,7 @@ import type { Executor } from '../executor.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { EnqueueTicksCommand, ScheduleCommand, Timing } from '../model/schedule.ts';
+import { countEnqueued } from '../queue/queue-changes.ts';
 import { QueueCommit } from '../queue/queue-commit.ts';
 import { decodeTimerKey, timerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
@@ -80,14 +81,15 @@ export function enqueueTicks(
   if (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
     return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
   const { index } = state.stamped(at, database);
-  const commit = new QueueCommit({ versionstamp: versionstampAt(index), now }, find, writes);
+  const versionstamp = versionstampAt(index);
+  const commit = new QueueCommit({ versionstamp, now }, find, writes);
   const { name, payload, topic, backoffMs, skipIfQueued } = old;
   // No text starts with this byte, so the key is not one of the client's.
   const deduplication = { key: Uint8Array.of(0xff, ...Buffer.from(name)), windowMs: 0 };
   const message = { payload, topic, backoffMs, keysIfUndelivered: [], deadlineMs: 0, delayMs: 0 };
   for (const [position, tickMs] of command.ticksMs.entries())
     commit.enqueue(slot, { tickMs, ...message, ...(skipIfQueued && { deduplication }) }, position);
-  usage.countWrites(database, 0, writes);
+  usage.countWrites(database, 0, countEnqueued(writes, versionstamp));
   return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
 }
 

@@ -15,6 +15,7 @@ import { isLarge } from '../model/record.ts';
 const enqueueNumber = 30;
 const deliveredEnqueueNumber = 60;
 const acknowledgementNumber = 61;
+const orderingKeyNumber = 62;
 const returnsValuesNumber = 80;
 const separateNumber = 81;
 
@@ -76,6 +77,10 @@ function addEnqueue(digest: Digest, enqueue: Enqueue): void {
   for (const intervalMs of enqueue.backoffMs) digest.addWord(intervalMs);
   const { delayMs, topic = '', deduplication } = enqueue;
   if (delayMs === undefined) return;
+  if (enqueue.orderingKey !== undefined) {
+    digest.addWord(orderingKeyNumber);
+    digest.addBytes(Buffer.from(enqueue.orderingKey));
+  }
   digest.addWord(deliveredEnqueueNumber);
   digest.addNumber(delayMs);
   digest.addText(topic);

@@ -20,15 +20,8 @@ import type { Writes } from '../effects.ts';
 import type { EncodedWrites } from '../memtable/encoded-writes.ts';
 import { recordTextAt, writeEndAt } from '../memtable/encoded-writes.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import {
-  idempotencyPrefix,
-  isQueuesKey,
-  textOfWord,
-  usagePrefix,
-  wordAt,
-} from '../model/keyspace.ts';
+import { idempotencyPrefix, textOfWord, usagePrefix, wordAt } from '../model/keyspace.ts';
 import type { RecordSizeCommand } from '../model/usage-command.ts';
-import { isMessageKey } from '../queue/queue-keys.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { Account, Counts, TrackedSize } from './account.ts';
 import {
@@ -178,13 +171,10 @@ export class Ledger implements UsageReads {
     return size === undefined ? Infinity : quota.bytes - size.base - size.added;
   }
 
-  /** `enqueued` are writes whose messages are all new. */
-  countWrites(database: number, count: number, enqueued?: Writes): void {
+  countWrites(database: number, count: number, messages: number): void {
     const account = this.#change(database);
     account.writes += count;
-    if (enqueued === undefined) return;
-    for (const [key, record] of enqueued)
-      if (record !== undefined && isQueuesKey(key) && isMessageKey(key)) account.messages += 1;
+    account.messages += messages;
   }
 
   countReads(database: number, count: number): void {

@@ -128,6 +128,7 @@ export class QueueNode {
       slots: () => machine.catalog.slots,
       findMessage: (delivery) => machine.findMessage(delivery),
       sizeOfRejection: (delivery) => machine.sizeOfRejection(delivery),
+      sizeOfRelease: (delivery) => machine.sizeOfRelease(delivery),
     });
     return { hub, service };
   }

@@ -544,7 +544,7 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-4: a commit that acknowledges an ended delivery succeeds',
     file: 'storage/kv/queue/queue-commit',
-    find: `return record !== undefined && attemptsOfMessage(record) === attempts;`,
+    find: `return record !== undefined && !isHeldKey(key) && attemptsOfMessage(record) === attempts;`,
     replace: `return record !== undefined || attempts >= 0;`,
     seedsMax: 100,
     workloads: ['queue users'],

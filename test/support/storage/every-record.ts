@@ -112,6 +112,8 @@ export async function fill(driven: DrivenMachine, database: number): Promise<voi
   const message = { deadlineMs: 0, delayMs: 0, keysIfUndelivered: [], ...content };
   const deduplication = { key: Buffer.from('once'), windowMs: 5000 };
   commit({ enqueues: [message, { ...message, deduplication }, { ...message, topic: '' }] });
+  const ordered = { ...message, orderingKey: 'ada' };
+  commit({ enqueues: [ordered, ordered, { ...ordered, topic: '' }, { ...ordered, topic: '' }] });
   const view = driven.machine.openView();
   const { items } = await readMessages(view, { database, topic: 'mail' }, unlimited);
   view.close();

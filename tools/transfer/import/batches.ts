@@ -95,7 +95,10 @@ function bytesOf(unit: Unit): number {
 
 function addToChecksum(checksum: number, unit: Unit): number {
   if (unit.kind === 'message')
-    return add(crc32(`${unit.topic} ${unit.dueMs}`, checksum), unit.payload);
+    return add(
+      crc32(`${unit.topic} ${unit.dueMs}${unit.orderingKey ?? ''}`, checksum),
+      unit.payload,
+    );
   const { key, value, expireAtMs = 0 } = unit;
   const start = (checksum ^ expireAtMs ^ encodings.indexOf(value.encoding)) >>> 0;
   const sum = add(add(start, key), unit.kind === 'chunk' ? unit.data : value.bytes);

@@ -1,7 +1,7 @@
 /** Applies the cluster's limits before anything is sent, so that an error can name the line or key. */
-import { limits, queueLimits } from '../../../api/index.ts';
+import { isOrderingKey, limits, orderingKeyRule, queueLimits } from '../../../api/index.ts';
 import { isCount } from '../../../base/brand.ts';
-import { validateKey } from '../../../api/model/index.ts';
+import { isTopic, validateKey } from '../../../api/model/index.ts';
 import type { Unit } from '../blobs.ts';
 import { invalidSource } from '../errors.ts';
 import { describe, type Entry, type Message } from '../item.ts';
@@ -39,7 +39,9 @@ function findMessageProblem(message: Message, nowMs: number): string | undefined
     delayMsMax,
     deadlineSlackMs,
   } = queueLimits;
-  if (!/^[\w.:/-]{0,128}$/.test(topic)) return 'the name of its queue is invalid';
+  if (!isTopic(topic)) return 'the name of its queue is invalid';
+  if (message.orderingKey !== undefined && !isOrderingKey(message.orderingKey))
+    return `its ordering key must be ${orderingKeyRule}`;
   if (!isCount(dueMs) || dueMs > nowMs + delayMsMax + deadlineSlackMs)
     return 'it is not due within 30 days';
   if (backoffMs.length > backoffIntervalsMax || backoffMs.some((ms) => ms > backoffIntervalMsMax)) {

@@ -140,6 +140,9 @@ function toMessage(json: unknown, value: Value, line: number): Message {
   });
   const keysIfUndelivered = listOf(json['keysIfUndelivered']).map(fromBase64);
   const dueMs = toMs(json['dueAt']);
+  const { orderingKey } = json;
+  if (orderingKey !== undefined && typeof orderingKey !== 'string')
+    throw wrong(orderingKey, 'an ordering key');
   return {
     kind: 'message',
     topic: json['topic'],
@@ -147,6 +150,7 @@ function toMessage(json: unknown, value: Value, line: number): Message {
     dueMs,
     backoffMs,
     keysIfUndelivered,
+    orderingKey,
     line,
   };
 }

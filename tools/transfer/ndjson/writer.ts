@@ -4,7 +4,8 @@
  *     expireAt     a time
  *     rawKey       the encoded key, if `key` is not exact: NaN has a sign
  *     rawValue     the V8 bytes, if `value` is not exact
- *     message      { topic, dueAt, backoffSchedule, keysIfUndelivered }; the line is a message, and its key only a name
+ *     message      { topic, dueAt, backoffSchedule, keysIfUndelivered, orderingKey }; the line is a message, and its
+ *                  key only a name
  */
 import { invariant } from '../../../base/invariant.ts';
 import { decodeKey, type Value } from '../../../api/model/index.ts';
@@ -50,6 +51,7 @@ function messageFields(message: Message, number: number, notes: Notes): string {
     dueAt: toTime(dueMs),
     backoffSchedule: backoffMs,
     keysIfUndelivered: keysIfUndelivered.map(toBase64),
+    orderingKey: message.orderingKey,
   };
   const value = valueFields({ encoding: 'v8', bytes: payload }, undefined, notes);
   return `"key":${keyToTyped([messagePrefix, topic, number])},${value},"message":${JSON.stringify(fields)}`;

@@ -10,7 +10,7 @@ import { invalidSource, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
 import type { Entry, Item, Message, Notes, Pages } from '../item.ts';
 import { checkReplica } from './replica.ts';
-import { namedQueues, schemaVersion } from './schema.ts';
+import { namedQueues, orderedQueues, schemaVersion } from './schema.ts';
 
 /** At most 17 MB. */
 const fetchedEntries = 250;
@@ -99,6 +99,7 @@ export class SqliteReader {
       queue_running: `select '', 0, ${fields} from queue_running order by deadline, id`,
       queue: `select '', ts, ${fields} from queue order by ts, id`,
       [namedQueues]: `select topic, ts, ${fields} from ${namedQueues} order by rowid`,
+      [orderedQueues]: `select topic, ts, ${fields}, ordering_key from ${orderedQueues} order by rowid`,
     };
     for (const [table, query] of Object.entries(queues)) {
       if (this.#tables.has(table)) for (const row of this.#rows(query)) yield toMessage(row);
@@ -178,18 +179,20 @@ function asRow(row: unknown): Row {
   return Array.isArray(row) ? row : [];
 }
 
-function toMessage([topic, dueMs, payload, schedule, keys]: Row): Message {
+function toMessage([topic, dueMs, payload, schedule, keys, ordering]: Row): Message {
   const backoffMs = parseList(schedule);
   const keyBytes = parseList(keys);
   const isValid =
     typeof topic === 'string' &&
     typeof dueMs === 'number' &&
     payload instanceof Uint8Array &&
+    (ordering === undefined || ordering instanceof Uint8Array) &&
     areCounts(backoffMs) &&
     keyBytes?.every(areCounts) === true;
   if (!isValid) throw invalidSource('a queued message is malformed');
   const keysIfUndelivered = keyBytes.map((bytes) => Uint8Array.from(bytes));
-  return { kind: 'message', topic, payload, dueMs, backoffMs, keysIfUndelivered };
+  const orderingKey = ordering && Buffer.from(ordering).toString();
+  return { kind: 'message', topic, payload, dueMs, backoffMs, keysIfUndelivered, orderingKey };
 }
 
 function parseList(json: unknown): readonly unknown[] | undefined {

@@ -6,6 +6,9 @@ export const schemaVersion = 3;
 /** Deno has one queue and ignores this table, which holds the messages of the others. */
 export const namedQueues = 'kvorum_queue';
 
+/** Deno ignores this table too: it would deliver these messages out of order. */
+export const orderedQueues = 'kvorum_ordered_queue';
+
 /** Both lists are JSON text; a key is an array of its bytes. */
 const message = `id text not null, data blob not null, backoff_schedule text not null,
   keys_if_undelivered blob not null`;
@@ -21,5 +24,6 @@ export const schema = `
   create table queue (ts integer not null, ${message}, primary key (ts, id));
   create table queue_running (deadline integer not null, ${message}, primary key (deadline, id));
   create table ${namedQueues} (ts integer not null, ${message}, topic text not null);
+  create table ${orderedQueues} (ts integer not null, ${message}, topic text not null, ordering_key blob not null);
   insert into migration_state values (0, ${schemaVersion});
 `;

@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import Sqlite from 'libsql';
 import { asBuffer, encodings, type Message, type Notes, type Pages } from '../item.ts';
-import { namedQueues, schema } from './schema.ts';
+import { namedQueues, orderedQueues, schema } from './schema.ts';
 
 /** `path` must be empty or absent, and is garbage after a failure. The caller syncs it. */
 export async function writeSqlite(path: string, pages: Pages, notes: Notes): Promise<void> {
@@ -13,6 +13,9 @@ export async function writeSqlite(path: string, pages: Pages, notes: Notes): Pro
     const addEntry = database.prepare('insert or replace into kv values (?, ?, ?, ?, 0, ?)');
     const addMessage = database.prepare('insert into queue values (?, ?, ?, ?, ?)');
     const addNamed = database.prepare(`insert into ${namedQueues} values (?, ?, ?, ?, ?, ?)`);
+    const addOrdered = database.prepare(
+      `insert into ${orderedQueues} values (?, ?, ?, ?, ?, ?, ?)`,
+    );
     let lastVersion = 0n;
     let messages = 0;
     for await (const page of pages) {
@@ -23,6 +26,11 @@ export async function writeSqlite(path: string, pages: Pages, notes: Notes): Pro
           if (version > lastVersion) lastVersion = version;
           const encoding = encodings.indexOf(value.encoding);
           addEntry.run([asBuffer(key), asBuffer(value.bytes), encoding, version, expireAtMs]);
+        } else if (item.orderingKey !== undefined) {
+          addOrdered.run([...toRow(item, messages++), item.topic, Buffer.from(item.orderingKey)]);
+          notes.add(
+            `the messages with an ordering key are in the table ${orderedQueues}, which Deno ignores and kvorum import reads`,
+          );
         } else if (item.topic === '') {
           addMessage.run(toRow(item, messages++));
         } else {

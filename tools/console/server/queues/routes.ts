@@ -2,7 +2,7 @@
 import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
-import { queueLimits } from '../../../../api/index.ts';
+import { isOrderingKey, orderingKeyRule, queueLimits } from '../../../../api/index.ts';
 import { messageIdPattern, type QueueCalls } from '../../../../client/core/index.ts';
 import { JsonError, messageFromJson, parseJson } from '../../../../api/tagged-json/index.ts';
 import type { Backend } from '../backend.ts';
@@ -27,6 +27,7 @@ const sendBody = v.object({
   topic,
   text: v.string(),
   delayMs: v.pipe(wholeNumber, v.maxValue(queueLimits.delayMsMax, 'must be at most 30 days')),
+  orderingKey: v.optional(v.custom<string>(isOrderingKey, `must be ${orderingKeyRule}`)),
 });
 const deleteBody = v.union([
   v.strictObject({

@@ -54,6 +54,7 @@ export type SendRequest = {
   readonly topic: string;
   readonly text: string;
   readonly delayMs: number;
+  readonly orderingKey?: string;
 };
 
 export type DeadLetterChange = {

@@ -15,9 +15,15 @@ export function SendDialog({ db, topic: first, onClose }: Props): ReactNode {
   const [topic, setTopic] = useState(first);
   const [text, setText] = useState('');
   const [seconds, setSeconds] = useState('0');
+  const [orderingKey, setOrderingKey] = useState('');
   const send = useMutation({
     mutationFn: async () => {
-      const body: SendRequest = { topic, text, delayMs: Math.round(1000 * Number(seconds)) };
+      const body: SendRequest = {
+        topic,
+        text,
+        delayMs: Math.round(1000 * Number(seconds)),
+        ...(orderingKey !== '' && { orderingKey }),
+      };
       await api.post(withQuery('/queues/messages', { db }), body);
     },
     onSuccess: () => {
@@ -49,6 +55,12 @@ export function SendDialog({ db, topic: first, onClose }: Props): ReactNode {
         step="any"
         value={seconds}
         onChange={setSeconds}
+      />
+      <TextField
+        label="Ordering key"
+        hint="Optional. Messages with the same key are delivered one at a time, in order."
+        value={orderingKey}
+        onChange={setOrderingKey}
       />
     </FormDialog>
   );
