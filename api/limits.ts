@@ -25,7 +25,9 @@ export const watchKeysMax = 1000;
 
 // Kvorum's extensions. api/model/blob.ts defines the limits of blobs; a test compares them.
 
-/** Range checks in one request, in addition to `checksMax`; their entries; and the bytes of their keys and bounds. */
+/** Checks of both kinds in a validation, or in a commit that has a range check. */
+export const transactionChecksMax = 1000;
+/** Range checks in one request; their entries; and the bytes of their keys and bounds. */
 export const rangeChecksMax = 100;
 export const checkedEntriesMax = 10_000;
 export const rangeCheckBytesMax = 819_200;
@@ -127,6 +129,8 @@ export const watchedKeyBytesMax = 16 * 1024 * 1024;
 export const changeReadersMax = 5000;
 /** Writes that await their outcome. */
 export const writesInFlightMax = 10_000;
+/** Range checks that await the leader's verdict. Apply compares each write of their database with them. */
+export const undecidedRangesMax = 2048;
 /** Client connections. A full port closes the oldest unauthenticated one, or else the new one. */
 export const connectionsMax = 10_000;
 /** Concurrent calls on one connection. Further calls wait silently in the client, so this exceeds `watchesMax`. */

@@ -245,6 +245,17 @@ export class RaftNode<Result> {
   }
 
   /**
+   * Returns every unapplied command that may precede a proposal made now in this term: those in the log, and those that
+   * wait for the next turn. Undefined unless all of them are in memory.
+   */
+  commandsAhead(): readonly Uint8Array[] | undefined {
+    return this.unappliedEntries(this.#deps.stateMachine.lastApplied, this.status().lastIndex)
+      ?.filter(({ kind }) => kind === 'normal' || kind === 'internal')
+      .map(({ command }) => command)
+      .concat(this.#requests.incoming.commands);
+  }
+
+  /**
    * Calls `settle` exactly once: with `ticket` when its read index is applied, or with undefined if its lease ends
    * first. The caller may have lowered the index to the last entry that touches its read (G-6).
    */

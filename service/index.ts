@@ -67,3 +67,4 @@ export type { GroupLimits } from './groups/context.ts';
 export { Groups } from './groups/groups.ts';
 export { isRequestCode } from './groups/links.ts';
 export type { CallGroupNode } from './groups/links.ts';
+export { readsOfRanges, Validation } from './kv/validation.ts';

@@ -168,6 +168,14 @@ export type { ListEncoding } from './kv/read/list-page.ts';
 export type { EncodedRange, KeyRange, ReadView } from './kv/read/reader.ts';
 export type { VerifiedPage } from './kv/indexes/verify.ts';
 export type { StoredIndex } from './kv/indexes/index-record.ts';
+export type { CommandCheck } from './kv/model/command.ts';
+export {
+  bytesOfCheck,
+  hasRangeChecks,
+  matchRange,
+  rangeCheckOf,
+} from './kv/range-checks/checked-range.ts';
+export type { TrackedRange } from './kv/range-checks/tracked-range.ts';
 export type { Touches } from './kv/touches/touches.ts';
 export { Footprint } from './kv/touches/footprint.ts';
 export { UnappliedEntries } from './kv/touches/unapplied-entries.ts';

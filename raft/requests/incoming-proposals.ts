@@ -30,6 +30,10 @@ export class IncomingProposals<Result> {
     return this.#proposals.length > 0 || this.#observers.length > 0;
   }
 
+  get commands(): readonly Uint8Array[] {
+    return this.#proposals.map(({ command }) => command);
+  }
+
   add(proposal: Proposal<Result>): void {
     if (this.#proposals.length >= proposalsMax) {
       proposal.settle({ kind: 'refused', reason: 'overloaded' });

@@ -4,15 +4,22 @@
  * views of the request's bytes.
  */
 import { encodingNumber, versionstampAt } from '../../api/model/index.ts';
-import type { AtomicResult, Check, Enqueue, Mutation, Value } from '../../api/model/index.ts';
+import type { AtomicResult, Enqueue, Mutation, Value } from '../../api/model/index.ts';
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { LogIndex, WallMs } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/kv.ts';
-import { textOfBytes, type AtomicCommand, type StoredEntry } from '../../storage/index.ts';
+import {
+  bytesOfCheck,
+  textOfBytes,
+  type AtomicCommand,
+  type CommandCheck,
+  type StoredEntry,
+} from '../../storage/index.ts';
 import { InvalidRequestError, backoffIntervalBytes, limits } from '../../api/index.ts';
+import { decodeCheck, requireTransactionLimits } from './check-codec.ts';
 import { decodeEnqueue, requireDeliveries, requireAtMost } from './enqueue-codec.ts';
 import { encodeGetMessage } from './entries-message.ts';
-import { decodeMutation, requireKeySize, requireWrittenKey } from './mutation-codec.ts';
+import { decodeMutation, requireKeySize } from './mutation-codec.ts';
 import {
   fieldBytes,
   requireValid,
@@ -117,7 +124,8 @@ export function decodeAtomicRequest(
   { database, now }: { readonly database: number; readonly now: WallMs },
 ): AtomicCommand {
   const { checks: wireChecks, mutations: wireMutations } = message;
-  requireAtMost(wireChecks.length, limits.checksMax, 'checks included in atomic write');
+  if (wireChecks.some(({ range }) => range !== undefined)) requireTransactionLimits(wireChecks);
+  else requireAtMost(wireChecks.length, limits.checksMax, 'checks included in atomic write');
   const { enqueues: wireEnqueues } = message;
   requireAtMost(
     wireMutations.length + wireEnqueues.length,
@@ -147,6 +155,12 @@ export function decodeAtomicRequest(
     session,
     idempotency: decodeIdempotency(message),
   };
+}
+
+/** Throws `InvalidRequestError`. */
+export function decodeValidateRequest({ checks }: wire.ValidateRequest): readonly CommandCheck[] {
+  requireTransactionLimits(checks);
+  return decodeEach('checks', checks, decodeCheck);
 }
 
 /** Allows only mutations that only an index can refuse, and that do not overwrite each other. */
@@ -238,24 +252,14 @@ export function decodeEach<Wire, T>(
   }
 }
 
-function decodeCheck({ key, versionstamp }: wire.Check): Check {
-  requireWrittenKey(key, limits.boundaryBytesMax);
-  requireValid(
-    versionstamp.length === 0 || versionstamp.length === limits.versionstampBytes,
-    () =>
-      `Invalid versionstamp: it has ${versionstamp.length} bytes instead of 10, or 0 for "absent".`,
-  );
-  return { key, versionstamp: versionstamp.length === 0 ? undefined : versionstamp };
-}
-
 function requireTotalSize(
-  checks: readonly Check[],
+  checks: readonly CommandCheck[],
   mutations: readonly Mutation[],
   enqueues: readonly Enqueue[],
 ): void {
   let total = 0;
   let rangeCount = 0;
-  for (const { key } of checks) total += key.length;
+  for (const check of checks) total += bytesOfCheck(check);
   for (const mutation of mutations) {
     total += mutation.key.length;
     if ('value' in mutation) total += mutation.value.bytes.length;

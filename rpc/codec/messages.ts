@@ -25,6 +25,9 @@ export const tooManyKeys = (method: string, max: number): string =>
 /** Allows for the fields that do not repeat, and for those that later versions may add. */
 const plainFieldsMax = 64;
 
+/** A check of a key and an entry of a range have three fields each. The fourth is a margin. */
+const transactionFieldsMax = 4 * (limits.transactionChecksMax + limits.checkedEntriesMax);
+
 function bound(
   { path }: Method,
   repeatedMax: number,
@@ -41,9 +44,14 @@ const bounds = new Map([
     bound(
       method,
       // 16 fields per check or mutation cover its own, its value's, and future ones.
-      (limits.checksMax + limits.mutationsMax) * 16 + settledMax,
-      `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed.`,
+      (limits.checksMax + limits.mutationsMax) * 16 + settledMax + transactionFieldsMax,
+      `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed, and ${limits.checkedEntriesMax} entries in range checks.`,
     ),
+  ),
+  bound(
+    kvMethods.Validate,
+    transactionFieldsMax,
+    `Too many checks or entries: ${limits.transactionChecksMax} checks are allowed, and ${limits.checkedEntriesMax} entries in range checks.`,
   ),
   ...Object.values(queueMethods).map((method) => bound(method, 3 * settledMax)),
   bound(adminMethods.Compact, 0),

@@ -4,14 +4,23 @@ import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
+import { hasRangeChecks } from '../../storage/index.ts';
 import type {
+  AtomicCommand,
   ClientCommand,
   CommandResult,
   EncodedList,
   ListedEntry,
   ReadView,
 } from '../../storage/index.ts';
-import { LocalReads, readKeys, endOfError, stampedIndexOf } from '../../service/index.ts';
+import {
+  LocalReads,
+  readKeys,
+  readsOfRanges,
+  endOfError,
+  stampedIndexOf,
+  Validation,
+} from '../../service/index.ts';
 import type {
   CallAccess,
   ClientReads,
@@ -34,6 +43,7 @@ import { requireValid } from '../../api/wire/index.ts';
 import {
   decodeAtomicRequest,
   decodeGetRequest,
+  decodeValidateRequest,
   encodeAtomicResponse,
   encodeDetailedGetResponse,
   encodeGetResponse,
@@ -160,6 +170,33 @@ export class KvService {
     });
   }
 
+  async validate(
+    request: wire.ValidateRequest,
+    deadline: MonotonicMs,
+    { database, prefixes }: CallAccess,
+  ): Promise<wire.IValidateResponse> {
+    const checks = decodeValidateRequest(request);
+    const count = readsOfRanges(checks) + checks.filter(({ range }) => range === undefined).length;
+    this.#openList(database);
+    try {
+      const { result } = await this.#reads.run({ kind: 'strong' }, deadline, {
+        isKeyed: true,
+        database,
+        count,
+        read: (state) => {
+          prefixes?.requireChecks(checks);
+          return new Validation(state, database, checks);
+        },
+        discard: (unusable) => unusable.close(),
+      });
+      const failedChecks = await result.finish();
+      if (this.#gateway.isFenced) throw new DivergedError();
+      return { failedChecks };
+    } finally {
+      this.#openLists.add(database, -1);
+    }
+  }
+
   /** Fails like `atomic`. A session whose response was lost expires on its own. */
   openSession(
     request: wire.OpenSessionRequest,
@@ -187,9 +224,22 @@ export class KvService {
     deadline: MonotonicMs,
     encode: (result: CommandResult) => Response,
   ): Promise<Response> {
-    return this.#gateway.write(command, { deadline }).then(encode, (error: unknown) => {
+    const written =
+      command.kind === 'atomic' && hasRangeChecks(command)
+        ? this.#readAndWrite(command, deadline)
+        : this.#gateway.write(command, { deadline });
+    return written.then(encode, (error: unknown) => {
       throw this.#explainWriteFailure(error, deadline);
     });
+  }
+
+  /** Pays for the leader's scans first. */
+  async #readAndWrite(command: AtomicCommand, deadline: MonotonicMs): Promise<CommandResult> {
+    const { reads } = this.#gateway;
+    const count = readsOfRanges(command.checks);
+    await reads.admit(command.database, count, deadline);
+    reads.addAdmitted(command.database, count);
+    return await this.#gateway.write(command, { deadline });
   }
 
   /**
@@ -202,10 +252,7 @@ export class KvService {
     { database, prefixes }: CallAccess,
   ): Stream<StreamedMessage> {
     const call = decodeListRequest(request);
-    if (!this.#openLists.hasRoom(database)) {
-      throw new OverloadedError('too many lists are open on this node');
-    }
-    this.#openLists.add(database, 1);
+    this.#openList(database);
     let view: ReadView | undefined;
     try {
       const { result, stalenessMs } = await this.#reads.run(call.readOptions, deadline, {
@@ -251,6 +298,13 @@ export class KvService {
       view?.close();
       this.#openLists.add(database, -1);
     }
+  }
+
+  #openList(database: number): void {
+    if (!this.#openLists.hasRoom(database)) {
+      throw new OverloadedError('too many lists are open on this node');
+    }
+    this.#openLists.add(database, 1);
   }
 
   #explainWriteFailure(error: unknown, deadline: MonotonicMs): unknown {

@@ -3,6 +3,7 @@ import { idempotencyKeyBytesMax } from '../../api/index.ts';
 import type { indexMethods, kvMethods, queueMethods } from '../../api/index.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import type { KeyPrefixes } from '../../service/index.ts';
+import { decodeCheckedBounds } from '../codec/check-codec.ts';
 
 type Methods = typeof kvMethods & typeof queueMethods & typeof indexMethods;
 
@@ -20,7 +21,10 @@ export type NarrowedRule<Request, Response> =
   | Narrowing<Request, Response>;
 
 function commit(request: wire.AtomicRequest, prefixes: KeyPrefixes): wire.AtomicRequest {
-  prefixes.requireCommit(request);
+  const checks = request.checks.map(({ key, range }) =>
+    range === undefined ? { key } : { key, range: decodeCheckedBounds(range) },
+  );
+  prefixes.requireCommit({ ...request, checks });
   const { session, mutations, idempotencyKey: key } = request;
   const isValidKey = key.length > 0 && key.length <= idempotencyKeyBytesMax;
   return {

@@ -26,8 +26,8 @@ export type Read<Fields> = {
   [Name in keyof Fields]: Fields[Name] extends Input<infer T> ? T : never;
 };
 
-/** No array of a request may be longer. The services have the lower limits. */
-const itemsMax = limits.mutationsMax;
+/** The longest array, unless its field says otherwise. The services have the lower limits. */
+const itemsMaxDefault = limits.mutationsMax;
 
 /** `parse` gets the content of a string, and otherwise the JSON. It returns undefined unless that is as `expected`. */
 function scalar<T>(
@@ -73,6 +73,7 @@ export const versionstamp = hex(/^[0-9a-fA-F]{20}$/, 'a versionstamp of 20 hex d
 export const messageId = hex(/^[0-9a-fA-F]{24}$/, 'the id of a message, of 24 hex digits');
 export const delivery = hex(/^(?:[0-9a-fA-F]{2}){1,160}$/, 'the delivery of a message');
 export const hexCursor = hex(/^(?:[0-9a-fA-F]{2})*$/, 'the cursor of the previous response');
+export const ignored = optional(scalar({ description: 'Ignored.' }, 'anything', () => true));
 
 function hex(pattern: RegExp, expected: string): Input<Uint8Array> {
   return scalar({ type: 'string', pattern: pattern.source }, expected, (given) =>
@@ -121,7 +122,7 @@ export function optional<T>(input: Input<T>): Input<T | undefined> {
 }
 
 /** In a query, the parameter is repeated. Numbers may instead be separated by commas, so their list can be empty. */
-export function list<T>(item: Input<T>): Input<T[]> {
+export function list<T>(item: Input<T>, itemsMax = itemsMaxDefault): Input<T[]> {
   const { fromQuery } = item;
   return {
     schema: { type: 'array', items: item.schema },

@@ -76,5 +76,7 @@ export function takesIdempotencyKey({ method }: Route): boolean {
 }
 
 export function isRead({ verb, method }: Route): boolean {
-  return verb === 'GET' || method.path === kvMethods.Get.path;
+  return (
+    verb === 'GET' || method.path === kvMethods.Get.path || method.path === kvMethods.Validate.path
+  );
 }

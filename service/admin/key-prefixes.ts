@@ -12,7 +12,7 @@ type Range = { readonly start: Uint8Array; readonly end: Uint8Array };
 export type IndexLookup = Pick<KvReads, 'indexOfKey' | 'indexOfRange'>;
 
 type Commit = {
-  readonly checks: readonly { readonly key: Uint8Array }[];
+  readonly checks: readonly { readonly key: Uint8Array; readonly range?: Range }[];
   /** `end` is that of a range deletion. */
   readonly mutations: readonly { readonly key: Uint8Array; readonly end?: Uint8Array }[];
   readonly enqueues?: readonly unknown[] | undefined;
@@ -77,10 +77,18 @@ export class KeyPrefixes {
     if (!this.covers(start, end)) throw outside('range');
   }
 
+  /** A check is a read. */
+  requireChecks(checks: Commit['checks']): void {
+    for (const { key, range } of checks) {
+      if (range === undefined) this.requireKeys([key]);
+      else this.requireList(range);
+    }
+  }
+
   requireCommit({ checks, mutations, enqueues = [], acknowledge = [] }: Commit): void {
     if (enqueues.length + acknowledge.length > 0)
       throw new PermissionDeniedError('a token with key prefixes cannot enqueue or acknowledge');
-    this.requireKeys(checks.map(({ key }) => key));
+    this.requireChecks(checks);
     for (const { key, end } of mutations)
       if (!this.covers(key, end)) throw outside(end?.length ? 'range' : 'key');
   }

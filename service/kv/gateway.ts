@@ -6,7 +6,7 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
-import type { CoreEvent, Entry, RaftNode, ReadTicket } from '../../raft/index.ts';
+import type { CoreEvent, Entry, ProposalOutcome, RaftNode, ReadTicket } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../storage/index.ts';
 import { clusterVersionOf, storesMore, UnappliedEntries } from '../../storage/index.ts';
 import { AppliedWaiters } from './applied-waiters.ts';
@@ -37,6 +37,7 @@ import { LeaderWaiters } from './leader-waiters.ts';
 import { PendingWrites } from './pending-writes.ts';
 import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
+import { Resolver } from './resolver.ts';
 import { awaitClusterVersion } from './version-gate.ts';
 import { databaseOf } from './write-costs.ts';
 
@@ -46,6 +47,7 @@ export type GatewayNode = Pick<
   | 'propose'
   | 'proposeIn'
   | 'logEnd'
+  | 'commandsAhead'
   | 'tryReadTicket'
   | 'tryHolderTicket'
   | 'unappliedEntries'
@@ -81,6 +83,7 @@ export class RequestGateway implements Gateway {
   readonly throttle: Pick<WriteGate, 'allow'>;
   readonly reads: ReadMeter;
   readonly #gate: WriteGate;
+  readonly #resolver: Resolver;
   /** Waiting and pending writes, and batched sets. */
   readonly #inFlight = new FairShare(writesInFlightMax);
   readonly #deps: GatewayDeps;
@@ -104,11 +107,13 @@ export class RequestGateway implements Gateway {
     this.throttle = this.#gate;
     this.#appliedWaiters = new AppliedWaiters(deps);
     this.#leaderWaiters = new LeaderWaiters(deps);
+    this.#resolver = new Resolver({ ...deps, node: () => this.#requireNode() });
     this.#writes = new PendingWrites(owner, {
       ...deps,
       node: () => this.#requireNode(),
       isFenced: () => this.isFenced,
       findRefusal: (command) => this.#findRefusal(command),
+      resolver: this.#resolver,
       inFlight: this.#inFlight,
       leaderWaiters: this.#leaderWaiters,
       appliedWaiters: this.#appliedWaiters,
@@ -230,7 +235,6 @@ export class RequestGateway implements Gateway {
     const refusal = this.#findRefusal(decoded);
     if (refusal !== undefined)
       return { kind: 'refused', code: refusal.code, message: refusal.message };
-    const node = this.#requireNode();
     const gated = this.#weigh(decoded);
     return await new Promise((resolve) => {
       const propose = (refused?: KvorumError): void => {
@@ -238,12 +242,13 @@ export class RequestGateway implements Gateway {
           resolve({ kind: 'refused', code: refused.code, message: refused.message });
           return;
         }
-        node.proposeIn(term, command, (outcome) => {
+        const settle = (outcome: ProposalOutcome<Applied>): void => {
           if (gated !== undefined) this.#gate.leave(gated);
           const isCommitted = outcome.kind === 'committed';
           // A fenced node's result may differ from the quorum's.
           resolve(isCommitted && this.isFenced ? { kind: 'unknown' } : toForwardOutcome(outcome));
-        });
+        };
+        this.#resolver.propose(decoded, settle, { term, bytes: command });
       };
       if (gated === undefined || this.#gate.tryEnter(gated)) propose();
       else this.#gate.wait(gated, Infinity, propose);
@@ -252,12 +257,13 @@ export class RequestGateway implements Gateway {
 
   /** See `RaftNode.logEnd`. A peer takes its forwarded write for lost unless the log has it by then, so none may wait. */
   async logEnd(): ReturnType<GatewayNode['logEnd']> {
-    this.#gate.flush();
+    this.#flush();
     return await this.#requireNode().logEnd();
   }
 
   onApplied(entries: readonly Entry[], applied: readonly Applied[]): void {
     this.#writes.onApplied(entries, applied);
+    this.#resolver.onApplied();
     const last = entries.at(-1);
     if (last !== undefined) this.#appliedWaiters.onApplied(last.index);
   }
@@ -275,7 +281,7 @@ export class RequestGateway implements Gateway {
       this.#leaderWaiters.wake();
     }
     // The next leader decides on the waiting writes, and later writes must not overtake them on the way there.
-    if (kind === 'roleChanged' && !this.#leads) queueMicrotask(() => this.#gate.flush());
+    if (kind === 'roleChanged' && !this.#leads) queueMicrotask(() => this.#flush());
   }
 
   /** Fails every pending request: as not applied where that is proven, otherwise as unknown. Idempotent. */
@@ -283,7 +289,7 @@ export class RequestGateway implements Gateway {
     this.#stopping = true;
     this.#writes.stop();
     this.#sets.flush();
-    this.#gate.flush();
+    this.#flush();
     this.reads.flush();
     this.#appliedWaiters.stop();
     for (const settle of this.#ticketWaiters) settle();
@@ -298,6 +304,11 @@ export class RequestGateway implements Gateway {
 
   get writesInFlight(): number {
     return this.#writes.size;
+  }
+
+  #flush(): void {
+    this.#gate.flush();
+    this.#resolver.flush();
   }
 
   get #leads(): boolean {

@@ -35,6 +35,7 @@ import type { RequestTimes } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import type { LeaderWaiters } from './leader-waiters.ts';
 import { refusals, tryDecode } from './proposal-outcomes.ts';
+import type { Resolver } from './resolver.ts';
 import { databaseOf } from './write-costs.ts';
 
 /** How often pending writes are checked for expired deadlines. */
@@ -58,7 +59,7 @@ type PendingWrite = {
   heldUntil: MonotonicMs;
   readonly resolve: (result: CommandResult) => void;
   readonly reject: (error: Error) => void;
-  /** `queued`: no node has it. `proposed`: it is in this node's log. `forwarded`: the leader of `term` may have it. */
+  /** `queued`: no node has it. `proposed`: this node has it as leader. `forwarded`: the leader of `term` may have it. */
   state: { readonly kind: 'queued' } | { readonly kind: 'proposed' } | ForwardedState;
 };
 
@@ -90,7 +91,8 @@ export type PendingWritesDeps = {
   ) => Promise<ForwardOutcome>;
   /** Returns true once this node has been removed (M-11), after which no leader responds to it. */
   readonly isRemoved: () => boolean;
-  readonly node: () => Pick<RaftNode<Applied>, 'propose' | 'leadership'>;
+  readonly node: () => Pick<RaftNode<Applied>, 'leadership'>;
+  readonly resolver: Pick<Resolver, 'propose'>;
   readonly isFenced: () => boolean;
   /** On the leader: returns an error if the cluster has no capacity for the command. */
   readonly findRefusal: (command: ClientCommand) => KvorumError | undefined;
@@ -213,7 +215,7 @@ export class PendingWrites {
         return;
       }
       write.state = { kind: 'proposed' };
-      node.propose(encodeCommand(write.command), (outcome) => {
+      this.#deps.resolver.propose(write.command, (outcome) => {
         this.#onProposed(write, outcome);
       });
     } else if (leader !== undefined) {

@@ -39,6 +39,7 @@ export function readsOf(
     linksOf: (database, keys) => machine.linksOf(database, keys),
     view,
     viewFor: view,
+    trackedRanges: () => machine.trackedRanges,
     touchesOf: (entry) => machine.touchesOf(entry),
   };
 }

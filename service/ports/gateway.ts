@@ -96,6 +96,7 @@ export interface KvReads
   view(): ReadView;
   /** Returns what an unapplied entry may change (G-7). */
   touchesOf(entry: Entry): Touches;
+  trackedRanges(): KvStateMachine['trackedRanges'];
 }
 
 /** A request's time limits. */

@@ -42,6 +42,7 @@ import { Indexes } from './indexes/indexes.ts';
 import { indexOfSpan, requireReady } from './indexes/index-reads.ts';
 import type { IndexSet } from './indexes/index-set.ts';
 import { pointerKeyOfName, targetOf } from './indexes/pointers.ts';
+import { TrackedRanges } from './range-checks/tracked-ranges.ts';
 import { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { readCount } from './read/engine-scan.ts';
 import { beginMigration, FormatMigration } from './format-migration.ts';
@@ -139,6 +140,7 @@ export class AppliedState {
   readonly executor: Executor;
   readonly changeLog: ChangeLog;
   readonly lastWrites: LastWrites;
+  readonly trackedRanges: TrackedRanges;
   /** One for each database that this node is sending to another group. */
   readonly changedKeys = new Set<ChangedKeys>();
   readonly #deps: AppliedStateDeps;
@@ -173,6 +175,7 @@ export class AppliedState {
       { find: this.find, findHead: this.#findHead, findUncached: this.findUncached },
       this.#writes,
     );
+    this.trackedRanges = new TrackedRanges(this.executor, () => this.#applied.index);
     this.changeLog = stored.changeLog;
     this.lastWrites = new LastWrites(stored.catalog, stored.mark.index);
     this.#applied = stored.mark;
@@ -323,6 +326,7 @@ export class AppliedState {
     this.#hash.onApplied(entry, { result, writes }, this.executor.usage);
     this.#applied = { index, term, now };
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
+    if (command !== undefined) this.trackedRanges.onApplied(command, writes.keys, deletedRanges);
     if (result === undefined) return {};
     const from = command?.origin;
     return from === undefined ? { result } : { result, origin: from };

@@ -5,6 +5,7 @@
  *
  * Clients see the rejection messages, which copy Deno KV's verbatim.
  */
+import { checksMax } from '../../api/index.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { Tally } from './commands/mutation-effects.ts';
 import { mutationOf } from './commands/mutations.ts';
@@ -50,16 +51,22 @@ export function executeAtomic(
   command: AtomicCommand,
   { versionstamp, now, hasRawValues = false }: AtomicAt,
   stored: FindRecord,
+  heads = stored,
 ): AtomicOutcome {
   const stampText = formatVersionstamp(versionstamp);
   const draft = new CommitDraft(stampText, now, stored);
   const { writes } = draft;
   const prefix = userDataPrefix(command.database);
+  // Whole records fill the row cache, but a thousand large values would block apply.
+  const checked =
+    command.checks.length > checksMax ? new CommitDraft(stampText, now, heads) : draft;
   const failedChecks: number[] = [];
   for (const [at, check] of command.checks.entries()) {
-    if (!passesCheck(draft.find(prefix + textOfBytes(check.key)), check.versionstamp)) {
-      failedChecks.push(at);
-    }
+    const passes =
+      check.range === undefined
+        ? passesCheck(checked.find(prefix + textOfBytes(check.key)), check.versionstamp)
+        : now < check.range.passesUntil;
+    if (!passes) failedChecks.push(at);
   }
   const queues = findQueueCommit(command, { versionstamp, now }, { stored, writes });
   const failedAcknowledgements = queues?.findStale(command) ?? [];

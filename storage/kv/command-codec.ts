@@ -12,9 +12,15 @@ import { decodeCount, decodeRefusal, encodeCount, unknown } from './codec-fields
 import { decodeMutation, mutationOf } from './commands/mutations.ts';
 import { commandKinds, definitionOf } from './commands/table.ts';
 import { decodeCatalogResult, encodeCatalogResult } from './catalog/catalog-codec.ts';
-import type { AtomicCommand, Command, CommandResult, SessionRefusal } from './model/command.ts';
+import type {
+  AtomicCommand,
+  Command,
+  CommandCheck,
+  CommandResult,
+  SessionRefusal,
+} from './model/command.ts';
 import { encodingNumber, encodingOf, versionstampBytes } from '../../api/model/index.ts';
-import type { Check, Counter, SessionRequest, Value } from '../../api/model/index.ts';
+import type { Counter, SessionRequest, Value } from '../../api/model/index.ts';
 import { asBuffer } from './model/keyspace.ts';
 import { decodeEnqueue, encodeEnqueue } from './queue/queue-codec.ts';
 import type { Origin } from './model/origin.ts';
@@ -260,7 +266,8 @@ function decodeOrigin(origin: wire.Origin): Origin {
   return { nodeId: asNodeId(asBuffer(nodeId).toString('hex')), requestId, incarnation };
 }
 
-function decodeCheck({ key, versionstamp }: wire.Check): Check {
+function decodeCheck({ key, versionstamp, range }: wire.Check): CommandCheck {
+  if (range !== undefined) return { key, versionstamp: undefined, range };
   if (versionstamp.length !== 0 && versionstamp.length !== versionstampBytes) {
     throw unknown(`a check with a versionstamp of ${versionstamp.length} bytes`);
   }

@@ -24,6 +24,7 @@ import {
   versionstampAt,
   type Refusal,
 } from '../../api/model/index.ts';
+import type { RecordText } from './model/record.ts';
 import { commitBulkOfSets, isBulkOfSets } from './load/bulk-sets.ts';
 import { countEnqueued } from './queue/queue-changes.ts';
 import type { DeletedRanges } from './ranges/deleted-ranges.ts';
@@ -97,12 +98,15 @@ export class Executor {
   }
 
   /** Returns the record under a storage key, unless a range tombstone hides it. */
-  readonly findVisible: FindRecord = (key) => {
-    const record = this.find(key);
+  readonly findVisible: FindRecord = (key) => this.#unlessHidden(key, this.find(key));
+
+  readonly #findVisibleHead: FindRecord = (key) => this.#unlessHidden(key, this.findHead(key));
+
+  #unlessHidden(key: KeyText, record: RecordText | undefined): RecordText | undefined {
     return record !== undefined && isHidden(this.deletedRanges.tombstones, key, record)
       ? undefined
       : record;
-  };
+  }
 
   /** A repeated request of a session, or with an idempotency key, gets its first result. */
   commitOnce(command: AtomicCommand, at: ApplyPosition): Effects {
@@ -195,7 +199,13 @@ export class Executor {
     }
     if (full !== undefined && commitStoresMore(command, this.hasFullQuotas)) return refused(full);
     if (!hasIndexes && isBulkOfSets(inSlot)) {
-      const result = commitBulkOfSets(inSlot, at, this.findVisible, this.#separateWrites);
+      const result = commitBulkOfSets(
+        inSlot,
+        at,
+        this.findVisible,
+        this.#findVisibleHead,
+        this.#separateWrites,
+      );
       return { result, writes: this.#trackSeparate(now) };
     }
     if (hasIndexes && this.version.current >= featureVersions.refusedIndexRanges) {
@@ -206,7 +216,12 @@ export class Executor {
     if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);
     const { hasRawValues } = this.#separateWrites;
-    const outcome = executeAtomic(resolved, { versionstamp, now, hasRawValues }, this.findVisible);
+    const outcome = executeAtomic(
+      resolved,
+      { versionstamp, now, hasRawValues },
+      this.findVisible,
+      this.#findVisibleHead,
+    );
     const { deletedRanges, blobOwners, largeValues } = outcome;
     const result = this.#withDuplicates(outcome);
     this.#separateWrites.largeValues = largeValues;

@@ -31,7 +31,7 @@ export const selector = {
   end: input.optional(input.key),
 };
 
-const paging = { reverse: input.optional(input.flag), cursor: input.optional(input.text) };
+export const paging = { reverse: input.optional(input.flag), cursor: input.optional(input.text) };
 
 /** Without a prefix or both bounds, the range is within all keys. */
 export function prefixOf({
@@ -43,7 +43,7 @@ export function prefixOf({
 }
 
 /** Words such as "null" and "None" are base64 too, and would resume beyond every key. */
-function cursorOf(query: input.Read<typeof selector & typeof paging>): string {
+export function cursorOf(query: input.Read<typeof selector & typeof paging>): string {
   const { start, end, cursor = '', reverse = false } = query;
   if (cursor === '') return cursor;
   const prefix = prefixOf(query);

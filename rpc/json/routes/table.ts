@@ -1,4 +1,5 @@
 import type { Route } from '../route.ts';
+import { checkRoutes } from './checks.ts';
 import { indexRoutes } from './indexes.ts';
 import { queueRoutes } from './queues.ts';
 import { readRoutes } from './reads.ts';
@@ -10,6 +11,7 @@ import { writeRoutes } from './writes.ts';
 export const routes: Readonly<Record<string, Route>> = {
   ...readRoutes,
   ...writeRoutes,
+  ...checkRoutes,
   ...streamRoutes,
   ...queueRoutes,
   ...scheduleRoutes,

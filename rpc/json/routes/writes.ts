@@ -18,6 +18,7 @@ import { Failure } from '../failure.ts';
 import * as input from '../inputs.ts';
 import * as output from '../outputs.ts';
 import { route } from '../route.ts';
+import { checkFields, checksOf } from './checks.ts';
 
 const kinds = {
   set: wire.MutationKind.MUTATION_KIND_SET,
@@ -103,19 +104,15 @@ export const writeRoutes = {
     method: kvMethods.Atomic,
     query: {},
     body: input.object({
-      checks: input.optional(
-        input.list(
-          input.object({ key: input.key, versionstamp: input.nullable(input.versionstamp) }),
-        ),
-      ),
+      ...checkFields,
       mutations: input.optional(input.list(input.object(mutation))),
       enqueues: input.optional(
         input.list(input.object({ value: input.message, ...enqueueOptions })),
       ),
       acknowledge: input.optional(input.list(input.delivery)),
     }),
-    request: (_, { checks, mutations = [], enqueues, acknowledge }) => ({
-      checks,
+    request: (_, { mutations = [], enqueues, acknowledge, ...checks }) => ({
+      checks: checksOf(checks),
       mutations: decodeEach('body.mutations', mutations, toMutation),
       enqueues: enqueues?.map((each) => toEnqueue(each, each.value)),
       acknowledge,

@@ -3,6 +3,7 @@ import { featureVersions } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { versionToLoad } from '../load/load-version.ts';
+import { bytesOfCheck, hasRangeChecks } from '../range-checks/checked-range.ts';
 import { hasDenoForms } from '../schedule/deno-forms.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
@@ -70,6 +71,7 @@ export function clusterVersionOf(command: ClientCommand): number {
     return featureVersions.denoCronForms;
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
+  if (hasRangeChecks(command)) version = featureVersions.rangeChecks;
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
   if (command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)
     version = Math.max(version, featureVersions.orderingKeys);
@@ -93,7 +95,7 @@ function costOfCommit({ checks, mutations, enqueues = [], acknowledgements }: At
   const writes = mutations.length + enqueues.length;
   if (acknowledgements !== undefined && writes + checks.length === 0) return 'exempt';
   let bytes = 0;
-  for (const { key } of checks) bytes += key.length;
+  for (const check of checks) bytes += bytesOfCheck(check);
   for (const each of mutations)
     bytes += each.key.length + ('value' in each ? each.value.bytes.length : 0);
   for (const { payload } of enqueues) bytes += payload.length;

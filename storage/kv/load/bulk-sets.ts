@@ -31,10 +31,16 @@ export function commitBulkOfSets(
   command: AtomicCommand,
   { index, now }: ApplyPosition,
   find: FindRecord,
+  findHead: FindRecord,
   writes: EncodedWrites,
 ): AtomicOutcome['result'] {
   const versionstamp = versionstampAt(index);
-  const { result } = executeAtomic({ ...command, mutations: [] }, { versionstamp, now }, find);
+  const { result } = executeAtomic(
+    { ...command, mutations: [] },
+    { versionstamp, now },
+    find,
+    findHead,
+  );
   if (result.kind !== 'committed') return result;
   const prefix = userDataPrefix(command.database);
   for (const mutation of command.mutations)

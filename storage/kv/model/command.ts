@@ -21,11 +21,26 @@ import type { Origin } from './origin.ts';
 import type { EnqueueTicksCommand, ScheduleCommand, ScheduleResult } from './schedule.ts';
 import type { RecordSizeCommand, UsageCommand } from './usage-command.ts';
 
+/** What a range of encoded keys must contain. */
+export type CheckedRange = {
+  readonly start: Uint8Array;
+  /** Exclusive. */
+  readonly end: Uint8Array;
+  /** The number and the digest of the expected entries. */
+  readonly count: number;
+  readonly digest: Uint8Array;
+  /** The verdict, which only the leader sets: the check passes if log time is below this. */
+  readonly passesUntil: number;
+};
+
+/** A range check has an empty key. */
+export type CommandCheck = Check & { readonly range?: CheckedRange };
+
 export type AtomicCommand = {
   readonly kind: 'atomic';
   /** 0 is the default database. */
   readonly database: number;
-  readonly checks: readonly Check[];
+  readonly checks: readonly CommandCheck[];
   readonly mutations: readonly Mutation[];
   /** Executed in order after the mutations. At most 65,536. */
   readonly enqueues?: readonly Enqueue[] | undefined;

@@ -135,6 +135,11 @@ export abstract class StateQueries {
     return this.state.executor.usage;
   }
 
+  /** Only for a leader, which installs no snapshot. */
+  get trackedRanges(): AppliedState['trackedRanges'] {
+    return this.state.trackedRanges;
+  }
+
   /** Returns a log index after which the database has not changed. */
   lastWriteOf(database: number): number {
     return this.state.lastWrites.of(database);

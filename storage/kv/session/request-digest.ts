@@ -1,6 +1,6 @@
 /**
  * A 64-bit digest of a request. A session stores it with the result, to detect a sequence number that is reused for a
- * different request (X-2). It excludes the origin and `ackedUpTo`, which differ between retries.
+ * different request (X-2). It excludes the origin, `ackedUpTo` and verdicts, which differ between retries.
  */
 import { addExpiry } from '../commands/mutation-fields.ts';
 import { mutationOf } from '../commands/mutations.ts';
@@ -35,10 +35,14 @@ export function digestRequest(
   const digest = new Digest();
   digest.addWord(database);
   digest.addWord(checks.length);
-  for (const { key, versionstamp } of checks) {
+  for (const { key, versionstamp, range } of checks) {
     digest.addBytes(key);
     if (versionstamp === undefined) digest.addText(undefined);
     else digest.addBytes(versionstamp);
+    if (range === undefined) continue;
+    digest.addBytes(range.start);
+    digest.addBytes(range.end);
+    digest.addBytes(range.digest);
   }
   for (const mutation of mutations) {
     const definition = mutationOf(mutation);

@@ -185,6 +185,10 @@ class FakeState implements KvReads {
     return true;
   }
 
+  trackedRanges(): never {
+    throw new Error('unexpected call');
+  }
+
   touchesOf(): never {
     throw new Error('this node holds no read lease');
   }

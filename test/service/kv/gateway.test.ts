@@ -43,6 +43,7 @@ function makeGateway(readObstacle?: string) {
     logEnd: async () => ({ term: asTerm(5), index: asLogIndex(proposals.length) }),
     tryReadTicket: () => undefined,
     tryHolderTicket: () => undefined,
+    commandsAhead: () => undefined,
     unappliedEntries: () => undefined,
     whenAppliedUnder: () => undefined,
     requestRead: (settle) => readers.push(settle),
@@ -76,6 +77,7 @@ function makeGateway(readObstacle?: string) {
         quotaOf: () => ({ bytes: 0, readsPerSecond: 0, writesPerSecond: 0 }),
         hasDeadlines: false,
         isLive: () => true,
+        trackedRanges: () => expect.unreachable(),
         touchesOf: () => ({ keys: [], spans: [] }),
         viewFor: () => {
           throw new Error('unexpected call');

@@ -119,6 +119,7 @@ export class LeaseHolder {
   #node(): GatewayNode {
     return {
       propose: unexpected,
+      commandsAhead: unexpected,
       proposeIn: unexpected,
       tryReadTicket: () => undefined,
       tryHolderTicket: () => (this.hasLease ? this.#ticket('readLease') : undefined),

@@ -64,6 +64,7 @@ beforeEach(() => {
         findList: () => undefined,
         hasDeadlines: false,
         isLive: () => true,
+        trackedRanges: () => expect.unreachable(),
         touchesOf: () => ({ keys: [], spans: [] }),
         viewFor: () => {
           throw new Error('unexpected call');

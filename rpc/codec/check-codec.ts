@@ -1,0 +1,88 @@
+/** The checks of a commit or a validation. Every function throws `InvalidRequestError`. */
+import { InvalidRequestError, limits } from '../../api/index.ts';
+import { resolveSelector } from '../../api/model/index.ts';
+import { requireValid } from '../../api/wire/index.ts';
+import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
+import type * as wire from '../../protos/gen/kv.ts';
+import { rangeCheckOf, type CommandCheck } from '../../storage/index.ts';
+import { requireAtMost } from './enqueue-codec.ts';
+import { requireKeySize, requireWrittenKey } from './mutation-codec.ts';
+
+type Bounds = { readonly start: Uint8Array; readonly end: Uint8Array };
+
+/** A bound may follow a key with a versionstamp part: a tag, 20 digits and a terminator. */
+const boundBytesMax = limits.boundaryBytesMax + 22;
+
+export function requireTransactionLimits(checks: readonly wire.Check[]): void {
+  requireAtMost(checks.length, limits.transactionChecksMax, 'checks');
+  const ranges = checks.flatMap(({ range }) => range ?? []);
+  requireAtMost(ranges.length, limits.rangeChecksMax, 'range checks');
+  let [count, bytes] = [0, 0];
+  for (const { prefix, start, end, lastKey, entries } of ranges) {
+    count += entries.length;
+    for (const bound of [prefix, start, end, lastKey]) bytes += bound?.length ?? 0;
+    for (const { key } of entries) bytes += key.length;
+  }
+  requireAtMost(count, limits.checkedEntriesMax, 'entries in range checks');
+  requireAtMost(bytes, limits.rangeCheckBytesMax, 'bytes of keys in range checks');
+}
+
+export function decodeCheck({ key, versionstamp, range }: wire.Check): CommandCheck {
+  if (range !== undefined) {
+    requireValid(
+      key.length + versionstamp.length === 0,
+      'A check has either a range, or a key and its versionstamp.',
+    );
+    return decodeRangeCheck(range);
+  }
+  requireWrittenKey(key, limits.boundaryBytesMax);
+  requireValid(
+    versionstamp.length === 0 || versionstamp.length === limits.versionstampBytes,
+    () =>
+      `Invalid versionstamp: it has ${versionstamp.length} bytes instead of 10, or 0 for "absent".`,
+  );
+  return { key, versionstamp: versionstamp.length === 0 ? undefined : versionstamp };
+}
+
+/** Refuses entries that no list can return: as a conflict, they would make a retry loop spin. */
+function decodeRangeCheck(range: wire.RangeCheck): CommandCheck {
+  const bounds = decodeCheckedBounds(range);
+  const entries = range.reverse ? range.entries.toReversed() : range.entries;
+  let previous: Uint8Array | undefined;
+  for (const { key, versionstamp } of entries) {
+    requireValid(isWithin(bounds, key), 'An entry of a range check is outside its range.');
+    requireValid(
+      previous === undefined || compareBytes(previous, key) < 0,
+      'The entries of a range check must be distinct, and in the order of the list.',
+    );
+    requireValid(
+      versionstamp.length === limits.versionstampBytes,
+      'An entry of a range check needs a versionstamp of 10 bytes.',
+    );
+    previous = key;
+  }
+  return rangeCheckOf(bounds, entries);
+}
+
+export function decodeCheckedBounds(range: wire.RangeCheck): Bounds {
+  const { prefix, start, end, reverse, cursor, lastKey } = range;
+  for (const bound of [prefix, start, end, lastKey])
+    if (bound !== undefined) requireKeySize(bound, boundBytesMax);
+  const whole = resolveSelector({
+    reverse,
+    cursor,
+    ...(prefix && { prefix }),
+    ...(start && { start }),
+    ...(end && { end }),
+  });
+  if (whole.kind === 'invalid') throw new InvalidRequestError(whole.message);
+  if (lastKey.length === 0) return whole;
+  requireValid(isWithin(whole, lastKey), 'The last key of a range check is outside its range.');
+  return reverse
+    ? { start: lastKey, end: whole.end }
+    : { start: whole.start, end: concatBytes([lastKey, Uint8Array.of(0)]) };
+}
+
+function isWithin({ start, end }: Bounds, key: Uint8Array): boolean {
+  return compareBytes(start, key) <= 0 && compareBytes(key, end) < 0;
+}

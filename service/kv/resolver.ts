@@ -1,0 +1,226 @@
+/**
+ * The last step before the log for every client command. It decides range checks, because apply cannot scan (A-3).
+ *
+ * A commit's ranges are scanned in a view, and tracked from then on. The commit is proposed with its verdict in a turn in
+ * which no unapplied command may change a range. While in doubt it waits for a *round*: until the log is applied up to its
+ * present end. If doubt remains, the next round holds back the database's later commands, and so ends the doubt (A-5).
+ */
+import { limits } from '../../api/index.ts';
+import type { Term } from '../../base/brand.ts';
+import { KvorumError } from '../../base/errors.ts';
+import { FairShare } from '../../base/fair-share.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { ProposalOutcome, RaftNode } from '../../raft/index.ts';
+import { encodeCommand, hasRangeChecks } from '../../storage/index.ts';
+import type { Applied, AtomicCommand, ClientCommand, TrackedRange } from '../../storage/index.ts';
+import type { KvReads } from '../ports/gateway.ts';
+import { databaseOf } from './write-costs.ts';
+
+type Settle = (outcome: ProposalOutcome<Applied>) => void;
+
+/** A peer's command as it was sent, and the only term in which it may be appended. */
+type Forwarded = { readonly term: Term; readonly bytes: Uint8Array };
+
+type ResolverDeps = {
+  readonly logger: Logger;
+  readonly state: Pick<KvReads, 'appliedIndex' | 'view' | 'trackedRanges'>;
+  readonly node: () => Pick<
+    RaftNode<Applied>,
+    | 'propose'
+    | 'proposeIn'
+    | 'commandsAhead'
+    | 'logEnd'
+    | 'leadership'
+    | 'isFenced'
+    | 'tryReadTicket'
+    | 'requestRead'
+  >;
+};
+
+/** A commit that awaits its verdict. */
+type Commit = {
+  readonly command: AtomicCommand;
+  readonly term: Term;
+  readonly settle: Settle;
+  readonly rangeCount: number;
+  /** By the position of the check. */
+  readonly ranges: Map<number, TrackedRange>;
+  hasWaitedWholeRound: boolean;
+};
+
+type Round = {
+  /** The index that ends it; infinite until that is known. */
+  end: number;
+  /** The oldest first. */
+  readonly commits: Commit[];
+  /** If the round holds back commands: their proposals, in order. The limits on writes in flight bound them. */
+  readonly held: (() => void)[] | undefined;
+};
+
+export class Resolver {
+  readonly #deps: ResolverDeps;
+  readonly #commits = new Set<Commit>();
+  readonly #rangeCounts = new FairShare(limits.undecidedRangesMax);
+  /** By database. */
+  readonly #rounds = new Map<number, Round>();
+
+  constructor(deps: ResolverDeps) {
+    this.#deps = deps;
+  }
+
+  /** Like `RaftNode.propose`. A database's commands keep their order, but may overtake a commit with range checks. */
+  propose(command: ClientCommand, settle: Settle, forwarded?: Forwarded): void {
+    const node = this.#deps.node();
+    if (command.kind === 'atomic' && hasRangeChecks(command)) {
+      this.#begin(command, forwarded?.term ?? node.leadership().term, settle);
+      return;
+    }
+    const held = this.#rounds.size === 0 ? undefined : this.#rounds.get(databaseOf(command))?.held;
+    if (held !== undefined) held.push(this.propose.bind(this, command, settle, forwarded));
+    else if (forwarded === undefined) node.propose(encodeCommand(command), settle);
+    else node.proposeIn(forwarded.term, forwarded.bytes, settle);
+  }
+
+  onApplied(): void {
+    if (this.#rounds.size === 0) return;
+    for (const [database, round] of this.#rounds)
+      if (round.end <= this.#deps.state.appliedIndex) this.#endRound(database, round);
+  }
+
+  /** Leaves nothing waiting: proposes the held commands, and refuses the undecided commits, which are then sent again. */
+  flush(): void {
+    const held = [...this.#rounds.values()].flatMap((round) => round.held ?? []);
+    this.#rounds.clear();
+    for (const propose of held) propose();
+    for (const commit of this.#commits) this.#refuse(commit, 'notLeader');
+  }
+
+  #begin(command: AtomicCommand, term: Term, settle: Settle): void {
+    const rangeCount = command.checks.filter(({ range }) => range !== undefined).length;
+    if (!this.#rangeCounts.hasRoom(command.database, rangeCount)) {
+      settle({ kind: 'refused', reason: 'overloaded' });
+      return;
+    }
+    const commit: Commit = {
+      command,
+      term,
+      settle,
+      rangeCount,
+      ranges: new Map(),
+      hasWaitedWholeRound: false,
+    };
+    this.#rangeCounts.add(command.database, rangeCount);
+    this.#commits.add(commit);
+    if (this.#mayDecide(commit)) void this.#resolve(commit);
+  }
+
+  /** Rejects only for a bug. */
+  async #resolve(commit: Commit): Promise<void> {
+    const node = this.#deps.node();
+    // The client may have listed a later state than this node has applied, which would look like a conflict.
+    const ticket =
+      node.tryReadTicket() ?? (await new Promise((resolve) => node.requestRead(resolve)));
+    if (ticket === undefined) this.#refuse(commit, 'notLeader');
+    if (!this.#mayDecide(commit)) return;
+    try {
+      await this.#scan(commit);
+    } catch (error) {
+      if (!(error instanceof KvorumError)) throw error;
+      this.#deps.logger.warn({ err: error }, 'could not scan a checked range');
+      this.#refuse(commit, 'overloaded');
+    }
+    if (this.#tryDecide(commit)) return;
+    const { database } = commit.command;
+    const round = this.#rounds.get(database);
+    if (round === undefined) void this.#beginRound(database, [commit]);
+    else round.commits.push(commit);
+  }
+
+  async #scan(commit: Commit): Promise<void> {
+    const { state } = this.#deps;
+    const { command, ranges } = commit;
+    for (const [position, { range }] of command.checks.entries())
+      if (range !== undefined)
+        ranges.set(position, state.trackedRanges().add(command.database, range));
+    const view = state.view();
+    try {
+      for (const range of ranges.values()) if (this.#commits.has(commit)) await range.scan(view);
+    } finally {
+      view.close();
+    }
+  }
+
+  /** Returns false if the commit must wait. */
+  #tryDecide(commit: Commit): boolean {
+    if (!this.#mayDecide(commit)) return true;
+    const ranges = [...commit.ranges.values()];
+    const hasFailed = ranges.some(({ passesUntil }) => passesUntil === 0);
+    if (!hasFailed && this.#isInDoubt(commit.command.database, ranges)) return false;
+    this.#decide(commit, (position) => commit.ranges.get(position)?.passesUntil ?? 0);
+    return true;
+  }
+
+  #isInDoubt(database: number, ranges: readonly TrackedRange[]): boolean {
+    if (this.#rounds.get(database)?.held !== undefined) return true;
+    const ahead = this.#deps.node().commandsAhead();
+    return (
+      ahead === undefined || this.#deps.state.trackedRanges().mayChange(ahead, database, ranges)
+    );
+  }
+
+  /** A failed verdict is proposed too, because only apply knows whether the commit is a repeat (A-4). */
+  #decide(commit: Commit, verdictAt: (position: number) => number): void {
+    const { command, term, settle } = commit;
+    const checks = command.checks.map((check, position) =>
+      check.range === undefined
+        ? check
+        : { ...check, range: { ...check.range, passesUntil: verdictAt(position) } },
+    );
+    this.#release(commit);
+    this.#deps.node().proposeIn(term, encodeCommand({ ...command, checks }), settle);
+  }
+
+  async #beginRound(database: number, commits: Commit[]): Promise<void> {
+    const holds = commits.some(({ hasWaitedWholeRound }) => hasWaitedWholeRound);
+    const round: Round = { end: Infinity, commits, held: holds ? [] : undefined };
+    for (const commit of commits) commit.hasWaitedWholeRound = true;
+    this.#rounds.set(database, round);
+    const logEnd = await this.#deps.node().logEnd();
+    round.end = logEnd?.index ?? 0;
+    this.onApplied();
+  }
+
+  #endRound(database: number, { commits, held }: Round): void {
+    this.#rounds.delete(database);
+    const waiting: Commit[] = [];
+    for (const commit of commits) {
+      if (this.#tryDecide(commit)) continue;
+      // The doubt comes from a command that no round holds back, such as a step of a move. A conflict bounds the wait.
+      if (held !== undefined && commit === commits[0]) this.#decide(commit, () => 0);
+      else waiting.push(commit);
+    }
+    for (const propose of held ?? []) propose();
+    if (waiting.length > 0) void this.#beginRound(database, waiting);
+  }
+
+  /** Refuses the commit if this node may no longer decide it. */
+  #mayDecide(commit: Commit): boolean {
+    const node = this.#deps.node();
+    const { role, term } = node.leadership();
+    if (role !== 'leader' || term !== commit.term || node.isFenced)
+      this.#refuse(commit, 'notLeader');
+    return this.#commits.has(commit);
+  }
+
+  #refuse(commit: Commit, reason: 'notLeader' | 'overloaded'): void {
+    if (!this.#commits.has(commit)) return;
+    this.#release(commit);
+    commit.settle({ kind: 'refused', reason });
+  }
+
+  #release(commit: Commit): void {
+    this.#commits.delete(commit);
+    this.#rangeCounts.add(commit.command.database, -commit.rangeCount);
+    for (const range of commit.ranges.values()) this.#deps.state.trackedRanges().remove(range);
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * Compares the ranges that await a verdict with the log after their scan (A-3): exactly for the entries that are applied,
+ * and conservatively for the others. It is local to the leader, and changes no state.
+ */
+import type { LogIndex } from '../../../base/brand.ts';
+import type { Slots } from '../catalog/slots.ts';
+import type { Executor } from '../executor.ts';
+import type { StoredIndex } from '../indexes/index-record.ts';
+import { covers, pointerKeysOf } from '../indexes/pointers.ts';
+import type { CheckedRange, Command } from '../model/command.ts';
+import { isUserDataKey, userDataPrefix, wordAt, type KeyText } from '../model/keyspace.ts';
+import { contains } from '../ranges/tombstone.ts';
+import type { Span } from '../read/range-scan.ts';
+import { possibleWritesOf, type PossibleWrites } from './possible-writes.ts';
+import { TrackedRange } from './tracked-range.ts';
+
+/** Limit on the work of `mayChange`: 1 for each pair of a write and a range, and for every 64 bytes of a command. */
+const workMax = 65_536;
+
+export class TrackedRanges {
+  readonly #state: Executor;
+  readonly #applied: () => LogIndex;
+  /** No set is empty. The caller bounds their total size. */
+  readonly #bySlot = new Map<number, Set<TrackedRange>>();
+  #decoded = new WeakMap<Uint8Array, PossibleWrites>();
+  #decodedFor: Slots | undefined;
+
+  constructor(state: Executor, applied: () => LogIndex) {
+    this.#state = state;
+    this.#applied = applied;
+  }
+
+  /** Tracks the range from the applied state on, until `remove`. */
+  add(database: number, range: CheckedRange): TrackedRange {
+    const tracked = new TrackedRange(database, range, this.#state);
+    const others = this.#bySlot.get(tracked.slot) ?? new Set();
+    this.#bySlot.set(tracked.slot, others.add(tracked));
+    return tracked;
+  }
+
+  remove(tracked: TrackedRange): void {
+    const ranges = this.#bySlot.get(tracked.slot);
+    ranges?.delete(tracked);
+    if (ranges?.size === 0) this.#bySlot.delete(tracked.slot);
+  }
+
+  /** Call when the entry's writes can be read. */
+  onApplied(
+    { kind }: Command,
+    keys: readonly KeyText[],
+    deleted: readonly Span[] | undefined,
+  ): void {
+    // These two remove only what log time or a tombstone already hides.
+    if (this.#bySlot.size === 0 || kind === 'expireEntries' || kind === 'reclaimRanges') return;
+    for (const span of deleted ?? [])
+      for (const range of this.#bySlot.get(wordAt(span.start, 1)) ?? []) range.onRangeDeleted(span);
+    for (const slot of new Set(keys.filter(isUserDataKey).map((key) => wordAt(key, 1)))) {
+      const ranges = this.#bySlot.get(slot);
+      if (ranges === undefined) continue;
+      const indexes = new Set<StoredIndex>();
+      for (const { index } of ranges) if (index !== undefined) indexes.add(index);
+      // An entry that keeps its field values gets a new versionstamp without a write to its pointers.
+      const pointers = [...indexes].flatMap((index) =>
+        keys.flatMap((key) => this.#pointersOf(index, key)),
+      );
+      const sorted = [...keys, ...pointers].toSorted();
+      for (const range of ranges) range.onWritten(sorted);
+    }
+  }
+
+  /** Returns false only if none of the unapplied commands can change any of the database's `ranges`. */
+  mayChange(
+    commands: readonly Uint8Array[],
+    database: number,
+    ranges: readonly TrackedRange[],
+  ): boolean {
+    const prefix = userDataPrefix(database);
+    let work = 0;
+    return commands.some((command) => {
+      const possible = this.#decode(command);
+      if (possible.databases.some((span) => contains(span, prefix))) return true;
+      if (possible.database !== database) return false;
+      work += possible.writes.length * ranges.length + (command.length >> 6);
+      if (work > workMax) return true;
+      return possible.writes.some((write) => ranges.some((range) => range.mayBeChangedBy(write)));
+    });
+  }
+
+  #pointersOf(index: StoredIndex, key: KeyText): readonly KeyText[] {
+    const record = covers(index, key) ? this.#state.find(key) : undefined;
+    const pointers = record === undefined ? [] : pointerKeysOf(index, key, record);
+    return typeof pointers === 'string' ? [] : pointers;
+  }
+
+  #decode(command: Uint8Array): PossibleWrites {
+    const { slots } = this.#state.catalog;
+    if (slots !== this.#decodedFor) this.#decoded = new WeakMap();
+    this.#decodedFor = slots;
+    let possible = this.#decoded.get(command);
+    if (possible === undefined) {
+      possible = possibleWritesOf(command, this.#applied(), this.#state);
+      this.#decoded.set(command, possible);
+    }
+    return possible;
+  }
+}
