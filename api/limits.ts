@@ -26,7 +26,7 @@ export const watchKeysMax = 1000;
 // Kvorum's extensions. api/model/blob.ts defines the limits of blobs; a test compares them.
 
 /** Checks of both kinds in a validation, or in a commit that has a range check. */
-export const transactionChecksMax = 1000;
+export const transactionChecksMax = 1100;
 /** Range checks in one request; their entries; and the bytes of their keys and bounds. */
 export const rangeChecksMax = 100;
 export const checkedEntriesMax = 10_000;

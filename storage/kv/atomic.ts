@@ -5,7 +5,6 @@
  *
  * Clients see the rejection messages, which copy Deno KV's verbatim.
  */
-import { checksMax } from '../../api/index.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { Tally } from './commands/mutation-effects.ts';
 import { mutationOf } from './commands/mutations.ts';
@@ -19,6 +18,9 @@ import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import { recordVersionstamp } from './model/record.ts';
 import type { RecordText } from './model/record.ts';
 import { QueueCommit } from './queue/queue-commit.ts';
+
+/** More checks read only the heads of records, and fill no cache: a thousand large values would block apply. */
+const cachedChecksMax = 100;
 
 /** Has no writes unless the result is `committed`. */
 export type AtomicOutcome = Effects & {
@@ -57,9 +59,8 @@ export function executeAtomic(
   const draft = new CommitDraft(stampText, now, stored);
   const { writes } = draft;
   const prefix = userDataPrefix(command.database);
-  // Whole records fill the row cache, but a thousand large values would block apply.
   const checked =
-    command.checks.length > checksMax ? new CommitDraft(stampText, now, heads) : draft;
+    command.checks.length > cachedChecksMax ? new CommitDraft(stampText, now, heads) : draft;
   const failedChecks: number[] = [];
   for (const [at, check] of command.checks.entries()) {
     const passes =

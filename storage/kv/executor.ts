@@ -216,12 +216,8 @@ export class Executor {
     if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);
     const { hasRawValues } = this.#separateWrites;
-    const outcome = executeAtomic(
-      resolved,
-      { versionstamp, now, hasRawValues },
-      this.findVisible,
-      this.#findVisibleHead,
-    );
+    const commitAt = { versionstamp, now, hasRawValues };
+    const outcome = executeAtomic(resolved, commitAt, this.findVisible, this.#findVisibleHead);
     const { deletedRanges, blobOwners, largeValues } = outcome;
     const result = this.#withDuplicates(outcome);
     this.#separateWrites.largeValues = largeValues;

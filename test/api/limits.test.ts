@@ -24,6 +24,10 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Checked key or range boundary': bytes(limits.boundaryBytesMax),
     Value: bytes(limits.valueBytesMax),
     'Checks in a write': count(limits.checksMax),
+    'Checks in a validation, or in a write with a range check': count(limits.transactionChecksMax),
+    'Range checks in a request': count(limits.rangeChecksMax),
+    'Entries of those range checks': `${count(limits.checkedEntriesMax)} entries, ${bytes(limits.rangeCheckBytesMax)}`,
+    'Range checks that await the leader': count(limits.undecidedRangesMax),
     'Mutations and messages in a write': count(limits.mutationsMax),
     'Range deletions in a write': count(limits.rangeDeletesMax),
     Blob: mib(limits.blobBytesMax),
@@ -102,7 +106,7 @@ test.each([
 });
 
 test('the limits are consistent with each other', () => {
-  const framing = (limits.checksMax + limits.mutationsMax) * 64;
+  const framing = (limits.transactionChecksMax + limits.mutationsMax) * 64;
   expect(limits.atomicBytesMax + framing).toBeLessThan(limits.requestBytesMax);
   expect(limits.requestBytesMax).toBeLessThan(limits.arrivingBytesMax);
   expect(limits.watchesMax).toBeLessThanOrEqual(limits.callsInFlightMax / 2);

@@ -289,7 +289,7 @@ test('every route checks the token, its database and its right to write', async 
       await response.body?.cancel();
     }
     const allowed = ['get', 'listIndexes', 'verifyIndex'].includes(name) ? 404 : 200;
-    const isRead = method === 'GET' || path === 'entries';
+    const isRead = method === 'GET' || path === 'entries' || path === 'validate';
     expect([name, ...statuses]).toEqual([name, 401, 401, 404, isRead ? allowed : 403]);
   }
   expect((await fetch(`${url}/v2/json/list?access_token=${token}`)).status).toBe(400);

@@ -39,9 +39,9 @@ const lifeMs = 60_000;
 /** `code` is undefined while the call is open. */
 type Answer<Response> = { messages: Response[]; code?: number; text?: string };
 
-async function setUp() {
+async function setUp(version = 3) {
   const node = await startKvNode();
-  await raiseVersion(node, 3);
+  await raiseVersion(node, version);
   const { clock, gateway, machine, run } = node;
   const streams = new NodeStreams({
     clock,
@@ -206,6 +206,65 @@ describe('prefixes', () => {
       cursor: '__8=',
     });
     expect(beyond.text).toContain("not within one of the token's prefixes");
+  });
+
+  test('a range check needs the rights of its list, also in an index', async () => {
+    const { call, write } = await setUp(4);
+    const index = { kind: 'createIndex', database: 0, fields: ['email'], unique: true } as const;
+    await write({ ...index, name: 'public', prefix: key('users') });
+    await write({ ...index, name: 'mine', prefix: key('users/ada') });
+    for (const [path, code] of [
+      ['users/ada', OK],
+      ['mine', OK],
+      ['users', denied],
+      ['public', denied],
+    ] as const) {
+      const checks = [{ range: { prefix: key(path) } }];
+      const answers = [
+        await call('ada', Atomic, { checks }),
+        await call('ada', AtomicOnce, { checks, idempotencyKey: key(path) }),
+        await call('ada', kvMethods.Validate, { checks }),
+      ];
+      expect([path, ...answers.map((each) => each.code)]).toEqual([path, code, code, code]);
+    }
+  });
+
+  test('a range check in JSON takes what its list returned', async () => {
+    const { call, http } = await setUp(4);
+    const json = async (
+      path: string,
+      body?: object,
+    ): Promise<{ entries: { key: string; versionstamp: string }[] }> => {
+      const response = await http(
+        'ada',
+        body ? 'POST' : 'GET',
+        `/v2/json/${path}`,
+        body && Buffer.from(JSON.stringify(body)),
+      );
+      return JSON.parse(response.text) as never;
+    };
+    await call('ada', Atomic, {
+      mutations: [set(key('public/a')), { ...set(key('public/b')), expireInMs: lifeMs }],
+    });
+    const { entries } = await json('list/public');
+    const range = {
+      prefix: 'public',
+      reverse: true,
+      lastKey: 'public/b',
+      entries: entries.slice(1),
+    };
+    const checks = {
+      checks: [{ key: 'public/z', versionstamp: null }],
+      rangeChecks: [{ prefix: 'public', entries }, range],
+    };
+    const commit = { ...checks, mutations: [{ type: 'delete', key: 'public/a' }] };
+    expect(await json('atomic', commit)).toHaveProperty('versionstamp');
+    expect(await json('atomic', commit)).toMatchObject({ error: { failedChecks: [1] } });
+    expect(await json('validate', checks)).toEqual({ failedChecks: [1] });
+    const overGrpc = await call('ada', JsonKV.Validate, {
+      checks: checks.rangeChecks.map((each) => ({ range: each })),
+    });
+    expect(overGrpc.messages).toEqual([{ failedChecks: [0] }]);
   });
 
   test('queues, schedules and changes of indexes are denied', async () => {

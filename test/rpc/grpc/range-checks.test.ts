@@ -87,8 +87,8 @@ test.each(methods)('%s passes a range only with exactly its entries', async (_, 
 test.each(methods)('%s takes checks up to the limits', async (_, call) => {
   const range = { prefix, entries: entriesOf(...many(limits.checkedEntriesMax, (id) => id)) };
   const large = many(130, () => ({ key: key('large'), versionstamp }));
-  const absent = many(868, (id) => ({ key: key(id) }));
-  expect(await call([{ range }, ...absent, ...large, { key: key('large') }])).toEqual([0, 999]);
+  const absent = many(968, (id) => ({ key: key(id) }));
+  expect(await call([{ range }, ...absent, ...large, { key: key('large') }])).toEqual([0, 1099]);
 });
 
 test.each(methods)(
@@ -103,7 +103,7 @@ test.each(methods)(
       [[{ range: { prefix, lastKey: key('z') } }], /last key .* outside/],
       [[{ range: { prefix, entries: [{ key: key('users', 1) }] } }], /needs a versionstamp/],
       [many(101, () => ({ range: { prefix } })), /range checks: 101, 100 are/],
-      [[{ range: { prefix } }, ...many(1000, () => ({ key: prefix }))], /checks: 1001, 1000 are/],
+      [[{ range: { prefix } }, ...many(1100, () => ({ key: prefix }))], /checks: 1101, 1100 are/],
       [[{ range: { prefix, entries: many(10_001, () => ({})) } }], /10001, 10000 are/],
       [[{ range: { prefix, entries: long } }], /bytes of keys/],
     ];

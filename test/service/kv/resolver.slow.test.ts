@@ -1,10 +1,18 @@
+import { serialize } from 'node:v8';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { limits } from '../../../api/index.ts';
 import type { KeyPart, Mutation } from '../../../api/model/index.ts';
 import { asTerm } from '../../../base/brand.ts';
 import { ViewEndedError } from '../../../storage/errors.ts';
-import { clusterVersionOf, decodeCommandResult, encodeCommand } from '../../../storage/index.ts';
-import type { AtomicCommand } from '../../../storage/index.ts';
+import {
+  clusterVersionOf,
+  decodeCommandResult,
+  encodeCommand,
+  encodeDelivery,
+  readMessages,
+} from '../../../storage/index.ts';
+import type { AtomicCommand, ClientCommand } from '../../../storage/index.ts';
+import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { creationOf, deleteUsers, key, setUser } from './indexed-users.ts';
 import { commitOf, mutation, ResolvingLeader } from './resolving-leader.ts';
 
@@ -57,20 +65,20 @@ const checking = async (bounds: Bounds): Promise<AtomicCommand> =>
 const logEnd = (): number => leader.node.raft.status().lastIndex;
 
 const timings = {
-  'applied before the scan': async (other: AtomicCommand, own: AtomicCommand) => {
+  'applied before the scan': async (other: ClientCommand, own: AtomicCommand) => {
     await leader.write(other);
     return await leader.write(own);
   },
-  'applied during the scan': (other: AtomicCommand, own: AtomicCommand) =>
+  'applied during the scan': (other: ClientCommand, own: AtomicCommand) =>
     leader.writeAround(own, () => leader.write(other)),
-  'proposed but not appended': async (other: AtomicCommand, own: AtomicCommand) => {
+  'proposed but not appended': async (other: ClientCommand, own: AtomicCommand) => {
     leader.node.raft.propose(encodeCommand(other), () => undefined);
     const result = leader.send(own);
     // The scan ends before the Raft node's next turn.
     await new Promise(setImmediate);
     return await leader.node.run(result);
   },
-  'appended but not applied': async (other: AtomicCommand, own: AtomicCommand) => {
+  'appended but not applied': async (other: ClientCommand, own: AtomicCommand) => {
     leader.stall();
     void leader.send(other);
     await leader.idle();
@@ -114,6 +122,42 @@ describe.each(Object.entries(timings))('a write that is %s', (_, race) => {
     ['violates a unique index', room, setUser(2, { room: 1, email: 'x' })],
   ])('does not conflict if it %s', async (_name, bounds, write) => {
     expect(await race(commitOf([], write), await checking(bounds))).toMatchObject(committed);
+  });
+
+  test('conflicts if it stores an undelivered message in the range', async () => {
+    const message = { payload: serialize({ room: 1 }), deadlineMs: 0, delayMs: 0, backoffMs: [] };
+    await leader.write({
+      ...commitOf([]),
+      enqueues: [{ ...message, keysIfUndelivered: [key('users', 9)] }],
+    });
+    const view = leader.node.machine.openView();
+    const { items } = await readMessages(
+      view,
+      { database: 0, topic: '' },
+      { countMax: 1, bytesMax: Infinity },
+    );
+    view.close();
+    const reject = items.map((item) => encodeDelivery({ key: item.key, attempts: 0 }));
+    expect(
+      await race(
+        { kind: 'settleMessages', database: 0, acknowledge: [], reject },
+        await checking(room),
+      ),
+    ).toEqual(conflict);
+  });
+
+  test('conflicts if it replaces the database', async () => {
+    await leader.apply(
+      { kind: 'createDatabase', id: uuidOf(1), name: 'copy' },
+      { ...commitOf([], setUser(2, {})), database: 1 },
+    );
+    const ids = { id: '', copyId: uuidOf(1), keptId: uuidOf(2) };
+    expect(
+      await race({ kind: 'replaceDatabase', keptName: 'old', ...ids }, await checking(users)),
+    ).toEqual(conflict);
+    // The database's slot now differs from its number.
+    expect(await race(commitOf([], setUser(3, {})), await checking(users))).toEqual(conflict);
+    expect(await leader.write(await checking(users))).toMatchObject(committed);
   });
 
   test('conflicts as one of separate commits', async () => {

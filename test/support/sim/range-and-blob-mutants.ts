@@ -13,8 +13,8 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
   {
     rule: 'ranges: checks and sums see deleted entries',
     file: 'storage/kv/executor',
-    find: `{ versionstamp, now, hasRawValues }, this.findVisible)`,
-    replace: `{ versionstamp, now, hasRawValues }, this.find)`,
+    find: `commitAt, this.findVisible,`,
+    replace: `commitAt, this.find,`,
     seedsMax: 290,
     knownSeed: 29,
   },

@@ -13,6 +13,7 @@ import { openIdentity } from '../../../storage/identity.ts';
 import { ApplyJournal } from '../../../storage/kv/memtable/apply-journal.ts';
 import { encodeDatabase, encodeToken } from '../../../storage/kv/catalog/catalog-record.ts';
 import { encodeCheckpointMark } from '../../../storage/kv/memtable/checkpoint-mark.ts';
+import { rangeCheckOf } from '../../../storage/kv/range-checks/checked-range.ts';
 import { encodeCommand, encodeCommandResult } from '../../../storage/kv/command-codec.ts';
 import { encodeKey, formatVersionstamp, versionstampAt } from '../../../api/model/index.ts';
 import {
@@ -270,8 +271,16 @@ export async function encodeExamples(): Promise<ReadonlyMap<string, Uint8Array>>
         acknowledgements: [Uint8Array.of(7)],
       }),
     ],
+    ['command-range-check', encodeRangeCheck()],
     ['result', encodeCommandResult({ kind: 'committed', versionstamp })],
   ]);
+}
+
+function encodeRangeCheck(): Uint8Array {
+  const [start, end] = [Buffer.from('a'), Buffer.from('b')];
+  const check = rangeCheckOf({ start, end }, [{ key: start, versionstamp: new Uint8Array(10) }]);
+  const checks = [{ ...check, range: { ...check.range, passesUntil: 258 } }];
+  return encodeCommand({ kind: 'atomic', database: 0, checks, mutations: [] });
 }
 
 async function encodeFiles(): Promise<readonly (readonly [string, Uint8Array])[]> {
