@@ -66,6 +66,10 @@ await runScenario('bench', {
     'builds, gets and updates of indexes, against keys kept by hand',
     () => import('./bench/scenarios/indexes.ts'),
   ],
+  transactions: [
+    'transactions against checks by hand, under contention, and on a busy index',
+    () => import('./bench/scenarios/transactions.ts'),
+  ],
   import: [
     'rate and memory of an import, compared with single puts',
     () => import('./bench/scenarios/import.ts'),
