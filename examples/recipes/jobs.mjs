@@ -1,14 +1,11 @@
 /** Returns false if a job with this id exists. */
-export async function submit(kv, id, input) {
-  const key = ['jobs', id];
-  const { ok } = await kv
-    .atomic()
-    .check({ key, versionstamp: null })
-    .set(key, { done: false })
-    .enqueue({ key, input }, { topic: 'jobs' })
-    .commit();
-  return ok;
-}
+export const submit = (kv, id, input) =>
+  kv.transaction(async (tx) => {
+    const { key, value } = await tx.get(['jobs', id]);
+    if (value) return false;
+    tx.set(key, { done: false }).enqueue({ key, input }, { topic: 'jobs' });
+    return true;
+  });
 
 /** Runs jobs until `signal` aborts. */
 export function work(kv, run, signal) {

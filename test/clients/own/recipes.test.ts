@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openKv, type Kv } from '../../../client/index.ts';
 import { openKv as openWebKv } from '../../../client/web/open-kv.ts';
+import { book } from '../../../examples/recipes/bookings.mjs';
 import { countView } from '../../../examples/recipes/counters.mjs';
 import { changeFlag, isEnabled } from '../../../examples/recipes/flags.mjs';
 import { submit, work } from '../../../examples/recipes/jobs.mjs';
@@ -25,6 +26,12 @@ import { root } from '../client-process.ts';
 
 const callers = Array.from({ length: 12 }, (_, caller) => caller);
 const hourMs = 3_600_000;
+
+const hours = (from: number, to: number) => ({
+  from: new Date(from * hourMs),
+  to: new Date(to * hourMs),
+  guest: 'ada',
+});
 
 const acquire = (client: Kv, leaseMs: number) =>
   waitFor('the lock', async () => (await tryLock(client, 'report', leaseMs)) ?? undefined);
@@ -52,7 +59,11 @@ describe.each([
   const all = <T>(act: (client: Kv, caller: number) => Promise<T>): Promise<T[]> =>
     Promise.all(clients.map(act));
   beforeAll(async () => {
-    const options = { endpoints: cluster.nodes.map((node) => node[address]), token };
+    const options = {
+      endpoints: cluster.nodes.map((node) => node[address]),
+      token,
+      timeoutMs: 60_000,
+    };
     kv = await open(options);
     clients = await Promise.all(callers.map(() => open(options)));
     await kv.deleteRange({ prefix: [] });
@@ -123,6 +134,13 @@ describe.each([
       before = now;
     }
     expect(before).toEqual(callers);
+  });
+
+  test('one of many overlapping bookings succeeds, and every adjacent booking', async () => {
+    const overlapping = await all((client, at) => book(client, 'red', hours(at, at + 12)));
+    expect(overlapping.filter(Boolean)).toHaveLength(1);
+    expect(await all((client, at) => book(client, 'blue', hours(at, at + 1)))).not.toContain(false);
+    await expect(book(kv, 'red', hours(2, 1))).rejects.toThrow('before');
   });
 
   test('a job is accepted once, and finishes although its first attempt fails', async () => {
