@@ -33,8 +33,6 @@ export const checkedEntriesMax = 10_000;
 export const rangeCheckBytesMax = 819_200;
 /** Range deletions in one atomic write. */
 export const rangeDeletesMax = 100;
-/** Key checks in one request, except over KV Connect. A transaction has one for each key that it gets. */
-export const keyChecksMax = 1000;
 export const blobChunkBytesMax = 256 * 1024;
 export const blobChunksMax = 1024;
 export const blobBytesMax = blobChunksMax * blobChunkBytesMax;

@@ -94,7 +94,8 @@ export class Attempt {
     const needed = wanted.filter(({ key, own }) => !own.replaces(key)).map(({ key }) => key);
     const entries = await this.#getStored(needed, details);
     const stored = new Map(needed.map((key, position) => [key, entries[position]]));
-    return wanted.map(({ key, own }) => own.read(key, stored.get(key), this.#nowFor(details)));
+    const nowMs = this.#calls.clock.wall();
+    return wanted.map(({ key, own }) => own.read(key, stored.get(key), nowMs, details?.withExpiry));
   }
 
   /** Returns a function that gives the next entry of a range. The limit of `range` is that of one batch. */
@@ -136,9 +137,10 @@ export class Attempt {
     const order: typeof compareBytes = reverse ? (a, b) => compareBytes(b, a) : compareBytes;
     const written = own.keys.toSorted(order);
     const check: ClientRangeCheck = { start, end, reverse, lastKey: undefined, entries: [] };
+    const nowMs = this.#calls.clock.wall();
     const take = (key: Uint8Array, stored?: ClientEntry): ClientEntry[] => {
       this.reads.extend(check, key, stored);
-      const entry = own.read(key, stored, this.#nowFor(details));
+      const entry = own.read(key, stored, nowMs, details?.withExpiry);
       return entry ? [entry] : [];
     };
     for await (const stored of this.#listStored(range, details)) {
@@ -192,9 +194,5 @@ export class Attempt {
   #optionsOf(details: Details): KvReadOptions {
     const { withExpiry = false, withPrimaryKey = false } = details ?? {};
     return { withExpiry, withPrimaryKey, ...this.#limits };
-  }
-
-  #nowFor(details: Details): number | undefined {
-    return details?.withExpiry ? this.#calls.clock.wall() : undefined;
   }
 }

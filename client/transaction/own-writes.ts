@@ -80,12 +80,18 @@ export class OwnWrites {
     return this.#historyOf(key).some(({ kind }) => kind !== 'setExpiry');
   }
 
-  /** Returns the entry after the mutations. With `nowMs`, a written entry has its estimated expiry. */
-  read(key: Uint8Array, stored: ClientEntry | undefined, nowMs?: number): ClientEntry | undefined {
-    const expiring = (entry: ClientEntry, expiry: Expiry | undefined): ClientEntry =>
-      nowMs === undefined
-        ? entry
-        : { ...entry, expireAtMs: expiry ? expiry.ms + (expiry.kind === 'in' ? nowMs : 0) : null };
+  /** Returns the entry after the mutations. Expiries are estimated from `nowMs`. */
+  read(
+    key: Uint8Array,
+    stored: ClientEntry | undefined,
+    nowMs: number,
+    withExpiry = false,
+  ): ClientEntry | undefined {
+    const expiring = (entry: ClientEntry, expiry: Expiry | undefined): ClientEntry | undefined => {
+      const expireAtMs = expiry ? expiry.ms + (expiry.kind === 'in' ? nowMs : 0) : null;
+      if (expireAtMs !== null && expireAtMs <= nowMs) return undefined;
+      return withExpiry ? { ...entry, expireAtMs } : entry;
+    };
     const history = this.#historyOf(key);
     const replacedAt = history.findLastIndex(
       ({ kind }) => kind === 'set' || kind === 'delete' || kind === 'deleteRange',

@@ -1,14 +1,16 @@
 /** What one attempt of a transaction has read, as the checks that validate it. */
 import {
   checkedEntriesMax,
-  keyChecksMax,
+  checksMax,
   rangeCheckBytesMax,
   rangeChecksMax,
+  transactionChecksMax,
 } from '../../api/limits.ts';
 import { compareBytes, hexOf } from '../../base/byte-arrays.ts';
 import type { ClientCheck, ClientEntry, ClientRangeCheck } from '../core/codec/kv-codec.ts';
 import { notApplied } from '../core/errors.ts';
 
+const keyChecksMax = transactionChecksMax - rangeChecksMax;
 const noBytes = new Uint8Array(0);
 
 /** A method that would exceed a limit throws, and the checks still cover what was read before. */
@@ -60,6 +62,14 @@ export class ReadSet {
     this.#entryCount += 1;
     range.entries.push({ key: stored.key, versionstamp: stored.versionstamp });
   }
+}
+
+/** A node accepts more checks than Deno only in a commit with a range check, so this adds an empty range if necessary. */
+export function checksOfCommit(checks: readonly ClientCheck[]): readonly ClientCheck[] {
+  const key = checks[checksMax]?.key;
+  if (key === undefined || checks.some(({ range }) => range)) return checks;
+  const range = { start: key, end: key, reverse: false, lastKey: undefined, entries: [] };
+  return [...checks, { key: noBytes, versionstamp: undefined, range }];
 }
 
 export function passes(check: ClientCheck, versionstamp: Uint8Array | undefined): boolean {

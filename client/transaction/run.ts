@@ -9,7 +9,7 @@ import type { Calls } from '../internal/calls.ts';
 import { checkSizes } from '../internal/commit.ts';
 import type { KvCallOptions } from '../types.ts';
 import { Attempt } from './attempt.ts';
-import { passes } from './read-set.ts';
+import { checksOfCommit, passes } from './read-set.ts';
 
 /** The longest pause, in multiples of the attempt's duration, grows by this factor with each conflict. */
 const backoffFactor = 4;
@@ -106,7 +106,8 @@ export class TransactionRun<T> {
         : { error: explainRefusedChecks(error) };
     }
     if (conflict === undefined) return result;
-    if (conflict.failedChecks.some((position) => position < reads.checks.length)) return undefined;
+    const isCondition = (at: number): boolean => at >= reads.checks.length && at < checks.length;
+    if (!conflict.failedChecks.every(isCondition)) return undefined;
     return { error: failedCondition(conflict, reads.checks.length) };
   }
 
@@ -114,7 +115,7 @@ export class TransactionRun<T> {
     const { mutations, enqueues } = attempt;
     const deliveries = [...attempt.deliveries.values()];
     const write: AtomicWrite = {
-      checks,
+      checks: checksOfCommit(checks),
       mutations,
       ...(enqueues.length > 0 && { enqueues }),
       ...(deliveries.length > 0 && { acknowledge: deliveries.map(([delivery]) => delivery) }),

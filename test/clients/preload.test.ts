@@ -56,6 +56,11 @@ test('kvorum/deno takes options, and does not replace a refused token', async ()
   ]);
 });
 
+test('kvorum/deno has transactions', async () => {
+  const expected = { result: [true, true], stderr: '' };
+  expect(await run('transactions', { preload: 'deno.js' })).toEqual(expected);
+});
+
 test('a program cannot tell kvorum/preload from a local database', async () => {
   // In a local database that write races with the close.
   const result = { ...local, 'a write just before close': 'true' };

@@ -33,6 +33,15 @@ const steps: Record<string, (kv: Deno.Kv) => Promise<unknown>> = {
       await outcomeOf(() => open(path, { accessToken: 'not-a-known-token' })),
     ];
   },
+  transactions: async (kv) => {
+    const book = (guest: number) =>
+      (kv as unknown as Kv).transaction(async (tx) => {
+        const isFree = (await tx.count({ prefix: ['seats'] })) < 2;
+        if (isFree) tx.set(['seats', guest], new Deno.KvU64(1n));
+        return isFree;
+      });
+    return (await Promise.all([1, 2, 3].map(book))).filter(Boolean);
+  },
   write: async (kv) => {
     await writeValues(kv, 'deno');
     const secret = await crypto.subtle.generateKey({ name: 'HMAC', hash: 'SHA-256' }, true, [

@@ -66,6 +66,17 @@ const scenarios: Record<string, Scenario> = {
     yield kv.deleteRange({ start: [own, 1], end: [own, 3] });
     yield kv.count(all);
   },
+  async *transactions(kv, own) {
+    const all = { prefix: [own] };
+    let attempts = 0;
+    yield kv.transaction(async (tx) => {
+      const count = await tx.set([own, 1], 1).count(all);
+      if (++attempts === 1) await kv.set([own, 2], 2);
+      return count;
+    });
+    yield kv.transaction(async (tx) => [await tx.count(all), await tx.get([own, 1])]);
+    yield failureOf(kv.transaction((tx) => tx.setExpiry([own], null).get(['absent'])));
+  },
   async *streams(kv, own) {
     const feed = kv.changes({ prefix: [own] }, { rangeDeletes: true });
     yield (await feed.next()).value;

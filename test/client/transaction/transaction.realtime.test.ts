@@ -1,0 +1,195 @@
+/** Transactions through the public API, on an embedded node. */
+import { afterAll, beforeEach, expect, test } from 'vitest';
+import { KvU64, openKv } from '../../../client/index.ts';
+import type { KvKey, KvTransaction } from '../../../client/index.ts';
+import { pick, seededRandom } from '../../../verify/sim/seeded-random.ts';
+
+const kv = await openKv(':memory:', { strict: true, timeoutMs: 60_000 });
+await kv.createIndex('by_mail', { on: ['users'], fields: ['mail'], unique: true });
+const rows = { prefix: ['r'] };
+beforeEach(async () => {
+  const commit = kv.atomic().deleteRange({ prefix: [] }).set(['users', 1], { mail: 'a' });
+  for (const at of [2, 4, 6]) commit.set(['r', at], at);
+  await commit.commit();
+});
+afterAll(async () => await kv[Symbol.asyncDispose]());
+
+type Callback = (tx: KvTransaction) => unknown;
+
+async function all(entries: AsyncIterable<{ key: KvKey; value: unknown }>) {
+  const found = [];
+  for await (const { key, value } of entries) found.push([key[1], value]);
+  return found;
+}
+
+/** Sets `key` from outside between `read` and `finish` of the first attempt. */
+async function disturbed(read: Callback, key: KvKey, finish: Callback) {
+  let attempts = 0;
+  const run = kv.transaction(async (tx) => {
+    await read(tx);
+    if (++attempts === 1) await kv.transaction((other) => other.set(key, { mail: 'b' }));
+    return await finish(tx);
+  });
+  const result = await run.catch((error: unknown) => error);
+  return { attempts, result };
+}
+
+test.each([1, 2, 3])('reads see their own writes as in a Map, with seed %d', async (seed) => {
+  const random = seededRandom(seed);
+  const below = (count: number) => Math.floor(random.next() * count);
+  let model = new Map([2, 4, 6].map((at) => [at, at]));
+  const between = (from: number, to: number) =>
+    [...model].filter(([at]) => at >= from && at < to).toSorted(([a], [b]) => a - b);
+  const step = async (tx: KvTransaction) => {
+    const [at, value] = [below(16), below(1000)];
+    const to = at + below(10);
+    const range = { start: ['r', at], end: ['r', to] };
+    const set = () => [tx.set(['r', at], value), model.set(at, value)];
+    pick<() => unknown>(random, [
+      ...Array.from({ length: 5 }, () => set),
+      () => [tx.increment(['r', at]), set()],
+      () => [tx.delete(['r', at]), model.delete(at)],
+      () => [tx.set(['r', at], value, { expireIn: 0 }), model.delete(at)],
+      () => [tx.deleteRange(range), between(at, to).map(([each]) => model.delete(each))],
+      () => model.has(at) && tx.setExpiry(['r', at], { expireIn: 3_600_000 }),
+    ])();
+    const got = await tx.getMany([
+      ['r', at],
+      ['r', to],
+    ]);
+    expect(got.map((entry) => entry.value)).toEqual([model.get(at) ?? null, model.get(to) ?? null]);
+    const options = { reverse: below(2) === 0, batchSize: 1 + below(6) };
+    const [selector, sorted] = below(2) === 0 ? [rows, between(0, 16)] : [range, between(at, to)];
+    const expected = options.reverse ? sorted.toReversed() : sorted;
+    const limit = 1 + below(6);
+    const first = tx.list(selector, { ...options, limit });
+    expect(await all(first)).toEqual(expected.slice(0, limit));
+    const { cursor } = first;
+    const rest = cursor ? await all(tx.list(selector, { ...options, cursor })) : [];
+    expect(rest).toEqual(expected.slice(limit));
+    expect(await tx.count(selector)).toBe(expected.length);
+  };
+  for (let round = 0; round < 8; round += 1) {
+    const before = model;
+    await kv.transaction(async (tx) => {
+      model = new Map(before);
+      for (let steps = 0; steps < 8; steps += 1) await step(tx);
+    });
+    expect(await all(kv.list(rows))).toEqual(between(0, 16));
+  }
+});
+
+test.each<[string, Callback, KvKey, KvKey]>([
+  ['an absent key', (tx) => tx.get(['r', 1]), ['r', 3], ['r', 1]],
+  ['a list with a limit', (tx) => all(tx.list(rows, { limit: 2 })), ['r', 5], ['r', 4]],
+  ['a list that is left', (tx) => tx.list(rows).next(), ['r', 3], ['r', 1]],
+  ['a reverse list', (tx) => tx.listKeys(rows, { reverse: true }).next(), ['r', 5], ['r', 7]],
+  ['a list of many pages', (tx) => all(tx.list(rows, { batchSize: 1 })), ['r'], ['r', 9]],
+  ['a list up to an own write', (tx) => tx.set(['r', 1], 1).list(rows).next(), ['r', 2], ['r', 0]],
+  ['an empty list', (tx) => tx.count({ prefix: ['e'] }), ['f'], ['e', 1]],
+  ['an index', (tx) => tx.count({ prefix: ['by_mail'] }), ['f'], ['users', 2]],
+])('%s conflicts only with a write to what was read', async (_, read, outside, inside) => {
+  const attempts = [];
+  for (const key of [outside, inside])
+    attempts.push(await disturbed(read, key, (tx) => void tx.set(['w'], 1)));
+  expect(attempts).toEqual([{ attempts: 1 }, { attempts: 2 }]);
+});
+
+test.each<[string, Callback, object]>([
+  ['a result', (tx) => tx.get(['r', 4]), { value: 4 }],
+  ['a repeated read', (tx) => tx.get(['r', 2]), { value: { mail: 'b' } }],
+  [
+    'an exception',
+    (tx) =>
+      tx
+        .set(['w'], 1)
+        .get(['r', 4])
+        .then(() => Promise.reject(new Error('no'))),
+    { message: 'no' },
+  ],
+  ['a refused commit', (tx) => tx.set(['users', 2], { mail: 'a' }), { code: 'UNIQUE_VIOLATION' }],
+  ['an invalid message', (tx) => tx.enqueue(1, { topic: '?' }), { code: 'INVALID_REQUEST' }],
+  [
+    'a failed check',
+    (tx) => tx.check({ key: ['r', 4], versionstamp: null }),
+    { code: 'CHECK_FAILED' },
+  ],
+  [
+    'an absent key in setExpiry',
+    (tx) => tx.set(['w'], 1).setExpiry(['x'], null),
+    { code: 'CHECK_FAILED' },
+  ],
+])('%s reaches the caller only from a valid attempt', async (_, finish, result) => {
+  const reads: Callback[] = [(tx) => tx.get(['r', 2]), (tx) => tx.count(rows)];
+  for (const read of reads)
+    expect(await disturbed(read, ['r', 2], finish)).toMatchObject({ attempts: 2, result });
+  expect((await kv.get(['w'])).value).toBeNull();
+});
+
+test.each<[string, Callback]>([
+  ['own sum', (tx) => tx.sum(['n'], 1n).get(['n'])],
+  ['own increment', (tx) => tx.increment(['r', 4]).count(rows)],
+  ['commitVersionstamp', (tx) => tx.set(['r', kv.commitVersionstamp()], 1).count(rows)],
+  ['index "by_mail"', (tx) => tx.set(['users', 2], { mail: 'z' }).get(['by_mail', 'z'])],
+  ['index "by_mail"', (tx) => tx.delete(['users', 1]).count({ prefix: ['by_mail', 'z'] })],
+  ['index "by_mail"', (tx) => tx.deleteRange({ prefix: [] }).get(['by_mail', 'a'])],
+])('a read that cannot show a write names the %s', async (text, callback) => {
+  await expect(kv.transaction(callback)).rejects.toThrow(text);
+});
+
+test('a loop over an index changes each entry once, after writes elsewhere', async () => {
+  await kv.set(['users', 2], { mail: 'b' });
+  await kv.transaction(async (tx) => {
+    tx.deleteRange({ start: ['a'], end: ['s'] });
+    const users = tx.list({ prefix: ['by_mail'] }, { batchSize: 1, withPrimaryKey: true });
+    for await (const { key, primaryKey = [] } of users)
+      tx.set(primaryKey, { mail: `z${String(key[1])}` });
+  });
+  expect(await all(kv.list({ prefix: [] }))).toEqual([
+    [1, { mail: 'za' }],
+    [2, { mail: 'zb' }],
+  ]);
+});
+
+test('writes copy their arguments, and tx is unusable after the end', async () => {
+  const expireAt = 4e12;
+  const { ended, list, unawaited } = await kv.transaction(async (tx) => {
+    const [key, bytes] = [['b'], Uint8Array.of(1)];
+    tx.set(key, bytes).setExpiry(key, { expireAt }).sum(['n'], 7n).min(['n'], 5n).max(['n'], 6n);
+    [key[0], bytes[0]] = ['c', 2];
+    const own = await tx.get(['b'], { withExpiry: true });
+    expect(own).toMatchObject({ value: Uint8Array.of(1), expireAt });
+    return { ended: tx.check(own), list: tx.list(rows), unawaited: tx.get(['r', 2]) };
+  });
+  const entries = [...(await kv.getMany([['b'], ['n']])), await unawaited];
+  expect(entries.map(({ value }) => value)).toEqual([Uint8Array.of(1), new KvU64(6n), 2]);
+  expect(() => ended.delete(['b'])).toThrow('has ended');
+  await expect(ended.get(['b'])).rejects.toThrow('has ended');
+  await expect(list.next()).rejects.toThrow('has ended');
+});
+
+test('a message is acknowledged with the writes, and only once', async () => {
+  await kv.transaction((tx) => tx.enqueue('job', { topic: 'jobs' }));
+  await using queue = kv.queue('jobs');
+  const message = await queue.receive();
+  const finish: Callback = (tx) => void tx.increment(['done']).accept(message);
+  expect(await disturbed((tx) => tx.count(rows), ['r', 1], finish)).toEqual({ attempts: 2 });
+  await expect(kv.transaction(finish)).rejects.toThrow('already settled');
+  expect([(await kv.get(['done'])).value, await queue.length()]).toEqual([1, 0]);
+});
+
+test('a transaction may reach all limits at once, and is told when it exceeds one', async () => {
+  const keys = Array.from({ length: 1000 }, (_, at) => ['k', at]);
+  await kv.transaction(async (tx) => {
+    for (const { key } of await tx.getMany(keys)) tx.set(key, 1);
+  });
+  const readMost = async (tx: KvTransaction, lists: number, limit: number) => {
+    await tx.getMany(keys);
+    await Promise.all(keys.slice(0, lists).map(() => tx.count({ prefix: ['k'] }, { limit })));
+    return tx.set(['w'], 1);
+  };
+  await kv.transaction((tx) => readMost(tx, 100, 100));
+  await expect(kv.transaction((tx) => readMost(tx, 101, 1))).rejects.toThrow('100 lists');
+  await expect(kv.transaction((tx) => readMost(tx, 11, 1000))).rejects.toThrow('10000 entries');
+  await expect(kv.transaction((tx) => tx.getMany([...keys, ['x']]))).rejects.toThrow('1000 keys');
+});
