@@ -1,8 +1,11 @@
 /** Implements the methods of `Kv` for indexes. The node checks the definition. */
+import { decodeWhere, encodeWhere, validateDepth } from '../api/model/index.ts';
 import { IndexCalls } from './core/index-calls.ts';
 import type { Calls } from './internal/calls.ts';
 import { checkArray, checkStrings, decodeStoredKey, encodeReadKey } from './internal/keys.ts';
-import type { KvCallOptions, KvKey } from './types.ts';
+import type { KvCallOptions, KvKey, KvKeyPart } from './types.ts';
+
+type WhereValue = Exclude<KvKeyPart, symbol> | null;
 
 export type KvIndexOptions = {
   /** The prefix of the entries to index, such as `['users']`. */
@@ -11,12 +14,21 @@ export type KvIndexOptions = {
   readonly fields: readonly string[];
   /** Refuses a commit that would give two entries the same values, with the code `UNIQUE_VIOLATION`. */
   readonly unique?: boolean;
+  /** Covers only keys with exactly this many parts after `on`. Default: keys of any length. */
+  readonly depth?: number | undefined;
+  /** Covers only entries whose fields equal these values, by path. `null` also matches an absent field. */
+  readonly where?:
+    | Readonly<Record<string, WhereValue | Date | ArrayBuffer | ArrayBufferView>>
+    | undefined;
   /** Waits until the index is ready. Default: true. */
   readonly wait?: boolean;
 };
 
-export type KvIndex = Required<Omit<KvIndexOptions, 'wait'>> & {
+export type KvIndex = Required<Omit<KvIndexOptions, 'wait' | 'depth' | 'where'>> & {
   readonly name: string;
+  readonly depth?: number;
+  /** A Date is listed as its milliseconds. */
+  readonly where?: Readonly<Record<string, WhereValue>>;
   /** `building`, `ready` or `failed`. */
   readonly state: string;
   /** The number of entries that the build has read. */
@@ -37,16 +49,23 @@ export async function createIndex(
   // oxlint-disable-next-line typescript/no-useless-default-assignment -- the node explains what is missing
   const { on = [], fields = [], wait = true } = options;
   checkArray(fields);
-  const definition = { ...options, name, prefix: encodeReadKey(on) };
+  const depth = options.depth ?? undefined;
+  // Protobuf would round the number.
+  const problem = validateDepth(depth);
+  if (problem !== undefined) throw new TypeError(problem);
+  const where = encodeWhere(options.where ?? {});
+  const definition = { ...options, name, prefix: encodeReadKey(on), depth, where };
   await withIndexes(calls, [name, ...fields], options, (all) => all.create(definition), true);
   if (wait) await withIndexes(calls, [], options, (all) => all.untilReady(name));
 }
 
 export async function listIndexes(calls: Calls, options: KvCallOptions): Promise<KvIndex[]> {
   const indexes = await withIndexes(calls, [], options, (all) => all.list());
-  return indexes.map(({ prefix, readsBuffers, ...index }) => ({
+  return indexes.map(({ prefix, readsBuffers, depth, where, ...index }) => ({
     ...index,
     on: decodeStoredKey(prefix),
+    ...(depth !== undefined && { depth }),
+    ...(where.length > 0 && { where: decodeWhere(where) }),
     failedKeys: index.failedKeys.map(decodeStoredKey),
     ...(!readsBuffers && { skipsArrayBuffers: true }),
   }));

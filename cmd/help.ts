@@ -96,10 +96,15 @@ A field is a path such as email or address.city, each element of an array as in 
 An entry without the field is not in the index. A key of the index is its name, the values of the fields and, unless
 it is unique, the rest of the entry's key.
 
+With --depth 1, an index on users/ covers users/ada, but not users/ada/orders/1. A value in --where is text, unless
+it is JSON such as 42, true or '"42"', or a bigint such as 42n. null also matches an absent field. --where also takes
+a JSON object.
+
 Writes go on during the build, and Ctrl-C does not stop it. If the index exists with this definition, it is kept.
 
 Examples:
   kvorum index create users_by_email --on users/ --field email --unique
+  kvorum index create live_users --on users/ --depth 1 --where deletedAt=null --field email --unique
   kvorum index create top --on scores/ --field game --field points
   kvorum index create posts_by_tag --on posts/ --field 'tags[]' --no-wait`;
 

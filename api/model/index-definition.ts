@@ -7,17 +7,20 @@
  *
  * In a name, a backslash escapes `.`, `[` and itself.
  */
-import { compareBytes } from '../../base/byte-arrays.ts';
+import { compareBytes, encodeUtf8 } from '../../base/byte-arrays.ts';
 import {
   fieldCharactersMax,
   fieldNamesMax,
+  indexConditionBytesMax,
+  indexConditionsMax,
   indexFieldsMax,
   indexKeyBytesMax,
   indexNameCharactersMax,
 } from './index-limits.ts';
-import { encodeKey, validateKey } from './key-codec.ts';
+import { selectionOf, validateDepth, type IndexSelection } from './index-selection.ts';
+import { countKeyParts, encodeKey, validateKey } from './key-codec.ts';
 
-export type IndexDefinition = {
+export type IndexDefinition = IndexSelection & {
   /** The first part of the index's keys. */
   readonly name: string;
   /** An encoded key. As in a list, the index covers the longer keys that begin with its parts. */
@@ -75,8 +78,15 @@ export function validateIndexName(name: string): string | undefined {
 }
 
 /** Returns why no database can have this index, or undefined if it is valid. */
-export function validateIndex({ name, prefix, fields }: IndexDefinition): string | undefined {
-  return validateIndexName(name) ?? validatePrefix(prefix, name) ?? validateFields(fields);
+export function validateIndex(index: IndexDefinition): string | undefined {
+  const { name, prefix, fields, depth } = index;
+  return (
+    validateIndexName(name) ??
+    validatePrefix(prefix, name) ??
+    validateFields(fields) ??
+    validateDepth(depth) ??
+    validateWhere(index)
+  );
 }
 
 function validatePrefix(prefix: Uint8Array, name: string): string | undefined {
@@ -95,7 +105,33 @@ function validatePrefix(prefix: Uint8Array, name: string): string | undefined {
 function validateFields(fields: readonly string[]): string | undefined {
   if (fields.length === 0 || fields.length > indexFieldsMax)
     return `an index has 1 to ${indexFieldsMax} fields; the field "." is the whole value`;
-  let arrays = 0;
+  const problem = validatePaths(fields);
+  if (problem !== undefined) return problem;
+  return fields.filter(hasElements).length > 1
+    ? 'only one field of an index can have []'
+    : undefined;
+}
+
+function validateWhere({ fields, where = [] }: IndexDefinition): string | undefined {
+  if (where.length > indexConditionsMax) return `"where" has at most ${indexConditionsMax} fields`;
+  const problem = validatePaths(where.map(({ field }) => field));
+  if (problem !== undefined) return `in "where", ${problem}`;
+  let bytes = 0;
+  for (const { field, equals } of where) {
+    bytes += encodeUtf8(field).length + equals.length;
+    if (bytes > indexConditionBytesMax)
+      return `the fields and values of "where" have at most ${indexConditionBytesMax} bytes together`;
+    if (hasElements(field))
+      return `"${field}" in "where" cannot have []; make it the first field of the index instead`;
+    if (equals.length > 0 && countKeyParts(equals) !== 1)
+      return `"${field}" in "where" must equal one key part, or none for null`;
+    if (equals.length === 0 && fields.includes(field))
+      return `"${field}" is null in "where", and null is never indexed; remove it from the fields of the index`;
+  }
+  return undefined;
+}
+
+function validatePaths(fields: readonly string[]): string | undefined {
   for (const [position, field] of fields.entries()) {
     if (field.length > fieldCharactersMax)
       return `a field has at most ${fieldCharactersMax} characters`;
@@ -108,16 +144,22 @@ function validateFields(fields: readonly string[]): string | undefined {
     if (path.names.length + (path.elementNames?.length ?? 0) > fieldNamesMax)
       return `field "${field}" is more than ${fieldNamesMax} levels deep`;
     if (fields.indexOf(field) < position) return `field "${field}" is given twice`;
-    if (path.elementNames !== undefined) arrays += 1;
   }
-  return arrays > 1 ? 'only one field of an index can have []' : undefined;
+  return undefined;
+}
+
+function hasElements(field: string): boolean {
+  return parseField(field)?.elementNames !== undefined;
+}
+
+/** Returns a text that is equal for two definitions exactly if they are the same. */
+export function identityOfIndex(index: IndexDefinition): string {
+  const { depth, where } = selectionOf(index);
+  const conditions = where?.map(({ field, equals }) => [field, [...equals]]);
+  const { name, prefix, fields, unique } = index;
+  return JSON.stringify([name, [...prefix], fields, unique, depth, conditions]);
 }
 
 export function isSameIndex(one: IndexDefinition, other: IndexDefinition): boolean {
-  return (
-    one.name === other.name &&
-    one.unique === other.unique &&
-    compareBytes(one.prefix, other.prefix) === 0 &&
-    JSON.stringify(one.fields) === JSON.stringify(other.fields)
-  );
+  return identityOfIndex(one) === identityOfIndex(other);
 }

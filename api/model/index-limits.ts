@@ -7,6 +7,10 @@ export const indexNameCharactersMax = 64;
 export const indexFieldsMax = 8;
 export const fieldCharactersMax = 256;
 export const fieldNamesMax = 8;
+export const indexDepthMax = 64;
+/** Conditions in the `where` of one index, and the encoded bytes of all their fields and values. */
+export const indexConditionsMax = 8;
+export const indexConditionBytesMax = 2048;
 /** Encoded bytes of an index key, with the name: the longest key that a client can read. */
 export const indexKeyBytesMax = 2048;
 /** Elements of an indexed array or Set, and so the keys that one entry has in one index. */

@@ -6,6 +6,7 @@ export type * from './catalog.ts';
 export * from './database-id.ts';
 export * from './index-definition.ts';
 export * from './index-limits.ts';
+export * from './index-selection.ts';
 export * from './key-codec.ts';
 export * from './load.ts';
 export * from './selector.ts';

@@ -137,6 +137,17 @@ export function validateKey(bytes: Uint8Array): string | undefined {
   return undefined;
 }
 
+/** Returns undefined if the key is malformed. */
+export function countKeyParts(bytes: Uint8Array): number | undefined {
+  let count = 0;
+  for (let position = 0; position < bytes.length; count += 1) {
+    const end = partEnd(bytes, position);
+    if (typeof end === 'string') return undefined;
+    position = end;
+  }
+  return count;
+}
+
 const endOfFile = 'unexpected end of file';
 const notMinimal = 'bigint is not minimal';
 

@@ -57,6 +57,8 @@ export const featureVersions = {
   refusedIndexRanges: 4,
   /** A new index takes an `ArrayBuffer` as bytes (Y-3). */
   indexedBuffers: 4,
+  /** An index may have `depth` and `where` (A-10). */
+  selectiveIndexes: 4,
   /** A retry of dead letters respects `skipIfQueued`. */
   exclusiveTickRetries: 4,
   /** Messages with the same ordering key are delivered one at a time (A-11). */

@@ -11,3 +11,4 @@ export { depthMax, outlineOf, parsePlain } from './plain.ts';
 export { formatNumber, parseNumber } from './scalars.ts';
 export { messageFromJson, valueFromJson } from './value-reader.ts';
 export { valueToJson, valueToJsonWithReferences } from './value-writer.ts';
+export { parseWhere, whereToJson } from './where.ts';

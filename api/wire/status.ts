@@ -34,7 +34,18 @@ export type FailureDetail = {
   readonly retryable: boolean;
   /** host:port of the leader's gRPC listener, if the node knew one. */
   readonly leader: string | undefined;
+  readonly index?: string;
 };
+
+/**
+ * Returns the index that an error is about. The message is the source, because stored results and older nodes have
+ * nothing else. A message with one of these codes must therefore name its own index first.
+ */
+export function indexNamedBy(code: string | undefined, message: string): string | undefined {
+  return code === 'UNIQUE_VIOLATION' || code === 'INDEX_CONFLICT' || code === 'INDEX_NOT_READY'
+    ? /index "([^"]+)"/i.exec(message)?.[1]
+    : undefined;
+}
 
 /**
  * Encodes an error for the client. An error without a gRPC status is a bug or a failure of this node, and the
@@ -91,6 +102,7 @@ export function readDetail(detail: wire.IErrorDetail): FailureDetail {
     outcome: detail.outcome === notApplied ? 'not-applied' : 'unknown',
     retryable: detail.retryable ?? false,
     leader: detail.leader === '' ? undefined : detail.leader,
+    ...(detail.index ? { index: detail.index } : {}),
   };
 }
 
@@ -110,6 +122,7 @@ function makeFailure(code: number, message: string, detail: FailureDetail): Pipe
           : wire.WriteOutcome.WRITE_OUTCOME_UNKNOWN,
       retryable: detail.retryable,
       leader: detail.leader ?? '',
+      index: indexNamedBy(detail.code, message),
     },
   };
 }

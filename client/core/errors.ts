@@ -1,3 +1,4 @@
+import { indexNamedBy } from '../../api/wire/status.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { KvorumError, type WriteOutcome } from '../../base/errors.ts';
 
@@ -19,6 +20,8 @@ export class KvorumCallError extends KvorumError {
   readonly leader: string | undefined;
   /** The HTTP status, if a web server or proxy responded instead of a gRPC server. */
   readonly httpStatus: number | undefined;
+  /** With `UNIQUE_VIOLATION`, `INDEX_CONFLICT` or `INDEX_NOT_READY`: the name of the index. */
+  readonly index: string | undefined;
 
   constructor(
     message: string,
@@ -30,6 +33,7 @@ export class KvorumCallError extends KvorumError {
       readonly endpoint: string;
       readonly leader?: string | undefined;
       readonly httpStatus?: number | undefined;
+      readonly index?: string | undefined;
       readonly cause?: unknown;
     },
   ) {
@@ -41,6 +45,7 @@ export class KvorumCallError extends KvorumError {
     this.endpoint = fields.endpoint;
     this.leader = fields.leader;
     this.httpStatus = fields.httpStatus;
+    this.index = fields.index ?? indexNamedBy(fields.code, message);
   }
 
   /** Returns a copy with another outcome, for a caller that knows about the other attempts. */

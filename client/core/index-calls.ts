@@ -1,9 +1,14 @@
 /** Manages indexes. The node validates, waits and words the errors. These calls reject with `KvorumCallError`. */
 import { indexMethods } from '../../api/methods.ts';
+import { toCreateRequest, type NewIndex } from '../../api/model/index.ts';
 import { isError } from '../../base/realms.ts';
 import type * as wire from '../../protos/gen/index.ts';
 import type { CoreClient } from './client.ts';
-import { explainingUnknownMethods, isUnknownMethod } from './older-nodes.ts';
+import {
+  explainingUnknownMethods,
+  explainUnknownSelection,
+  isUnknownMethod,
+} from './older-nodes.ts';
 
 /** A verification stops once it has found this many. */
 const problemsMax = 100;
@@ -18,11 +23,16 @@ export class IndexCalls {
   }
 
   /** Does not wait for the build. */
-  create(definition: wire.ICreateIndexRequest): Promise<wire.CreateIndexResponse> {
-    return this.#client.call(indexMethods.CreateIndex, definition);
+  create(definition: NewIndex): Promise<wire.CreateIndexResponse> {
+    return this.#client
+      .call(indexMethods.CreateIndex, toCreateRequest(definition))
+      .catch((error: unknown) => {
+        throw definition.prefix?.length ? explainUnknownSelection(error) : error;
+      });
   }
 
-  async list(request: wire.IListIndexesRequest = {}): Promise<readonly IndexInfo[]> {
+  async list(filter: wire.IListIndexesRequest = {}): Promise<readonly IndexInfo[]> {
+    const request = { withSelection: true, ...filter };
     return (await this.#client.call(indexMethods.ListIndexes, request)).indexes;
   }
 

@@ -27,6 +27,13 @@ export function explainUnknownMethod(error: unknown, what: string): unknown {
   return isUnknownMethod(error) ? explainOlderNode(error, what) : error;
 }
 
+/** For a request whose prefix is in its selection. Returns any other error unchanged. */
+export function explainUnknownSelection(error: unknown): unknown {
+  return error instanceof KvorumCallError && error.message.includes('needs at least one key part')
+    ? explainOlderNode(error, 'create an index with depth or where')
+    : error;
+}
+
 type Caller = {
   call<Request, Response>(
     method: Method<Request, Response>,

@@ -74,6 +74,8 @@ const index: ShapeOf<KvIndexOptions> = {
   on: 'parsed',
   fields: 'parsed',
   unique: 'boolean',
+  depth: 'parsed',
+  where: 'parsed',
   wait: 'boolean',
 };
 

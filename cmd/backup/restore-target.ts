@@ -71,15 +71,14 @@ async function planReplacement(
   const databases = await context.client.catalog.databases();
   const { id } = requireDatabase(databases, name);
   const keptName = chooseKeptName(databases, name, keepAs);
-  await requireVersion3(context);
+  await requireVersion(context, featureVersions.replaceDatabase);
   const copy = findFreeName([...databases, { name: keptName }], name, 'restored');
   return { name: copy, replaces: { name, id, keptName } };
 }
 
-export async function requireVersion3(context: BackupContext): Promise<void> {
+export async function requireVersion(context: BackupContext, needed: number): Promise<void> {
   const { clusterVersion = 1 } = await findStatus(context);
-  if (clusterVersion < featureVersions.replaceDatabase)
-    throw new UpgradeRequiredError(featureVersions.replaceDatabase, clusterVersion);
+  if (clusterVersion < needed) throw new UpgradeRequiredError(needed, clusterVersion);
 }
 
 /** Any node will do: its commit index and cluster version are lower bounds of the cluster's. */

@@ -1,6 +1,6 @@
 /** The action of `backup restore`. */
 import { randomUUID } from 'node:crypto';
-import { featureVersions } from '../../api/model/index.ts';
+import { featureVersions, isSelective } from '../../api/model/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { BackupError, readRepository } from '../../storage/backup/index.ts';
 import { loadDatabase } from '../../storage/backup/restore/index.ts';
@@ -24,7 +24,7 @@ import { checkRegion, findLiveGroups, moveBeside } from './restore-groups.ts';
 import { buildOwnerState, requireOwner, type OwnerSearch } from './restore-owner.ts';
 import { findSource } from './restore-source.ts';
 import { buildState } from './restore-state.ts';
-import { findStatus, findTarget, requireVersion3 } from './restore-target.ts';
+import { findStatus, findTarget, requireVersion } from './restore-target.ts';
 import type { DatabaseTarget, RawTarget } from './restore-target.ts';
 
 export type RawRestoreOptions = RawTarget & {
@@ -204,8 +204,9 @@ async function intoDatabase(
     await checkRegion(context, built, { database, replacedId: replaces?.id, force });
     const { state, floor } = inVersionstampsOf(database, built, status);
     // An older node would only call the definitions invalid.
-    if (machine.indexes.of(machine.catalog.slots.of(database)).length > 0)
-      await requireVersion3(context);
+    const indexes = machine.indexes.of(machine.catalog.slots.of(database));
+    if (indexes.some(isSelective)) await requireVersion(context, featureVersions.selectiveIndexes);
+    else if (indexes.length > 0) await requireVersion(context, featureVersions.indexes);
     const dropped =
       replaces &&
       (await warnOfDropped(context, replaces.name, await definitionsOf(built, database)));

@@ -1,5 +1,5 @@
 /** Names the indexes and schedules that a replacement takes away. Programs that keep running do not declare them again. */
-import type { IndexDefinition } from '../../api/model/index.ts';
+import { identityOfIndex, type IndexDefinition } from '../../api/model/index.ts';
 import { IndexCalls, KvorumCallError } from '../../client/core/index.ts';
 import type { Context } from './context.ts';
 
@@ -27,11 +27,7 @@ export async function warnOfDropped(
   if (before === undefined || after === undefined) return {};
   const working = ({ indexes }: Definitions): Definitions['indexes'] =>
     indexes.filter(({ state }) => state !== 'failed');
-  const indexes = findMissing(working(before), working(after), (index) => [
-    [...index.prefix],
-    index.fields,
-    index.unique,
-  ]);
+  const indexes = findMissing(working(before), working(after), identityOfIndex);
   const schedules = findMissing(before.schedules, after.schedules, (each) => [
     each.cron,
     each.timeZone,
@@ -71,7 +67,7 @@ async function readDefinitions(
 function findMissing<Item extends { readonly name: string }>(
   before: readonly Item[],
   after: readonly Item[],
-  fieldsOf: (item: Item) => readonly unknown[],
+  fieldsOf: (item: Item) => unknown,
 ): readonly string[] {
   const textOf = (item: Item): string => JSON.stringify([item.name, fieldsOf(item)]);
   const kept = new Set(after.map(textOf));

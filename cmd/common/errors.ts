@@ -39,6 +39,8 @@ export type Failure = {
   readonly exitCode: ExitCode;
   /** Set for a failed write; "unknown" if it may have been applied. */
   readonly outcome?: 'not-applied' | 'unknown';
+  /** The index that the error is about. */
+  readonly index?: string;
 };
 
 /** Advice for a write with an unknown outcome, by what the command changes. */
@@ -105,7 +107,10 @@ export function describeFailure(error: unknown, options: FailureOptions): Failur
     const message = options.writes ? `interrupted; ${interrupted}` : 'interrupted';
     return { code: 'INTERRUPTED', message, exitCode: exitCodes.interrupted };
   }
-  if (error instanceof KvorumError) return describeKvorumError(error, options);
+  if (error instanceof KvorumError) {
+    const index = 'index' in error ? error.index : undefined;
+    return { ...describeKvorumError(error, options), ...(typeof index === 'string' && { index }) };
+  }
   return { code: 'OTHER', message: reasonOf(error), exitCode: exitCodes.otherError };
 }
 

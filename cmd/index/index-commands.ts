@@ -13,7 +13,13 @@ export function indexCommand(run: Run): Command {
     .requiredOption(
       '--field <path>',
       'field of the value; repeat it for several, in sort order',
-      (field: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), field],
+      collect,
+    )
+    .option('--depth <parts>', 'index only keys with exactly this many parts after the prefix')
+    .option(
+      '--where <field=value>',
+      'index only entries with this value; repeat it for several',
+      collect,
     )
     .option('--unique', 'refuse a write that would give two entries the same values')
     .option('--no-wait', 'return while the index is building')
@@ -45,4 +51,8 @@ export function indexCommand(run: Run): Command {
     .addCommand(list)
     .addCommand(verify)
     .addCommand(drop);
+}
+
+function collect(value: string, earlier: readonly string[] | undefined): readonly string[] {
+  return [...(earlier ?? []), value];
 }

@@ -1,5 +1,7 @@
 /** Actions of the `index` commands. Each returns an exit code, or throws on failure. */
-import { keyToJson } from '../../api/tagged-json/index.ts';
+import { indexDepthMax, type IndexSelection } from '../../api/model/index.ts';
+import { keyToJson, parseWhere, whereToJson } from '../../api/tagged-json/index.ts';
+import { reasonOf } from '../../base/errors.ts';
 import { IndexCalls, type IndexInfo } from '../../client/core/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
@@ -7,6 +9,8 @@ import { UsageError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { ProgressLine } from '../common/progress-line.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
+import { parseInteger } from '../input/number.ts';
+import { valueOf } from '../input/parsed.ts';
 import { decodeStoredKey, formatKey, parsePrefix } from '../kv/key-syntax.ts';
 import { encode } from '../kv/kv-context.ts';
 import { countEntries } from '../kv/kv-reads.ts';
@@ -16,6 +20,8 @@ export type CreateOptions = {
   readonly on: string;
   readonly field: readonly string[];
   readonly unique?: boolean;
+  readonly depth?: string;
+  readonly where?: readonly string[];
   readonly wait: boolean;
 };
 
@@ -24,16 +30,17 @@ export type DropOptions = { readonly dryRun?: boolean; readonly yes?: boolean };
 export async function createIndex(
   context: Context,
   name: string,
-  { on, field: fields, unique, wait }: CreateOptions,
+  { on, field: fields, unique, wait, depth, where }: CreateOptions,
 ): Promise<ExitCode> {
   const { client, output, onSending } = context;
   const prefix = encode(parsePrefix(on));
   // Other options take such lists, and this one would give an index that stays empty.
   if (fields.some((field) => field.includes(',')))
     throw new UsageError('--field takes one path: repeat it for each field');
+  const selection = readSelection(depth, where);
   const indexes = new IndexCalls(client);
   onSending('indexes');
-  const { created } = await indexes.create({ name, prefix, fields, unique });
+  const { created } = await indexes.create({ name, prefix, fields, unique, ...selection });
   const progress = new ProgressLine(context);
   const [index] = wait
     ? [
@@ -51,6 +58,20 @@ export async function createIndex(
   return exitCodes.done;
 }
 
+function readSelection(depth: string | undefined, where: readonly string[] = []): IndexSelection {
+  const range = { min: 1, max: indexDepthMax };
+  return {
+    depth: depth === undefined ? undefined : valueOf('--depth', parseInteger(depth, range)),
+    where: where.flatMap((text) => {
+      try {
+        return parseWhere(text);
+      } catch (cause) {
+        throw new UsageError(escapeControls(`--where ${text}: ${reasonOf(cause)}`), { cause });
+      }
+    }),
+  };
+}
+
 /** A mistyped prefix or field is valid, and gives an index that finds and enforces nothing. */
 async function noteIfEmpty({ client, output }: Context, index: IndexInfo): Promise<void> {
   const hasEntries = async (prefix: Uint8Array): Promise<boolean> =>
@@ -59,7 +80,7 @@ async function noteIfEmpty({ client, output }: Context, index: IndexInfo): Promi
   const [on, fields] = [pathOf(index.prefix), escapeControls(index.fields.join(' and '))];
   output.note(
     (await hasEntries(index.prefix))
-      ? `it is empty: no entry under ${on}/ has a value to index in ${fields}; check the spelling, and write an array as tags[]`
+      ? `it is empty: no entry under ${describeEntries(index)} has a value to index in ${fields}; check the spelling, and write an array as tags[]`
       : `it is empty: there are no entries under ${on}/ yet`,
   );
 }
@@ -72,7 +93,7 @@ export async function listIndexes({ client, output, options }: Context): Promise
   }
   const rows = indexes.map((index) => [
     index.name,
-    `${pathOf(index.prefix)}/`,
+    describeEntries(index),
     escapeControls(index.fields.join(', ')),
     index.unique ? 'yes' : 'no',
     describeState(index),
@@ -129,17 +150,25 @@ export async function dropIndex(
   return exitCodes.done;
 }
 
+function describeEntries({ prefix, depth, where }: IndexInfo): string {
+  const words = [`${pathOf(prefix)}/`];
+  if (depth !== undefined) words.push(`at depth ${depth}`);
+  if (where.length > 0) words.push(`where ${escapeControls(JSON.stringify(whereToJson(where)))}`);
+  return words.join(' ');
+}
+
 function describeState({ state, scanned, failure, failedKeys }: IndexInfo): string {
   if (state === 'building') return `building, ${entries(scanned)} read`;
   if (state !== 'failed') return state;
   return `failed: ${escapeControls(failure)} (${failedKeys.map((key) => pathOf(key)).join(', ')})`;
 }
 
-function toJson({ name, prefix, failedKeys, readsBuffers, ...others }: IndexInfo): object {
+function toJson({ name, prefix, failedKeys, readsBuffers, where, ...others }: IndexInfo): object {
   return {
     name,
     on: keyToJson(decodeStoredKey(prefix)),
     ...others,
+    ...(where.length > 0 && { where: whereToJson(where) }),
     failedKeys: failedKeys.map((key) => keyToJson(decodeStoredKey(key))),
     ...(!readsBuffers && { skipsArrayBuffers: true }),
   };

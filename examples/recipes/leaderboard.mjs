@@ -1,4 +1,5 @@
-export const indexScores = (kv) => kv.createIndex('ranking', { on: ['scores'], fields: ['.'] });
+export const indexScores = (kv) =>
+  kv.createIndex('ranking', { on: ['scores'], depth: 1, fields: ['.'] });
 
 export const addPoints = (kv, player, points) => kv.increment(['scores', player], Number(points));
 

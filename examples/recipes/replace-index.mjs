@@ -2,7 +2,12 @@
 
 /** 1. While it runs, build an index under a new name. This rejects if two accounts share a login. */
 export const indexAccounts = (kv) =>
-  kv.createIndex('accounts_by_login', { on: ['accounts'], fields: ['login'], unique: true });
+  kv.createIndex('accounts_by_login', {
+    on: ['accounts'],
+    depth: 1,
+    fields: ['login'],
+    unique: true,
+  });
 
 /** 2. Deploy readers that use it. */
 export async function findAccount(kv, login) {

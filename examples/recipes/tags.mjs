@@ -1,5 +1,5 @@
 export const indexPosts = (kv) =>
-  kv.createIndex('posts_by_tag', { on: ['posts'], fields: ['tags[]', 'publishedAt'] });
+  kv.createIndex('posts_by_tag', { on: ['posts'], depth: 1, fields: ['tags[]', 'publishedAt'] });
 
 /** Returns a page of posts, newest first, and the cursor of the next unless it is the last. */
 export async function tagged(kv, tag, { limit = 20, cursor } = {}) {

@@ -1,5 +1,5 @@
 export const indexUsers = (kv) =>
-  kv.createIndex('users_by_email', { on: ['users'], fields: ['email'], unique: true });
+  kv.createIndex('users_by_email', { on: ['users'], depth: 1, fields: ['email'], unique: true });
 
 /** Creates or changes a user. Returns false if another user has the address. */
 export async function saveUser(kv, user) {

@@ -3,8 +3,8 @@
  * only `InvalidRequestError` and `LimitExceededError`.
  */
 import { InvalidRequestError, limits } from '../../api/index.ts';
-import { decodeKey, encodeKey } from '../../api/model/index.ts';
-import type { Value } from '../../api/model/index.ts';
+import { decodeKey, encodeKey, encodeWhere } from '../../api/model/index.ts';
+import type { IndexCondition, Value } from '../../api/model/index.ts';
 import {
   depthMax,
   formatKey,
@@ -43,6 +43,10 @@ export function decodeJsonMessage(text: string): Uint8Array {
   return decoding('JSON message', () =>
     decodeJson(text, (node, budget) => ({ encoding: 'v8', bytes: messageFromJson(node, budget) })),
   ).bytes;
+}
+
+export function decodeJsonWhere(text: string): IndexCondition[] {
+  return decoding('condition', () => encodeWhere(deserializeOrThrow(decodeJsonMessage(text))));
 }
 
 function decodeJson(text: string, readTagged: typeof valueFromJson): Value {

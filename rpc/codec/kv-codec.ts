@@ -22,6 +22,7 @@ import { encodeGetMessage } from './entries-message.ts';
 import { decodeMutation, requireKeySize } from './mutation-codec.ts';
 import {
   fieldBytes,
+  indexNamedBy,
   requireValid,
   requireWithin,
   writeBytes,
@@ -210,7 +211,7 @@ export function encodeAtomicResponse(
     versionstamp,
     values,
     counters,
-    refusals,
+    refusals: refusals?.map((each) => ({ index: indexNamedBy(each.code, each.message), ...each })),
     duplicates,
     separate: areSeparate || undefined,
   };

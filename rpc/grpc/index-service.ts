@@ -1,7 +1,14 @@
 /** The handlers of the Indexes service. */
 import { IndexConflictError, IndexNotFoundError, InvalidRequestError } from '../../api/index.ts';
-import { encodeKey, isSameIndex, validateIndex, validateIndexName } from '../../api/model/index.ts';
-import type { IndexStatus } from '../../api/model/index.ts';
+import {
+  encodeKey,
+  isSameIndex,
+  isSelective,
+  selectionOf,
+  validateIndex,
+  validateIndexName,
+} from '../../api/model/index.ts';
+import type { IndexDefinition, IndexStatus } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { pause, type Clock } from '../../base/clock.ts';
@@ -19,6 +26,8 @@ const waitMsMax = 500;
 const firstPollMs = 8;
 /** gRPC sends an error's message in a header. */
 const pathCharactersMax = 128;
+/** See `with_selection` in index.proto. */
+const selectionNote = '[has depth or where: upgrade this client]';
 
 type Deps = {
   readonly clock: Clock;
@@ -33,11 +42,23 @@ export class IndexService {
     this.#deps = deps;
   }
 
-  createIndex(definition: wire.CreateIndexRequest): Action<Promise<wire.ICreateIndexResponse>> {
-    refuse(validateIndex(definition));
-    const { name, prefix, fields, unique } = definition;
+  createIndex(request: wire.CreateIndexRequest): Action<Promise<wire.ICreateIndexResponse>> {
+    const definition = readDefinition(request);
+    const { name, prefix, fields, unique, depth, where } = definition;
+    // The audit log has no values.
+    const selection = {
+      ...(depth !== undefined && { depth }),
+      ...(where && { where: where.map(({ field }) => field) }),
+    };
     return {
-      describe: (database) => ({ database, name, on: pathOf(prefix), fields, unique }),
+      describe: (database) => ({
+        database,
+        name,
+        on: pathOf(prefix),
+        fields,
+        unique,
+        ...selection,
+      }),
       run: async (deadline, { database }) => {
         const old = await this.#deps.queues.read(database, deadline, async (view) => {
           const found = view.indexesOf(database).find((each) => each.name === name);
@@ -64,14 +85,18 @@ export class IndexService {
   }
 
   async listIndexes(
-    { name, wait }: wire.ListIndexesRequest,
+    { name, wait, withSelection }: wire.ListIndexesRequest,
     deadline: MonotonicMs,
     access: CallAccess,
   ): Promise<wire.IListIndexesResponse> {
     if (name === undefined) {
       requireValid(!wait, 'To wait for an index, give its name.');
       const all = await this.#list(access, deadline);
-      return { indexes: all.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(toWireIndex) };
+      return {
+        indexes: all
+          .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+          .map((index) => toWireIndex(index, withSelection)),
+      };
     }
     refuse(validateIndexName(name));
     const { clock } = this.#deps;
@@ -87,7 +112,7 @@ export class IndexService {
         );
       }
       if (!wait || index.state === 'ready' || clock.monotonic() + pollMs > endsAt)
-        return { indexes: [toWireIndex(index)] };
+        return { indexes: [toWireIndex(index, withSelection)] };
       await pause(clock, pollMs);
     }
   }
@@ -136,6 +161,20 @@ export class IndexService {
   }
 }
 
+function readDefinition({ selection, ...request }: wire.CreateIndexRequest): IndexDefinition {
+  requireValid(
+    selection === undefined || request.prefix.length === 0,
+    'With a selection, give the prefix only there: an older node would index all entries under the other prefix.',
+  );
+  requireValid(
+    !request.fields.includes(selectionNote),
+    'This definition was listed without its depth and where; upgrade the client to copy the index.',
+  );
+  const given = { ...request, ...selection };
+  refuse(validateIndex(given));
+  return { ...request, prefix: given.prefix, ...selectionOf(given) };
+}
+
 /** Y-7. Apply cannot iterate, so an entry that is written after this read fails the build instead. */
 async function requireUnusedName(view: ReadView, database: number, name: string): Promise<void> {
   const start = encodeKey([name]);
@@ -155,8 +194,14 @@ function refuse(problem: string | undefined): void {
   if (problem !== undefined) throw new InvalidRequestError(problem);
 }
 
-function toWireIndex({ failure, ...status }: IndexStatus): wire.IIndex {
-  return { failure: failure?.reason, failedKeys: failure?.keys, ...status };
+function toWireIndex({ failure, ...status }: IndexStatus, withSelection: boolean): wire.IIndex {
+  const note = isSelective(status) && !withSelection ? [selectionNote] : [];
+  return {
+    failure: failure?.reason,
+    failedKeys: failure?.keys,
+    ...status,
+    fields: [...note, ...status.fields],
+  };
 }
 
 function describeFault({ kind, key, primaryKey }: VerifiedPage['faults'][number]): string {

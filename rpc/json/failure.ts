@@ -1,5 +1,5 @@
 /** The errors of the JSON API, and their HTTP statuses. */
-import { decodeFailureDetail } from '../../api/wire/index.ts';
+import { decodeFailureDetail, indexNamedBy } from '../../api/wire/index.ts';
 import { statusesOf } from '../../base/error-codes.ts';
 import type { WriteOutcome } from '../../base/errors.ts';
 import type { CallFailure, ResponseHead } from '../../net/index.ts';
@@ -26,7 +26,8 @@ export class Failure {
     const { code = 'INTERNAL', outcome = 'unknown', retryable = false } = detail ?? {};
     // A proxy's 504 means the same, so one rule serves a client for both.
     const status = outcome === 'unknown' ? 504 : (statusesOf(code).json ?? 500);
-    return new Failure(status, code, message, { outcome, retryable });
+    const index = detail?.index ?? indexNamedBy(code, message);
+    return new Failure(status, code, message, { outcome, retryable, index });
   }
 
   constructor(status: number, code: string, text: string, details?: Details) {

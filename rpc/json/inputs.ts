@@ -5,6 +5,7 @@ import { bytesOfHex } from '../../base/byte-arrays.ts';
 import {
   decodeJsonMessage,
   decodeJsonValue,
+  decodeJsonWhere,
   decodeKeyPath,
   decodePrefixPath,
 } from '../codec/json-codec.ts';
@@ -69,6 +70,7 @@ export const key = scalar(schemas.Key, 'a key, such as "users/ada"', decodeKeyPa
 export const prefix = scalar(schemas.Key, 'a prefix, such as "users/"', decodePrefixPath);
 export const value = scalar(schemas.Value, 'a value', (json) => encodeValue(decodeJsonValue(json)));
 export const message = scalar(schemas.Value, 'a value', decodeJsonMessage);
+export const conditions = scalar(schemas.Where, 'an object', decodeJsonWhere);
 export const versionstamp = hex(/^[0-9a-fA-F]{20}$/, 'a versionstamp of 20 hex digits');
 export const messageId = hex(/^[0-9a-fA-F]{24}$/, 'the id of a message, of 24 hex digits');
 export const delivery = hex(/^(?:[0-9a-fA-F]{2}){1,160}$/, 'the delivery of a message');

@@ -16,6 +16,13 @@ export const schemas = {
     description:
       'Any JSON. Other types are tagged, such as {"$bigint":"5"}, {"$u64":"5"}, {"$bytes":"ff00"} or {"$date":"2026-01-01T00:00:00Z"}.',
   },
+  Where: {
+    type: 'object',
+    additionalProperties: true,
+    description:
+      'The value that each field must equal: a string, number, boolean, tagged bigint, date or bytes, or null for null or absent.',
+    example: { status: 'open' },
+  },
   Failure: {
     type: 'object',
     required: ['error'],
@@ -28,6 +35,7 @@ export const schemas = {
           message: { type: 'string' },
           outcome: { type: 'string', enum: ['not-applied', 'unknown'] },
           retryable: { type: 'boolean' },
+          index: { type: 'string' },
           failedChecks: positions,
           failedAcknowledge: positions,
         },

@@ -2,7 +2,7 @@
 
 /** The `bytes` and `Value` fields that become strings, by the form of their text in rpc/codec/json-fields.ts. */
 const forms = {
-  key: /^(?:key|keys|primary_key|last_key|failed_keys|keys_if_undelivered)$/,
+  key: /^(?:key|keys|primary_key|last_key|failed_keys|equals|keys_if_undelivered)$/,
   prefix: /^prefix$/,
   bound: /^(?:start|end)$/,
   value: /^values?$/,

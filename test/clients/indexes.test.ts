@@ -1,4 +1,5 @@
 /** The indexes of a real cluster, through every kind of client. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { indexMethods, kvMethods } from '../../api/index.ts';
@@ -44,6 +45,7 @@ const violationOf = (name: string) => ({
   code: 'UNIQUE_VIOLATION',
   outcome: 'not-applied',
   message: containing(name),
+  index: name,
 });
 
 test('an unmodified Deno program uses an index that the command line created', async () => {
@@ -177,15 +179,39 @@ describe.each<[string, () => Promise<Kv>]>([
     await expect(kv.verifyIndex(name)).rejects.toMatchObject({ code: 'INDEX_NOT_FOUND' });
   });
 
+  test('indexes only the selected entries', async () => {
+    await using kv = await open();
+    const name = `${on}_live`;
+    const definition = { on: [on, 'c'], fields: ['n'], unique: true, depth: 1 };
+    const where = { plan: 1n, deletedAt: null };
+    await kv.createIndex(name, { ...definition, where });
+    await kv.createIndex(name, { ...definition, where: { deletedAt: null, plan: 1n } });
+    await expect(kv.createIndex(name, definition)).rejects.toMatchObject({
+      code: 'INDEX_CONFLICT',
+    });
+    await expect(kv.createIndex(name, { ...definition, depth: 1.5 })).rejects.toThrow('whole');
+    expect(await kv.indexes()).toContainEqual(expect.objectContaining({ ...definition, where }));
+    const user = { n: 1, plan: 1n };
+    await kv.set([on, 'c', 1], user);
+    await kv.set([on, 'c', 1, 'orders', 1], user);
+    await kv.set([on, 'c', 2], { ...user, deletedAt: new Date() });
+    await expect(kv.atomic().set([on, 'c', 2], user).commit()).rejects.toMatchObject(
+      violationOf(name),
+    );
+  });
+
   test('reports a failed build, whose reads fail alone', async () => {
     await using kv = await open();
     const name = `${on}_failed`;
     const failedKeys = [1, 2].map((id) => [on, 'b', id]);
     for (const key of failedKeys) await kv.set(key, 'same');
     const create = () => kv.createIndex(name, { on: [on, 'b'], fields: ['.'], unique: true });
-    await expect(create()).rejects.toThrow(`${on}/b/#1, ${on}/b/#2`);
+    await expect(create()).rejects.toMatchObject({
+      index: name,
+      message: containing(`${on}/b/#1, ${on}/b/#2`),
+    });
     expect(await kv.indexes()).toContainEqual(expect.objectContaining({ name, failedKeys }));
-    const reason = { code: 'INDEX_NOT_READY' };
+    const reason = { code: 'INDEX_NOT_READY', index: name };
     const watched = kv
       .watch([[name, 'same']])
       .getReader()
@@ -255,11 +281,64 @@ test('gRPC with JSON has prefixes and primary keys as paths', async ({ onTestFin
   const mutations = ['pets/a', 'pets/b'].map((key) => ({ kind: 1, key, value: '"Rex"' }));
   await expect(grpc.call(atomic, { mutations })).rejects.toMatchObject(violationOf('names'));
   expect(await grpc.call(atomic, { mutations, separate: true, partial: true })).toMatchObject({
-    committed: { refusals: [{ position: 1, code: 'UNIQUE_VIOLATION' }] },
+    committed: { refusals: [{ position: 1, code: 'UNIQUE_VIOLATION', index: 'names' }] },
   });
   expect(
     await grpc.call({ ...kvMethods.Get, ...KV.Get }, { keys: ['names/Rex'], withPrimaryKey: true }),
   ).toMatchObject({ entries: [{ primaryKey: 'pets/a' }] });
+});
+
+test('the command line, JSON and gRPC agree on a selection, which no older client can drop', async ({
+  onTestFinished,
+}) => {
+  const listed = { fields: ['n'], unique: true, depth: 1, where: { at: null, status: 'open' } };
+  const flags = '--on tasks/ --field n --unique --depth 1 --where status=open --where at=null';
+  const created = await kvorum(`index create open ${flags} --output json`);
+  expect(created).toContain('"depth":1,"where":{"at":null,"status":"open"}');
+  expect(await call('PUT indexes/open', { on: 'tasks', ...listed })).toEqual([
+    200,
+    { created: false },
+  ]);
+  expect(await call('GET indexes/open')).toMatchObject([200, { indexes: [listed] }]);
+  expect(
+    await call('PUT indexes/x', { on: 'tasks', ...listed, where: { n: { $gt: 1 } } }),
+  ).toMatchObject([400, { error: { message: containing('no operators') } }]);
+  await call('PUT keys/tasks/a', { n: 1, status: 'open' });
+  expect(await kvorum('kv set tasks/b {"n":1,"status":"open"} --output json')).toMatch(
+    /^1 .*"index":"open"/,
+  );
+
+  const grpc = new KvorumClient({ endpoints, timeoutMs: 30_000 }, { clock });
+  onTestFinished(() => grpc.close());
+  const create = { ...indexMethods.CreateIndex, ...Indexes.CreateIndex };
+  const where = [{ field: 'status', equals: 'open' }, { field: 'at' }];
+  const request = {
+    name: 'open',
+    fields: ['n'],
+    unique: true,
+    selection: { prefix: 'tasks', depth: 1, where },
+  };
+  expect(await grpc.call(create, request)).toEqual({ created: false });
+  await expect(grpc.call(create, { ...request, prefix: 'tasks' })).rejects.toThrow('only there');
+  const { indexes } = await grpc.call(indexMethods.ListIndexes, { name: 'open' });
+  await expect(
+    grpc.call(indexMethods.CreateIndex, { ...indexes[0], name: 'copy' }),
+  ).rejects.toThrow('upgrade the client');
+});
+
+test("the guide's loop updates each entry once, although that moves it in the index", async () => {
+  const guide = readFileSync(join(root, 'docs/guide/indexes.md'), 'utf8');
+  const [, example] = /## Update while listing.*?```js\n(.*?)```/s.exec(guide) ?? [];
+  const source = encodeURIComponent(`export default async (kv) => {${example}}`);
+  const { default: raise } = await import(`data:text/javascript,${source}`);
+  await using kv = await openKv(':memory:');
+  await kv.createIndex('by_price', { on: ['products'], depth: 1, fields: ['price'] });
+  const prices = Array.from({ length: 120 }, (_, id) => 100 + id);
+  await Promise.all(prices.map((price, id) => kv.set(['products', id], { price })));
+  await raise(kv);
+  const raised = [];
+  for await (const { value } of kv.list({ prefix: ['products'] })) raised.push(value);
+  expect(raised).toEqual(prices.map((price) => ({ price: price * 1.1 })));
 });
 
 test.runIf(isDue('releases'))(
@@ -270,7 +349,7 @@ test.runIf(isDue('releases'))(
     await using old = await (await loadReleasedBuild('0.2.0')).client.openKv({ endpoints });
     await Promise.all([old.set(['cars', 1], 'A'), old.set(['cars', 2], 'B')]);
     expect((await old.get(['plates', 'A'])).value).toBe('A');
-    const reason = violationOf('plates');
+    const { index: _, ...reason } = violationOf('plates');
     expect(
       await Promise.allSettled([old.set(['cars', 3], 'C'), old.set(['cars', 4], 'A')]),
     ).toMatchObject([{ reason }, { reason }]);

@@ -11,7 +11,7 @@ import type { NodeProbe } from './node/probe.ts';
 import { grayFailures, slowSync } from './faults/gray-faults.ts';
 import { FaultSchedule } from './faults/schedule.ts';
 import { GroupRun } from './groups/run.ts';
-import { hasIndexes } from './indexes/index-users.ts';
+import { hasIndexes, hasSelectiveIndexes } from './indexes/index-users.ts';
 import { ClientOracle } from './oracle/client-oracle.ts';
 import type { RunChoice } from './options.ts';
 import { HealthChecker, healthPollMs } from './oracle/health-checker.ts';
@@ -46,6 +46,8 @@ export type RunOptions = RunChoice & {
   readonly upgradeAtMs?: number;
   /** Overrides whether the run has the index workload. */
   readonly indexes?: boolean;
+  /** Overrides whether that workload uses `depth` and `where`. */
+  readonly selectiveIndexes?: boolean;
   /** Overrides whether a run with groups has an operator's recoveries, as even seeds do, or constant moves. */
   readonly recoveries?: boolean;
   /** A run with groups takes only its script. */
@@ -92,7 +94,11 @@ class Run implements NodeProbe {
     );
     this.#users = new Users(
       seed,
-      { ...this.#plan, indexes },
+      {
+        ...this.#plan,
+        indexes,
+        selectiveIndexes: options.selectiveIndexes ?? hasSelectiveIndexes(seed),
+      },
       {
         cluster: this.#cluster,
         oracle: this.#oracle,

@@ -68,7 +68,7 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
     return { ...binary, request: json.request, handle: adaptLongLived(binary, forms, converter) };
   }
   if (binary.streams === 'none' && binary.audit !== undefined) {
-    // The audit log needs the request at once. It has at most a prefix, and the response nothing, as a test checks.
+    // The audit log needs the request at once. It has at most a few keys, and the response nothing, as a test checks.
     const handle: typeof binary.handle = (request) => binary.handle(toBinaryNow(request));
     return { ...binary, request: json.request, handle };
   }

@@ -1,5 +1,7 @@
 /** The routes that manage indexes. */
 import { indexMethods } from '../../../api/index.ts';
+import { indexDepthMax, toCreateRequest } from '../../../api/model/index.ts';
+import { whereToJson } from '../../../api/tagged-json/index.ts';
 import type { Index } from '../../../protos/gen/index.ts';
 import * as input from '../inputs.ts';
 import * as output from '../outputs.ts';
@@ -11,12 +13,19 @@ const index = output.mapped(
     on: output.key,
     fields: output.list(output.text),
     unique: output.flag,
+    depth: output.optional(output.integer),
+    where: output.optional(output.conditions),
     state: output.text,
     scanned: output.integer,
     failure: output.text,
     failedKeys: output.list(output.key),
   }),
-  (found: Index) => ({ on: found.prefix, ...found }),
+  ({ prefix, depth, where, ...found }: Index) => ({
+    on: prefix,
+    depth,
+    where: whereToJson(where),
+    ...found,
+  }),
 );
 
 export const indexRoutes = {
@@ -31,8 +40,10 @@ export const indexRoutes = {
       on: input.prefix,
       fields: input.list(input.text),
       unique: input.optional(input.flag),
+      depth: input.optional(input.integer(1, indexDepthMax)),
+      where: input.optional(input.conditions),
     }),
-    request: ({ name }, { on, ...others }) => ({ name, prefix: on, ...others }),
+    request: ({ name }, { on, ...others }) => toCreateRequest({ name, prefix: on, ...others }),
     output: output.object({ created: output.flag }),
     result: (response) => response,
   }),
@@ -44,7 +55,7 @@ export const indexRoutes = {
     method: indexMethods.ListIndexes,
     query: { name: input.optional(input.text), wait: input.optional(input.flag) },
     rest: 'name',
-    request: (query) => query,
+    request: (query) => ({ withSelection: true, ...query }),
     output: output.object({ indexes: output.list(index) }),
     result: (response) => response,
   }),

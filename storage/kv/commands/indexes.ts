@@ -1,4 +1,4 @@
-import { featureVersions } from '../../../api/model/index.ts';
+import { featureVersions, selectionOf } from '../../../api/model/index.ts';
 import { databaseNotFound, refused } from '../atomic.ts';
 import { decodeTerm } from '../codec-fields.ts';
 import { noWrites } from '../effects.ts';
@@ -13,7 +13,11 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     storesMore: true,
     cost: () => 'exempt',
     encode: (command) => command,
-    decode: (wire) => ({ kind: 'createIndex', ...wire }),
+    decode: ({ depth, where, ...wire }) => ({
+      kind: 'createIndex',
+      ...wire,
+      ...selectionOf({ depth, where }),
+    }),
     touches: ({ database }) => wholeDatabase(database),
     apply(command, at, state) {
       const { catalog, indexes } = state;

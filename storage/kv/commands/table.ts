@@ -1,5 +1,5 @@
 /** All log commands. The compiler rejects a kind without a complete definition. */
-import { featureVersions } from '../../../api/model/index.ts';
+import { featureVersions, isSelective } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { versionToLoad } from '../load/load-version.ts';
@@ -67,6 +67,8 @@ export function clusterVersionOf(command: ClientCommand): number {
     return featureVersions.narrowedTokens;
   if (command.kind === 'loadDatabase')
     return Math.max(commands.loadDatabase.since, versionToLoad(command.action));
+  if (command.kind === 'createIndex' && isSelective(command))
+    return featureVersions.selectiveIndexes;
   if (command.kind === 'setSchedule' && hasDenoForms(command.cron))
     return featureVersions.denoCronForms;
   if (command.kind !== 'atomic') return commands[command.kind].since;

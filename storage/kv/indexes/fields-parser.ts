@@ -26,7 +26,7 @@ const nodeViewKinds = 14;
 
 const dateMsMax = 8.64e15;
 
-/** A Date is its milliseconds, and any view its bytes. Undefined stands for what no index can use. */
+/** A Date is its milliseconds, and any view its bytes. Undefined stands for null too. */
 export type Parsed = KeyPart | Container | undefined;
 
 export class Container {
@@ -46,6 +46,9 @@ export class Container {
     this.tag = tag;
   }
 }
+
+/** Stands for an object that no index can use, and that is not null either. */
+const opaque = new Container('');
 
 /** The properties to keep, and how many elements of each array or Set. */
 export type Wanted = { readonly names: ReadonlySet<string>; readonly elementsMax: number };
@@ -136,7 +139,7 @@ class Parser extends ScalarReader {
       case tags.date: {
         const ms = this.readDouble();
         // As the constructor does. The sum turns -0 into 0.
-        return Math.abs(ms) <= dateMsMax ? Math.trunc(ms) + 0 : undefined;
+        return Math.abs(ms) <= dateMsMax ? Math.trunc(ms) + 0 : opaque;
       }
       case tags.buffer:
       case tags.resizableBuffer: {
@@ -155,14 +158,14 @@ class Parser extends ScalarReader {
       case tags.boxedString:
         this.#string(false);
         if (tag === tags.regExp) this.readUint32();
-        return undefined;
+        return opaque;
       case tags.boxedNumber:
       case tags.boxedBigint:
         this.#value(false, tag === tags.boxedNumber ? tags.double : tags.bigint);
-        return undefined;
+        return opaque;
       case tags.boxedTrue:
       case tags.boxedFalse:
-        return undefined;
+        return opaque;
       default:
         throw new Unreadable(damaged);
     }

@@ -3,10 +3,16 @@
  * text belongs to the cluster version too.
  */
 import { indexedElementsMax, indexKeyBytesMax, parseField } from '../../../api/model/index.ts';
-import type { FieldPath, IndexDefinition, KeyPart, Value } from '../../../api/model/index.ts';
+import type {
+  FieldPath,
+  IndexCondition,
+  IndexDefinition,
+  KeyPart,
+  Value,
+} from '../../../api/model/index.ts';
 import { Unreadable } from '../../../api/values/index.ts';
 import { invariant } from '../../../base/invariant.ts';
-import type { KeyText } from '../model/keyspace.ts';
+import { textOfBytes, type KeyText } from '../model/keyspace.ts';
 import { readU64 } from '../model/value-codec.ts';
 import { encodeField } from './fields-encoding.ts';
 import { Container, parseValue } from './fields-parser.ts';
@@ -19,6 +25,7 @@ export type FieldsOutcome =
   | { readonly kind: 'refused'; readonly reason: string };
 
 type Field = FieldPath & { readonly text: string };
+type Condition = FieldPath & { readonly equals: KeyText };
 
 /** Views can share their bytes. Those of one field may total this many times the size of the value. */
 const overlapMax = 8;
@@ -28,6 +35,7 @@ const unreadable = refused(
   'the value is damaged, or in a V8 format that this cluster version cannot read',
 );
 const parsedFields = new WeakMap<readonly string[], readonly Field[]>();
+const parsedConditions = new WeakMap<readonly IndexCondition[], readonly Condition[]>();
 
 /**
  * Returns an outcome for each of the valid `definitions`, which does not depend on the others. It parses the value
@@ -35,19 +43,21 @@ const parsedFields = new WeakMap<readonly string[], readonly Field[]>();
  */
 export function readFields(
   { bytes, encoding }: Value,
-  definitions: readonly Pick<IndexDefinition, 'fields' | 'readsBuffers'>[],
+  definitions: readonly Pick<IndexDefinition, 'fields' | 'where' | 'readsBuffers'>[],
 ): readonly FieldsOutcome[] {
   const indexes = definitions.map(({ fields }) => fieldsOf(fields));
+  const conditions = definitions.map(({ where }) => conditionsOf(where));
   let root: Parsed = encoding === 'le64' ? readU64(bytes) : bytes;
   if (root === undefined) return indexes.map(() => unreadable);
   try {
-    if (encoding === 'v8') root = parseValue(bytes, wantedBy(indexes));
+    if (encoding === 'v8') root = parseValue(bytes, wantedBy([...indexes, ...conditions]));
   } catch (error) {
     // Any other error is this node's own, and must not become replicated state.
     if (!(error instanceof Unreadable)) throw error;
     return indexes.map(() => unreadable);
   }
   return indexes.map((fields, position) => {
+    if (conditions[position]?.some((condition) => !isMet(root, condition))) return absent;
     const readsBuffers = definitions[position]?.readsBuffers === true;
     return partsOf(root, fields, bytes.length, readsBuffers);
   });
@@ -56,16 +66,34 @@ export function readFields(
 function fieldsOf(texts: readonly string[]): readonly Field[] {
   const known = parsedFields.get(texts);
   if (known !== undefined) return known;
-  const fields = texts.map((text) => {
-    const path = parseField(text);
-    invariant(path !== undefined, () => `not a field: ${text}`);
-    return { text, ...path };
-  });
+  const fields = texts.map((text) => ({ text, ...pathOf(text) }));
   parsedFields.set(texts, fields);
   return fields;
 }
 
-function wantedBy(indexes: readonly (readonly Field[])[]): Wanted {
+function conditionsOf(where: readonly IndexCondition[] | undefined): readonly Condition[] {
+  if (where === undefined) return [];
+  const known = parsedConditions.get(where);
+  if (known !== undefined) return known;
+  const all = where.map(({ field, equals }) => ({ equals: textOfBytes(equals), ...pathOf(field) }));
+  parsedConditions.set(where, all);
+  return all;
+}
+
+function pathOf(field: string): FieldPath {
+  const path = parseField(field);
+  invariant(path !== undefined, () => `not a field: ${field}`);
+  return path;
+}
+
+/** Compares as key parts, except that -0 equals 0 (A-10). */
+function isMet(root: Parsed, { names, equals }: Condition): boolean {
+  const value = follow(root, names, true);
+  if (equals === '') return value === undefined;
+  return isKeyPart(value) && encodeField(value === 0 ? 0 : value) === equals;
+}
+
+function wantedBy(indexes: readonly (readonly FieldPath[])[]): Wanted {
   let elementsMax = 0;
   const all = new Set<string>();
   for (const fields of indexes) {

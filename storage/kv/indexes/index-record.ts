@@ -5,7 +5,7 @@
  *     "p" slot id parts after the name   a pointer: the entry's encoded key
  *     "p" slot id ff entry's key         the field values of a large entry, so that its removal need not read it
  */
-import { encodeKey } from '../../../api/model/index.ts';
+import { encodeKey, isSelective, selectionOf } from '../../../api/model/index.ts';
 import type { IndexState, IndexStatus } from '../../../api/model/index.ts';
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
@@ -72,22 +72,27 @@ export function indexKey({ slot, id }: Pick<IndexRecord, 'slot' | 'id'>): KeyTex
 }
 
 export function encodeIndex(index: IndexRecord): RecordText {
-  const message = { ...index, state: numberByState[index.state], next: bytesOfText(index.next) };
+  const message = {
+    ...index,
+    state: numberByState[index.state],
+    next: bytesOfText(index.next),
+    ...(isSelective(index) && { prefix: undefined, selectedPrefix: index.prefix }),
+  };
   return asBuffer(wire.IndexRecord.encode(message).finish()).toString('base64url');
 }
 
 /** Returns true for the record of an index that nodes below cluster version 4 would maintain differently. */
 export function isIndexOfVersion4(key: KeyText, record: RecordText | undefined): boolean {
   if (record === undefined || !key.startsWith(indexesPrefix)) return false;
-  return decodeIndex(key, record).readsBuffers === true;
+  const index = decodeIndex(key, record);
+  return index.readsBuffers === true || isSelective(index);
 }
 
 /** Throws `CorruptionError` if the key or the record is malformed. */
 export function decodeIndex(key: KeyText, record: RecordText): StoredIndex {
   try {
-    const { failure, readsBuffers, ...message } = wire.IndexRecord.decode(
-      Buffer.from(record, 'base64url'),
-    );
+    const { failure, readsBuffers, depth, where, selectedPrefix, ...message } =
+      wire.IndexRecord.decode(Buffer.from(record, 'base64url'));
     const state = nameOf(numberByState, message.state);
     if (state === undefined) throw new RangeError('unknown state');
     const place = asBuffer(bytesOfText(key.slice(indexesPrefix.length)));
@@ -95,6 +100,8 @@ export function decodeIndex(key: KeyText, record: RecordText): StoredIndex {
       ...message,
       ...(failure && { failure }),
       ...(readsBuffers && { readsBuffers }),
+      ...selectionOf({ depth, where }),
+      prefix: selectedPrefix ?? message.prefix,
       slot: place.readUInt32BE(0),
       id: place.readUInt32BE(4),
       state,

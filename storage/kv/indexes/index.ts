@@ -13,7 +13,7 @@ import { covers, partsOf, pointerKey } from './pointers.ts';
 export type IndexKeysOf = (key: Uint8Array, value: Value) => readonly Uint8Array[] | string;
 
 export function indexKeysOf(definition: IndexDefinition): IndexKeysOf {
-  const { name, prefix, fields, unique, readsBuffers } = definition;
+  const { name, prefix, fields, unique, readsBuffers, depth, where } = definition;
   const unstored = { slot: 0, id: 0, createdAt: 0, scanned: 0, isDropped: false, next: '' };
   const index = withSpans({
     name,
@@ -21,6 +21,8 @@ export function indexKeysOf(definition: IndexDefinition): IndexKeysOf {
     fields,
     unique,
     readsBuffers,
+    depth,
+    where,
     state: 'ready',
     ...unstored,
   });

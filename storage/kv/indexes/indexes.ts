@@ -5,7 +5,7 @@
  *     create --> building --> ready --- drop ---> dropped --> gone, once its pointers are removed
  *                    +------> failed -- drop, or create again --^
  */
-import { indexesMax, isSameIndex } from '../../../api/model/index.ts';
+import { indexesMax, isSameIndex, selectionOf } from '../../../api/model/index.ts';
 import type { IndexDefinition, IndexStatus } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Effects, Writes } from '../effects.ts';
@@ -99,7 +99,14 @@ export class Indexes {
     const prefix = Uint8Array.from(definition.prefix);
     const progress = { state, ...(failure && { failure }), scanned: 0, isDropped: false, next: '' };
     const defined = { name, prefix, fields, unique, ...(readsBuffers && { readsBuffers }) };
-    const index = withSpans({ slot, id, createdAt, ...defined, ...progress });
+    const index = withSpans({
+      slot,
+      id,
+      createdAt,
+      ...defined,
+      ...selectionOf(definition),
+      ...progress,
+    });
     const conflict = this.#findConflict(index, same);
     if (conflict !== undefined) {
       const message = `Cannot create index "${name}": ${conflict}`;

@@ -155,6 +155,7 @@ export class PointerDraft {
     }
     const taken = this.#finish();
     if (taken !== undefined) {
+      // `indexNamedBy` reads the name from this text.
       const message = `Another entry has the same value in the unique index "${taken.index.name}"`;
       return { message, code: 'UNIQUE_VIOLATION' };
     }

@@ -1,8 +1,8 @@
 /** The pointers that one entry has in an index. index-record.ts has their layout. */
-import { indexKeyBytesMax, type Value } from '../../../api/model/index.ts';
+import { countKeyParts, indexKeyBytesMax, type Value } from '../../../api/model/index.ts';
 import { inlineChunkSuffixes } from '../commit-draft.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { userDataPrefixBytes } from '../model/keyspace.ts';
+import { bytesOfText, userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { decodeRecord } from '../model/record.ts';
 import { contains } from '../ranges/tombstone.ts';
@@ -12,9 +12,10 @@ import type { StoredIndex } from './index-record.ts';
 /** The encoded field values of each index key of an entry, or why the entry cannot be in the index. */
 export type Parts = readonly KeyText[] | string;
 
-/** The chunks of an inline blob are parts of a value, so no index covers them. */
+/** Looks only at the key: `partsOf` applies `where`. The chunks of an inline blob are parts of a value, so no index covers them. */
 export function covers(index: StoredIndex, dataKey: KeyText): boolean {
   if (!contains(index.entries, dataKey)) return false;
+  if (index.depth !== undefined && depthOf(index, dataKey) !== index.depth) return false;
   return !inlineChunkSuffixes.some((suffix) => dataKey.endsWith(suffix));
 }
 
@@ -82,6 +83,10 @@ export function decodeParts(record: RecordText = ''): readonly KeyText[] {
     at = end;
   }
   return parts;
+}
+
+function depthOf({ prefix }: StoredIndex, dataKey: KeyText): number | undefined {
+  return countKeyParts(bytesOfText(dataKey.slice(userDataPrefixBytes + prefix.length)));
 }
 
 function tailOf({ unique, prefix }: StoredIndex, dataKey: KeyText): KeyText {

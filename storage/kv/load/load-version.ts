@@ -1,6 +1,6 @@
 /** Keeps restored and moved records out of the log of a group whose nodes could not read them (N-6). */
-import { featureVersions, type LoadAction } from '../../../api/model/index.ts';
-import { isIndexOfVersion4 } from '../indexes/index-record.ts';
+import { featureVersions, isSelective, type LoadAction } from '../../../api/model/index.ts';
+import { decodeIndex, isIndexOfVersion4 } from '../indexes/index-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import {
@@ -21,7 +21,8 @@ const versionOf: ByKind<'load', 'first' | 'records', (key: KeyText, record: Reco
   {
     entry: () => 1,
     slot: () => 3,
-    index: () => 3,
+    index: (key, record) =>
+      isSelective(decodeIndex(key, record)) ? featureVersions.selectiveIndexes : 3,
     queue: versionOfQueueRecord,
   };
 

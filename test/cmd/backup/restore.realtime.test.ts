@@ -153,19 +153,19 @@ test.each([[[]], [['--dry-run']]])(
     const index = { name: 'by_age', prefix: [2], fields: ['age'], unique: false, state: 'ready' };
     const schedules = [{ name: 'billing', cron: '@monthly', payload: [] }];
     client.definitions.set('default', {
-      indexes: [index, { ...index, name: 'by_email', unique: true }],
+      indexes: [index, { ...index, name: 'by_email', unique: true }, { ...index, name: 'flat', depth: 1 }],
       schedules,
     });
-    client.definitions.set('copy', { indexes: [index, { ...index, name: 'by_email' }], schedules });
+    client.definitions.set('copy', { indexes: [index, { ...index, name: 'by_email' }, { ...index, name: 'flat' }], schedules });
 
     const restored = await restore(repository, '--replace', 'default', '--output=json', ...flags);
     expect(restored.error).toMatch(/indexes .*"by_age", "by_email".*\n.*schedules .*"billing"/);
     expect(JSON.parse(restored.out)).toMatchObject({
-      droppedIndexes: ['by_age', 'by_email'],
+      droppedIndexes: ['by_age', 'by_email', 'flat'],
       droppedSchedules: ['billing'],
     });
     const { code, error } = await kvorum('db', 'replace', 'default', '--with', 'copy', ...flags);
-    expect([code, error.match(/"\w+"/g)]).toEqual([0, ['"by_email"']]);
+    expect([code, error.match(/"\w+"/g)]).toEqual([0, ['"by_email"', '"flat"']]);
   },
 );
 

@@ -1,6 +1,6 @@
 /** An index or a schedule of cluster version 4 reaches a group whose nodes may not know how to maintain it (Y-3). */
 import { expect, test } from 'vitest';
-import { encodeKey } from '../../../api/model/index.ts';
+import { encodeKey, encodeWhere } from '../../../api/model/index.ts';
 import { readForLoad } from '../../../storage/index.ts';
 import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
 import { GroupWorld } from './group-world.ts';
@@ -19,6 +19,7 @@ const schedule = {
 
 test.each([
   { kind: 'createIndex', ...definition },
+  { kind: 'createIndex', ...definition, depth: 1, where: encodeWhere({ deletedAt: null }) },
   { kind: 'setSchedule', cron: '0 22-2 * * *', ...schedule },
 ])('after $kind, the database moves only once the target has that version', async (command) => {
   const world = await GroupWorld.open(2, 3);

@@ -26,7 +26,7 @@ export type SimMutant = {
   /** Every run with groups has an operator's recoveries. Otherwise none has. */
   readonly recoveries?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
-  readonly indexes?: true;
+  readonly indexes?: true | 'selective';
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
   readonly stage?: Stage;
   /** The search leaves out the seeds that lack one of these optional workloads. */
@@ -55,7 +55,9 @@ export function runOf(
     groups,
     recoveries: recoveries === true,
     stage,
-    ...(indexes ? { indexes, upgradeAtMs: 0 } : { indexes: false }),
+    ...(indexes
+      ? { indexes: true, selectiveIndexes: indexes === 'selective', upgradeAtMs: 0 }
+      : { indexes: false }),
   };
 }
 

@@ -130,4 +130,22 @@ export const indexMutants: readonly SimMutant[] = [
     seedsMax: 100,
     knownSeed: 1,
   },
+  {
+    rule: 'A-10: an index with a depth covers deeper keys',
+    file: 'storage/kv/indexes/pointers',
+    find: `!== index.depth`,
+    replace: `< index.depth`,
+    indexes: 'selective',
+    seedsMax: 100,
+    knownSeed: 1,
+  },
+  {
+    rule: 'A-10: null matches any value that is no key part',
+    file: 'storage/kv/indexes/fields',
+    find: `return value === undefined`,
+    replace: `return !isKeyPart(value)`,
+    indexes: 'selective',
+    seedsMax: 100,
+    knownSeed: 1,
+  },
 ];

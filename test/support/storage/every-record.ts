@@ -91,7 +91,8 @@ export async function fill(driven: DrivenMachine, database: number): Promise<voi
   const value = { bytes: serialize({ name: 'Ada' }), encoding: 'v8' } as const;
   driven.apply({ kind: 'setQuota', database, quota: { bytes: 1_000_000 } });
   const index = { name: 'by_name', prefix: encodeKey(['users']), fields: ['name'], unique: false };
-  driven.apply({ kind: 'createIndex', database, ...index });
+  const where = [{ field: 'deletedAt', equals: new Uint8Array() }];
+  driven.apply({ kind: 'createIndex', database, ...index, depth: 1, where });
   while (driven.machine.sweeps.unfinishedIndexCount > 0)
     for (const step of (await driven.machine.sweeps.findIndexing(term))?.commands ?? [])
       driven.apply(step);

@@ -13,6 +13,7 @@ export type ModelIndex = {
   readonly name: string;
   readonly fields: readonly string[];
   readonly unique: boolean;
+  readonly where?: Readonly<Record<string, string | null>>;
 };
 
 export type IndexFacts = {
@@ -31,7 +32,9 @@ function lineOf({ key, value, versionstamp }: Row): string {
   return `${key.join('/')} = ${JSON.stringify(value)} at ${versionstamp}`;
 }
 
-function derive({ name, fields, unique }: ModelIndex, user: Row): readonly Row[] {
+function derive({ name, fields, unique, where = {} }: ModelIndex, user: Row): readonly Row[] {
+  for (const [field, wanted] of Object.entries(where))
+    if ((fieldOf(user.value, field) ?? null) !== wanted) return [];
   let keys: readonly (readonly unknown[])[] = [[name]];
   for (const field of fields) {
     const parts = new Set([fieldOf(user.value, field.replace('[]', '')) ?? []].flat());

@@ -17,6 +17,13 @@ import { Loops } from './pacing.ts';
 
 const byEmail: ModelIndex = { name: 'by_email', fields: ['email'], unique: true };
 const byTag: ModelIndex = { name: 'by_tag', fields: ['team', 'tags[]'], unique: false };
+/** The definitions of the rebuilt index, in turn. */
+const rebuilds: readonly ModelIndex[] = [
+  byEmail,
+  { ...byEmail, where: { team: 'a' } },
+  byTag,
+  { ...byTag, where: { email: null } },
+];
 /** Users that never change make a build take several steps. A few of them have the fields. */
 const fixed = { start: 1000, end: 3500, perCommit: 250 };
 const userCount = 12;
@@ -167,16 +174,16 @@ export class IndexWorkload extends Loops {
       if (state === 'failed') this.#report(`the build of ${name} failed`);
       if (name !== byEmail.name && name !== byTag.name) await kv.dropIndex(name);
     }
-    const { fields, unique } = this.#rebuilds % 2 === 0 ? byEmail : byTag;
+    const { fields, unique, where = {} } = rebuilds[this.#rebuilds % rebuilds.length] ?? byEmail;
     const name = `rebuilt_${this.#rebuilds++}`;
-    await kv.createIndex(name, { on: [usersPrefix], fields, unique, wait: false });
+    await kv.createIndex(name, { on: [usersPrefix], fields, unique, where, wait: false });
     const state = await retry(name, async () => {
       const found = (await kv.indexes()).find((index) => index.name === name)?.state ?? 'gone';
       return found === 'building' ? undefined : found;
     });
     if (state !== 'ready') this.#report(`${name} is ${state} after its build`);
     this.#facts.builds += 1;
-    this.#rebuilt = { name, fields, unique };
+    this.#rebuilt = { name, fields, unique, where };
     return this.#rebuilt;
   }
 

@@ -1,10 +1,10 @@
 /** The index keys of an entry (Y-3). The runtime's V8 reads the value, so that no code is shared with the nodes. */
 import { deserialize } from 'node:v8';
-import { encodeKey } from '../../../api/model/index.ts';
+import { decodeKey, encodeKey, type IndexSelection } from '../../../api/model/index.ts';
 import { textOf, type ModelValue } from '../oracle/model/model-key.ts';
 
 /** `root`, which is the key `[name]`, and `prefix` are model keys. No field has an escape. */
-export type ModelDefinition = {
+export type ModelDefinition = IndexSelection & {
   readonly root: string;
   readonly prefix: string;
   readonly fields: readonly string[];
@@ -13,19 +13,29 @@ export type ModelDefinition = {
 
 /** Returns undefined if the index covers the key, but the value cannot be read. */
 export function indexKeysOf(
-  { root, prefix, fields, unique }: ModelDefinition,
+  { root, prefix, fields, unique, depth, where = [] }: ModelDefinition,
   key: string,
   stored: ModelValue | undefined,
 ): readonly string[] | undefined {
   if (stored === undefined || key === prefix || !key.startsWith(prefix)) return [];
+  if (depth !== undefined && countParts(key.slice(prefix.length)) !== depth) return [];
   const value = readValue(stored);
   if (value === undefined) return undefined;
+  for (const { field, equals } of where) {
+    const [found = null] = follow(value, field);
+    if ((found === null ? '' : encodePart(found)[0]) !== textOf(equals)) return [];
+  }
   let keys = [root];
   for (const field of fields) {
     const parts = follow(value, field).flatMap(encodePart);
     keys = keys.flatMap((start) => parts.map((part) => start + part));
   }
   return [...new Set(keys)].map((start) => (unique ? start : start + key.slice(prefix.length)));
+}
+
+function countParts(key: string): number {
+  const decoded = decodeKey(Buffer.from(key, 'latin1'));
+  return decoded.kind === 'key' ? decoded.parts.length : 0;
 }
 
 /** The workload stores only counters and V8 values under an indexed prefix. */

@@ -72,6 +72,8 @@ export class IndexModel {
     name,
     fields,
     unique,
+    depth,
+    where,
     ...command
   }: CommandOf<'createIndex'>): boolean | undefined {
     const own = textOf(encodeKey([name]));
@@ -81,12 +83,24 @@ export class IndexModel {
       return (
         (same.prefix === prefix &&
           same.unique === unique &&
+          same.depth === depth &&
+          JSON.stringify(same.where) === JSON.stringify(where) &&
           same.fields.join() === fields.join()) ||
         undefined
       );
     this.#drop((index) => index.root === root);
     this.#newestId += 1;
-    const definition = { id: this.#newestId, slot, name, root, prefix, fields, unique };
+    const definition = {
+      id: this.#newestId,
+      slot,
+      name,
+      root,
+      prefix,
+      fields,
+      unique,
+      depth,
+      where,
+    };
     const build = { unread: new Set(this.#entries.keys), next: userDataPrefix(slot) + own };
     this.all = [
       ...this.all,

@@ -2,7 +2,7 @@
  * Every kind of write to the indexed entries, and reads of their indexes. It looks at the model, so that swaps and checks
  * often succeed. Only the client oracle models these operations, not the linearizability checker.
  */
-import { encodeKey } from '../../../api/model/index.ts';
+import { encodeKey, encodeWhere } from '../../../api/model/index.ts';
 import type { Expiry, KeyPart, Mutation, Value } from '../../../api/model/index.ts';
 import { serialize } from '../../../api/values/index.ts';
 import type { Random } from '../../../base/random.ts';
@@ -32,11 +32,21 @@ export const definitions = [
   { name: 'p_top', on: 'points', fields: ['.'], unique: false },
 ] as const;
 
+/** What the definitions add in a run with selective indexes (A-10). */
+export const selections = {
+  p_email: { depth: 1, where: encodeWhere({ deletedAt: null }) },
+  p_phone: { where: encodeWhere({ deletedAt: null, 'address.city': 'x' }) },
+  p_place: { depth: 2 },
+  p_tag: { where: encodeWhere({ since: 1 }) },
+  p_top: { depth: 1 },
+};
+
 /** Every message of this queue fails, and so is written to its `keysIfUndelivered`. */
 export const failingTopic = 'indexed';
 
 const ids = Array.from({ length: 10 }, (_, id) => `${id}`);
 const people = ids.map((id) => keyOf('people', id));
+const nestedPeople = [...people.slice(0, 7), ...ids.slice(7).map((id) => keyOf('people', '1', id))];
 const points = ids.slice(0, 5).map((id) => keyOf('points', id));
 const emails = [...ids, 'a', 'b'].map((id) => `${id}@`);
 const words = ['x', 'y', 'z'];
@@ -62,13 +72,17 @@ type SetMutation = Mutation & { readonly value: Value };
 export class IndexScript implements Script {
   readonly #random: Random;
   readonly #oracle: ClientOracle;
+  readonly #isSelective: boolean;
+  readonly #people: readonly string[];
   #nextWrite = firstWrite;
   #personCount = 0;
   #lastRead: Read | undefined;
 
-  constructor(random: Random, oracle: ClientOracle) {
+  constructor(random: Random, oracle: ClientOracle, isSelective: boolean) {
     this.#random = random;
     this.#oracle = oracle;
+    this.#isSelective = isSelective;
+    this.#people = isSelective ? nestedPeople : people;
   }
 
   next(client: number): Operation {
@@ -87,7 +101,7 @@ export class IndexScript implements Script {
 
   /** Returns sets of distinct keys, without expiry. */
   plainSets(): readonly SetMutation[] {
-    const keys = rotated(this.#random, people).slice(0, pick(this.#random, [2, 4, 6]));
+    const keys = rotated(this.#random, this.#people).slice(0, pick(this.#random, [2, 4, 6]));
     return keys.map((key) => this.#setPerson(key));
   }
 
@@ -101,7 +115,7 @@ export class IndexScript implements Script {
     if (chance(random, 0.35)) {
       const keys = [
         ...this.#some([1, 1, 3], () => this.#indexKey()),
-        ...this.#some([0, 0, 2], () => pick(random, people)),
+        ...this.#some([0, 0, 2], () => pick(random, this.#people)),
       ];
       return { kind: 'get', keys, ...options };
     }
@@ -133,7 +147,7 @@ export class IndexScript implements Script {
 
   #mutation(): Mutation {
     const random = this.#random;
-    const [person, score] = [pick(random, people), pick(random, points)];
+    const [person, score] = [pick(random, this.#people), pick(random, points)];
     const either = pick(random, [person, person, score]);
     const expiry: Expiry = { kind: 'in', ms: pick(random, [0, 30, 200, 800, 2000]) };
     const mayExpire = chance(random, 0.4) ? { expiry } : {};
@@ -163,7 +177,7 @@ export class IndexScript implements Script {
 
   #deleteRange(): Mutation {
     const random = this.#random;
-    const keys = pick(random, [people, people, points]);
+    const keys = pick(random, [this.#people, this.#people, points]);
     const [start = '', last = ''] = chance(random, 0.1)
       ? [keyOf('p'), keyOf('q')]
       : [pick(random, keys), pick(random, keys)].toSorted();
@@ -172,7 +186,7 @@ export class IndexScript implements Script {
 
   /** Two or three people pass on their values, which is valid only as a whole (Y-4). */
   #swap(): readonly Mutation[] {
-    const keys = rotated(this.#random, people).slice(0, pick(this.#random, [2, 2, 3]));
+    const keys = rotated(this.#random, this.#people).slice(0, pick(this.#random, [2, 2, 3]));
     return keys.map((key, at) => {
       const { value } = this.#oracle.model.latest(keys.at(at - 1) ?? key);
       return typeof value === 'string' ? setBytes(key, bytesOf(value)) : remove(key);
@@ -180,8 +194,8 @@ export class IndexScript implements Script {
   }
 
   #failingMessage(): NonNullable<AtomicWrite['enqueues']>[number] {
-    const { key, value } = this.#setPerson(pick(this.#random, people));
-    const more = this.#some([0, 0, 1], () => bytesOf(pick(this.#random, people)));
+    const { key, value } = this.#setPerson(pick(this.#random, this.#people));
+    const more = this.#some([0, 0, 1], () => bytesOf(pick(this.#random, this.#people)));
     return {
       topic: failingTopic,
       payload: value.bytes,
@@ -207,6 +221,10 @@ export class IndexScript implements Script {
       since: pick<unknown>(random, [1, -2.5, new Date(1), 3n, true, {}]),
       tags: chance(random, 0.2) ? new Set(tags) : tags,
       padding: chance(random, 0.04) ? padding : '',
+      ...(this.#isSelective &&
+        chance(random, 0.6) && {
+          deletedAt: pick<unknown>(random, [null, null, 0, new Date(1), /x/]),
+        }),
     });
     // A truncated value cannot be read (Y-2).
     return setBytes(key, chance(random, 0.015) ? bytes.subarray(0, -1) : bytes);
@@ -214,7 +232,7 @@ export class IndexScript implements Script {
 
   /** Mostly one that no other person has, or a unique index could seldom be built. */
   #email(key: string): string {
-    const values = people
+    const values = this.#people
       .filter((other) => other !== key)
       .map((other) => this.#oracle.model.latest(other).value)
       .join();
@@ -222,7 +240,7 @@ export class IndexScript implements Script {
     const isEnforced = this.#oracle.model.indexes.findByKey(keyOf('p_email'))?.state === 'ready';
     if (isEnforced)
       return pick(this.#random, free.length > 0 && chance(this.#random, 0.8) ? free : emails);
-    const own = emails[people.indexOf(key)] ?? '';
+    const own = emails[this.#people.indexOf(key)] ?? '';
     return chance(this.#random, 0.05)
       ? pick(this.#random, emails)
       : free.includes(own)

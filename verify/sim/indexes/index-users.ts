@@ -20,7 +20,13 @@ import { callMethod, callOnce, ignoreCallError } from '../workload/single-call.t
 import { Watcher } from '../workload/watcher.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
-import { definitions, failingTopic, IndexScript, watchableKeys } from './index-script.ts';
+import {
+  definitions,
+  failingTopic,
+  IndexScript,
+  selections,
+  watchableKeys,
+} from './index-script.ts';
 
 /** Above the numbers of the other workloads' clients. */
 const firstClient = 31;
@@ -38,11 +44,16 @@ export function hasIndexes(seed: number, upgradeAtMs: number): boolean {
   return upgradeAtMs <= 5000 && chance(streamOf(seed, 'indexes: present'), 0.4);
 }
 
+export function hasSelectiveIndexes(seed: number): boolean {
+  return chance(streamOf(seed, 'indexes: with selection'), 0.5);
+}
+
 export class IndexUsers implements User {
   readonly watchers: readonly Watcher[];
   readonly #deps: Deps;
   readonly #random: Random;
   readonly #script: IndexScript;
+  readonly #isSelective: boolean;
   readonly #clients: readonly Client[];
   /** They act only during builds, which are too short to meet many other operations. By client number. */
   readonly #racers: ReadonlyMap<number, Client>;
@@ -52,9 +63,13 @@ export class IndexUsers implements User {
   #busyCount = 0;
   #isRunning = false;
 
-  constructor(seed: number, { session }: Plan, deps: Deps) {
+  constructor(
+    seed: number,
+    { session, selectiveIndexes }: Plan & { readonly selectiveIndexes: boolean },
+    deps: Deps,
+  ) {
     const random = streamOf(seed, 'index users');
-    const script = new IndexScript(streamOf(seed, 'index script'), deps.oracle);
+    const script = new IndexScript(streamOf(seed, 'index script'), deps.oracle, selectiveIndexes);
     const shared = {
       ...deps,
       random,
@@ -67,6 +82,7 @@ export class IndexUsers implements User {
     this.#deps = deps;
     this.#random = random;
     this.#script = script;
+    this.#isSelective = selectiveIndexes;
     this.#clients = [
       clientOf(firstClient),
       clientOf(firstClient + 1),
@@ -152,6 +168,7 @@ export class IndexUsers implements User {
       prefix: encodeKey([on]),
       fields,
       unique: unique !== isFlipped,
+      ...(this.#isSelective && chance(random, 0.8) && selections[name]),
     });
   }
 

@@ -37,6 +37,8 @@ export class VersionGate {
       this.#findings.report('N-6', `entry ${index} replaces a database before cluster version 3`);
     if ((command.kind === 'createIndex' || command.kind === 'dropIndex') && this.version < 3)
       this.#findings.report('N-6', `entry ${index} has an index before cluster version 3`);
+    if (command.kind === 'createIndex' && (command.depth ?? command.where) && this.version < 4)
+      this.#findings.report('N-6', `entry ${index} has a selective index before cluster version 4`);
     if ((command.kind === 'setQuota' || command.kind === 'addReads') && this.version < 3)
       this.#findings.report('N-6', `entry ${index} has ${command.kind} before cluster version 3`);
     if (command.kind === 'atomic' && this.version < 3) {

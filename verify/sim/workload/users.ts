@@ -63,7 +63,11 @@ export class Users {
   readonly #writers: ReadonlyMap<number | undefined, SessionWriter>;
   readonly #ranges: RangeUsers;
 
-  constructor(seed: number, plan: Plan & { readonly indexes: boolean }, deps: UsersDeps) {
+  constructor(
+    seed: number,
+    plan: Plan & { readonly indexes: boolean; readonly selectiveIndexes: boolean },
+    deps: UsersDeps,
+  ) {
     this.#seed = seed;
     this.#plan = plan;
     this.#deps = deps;

@@ -105,8 +105,8 @@ test('a field is converted exactly if its name says so', () => {
     const request = converted(method.resolvedRequestType);
     const both = [...request, ...converted(method.resolvedResponseType)];
     for (const type of both) types.add(type);
-    const prefixes = row === indexMethods.CreateIndex ? 1 : 0;
-    if ('audit' in row ? both.length > prefixes : row === queueMethods.Listen && request.length > 0)
+    const keys = row === indexMethods.CreateIndex ? 3 : 0;
+    if ('audit' in row ? both.length > keys : row === queueMethods.Listen && request.length > 0)
       unconverted.push(row.path);
   }
   expect(types).toEqual(new Set(['bytes', 'Value']));

@@ -246,6 +246,8 @@ test('an index is verified, browsed and dropped, and a failed build links to its
   await button('New index').click();
   await dialog.getByLabel('Prefix').fill('users/');
   await dialog.getByLabel('Fields').fill('email');
+  await dialog.getByLabel('Depth').fill('1');
+  await dialog.getByLabel('Where').fill('deletedAt=null');
   await dialog.getByLabel('Unique').check();
   await button('Create index').click();
   await page.getByRole('link', { name: '["users", 1]' }).waitFor();
@@ -253,6 +255,7 @@ test('an index is verified, browsed and dropped, and a failed build links to its
   await store.set(['users', 0], v8({ email: 'b' }));
   await button('Build again').click();
   await page.getByRole('link', { name: 'users_by_email' }).waitFor();
+  await page.getByRole('row', { name: /users_by_email.*Depth 1.*"deletedAt":null/ }).waitFor();
   await button('Drop users_by_email').click();
   expect(await button('Drop index').isDisabled()).toBe(true);
   await dialog.getByRole('textbox').fill('users_by_email');

@@ -34,3 +34,17 @@ test('creates, lists, verifies and drops indexes, and names the duplicates of a 
     error: { code: 'INDEX_NOT_FOUND' },
   });
 });
+
+test('an index with a selection is listed in a form that creates the same index', async () => {
+  const { request } = await openTestConsole();
+  const send = async (method: string, body?: unknown): Promise<unknown> =>
+    await (await request(method, '/api/indexes', body)).json();
+  const index = { name: 'open', prefix: 'tasks', fields: ['due'], unique: false, depth: 1 };
+  expect(await send('POST', { ...index, where: 'due>1' })).toMatchObject({
+    error: { code: 'INVALID_REQUEST' },
+  });
+  await send('POST', { ...index, where: 'status=open, at=null' });
+  const where = '{"at":null,"status":"open"}';
+  expect(await send('GET')).toMatchObject([{ depth: 1, where }]);
+  expect(await send('POST', { ...index, where })).toEqual({ created: false });
+});

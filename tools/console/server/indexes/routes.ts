@@ -3,11 +3,15 @@ import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
 import { indexMethods } from '../../../../api/index.ts';
+import { indexDepthMax, type IndexCondition } from '../../../../api/model/index.ts';
+import { parseWhere, whereToJson } from '../../../../api/tagged-json/index.ts';
 import { hexOf } from '../../../../base/byte-arrays.ts';
+import { reasonOf } from '../../../../base/errors.ts';
 import { IndexCalls } from '../../../../client/core/index.ts';
 import type { IndexInfo, KvorumClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { describePart, partsOf, readPrefix } from '../data/keys.ts';
+import { invalidRequest } from '../errors.ts';
 import { readBody, readQuery } from '../input.ts';
 import type { Index, VerifyStep } from './types.ts';
 
@@ -16,6 +20,8 @@ const createBody = v.object({
   prefix: v.string(),
   fields: v.array(v.string()),
   unique: v.boolean(),
+  depth: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(indexDepthMax))),
+  where: v.optional(v.string()),
 });
 const dropBody = v.object({ name: v.string() });
 const verifyQuery = v.object({
@@ -28,10 +34,11 @@ export function indexRoutes(backend: Backend): Hono {
   return new Hono()
     .get('/', async (c) => c.json((await new IndexCalls(kvOf(c)).list()).map(describeIndex)))
     .post('/', async (c) => {
-      const { prefix, ...index } = await readBody(c, createBody);
+      const { prefix, where, ...index } = await readBody(c, createBody);
       const { created } = await new IndexCalls(kvOf(c)).create({
         ...index,
         prefix: readPrefix(prefix),
+        where: where === undefined ? [] : readWhere(where),
       });
       return c.json({ created });
     })
@@ -48,8 +55,16 @@ export function indexRoutes(backend: Backend): Hono {
     });
 }
 
+function readWhere(text: string): readonly IndexCondition[] {
+  try {
+    return parseWhere(text);
+  } catch (error) {
+    throw invalidRequest(`where: ${reasonOf(error)}`);
+  }
+}
+
 function describeIndex(index: IndexInfo): Index {
-  const { name, prefix, fields, unique, state, scanned, failure, failedKeys } = index;
+  const { name, prefix, fields, unique, depth, where, state, scanned, failure, failedKeys } = index;
   const keys = failedKeys.map((key) => partsOf(key).map(describePart));
   return {
     name,
@@ -57,6 +72,8 @@ function describeIndex(index: IndexInfo): Index {
     prefix: partsOf(prefix).map(describePart),
     fields,
     unique,
+    depth,
+    ...(where.length > 0 && { where: JSON.stringify(whereToJson(where)) }),
     state: state === 'ready' || state === 'failed' ? state : 'building',
     scanned,
     ...(state === 'failed' && { failure: { reason: failure, keys } }),

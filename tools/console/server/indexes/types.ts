@@ -13,6 +13,9 @@ export type NewIndex = {
   readonly prefix: string;
   readonly fields: readonly string[];
   readonly unique: boolean;
+  readonly depth?: number | undefined;
+  /** Conditions as on the command line. A listed index has them as a JSON object. */
+  readonly where?: string | undefined;
 };
 
 export type Index = Omit<NewIndex, 'prefix'> & {

@@ -1,5 +1,5 @@
 /** Chooses what a search reads. Every row is tested again, so a plan may read too much, but never too little. */
-import { encodeKey, validateIndex } from '../../../../api/model/index.ts';
+import { encodeKey, isSelective, validateIndex } from '../../../../api/model/index.ts';
 import type { IndexInfo } from '../../../../client/core/index.ts';
 import { readField } from '../data/fields.ts';
 import { partsOf } from '../data/keys.ts';
@@ -34,7 +34,7 @@ export type Plan = {
 /** `indexes` is undefined if the cluster cannot have any yet. */
 export function planSearch(query: Query, indexes: readonly IndexInfo[] | undefined): Plan {
   const fits = (indexes ?? [])
-    .filter(({ prefix }) => Buffer.compare(prefix, query.prefix) === 0)
+    .filter((index) => Buffer.compare(index.prefix, query.prefix) === 0 && !isSelective(index))
     .flatMap((index) => fit(query, index))
     .toSorted((one, other) => other.score - one.score);
   const ready = fits.find(({ index }) => index.state === 'ready');

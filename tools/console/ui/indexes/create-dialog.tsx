@@ -18,6 +18,8 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
   const [typedFields, setFields] = useState<string>();
   const [typedName, setName] = useState<string>();
   const [unique, setUnique] = useState(false);
+  const [depth, setDepth] = useState('');
+  const [where, setWhere] = useState('');
   const fields =
     typedFields
       ?.split(',')
@@ -28,7 +30,15 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
   const name = typedName ?? (fields.length > 0 ? suggestName(prefix, fields) : '');
   const create = useMutation({
     mutationFn: async () => {
-      const index: NewIndex = { name: name.trim(), prefix: prefix.trim(), fields, unique };
+      if (!/^\d*$/.test(depth.trim())) throw new Error('The depth must be a whole number.');
+      const index: NewIndex = {
+        name: name.trim(),
+        prefix: prefix.trim(),
+        fields,
+        unique,
+        depth: depth.trim() === '' ? undefined : Number(depth),
+        where: where.trim() || undefined,
+      };
       return await api
         .post<{ created: boolean }>(withQuery('/indexes', { db }), index)
         .finally(() => void refetch());
@@ -58,6 +68,28 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
           <>
             In order, with commas between them: <code>address.city</code>, <code>tags[]</code> for
             each element, or <code>.</code> for the whole value.
+          </>
+        }
+      />
+      <TextField
+        label="Depth"
+        placeholder="Any"
+        value={depth}
+        onChange={setDepth}
+        hint={
+          <>
+            Key parts after the prefix: 1 for <code>users/ada</code>.
+          </>
+        }
+      />
+      <TextField
+        label="Where"
+        placeholder="All entries"
+        value={where}
+        onChange={setWhere}
+        hint={
+          <>
+            Such as <code>status=open, deletedAt=null</code> (null or absent).
           </>
         }
       />

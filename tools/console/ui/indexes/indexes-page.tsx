@@ -57,6 +57,19 @@ export function IndexesPage(): ReactNode {
       ),
     },
     {
+      header: 'Covers',
+      render: ({ depth, where }) => (
+        <span className="row">
+          {depth === undefined ? <span className="muted">Any depth</span> : `Depth ${depth}`}
+          {where !== undefined && (
+            <code className="conditions">
+              <Visible text={where} />
+            </code>
+          )}
+        </span>
+      ),
+    },
+    {
       header: 'Fields',
       render: ({ fields, unique }) => (
         <span className="row">
@@ -129,7 +142,7 @@ export function IndexesPage(): ReactNode {
         </Loaded>
       </Card>
       {query.data?.map(
-        ({ name, prefix, fields, unique, failure }) =>
+        ({ name, prefix, fields, unique, depth, where, failure }) =>
           failure && (
             <Card
               key={name}
@@ -140,7 +153,9 @@ export function IndexesPage(): ReactNode {
                   icon="refresh"
                   disabled={isReadOnly}
                   busy={rebuild.isPending}
-                  onClick={() => rebuild.mutate({ name, prefix: pathOf(prefix), fields, unique })}
+                  onClick={() =>
+                    rebuild.mutate({ name, prefix: pathOf(prefix), fields, unique, depth, where })
+                  }
                 >
                   Build again
                 </Button>
