@@ -241,7 +241,7 @@ describe('prefixes', () => {
         `/v2/json/${path}`,
         body && Buffer.from(JSON.stringify(body)),
       );
-      return JSON.parse(response.text) as never;
+      return JSON.parse(Buffer.from(response.body).toString()) as never;
     };
     await call('ada', Atomic, {
       mutations: [set(key('public/a')), { ...set(key('public/b')), expireInMs: lifeMs }],
