@@ -98,6 +98,7 @@ test.each([
   `| Delay | ${queue.delayMsMax / 86_400_000} days |`,
   `| Backoff schedule | ${queue.backoffIntervalsMax} intervals`,
   `| \`keysIfUndelivered\` | ${queue.undeliveredKeysMax} |`,
+  `| [Ordering key](ordered-queues.md) | ${bytes(queue.orderingKeyBytesMax)}`,
   `| Deduplication key | ${bytes(queue.deduplicationKeyBytesMax)}`,
   `${count(queue.inFlightMax)} per consumer, ${count(queue.claimsMax)} per node`,
   `| Consumers | ${count(queue.consumersMax)} per node |`,

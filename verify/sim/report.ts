@@ -32,7 +32,7 @@ export function describeStats(stats: RunStats, counts?: RunResult['counts']): st
     `${stats.sessionRetries} session retries, ${stats.sessionRepeats} duplicates detected`,
     `${stats.sessionsExpired} rejected after expiry, ${stats.databases} databases`,
     `${stats.rangesDeleted} ranges deleted, ${stats.blobsRead} blobs read, ${stats.segmentsShipped} segments shipped`,
-    `${stats.messagesDelivered} messages delivered, ${stats.commitsStreamed} commits streamed`,
+    `${stats.messagesDelivered} messages delivered, ${stats.messagesReleased} released, ${stats.commitsStreamed} commits streamed`,
     `${stats.indexesBuilt} indexes built, ${stats.buildsFailed} builds failed and ${stats.buildsResumed} resumed, ${stats.indexReads} index reads`,
     ...(stats.holderReads + stats.replicasRemoved > 0 ? describeRegions(stats) : []),
     `${stats.statesWatched} watched states, ${stats.viewsRead} views and ${stats.checked} operations checked`,

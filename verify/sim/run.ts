@@ -25,6 +25,7 @@ import { drawRegionPlan } from './region-plan.ts';
 import { chance, pick, streamOf } from './seeded-random.ts';
 import type { RunResult } from './result.ts';
 import type { Stage } from './stage.ts';
+import { hasOrdering } from './workload/queue-users.ts';
 import { Users } from './workload/users.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
 import { Findings } from './world/findings.ts';
@@ -48,6 +49,8 @@ export type RunOptions = RunChoice & {
   readonly indexes?: boolean;
   /** Overrides whether that workload uses `depth` and `where`. */
   readonly selectiveIndexes?: boolean;
+  /** Overrides whether queue messages have ordering keys. */
+  readonly ordering?: boolean;
   /** Overrides whether a run with groups has an operator's recoveries, as even seeds do, or constant moves. */
   readonly recoveries?: boolean;
   /** A run with groups takes only its script. */
@@ -92,11 +95,13 @@ class Run implements NodeProbe {
       { ...this.#plan, seed, upgradeAtMs, geography: regions?.geography },
       { scheduler: this.#scheduler, trace: this.#trace, findings: this.#findings, probe: this },
     );
+    const { ordering = hasOrdering(seed, upgradeAtMs) } = options;
     this.#users = new Users(
       seed,
       {
         ...this.#plan,
         indexes,
+        ordering,
         selectiveIndexes: options.selectiveIndexes ?? hasSelectiveIndexes(seed),
       },
       {
@@ -167,6 +172,7 @@ class Run implements NodeProbe {
         sessionRepeats: this.#oracle.sessions.repeatCount,
         sessionsExpired: this.#oracle.sessions.expiredCount,
         messagesDelivered: this.#oracle.queues.deliveredCount,
+        messagesReleased: this.#oracle.queues.model.releasedCount,
         rangesDeleted: this.#oracle.model.deletedRangeCount,
         indexesBuilt: this.#oracle.model.indexes.builtCount,
         buildsFailed: this.#oracle.model.indexes.failedCount,

@@ -34,6 +34,8 @@ export const zeroStats = {
   databases: 0,
   /** Queue messages delivered to consumers. */
   messagesDelivered: 0,
+  /** Held messages whose turn came. */
+  messagesReleased: 0,
   /** Commits that change readers received. */
   commitsStreamed: 0,
   rangesDeleted: 0,

@@ -69,6 +69,7 @@ test('a cluster that loses its leader passes every workload check', async () => 
     'exactly once, small client',
     'exactly once, JSON',
     'queue',
+    'queue order',
     'changes',
     'watch',
     'indexes',

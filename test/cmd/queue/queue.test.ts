@@ -58,6 +58,13 @@ test('send enqueues a value, and shows its versionstamp', async () => {
   expect(await run.program('send', '5', '--type', 'u64')).toBe(exitCodes.usage);
 });
 
+test('send takes an ordering key, unless it is empty', async () => {
+  const run = new Run();
+  expect(await run.program('send', '1', '--ordering-key', 'k')).toBe(exitCodes.done);
+  expect(await run.program('send', '1', '--ordering-key', '')).toBe(exitCodes.usage);
+  expect(run.client.sent).toMatchObject([{ orderingKey: 'k' }]);
+});
+
 test('send says when the message was dropped', async () => {
   const run = new Run();
   run.client.isDuplicate = true;

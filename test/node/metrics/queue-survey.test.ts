@@ -11,10 +11,11 @@ async function open() {
   const clock = new ManualClock();
   const driven = await DrivenMachine.open();
   driven.now = clock.wall();
-  const enqueue = (topics: readonly string[], { database = 0, delayMs = 0 } = {}) => {
+  const enqueue = (topics: readonly string[], { database = 0, delayMs = 0, ...rest } = {}) => {
     const message = { payload: Buffer.of(1), keysIfUndelivered: [], backoffMs: [], delayMs };
     const enqueues = topics.map((topic) => ({
       ...message,
+      ...rest,
       deadlineMs: clock.wall() + delayMs,
       ...(topic !== '' && { topic }),
     }));
@@ -44,6 +45,16 @@ test('reports the depth and age of the queues of every live database', async () 
       { database: 'shop', topic: 'mail', messages: 1, deadLetters: 0, ageMs: 4000 },
     ],
   });
+});
+
+test('held messages have their own count and age', async () => {
+  const { clock, enqueue, survey } = await open();
+  const delayed = { orderingKey: 'a', delayMs: 60_000 };
+  enqueue(['', '', ''], delayed);
+  clock.jump(5000);
+  expect((await survey.latest())?.depths).toMatchObject([
+    { messages: 3, ageMs: 0, held: { count: 2, ageMs: 5000 } },
+  ]);
 });
 
 test.each([

@@ -27,6 +27,8 @@ export type SimMutant = {
   readonly recoveries?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
   readonly indexes?: true | 'selective';
+  /** Queue messages have ordering keys. Otherwise none has. */
+  readonly ordering?: true;
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
   readonly stage?: Stage;
   /** The search leaves out the seeds that lack one of these optional workloads. */
@@ -47,7 +49,7 @@ export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant):
 }
 
 export function runOf(
-  { indexes, groups, recoveries, stage }: SimMutant,
+  { indexes, groups, ordering, recoveries, stage }: SimMutant,
   choice: RunChoice,
 ): RunOptions {
   return {
@@ -58,6 +60,7 @@ export function runOf(
     ...(indexes
       ? { indexes: true, selectiveIndexes: indexes === 'selective', upgradeAtMs: 0 }
       : { indexes: false }),
+    ...(ordering ? { ordering, upgradeAtMs: 0 } : { ordering: false }),
   };
 }
 

@@ -51,6 +51,7 @@ export async function isReached(scenario: Scenario, seed: number): Promise<boole
     regions,
     groups,
     indexes: false,
+    ordering: false,
     faults: { ...noChoice, without: new Set(grayFailures.map(({ name }) => name)) },
     stage: { faults: [], plan: planWith(), ...scenario, script },
     onTraceLine: (line) => {

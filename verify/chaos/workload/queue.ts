@@ -1,12 +1,14 @@
 /**
  * Enqueues and handles messages through the Kvorum client. A handler increments the message's counter in the commit
- * that acknowledges it, so the counters show how often each message was handled.
+ * that acknowledges it, so the counters show how often each message was handled. Some messages have an ordering key,
+ * and that commit also records their turn.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../../base/system.ts';
 import type { Kv, KvMessage } from '../../../client/index.ts';
 import { AdminClient, QueueClient } from '../../../client/core/index.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
+import { checkQueueOrder, type Handled } from '../checks/queue-order.ts';
 import { checkQueue } from '../checks/queue.ts';
 import type { CheckResult } from '../record.ts';
 import { commitAndRecord } from './client-store.ts';
@@ -22,6 +24,8 @@ const concurrency = 10;
 const backoffSchedule = [500, 1000, 5000, 10_000, 10_000];
 /** The last messages may have to wait for a redelivery. */
 const drainMsMax = 60_000;
+/** In each round of messages, the first few share an ordering key. The very first is delayed, so the others could overtake it. */
+const ordered = { round: 16, count: 4, keys: 16, delayMs: 300 };
 
 export type QueueOptions = {
   /** Each client both enqueues and handles. */
@@ -66,11 +70,21 @@ export class QueueWorkload extends Loops {
     return checkQueue({ count, unknown, notSent, effects: await readEffects(stores), deadLetters });
   }
 
+  /** Call after `check`. */
+  async checkOrder(): Promise<CheckResult> {
+    const handled: Handled[] = [];
+    for await (const { key, versionstamp } of listAll(this.#options.stores, rangeOf('turn/'))) {
+      const [, orderingKey = '', id = ''] = key.split('/');
+      handled.push({ orderingKey, id, versionstamp });
+    }
+    return checkQueueOrder(handled);
+  }
+
   async #send(kv: Kv): Promise<void> {
     const message = this.#count++;
     // Unknown until the response arrives.
     this.#unknown.add(message);
-    const operation = kv.atomic().enqueue(message, { topic, backoffSchedule });
+    const operation = kv.atomic().enqueue(message, { topic, backoffSchedule, ...orderOf(message) });
     const { kind } = await commitAndRecord(operation, 'queue', this.#observer);
     if (kind === 'unknown') return;
     this.#unknown.delete(message);
@@ -91,12 +105,23 @@ export class QueueWorkload extends Loops {
   async #handle(number: number, message: KvMessage): Promise<void> {
     while (!this.#handling.signal.aborted) {
       const operation = message.atomic().sum([`handled/${number}`], 1n);
+      const order = orderOf(number);
+      if (order !== undefined) operation.sum([`turn/${order.orderingKey}/${message.id}`], 1n);
       const { kind } = await commitAndRecord(operation, 'queue', this.#observer);
       if (kind === 'committed' || kind === 'conflict') return;
       await pause(retryPauseMs);
     }
     throw new Error('the workload has stopped');
   }
+}
+
+function orderOf(
+  number: number,
+): { readonly orderingKey: string; readonly delay: number } | undefined {
+  const position = number % ordered.round;
+  if (position >= ordered.count) return undefined;
+  const orderingKey = `k${Math.floor(number / ordered.round) % ordered.keys}`;
+  return { orderingKey, delay: position === 0 ? ordered.delayMs : 0 };
 }
 
 /** Waits until the queue `name` is empty, and returns the number of its dead letters. */

@@ -180,6 +180,7 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
         await runCheck('exactly once, small client', web.check(kvs[0])),
         await runCheck('exactly once, JSON', json.check(kvs[0])),
         await runCheck('queue', queue.check()),
+        await runCheck('queue order', queue.checkOrder()),
         await runCheck('changes', changes.check()),
         await runCheck('watch', watches.check()),
         await runCheck('indexes', indexes.check()),

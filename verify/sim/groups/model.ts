@@ -31,8 +31,8 @@ export class DatabaseModel {
   readonly number: number;
   /** By the id that each write stores with its first mutation. */
   readonly commits = new Map<string, { readonly index: number; readonly group: number }>();
-  /** The ids of the writes whose message is not acknowledged yet. */
-  readonly queued = new Set<string>();
+  /** The ids of the writes whose message is not acknowledged yet, in order, with its ordering key. */
+  readonly queued = new Map<string, string | undefined>();
   /** The log time of its owner. */
   nowMs = 0;
   readonly #world: Pick<World, 'findings' | 'count'>;
@@ -78,14 +78,23 @@ export class DatabaseModel {
     this.commits.set(id, { index, group });
     this.#world.count('commits');
     for (const mutation of mutations) this.#mutate(mutation, id);
-    if (enqueues.length > 0) this.queued.add(id);
+    if (enqueues.length > 0) this.queued.set(id, enqueues[0]?.orderingKey);
     if (acknowledgements.length === 0) return;
+    this.checkTurn(message);
     this.require(
       this.queued.delete(message),
       'Z-9',
       `the message of ${message} is acknowledged twice`,
     );
     this.#world.count('messages handled');
+  }
+
+  /** Call when a message is delivered or acknowledged. A late copy of an acknowledged message passes. */
+  checkTurn(message: string): void {
+    const key = this.queued.get(message);
+    if (key === undefined) return;
+    const [first] = [...this.queued].find(([, other]) => other === key) ?? [];
+    this.require(first === message, 'A-11', `the message of ${message} overtakes that of ${first}`);
   }
 
   /** Returns the keys that were ever written. */

@@ -5,6 +5,7 @@ import { readWhole } from '../oracle/read-whole.ts';
 import type { RunResult } from '../result.ts';
 import { chance, pick, streamOf } from '../seeded-random.ts';
 import type { Stage } from '../stage.ts';
+import { hasOrdering } from '../workload/queue-users.ts';
 import type { Host } from '../world/host.ts';
 import { Ambush } from './ambush.ts';
 import { Ledger } from './ledger.ts';
@@ -23,7 +24,10 @@ const keySpaces = new Set(
     .map(({ prefix }) => prefix.charAt(0)),
 );
 
-type Options = GroupRunOptions & { readonly stage?: Pick<Stage, 'script'> | undefined };
+type Options = GroupRunOptions & {
+  readonly stage?: Pick<Stage, 'script'> | undefined;
+  readonly ordering?: boolean;
+};
 
 export class GroupRun {
   readonly #options: Options;
@@ -59,7 +63,8 @@ export class GroupRun {
 
   async #runFaults(): Promise<void> {
     const durationMs = this.#options.seconds * 1000;
-    this.#tenants = this.#ledger.models.map((model) => new Tenant(model, this.#world));
+    const { ordering = hasOrdering(this.#options.seed, 0) } = this.#options;
+    this.#tenants = this.#ledger.models.map((model) => new Tenant(model, this.#world, ordering));
     this.#ambush = new Ambush(this.#world.faults, this.#tenants, this.#world);
     for (const tenant of this.#tenants) tenant.start(operationMs * this.#tenants.length);
     this.#world.spawn(this.#operator.keepMoving(durationMs));

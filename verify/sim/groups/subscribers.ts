@@ -95,7 +95,9 @@ export class Subscribers {
       leaseMs: 2000,
       signal: new AbortController().signal,
       handle: async ({ payload }, delivery) => {
-        const mutations = [setText(keyOf('handled'), String(deserializeOrThrow(payload)))];
+        const id = String(deserializeOrThrow(payload));
+        this.#calls.model.checkTurn(id);
+        const mutations = [setText(keyOf('handled'), id)];
         this.#handlerCount += 1;
         for (let isSettled = false; !isSettled;) {
           await this.#world.cluster.scheduler.sleep(retryMs);

@@ -38,11 +38,13 @@ export class Tenant {
   readonly #random: Random;
   readonly #client: KvorumClient;
   readonly #features: ReadonlySet<(typeof features)[number]>;
+  readonly #hasOrdering: boolean;
   #session: Awaited<ReturnType<KvorumClient['openSession']>> | undefined;
   #hasIndex = false;
   #isRunning = false;
 
-  constructor(model: DatabaseModel, world: World) {
+  constructor(model: DatabaseModel, world: World, hasOrdering: boolean) {
+    this.#hasOrdering = hasOrdering;
     this.#world = world;
     this.#random = streamOf(world.seed, `tenant ${model.number}`);
     this.#features = new Set(
@@ -186,6 +188,8 @@ export class Tenant {
       keysIfUndelivered: [],
       topic: '',
       deduplicationKey: new Uint8Array(),
+      orderingKey:
+        this.#hasOrdering && chance(random, 0.8) ? pick(random, ['a', 'a', 'b']) : undefined,
     };
     return { checks, mutations, enqueues: [message] };
   }

@@ -62,6 +62,12 @@ export class QueueChecker {
     this.deliveredCount += 1;
     const { lastApplied, latestMs } = at;
     const { deadlineMs, position } = decodeQueueKey(delivery.key);
+    this.#findings.require(
+      !this.model.isHeldAt(delivery, lastApplied),
+      'A-11',
+      () =>
+        `${where} delivers a message ahead of an earlier one with its key, at index ${lastApplied}`,
+    );
     const isValid = this.model.payloadAt(delivery, lastApplied) !== undefined;
     this.#require(
       isValid,

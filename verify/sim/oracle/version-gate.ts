@@ -49,6 +49,9 @@ export class VersionGate {
         () => `entry ${index} has an idempotency key or an increment before cluster version 3`,
       );
     }
+    const enqueues = command.kind === 'atomic' && this.version < 4 ? command.enqueues : undefined;
+    if (enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)
+      this.#findings.report('N-6', `entry ${index} has an ordering key before cluster version 4`);
     if (this.version >= 2) return;
     const parts: readonly { readonly kind: string }[] =
       command.kind === 'atomic' ? command.mutations : [command];

@@ -13,7 +13,11 @@ import { callMethod, ignoreCallError } from './single-call.ts';
 export async function manageQueue(
   topic: string,
   random: Random,
-  { cluster, checker }: { readonly cluster: Cluster; readonly checker: QueueChecker },
+  {
+    cluster,
+    checker,
+    ordering,
+  }: { readonly cluster: Cluster; readonly checker: QueueChecker; readonly ordering: boolean },
 ): Promise<void> {
   const call = async <Request, Response>(
     method: Method<Request, Response>,
@@ -36,6 +40,13 @@ export async function manageQueue(
   } else if (first !== undefined && chance(random, 0.7)) {
     await queues.cancel(topic, hexOf(first.id));
     checker.onRemoved(topic, [textOf(first.payload)]);
+  }
+  const queued = ordering && chance(random, 0.5) ? await queues.peek(topic, 20) : [];
+  if (queued.length > 0) {
+    // It may be anywhere in the order of its key.
+    const { id, payload } = pick(random, queued);
+    await queues.cancel(topic, id);
+    checker.onRemoved(topic, [textOf(payload)]);
   }
   for (const { payload, error } of await queues.deadLetters(topic))
     checker.onDeadLetter(textOf(payload), error);

@@ -43,7 +43,11 @@ const noCall = async (): Promise<never> => await Promise.reject(new Error('consu
 
 type Enqueue = NonNullable<AtomicWrite['enqueues']>[number];
 
-export type QueueUsersDeps = { readonly cluster: Cluster; readonly checker: QueueChecker };
+export type QueueUsersDeps = {
+  readonly cluster: Cluster;
+  readonly checker: QueueChecker;
+  readonly ordering: boolean;
+};
 
 /** One call of a consumer. `left` is aborted when it accepts no more messages, and `lost` when it vanishes. */
 type Listening = Readonly<Record<'left' | 'lost', AbortController>>;
@@ -51,6 +55,11 @@ type Listening = Readonly<Record<'left' | 'lost', AbortController>>;
 function vanish({ left, lost }: Listening): void {
   lost.abort();
   left.abort();
+}
+
+/** Whether a run's messages, if it has any, use ordering keys. Until the upgrade, such messages are refused. */
+export function hasOrdering(seed: number, upgradeAtMs: number): boolean {
+  return upgradeAtMs <= 5000 && chance(streamOf(seed, 'ordering keys'), 0.8);
 }
 
 export class QueueUsers {
@@ -145,6 +154,8 @@ export class QueueUsers {
       topic: pick(random, topics),
       deduplicationKey: isUnique ? Uint8Array.of(pick(random, [1, 2, 3])) : new Uint8Array(),
       ...(isUnique && { deduplicationMs: pick(random, [500, 3000]) }),
+      ...(this.#deps.ordering &&
+        chance(random, 0.7) && { orderingKey: pick(random, ['a', 'a', 'b']) }),
     };
   }
 

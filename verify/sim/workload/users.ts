@@ -65,7 +65,11 @@ export class Users {
 
   constructor(
     seed: number,
-    plan: Plan & { readonly indexes: boolean; readonly selectiveIndexes: boolean },
+    plan: Plan & {
+      readonly indexes: boolean;
+      readonly selectiveIndexes: boolean;
+      readonly ordering: boolean;
+    },
     deps: UsersDeps,
   ) {
     this.#seed = seed;
@@ -103,7 +107,11 @@ export class Users {
       : [];
     this.owner = new DatabaseOwner(seed, { cluster, catalog, now: () => model.now });
     this.tokenAdmin = new TokenAdmin(seed, cluster);
-    this.queueUsers = new QueueUsers(seed, { cluster, checker: oracle.queues });
+    this.queueUsers = new QueueUsers(seed, {
+      cluster,
+      checker: oracle.queues,
+      ordering: plan.ordering,
+    });
     this.schedules = new ScheduleUser(seed, deps);
     this.slowReader = isFull ? new SlowReader(seed, shared) : undefined;
     this.backups = isFull ? new BackupOperator(seed, cluster, findings) : undefined;

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { checkQueueOrder } from '../../../../verify/chaos/checks/queue-order.ts';
 import { checkQueue } from '../../../../verify/chaos/checks/queue.ts';
 
 /** Message 2 may have been sent, and 3 was not. */
@@ -35,4 +36,15 @@ test.each([
 test('detects a dead letter', () => {
   const { passed, text } = checkQueue({ ...valid, deadLetters: 1 });
   expect({ passed, text }).toEqual({ passed: false, text: '1 messages became dead letters' });
+});
+
+test.each([
+  ['b', true, '2 messages of 2 keys were handled in order'],
+  ['a', false, 'message 02 of the key a overtook 01'],
+])('a message of the key %s may overtake one of the key a: %s', (orderingKey, passed, text) => {
+  const handled = [
+    { orderingKey, id: '02', versionstamp: '08' },
+    { orderingKey: 'a', id: '01', versionstamp: '09' },
+  ];
+  expect(checkQueueOrder(handled)).toEqual({ name: 'queue order', passed, text });
 });

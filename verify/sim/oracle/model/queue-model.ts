@@ -3,7 +3,7 @@
  * delivery was valid in any past state. It covers only the default database, where the workload has its queues. Time is
  * log time.
  */
-import { decodeDelivery, decodeQueueKey } from '../../../../storage/index.ts';
+import { decodeDelivery, decodeQueueKey, isHeldKey } from '../../../../storage/index.ts';
 import type { AtomicCommand, Command, Delivery } from '../../../../storage/index.ts';
 import type { Enqueue, Mutation } from '../../../../api/model/index.ts';
 import { indexOfVersionstamp, textOf } from './model-key.ts';
@@ -16,7 +16,8 @@ type Attempt = {
   until: number;
 };
 
-type Message = { readonly enqueue: Enqueue; readonly history: Attempt[] };
+/** `history` is empty while the message is held (A-11). */
+type Message = { readonly enqueue: Enqueue; readonly dueMs: number; readonly history: Attempt[] };
 
 /** The entry being applied, and its log time. */
 export type At = { readonly index: number; readonly term: number; readonly now: number };
@@ -49,6 +50,7 @@ export class QueueModel {
   readonly errors = new Map<string, string>();
   acknowledgedCount = 0;
   undeliveredCount = 0;
+  releasedCount = 0;
 
   get presentCount(): number {
     return this.#present.size;
@@ -63,7 +65,9 @@ export class QueueModel {
 
   /** The latest due time of any remaining message, in Unix milliseconds; 0 if there is none. */
   get lastDueMs(): number {
-    const deadlines = [...this.#present].map(({ history }) => history.at(-1)?.deadlineMs ?? 0);
+    const deadlines = [...this.#present].map(
+      ({ history, dueMs }) => history.at(-1)?.deadlineMs ?? dueMs,
+    );
     return Math.max(0, ...deadlines);
   }
 
@@ -71,6 +75,7 @@ export class QueueModel {
   describe(): string {
     return [...this.#present]
       .map(({ enqueue, history }) => {
+        if (history.length === 0) return `held by the key ${enqueue.orderingKey}`;
         const { from, attempts, deadlineMs } = history.at(-1) ?? {};
         return `topic "${enqueue.topic ?? ''}" since index ${from}, ${attempts} attempts, due at ${deadlineMs}`;
       })
@@ -89,6 +94,13 @@ export class QueueModel {
         index < attempt.until,
     );
     return message !== undefined && matches === true ? textOf(message.enqueue.payload) : undefined;
+  }
+
+  /** True if the message had not been released after entry `index`. */
+  isHeldAt(delivery: Delivery, index: number): boolean {
+    const message = this.#messages.get(nameOf(delivery));
+    if (message?.enqueue.orderingKey === undefined) return false;
+    return index < (message.history[0]?.from ?? Infinity);
   }
 
   /** Returns the positions of the acknowledgements whose deliveries are no longer valid. */
@@ -126,15 +138,20 @@ export class QueueModel {
     const failures = (
       deliveries: readonly Uint8Array[],
       settle: (message: Message, position: number) => void,
+      includesHeld = false,
     ): readonly number[] =>
       deliveries.flatMap((bytes, position) => {
-        const message = this.#find(database, bytes);
+        const message = this.#find(database, bytes, includesHeld);
         if (message === undefined) return [position];
         settle(message, position);
         return [];
       });
     const mutations: Mutation[] = [];
-    const failedAcknowledge = failures(acknowledged, (message) => this.#acknowledge(message, at));
+    const failedAcknowledge = failures(
+      acknowledged,
+      (message) => this.#acknowledge(message, at),
+      true,
+    );
     const failedReject = failures(rejected, (message, position) => {
       this.errors.set(textOf(message.enqueue.payload), command.errors?.[position] ?? '');
       mutations.push(...this.#reject(message, at));
@@ -144,8 +161,14 @@ export class QueueModel {
     return { failedAcknowledge, failedReject, writes };
   }
 
-  #find(database: number, bytes: Uint8Array): Message | undefined {
+  #find(database: number, bytes: Uint8Array, includesHeld = false): Message | undefined {
     const delivery = decodeDelivery(database, bytes);
+    if (delivery !== undefined && isHeldKey(delivery.key)) {
+      const held = this.#messages.get(nameOf(delivery));
+      return includesHeld && held?.history.length === 0 && this.#present.has(held)
+        ? held
+        : undefined;
+    }
     const isValid = delivery !== undefined && this.payloadAt(delivery, latest) !== undefined;
     return isValid ? this.#messages.get(nameOf(delivery)) : undefined;
   }
@@ -155,7 +178,11 @@ export class QueueModel {
     this.enqueued.add(textOf(enqueue.payload));
     const deadlineMs = Math.max(enqueue.deadlineMs, now + (enqueue.delayMs ?? 0));
     const attempt = { attempts: 0, deadlineMs, from: index, until: Infinity };
-    const message = { enqueue, history: [attempt] };
+    const message = {
+      enqueue,
+      dueMs: deadlineMs,
+      history: this.#firstOfKey(enqueue) === undefined ? [attempt] : [],
+    };
     if (enqueue.deduplication !== undefined) {
       const { key, windowMs } = enqueue.deduplication;
       const name = `${enqueue.topic ?? ''} ${textOf(key)}`;
@@ -170,9 +197,25 @@ export class QueueModel {
   }
 
   #acknowledge(message: Message, at: At): void {
-    this.#endAttempt(message, at);
+    if (message.history.length > 0) this.#endAttempt(message, at);
     this.acknowledgedCount += 1;
+    this.#remove(message, at);
+  }
+
+  #firstOfKey({ topic, orderingKey }: Enqueue): Message | undefined {
+    if (orderingKey === undefined) return undefined;
+    return [...this.#present].find(
+      ({ enqueue }) => enqueue.topic === topic && enqueue.orderingKey === orderingKey,
+    );
+  }
+
+  #remove(message: Message, { index, now }: At): void {
     this.#present.delete(message);
+    const first = this.#firstOfKey(message.enqueue);
+    if (first?.history.length !== 0) return;
+    const deadlineMs = Math.max(first.dueMs, now);
+    first.history.push({ attempts: 0, deadlineMs, from: index, until: Infinity });
+    this.releasedCount += 1;
   }
 
   /** Schedules a retry. If none is left, drops the message and returns the writes to `keysIfUndelivered`. */
@@ -186,7 +229,7 @@ export class QueueModel {
       return [];
     }
     this.undeliveredCount += 1;
-    this.#present.delete(message);
+    this.#remove(message, at);
     const value = { encoding: 'v8', bytes: enqueue.payload } as const;
     return enqueue.keysIfUndelivered.map((key) => ({ kind: 'set', key, value }));
   }
