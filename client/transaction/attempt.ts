@@ -102,11 +102,11 @@ export class Attempt {
   scan(range: RangeRead, details: Details): () => Promise<ClientEntry | undefined> {
     const entries = this.#merge(range, details);
     let last: Promise<ClientEntry | undefined> | undefined;
-    const next = async (): Promise<ClientEntry | undefined> => (await entries.next()).value;
+    const step = async (): Promise<ClientEntry | undefined> => (await entries.next()).value;
     return () => {
       this.checkActive();
       // Chained, because a generator that has failed would report the end of the range.
-      last = last?.then(next) ?? next();
+      last = last?.then(step) ?? step();
       return this.track(last);
     };
   }

@@ -76,6 +76,11 @@ test.each(['main', 'web'])('the %s client', async (name) => {
   await expect(kv.get(['everyone', name])).rejects.toMatchObject(denied);
   await expect(kv.set(['users', 'adam'], 1)).rejects.toMatchObject(denied);
   await expect(kv.list({ prefix: ['users'] }).next()).rejects.toMatchObject(denied);
+  await kv.transaction(async (tx) => {
+    const entries = await tx.getMany(Array.from({ length: 101 }, (_, at) => [...key, at]));
+    tx.set([...key, 'count'], entries.length);
+  });
+  await expect(kv.transaction((tx) => tx.get(['users', 'adam']))).rejects.toMatchObject(denied);
   await expect(kv.enqueue(1)).rejects.toMatchObject(denied);
   kv.close();
 });

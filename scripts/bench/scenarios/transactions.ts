@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 
 import type { Kv, KvTransaction } from '../../../client/index.ts';
-import { median, print, progress, reportTargets } from '../../lib/report.ts';
+import { fail, median, print, progress, reportTargets } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
 import { BenchCluster } from '../cluster.ts';
 import { elapsed, keepCalling, timeOf } from '../load/kv-load.ts';
@@ -63,8 +63,11 @@ async function contend(what: string, clients: readonly Kv[], work: Work): Promis
       return work(tx, `${what} ${round}`);
     };
     const ms = await timeOf(async () => {
-      const places = await Promise.all(clients.map((kv) => kv.transaction(attempt)));
-      if (new Set(places).size < clients.length) throw new Error(`${what}: an update was lost`);
+      const results = await Promise.allSettled(clients.map((kv) => kv.transaction(attempt)));
+      const places = results.flatMap((result) => ('value' in result ? [result.value] : []));
+      const failure = results.find((result) => result.status === 'rejected');
+      if (failure) fail(`MISSED  only ${places.length} finished: ${String(failure.reason)}`);
+      if (new Set(places).size < places.length) throw new Error(`${what}: an update was lost`);
     });
     commits.push(attempts);
     times.push(Math.round(ms));

@@ -107,14 +107,21 @@ test.each(['signal', 'close'])('a %s ends the callback, the pause and the commit
 
 test.each([deadlineError('', true), notApplied('UNAUTHENTICATED', 'refused')])(
   'a read that fails with $code fails the transaction, although it was caught',
-  async (error) => {
+  async (failure) => {
     const { kv, get, commit, settle } = setUp();
-    get.mockRejectedValueOnce(error);
+    get.mockRejectedValueOnce(failure);
     const run = kv.transaction((tx) => addOne(tx).catch(() => tx.set(['n'], 1)));
-    expect(await settle(run)).toMatchObject({ code: error.code, outcome: 'not-applied' });
+    expect(await settle(run)).toMatchObject({ code: failure.code, outcome: 'not-applied' });
     expect(commit).not.toHaveBeenCalled();
   },
 );
+
+test('checks that an older node refuses are explained', async () => {
+  const { kv, commit, settle } = setUp();
+  const message = 'Too many checks included in atomic write: 102, 100 are allowed.';
+  commit.mockRejectedValue(notApplied('LIMIT_EXCEEDED', message));
+  expect(await settle(kv.transaction(addOne))).toMatchObject({ code: 'UPGRADE_REQUIRED' });
+});
 
 test('reads are strong, and only those of several snapshots are validated', async () => {
   const { kv, get, commit, settle } = setUp();
