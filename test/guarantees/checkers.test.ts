@@ -15,6 +15,7 @@ const intact: History = {
     ...(['sum', 'get', 'watch', 'feed'] as const).flatMap((operation) =>
       steps.map((step) => observe(operation, step, step)),
     ),
+    observe('duplicate', 0, true),
     observe('receive', 0, 1),
     ...(['peek', 'settle', 'upload', 'download', 'large watch'] as const).map((operation) =>
       observe(operation, 0, true),
@@ -69,6 +70,7 @@ test.each<[Guarantee, Breach['kind'], Partial<History>]>([
   ['read', 'is wrong', edit('get', 1, { value: 2 })],
   ['read', 'fails', edit('get', 0, failure)],
   ['read', 'hangs', edit('get', 2)],
+  ['duplicate', 'is wrong', edit('duplicate', 0, { value: false })],
   ['job', 'may be delivered again', { redeliveries: [1] }],
   ['job', 'loses an attempt', { redeliveries: [2] }],
   ['job', 'is wrong', edit('settle', 0, { value: false })],

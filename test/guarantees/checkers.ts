@@ -58,6 +58,11 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
     }
   },
 
+  /** A unique index refuses a duplicate by name, and only among the entries that it covers. */
+  *duplicate(history) {
+    yield* finishes(history, 'duplicate');
+  },
+
   /** A strong read is fresh. */
   *read(history) {
     yield* keepsGoing(history, 'get');

@@ -21,7 +21,7 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
         .map((other) => [one, other]),
     ),
   );
-  expect(pairs).toHaveLength(134);
+  expect(pairs).toHaveLength(148);
   const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
   expect(missing).toEqual([['job', 'Deno']]);
 });

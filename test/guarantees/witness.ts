@@ -15,6 +15,7 @@ import {
   registerKey,
   sizesOf,
   timeoutMs,
+  uniqueIndex,
 } from './program/protocol.ts';
 import { restMs } from './program/workload.ts';
 
@@ -38,6 +39,14 @@ export class Witness implements AsyncDisposable {
   /** Stores the downloads, and begins to count. */
   async prepare(): Promise<void> {
     const driver = kvorumDriver(this.#kv);
+    await this.#kv.set(['claims', 'witness'], 'taken');
+    await this.#kv.createIndex(uniqueIndex, {
+      on: ['claims'],
+      depth: 1,
+      where: { '.': 'taken' },
+      fields: ['.'],
+      unique: true,
+    });
     await Promise.all([
       ...[true, false].map(sizesOf).map(async ({ entries, blob }) => {
         await driver.setMany(partKeys(library, entries), partsOf(entries));

@@ -36,6 +36,7 @@ export function jsonDriver(urls: readonly string[], token: string): Driver {
   const listen = (path: string) => eventSource(`${urls[0]}/v2/json/${path}&access_token=${token}`);
 
   return {
+    indexOf: (error) => /"index":"(\w+)"/.exec(String(error))?.[1],
     async sum(key) {
       await call('atomic', { mutations: [{ type: 'increment', key }] });
     },

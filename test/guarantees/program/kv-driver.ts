@@ -25,6 +25,7 @@ export function denoDriver(kv: Kv): Driver {
 export function kvorumDriver(kv: Kv): Driver {
   return {
     ...denoDriver(kv),
+    indexOf: (error) => (error as { index?: string }).index,
     async *feed(prefix) {
       for await (const event of kv.changes({ prefix })) {
         if (event.kind === 'resync') yield 'resync';

@@ -18,6 +18,7 @@ export type Cue = 'transfer' | 'event' | 'end';
 /** The operations that observe each guarantee. */
 export const operationsOf = {
   write: ['sum'],
+  duplicate: ['duplicate'],
   read: ['get'],
   job: ['receive', 'peek', 'settle'],
   stream: ['watch', 'feed'],
@@ -38,6 +39,8 @@ export type Observation = {
 
 /** The suite keeps counting this key up. */
 export const registerKey = ['register', 'count'];
+/** It covers the keys `['claims', any]` with the value `taken`, and the suite has stored such an entry. */
+export const uniqueIndex = 'taken_claims';
 /** The default. */
 export const leaseMs = 30_000;
 /** Of each call. It is long because the suite checks outcomes, not speed. */

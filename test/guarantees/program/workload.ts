@@ -3,7 +3,15 @@ import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Guarantee } from '../matrix.ts';
-import { isIntact, library, partKeys, partsOf, registerKey, sizesOf } from './protocol.ts';
+import {
+  isIntact,
+  library,
+  partKeys,
+  partsOf,
+  registerKey,
+  sizesOf,
+  uniqueIndex,
+} from './protocol.ts';
 import type { Cue, Observation, Operation, Plan } from './protocol.ts';
 
 export type Key = readonly (string | number)[];
@@ -19,6 +27,8 @@ export type Driver = {
   sum(key: Key): Promise<void>;
   getMany(keys: readonly Key[]): Promise<unknown[]>;
   setMany(keys: readonly Key[], values: readonly string[]): Promise<void>;
+  /** Reads the field `index` of an error. */
+  indexOf?(error: unknown): unknown;
   watch(keys: readonly Key[]): AsyncIterable<unknown[]>;
   feed?(prefix: Key): AsyncIterable<number | 'resync'>;
   receive?(topic: string): Promise<Job>;
@@ -66,6 +76,28 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
   async write(): Promise<void> {
     let number = 0;
     await this.#repeat('sum', () => this.#driver.sum([this.#cell.name, 'sums', number++]));
+  }
+
+  async duplicate(): Promise<void> {
+    const { name, isSlow } = this.#cell;
+    const driver = this.#driver;
+    // Deno's writes have exceptions during the event, and transfers fill the slow link.
+    await (driver.indexOf && !isSlow ? this.#cues.event : this.#cues.end);
+    await this.#observe('duplicate', async () => {
+      const key = ['claims', name];
+      try {
+        await driver.setMany([key], ['taken']);
+        return false;
+      } catch (error) {
+        const isNamed = driver.indexOf
+          ? driver.indexOf(error) === uniqueIndex
+          : textOf(error).includes(uniqueIndex);
+        if (!isNamed) throw error;
+      }
+      // Every cell writes these values, which the index does not cover.
+      await driver.setMany([key, [...key, 'nested']], ['free', 'taken']);
+      return true;
+    });
   }
 
   async read(): Promise<void> {
