@@ -30,10 +30,11 @@ export type KvQueuedMessage<T> = {
   readonly hasConsumer: boolean | null;
   /** The time of the tick, if a schedule enqueued the message. */
   readonly tick?: Date;
+  readonly orderingKey?: string;
 };
 
 /** A message whose attempts all failed. */
-export type KvDeadLetter<T> = Pick<KvQueuedMessage<T>, 'id' | 'value' | 'tick'> & {
+export type KvDeadLetter<T> = Pick<KvQueuedMessage<T>, 'id' | 'value' | 'tick' | 'orderingKey'> & {
   /** Names it for `retryDeadLetters` and `purgeDeadLetters`. */
   readonly number: number;
   readonly attempts: number;
@@ -91,15 +92,18 @@ export class QueueRequests<T> {
   async peek(options: KvPageOptions = {}): Promise<KvQueuedMessage<T>[]> {
     checkArguments('queue.peek', arguments, this.#scope);
     const found = await this.#run(options, (queues) => queues.peek(this.#topic, limitOf(options)));
-    return found.map(({ id, payload, attempt, dueMs, state, hasConsumer, tickMs }) => ({
-      id,
-      value: this.#tryDecode(payload),
-      attempt,
-      dueAt: new Date(dueMs),
-      state,
-      hasConsumer,
-      ...tickOf(tickMs),
-    }));
+    return found.map(
+      ({ id, payload, attempt, dueMs, state, hasConsumer, tickMs, orderingKey }) => ({
+        id,
+        value: this.#tryDecode(payload),
+        attempt,
+        dueAt: new Date(dueMs),
+        state,
+        hasConsumer,
+        ...(orderingKey !== undefined && { orderingKey }),
+        ...tickOf(tickMs),
+      }),
+    );
   }
 
   /** Whether a consumer listens on any node, or has polled in the last 3 s. Null if the leader could not say. */
@@ -131,13 +135,14 @@ export class QueueRequests<T> {
     const found = await this.#run(options, (queues) =>
       queues.deadLetters(this.#topic, limitOf(options)),
     );
-    return found.map(({ number, id, payload, attempts, error, diedMs, tickMs }) => ({
+    return found.map(({ number, id, payload, attempts, error, diedMs, tickMs, orderingKey }) => ({
       number,
       id,
       value: this.#tryDecode(payload),
       attempts,
       error,
       diedAt: new Date(diedMs),
+      ...(orderingKey !== undefined && { orderingKey }),
       ...tickOf(tickMs),
     }));
   }

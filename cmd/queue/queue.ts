@@ -120,15 +120,23 @@ export async function peekAtQueue(
   { topic, limit }: { readonly topic: string; readonly limit: number },
 ): Promise<ExitCode> {
   const messages = await client.queues.peek(topic, limit);
-  const rows = messages.map(({ id, attempt, dueMs, state, payload }) => [
+  const rows = messages.map(({ id, attempt, dueMs, state, orderingKey, payload }) => [
     id,
     `${attempt}`,
     formatTime(dueMs),
     state,
+    quote(orderingKey),
     valueToText({ encoding: 'v8', bytes: payload }),
   ]);
   await output.printResult(
-    formatTable(['ID', 'ATTEMPT', 'DUE', 'STATE', 'VALUE'], rows, options),
+    formatSparseTable(
+      {
+        header: ['ID', 'ATTEMPT', 'DUE', 'STATE', 'ORDERING KEY', 'VALUE'],
+        optional: ['ORDERING KEY'],
+      },
+      rows,
+      options,
+    ),
     messages.map(({ payload, ...message }) => ({
       ...message,
       value: valueToJson({ encoding: 'v8', bytes: payload }),
@@ -140,6 +148,10 @@ export async function peekAtQueue(
     output.note(`consumer: ${describeConsumer(hasConsumer)}`);
   }
   return exitCodes.done;
+}
+
+function quote(text = ''): string {
+  return text === '' ? '–' : escapeControls(JSON.stringify(text));
 }
 
 function describeConsumer(hasConsumer: boolean | null | undefined): string {
@@ -211,15 +223,23 @@ function describeQueue(topic: string): string {
 
 export async function showQueues({ client, output, options }: Context): Promise<ExitCode> {
   const queues = await client.queues.stats();
-  const rows = queues.map(({ topic, messages, firstDueMs, deadLetters, hasConsumer }) => [
+  const rows = queues.map(({ topic, messages, firstDueMs, deadLetters, hasConsumer, held }) => [
     topic === '' ? '(no name)' : topic,
     `${messages}`,
     firstDueMs === undefined ? '–' : formatTime(firstDueMs),
     `${deadLetters}`,
     describeConsumer(hasConsumer),
+    held > 0 ? `${held}` : '–',
   ]);
   await output.printResult(
-    formatTable(['QUEUE', 'MESSAGES', 'FIRST DUE', 'DEAD LETTERS', 'CONSUMER'], rows, options),
+    formatSparseTable(
+      {
+        header: ['QUEUE', 'MESSAGES', 'FIRST DUE', 'DEAD LETTERS', 'CONSUMER', 'HELD'],
+        optional: ['HELD'],
+      },
+      rows,
+      options,
+    ),
     queues.map((queue) => ({
       ...queue,
       firstDueMs: queue.firstDueMs ?? null,
@@ -234,17 +254,21 @@ export async function listDeadLetters(
   topic: string,
 ): Promise<ExitCode> {
   const letters = await client.queues.deadLetters(topic);
-  const rows = letters.map(({ number, diedMs, attempts, tickMs, payload, error }) => [
+  const rows = letters.map(({ number, diedMs, attempts, tickMs, orderingKey, payload, error }) => [
     `${number}`,
     formatTime(diedMs),
     `${attempts}`,
     tickMs === undefined ? '–' : formatTime(tickMs),
+    quote(orderingKey),
     valueToText({ encoding: 'v8', bytes: payload }),
-    error === '' ? '–' : escapeControls(JSON.stringify(error)),
+    quote(error),
   ]);
   await output.printResult(
     formatSparseTable(
-      { header: ['NUMBER', 'GIVEN UP', 'ATTEMPTS', 'TICK', 'VALUE', 'ERROR'], optional: ['TICK'] },
+      {
+        header: ['NUMBER', 'GIVEN UP', 'ATTEMPTS', 'TICK', 'ORDERING KEY', 'VALUE', 'ERROR'],
+        optional: ['TICK', 'ORDERING KEY'],
+      },
       rows,
       options,
     ),

@@ -3,7 +3,7 @@ import { isCount } from '../../base/brand.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Activity } from '../../service/index.ts';
 import type { Delivery, QueuedMessage, StoredMessage } from '../../storage/index.ts';
-import { decodeQueueKey, textOfBytes } from '../../storage/index.ts';
+import { decodeQueueKey, isHeldKey, textOfBytes } from '../../storage/index.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from './enqueue-codec.ts';
 import {
   InvalidRequestError,
@@ -140,6 +140,7 @@ export function statesOf(
   for (const state of ['running', 'due', 'delayed'] as const)
     for (const position of activity?.[state] ?? []) reported.set(position, state);
   const stateOf = ({ key }: StoredMessage, position: number): MessageState => {
+    if (isHeldKey(key)) return 'held';
     if (activity !== undefined) return reported.get(position) ?? 'unknown';
     return decodeQueueKey(key).deadlineMs > nowMs ? 'delayed' : 'unknown';
   };

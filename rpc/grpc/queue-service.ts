@@ -230,13 +230,14 @@ export class QueueService {
       const summaries = await readSummaries(view, { database: slot, after, only }, page);
       const stats: (wire.IQueueStats & { topic: string })[] = [];
       for (const { topic, summary } of summaries.items) {
-        const { messages, deadLetters } = summary;
+        const { messages, deadLetters, held } = summary;
         const one = { countMax: 1, bytesMax: 1 };
         const [first] = (await readMessages(view, { database: slot, topic }, one)).items;
         stats.push({
           topic,
           messages,
           deadLetters,
+          held,
           ...(first !== undefined && { firstDueMs: decodeQueueKey(first.key).deadlineMs }),
         });
       }

@@ -180,6 +180,26 @@ test('dead letters keep the last error, and are retried or purged', async () => 
   expect(await queue.peek()).toMatchObject([{ value: 'b', attempt: 1 }]);
 });
 
+test('peek tells running, due, delayed and held messages apart', async () => {
+  const topic = 'states';
+  const queue = kv.queue(topic);
+  const ordered = { topic, orderingKey: 'ada', backoffSchedule: [] };
+  for (const options of [ordered, ordered, { topic }, { topic, delay: 600_000 }])
+    await kv.enqueue(1, options);
+  expect(await queue.hasConsumer()).toBe(false);
+  const [first] = await queue.receiveMany({ waitMs: Infinity });
+  expect(await queue.peek()).toMatchObject([
+    { state: 'running', orderingKey: 'ada' },
+    { state: 'due' },
+    { state: 'delayed' },
+    { state: 'held', orderingKey: 'ada' },
+  ]);
+  await first?.reject(new Error('a', { cause: 'b' }));
+  expect(await queue.deadLetters()).toMatchObject([
+    { orderingKey: 'ada', error: 'Error: a; caused by b' },
+  ]);
+});
+
 test('the first message of a new database keeps its error too', async () => {
   await using fresh = await openKv(':memory:');
   await fresh.enqueue(1, { backoffSchedule: [] });

@@ -26,12 +26,18 @@ test('an embedded database sets, lists and deletes schedules', async () => {
   expect(await kv.schedules()).toEqual([]);
 });
 
-test('a received message has the time of its tick', async () => {
+test('a received message has the time of its tick, and so have its dead letter and its retry', async () => {
   await using kv = await openKv(':memory:');
-  const { nextTick } = await kv.schedule('often', '* * * * * *', 'hello');
-  const message = await kv.queue().receive();
+  const { nextTick } = await kv.schedule('often', '* * * * * *', 'hello', { backoffSchedule: [] });
+  const queue = kv.queue();
+  const message = await queue.receive();
   expect(message).toMatchObject({ value: 'hello', tick: nextTick });
-  await message.accept();
+  await kv.unschedule('often');
+  message.reject();
+  await queue.close();
+  expect(await queue.deadLetters()).toMatchObject([{ tick: nextTick }]);
+  await queue.retryDeadLetters();
+  expect((await queue.peek()).map(({ tick }) => tick)).toContainEqual(nextTick);
 }, 30_000);
 
 test.each([

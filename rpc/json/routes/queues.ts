@@ -110,6 +110,7 @@ export const queueRoutes = {
           topic: output.text,
           messages: output.integer,
           deadLetters: output.integer,
+          held: output.integer,
           firstDueMs: output.optional(output.time),
           hasConsumer,
         }),

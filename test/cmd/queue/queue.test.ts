@@ -135,6 +135,16 @@ mail       0         –                         1             unknown
   expect(run.io.stderr).toBe('consumer: connected\nconsumer: unknown\n');
 });
 
+test('ordering keys and ticks get a column when a message has one', async () => {
+  const run = new Run();
+  for (const [first] of [run.client.arriving, run.client.letters])
+    Object.assign(first ?? {}, { orderingKey: 'a\u009B', tickMs: 0 });
+  await run.program('peek');
+  await run.program('dlq', 'list');
+  expect(run.io.stdout).toContain(String.raw`running  "a\u009b"`);
+  expect(run.io.stdout).toContain(String.raw`1970-01-01T00:00:00.000Z  "a\u009b"`);
+});
+
 test('dead letters can be listed and retried, and are purged only after confirmation', async () => {
   const run = new Run();
   await run.program('dlq', 'list', '--output', 'json');

@@ -63,12 +63,12 @@ test('sends a message, retries one that was given up, and deletes others', async
   const listening = kv.listenQueue(
     (value) => {
       seen.push(value);
-      if (value === 'doomed') throw new Error(markup);
+      if (value === 'doomed') throw new Error(markup, { cause: 'no ink' });
     },
     { topic: 'mail', signal: stop.signal },
   );
   await page.getByRole('table', { name: 'Undelivered messages' }).getByText('doomed').waitFor();
-  await page.getByText(`Error: ${markup}`).waitFor();
+  await page.getByText(`Error: ${markup}; caused by no ink`).waitFor();
   stop.abort();
   await listening;
   expect(seen).toEqual([{ to: markup }, 'doomed']);
@@ -85,6 +85,27 @@ test('sends a message, retries one that was given up, and deletes others', async
   await press('Purge');
   await press('Delete all messages');
   await page.getByText('No message is waiting').waitFor();
+});
+
+test('shows the state of each message, and whether a consumer is connected', async () => {
+  await using kv = await openKv({ endpoints });
+  const topic = 'jobs';
+  await kv.enqueue('first', { topic, orderingKey: markup });
+  await kv.enqueue('second', { topic, orderingKey: markup });
+  await kv.enqueue('third', { topic });
+  await kv.enqueue('fourth', { topic, delay: 600_000 });
+  const { page } = await open(`/queues?topic=${topic}`);
+  const expectInRow = async (name: string, text: string) =>
+    await page.getByRole('row', { name }).getByText(text, { exact: true }).waitFor();
+  await expectInRow(topic, 'No consumer');
+  await using queue = kv.queue({ topic, concurrency: 1 });
+  await queue.receive();
+  await expectInRow(topic, 'Consumer connected');
+  const states = { first: 'running', second: 'held', third: 'due', fourth: 'delayed' };
+  for (const [value, state] of Object.entries(states)) await expectInRow(value, state);
+  await expectInRow('second', markup);
+  await expectAccessible(page);
+  expect(await queue.purge()).toBe(4);
 });
 
 test('restores the moment before a deletion as a new database', async () => {

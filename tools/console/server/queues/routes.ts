@@ -87,18 +87,20 @@ async function listMessages(client: QueueCalls, name: string): Promise<Messages>
   ]);
   return {
     hasConsumer: waiting[0] ? waiting[0].hasConsumer : await client.hasConsumer(name),
-    waiting: waiting.map(({ id, attempt, dueMs, state, tickMs, payload }) => ({
+    waiting: waiting.map(({ id, attempt, dueMs, state, tickMs, orderingKey, payload }) => ({
       id,
       attempt,
       dueMs,
       state,
+      orderingKey,
       tickMs,
       value: describePayload(payload),
     })),
-    deadLetters: dead.map(({ number, attempts, diedMs, tickMs, error, payload }) => ({
+    deadLetters: dead.map(({ number, attempts, diedMs, tickMs, orderingKey, error, payload }) => ({
       number,
       attempts,
       diedMs,
+      orderingKey,
       tickMs,
       error,
       value: describePayload(payload),

@@ -18,6 +18,7 @@ export type Queues = { readonly queues: readonly Queue[]; readonly hasMore: bool
 export type Queue = {
   readonly topic: string;
   readonly messages: number;
+  readonly held: number;
   readonly deadLetters: number;
   readonly firstDueMs: number | null;
   /** Null if that is unknown. */
@@ -36,6 +37,7 @@ export type Message = {
   readonly attempt: number;
   readonly dueMs: number;
   readonly state: MessageState;
+  readonly orderingKey: string | undefined;
   readonly tickMs: number | undefined;
   readonly value: ValueNode;
 };
@@ -44,6 +46,7 @@ export type DeadLetter = {
   readonly number: number;
   readonly attempts: number;
   readonly diedMs: number;
+  readonly orderingKey: string | undefined;
   readonly tickMs: number | undefined;
   readonly error: string;
   readonly value: ValueNode;

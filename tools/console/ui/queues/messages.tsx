@@ -2,7 +2,6 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
-import type { ValueNode } from '../../server/data/types.ts';
 import type { Changed, DeadLetter, DeadLetterChange } from '../../server/queues/types.ts';
 import type { Deletion, Message, Messages, Queue } from '../../server/queues/types.ts';
 import { api, withQuery } from '../api/index.ts';
@@ -19,7 +18,7 @@ export function nameOf(topic: string): string {
   return topic === '' ? '(no name)' : topic;
 }
 
-type Shown = { value: ValueNode; id?: string; error?: string; tickMs: number | undefined };
+type Shown = Pick<Message, 'value' | 'tickMs' | 'orderingKey'> & { id?: string; error?: string };
 type Change = DeadLetterChange | Deletion;
 type Props = { db: Db; topic: string; counts: Queue | undefined; isReadOnly: boolean };
 
@@ -37,7 +36,7 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
     render: (row) => (
       <button type="button" className="message-value mono truncate" onClick={() => setShown(row)}>
         <InlineValue node={row.value} />
-        {Boolean(row.error) && <span className="message-error muted truncate">{row.error}</span>}
+        {Boolean(row.error) && <span className="message-error muted">{row.error}</span>}
       </button>
     ),
   };
@@ -54,6 +53,7 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
   );
   const waitingColumns: Column<Message>[] = [
     valueColumn,
+    ...keyColumns(query.data?.waiting),
     { header: 'State', render: ({ state }) => <StateBadge state={state} /> },
     { header: 'Attempt', numeric: true, render: ({ attempt }) => attempt },
     { header: 'Due', numeric: true, render: ({ dueMs }) => <RelativeTime atMs={dueMs} /> },
@@ -81,6 +81,7 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
     ));
   const deadColumns: Column<DeadLetter>[] = [
     valueColumn,
+    ...keyColumns(query.data?.deadLetters),
     { header: 'Attempts', numeric: true, render: ({ attempts }) => attempts },
     { header: 'Given up', numeric: true, render: ({ diedMs }) => <RelativeTime atMs={diedMs} /> },
     { header: 'Actions', hideHeader: true, numeric: true, render: (letter) => buttons([letter]) },
@@ -153,6 +154,21 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
       {change && <ChangeDialog db={db} body={change} onClose={() => setChange(undefined)} />}
     </>
   );
+}
+
+/** The column of ordering keys, if a row has a key. */
+function keyColumns(rows: readonly Shown[] = []): Column<Shown>[] {
+  if (rows.every(({ orderingKey }) => orderingKey === undefined)) return [];
+  return [
+    {
+      header: 'Ordering key',
+      render: ({ orderingKey }) => (
+        <span className="message-key mono truncate" title={orderingKey}>
+          {orderingKey}
+        </span>
+      ),
+    },
+  ];
 }
 
 function Share(props: { shown: number | undefined; all: number | undefined }): ReactNode {

@@ -83,6 +83,7 @@ function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactN
     },
     { header: 'Status', render: ({ hasConsumer }) => <ConsumerBadge hasConsumer={hasConsumer} /> },
     { header: 'Messages', numeric: true, render: ({ messages }) => formatCount(messages) },
+    { header: 'Held', numeric: true, render: ({ held }) => formatCount(held) },
     { header: 'Oldest', numeric: true, render: ({ firstDueMs }) => describeAge(firstDueMs, nowMs) },
     {
       header: 'Undelivered',
