@@ -73,7 +73,10 @@ export class QueueWorkload extends Loops {
   /** Call after `check`. */
   async checkOrder(): Promise<CheckResult> {
     const handled: Handled[] = [];
-    for await (const { key, versionstamp } of listAll(this.#options.stores, rangeOf('turn/'))) {
+    for await (const { key, versionstamp = '' } of listAll(
+      this.#options.stores,
+      rangeOf('turn/'),
+    )) {
       const [, orderingKey = '', id = ''] = key.split('/');
       handled.push({ orderingKey, id, versionstamp });
     }
