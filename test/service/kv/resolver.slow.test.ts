@@ -244,10 +244,9 @@ describe('progress', () => {
     }
     expect(results).toMatchObject([committed]);
     const stamps = (await leader.resume(Promise.all(others))).map((each) =>
-      each.kind === 'committed'
-        ? Buffer.from(each.versionstamp).toString('hex')
-        : expect.unreachable(),
+      each.kind === 'committed' ? Buffer.from(each.versionstamp).toString('hex') : '',
     );
+    expect(stamps).not.toContain('');
     expect(stamps).toEqual(stamps.toSorted());
   });
 

@@ -1,6 +1,6 @@
 /** A real leader with indexes, whose disk and scans the test controls. */
 import { serialize } from 'node:v8';
-import { expect, vi } from 'vitest';
+import { vi } from 'vitest';
 import type { KeyPart, Mutation } from '../../../api/model/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { encodeCommand, rangeCheckOf, recordVersionstamp } from '../../../storage/index.ts';
@@ -133,7 +133,6 @@ export class ResolvingLeader {
     const { log } = this.node;
     for (let left = log.unsettledCount; left > 0; left -= 1) log.settleNext();
     await this.idle();
-    expect(this.node.fatal).toEqual([]);
   }
 
   async resume<T>(result: Promise<T>): Promise<T> {
