@@ -2,6 +2,7 @@
  * Gives disk space back. LevelDB compacts only when writes push it to, so deleted data would stay on disk for good, and
  * every scan would wade through its deletion markers. Each node surveys its own tables after writes, and compacts those
  * that are largely garbage, one at a time. `ValueTask` does the same for the files of the value log.
+ * `DeadRecords` adds the tables whose garbage is small, but slows reads.
  */
 import { crc32 } from 'node:zlib';
 import type { Clock } from '../../base/clock.ts';
@@ -9,12 +10,14 @@ import type { Logger } from '../../base/logger.ts';
 import type { Backlog, RunningTask, Scheduler, Step } from '../../base/scheduler.ts';
 import type { DiskRoom } from '../disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
+import { LevelEngine } from '../engine/level-engine.ts';
 import { checkTable } from '../engine/table-check.ts';
 import { hostOf, ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
+import { DeadRecords, RepeatFailed } from './dead-records.ts';
 import { bytesOf, garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
 import { planStep } from './step-plan.ts';
 import { TableSurvey } from './table-survey.ts';
-import type { SurveyedTable } from './table-survey.ts';
+import type { KeyRange, SurveyedTable } from './table-survey.ts';
 import { collectValueGarbage } from './value-garbage.ts';
 import { ValueTask } from './value-task.ts';
 
@@ -22,6 +25,10 @@ const mib = 1024 * 1024;
 const tickMs = 3000;
 /** Surveys take at most one part in this many of the time. */
 const surveyRestFactor = 20;
+/** After examining a read, the compactor leaves reads alone for this many times as long, but at most for a tick. */
+const examineRestFactor = 100;
+/** Compactions for reads take at most one part in this many of the time. */
+const rewriteRestFactor = 10;
 const dueShare = 0.25;
 /** A compactor that closes before this many ticks may never have seen a pause in the writes. */
 const shortLifeTicks = 3;
@@ -86,6 +93,10 @@ export class Compactor {
   #settledMark: string | undefined;
   #tickCount = 0;
   #nextSurveyAt = 0;
+  readonly #deadRecords = new DeadRecords();
+  #nextExamineAt = 0;
+  /** Present between ticks, while a read may wake the task. */
+  #rest: { isCutShort: boolean } | undefined;
   #compactedAt: number;
   /** Views may still pin tables that were compacted. */
   #mayHaveLeftovers = false;
@@ -111,6 +122,7 @@ export class Compactor {
     this.#tasks = this.#canCompact
       ? [this.#values, tables].map((task) => deps.scheduler.start(task))
       : [];
+    this.#followReads();
   }
 
   get progress(): CompactionProgress {
@@ -146,13 +158,23 @@ export class Compactor {
   }
 
   async *#run(): Steps {
+    let idleMs = tickMs;
     while (!this.#hasFailed) {
-      yield { done: 0, idleMs: this.#progress.isRunning ? 0 : tickMs };
+      const rest = { isCutShort: false };
+      const tickAt = this.#deps.clock.monotonic() + idleMs;
+      this.#rest = rest;
+      yield { done: 0, idleMs: this.#progress.isRunning ? 0 : idleMs };
+      this.#rest = undefined;
+      // An early tick would mistake the time between two checkpoints for a pause in the writes.
+      const earlyMs = rest.isCutShort ? tickAt - this.#deps.clock.monotonic() : 0;
+      idleMs = earlyMs > 0 ? earlyMs : tickMs;
       this.#followEngine();
       try {
-        yield* this.#progress.isRunning ? this.#compactAll() : this.#tick();
+        if (this.#progress.isRunning) yield* this.#compactAll();
+        else if (earlyMs <= 0) yield* this.#tick();
+        yield* this.#speedUpReads();
       } catch (error) {
-        if (error instanceof Interrupted) continue;
+        if (error instanceof Interrupted || error instanceof RepeatFailed) continue;
         this.#hasFailed = true;
         this.#deps.onFatal(error);
       }
@@ -163,6 +185,45 @@ export class Compactor {
     if (this.#engine === this.#deps.engine()) return;
     this.#engine = this.#deps.engine();
     this.#survey = this.#newSurvey();
+    this.#followReads();
+  }
+
+  #followReads(): void {
+    const host = hostOf(this.#engine);
+    if (!(host instanceof LevelEngine)) return;
+    host.readSample.onReady = () => {
+      if (this.#rest?.isCutShort !== false || this.#deps.clock.monotonic() < this.#nextExamineAt)
+        return;
+      this.#rest.isCutShort = true;
+      this.#tasks.at(-1)?.wake();
+    };
+  }
+
+  async *#speedUpReads(): Steps {
+    const { clock, room, logger } = this.#deps;
+    const host = hostOf(this.#engine);
+    const startedAt = clock.monotonic();
+    if (!(host instanceof LevelEngine) || startedAt < this.#nextExamineAt) return;
+    const read = host.readSample.ready;
+    if (read === undefined) return;
+    const flush = async (): Promise<void> => {
+      if (await room.hasRoom(0)) await host.compact(noKeys);
+    };
+    const deps = { survey: this.#survey, disk: room.disk, breathe: this.#breathe, flush };
+    let restMs = tickMs;
+    try {
+      const rewrite = await this.#deadRecords.plan(host, read, deps);
+      const plannedAt = clock.monotonic();
+      restMs = Math.min(tickMs, examineRestFactor * (plannedAt - startedAt));
+      if (rewrite === undefined) return;
+      const outcome = yield* this.#rewrite(rewrite.due, rewrite.within);
+      restMs = Math.max(restMs, rewriteRestFactor * (clock.monotonic() - plannedAt));
+      logger.debug(outcome, 'compacted dead records that slowed reads');
+    } finally {
+      // The examination's own reads must not cause the next.
+      host.readSample.clear();
+      this.#nextExamineAt = clock.monotonic() + restMs;
+    }
   }
 
   async #close(isThorough: boolean): Promise<void> {
@@ -263,10 +324,20 @@ export class Compactor {
     };
   }
 
-  /** Starts with the deepest tables: they are narrow, and take the markers above them along. */
   async *#compact(due: readonly SurveyedTable[]): Steps<Outcome> {
-    const { clock, room, logger } = this.#deps;
+    const { clock, logger } = this.#deps;
     const beforeBytes = this.#stateBytes;
+    const outcome = yield* this.#rewrite(due);
+    this.#compactedAt = clock.monotonic();
+    await this.#breathe();
+    if (outcome.isChanged)
+      logger.info({ beforeBytes, afterBytes: this.#stateBytes }, 'compacted the state');
+    return outcome;
+  }
+
+  /** Starts with the deepest tables: they are narrow, and take the markers above them along. */
+  async *#rewrite(due: readonly SurveyedTable[], within?: KeyRange): Steps<Outcome> {
+    const { room } = this.#deps;
     const verified = new Set<string>();
     let lacksSpace = false;
     for (const { path } of due.toSorted((a, b) => b.level - a.level)) {
@@ -274,7 +345,7 @@ export class Compactor {
       this.#measure(tables);
       const table = tables.find((each) => each.path === path);
       if (table === undefined) continue;
-      const { range, inputs } = planStep(table, tables);
+      const { range, inputs } = planStep(table, tables, within);
       if (!(await room.hasRoom(bytesOf(inputs) - garbageBytesOf(inputs)))) {
         lacksSpace = true;
         continue;
@@ -289,12 +360,7 @@ export class Compactor {
     const left = await this.#survey.list();
     this.#measure(left);
     const paths = new Set(left.map(({ path }) => path));
-    const isChanged = due.some(({ path }) => !paths.has(path));
-    this.#compactedAt = clock.monotonic();
-    await this.#breathe();
-    if (isChanged)
-      logger.info({ beforeBytes, afterBytes: this.#stateBytes }, 'compacted the state');
-    return { isChanged, lacksSpace };
+    return { isChanged: due.some(({ path }) => !paths.has(path)), lacksSpace };
   }
 
   async #verify(path: string): Promise<void> {

@@ -11,12 +11,23 @@ export type Step = {
   readonly inputs: readonly SurveyedTable[];
 };
 
-/** Returns a step that rewrites `table`, which is one of `tables`. */
-export function planStep(table: SurveyedTable, tables: readonly SurveyedTable[]): Step {
-  const below = tables.filter((each) => each.level > table.level && overlaps(each, table));
+/** Returns a step that rewrites `table`, which is one of `tables`. Only its keys `within` need to go all the way down. */
+export function planStep(
+  table: SurveyedTable,
+  tables: readonly SurveyedTable[],
+  within: KeyRange = table,
+): Step {
+  const deeper = tables.filter(({ level }) => level > table.level);
+  const part = {
+    first: within.first > table.first ? within.first : table.first,
+    last: within.last < table.last ? within.last : table.last,
+  };
+  // With nothing to merge into, a narrow range may leave the table as it is.
+  const keys = deeper.some((each) => overlaps(each, part)) ? part : table;
+  const below = deeper.filter((each) => overlaps(each, keys));
   // A table of an upper level can span the whole state. One key of it is enough to move it down a level.
   const isWide = below.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > belowBytesMax;
-  const range = { first: table.first, last: isWide ? table.first : table.last };
+  const range = { first: keys.first, last: isWide ? keys.first : keys.last };
   const inputs: SurveyedTable[] = [];
   let above: readonly KeyRange[] = [];
   for (let level = 0; level < levelCount; level += 1) {

@@ -18,6 +18,7 @@ import type { Disk } from '../disk/disk.ts';
 import { IoError } from '../errors.ts';
 import type { Engine, EngineFile, EngineLinks, EngineSnapshot, EngineWrite } from './engine.ts';
 import { openFailure, readFailure } from './level-errors.ts';
+import { ReadSample, WriteSample } from './level-samples.ts';
 import { LevelSnapshot } from './level-snapshot.ts';
 import {
   countTableFiles,
@@ -69,6 +70,8 @@ const keyCharactersMax = 8000;
 const asBuffer = { keyEncoding: 'utf8', valueEncoding: 'buffer' };
 
 export class LevelEngine implements Engine {
+  readonly readSample: ReadSample;
+  readonly writeSample = new WriteSample();
   #level: Level;
   /** `#level` is the copy that serves reads during `reopen`. */
   #isOnStandby = false;
@@ -95,6 +98,7 @@ export class LevelEngine implements Engine {
     this.#path = options.path;
     this.#clock = clock;
     this.#disk = disk;
+    this.readSample = new ReadSample(clock);
   }
 
   /**
@@ -124,7 +128,7 @@ export class LevelEngine implements Engine {
 
   snapshot(): EngineSnapshot {
     return new LevelSnapshot(
-      { level: this.#level, path: this.#path, mode: this.#scanMode },
+      { level: this.#level, path: this.#path, mode: this.#scanMode, sample: this.readSample },
       this.#snapshots,
     );
   }
@@ -162,6 +166,7 @@ export class LevelEngine implements Engine {
       const log = await findNewestLog(this.#path);
       // Snapshots may have been registered since the turn began.
       this.#unregisterSnapshots();
+      this.writeSample.clear();
       const progress = { isDone: false };
       compacting = level.compactRange(first, last).finally(() => {
         progress.isDone = true;
@@ -283,6 +288,7 @@ export class LevelEngine implements Engine {
     let turnEndsAt = clock.monotonic() + turnMsMin;
     for (const write of writes) {
       count += 1;
+      this.writeSample.add(write);
       if (write.kind === 'delete') batch.del(write.key);
       // The first write must use the public method, or the batch would consider itself empty.
       else if (batch.length > 0 && isBare(batch))

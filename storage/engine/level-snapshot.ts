@@ -16,11 +16,17 @@ import { invariant } from '../../base/invariant.ts';
 import { ViewEndedError } from '../errors.ts';
 import type { EngineIterator, EngineRange, EngineSnapshot } from './engine.ts';
 import { readFailure } from './level-errors.ts';
+import { rangeAfter, type ReadSample } from './level-samples.ts';
 import { partsIterator } from './parts-iterator.ts';
 import type { ReadMode } from './raw-values.ts';
 import { isMangled } from './raw-values.ts';
 
-type Source = { readonly level: ClassicLevel; readonly path: string; readonly mode: ReadMode };
+type Source = {
+  readonly level: ClassicLevel;
+  readonly path: string;
+  readonly mode: ReadMode;
+  readonly sample: ReadSample;
+};
 type Pair = readonly [key: string, value: string];
 
 const readAheadBytes = 256 * 1024;
@@ -47,8 +53,9 @@ export class LevelSnapshot implements EngineSnapshot {
 
   iterate(range: EngineRange): EngineIterator {
     invariant(this.#state.kind !== 'closed', 'iterating over a closed snapshot');
-    if (range.parts === undefined) return this.#iterateWhole(range);
-    return partsIterator(range, (rest) => this.#iterateWhole(rest));
+    const open = (whole: EngineRange): EngineIterator =>
+      this.#source.sample.observe(this.#iterateWhole(whole), whole);
+    return range.parts === undefined ? open(range) : partsIterator(range, open);
   }
 
   #iterateWhole(range: EngineRange): EngineIterator {
@@ -176,11 +183,6 @@ class SharedIterator {
     // Resolves after any read in progress and cannot fail.
     void this.#iterator.close();
   }
-}
-
-/** Returns the part of `range` that follows `key` in scan order. */
-function rangeAfter({ start, end, reverse }: EngineRange, key: string): EngineRange {
-  return reverse ? { start, end: key, reverse } : { start: `${key}\0`, end, reverse };
 }
 
 class LevelIterator implements EngineIterator {

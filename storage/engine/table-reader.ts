@@ -88,6 +88,19 @@ export class TableReader {
     return blocksIn(this.read(this.#readFooter().index));
   }
 
+  /** Lists the blocks that may hold keys in [start, end), which are UTF-8. */
+  listBlocksIn(start: Buffer, end: Buffer): readonly Block[] {
+    const index = this.read(this.#readFooter().index);
+    const blocks: Block[] = [];
+    // An entry's key lies between the last key of its block and the first key of the next.
+    for (const entry of recordsIn(index)) {
+      if (entry.key.compare(start) < 0) continue;
+      blocks.push(new Cursor(index.subarray(entry.start)).takeHandle());
+      if (entry.key.compare(end) >= 0) break;
+    }
+    return blocks;
+  }
+
   read(block: Block): Uint8Array {
     const chunks = this.#readBlocks([block]);
     for (;;) {

@@ -1,10 +1,15 @@
-/** Picks records from a LevelDB table, each with a chance in proportion to its size. */
+/** Picks records from a LevelDB table, each with a chance in proportion to its size, and counts those in a range. */
 import { crc32 } from 'node:zlib';
 import { invariant } from '../../base/invariant.ts';
 import type { Disk } from '../disk/disk.ts';
 import { rawMarker } from './raw-values.ts';
 import { openIfThere, recordsIn, stepBytes, TableReader } from './table-reader.ts';
 import type { TableRecord } from './table-reader.ts';
+
+/** Twice what one read of an iterator returns, so that a count of live records is exact. */
+const countedBytesMax = 512 * 1024;
+
+type Deps = { readonly disk: Pick<Disk, 'open'>; readonly breathe: () => Promise<void> };
 
 export type TableSample = {
   /** The lowest and the highest key. */
@@ -26,7 +31,7 @@ export function samplePositions(count: number, bytes: number, seed: number): rea
 export async function sampleTable(
   path: string,
   count: number,
-  deps: { readonly disk: Pick<Disk, 'open'>; readonly breathe: () => Promise<void> },
+  deps: Deps,
 ): Promise<TableSample | undefined> {
   const file = await openIfThere(deps.disk, path);
   if (file === undefined) return undefined;
@@ -44,6 +49,33 @@ export async function sampleTable(
       records.push(recordAt(position));
     }
     return { first: recordAt(0).key, last: recordAt(bytes - 1).key, records };
+  } finally {
+    await file.close();
+  }
+}
+
+/** Counts all versions and deletion markers in [start, end), and extrapolates in a long range. Verifies what it reads. */
+export async function countRecords(
+  path: string,
+  range: { readonly start: string; readonly end: string },
+  deps: Deps,
+): Promise<number> {
+  const file = await openIfThere(deps.disk, path);
+  if (file === undefined) return 0;
+  try {
+    const table = new TableReader(file, await file.size(), stepBytes);
+    const [start, end] = [Buffer.from(range.start), Buffer.from(range.end)];
+    const blocks = table.listBlocksIn(start, end);
+    let [count, bytes] = [0, 0];
+    for (const [at, block] of blocks.entries()) {
+      if (bytes >= countedBytesMax) return (count * blocks.length) / at;
+      await deps.breathe();
+      const isInside = at > 0 && at < blocks.length - 1;
+      for (const { key } of recordsIn(table.read(block)))
+        if (isInside || (key.compare(start) >= 0 && key.compare(end) < 0)) count += 1;
+      bytes += block.end - block.position;
+    }
+    return count;
   } finally {
     await file.close();
   }

@@ -1,14 +1,15 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
 import type { Task } from '../../../base/scheduler.ts';
 import { diskBudget } from '../../../storage/disk-budget.ts';
 import { Compactor } from '../../../storage/compaction/compactor.ts';
 import { NodeDisk } from '../../../storage/disk/node-disk.ts';
-import type { EngineWrite } from '../../../storage/engine/engine.ts';
+import type { EngineRange, EngineWrite } from '../../../storage/engine/engine.ts';
 import { openDiskEngine } from '../../../storage/engine/value-log/value-log-engine.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
+import { countRecords } from '../../../storage/engine/table-sample.ts';
 import { TurningClock } from '../../support/manual-clock.ts';
 import { flipBits } from '../../support/storage/file-damage.ts';
 
@@ -120,7 +121,7 @@ async function setUp({ isRaw = false, stored = value } = {}) {
   };
   await write(() => stored);
   await world.engine.compact({ first: '', last: 'z' });
-  return { world, write, tableBytes, start, tick, until, restart, failures, rounds };
+  return { world, clock, write, tableBytes, start, tick, until, restart, failures, rounds };
 }
 
 describe.each([
@@ -303,4 +304,99 @@ test('writes and views during a compaction stay exact', async () => {
     const values = Array.from({ length: count }, (_, number) => world.engine.get(keyOf(number)));
     expect(new Set(values)).toEqual(new Set([next.repeat(500)]));
   }
+});
+
+const smallKey = (number: number) => `p\u00e9${String(number).padStart(6, '0')}`;
+
+describe('dead records that take little space', () => {
+  const all = { start: 'p', end: 'q', reverse: false };
+
+  async function setUpReads() {
+    const setup = await setUp({ stored: 'v' });
+    const { world, clock } = setup;
+    /** Each batch adds 100 keys, and deletes those of the batch before. */
+    const slide = async (batches = 20) => {
+      for (let first = 100; first <= 100 * batches; first += 100)
+        await world.engine.write(
+          Array.from({ length: 100 }).flatMap((_, at): EngineWrite[] => [
+            { kind: 'put', key: smallKey(first + at), value: 'v' },
+            { kind: 'delete', key: smallKey(first + at - 100) },
+          ]),
+        );
+    };
+    const read = async (range: EngineRange, { times = 32, ms = 1 } = {}) => {
+      for (let time = 0; time < times; time += 1) {
+        const snapshot = world.engine.snapshot();
+        const iterator = snapshot.iterate(range);
+        const reading = iterator.next(1000);
+        clock.jump(ms);
+        await reading;
+        await iterator.close();
+        snapshot.close();
+      }
+      await setup.tick(2);
+      expect(setup.failures).toEqual([]);
+    };
+    const storedCount = async () => {
+      await world.engine.endTable();
+      const deps = { disk: world.room.disk, breathe: async () => await Promise.resolve() };
+      let sum = 0;
+      for (const { path } of world.engine.tables()) sum += await countRecords(path, all, deps);
+      return sum;
+    };
+    return { ...setup, slide, read, storedCount };
+  }
+
+  describe.each(["LevelDB's memtable", 'tables from before a restart'])('in %s', (where) => {
+    test.each([
+      ['forwards', all],
+      ['in reverse', { ...all, reverse: true }],
+      ['beyond the end of its range', { start: 'n', end: 'o', reverse: false }],
+      ['on the way to the start of its reverse range', { start: 'n', end: 'o', reverse: true }],
+      ['beyond the end of its reverse range', { start: smallKey(2000), end: 'q', reverse: true }],
+    ])('are compacted when a read passes them %s', async (_, range) => {
+      const { slide, read, storedCount, restart } = await setUpReads();
+      await slide();
+      if (where.startsWith('tables')) await restart();
+      await read(range);
+      expect(await storedCount()).toBe(100);
+    });
+  });
+
+  test('include the overwritten versions of one key', async () => {
+    const { world, read, storedCount } = await setUpReads();
+    await world.engine.write(
+      Array.from({ length: 3000 }, (_, at) => ({ kind: 'put', key: 'pk', value: String(at) })),
+    );
+    // Every checkpoint also writes its mark.
+    await world.engine.write([{ kind: 'put', key: 'mapplied', value: 'v' }]);
+    await read(all);
+    expect([await storedCount(), world.engine.get('pk')]).toEqual([1, '2999']);
+  });
+
+  test('stay until they have cost reads as much as the rewrite', async () => {
+    const { slide, read, storedCount } = await setUpReads();
+    await slide();
+    await read(all, { times: 1, ms: 60_000 });
+    expect(await storedCount()).toBe(4000);
+    await read(all);
+    expect(await storedCount()).toBe(100);
+  });
+
+  test('stay while the disk has no room', async () => {
+    const { world, slide, read, storedCount } = await setUpReads();
+    await slide();
+    world.room.freeBytes = 0;
+    await read(all);
+    expect(await storedCount()).toBe(4000);
+  });
+
+  test('are not suspected merely because reads are slow', async () => {
+    const { world, slide, read } = await setUpReads();
+    await slide(2);
+    const compact = vi.spyOn(world.engine.host, 'compact');
+    for (const range of [all, { start: 'd', end: 'e', reverse: true }])
+      await read(range, { ms: 5000 });
+    expect(compact).not.toHaveBeenCalled();
+  });
 });

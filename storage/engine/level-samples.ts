@@ -1,0 +1,101 @@
+/**
+ * Samples of LevelDB's reads and writes, for `compaction/dead-records.ts`. LevelDB tells neither how many dead records
+ * an iterator has passed, nor what its memtable holds.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { EngineIterator, EngineRange } from './engine.ts';
+
+/** A sample is ready once reads have taken this long. */
+const readyMs = 30;
+/** Gives a read a chance even if the clock is too coarse for it. */
+const readMsMin = 0.01;
+const writesPerSample = 64;
+/** Stands for more records than fit in LevelDB's memtable. */
+const keysMax = 4096;
+
+/** One call of `next` on the rest of a range. It stands for `weight` reads. */
+export type SampledRead = {
+  readonly range: EngineRange;
+  readonly countMax: number;
+  readonly weight: number;
+};
+
+/** Keeps one read, with a chance in proportion to its duration. Slowing all reads alike changes no weight. */
+export class ReadSample {
+  /** Called after each read while a sample is ready. */
+  onReady: (() => void) | undefined;
+  readonly #clock: Clock;
+  #kept: (Omit<SampledRead, 'weight'> & { readonly ms: number }) | undefined;
+  #totalMs = 0;
+  #count = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get ready(): SampledRead | undefined {
+    if (this.#kept === undefined || this.#totalMs < readyMs) return undefined;
+    const { range, countMax, ms } = this.#kept;
+    return { range, countMax, weight: this.#totalMs / ms };
+  }
+
+  clear(): void {
+    this.#kept = undefined;
+    this.#totalMs = 0;
+  }
+
+  observe(iterator: EngineIterator, { start, end, reverse }: EngineRange): EngineIterator {
+    const whole = { start, end, reverse };
+    let last: string | undefined;
+    return {
+      next: async (countMax) => {
+        const startedAt = this.#clock.monotonic();
+        const pairs = await iterator.next(countMax);
+        const ms = Math.max(readMsMin, this.#clock.monotonic() - startedAt);
+        this.#totalMs += ms;
+        if (fractionOf(this.#count++) * this.#totalMs < ms) {
+          const range = last === undefined ? whole : rangeAfter(whole, last);
+          this.#kept = { range, countMax, ms };
+        }
+        last = pairs.at(-1)?.[0] ?? last;
+        if (this.#totalMs >= readyMs) this.onReady?.();
+        return pairs;
+      },
+      close: () => iterator.close(),
+    };
+  }
+}
+
+/** The keys of some recent puts and deletions. LevelDB may have flushed these on its own since. */
+export class WriteSample {
+  #keys: string[] = [];
+  #count = 0;
+  #gap = 0;
+
+  add(write: { readonly key: string }): void {
+    if (this.#gap-- > 0) return;
+    this.#gap = Math.floor(fractionOf(this.#count) * (2 * writesPerSample - 1));
+    this.#keys[this.#count++ % keysMax] = write.key;
+  }
+
+  clear(): void {
+    this.#keys = [];
+    this.#count = 0;
+  }
+
+  /** Estimates the writes in [start, end). */
+  countIn({ start, end }: Pick<EngineRange, 'start' | 'end'>): number {
+    return writesPerSample * this.#keys.filter((key) => key >= start && key < end).length;
+  }
+}
+
+/** Returns the part of `range` that follows `key` in scan order. */
+export function rangeAfter({ start, end, reverse }: EngineRange, key: string): EngineRange {
+  return reverse ? { start, end: key, reverse } : { start: `${key}\0`, end, reverse };
+}
+
+/** Hashes a count into [0, 1), so that a sample follows no rhythm of the workload. */
+function fractionOf(count: number): number {
+  const mixed = Math.imul(count, 0x9e_37_79_b1);
+  return (Math.imul(mixed ^ (mixed >>> 15), 0x9e_37_79_b1) >>> 0) / 2 ** 32;
+}
