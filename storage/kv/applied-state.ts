@@ -17,7 +17,8 @@ import type { EngineDirectory } from '../engine/engine-directory.ts';
 import type { EngineWrite } from '../engine/engine.ts';
 import { retryingEngine } from '../engine/retrying-engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
-import { CorruptionError, DamagedRecordError } from '../errors.ts';
+import { hostOf } from '../engine/value-log/value-log-engine.ts';
+import { CorruptionError, DamagedRecordError, IoError } from '../errors.ts';
 import { ApplyJournal } from './memtable/apply-journal.ts';
 import { Catalog } from './catalog/catalog.ts';
 import { ChangeLog } from './changes/change-log.ts';
@@ -70,6 +71,7 @@ import { findInMemtables, spanOf } from './read/reader.ts';
 import type { RecordText, StoredEntry } from './model/record.ts';
 import { decodeRecord, isExpired } from './model/record.ts';
 import { RowCache } from './read/row-cache.ts';
+import { ShadowedRuns } from './read/shadowed-runs.ts';
 import { SessionIndex } from './session/session-index.ts';
 import { readSessionIndex } from './session/sessions.ts';
 import { emptyHash, StateHash } from './state-hash.ts';
@@ -86,6 +88,8 @@ export type AppliedStateOptions = ChangeLogOptions & {
   readonly cacheBytesMax: number;
   /** Opens a damaged state for export. Skips repair and migration, which would fail on the damage. */
   readonly isSalvaged?: boolean;
+  /** Turns D-7 off, for the simulator. */
+  readonly writesAllDeletions?: boolean | undefined;
 };
 
 export type AppliedStateDeps = {
@@ -148,6 +152,7 @@ export class AppliedState {
   readonly #hash: StateHash;
   readonly #views: OpenViews;
   readonly #cacheBytesMax: number;
+  readonly #writesAllDeletions: boolean;
   readonly #rows: RowCache;
   /** One per wire protocol. */
   readonly #lists: ListCache[] = [];
@@ -161,9 +166,11 @@ export class AppliedState {
   /** Scratch buffer for the entry being applied. */
   readonly #writes = new EncodedWrites();
   #epoch: EngineEpoch;
+  #shadowedRuns = new ShadowedRuns();
 
   private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: Stored) {
     this.#cacheBytesMax = options.cacheBytesMax;
+    this.#writesAllDeletions = options.writesAllDeletions === true || options.isSalvaged === true;
     this.#rows = new RowCache((key) => stored.engine.get(key), options.cacheBytesMax);
     this.#deps = deps;
     this.#views = stored.views;
@@ -447,7 +454,8 @@ export class AppliedState {
     // Apply stops if the next memtable fills up meanwhile.
     const isHurried = (): boolean => this.active.bytes > checkpoint.frozen.bytes / 8;
     const changes = await this.changeLog.write(isHurried);
-    const newest = await checkpoint.frozen.newest(this.#pause);
+    const mayBeStored = this.#writesAllDeletions ? undefined : this.#mayBeStored;
+    const newest = await checkpoint.frozen.newest(this.#pause, mayBeStored);
     const metadata = [...changes, ...journal, ...this.#formatMarkers(checkpoint)];
     await this.engine.write({
       [Symbol.iterator]: () => checkpointWrites(newest, checkpoint.target, metadata),
@@ -455,6 +463,19 @@ export class AppliedState {
     await this.#deps.directory.syncNames();
     await this.changeLog.removeFiles();
   }
+
+  /**
+   * Returns false only if deleting `key` would leave the engine as it is (D-7). The answer holds until the checkpoint is
+   * written, since nothing else adds a memtable's key to the engine. A damaged record counts as stored.
+   */
+  readonly #mayBeStored = (key: KeyText): boolean => {
+    try {
+      return hostOf(this.#deps.directory.engine).get(key) !== undefined;
+    } catch (error) {
+      if (error instanceof CorruptionError || error instanceof IoError) return true;
+      throw error;
+    }
+  };
 
   /** Deletes trimmed changes without a checkpoint. Everything applied must be checkpointed. A failure is fatal. */
   async writeChangeLog(): Promise<void> {
@@ -468,6 +489,7 @@ export class AppliedState {
   /** Drops the frozen memtable once its checkpoint is durable. */
   onWritten({ target, frozen }: Checkpoint): void {
     this.#written = frozen;
+    this.#shadowedRuns = new ShadowedRuns();
     this.#checkpointed = target.index;
     this.changeLog.onWritten();
     this.#setMemtables([this.#memtables[0]]);
@@ -498,6 +520,7 @@ export class AppliedState {
       memtables: this.#memtables,
       indexes: this.executor.indexes.set,
       epoch: this.#epoch,
+      shadowedRuns: this.#shadowedRuns,
       findLatest: this.#findLatest,
       cacheWriterFor: this.#cacheWriterFor,
       pause: this.#pause,

@@ -4,6 +4,8 @@
  *
  * The data lives in a few typed arrays that are reused after a checkpoint, which avoids garbage collection and cache
  * misses. A put is one hash lookup. Keys are sorted lazily, in bounded steps, only when a scan needs them.
+ *
+ * The sorted keys leave out what is deleted for every view, so a scan must look up the keys of older layers with `find`.
  */
 import type { LogIndex } from '../../../base/brand.ts';
 import type { EngineWrite } from '../../engine/engine.ts';
@@ -27,21 +29,27 @@ import { KeySlots, noValue } from './key-slots.ts';
 import type { LargeRecord } from './large-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import { partitionPoint } from '../search.ts';
 
 /** `record` is undefined for a tombstone. */
 export type Version = { readonly record: RecordText | undefined };
 
 /**
- * A version's fields: offset of its write, log index relative to `#firstIndex`, previous version, and 1 if superseded.
+ * A version's fields: offset of its write, log index relative to `#firstIndex`, previous version, and next version or
+ * 0. The last field counts only in a key's newest version, and is 1 if the key is among the sorted keys.
  */
-const [startField, indexField, olderField, isReplacedField] = [0, 1, 2, 3];
-const fieldCount = 4;
+const [startField, indexField, olderField, newerField, isSortedField] = [0, 1, 2, 3, 4];
+const fieldCount = 5;
 /** Approximate memory per version besides its write. */
 const overheadBytes = 40;
 /** Limit on the keys that one `sortSome` call sorts. */
 const sortStep = 2048;
 /** Up to this many new keys are inserted one by one instead of merged. */
 const insertMax = 8;
+/** Limit on the versions that `isUnchanged` examines. */
+const changesMax = 4096;
+/** Lookups that `newest` makes before it yields. */
+const lookupsPerTurn = 256;
 const noBytes = Buffer.alloc(0);
 
 export class Memtable implements KeyOwner {
@@ -54,9 +62,12 @@ export class Memtable implements KeyOwner {
   #firstIndex = 0;
   /** The newest version of each key. */
   readonly #newest = new KeySlots(this);
-  /** The sorted keys of the versions before `#sortedEnd`. */
+  /** Has the key of each record before `#sortedEnd` that an open or a future view sees. */
   #sorted: KeyText[] = [];
   #sortedEnd = 0;
+  /** The indexes of the open views, ascending. */
+  readonly #viewIndexes: LogIndex[] = [];
+  #hasTombstones = false;
   #greatest: KeyText = '';
   #earlierBytes = 0;
   /** The large records by the offset of their writes, and those offsets by alias. */
@@ -78,6 +89,19 @@ export class Memtable implements KeyOwner {
     return this.#newest.size;
   }
 
+  get hasTombstones(): boolean {
+    return this.#hasTombstones;
+  }
+
+  /** Keeps the records at `index` among the sorted keys until `leave`. `index` must be that of the last applied entry. */
+  join(index: LogIndex): void {
+    this.#viewIndexes.push(index);
+  }
+
+  leave(index: LogIndex): void {
+    this.#viewIndexes.splice(this.#viewIndexes.indexOf(index), 1);
+  }
+
   /** Adds the writes of the entry at `index`. Indexes must not decrease. */
   put(writes: EncodedWrites, index: LogIndex): void {
     if (writes.length === 0) return;
@@ -91,10 +115,13 @@ export class Memtable implements KeyOwner {
       this.#versionsEnd += fieldCount;
       versions[version + startField] = start;
       versions[version + indexField] = index - this.#firstIndex;
-      versions[version + isReplacedField] = 0;
+      versions[version + newerField] = 0;
       const older = this.#newest.set(key, version);
       versions[version + olderField] = older;
-      if (older !== noValue) versions[older + isReplacedField] = 1;
+      versions[version + isSortedField] =
+        older === noValue ? 0 : (versions[older + isSortedField] ?? 0);
+      if (this.#writes[start] === writeKinds.deleted) this.#hasTombstones = true;
+      if (older !== noValue) versions[older + newerField] = version;
       else if (key > this.#greatest) this.#greatest = key;
       start = writeEndAt(this.#writes, start);
     }
@@ -124,9 +151,27 @@ export class Memtable implements KeyOwner {
     return true;
   }
 
-  /** Returns each key's newest version, nearly sorted, and all aliases. The memtable must not change while the result is in use. */
-  async newest(pause: () => Promise<void>): Promise<Iterable<EngineWrite>> {
-    const starts = this.#newestStarts();
+  /**
+   * Returns each key's newest version, nearly sorted, and all aliases. Leaves out a key that was written and deleted
+   * here, if `mayBeStored` denies it. The memtable must not change while the result is in use.
+   */
+  async newest(
+    pause: () => Promise<void>,
+    mayBeStored?: (key: KeyText) => boolean,
+  ): Promise<Iterable<EngineWrite>> {
+    const all = new Int32Array(this.keyCount);
+    let [count, lookups] = [0, 0];
+    for (let version = 0; version < this.#versionsEnd; version += fieldCount) {
+      if (this.#versions[version + newerField] !== 0) continue;
+      // A key that was only deleted is nearly always stored, so a lookup would be wasted.
+      const hasOlder = this.#versions[version + olderField] !== noValue;
+      if (mayBeStored !== undefined && hasOlder && this.#isTombstone(version)) {
+        if (++lookups % lookupsPerTurn === 0) await pause();
+        if (!mayBeStored(this.#keyOf(version))) continue;
+      }
+      all[count++] = this.#startOf(version);
+    }
+    const starts = all.subarray(0, count);
     await orderByKey(this.#writes, starts, pause);
     return { [Symbol.iterator]: () => this.#writesAt(starts) };
   }
@@ -141,6 +186,7 @@ export class Memtable implements KeyOwner {
     this.#aliases.clear();
     this.#sorted = [];
     this.#sortedEnd = 0;
+    this.#hasTombstones = false;
     this.#greatest = '';
   }
 
@@ -151,31 +197,33 @@ export class Memtable implements KeyOwner {
     return this.#greatest < start;
   }
 
-  /** Returns true if no key in [start, end) has a version above `index`; false also if one sort step is not enough. */
+  /** Returns true if no key in [start, end) has a version above `index`; false also if too many versions are above it. */
   isUnchanged(
     { start, end }: { readonly start: KeyText; readonly end: KeyText },
     index: LogIndex,
   ): boolean {
     if (this.endsBefore(start)) return true;
-    if (!this.sortSome()) return false;
-    for (let position = this.seek(start); ; position += 1) {
-      const key = this.keyAt(position);
-      if (key === undefined || key >= end) return true;
-      if (this.#indexOf(this.#newest.get(key)) > index) return false;
+    for (let count = 1; count <= changesMax; count += 1) {
+      const version = this.#versionsEnd - count * fieldCount;
+      if (version < 0 || this.#indexOf(version) <= index) return true;
+      const key = this.#keyOf(version);
+      if (key >= start && key < end) return false;
     }
+    return false;
   }
 
-  /** Does one bounded sort step. Returns true once `seek` and `keyAt` cover all keys. */
+  /** Does one bounded sort step. Returns true once `seek` and `keyAt` cover all keys that have a record in some view. */
   sortSome(): boolean {
-    if (this.#sorted.length === this.keyCount) {
-      this.#sortedEnd = this.#versionsEnd;
-      return true;
-    }
     const keys: KeyText[] = [];
-    const end = this.#versionsEnd;
+    const [versions, end] = [this.#versions, this.#versionsEnd];
     for (; this.#sortedEnd < end && keys.length < sortStep; this.#sortedEnd += fieldCount) {
-      if (this.#versions[this.#sortedEnd + olderField] !== noValue) continue;
-      keys.push(keyTextAt(this.#writes, this.#startOf(this.#sortedEnd)));
+      const version = this.#sortedEnd;
+      if (!this.#isVisibleRecord(version)) continue;
+      const isNewest = versions[version + newerField] === 0;
+      const newest = isNewest ? version : this.#newest.get(this.#keyOf(version));
+      if (versions[newest + isSortedField] === 1) continue;
+      versions[newest + isSortedField] = 1;
+      keys.push(this.#keyOf(version));
     }
     if (keys.length <= insertMax) {
       for (const key of keys) this.#sorted.splice(lowerBound(this.#sorted, key), 0, key);
@@ -185,10 +233,21 @@ export class Memtable implements KeyOwner {
         keys.toSorted((a, b) => (a < b ? -1 : 1)),
       );
     }
-    return this.#sorted.length === this.keyCount;
+    return this.#sortedEnd === end;
   }
 
-  /** Returns the position of the first sorted key at or above `key`. Positions are valid until the next `sortSome`. */
+  /** Removes the keys that no view sees from the sorted positions [from, to), so that only one scan passes them. */
+  prune(from: number, to: number): void {
+    let end = from;
+    for (const key of this.#sorted.slice(from, to)) {
+      const newest = this.#newest.get(key);
+      if (this.#hasVisibleRecord(newest)) this.#sorted[end++] = key;
+      else this.#versions[newest + isSortedField] = 0;
+    }
+    if (end < to) this.#sorted.splice(end, to - end);
+  }
+
+  /** Returns the position of the first sorted key at or above `key`. Positions are valid until the next `sortSome` or `prune`. */
   seek(key: KeyText): number {
     return lowerBound(this.#sorted, key);
   }
@@ -205,12 +264,34 @@ export class Memtable implements KeyOwner {
     return this.#firstIndex + (this.#versions[version + indexField] ?? 0);
   }
 
-  #newestStarts(): Int32Array {
-    const starts = new Int32Array(this.keyCount);
-    for (let version = 0, at = 0; version < this.#versionsEnd; version += fieldCount) {
-      if (this.#versions[version + isReplacedField] === 0) starts[at++] = this.#startOf(version);
+  #keyOf(version: number): KeyText {
+    return keyTextAt(this.#writes, this.#startOf(version));
+  }
+
+  #isTombstone(version: number): boolean {
+    return this.#writes[this.#startOf(version)] === writeKinds.deleted;
+  }
+
+  /** Returns true for a record that an open or a future view sees. Once false, it stays false. */
+  #isVisibleRecord(version: number): boolean {
+    const newer = this.#versions[version + newerField] ?? 0;
+    if (newer !== 0 && !this.#hasViewIn(this.#indexOf(version), this.#indexOf(newer))) return false;
+    return !this.#isTombstone(version);
+  }
+
+  #hasVisibleRecord(newest: number): boolean {
+    for (let at = newest; at !== noValue; at = this.#versions[at + olderField] ?? noValue) {
+      if (this.#isVisibleRecord(at)) return true;
+      if (!this.#hasViewIn(0, this.#indexOf(at))) break;
     }
-    return starts;
+    return false;
+  }
+
+  /** Returns true if a view is open at an index in [from, to). */
+  #hasViewIn(from: number, to: number): boolean {
+    const indexes = this.#viewIndexes;
+    if ((indexes[0] ?? to) >= to) return false;
+    return (indexes[partitionPoint(indexes, (index) => index >= from)] ?? to) < to;
   }
 
   /** Copies the writes, with each large record in place of its stub. */

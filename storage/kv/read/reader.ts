@@ -32,6 +32,7 @@ import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden, visibleParts } from '../ranges/tombstone.ts';
 import { partitionPoint } from '../search.ts';
 import type { RangeScan, ListedEntry, ScanLimit, Span } from './range-scan.ts';
+import type { ShadowedRuns } from './shadowed-runs.ts';
 
 type Detail = {
   /** The caller needs only keys, versionstamps and deadlines, so a large record may be cut off after its header. */
@@ -110,6 +111,7 @@ export type ViewSource = {
   readonly indexes?: IndexSet;
   readonly memtables: readonly Memtable[];
   readonly epoch: EngineEpoch;
+  readonly shadowedRuns?: ShadowedRuns;
   /** Looks a key up in the engine as it is now. */
   readonly findLatest: (key: KeyText, detail: Detail) => RecordText | undefined;
   /** Returns the callback, if any, that caches the results of one scan. */
@@ -146,6 +148,11 @@ export function openStateView(source: ViewSource, onClose: () => void): StateVie
   return new OpenView(source, onClose);
 }
 
+function leave({ epoch, memtables, appliedIndex }: ViewSource): void {
+  epoch.leave();
+  for (const memtable of memtables) memtable.leave(appliedIndex);
+}
+
 class OpenView implements StateView {
   readonly appliedIndex: LogIndex;
   /** Cleared when the view ends, so that references to the view or its scans pin nothing. */
@@ -158,6 +165,7 @@ class OpenView implements StateView {
 
   constructor(source: ViewSource, onClose: () => void) {
     source.epoch.join();
+    for (const memtable of source.memtables) memtable.join(source.appliedIndex);
     this.appliedIndex = source.appliedIndex;
     this.#source = source;
     this.#onClose = onClose;
@@ -210,18 +218,18 @@ class OpenView implements StateView {
 
   end(reason: string): void {
     if (!this.#isOpen || this.#source === undefined) return;
-    const { epoch } = this.#source;
+    const source = this.#source;
     this.#source = undefined;
     this.#endReason = reason;
     // Iterators must close before their snapshot.
     for (const scan of this.#scans) void scan.close();
-    epoch.leave();
+    leave(source);
   }
 
   close(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    this.#source?.epoch.leave();
+    if (this.#source !== undefined) leave(this.#source);
     this.#onClose();
   }
 
@@ -304,9 +312,10 @@ class OpenView implements StateView {
   #openScan(bounds: ScanRange): RangeScan {
     const source = this.#requireSource();
     invariant(this.#isOpen, 'scan on a closed view');
+    const stored = source.shadowedRuns?.narrow(bounds, this.appliedIndex) ?? bounds;
     const scan = new MergedScan(bounds, {
       requireSource: () => this.#requireOpenSource(),
-      engine: bounds.start < bounds.end ? source.epoch.iterate(bounds) : noRecords,
+      engine: stored.start < stored.end ? source.epoch.iterate(stored) : noRecords,
       onClose: () => this.#scans.delete(scan),
     });
     this.#scans.add(scan);
@@ -359,7 +368,7 @@ type Pair = {
 type ScanDeps = {
   /** Throws `ViewEndedError` once the view has ended. The result must not be kept across an `await`. */
   readonly requireSource: () => ViewSource;
-  /** Iterates the same range. */
+  /** Iterates the same range, except for a shadowed run. */
   readonly engine: EngineIterator;
   readonly onClose: () => void;
 };
@@ -368,6 +377,7 @@ type ScanDeps = {
 class MergedScan implements RangeScan {
   readonly #requireSource: () => ViewSource;
   readonly #onClose: () => void;
+  readonly #range: EngineRange;
   readonly #reverse: boolean;
   readonly #start: KeyText;
   readonly #end: KeyText;
@@ -384,12 +394,15 @@ class MergedScan implements RangeScan {
   #engineIsDone = false;
   /** The last key visited. */
   #last: KeyText | undefined;
+  /** The engine's first records, as far as the memtables have replaced them all. */
+  readonly #shadowed = { count: 0, last: '', hasEnded: false };
   #isDone: boolean;
   #isOpen = true;
 
   constructor(bounds: ScanRange, { requireSource, engine, onClose }: ScanDeps) {
     this.#requireSource = requireSource;
     this.#onClose = onClose;
+    this.#range = bounds;
     this.#reverse = bounds.reverse;
     this.#start = bounds.start;
     this.#end = bounds.end;
@@ -413,13 +426,15 @@ class MergedScan implements RangeScan {
       // No `await` while the cursors are in use: a sort step would invalidate their positions.
       const source = this.#requireSource();
       const overlay = source.memtables.map((memtable) => this.#cursor(memtable));
-      for (let step = 0; step < stepsPerTurn; step += 1) {
+      let [isFull, hasPassedDeleted] = [false, false];
+      for (let step = 0; step < stepsPerTurn && !isFull; step += 1) {
         if (this.#taken === this.#fetched.length && !this.#engineIsDone) break;
         const pair = this.#take(source, overlay);
         if (pair === undefined) {
           this.#isDone = true;
           break;
         }
+        hasPassedDeleted ||= pair.record === undefined;
         if (pair.record === undefined || this.#isExpired(pair.record)) continue;
         if (isHidden(this.#tombstones, pair.key, pair.record)) continue;
         this.#fetchCount = 1;
@@ -427,8 +442,10 @@ class MergedScan implements RangeScan {
         const key = pair.key.slice(this.#prefixLength);
         entries.push(cutBytes === 0 ? { key, record } : { key, record, cutBytes });
         bytes += pair.key.length + pair.record.length;
-        if (entries.length >= limit.countMax || bytes >= limit.bytesMax) return entries;
+        isFull = entries.length >= limit.countMax || bytes >= limit.bytesMax;
       }
+      if (hasPassedDeleted) this.#spareLaterScans(source, overlay);
+      if (isFull) break;
       if (!this.#isDone) await source.pause();
       this.#requireSource();
       invariant(this.#isOpen, 'a scan was closed while it was read');
@@ -444,6 +461,14 @@ class MergedScan implements RangeScan {
     this.#taken = 0;
     this.#onClose();
     await this.#engine.close();
+  }
+
+  /** Lets later scans skip the deleted keys that this scan has passed. Invalidates the cursors. */
+  #spareLaterScans(source: ViewSource, overlay: readonly MemtableCursor[]): void {
+    for (const cursor of overlay) cursor.prune();
+    const { count, last } = this.#shadowed;
+    if (count > 0)
+      source.shadowedRuns?.add(this.#range, { last, index: source.appliedIndex }, count);
   }
 
   /** Doubles the fetch size while no entry is visible, to skip runs of expired records quickly. */
@@ -488,9 +513,15 @@ class MergedScan implements RangeScan {
     this.#last = nearest;
     const isStored = stored !== undefined && stored[0] === nearest;
     if (isStored) this.#taken += 1;
-    let isInMemtable = false;
-    for (const cursor of overlay) isInMemtable = cursor.skip(nearest) || isInMemtable;
-    const found = isInMemtable ? findInMemtables(memtables, nearest, appliedIndex) : undefined;
+    let mayHaveVersion = false;
+    for (const cursor of overlay)
+      mayHaveVersion = cursor.skip(nearest) || cursor.hasTombstones || mayHaveVersion;
+    const found = mayHaveVersion ? findInMemtables(memtables, nearest, appliedIndex) : undefined;
+    if (isStored && found === undefined) this.#shadowed.hasEnded = true;
+    else if (isStored && !this.#shadowed.hasEnded) {
+      this.#shadowed.count += 1;
+      this.#shadowed.last = nearest;
+    }
     if (found !== undefined || !isStored)
       return { key: nearest, record: found?.record, cutBytes: 0 };
     return { key: nearest, record: stored[1], cutBytes: cutBytesOf(stored) };
@@ -521,13 +552,17 @@ class MergedScan implements RangeScan {
     const start = this.#start;
     const end = this.#end;
     const reverse = this.#reverse;
-    let position = memtable.seek(this.#resumeKey) - (reverse ? 1 : 0);
+    const origin = memtable.seek(this.#resumeKey);
+    let position = origin - (reverse ? 1 : 0);
     const current = (): KeyText | undefined => {
       const key = memtable.keyAt(position);
       return key !== undefined && (reverse ? key >= start : key < end) ? key : undefined;
     };
     return {
       current,
+      hasTombstones: memtable.hasTombstones,
+      prune: () =>
+        reverse ? memtable.prune(position + 1, origin) : memtable.prune(origin, position),
       skip: (key) => {
         if (memtable.keyAt(position) !== key) return false;
         position += reverse ? -1 : 1;
@@ -538,6 +573,10 @@ class MergedScan implements RangeScan {
 }
 
 type MemtableCursor = {
+  /** If true, the memtable may have deleted a key at which the cursor does not stop. */
+  readonly hasTombstones: boolean;
+  /** Prunes the keys that the cursor has passed. */
+  readonly prune: () => void;
   /** Returns undefined at the end of the range. */
   readonly current: () => KeyText | undefined;
   /** Advances, and returns true, if the cursor is at `key`. */

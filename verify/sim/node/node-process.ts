@@ -75,6 +75,7 @@ export type NodeProcessOptions = {
   readonly logSkip?: LogSkipLimits & { readonly failureShare: number };
   readonly checkpointBytesMax: number;
   readonly checkpointIntervalMs: number;
+  readonly writesAllDeletions?: boolean | undefined;
   /** Datagrams can be lost, duplicated and reordered one by one; streams use the production transport. */
   readonly raftTransport: 'datagrams' | 'streams';
   readonly isEngineBarrierOn: boolean;
@@ -373,6 +374,7 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     checkpointBytesMax,
     checkpointIntervalMs,
     reclaimKeysMax,
+    writesAllDeletions: options.writesAllDeletions,
   };
   return {
     name: deps.namesake.name,
