@@ -70,6 +70,10 @@ await runScenario('bench', {
     'transactions against checks by hand, under contention, and on a busy index',
     () => import('./bench/scenarios/transactions.ts'),
   ],
+  churn: [
+    'CPU of a read while keys, index keys and messages come and go, against before',
+    () => import('./bench/scenarios/churn.ts'),
+  ],
   import: [
     'rate and memory of an import, compared with single puts',
     () => import('./bench/scenarios/import.ts'),
