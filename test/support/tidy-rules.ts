@@ -78,6 +78,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'api/model',
   ],
   'verify/sim': [
+    'client',
     'client/core',
     'node',
     'rpc',

@@ -6,10 +6,21 @@
  *   faults/           fault kinds and their schedule
  *   workload/         clients, watchers, queue consumers
  *   oracle/           invariants and models, checked during the run
+ *   bookings/         transactions and their model; verify/chaos/ runs the same transactions
  *   groups/           a run of its own, with several Raft groups
  *   recoveries/       a run with groups that an operator puts back, restores and removes
  *   linearizability/  the history checker, also used by verify/chaos/
  */
+export {
+  bookingsPrefix,
+  capacity,
+  createBookingIndex,
+  describeReadings,
+  guestSeat,
+  shows,
+  transact,
+} from './bookings/booking-script.ts';
+export type { Reading } from './bookings/booking-script.ts';
 export {
   chooseFaults,
   parseFaults,

@@ -34,6 +34,7 @@ export function describeStats(stats: RunStats, counts?: RunResult['counts']): st
     `${stats.rangesDeleted} ranges deleted, ${stats.blobsRead} blobs read, ${stats.segmentsShipped} segments shipped`,
     `${stats.messagesDelivered} messages delivered, ${stats.messagesReleased} released, ${stats.commitsStreamed} commits streamed`,
     `${stats.indexesBuilt} indexes built, ${stats.buildsFailed} builds failed and ${stats.buildsResumed} resumed, ${stats.indexReads} index reads`,
+    `${stats.transactionsCommitted} transactions committed, ${stats.transactionsValidated} transactions validated`,
     ...(stats.holderReads + stats.replicasRemoved > 0 ? describeRegions(stats) : []),
     `${stats.statesWatched} watched states, ${stats.viewsRead} views and ${stats.checked} operations checked`,
   ].join(', ');

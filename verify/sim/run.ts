@@ -5,6 +5,7 @@
 import { decodeMembership } from '../../raft/index.ts';
 import type { Entry, EntryId, Envelope, LogWrite } from '../../raft/index.ts';
 import type { Applied, Delivery } from '../../storage/index.ts';
+import { hasBookings } from './bookings/booking-users.ts';
 import { Cluster } from './cluster.ts';
 import type { Tally } from './node/node-process.ts';
 import type { NodeProbe } from './node/probe.ts';
@@ -51,6 +52,8 @@ export type RunOptions = RunChoice & {
   readonly selectiveIndexes?: boolean;
   /** Overrides whether queue messages have ordering keys. */
   readonly ordering?: boolean;
+  /** Overrides whether the run has the booking workload. */
+  readonly bookings?: boolean;
   /** Overrides whether a run with groups has an operator's recoveries, as even seeds do, or constant moves. */
   readonly recoveries?: boolean;
   /** A run with groups takes only its script. */
@@ -91,6 +94,7 @@ class Run implements NodeProbe {
     const { regions } = this.#plan;
     const { upgradeAtMs = this.#plan.upgradeAtMs, indexes = hasIndexes(seed, upgradeAtMs) } =
       options;
+    const { bookings = hasBookings(seed, upgradeAtMs) } = options;
     this.#cluster = new Cluster(
       { ...this.#plan, seed, upgradeAtMs, geography: regions?.geography },
       { scheduler: this.#scheduler, trace: this.#trace, findings: this.#findings, probe: this },
@@ -101,6 +105,7 @@ class Run implements NodeProbe {
       {
         ...this.#plan,
         indexes,
+        bookings,
         ordering,
         selectiveIndexes: options.selectiveIndexes ?? hasSelectiveIndexes(seed),
       },

@@ -49,6 +49,10 @@ export const zeroStats = {
   buildsResumed: 0,
   /** Gets and lists under the name of an index that had a result. */
   indexReads: 0,
+  /** Acknowledged transactions of the booking workload. */
+  transactionsCommitted: 0,
+  /** Those that returned or threw without a write. */
+  transactionsValidated: 0,
 
   // The rest are 0 in a run without regions.
   /** Strong reads that a holder of a read lease served at once. */

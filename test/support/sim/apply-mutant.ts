@@ -29,6 +29,8 @@ export type SimMutant = {
   readonly indexes?: true | 'selective';
   /** Queue messages have ordering keys. Otherwise none has. */
   readonly ordering?: true;
+  /** Every run has the booking workload. Otherwise none has. */
+  readonly bookings?: true;
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
   readonly stage?: Stage;
   /** The search leaves out the seeds that lack one of these optional workloads. */
@@ -49,7 +51,7 @@ export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant):
 }
 
 export function runOf(
-  { indexes, groups, ordering, recoveries, stage }: SimMutant,
+  { indexes, bookings, groups, ordering, recoveries, stage }: SimMutant,
   choice: RunChoice,
 ): RunOptions {
   return {
@@ -61,6 +63,7 @@ export function runOf(
       ? { indexes: true, selectiveIndexes: indexes === 'selective', upgradeAtMs: 0 }
       : { indexes: false }),
     ...(ordering ? { ordering, upgradeAtMs: 0 } : { ordering: false }),
+    ...(bookings ? { bookings, upgradeAtMs: 0 } : { bookings: false }),
   };
 }
 

@@ -52,6 +52,7 @@ export async function isReached(scenario: Scenario, seed: number): Promise<boole
     groups,
     indexes: false,
     ordering: false,
+    bookings: false,
     faults: { ...noChoice, without: new Set(grayFailures.map(({ name }) => name)) },
     stage: { faults: [], plan: planWith(), ...scenario, script },
     onTraceLine: (line) => {

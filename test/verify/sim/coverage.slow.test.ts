@@ -36,7 +36,13 @@ test('a returning peer gets a snapshot instead of the log, and the log if the tr
       if (line.includes('the peer has installed the snapshot')) ends.installed += 1;
       if (line.includes('sending the snapshot failed')) ends.failed += 1;
     };
-    const { finding, stats } = await simulate({ seed, seconds: 15, faults: noChoice, onTraceLine });
+    const { finding, stats } = await simulate({
+      seed,
+      seconds: 15,
+      faults: noChoice,
+      bookings: false,
+      onTraceLine,
+    });
     expect(finding).toBeUndefined();
     // Other snapshots end in the same ways, so these hold only if the run had no others.
     if (stats.logSkips !== ends.installed + ends.failed) continue;

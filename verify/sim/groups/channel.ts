@@ -15,6 +15,8 @@ const repeatShare = 0.3;
 const repeatedWithinMs = 2000;
 const timeoutMs = 2000;
 
+type Deps = Pick<World, 'cluster' | 'spawn'>;
+
 type Route = {
   readonly database: PortCall['database'];
   readonly random: Random;
@@ -22,7 +24,7 @@ type Route = {
   readonly isReliable?: boolean;
 };
 
-export function openClient(route: Route, world: World): KvorumClient {
+export function openClient(route: Route, world: Deps): KvorumClient {
   return new KvorumClient(
     { endpoints: ['a', 'b', 'c'], timeoutMs },
     {
@@ -37,9 +39,9 @@ type Timing = Parameters<ClientChannel['unary']>[2];
 class BalancedChannel implements ClientChannel {
   readonly endpoint: string;
   readonly #route: Route;
-  readonly #world: World;
+  readonly #world: Deps;
 
-  constructor(endpoint: string, route: Route, world: World) {
+  constructor(endpoint: string, route: Route, world: Deps) {
     this.endpoint = endpoint;
     this.#route = route;
     this.#world = world;
@@ -115,10 +117,7 @@ class BalancedChannel implements ClientChannel {
     return new ClientStream(
       host,
       { cluster: this.#world.cluster, random, isReliable },
-      ({ clientPort }, gone) => {
-        if (clientPort === undefined) throw new Error('the node has no client port');
-        return clientPort({ database, ...call }, gone);
-      },
+      ({ clientPort }, gone) => clientPort({ database, ...call }, gone),
     );
   }
 }

@@ -12,6 +12,8 @@ const totals = [
   'expiries seen',
   'blobs read',
   'index reads',
+  'transactions committed',
+  'transactions validated',
   'messages handled',
   'watched states',
   'commits streamed',

@@ -98,8 +98,10 @@ export class Ledger {
       this.#followStep(step, log);
       this.#onStep(step, host);
     }
-    for (const model of this.models)
+    for (const model of this.models) {
       if (this.#owners.get(model.number) === group) model.nowMs = nowMs;
+      model.bookings.advance(model.nowMs);
+    }
     if (command?.kind !== 'atomic' || result?.kind !== 'committed') return;
     const model = this.#modelOf(command.database);
     model?.require(

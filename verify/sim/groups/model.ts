@@ -2,6 +2,7 @@
 import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import type { ClientEntry } from '../../../client/core/index.ts';
 import type { AtomicCommand } from '../../../storage/index.ts';
+import { BookingModel } from '../bookings/booking-model.ts';
 import {
   indexOfVersionstamp,
   modelValue,
@@ -33,6 +34,8 @@ export class DatabaseModel {
   readonly commits = new Map<string, { readonly index: number; readonly group: number }>();
   /** The ids of the writes whose message is not acknowledged yet, in order, with its ordering key. */
   readonly queued = new Map<string, string | undefined>();
+  /** It takes the commits of transactions, which have keys of their own. */
+  readonly bookings: BookingModel;
   /** The log time of its owner. */
   nowMs = 0;
   readonly #world: Pick<World, 'findings' | 'count'>;
@@ -44,6 +47,7 @@ export class DatabaseModel {
   constructor(number: number, world: Pick<World, 'findings' | 'count'>) {
     this.number = number;
     this.#world = world;
+    this.bookings = new BookingModel(world.findings);
   }
 
   get lastIndex(): number {
@@ -59,6 +63,7 @@ export class DatabaseModel {
     index: number,
     group: number,
   ): void {
+    if (this.bookings.onCommitted(mutations, index)) return;
     const [id = '', message = ''] = mutations.map((each) =>
       each.kind === 'set' ? textOf(each.value.bytes) : '',
     );

@@ -1,5 +1,6 @@
 /** One run with several Raft groups: databases move under load and faults, and after healing everything must settle. */
 import { recordKinds } from '../../../storage/index.ts';
+import { BookingUsers, hasBookings } from '../bookings/booking-users.ts';
 import { outageMs } from '../faults/group-faults.ts';
 import { readWhole } from '../oracle/read-whole.ts';
 import type { RunResult } from '../result.ts';
@@ -27,6 +28,7 @@ const keySpaces = new Set(
 type Options = GroupRunOptions & {
   readonly stage?: Pick<Stage, 'script'> | undefined;
   readonly ordering?: boolean;
+  readonly bookings?: boolean;
 };
 
 export class GroupRun {
@@ -36,6 +38,7 @@ export class GroupRun {
   readonly #ledger: Ledger;
   #tenants: readonly Tenant[] = [];
   readonly #operator: Operator;
+  #bookings: BookingUsers | undefined;
   #ambush: Ambush | undefined;
 
   constructor(options: Options) {
@@ -67,12 +70,17 @@ export class GroupRun {
     this.#tenants = this.#ledger.models.map((model) => new Tenant(model, this.#world, ordering));
     this.#ambush = new Ambush(this.#world.faults, this.#tenants, this.#world);
     for (const tenant of this.#tenants) tenant.start(operationMs * this.#tenants.length);
+    const { seed, bookings = hasBookings(seed, 0) } = this.#options;
+    const booked = pick(streamOf(seed, 'booked database'), this.#ledger.models);
+    if (bookings) this.#bookings = new BookingUsers(booked.number, booked.bookings, this.#world);
+    this.#bookings?.start();
     this.#world.spawn(this.#operator.keepMoving(durationMs));
     this.#world.faults.start();
     await this.#world.runFor(durationMs);
     this.#ambush = undefined;
     this.#world.faults.end();
     this.#operator.stop();
+    this.#bookings?.stop();
     for (const tenant of this.#tenants) tenant.stop();
   }
 
@@ -146,7 +154,7 @@ export class GroupRun {
       const lagging = pendingCount > 0 ? 'call' : subscribers.findLagging();
       if (lagging !== undefined) return `a ${lagging} of database ${calls.model.number} hangs`;
     }
-    return undefined;
+    return this.#bookings?.isIdle === false ? 'a transaction hangs' : undefined;
   }
 
   async #requireEmpty({ name, number }: Host): Promise<void> {

@@ -1,4 +1,4 @@
-/** A node's whole gRPC front end, without sockets. Runs with groups need it, because it relays requests. */
+/** A node's whole gRPC front end, without sockets. Bookings call it, and so do runs with groups, because it relays requests. */
 import type { NodeParts } from '../../../node/index.ts';
 import { ClientServices, PulledCall } from '../../../rpc/index.ts';
 import { CatalogAccess } from '../../../service/index.ts';

@@ -138,8 +138,7 @@ export class NodeProcess {
   readonly changes: ChangesService;
   readonly queues: QueueService;
   readonly #routes: ReadonlyMap<string, Route>;
-  /** Only in a run with groups. */
-  readonly clientPort: ClientPort | undefined;
+  readonly clientPort: ClientPort;
   readonly groups: NodeParts['groups'];
   readonly backup: NodeParts['backup'];
   readonly stateMachine: KvStateMachine;
@@ -208,11 +207,7 @@ export class NodeProcess {
       onReplicaEnded: deps.onReplicaEnded,
       onFatal,
     });
-    return new NodeProcess(
-      parts,
-      { dataDir, peerSide, clientPort: options.groups && openClientPort(parts, deps) },
-      deps,
-    );
+    return new NodeProcess(parts, { dataDir, peerSide }, deps);
   }
 
   private constructor(
@@ -220,11 +215,9 @@ export class NodeProcess {
     {
       dataDir,
       peerSide,
-      clientPort,
     }: {
       readonly dataDir: DataDirectory;
       readonly peerSide: PeerSide;
-      readonly clientPort: ClientPort | undefined;
     },
     deps: NodeProcessDeps,
   ) {
@@ -234,7 +227,9 @@ export class NodeProcess {
     this.nodeId = dataDir.identity.nodeId;
     this.incarnation = dataDir.identity.incarnation;
     this.stateMachine = parts.stores.stateMachine;
-    this.clientPort = clientPort;
+    let port: ClientPort | undefined;
+    // Most runs never need it.
+    this.clientPort = (...call) => (port ??= openClientPort(parts, deps))(...call);
     this.groups = parts.groups;
     this.backup = parts.backup;
     this.receive = parts.receive;

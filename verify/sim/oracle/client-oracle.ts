@@ -25,7 +25,13 @@ import type { Findings } from '../world/findings.ts';
 import { AccessModel } from './model/access-model.ts';
 import { CatalogModel } from './model/catalog-model.ts';
 import { KvModel } from './model/kv-model.ts';
-import { modelKey, modelValue, splitModelKey, textOf } from './model/model-key.ts';
+import {
+  indexOfVersionstamp,
+  modelKey,
+  modelValue,
+  splitModelKey,
+  textOf,
+} from './model/model-key.ts';
 import type { CommitOutcome } from './model/commit-model.ts';
 import { QueueChecker } from './queue-checker.ts';
 import { checkLoadStep } from './load-checker.ts';
@@ -38,6 +44,7 @@ import {
   formatResult,
   isOutcome,
 } from './result-text.ts';
+import { BookingModel } from '../bookings/booking-model.ts';
 import { IndexHistory } from '../indexes/index-history.ts';
 import { ScheduleChecker } from '../schedules/schedule-checker.ts';
 import { UsageChecker } from '../usage/usage-checker.ts';
@@ -68,6 +75,7 @@ export class ClientOracle {
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
   readonly indexes: IndexHistory;
+  readonly bookings: BookingModel;
   readonly usage: UsageChecker;
   readonly #gate: VersionGate;
   readonly #findings: Findings;
@@ -91,6 +99,7 @@ export class ClientOracle {
     this.queues = new QueueChecker(findings);
     this.schedules = new ScheduleChecker(findings);
     this.indexes = new IndexHistory(this.model, findings);
+    this.bookings = new BookingModel(findings);
     this.usage = new UsageChecker({ model: this.model, catalog: this.catalog, findings });
     this.#gate = new VersionGate(findings);
     this.#now = now;
@@ -161,6 +170,12 @@ export class ClientOracle {
     const command = this.catalog.resolve(logged);
     if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
+    this.bookings.advance(this.model.now);
+    if (command?.kind === 'atomic' && applied.result?.kind === 'committed')
+      this.bookings.onCommitted(
+        command.mutations,
+        indexOfVersionstamp(applied.result.versionstamp),
+      );
     const at = { index: entry.index, term: entry.term, now: this.model.now };
     this.schedules.onApplied(command, at, this.#gate.version);
     this.usage.onApplied(logged, at, this.#gate.version);

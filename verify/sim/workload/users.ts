@@ -1,4 +1,5 @@
 /** Everyone who uses the cluster in a run. A run with regions has only those whose writes can touch a strong read. */
+import { BookingUsers } from '../bookings/booking-users.ts';
 import type { Cluster } from '../cluster.ts';
 import { IndexUsers } from '../indexes/index-users.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
@@ -62,6 +63,7 @@ export class Users {
   readonly #deps: UsersDeps;
   readonly #writers: ReadonlyMap<number | undefined, SessionWriter>;
   readonly #ranges: RangeUsers;
+  readonly #transactions = { 'transactions committed': 0, 'transactions validated': 0 };
 
   constructor(
     seed: number,
@@ -69,6 +71,7 @@ export class Users {
       readonly indexes: boolean;
       readonly selectiveIndexes: boolean;
       readonly ordering: boolean;
+      readonly bookings: boolean;
     },
     deps: UsersDeps,
   ) {
@@ -95,6 +98,7 @@ export class Users {
         ? [new CounterWriter(streamOf(seed, 'counter writer'), deps)]
         : []),
       ...(isFull && usesQuotas(seed) ? [new QuotaUser(seed, deps)] : []),
+      ...(plan.bookings ? [this.#bookingUsers()] : []),
       ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),
     ];
     this.watchers = [
@@ -150,6 +154,8 @@ export class Users {
     | 'databases'
     | 'commitsStreamed'
     | 'blobsRead'
+    | 'transactionsCommitted'
+    | 'transactionsValidated'
     | 'segmentsShipped',
     number
   > {
@@ -163,8 +169,21 @@ export class Users {
       databases: this.owner.count,
       commitsStreamed: this.changeReaders.reduce((sum, { count }) => sum + count, 0),
       blobsRead: this.#ranges.blobReader?.count ?? 0,
+      transactionsCommitted: this.#transactions['transactions committed'],
+      transactionsValidated: this.#transactions['transactions validated'],
       segmentsShipped: this.backups?.checker?.segmentCount ?? 0,
     };
+  }
+
+  #bookingUsers(): BookingUsers {
+    const { cluster, oracle, findings } = this.#deps;
+    return new BookingUsers(0, oracle.bookings, {
+      seed: this.#seed,
+      cluster,
+      count: (name) => void (this.#transactions[name] += 1),
+      spawn: (task) =>
+        void task.catch((error: unknown) => findings.report('unexpected error', String(error))),
+    });
   }
 
   /** Returns a writer for each session that clients use. */

@@ -15,6 +15,7 @@ test('leaders are deposed in turn, others are elected, and nothing is lost', asy
     const { stats, finding } = await simulate({
       seed,
       seconds: 5,
+      bookings: false,
       faults: { without, skip: new Set() },
       onTraceLine: (line) => {
         if (line.includes(' is deposed, ')) deposed += 1;

@@ -10,7 +10,7 @@ test('rotten logs are repaired within a few runs, and nothing is lost', async ()
   const run = { seconds: 15, faults: noChoice, stage: rottingLogs, indexes: false, onTraceLine };
   // In the first of these seeds, entries are copied, dropped, and left to a snapshot.
   for (let seed = 20; seed <= 40; seed += 1) {
-    expect((await simulate({ ...run, seed })).finding).toBeUndefined();
+    expect((await simulate({ ...run, seed, bookings: false })).finding).toBeUndefined();
     if (repairs >= 3) break;
   }
   expect(repairs).toBeGreaterThanOrEqual(3);

@@ -12,7 +12,14 @@ test('a rotten record is repaired from a peer within a few runs, and nothing is 
   };
   // About one seed in a hundred has a repair. The search starts at one that is known to.
   for (let seed = 108; seed <= 400; seed += 1) {
-    const { finding } = await simulate({ seed, seconds: 8, faults, upgradeAtMs: 0, onTraceLine });
+    const { finding } = await simulate({
+      seed,
+      seconds: 8,
+      faults,
+      upgradeAtMs: 0,
+      bookings: false,
+      onTraceLine,
+    });
     expect(finding).toBeUndefined();
     if (repairs > 0) break;
   }

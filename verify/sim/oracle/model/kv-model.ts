@@ -188,7 +188,9 @@ export class KvModel {
 
   /** Returns the positions of the checks that fail in the current state. */
   failedChecks(command: AtomicCommand): readonly number[] {
-    return command.checks.flatMap(({ key, versionstamp }, position) => {
+    return command.checks.flatMap(({ key, versionstamp, range }, position) => {
+      // A false conflict is allowed, and `BookingModel` checks the verdicts that pass.
+      if (range !== undefined) return this.#now < range.passesUntil ? [] : [position];
       const checked = this.indexes.resolve(modelKey(command.database, textOf(key)));
       const { index, value } = this.latest(checked);
       const passes =

@@ -135,6 +135,10 @@ function refused(reason: SessionRefusal): SessionVerdict {
 }
 
 /** Returns a fingerprint that is equal for all attempts of one request. */
-export function identityOf({ kind, database, checks, mutations }: AtomicCommand): string {
+export function identityOf({ kind, database, checks: decided, mutations }: AtomicCommand): string {
+  // Each retry gets a verdict of its own.
+  const checks = decided.map((check) =>
+    check.range ? { ...check, range: { ...check.range, passesUntil: 0 } } : check,
+  );
   return Buffer.from(encodeCommand({ kind, database, checks, mutations })).toString('latin1');
 }

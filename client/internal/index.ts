@@ -1,0 +1,6 @@
+/** The parts from which the simulator builds a `Kv` on its own clock and network. The package does not export them. */
+export { OutcomeUnknownError } from '../errors.ts';
+export { Kv } from '../kv.ts';
+export { Calls } from './calls.ts';
+export type { Sender } from './sender.ts';
+export { sessionSender } from './session-sender.ts';

@@ -1,0 +1,81 @@
+/** Mutants of range checks and of `kv.transaction`. */
+import type { SimMutant } from './apply-mutant.ts';
+
+const booked = { bookings: true, seedsMax: 100 } as const;
+const ignoresUnapplied = {
+  ...booked,
+  file: 'service/kv/resolver',
+  find: `this.#isInDoubt(commit.command.database, ranges)`,
+  replace: `false`,
+  foundAs: 'A-1',
+};
+
+export const transactionMutants: readonly SimMutant[] = [
+  { ...ignoresUnapplied, rule: "A-3: a transaction's verdict ignores the unapplied entries" },
+  {
+    ...ignoresUnapplied,
+    rule: 'A-3: with groups, a transaction ignores unapplied entries',
+    groups: true,
+  },
+  {
+    ...booked,
+    rule: "A-3: a transaction's verdict ignores the writes applied since its scan",
+    file: 'storage/kv/range-checks/tracked-ranges',
+    find: `range.onWritten(sorted)`,
+    replace: `void range`,
+    foundAs: 'A-1',
+  },
+  {
+    ...booked,
+    rule: "A-3: a transaction's verdict ignores the range deletions applied since its scan",
+    file: 'storage/kv/range-checks/tracked-ranges',
+    find: `range.onRangeDeleted(span)`,
+    replace: `void range`,
+    foundAs: 'A-1',
+  },
+  {
+    ...booked,
+    rule: "A-3: a transaction's verdict ignores what unapplied entries add to an index",
+    file: 'storage/kv/range-checks/tracked-range',
+    find: `pointersOf(write, this.index)`,
+    replace: `[]`,
+    foundAs: 'A-1',
+  },
+  {
+    ...booked,
+    rule: "A-4: a transaction's verdict lacks the earliest expiry",
+    file: 'storage/kv/range-checks/checked-range',
+    find: `recordExpiresAt(record) ?? Infinity`,
+    replace: `Infinity`,
+    foundAs: 'A-1',
+  },
+  {
+    ...booked,
+    rule: "A-4: a transaction's failed verdict comes before its stored result",
+    file: 'storage/kv/executor',
+    find: `const { session, idempotency } = command;`,
+    // Apply still stores results, so only the repeat of an applied commit changes.
+    replace: `const { session, idempotency } = command;
+      if (!at.isNested && command.checks.some(({ range }) => range?.passesUntil === 0)) {
+        const effects = this.commitOnce(command, { ...at, isNested: true });
+        return effects.result?.kind === 'committed' ? { ...effects, result: this.#commit(command, at).result } : effects;
+      }`,
+    foundAs: 'I-20',
+  },
+  {
+    ...booked,
+    rule: 'A-7: a transaction without writes returns unvalidated reads',
+    file: 'client/transaction/run',
+    find: `reads.snapshots <= 1`,
+    replace: `reads.snapshots <= 1 || 'value' in result`,
+    foundAs: 'A-7',
+  },
+  {
+    ...booked,
+    rule: 'A-7: a transaction throws after unvalidated reads',
+    file: 'client/transaction/run',
+    find: `reads.snapshots <= 1`,
+    replace: `reads.snapshots <= 1 || 'error' in result`,
+    foundAs: 'A-7',
+  },
+];
