@@ -73,6 +73,7 @@ test('a cluster that loses its leader passes every workload check', async () => 
     'changes',
     'watch',
     'indexes',
+    'bookings',
     'agreement',
     'bulk data',
   ]);

@@ -26,6 +26,7 @@ const rebuilds: readonly ModelIndex[] = [
 ];
 /** Users that never change make a build take several steps. A few of them have the fields. */
 const fixed = { start: 1000, end: 3500, perCommit: 250 };
+const rebuiltPrefix = 'rebuilt_';
 const userCount = 12;
 const emailCount = 16;
 const readsPerRound = 3;
@@ -172,10 +173,10 @@ export class IndexWorkload extends Loops {
     this.#rebuilt = undefined;
     for (const { name, state } of await kv.indexes()) {
       if (state === 'failed') this.#report(`the build of ${name} failed`);
-      if (name !== byEmail.name && name !== byTag.name) await kv.dropIndex(name);
+      if (name.startsWith(rebuiltPrefix)) await kv.dropIndex(name);
     }
     const { fields, unique, where = {} } = rebuilds[this.#rebuilds % rebuilds.length] ?? byEmail;
-    const name = `rebuilt_${this.#rebuilds++}`;
+    const name = `${rebuiltPrefix}${this.#rebuilds++}`;
     await kv.createIndex(name, { on: [usersPrefix], fields, unique, where, wait: false });
     const state = await retry(name, async () => {
       const found = (await kv.indexes()).find((index) => index.name === name)?.state ?? 'gone';

@@ -14,6 +14,7 @@ import { checkVersionstamps } from '../checks/moves.ts';
 import type { CheckResult, PackedHistory } from '../record.ts';
 import { compareNodes } from './agreement.ts';
 import { BankWorkload } from './bank.ts';
+import { BookingWorkload } from './bookings.ts';
 import { BulkWorkload } from './bulk.ts';
 import { ChangesWorkload } from './changes.ts';
 import { ClientStore } from './client-store.ts';
@@ -43,7 +44,7 @@ import { WatchWorkload } from './watch.ts';
 const openMsMax = 30_000;
 /** Multiplies the clients' pauses in a run with groups, whose many nodes and copies share the cores. */
 const movingSlowdown = 20;
-/** In such a run, the pause between the rounds of the index and change workloads. */
+/** In such a run, the pause between the rounds of the index, booking and change workloads. */
 const movingRoundMs = 800;
 
 type Target = {
@@ -129,6 +130,11 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
       clientReader('the small client', webKv),
     ],
   });
+  const bookings = await BookingWorkload.start({
+    kvs: [...kvs, webKv],
+    seed,
+    ...(moving && { pauseMs: movingRoundMs }),
+  });
   const moved = moving && (await MovedDataWorkload.start(new ClientStore(kvs[0] ?? webKv)));
   const since = (await kvs[0]?.set(['began'], true))?.versionstamp ?? '';
   const registers = new RegisterWorkload({ clients, stores, nodes, seed, now, slowdown });
@@ -161,6 +167,7 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
     queue,
     changes,
     indexes,
+    bookings,
     bulk,
     fresh,
     moved,
@@ -169,7 +176,7 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
   return {
     histories: registers.histories,
     violations: () =>
-      [bank, watches, indexes, bulk, fresh].flatMap((part) => part?.violations ?? []),
+      [bank, watches, indexes, bookings, bulk, fresh].flatMap((part) => part?.violations ?? []),
     stop: async () => void (await Promise.all(writers.map(async (part) => await part?.stop()))),
     check: async () => {
       // Sequential, because the agreement check needs all other writers to have stopped.
@@ -184,6 +191,7 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
         await runCheck('changes', changes.check()),
         await runCheck('watch', watches.check()),
         await runCheck('indexes', indexes.check()),
+        await runCheck('bookings', bookings.check()),
         await runCheck('agreement', compareNodes(voters)),
         await runCheck('bulk data', bulk.check()),
         ...(fresh === undefined ? [] : [fresh.check()]),
