@@ -16,6 +16,7 @@ const intact: History = {
       steps.map((step) => observe(operation, step, step)),
     ),
     observe('duplicate', 0, true),
+    ...steps.map((step) => observe('ticket', step, step + 1)),
     observe('receive', 0, 1),
     ...(['peek', 'settle', 'upload', 'download', 'large watch'] as const).map((operation) =>
       observe(operation, 0, true),
@@ -27,6 +28,7 @@ const intact: History = {
   outage: { fromMs: 100, toMs: 200 },
   recoveredMs: 200,
   applied: new Map(steps.map((step) => [step, 1])),
+  tickets: steps.map((step) => ({ number: step + 1, call: step })),
   redeliveries: [],
   isUploadIntact: true,
 };
@@ -41,6 +43,9 @@ function edit(operation: Operation, step: number, ...changes: Partial<Observatio
 }
 
 const applied = (count: number) => ({ applied: new Map([...intact.applied, [0, count]]) });
+const ticket = (number: number, call: number) => ({
+  tickets: [...intact.tickets, { number, call }],
+});
 const failure = { error: 'refused', value: undefined };
 const unknown = { error: 'the outcome of the write is unknown' };
 
@@ -71,6 +76,12 @@ test.each<[Guarantee, Breach['kind'], Partial<History>]>([
   ['read', 'fails', edit('get', 0, failure)],
   ['read', 'hangs', edit('get', 2)],
   ['duplicate', 'is wrong', edit('duplicate', 0, { value: false })],
+  ['transaction', 'is wrong', ticket(3, 3)],
+  ['transaction', 'may be applied twice', ticket(4, 2)],
+  ['transaction', 'is lost', { tickets: intact.tickets.slice(0, 2) }],
+  ['transaction', 'is lost', edit('ticket', 1, { value: 1 })],
+  ['transaction', 'fails', edit('ticket', 0, failure)],
+  ['transaction', 'hangs', edit('ticket', 2)],
   ['job', 'may be delivered again', { redeliveries: [1] }],
   ['job', 'loses an attempt', { redeliveries: [2] }],
   ['job', 'is wrong', edit('settle', 0, { value: false })],

@@ -41,6 +41,8 @@ export type History = {
   readonly recoveredMs: number;
   /** How often each sum was applied, by its number. */
   readonly applied: ReadonlyMap<number, number>;
+  /** What the transactions stored, by number. */
+  readonly tickets: readonly { readonly number: number; readonly call: number }[];
   /** The attempts of the job that a second consumer got. */
   readonly redeliveries: readonly number[];
   readonly isUploadIntact: boolean;
@@ -67,6 +69,23 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
   *read(history) {
     yield* keepsGoing(history, 'get');
     for (const read of select(history, 'get')) yield* isFresh(history, read);
+  },
+
+  /** A transaction is serializable, takes effect once, and does not fail. */
+  *transaction(history) {
+    yield* keepsGoing(history, 'ticket');
+    const { tickets } = history;
+    for (const [at, { number, call }] of tickets.entries()) {
+      const [detail, last] = [`call ${call} has ticket ${number}`, tickets[at - 1]?.number ?? 0];
+      if (number !== last + 1) yield { kind: 'is wrong', detail: `${detail}, after ${last}` };
+      if (tickets.findIndex((each) => each.call === call) < at)
+        yield { kind: 'may be applied twice', detail };
+    }
+    const stored = new Set<unknown>(tickets.map(({ number }) => number));
+    for (const { value, error } of select(history, 'ticket')) {
+      if (error === undefined && !stored.delete(value))
+        yield { kind: 'is lost', detail: `ticket ${value} is missing, or was drawn again` };
+    }
   },
 
   /** A job keeps its claim. */

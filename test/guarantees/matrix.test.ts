@@ -8,7 +8,7 @@ const situations = rounds.flatMap((round) =>
   cells.map((cell) => ({ ...cell, round, hasNewLeader: round.victims.includes('leader') })),
 );
 
-test('the rounds cover every pair of guarantee, client, route and event, except jobs in Deno', () => {
+test('the rounds cover every pair of guarantee, client, route and event, except transactions and jobs in Deno', () => {
   const runs = situations.flatMap((it) =>
     guaranteesOf(it).map((guarantee): string[] => [guarantee, it.client, it.route, it.round.event]),
   );
@@ -21,9 +21,12 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
         .map((other) => [one, other]),
     ),
   );
-  expect(pairs).toHaveLength(148);
+  expect(pairs).toHaveLength(162);
   const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
-  expect(missing).toEqual([['job', 'Deno']]);
+  expect(missing).toEqual([
+    ['transaction', 'Deno'],
+    ['job', 'Deno'],
+  ]);
 });
 
 test.each(routes)('each fault hits a node of the route %s', (route) => {

@@ -1,6 +1,14 @@
 /** The dimensions of the matrix. A round is one event, which every client observes on every route at once. */
 
-export const guarantees = ['write', 'duplicate', 'read', 'job', 'stream', 'transfer'] as const;
+export const guarantees = [
+  'write',
+  'duplicate',
+  'read',
+  'transaction',
+  'job',
+  'stream',
+  'transfer',
+] as const;
 export const clients = ['main', 'web', 'JSON', 'Deno'] as const;
 export const routes = ['leader', 'follower', 'replica', 'relay', 'nginx', 'slow link'] as const;
 export const events = ['kill', 'freeze', 'restart', 'move'] as const;

@@ -50,7 +50,8 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
     const period = { fromMs: Date.now(), toMs: Infinity };
     const hasAdvanced = (situation: Situation): boolean => {
       const seen = seenBy(situation);
-      return (['write', 'read', 'stream'] as const)
+      return (['write', 'read', 'transaction', 'stream'] as const)
+        .filter((each) => guaranteesOf(situation).includes(each))
         .filter((each) => !(isOutage && isExcused(situation, each, 'waits for the node')))
         .flatMap<Operation>((each) => operationsOf[each])
         .filter((each) => each !== 'feed' || seen.hasFeed)

@@ -73,17 +73,21 @@ export class Witness implements AsyncDisposable {
   async resultsOf({
     name: cell,
     route,
-  }: Cell): Promise<Pick<History, 'applied' | 'redeliveries' | 'isUploadIntact'>> {
+  }: Cell): Promise<Pick<History, 'applied' | 'tickets' | 'redeliveries' | 'isUploadIntact'>> {
     if (this.#failure !== undefined)
       throw new Error('the witness failed', { cause: this.#failure });
     const applied = new Map<number, number>();
     for await (const { key, value } of this.#kv.list({ prefix: [cell, 'sums'] }))
       applied.set(Number(key[2]), Number(value));
+    const tickets = [];
+    for await (const { key } of this.#kv.list({ prefix: [cell, 'tickets'] }))
+      tickets.push({ number: Number(key[2]), call: Number(key[3]) });
     const sizes = sizesOf(route === 'slow link');
     const { value: blob } = await this.#kv.getBlob(blobKey(cell, sizes.blob));
     const entries = await kvorumDriver(this.#kv).getMany(partKeys(cell, sizes.entries));
     return {
       applied,
+      tickets,
       redeliveries: this.#redeliveries
         .filter(({ topic }) => topic === cell)
         .map(({ attempt }) => attempt),

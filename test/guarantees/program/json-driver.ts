@@ -48,6 +48,21 @@ export function jsonDriver(urls: readonly string[], token: string): Driver {
       const mutations = keys.map((key, at) => ({ type: 'set', key, value: values[at] }));
       await call('atomic', { mutations }, attemptMs.large);
     },
+    async drawTicket(prefix, id) {
+      for (;;) {
+        const { entries } = await call(`list?${query('prefix', [prefix])}&reverse=true&limit=1`);
+        const lastKey = entries[0]?.key;
+        const number = Number(lastKey?.at(-2) ?? 0) + 1;
+        const rangeChecks = [{ prefix, reverse: true, lastKey, entries }];
+        const mutations = [{ type: 'set', key: [...prefix, number, id], value: true }];
+        try {
+          await call('atomic', { rangeChecks, mutations });
+          return number;
+        } catch (error) {
+          if (!String(error).includes('CHECK_FAILED')) throw error;
+        }
+      }
+    },
     async *watch(keys) {
       for await (const { event, data } of listen(`watch?${query('key', keys)}`))
         if (event === 'message') yield valuesOf(data.entries);

@@ -26,6 +26,15 @@ export function kvorumDriver(kv: Kv): Driver {
   return {
     ...denoDriver(kv),
     indexOf: (error) => (error as { index?: string }).index,
+    async drawTicket(prefix, call) {
+      return await kv.transaction(async (tx) => {
+        let number = 1;
+        for await (const { key } of tx.list({ prefix }, { reverse: true, limit: 1 }))
+          number += Number(key.at(-2));
+        tx.set([...prefix, number, call], true);
+        return number;
+      });
+    },
     async *feed(prefix) {
       for await (const event of kv.changes({ prefix })) {
         if (event.kind === 'resync') yield 'resync';

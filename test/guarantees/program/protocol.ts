@@ -20,6 +20,7 @@ export const operationsOf = {
   write: ['sum'],
   duplicate: ['duplicate'],
   read: ['get'],
+  transaction: ['ticket'],
   job: ['receive', 'peek', 'settle'],
   stream: ['watch', 'feed'],
   transfer: ['upload', 'download', 'large watch'],

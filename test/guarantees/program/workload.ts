@@ -30,6 +30,8 @@ export type Driver = {
   /** Reads the field `index` of an error. */
   indexOf?(error: unknown): unknown;
   watch(keys: readonly Key[]): AsyncIterable<unknown[]>;
+  /** Reads the last key `[...prefix, number, call]`, adds one with the next number, and returns that number. */
+  drawTicket?(prefix: Key, call: number): Promise<number>;
   feed?(prefix: Key): AsyncIterable<number | 'resync'>;
   receive?(topic: string): Promise<Job>;
   /** These stop after a chunk until `midway` resolves. */
@@ -102,6 +104,19 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
 
   async read(): Promise<void> {
     await this.#repeat('get', async () => (await this.#driver.getMany([registerKey]))[0]);
+  }
+
+  /** Each call writes a key of its own, so only a range check keeps two calls from drawing the same number. */
+  async transaction(): Promise<void> {
+    const { name, isSlow } = this.#cell;
+    let calls = 0;
+    const draw = async () => await this.#driver.drawTicket?.([name, 'tickets'], calls++);
+    await this.#repeat('ticket', async () => {
+      // Few have a rival, to save CPU time, and none on the slow link, whose transfers delay each round trip.
+      const hasRival = calls % 4 === 0 && !isSlow;
+      const numbers = await Promise.all([draw(), hasRival ? draw() : 0]);
+      return Math.max(...numbers.map(Number));
+    });
   }
 
   async job(): Promise<void> {
