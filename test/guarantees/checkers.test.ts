@@ -18,6 +18,7 @@ const intact: History = {
     observe('duplicate', 0, true),
     ...steps.map((step) => observe('ticket', step, step + 1)),
     observe('receive', 0, 1),
+    observe('enqueue', 0, 2),
     ...(['peek', 'settle', 'upload', 'download', 'large watch'] as const).map((operation) =>
       observe(operation, 0, true),
     ),
@@ -30,6 +31,7 @@ const intact: History = {
   applied: new Map(steps.map((step) => [step, 1])),
   tickets: steps.map((step) => ({ number: step + 1, call: step })),
   redeliveries: [],
+  batches: [[0], [1]],
   isUploadIntact: true,
 };
 
@@ -86,6 +88,8 @@ test.each<[Guarantee, Breach['kind'], Partial<History>]>([
   ['job', 'loses an attempt', { redeliveries: [2] }],
   ['job', 'is wrong', edit('settle', 0, { value: false })],
   ['job', 'may be delivered again', edit('peek', 0, { value: false })],
+  ['job', 'is out of order', { batches: [[1], [0]] }],
+  ['job', 'is out of order', { batches: [[0, 1]] }],
   ['job', 'hangs', edit('receive', 0)],
   ['stream', 'is out of order', edit('watch', 1, {}, { value: 0 })],
   ['stream', 'is out of order', edit('feed', 1, {}, {})],

@@ -45,6 +45,8 @@ export type History = {
   readonly tickets: readonly { readonly number: number; readonly call: number }[];
   /** The attempts of the job that a second consumer got. */
   readonly redeliveries: readonly number[];
+  /** The ordered jobs that each request for several returned, after the event. */
+  readonly batches: readonly (readonly unknown[])[];
   readonly isUploadIntact: boolean;
 };
 
@@ -92,6 +94,7 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
   *job(history) {
     yield* finishes(history, 'receive');
     yield* finishes(history, 'settle');
+    yield* keepsOrder(history);
     yield* succeeds(history, 'peek');
     if (select(history, 'peek').some(({ value }) => value === false))
       yield { kind: 'may be delivered again', detail: 'peek: the job is not shown as running' };
@@ -183,6 +186,15 @@ function* finishes(history: History, operation: Operation): Iterable<Breach> {
   const [result] = select(history, operation);
   if (result === undefined) yield { kind: 'hangs', detail: `${operation}: no result` };
   if (result?.value === false) yield { kind: 'is wrong', detail: `${operation}: not ok` };
+}
+
+function* keepsOrder(history: History): Iterable<Breach> {
+  yield* finishes(history, 'enqueue');
+  const length = select(history, 'enqueue')[0]?.value;
+  if (typeof length !== 'number') return;
+  const found = JSON.stringify(history.batches);
+  if (found !== JSON.stringify(Array.from({ length }, (_, number) => [number])))
+    yield { kind: 'is out of order', detail: `${length} jobs of one key came as ${found}` };
 }
 
 function* isFresh(

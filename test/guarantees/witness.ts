@@ -10,6 +10,7 @@ import {
   blobKey,
   isIntact,
   library,
+  orderedTopic,
   partKeys,
   partsOf,
   registerKey,
@@ -73,7 +74,7 @@ export class Witness implements AsyncDisposable {
   async resultsOf({
     name: cell,
     route,
-  }: Cell): Promise<Pick<History, 'applied' | 'tickets' | 'redeliveries' | 'isUploadIntact'>> {
+  }: Cell): Promise<Pick<History, 'applied' | 'tickets' | 'redeliveries' | 'batches' | 'isUploadIntact'>> {
     if (this.#failure !== undefined)
       throw new Error('the witness failed', { cause: this.#failure });
     const applied = new Map<number, number>();
@@ -91,6 +92,7 @@ export class Witness implements AsyncDisposable {
       redeliveries: this.#redeliveries
         .filter(({ topic }) => topic === cell)
         .map(({ attempt }) => attempt),
+      batches: await this.#drain(orderedTopic(cell)),
       isUploadIntact: blob
         ? isIntact([Buffer.from(blob)], sizes.blob)
         : isIntact(entries, sizes.entries),
@@ -100,6 +102,18 @@ export class Witness implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#kv.close();
     await Promise.all(this.#tasks);
+  }
+
+  async #drain(topic: string): Promise<unknown[][]> {
+    const queue = this.#kv.queue(topic);
+    const batches: unknown[][] = [];
+    while ((await queue.length()) > 0) {
+      const batch = await queue.receiveMany({ limit: 10, waitMs: 20_000 });
+      if (batch.length === 0) break;
+      batches.push(batch.map(({ value }) => value));
+      for (const message of batch) await message.accept();
+    }
+    return batches;
   }
 
   async #count(): Promise<void> {

@@ -76,6 +76,9 @@ export function jsonDriver(urls: readonly string[], token: string): Driver {
         yield 'resync';
       }
     },
+    async enqueue(value, options) {
+      await call('atomic', { enqueues: [{ value, ...options }] });
+    },
     async receive(topic) {
       let messages: { delivery: string; attempt: number }[] = [];
       while (messages.length === 0)

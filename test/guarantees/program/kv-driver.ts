@@ -41,6 +41,9 @@ export function kvorumDriver(kv: Kv): Driver {
         if (event.kind === 'commit') yield* event.changes.map(({ value }) => Number(value));
       }
     },
+    async enqueue(value, options) {
+      await kv.enqueue(value, options);
+    },
     async receive(topic) {
       const message = await kv.queue({ topic, concurrency: 1 }).receive();
       const acknowledge = async () => (await message.atomic().set([topic], true).commit()).ok;

@@ -21,7 +21,7 @@ export const operationsOf = {
   duplicate: ['duplicate'],
   read: ['get'],
   transaction: ['ticket'],
-  job: ['receive', 'peek', 'settle'],
+  job: ['receive', 'peek', 'settle', 'enqueue'],
   stream: ['watch', 'feed'],
   transfer: ['upload', 'download', 'large watch'],
 } as const;
@@ -42,6 +42,8 @@ export type Observation = {
 export const registerKey = ['register', 'count'];
 /** It covers the keys `['claims', any]` with the value `taken`, and the suite has stored such an entry. */
 export const uniqueIndex = 'taken_claims';
+/** The queue of a cell's ordered jobs. */
+export const orderedTopic = (cell: string): string => `${cell}/ordered`;
 /** The default. */
 export const leaseMs = 30_000;
 /** Of each call. It is long because the suite checks outcomes, not speed. */

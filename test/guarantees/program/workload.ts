@@ -6,6 +6,7 @@ import type { Guarantee } from '../matrix.ts';
 import {
   isIntact,
   library,
+  orderedTopic,
   partKeys,
   partsOf,
   registerKey,
@@ -34,6 +35,7 @@ export type Driver = {
   drawTicket?(prefix: Key, call: number): Promise<number>;
   feed?(prefix: Key): AsyncIterable<number | 'resync'>;
   receive?(topic: string): Promise<Job>;
+  enqueue?(value: number, options: { topic: string; orderingKey: string }): Promise<void>;
   /** These stop after a chunk until `midway` resolves. */
   uploadBlob?(owner: string, size: number, midway: Promise<void>): Promise<void>;
   downloadBlob?(owner: string, size: number, midway: Promise<void>): Promise<string[]>;
@@ -120,6 +122,23 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
   }
 
   async job(): Promise<void> {
+    await Promise.all([this.#holdJob(), this.#enqueueInOrder()]);
+  }
+
+  /** The key has a backlog at the event, and gets a job during it. */
+  async #enqueueInOrder(): Promise<void> {
+    const options = { topic: orderedTopic(this.#cell.name), orderingKey: 'key' };
+    const cues = [undefined, undefined, this.#cues.event, this.#cues.end];
+    await this.#observe('enqueue', async () => {
+      for (const [number, cue] of cues.entries()) {
+        await cue;
+        await this.#driver.enqueue?.(number, options);
+      }
+      return cues.length;
+    });
+  }
+
+  async #holdJob(): Promise<void> {
     let job: Job | undefined;
     await this.#observe('receive', async () => {
       job = await this.#driver.receive?.(this.#cell.name);
