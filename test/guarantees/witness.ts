@@ -74,7 +74,9 @@ export class Witness implements AsyncDisposable {
   async resultsOf({
     name: cell,
     route,
-  }: Cell): Promise<Pick<History, 'applied' | 'tickets' | 'redeliveries' | 'batches' | 'isUploadIntact'>> {
+  }: Cell): Promise<
+    Pick<History, 'applied' | 'tickets' | 'redeliveries' | 'batches' | 'isUploadIntact'>
+  > {
     if (this.#failure !== undefined)
       throw new Error('the witness failed', { cause: this.#failure });
     const applied = new Map<number, number>();

@@ -374,7 +374,7 @@ export function indexBypasses(tree: Tree): readonly string[] {
     if (kind !== 'relative' || ['test', 'scripts', '.'].includes(folder)) return [];
     const isInside = componentOf(file) === componentOf(target);
     const isPublic =
-      /^client\/web\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|methods|wire\/status)\.|\/index\.ts$/.test(
+      /^client\/web\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|methods|ordering-key|wire\/status)\.|\/index\.ts$/.test(
         target,
       );
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;

@@ -39,6 +39,7 @@ test('a returning peer gets a snapshot instead of the log, and the log if the tr
     const { finding, stats } = await simulate({
       seed,
       seconds: 15,
+      ordering: false,
       faults: noChoice,
       bookings: false,
       onTraceLine,

@@ -190,7 +190,8 @@ test('a duplicate takes no place, and a held message keeps its deduplication key
 
 test('a commit may release only so many bytes', () => {
   const records = new Records();
-  const pair = (at: number) => [message('', `${at}`), message('x'.repeat(65_536), `${at}`)];
+  const large = 'x'.repeat(65_536);
+  const pair = (at: number) => [message('', `${at}`), message(large, `${at}`)];
   records.commit(1, { enqueues: Array.from({ length: 100 }, (_, at) => pair(at)).flat() });
   expect(records.commit(2, { acknowledgements: records.heads }).refusal).toMatch(
     /acknowledge fewer/,

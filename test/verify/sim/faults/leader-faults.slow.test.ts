@@ -14,6 +14,7 @@ test('leaders are deposed in turn, others are elected, and nothing is lost', asy
   for (const seed of [32, 38, 39]) {
     const { stats, finding } = await simulate({
       seed,
+      ordering: false,
       seconds: 5,
       bookings: false,
       faults: { without, skip: new Set() },

@@ -7,7 +7,14 @@ test('rotten logs are repaired within a few runs, and nothing is lost', async ()
   const onTraceLine = (line: string): void => {
     if (line.includes('repaired the log')) repairs += 1;
   };
-  const run = { seconds: 15, faults: noChoice, stage: rottingLogs, indexes: false, onTraceLine };
+  const run = {
+    seconds: 15,
+    faults: noChoice,
+    stage: rottingLogs,
+    indexes: false,
+    ordering: false,
+    onTraceLine,
+  };
   // In the first of these seeds, entries are copied, dropped, and left to a snapshot.
   for (let seed = 20; seed <= 40; seed += 1) {
     expect((await simulate({ ...run, seed, bookings: false })).finding).toBeUndefined();
