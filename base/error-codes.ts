@@ -61,7 +61,7 @@ const requestErrors = {
   LIMIT_EXCEEDED: ['not-applied', 'final', 'limit', 'INVALID_ARGUMENT', 413, 400, 413],
   /** A mutation does not fit the stored value or an index, or the database was just dropped. */
   MUTATION_REJECTED: ['not-applied', 'final', 'otherError', 'INVALID_ARGUMENT', 400, 400, 400],
-  /** Another entry has that value in the unique index that the message names. */
+  /** Another entry has that value in the unique index that the field `index` names. */
   UNIQUE_VIOLATION: ['not-applied', 'final', 'otherError', 'ALREADY_EXISTS', 409, 400, 409],
   /** The index is still building, or its build failed. See `kvorum index list`. */
   INDEX_NOT_READY: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 400, 409],
