@@ -51,8 +51,8 @@ function countWithJson(url: string, token: string): Count {
       const { error, failedChecks = [] } = writes
         ? await call('atomic', { rangeChecks, mutations })
         : await call('validate', { rangeChecks });
-      if (error) expect(error).toMatchObject({ code: 'CHECK_FAILED' });
-      else if (failedChecks.length === 0) return counts;
+      expect([undefined, 'CHECK_FAILED']).toContain(error?.code);
+      if (!error && failedChecks.length === 0) return counts;
     }
   };
 }

@@ -155,7 +155,8 @@ export const histories: readonly History[] = [
     name: 'G-single, over a predicate',
     bodies: [reads(atLeast(300), row(2)), writes({ 2: 0, 3: 300 })],
     turns: [0, 1, 0],
-    occursWith: 'key checks',
+    // Without an index, the predicate has read row 2 too, so a key check would notice.
+    occursWith: 'no checks',
   },
   {
     name: 'G-single, with a write predicate',

@@ -112,6 +112,7 @@ export class BookingModel {
     const end = mutation.kind === 'deleteRange' ? textOf(mutation.end) : `${start}\0`;
     const others = state.filter(({ key }) => !isInRange(key, { start, end }));
     if (mutation.kind !== 'set') return others;
+    // oxlint-disable-next-line typescript/no-unsafe-assignment -- the script sets only bookings
     const booking: Booking = deserialize(mutation.value.bytes);
     const expiresMs = this.#nowMs + (mutation.expiry?.ms ?? Infinity);
     return [...others, { key: start, expiresMs, ...booking }];

@@ -86,10 +86,10 @@ export class Attempt {
     if ((await this.#read({ show, seat })).length > 0) this.#put(show, seat);
   }
 
-  /** Reads nothing, so the leader proposes the commit at once. */
+  /** Has no range check, so it overtakes the commits that await a verdict. The get keeps it in step with those. */
   async clear(show: number): Promise<void> {
     const first = pick(this.#deps.random, seats);
-    await this.#deps.pause();
+    await this.#read({ show, seat: first });
     this.#writer().deleteRange({ start: keyOf(show, first), end: keyOf(show, first + capacity) });
   }
 
