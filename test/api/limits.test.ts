@@ -42,6 +42,8 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Indexes in a database': count(index.indexesMax),
     'Name of an index': `${index.indexNameCharactersMax} characters`,
     'Fields of an index': count(index.indexFieldsMax),
+    '`depth`': `1 to ${index.indexDepthMax}`,
+    'Fields in `where`': count(index.indexConditionsMax),
     'Path of a field': `${index.fieldCharactersMax} characters, ${index.fieldNamesMax} levels`,
     'Encoded index key': bytes(index.indexKeyBytesMax),
     'Elements of an indexed array or Set': count(index.indexedElementsMax),
