@@ -1,7 +1,7 @@
 /** Mutants of range checks and of `kv.transaction`. */
 import type { SimMutant } from './apply-mutant.ts';
 
-const booked = { bookings: true, seedsMax: 100 } as const;
+const booked = { bookings: true, seedsMax: 200 } as const;
 const ignoresUnapplied = {
   ...booked,
   file: 'service/kv/resolver',
@@ -11,15 +11,21 @@ const ignoresUnapplied = {
 };
 
 export const transactionMutants: readonly SimMutant[] = [
-  { ...ignoresUnapplied, rule: "A-3: a transaction's verdict ignores the unapplied entries" },
+  {
+    ...ignoresUnapplied,
+    rule: "A-3: a transaction's verdict ignores the unapplied entries",
+    knownSeed: 6,
+  },
   {
     ...ignoresUnapplied,
     rule: 'A-3: with groups, a transaction ignores unapplied entries',
+    knownSeed: 9,
     groups: true,
   },
   {
     ...booked,
     rule: "A-3: a transaction's verdict ignores the writes applied since its scan",
+    knownSeed: 6,
     file: 'storage/kv/range-checks/tracked-ranges',
     find: `range.onWritten(sorted)`,
     replace: `void range`,
@@ -28,6 +34,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-3: a transaction's verdict ignores the range deletions applied since its scan",
+    knownSeed: 7,
     file: 'storage/kv/range-checks/tracked-ranges',
     find: `range.onRangeDeleted(span)`,
     replace: `void range`,
@@ -36,6 +43,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-3: a transaction's verdict ignores what unapplied entries add to an index",
+    knownSeed: 6,
     file: 'storage/kv/range-checks/tracked-range',
     find: `pointersOf(write, this.index)`,
     replace: `[]`,
@@ -44,6 +52,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-4: a transaction's verdict lacks the earliest expiry",
+    knownSeed: 10,
     file: 'storage/kv/range-checks/checked-range',
     find: `recordExpiresAt(record) ?? Infinity`,
     replace: `Infinity`,
@@ -52,6 +61,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-4: a transaction's failed verdict comes before its stored result",
+    knownSeed: 6,
     file: 'storage/kv/executor',
     find: `const { session, idempotency } = command;`,
     // Apply still stores results, so only the repeat of an applied commit changes.
@@ -65,6 +75,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: 'A-7: a transaction without writes returns unvalidated reads',
+    knownSeed: 6,
     file: 'client/transaction/run',
     find: `reads.snapshots <= 1`,
     replace: `reads.snapshots <= 1 || 'value' in result`,
@@ -73,6 +84,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: 'A-7: a transaction throws after unvalidated reads',
+    knownSeed: 15,
     file: 'client/transaction/run',
     find: `reads.snapshots <= 1`,
     replace: `reads.snapshots <= 1 || 'error' in result`,
