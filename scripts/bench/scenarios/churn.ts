@@ -64,14 +64,15 @@ const workloads: Record<string, (kv: Kv) => Promise<Workload>> = {
   },
 };
 
-/** Each change adds a key at the end, and deletes the first. */
+/** Each change adds a key at the end, and deletes the first in a later commit. */
 async function slidingWindow(kv: Kv, size: number): Promise<Workload> {
   await commitAll(kv, { to: size }, (commit, number) => commit.set(['jobs', number], number));
   return {
-    change: (from, to) =>
-      commitAll(kv, { from, to, perCommit, callers: 1 }, (commit, number) =>
-        commit.set(['jobs', number + size], number).delete(['jobs', number]),
-      ),
+    change: async (from, to) => {
+      const burst = { from, to, perCommit };
+      await commitAll(kv, burst, (commit, number) => commit.set(['jobs', number + size], number));
+      await commitAll(kv, burst, (commit, number) => commit.delete(['jobs', number]));
+    },
     // The list cache would answer a list with values.
     read: () => countOf(kv.listKeys({ prefix: ['jobs'] }, { limit: liveCount })),
   };
