@@ -198,6 +198,9 @@ async function takeEarly(
   return false;
 }
 
+const releasedLeftOut =
+  'if consumers ran during the export, ordered messages whose turn came meanwhile may be left out';
+
 async function* readMessages(
   { queues }: Database,
   prefix: Uint8Array,
@@ -221,7 +224,12 @@ async function* readMessages(
   }
   // The statistics do not count the messages that release 0.1.0 stored.
   for (const topic of new Set(['', ...stats.map((queue) => queue.topic)])) {
+    const hasHeld = stats.some((queue) => queue.topic === topic && queue.held > 0);
+    let pageCount = 0;
     for await (const page of queues.pages(topic)) {
+      pageCount += 1;
+      // A release moves a message back to an earlier page.
+      if (hasHeld && pageCount > 1) notes.add(releasedLeftOut);
       if (page.length === 0) continue;
       yield page.map(({ payload, dueMs, retries, orderingKey }) => ({
         kind: 'message',

@@ -58,3 +58,15 @@ test.each(['ndjson', 'sqlite'] as const)(
     expect(messages).toEqual(await collect(readDatabase(from, prefix, notes)));
   },
 );
+
+test('a backlog of several pages is exported in order, with a note on running consumers', async () => {
+  const from = await start();
+  const message = { topic: '', delayMs: 0, orderingKey: 'a', deduplicationKey: new Uint8Array() };
+  const numbers = Array.from({ length: 20 }, (_, at) => at);
+  for (const at of numbers)
+    await from.queues.send({ payload: Buffer.alloc(60_000, at), ...message });
+  const notes = new Set<string>();
+  const items = await collect(readDatabase(from, prefix, notes));
+  expect(items.map((item) => item.kind === 'message' && item.payload[0])).toEqual(numbers);
+  expect([...notes].join()).toContain('if consumers ran');
+});
