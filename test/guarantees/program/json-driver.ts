@@ -52,9 +52,9 @@ export function jsonDriver(urls: readonly string[], token: string): Driver {
       for (;;) {
         const { entries } = await call(`list?${query('prefix', [prefix])}&reverse=true&limit=1`);
         const lastKey = entries[0]?.key;
-        const number = Number(lastKey?.at(-2) ?? 0) + 1;
+        const number = Number(entries[0]?.value ?? 0) + 1;
         const rangeChecks = [{ prefix, reverse: true, lastKey, entries }];
-        const mutations = [{ type: 'set', key: [...prefix, number, id], value: true }];
+        const mutations = [{ type: 'set', key: [...prefix, number, id], value: number }];
         try {
           await call('atomic', { rangeChecks, mutations });
           return number;
