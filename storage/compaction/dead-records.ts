@@ -14,7 +14,7 @@ import { planStep } from './step-plan.ts';
 import type { KeyRange, SurveyedTable, TableSurvey } from './table-survey.ts';
 
 /** A read is slowed if it passes this many dead records, and this many more for each live record. */
-const deadMin = 512;
+const deadMin = 128;
 const deadPerLive = 4;
 /** Passing a dead record costs about as much as rewriting this many bytes. */
 const bytesPerPass = 32;
@@ -44,20 +44,29 @@ export class DeadRecords {
 
   /** Returns a rewrite if dead records slow `read`, and have cost reads as much as the rewrite will. */
   async plan(engine: LevelEngine, read: SampledRead, deps: Deps): Promise<Rewrite | undefined> {
-    const { passed, tables, due, within, storedCount } = await examine(engine, read, deps);
-    const count = storedCount + engine.writeSample.countIn(passed);
-    if (!isSlowed(passed, count)) return undefined;
-    const deadCount = count - passed.liveCount;
-    this.#wastedBytes += read.weight * deadCount * bytesPerPass;
-    const inputs = new Set(due.flatMap((table) => planStep(table, tables, within).inputs));
-    const costBytes = worthBytes + bytesOf([...inputs]);
-    if (costBytes > Math.min(this.#wastedBytes, deadCount * bytesPerDeadMax)) return undefined;
-    // The memtable's share was an estimate. In a table it can be counted.
+    let found = await examine(engine, read, deps);
+    const unflushedCount = engine.writeSample.countIn(found.passed);
+    const count = found.storedCount + unflushedCount;
+    if (!isSlowed(found.passed, count)) return undefined;
+    this.#wastedBytes += read.weight * (count - found.passed.liveCount) * bytesPerPass;
+    // A flush helps by itself: a step backwards costs a whole search in LevelDB's memtable.
+    const isWorthFlush = isSlowed(found.passed, unflushedCount) && this.#wastedBytes >= worthBytes;
+    if (!isWorthFlush && !this.#isWorthRewrite(found, count)) return undefined;
     await deps.flush();
-    const flushed = await examine(engine, read, deps);
-    const isProven = isSlowed(flushed.passed, flushed.storedCount);
-    this.#wastedBytes = 0;
-    return isProven ? flushed : undefined;
+    // The memtable's share was an estimate. In a table it can be counted.
+    found = await examine(engine, read, deps);
+    const isDue = this.#isWorthRewrite(found, found.storedCount);
+    this.#wastedBytes = isDue ? 0 : this.#wastedBytes - worthBytes;
+    return isDue ? found : undefined;
+  }
+
+  #isWorthRewrite({ passed, tables, due, within }: Examined, recordCount: number): boolean {
+    const inputs = new Set(due.flatMap((table) => planStep(table, tables, within).inputs));
+    const bytesMax = Math.min(
+      this.#wastedBytes,
+      (recordCount - passed.liveCount) * bytesPerDeadMax,
+    );
+    return isSlowed(passed, recordCount) && worthBytes + bytesOf([...inputs]) <= bytesMax;
   }
 }
 

@@ -9,8 +9,8 @@ import type { EngineIterator, EngineRange } from './engine.ts';
 const readyMs = 30;
 /** Gives a read a chance even if the clock is too coarse for it. */
 const readMsMin = 0.01;
-const writesPerSample = 64;
-/** Stands for more records than fit in LevelDB's memtable. */
+const writesPerSample = 32;
+/** Stands for about as many small records as fit in LevelDB's memtable. */
 const keysMax = 4096;
 
 /** One call of `next` on the rest of a range. It stands for `weight` reads. */

@@ -489,7 +489,7 @@ export class AppliedState {
   /** Drops the frozen memtable once its checkpoint is durable. */
   onWritten({ target, frozen }: Checkpoint): void {
     this.#written = frozen;
-    this.#shadowedRuns = new ShadowedRuns();
+    this.#shadowedRuns = this.#shadowedRuns.after(frozen);
     this.#checkpointed = target.index;
     this.changeLog.onWritten();
     this.#setMemtables([this.#memtables[0]]);

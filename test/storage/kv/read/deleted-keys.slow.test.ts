@@ -7,8 +7,9 @@ import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
 import type { MemoryEngineContents } from '../../../../storage/engine/memory-engine.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
 import { Memtable } from '../../../../storage/kv/memtable/memtable.ts';
-import { isUserDataKey } from '../../../../storage/kv/model/keyspace.ts';
+import { isUserDataKey, userDataPrefixBytes } from '../../../../storage/kv/model/keyspace.ts';
 import { decodeRecord } from '../../../../storage/kv/model/record.ts';
+import { EngineEpoch } from '../../../../storage/kv/read/engine-epoch.ts';
 import type { ReadView } from '../../../../storage/kv/read/reader.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { HeldEngine } from '../../../support/storage/held-engine.ts';
@@ -97,6 +98,24 @@ describe.each([false, true])('a list with reverse: %s', (reverse) => {
     for (const key of numbers(0, 1000)) commit(set(key + 1), remove(key));
     expect(await costOf(reverse, 10)).toBe(2);
     expect(await list(old, reverse, 10)).toEqual([[0, 0]]);
+  });
+
+  test('starts behind deleted keys after their checkpoint, until a key is stored among them', async () => {
+    const { machine, commit, checkpoint, costOf } = await setUp();
+    const keyAt = (at: number) => (reverse ? 100 - at : at);
+    commit(...numbers(0, 100).map((at) => set(keyAt(at))));
+    await checkpoint();
+    commit(...numbers(0, 50).map((at) => remove(keyAt(at))));
+    expect([await costOf(reverse, 1), await costOf(reverse, 1)]).toEqual([51, 1]);
+    await checkpoint();
+    const iterate = vi.spyOn(EngineEpoch.prototype, 'iterate');
+    onTestFinished(() => iterate.mockRestore());
+    await costOf(reverse, 1);
+    const bound = iterate.mock.lastCall?.[0][reverse ? 'end' : 'start'];
+    expect(bound?.charCodeAt(userDataPrefixBytes + 1)).toBe(keyAt(49));
+    commit(set(keyAt(49)));
+    await checkpoint();
+    expect(await list(machine.openView(), reverse, 1)).toEqual([[keyAt(49), 0]]);
   });
 
   test.each(['memtable', 'engine'])('passes a deleted key of the %s once', async (where) => {
