@@ -41,7 +41,7 @@ type Slice = {
 
 const usage =
   'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions | --groups | --mixed] [--keep-going]\n' +
-  `Simulates N seeds (1000) from S (1), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).\n` +
+  `Simulates N seeds (1000) from S (1001), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).\n` +
   'With --regions, each cluster spans regions and has read leases on.\n' +
   'With --groups, databases move between Raft groups, and in even seeds an operator restores and removes groups.\n' +
   'With --mixed, a third of the seeds have regions, and a seventh of the others groups.';
@@ -64,7 +64,7 @@ async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
       seeds: { type: 'string', default: '1000' },
-      'first-seed': { type: 'string', default: '1' },
+      'first-seed': { type: 'string', default: '1001' },
       seconds: { type: 'string', default: String(secondsDefault) },
       workers: { type: 'string', default: workersDefault },
       regions: { type: 'boolean', default: false },
