@@ -35,11 +35,16 @@ export type KvQueueHandler<T = unknown> = (value: T, message: KvMessage) => Prom
 
 /**
  * Starts an operation that acknowledges `delivery`, and reports the start and end of each commit. `isSettled` is true
- * if this commit settled the delivery or found it no longer valid.
+ * if this commit settled the delivery or found it no longer valid. A failed commit is `superseded` once a later attempt
+ * of its transaction has succeeded.
  */
 export type BeginCommit = (
   delivery: Uint8Array,
-  on: { readonly begun: () => void; readonly ended: (isSettled: boolean) => void },
+  on: {
+    readonly begun: () => void;
+    readonly ended: (isSettled: boolean) => void;
+    readonly superseded?: () => void;
+  },
 ) => AtomicOperation;
 
 /** A symbol, because the option is for the preloads and not for programs. */
@@ -114,11 +119,14 @@ async function runHandler<T>(
   { id, attempt, payload, tickMs, orderingKey }: QueueMessage,
   begin: (on: Parameters<BeginCommit>[1]) => AtomicOperation,
 ): Promise<MessageOutcome> {
-  const progress = { isSettled: false, hasBegun: false };
+  const progress = { isSettled: false, commitCount: 0 };
   const atomic = (): AtomicOperation =>
     begin({
       begun: () => {
-        progress.hasBegun = true;
+        progress.commitCount += 1;
+      },
+      superseded: () => {
+        progress.commitCount -= 1;
       },
       ended: (isSettled) => {
         progress.isSettled ||= isSettled;
@@ -139,7 +147,7 @@ async function runHandler<T>(
   }
   if (progress.isSettled) return 'acknowledged';
   // If the handler's commit failed, the message had no effect and must be redelivered.
-  return progress.hasBegun ? { error: "the handler's commit failed" } : 'done';
+  return progress.commitCount > 0 ? { error: "the handler's commit failed" } : 'done';
 }
 
 function report(error: unknown): void {

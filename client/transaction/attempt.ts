@@ -14,12 +14,17 @@ import type { IndexInfo } from '../core/index-calls.ts';
 import { withIndexes } from '../indexes.ts';
 import type { Calls, RangeRead } from '../internal/calls.ts';
 import type { BeginCommit, KvMessage } from '../queue-listener.ts';
-import type { KvCallOptions, KvReadOptions, KvTransactionReadOptions } from '../types.ts';
+import type {
+  KvCallOptions,
+  KvReadOptions,
+  KvTransactionListOptions,
+  KvTransactionReadOptions,
+} from '../types.ts';
 import {
+  mayChangeIndex,
   OwnWrites,
   spanOfKey,
   spanOfName,
-  spanOfPrefix,
   touches,
   unreadable,
 } from './own-writes.ts';
@@ -43,11 +48,14 @@ export class Attempt {
   lateUse: TypeError | undefined;
   readonly #calls: Calls;
   readonly #limits: KvCallOptions | undefined;
+  readonly #listedBefore: number;
   readonly #pending = new Set<Promise<unknown>>();
   #isOver = false;
   #indexes: Promise<readonly IndexInfo[]> | undefined;
 
-  constructor(calls: Calls, limits: KvCallOptions | undefined) {
+  /** `listedBefore` is the length of the longest list of the previous attempt. */
+  constructor(calls: Calls, limits: KvCallOptions | undefined, listedBefore: number) {
+    this.#listedBefore = listedBefore;
     this.#calls = calls;
     this.#limits = limits;
   }
@@ -99,8 +107,14 @@ export class Attempt {
   }
 
   /** Returns a function that gives the next entry of a range. The limit of `range` is that of one batch. */
-  scan(range: RangeRead, details: Details): () => Promise<ClientEntry | undefined> {
-    const entries = this.#merge(range, details);
+  scan(
+    range: RangeRead,
+    options: KvTransactionListOptions,
+  ): () => Promise<ClientEntry | undefined> {
+    // After a conflict, a list aims at a single snapshot, which is quicker and may need no validation.
+    const whole = Math.min(2 * this.#listedBefore, options.limit ?? Infinity);
+    const limit = options.batchSize ?? Math.max(range.limit ?? 0, whole);
+    const entries = this.#merge({ ...range, limit }, options);
     let last: Promise<ClientEntry | undefined> | undefined;
     const step = async (): Promise<ClientEntry | undefined> => (await entries.next()).value;
     return () => {
@@ -133,7 +147,7 @@ export class Attempt {
     if (mutations.some(({ kind }) => kind === 'setVersionstampedKey')) {
       throw unreadable('list a range in which it has set a key with commitVersionstamp()');
     }
-    const own = new OwnWrites(mutations);
+    const own = new OwnWrites(mutations, range.keysOnly && !details?.withExpiry);
     const order: typeof compareBytes = reverse ? (a, b) => compareBytes(b, a) : compareBytes;
     const written = own.keys.toSorted(order);
     const check: ClientRangeCheck = { start, end, reverse, lastKey: undefined, entries: [] };
@@ -179,8 +193,7 @@ export class Attempt {
       !mutations.some((mutation) => mutation.kind !== 'deleteRange' && touches(mutation, name));
     const index = mayBeIndex ? await this.#findIndex(name.start) : undefined;
     if (index === undefined) return mutations.filter((mutation) => touches(mutation, span));
-    const indexed = spanOfPrefix(index.prefix);
-    if (!mutations.some((mutation) => touches(mutation, indexed))) return [];
+    if (!mutations.some((mutation) => mayChangeIndex(mutation, index))) return [];
     throw unreadable(`read the index "${index.name}" after a write under the indexed prefix`);
   }
 

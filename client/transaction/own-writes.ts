@@ -2,6 +2,8 @@
 import type { Expiry, Mutation } from '../../api/model/index.ts';
 import { compareBytes, concatBytes, hexOf } from '../../base/byte-arrays.ts';
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
+import type { IndexInfo } from '../core/index-calls.ts';
+import { decodeStoredKey } from '../internal/keys.ts';
 
 /** Encoded keys from `start` up to but excluding `end`. */
 export type Span = { readonly start: Uint8Array; readonly end: Uint8Array };
@@ -20,7 +22,7 @@ export function spanOfKey(key: Uint8Array): Span {
   return { start: key, end: followedBy(key, 0x00) };
 }
 
-export function spanOfPrefix(prefix: Uint8Array): Span {
+function spanOfPrefix(prefix: Uint8Array): Span {
   return { start: followedBy(prefix, 0x00), end: followedBy(prefix, 0xff) };
 }
 
@@ -48,6 +50,14 @@ export function touches(mutation: Mutation, { start, end }: Span): boolean {
   );
 }
 
+export function mayChangeIndex(mutation: Mutation, { prefix, depth }: IndexInfo): boolean {
+  const { kind, key } = mutation;
+  if (!touches(mutation, spanOfPrefix(prefix))) return false;
+  if (!depth || kind === 'deleteRange') return true;
+  const parts = decodeStoredKey(key).length + (kind === 'setVersionstampedKey' ? 1 : 0);
+  return parts === decodeStoredKey(prefix).length + depth;
+}
+
 export function unreadable(what: string): TypeError {
   return new TypeError(`A transaction cannot ${what}; read before you write`);
 }
@@ -57,8 +67,10 @@ export class OwnWrites {
   /** For each written key, its mutations and the range deletions that cover it, in order. */
   readonly #byKey = new Map<string, { readonly key: Uint8Array; readonly history: Mutation[] }>();
   readonly #rangeDeletes: Mutation[] = [];
+  readonly #keysOnly: boolean;
 
-  constructor(mutations: readonly Mutation[]) {
+  constructor(mutations: readonly Mutation[], keysOnly = false) {
+    this.#keysOnly = keysOnly;
     for (const mutation of mutations) {
       const { kind, key } = mutation;
       if (kind === 'deleteRange') {
@@ -104,7 +116,12 @@ export class OwnWrites {
         entry = expiring({ key, value, versionstamp: pendingVersionstamp }, expiry);
       } else if (kind === 'setExpiry') entry &&= expiring(entry, mutation.expiry);
       else if (kind !== 'delete' && kind !== 'deleteRange') {
-        throw unreadable(`read a key after its own ${kind}, because the commit computes the value`);
+        if (!this.#keysOnly)
+          throw unreadable(
+            `read a key after its own ${kind}, because the commit computes the value`,
+          );
+        const expiry = kind === 'increment' && !entry ? mutation.expiry : undefined;
+        entry = expiring({ key, value: undefined, versionstamp: pendingVersionstamp }, expiry);
       }
     }
     return entry;

@@ -25,6 +25,11 @@ export class ReadSet {
   #entryCount = 0;
   #rangeBytes = 0;
 
+  /** The most stored entries that one list has passed. */
+  get longestList(): number {
+    return Math.max(0, ...Array.from(this.#ranges, ({ entries }) => entries.length));
+  }
+
   addKey(key: Uint8Array, versionstamp: Uint8Array | undefined): void {
     // No entry has the empty key, and a node refuses to check it.
     if (key.length === 0) return;

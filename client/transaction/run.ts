@@ -8,7 +8,7 @@ import { OutcomeUnknownError } from '../errors.ts';
 import type { Calls } from '../internal/calls.ts';
 import { checkSizes } from '../internal/commit.ts';
 import type { KvCallOptions } from '../types.ts';
-import { Attempt } from './attempt.ts';
+import { Attempt, type Delivery } from './attempt.ts';
 import { checksOfCommit, passes } from './read-set.ts';
 
 /** The longest pause, in multiples of the attempt's duration, grows by this factor with each conflict. */
@@ -31,6 +31,8 @@ export class TransactionRun<T> {
   readonly #timeoutMs: number;
   readonly #deadline: number;
   #conflicts = 0;
+  /** The deliveries of each commit that failed. */
+  readonly #unsettled: Delivery[] = [];
 
   constructor(
     calls: Calls,
@@ -49,9 +51,9 @@ export class TransactionRun<T> {
 
   async run(): Promise<T> {
     const { clock } = this.#calls;
-    for (;;) {
+    for (let listedBefore = 0; ;) {
       const startedAt = clock.monotonic();
-      const attempt = new Attempt(this.#calls, this.#limits);
+      const attempt = new Attempt(this.#calls, this.#limits, listedBefore);
       let result: Result<T> | undefined;
       try {
         result = await this.#untilDeadline(() => this.#call(attempt));
@@ -59,9 +61,13 @@ export class TransactionRun<T> {
         attempt.end();
       }
       result = await this.#conclude(attempt, result);
-      if (result && 'value' in result) return result.value;
+      if (result && 'value' in result) {
+        for (const [, on] of this.#unsettled) on.superseded?.();
+        return result.value;
+      }
       if (result) throw result.error;
       this.#conflicts += 1;
+      listedBefore = attempt.reads.longestList;
       await this.#backOff(clock.monotonic() - startedAt);
     }
   }
@@ -130,6 +136,7 @@ export class TransactionRun<T> {
       outcome = await this.#calls.commit(write, limits);
       return outcome.kind === 'conflict' ? outcome : undefined;
     } finally {
+      if (outcome?.kind !== 'committed') this.#unsettled.push(...deliveries);
       const over = outcome?.kind === 'conflict' ? outcome.failedAcknowledgements : undefined;
       for (const [position, [, on]] of deliveries.entries())
         on.ended(outcome?.kind === 'committed' || over?.includes(position) === true);

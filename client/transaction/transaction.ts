@@ -38,8 +38,6 @@ import type { Attempt, Delivery } from './attempt.ts';
 import { pendingVersionstamp } from './own-writes.ts';
 import { passes } from './read-set.ts';
 
-const countBatchSize = 500;
-
 /**
  * The argument of the callback of `Kv.transaction`. Its reads are strong, and see its earlier writes. Its writes are
  * those of `AtomicOperation`: they copy their arguments, and take effect together after the callback has returned.
@@ -102,9 +100,8 @@ export class KvTransaction {
   /** Counts the entries that `listKeys` returns, and stops at `limit`. */
   count(selector: KvListSelector, options?: { limit?: number }): Promise<number> {
     return this.#read('tx.count', arguments, async () => {
-      const limit = options?.limit;
-      const paging = limit === undefined ? { batchSize: countBatchSize } : { limit };
-      const keys = this.#list(selector, paging, true, (entry) => entry);
+      const limit = options?.limit ?? Number.MAX_SAFE_INTEGER;
+      const keys = this.#list(selector, { limit }, true, (entry) => entry);
       let count = 0;
       while ((await keys.next()).done !== true) count += 1;
       return count;

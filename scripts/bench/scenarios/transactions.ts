@@ -122,7 +122,7 @@ async function main(options: Options): Promise<void> {
 }
 
 export const command = new Command()
-  .option('--rounds <n>', 'runs of each way in the comparison', integer(), 19)
+  .option('--rounds <n>', 'runs of each way in the comparison', integer(), 15)
   .option('--duration <time>', 'of a run', duration, 500)
   .option('--base-port <port>', 'start of the range of ports', integer(1024, 64_000))
   .action(main);

@@ -5,7 +5,7 @@ import type { KvKey, KvTransaction } from '../../../client/index.ts';
 import { pick, seededRandom } from '../../../verify/sim/seeded-random.ts';
 
 const kv = await openKv(':memory:', { strict: true, timeoutMs: 60_000 });
-await kv.createIndex('by_mail', { on: ['users'], fields: ['mail'], unique: true });
+await kv.createIndex('by_mail', { on: ['users'], depth: 1, fields: ['mail'], unique: true });
 const rows = { prefix: ['r'] };
 beforeEach(async () => {
   const commit = kv.atomic().deleteRange({ prefix: [] }).set(['users', 1], { mail: 'a' });
@@ -128,7 +128,7 @@ test.each<[string, Callback, object]>([
 
 test.each<[string, Callback]>([
   ['own sum', (tx) => tx.sum(['n'], 1n).get(['n'])],
-  ['own increment', (tx) => tx.increment(['r', 4]).count(rows)],
+  ['own increment', (tx) => all(tx.increment(['r', 4]).list(rows))],
   ['commitVersionstamp', (tx) => tx.set(['r', kv.commitVersionstamp()], 1).count(rows)],
   ['index "by_mail"', (tx) => tx.set(['users', 2], { mail: 'z' }).get(['by_mail', 'z'])],
   ['index "by_mail"', (tx) => tx.delete(['users', 1]).count({ prefix: ['by_mail', 'z'] })],
@@ -176,6 +176,40 @@ test('a message is acknowledged with the writes, and only once', async () => {
   expect(await disturbed((tx) => tx.count(rows), ['r', 1], finish)).toEqual({ attempts: 2 });
   await expect(kv.transaction(finish)).rejects.toThrow('already settled');
   expect([(await kv.get(['done'])).value, await queue.length()]).toEqual([1, 0]);
+});
+
+test('a handler succeeds if only a discarded attempt accepted its message', async () => {
+  await kv.enqueue(1, { topic: 'once', backoffSchedule: [] });
+  const stop = new AbortController();
+  await kv.listenQueue(
+    async (_, message) => {
+      const read: Callback = async (tx) => (await tx.get(['paid'])).value ?? tx.accept(message);
+      await disturbed(read, ['paid'], () => undefined);
+      stop.abort();
+    },
+    { topic: 'once', signal: stop.signal },
+  );
+  await expect.poll(() => kv.queue('once').length()).toBe(0);
+  expect(await kv.queue('once').deadLetters()).toEqual([]);
+});
+
+test('a long list finishes although its range changes in every attempt', async () => {
+  await kv.transaction((tx) => Array.from({ length: 600 }, (_, at) => tx.set(['r', at], at)));
+  let attempts = 0;
+  const listed = await kv.transaction(async (tx) => {
+    const entries = await all(tx.list(rows));
+    await kv.set(['r', 0], ++attempts);
+    return entries.length;
+  });
+  expect([listed, attempts]).toEqual([600, 2]);
+});
+
+test('a count sees own counters, and an index ignores writes of another depth', async () => {
+  const counts = await kv.transaction(async (tx) => {
+    tx.increment(['r', 2]).sum(['r', 3], 1n).set(['users', 1, 'orders', 1], { mail: 'b' });
+    return [await tx.count(rows), await tx.count({ prefix: ['by_mail'] })];
+  });
+  expect(counts).toEqual([4, 1]);
 });
 
 test('a transaction may reach all limits at once, and is told when it exceeds one', async () => {
