@@ -153,10 +153,17 @@ test.each([[[]], [['--dry-run']]])(
     const index = { name: 'by_age', prefix: [2], fields: ['age'], unique: false, state: 'ready' };
     const schedules = [{ name: 'billing', cron: '@monthly', payload: [] }];
     client.definitions.set('default', {
-      indexes: [index, { ...index, name: 'by_email', unique: true }, { ...index, name: 'flat', depth: 1 }],
+      indexes: [
+        index,
+        { ...index, name: 'by_email', unique: true },
+        { ...index, name: 'flat', depth: 1 },
+      ],
       schedules,
     });
-    client.definitions.set('copy', { indexes: [index, { ...index, name: 'by_email' }, { ...index, name: 'flat' }], schedules });
+    client.definitions.set('copy', {
+      indexes: [index, { ...index, name: 'by_email' }, { ...index, name: 'flat' }],
+      schedules,
+    });
 
     const restored = await restore(repository, '--replace', 'default', '--output=json', ...flags);
     expect(restored.error).toMatch(/indexes .*"by_age", "by_email".*\n.*schedules .*"billing"/);
