@@ -1,7 +1,7 @@
 /**
  * Measures a node's CPU time for reading ten records while others come and go, against the time before. The writers
  * stop for each few reads, so that their CPU time does not count. The checkpoints and garbage collections that they
- * cause still fall into some reads, so the target is for the median burst, and the mean is printed beside it.
+ * cause still fall into some reads, and count. The median burst shows the cost without them.
  */
 import { Command, Option } from 'commander';
 
@@ -50,6 +50,13 @@ const workloads: Record<string, (kv: Kv) => Promise<Workload>> = {
     };
   },
   keys: (kv) => slidingWindow(kv, liveCount),
+  'same-commit': async (kv) => ({
+    ...(await slidingWindow(kv, liveCount)),
+    change: (from, to) =>
+      commitAll(kv, { from, to, perCommit, callers: 1 }, (commit, number) =>
+        commit.set(['jobs', number + liveCount], number).delete(['jobs', number]),
+      ),
+  }),
   backlog: (kv) => slidingWindow(kv, backlogCount),
   queue: async (kv) => {
     const queue = kv.queue();
@@ -114,13 +121,11 @@ async function measure(
     changeMs += await timeOf(() => change(from, from + changesPerBurst));
     bursts.push(await costOf((count) => count === readsPerBurst));
   }
-  const costs = { during: median(bursts) ?? Number.NaN, after: await costOf(elapsed(settledMs)) };
+  const costs = { during: sum(bursts) / bursts.length, after: await costOf(elapsed(settledMs)) };
   print(
     `${name}: ${first.toFixed(0)} µs for a read at first, then ${((1000 * changes) / changeMs).toFixed(0)} changes/s`,
   );
-  print(
-    `        the mean during the changes, with their background work: ${(sum(bursts) / bursts.length / first).toFixed(2)} times`,
-  );
+  print(`        the median burst: ${((median(bursts) ?? Number.NaN) / first).toFixed(2)} times`);
   reportTargets(
     Object.entries(costs).map(([when, cost]) => ({
       text: `${name}, ${when} ${changes} changes: ${(cost / first).toFixed(2)} times the CPU, at most ${ratioMax}`,
