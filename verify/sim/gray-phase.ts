@@ -63,6 +63,9 @@ export class GrayPhase {
   #hasEnded = false;
   /** The longest that a write has waited, other than each writer's first across a restart. */
   #waitedMsMax = 0;
+  /** When each index was first seen applied, oldest first. */
+  readonly #applied: { readonly index: number; readonly at: number }[] = [];
+  readonly #lagging = new Set<Host>();
   #leadership: { readonly term: number | undefined; readonly since: number } | undefined;
 
   constructor(failure: GrayFailure, deps: GrayPhaseDeps) {
@@ -103,6 +106,7 @@ export class GrayPhase {
       await until(forMs, () => {
         if (canWrite) this.#checkWrites();
         this.#checkTerm();
+        this.#measureLags();
         return isDone();
       });
     if (this.#isDisk) await hold(adaptTimeouts * timeoutMs, () => false);
@@ -175,6 +179,22 @@ export class GrayPhase {
     );
   }
 
+  /** A follower's writes commit without its own log, so their waits do not show its lag. */
+  #measureLags(): void {
+    const { cluster } = this.#deps;
+    const { now } = cluster.scheduler;
+    for (const { host } of this.#writers) {
+      const index = cluster.processOn(host.number)?.stateMachine.lastApplied;
+      if (index === undefined) continue;
+      if (index > (this.#applied.at(-1)?.index ?? 0)) this.#applied.push({ index, at: now });
+      const lagMs = now - (this.#applied.find((each) => each.index > index)?.at ?? now);
+      // A node that is behind has caught up at half of the limit.
+      const limit = this.#lagging.has(host) ? stallTimeouts / 2 : stallTimeouts;
+      if (lagMs > (limit - 1) * cluster.timeouts.plannedMs) this.#lagging.add(host);
+      else this.#lagging.delete(host);
+    }
+  }
+
   #checkTerm(): void {
     const term = this.#leaderTerm;
     if (term !== this.#leadership?.term)
@@ -210,6 +230,7 @@ export class GrayPhase {
         ...(isNewLeader ? (['cut off'] as const) : []),
         ...(haveWaited ? (['catching up', 'no quorum'] as const) : []),
       ],
+      this.#lagging,
     );
   }
 
