@@ -45,7 +45,7 @@ const methods = Object.entries({
 test.each(methods.filter(([name]) => name !== 'LoadDatabase'))(
   'the fields of %s are bounded',
   (_, method) => {
-    expect(() => decodeRequest<unknown>(method, Buffer.alloc(90_000, hex('9a0600')))).toThrow(
+    expect(() => decodeRequest<unknown>(method, Buffer.alloc(210_000, hex('9a0600')))).toThrow(
       LimitExceededError,
     );
   },
