@@ -22,7 +22,7 @@ import { decodeHistory } from '../sim/linearizability/index.ts';
 import { decodeRecord, NodeDisk } from '../../storage/index.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
 import { formatCount, summarize } from './checks/format.ts';
-import { WriteHistory } from './checks/restores.ts';
+import { upToLogEnd, WriteHistory } from './checks/restores.ts';
 import type { ChaosCluster } from './cluster/cluster.ts';
 import type { Testbed } from './cluster/testbed.ts';
 import type { CheckResult, PackedHistory } from './record.ts';
@@ -157,7 +157,7 @@ export class ChaosBackup {
     index: number,
   ): Promise<readonly RepositoryObject[] | undefined> {
     const all = await listRepository(this.#store).catch(() => []);
-    const objects = all.filter(({ clusterId }) => clusterId === group.clusterId);
+    const objects = upToLogEnd(all.filter(({ clusterId }) => clusterId === group.clusterId));
     return (findIntervals(objects).at(-1)?.last.index ?? -1) >= index ? objects : undefined;
   }
 

@@ -1,7 +1,15 @@
 /** Checks restored states against what the clients recorded: the writes that they sent, and the versionstamps that they saw. */
+import type { RepositoryObject } from '../../../storage/backup/index.ts';
 import type { Atomic, Entry, Mutation, Operation } from '../../sim/linearizability/index.ts';
 
 type Commit = { readonly versionstamp: string; readonly mutations: readonly Mutation[] };
+
+/** A full backup can be stored before the segment that leads to it. Until then the full backup would look like a gap. */
+export function upToLogEnd(objects: readonly RepositoryObject[]): readonly RepositoryObject[] {
+  let end = 0;
+  for (const { kind, last } of objects) if (kind === 'log') end = Math.max(end, last.index);
+  return objects.filter((object) => object.kind !== 'full' || object.last.index <= end);
+}
 
 /** The writes of all key spaces. The last mutation of each sets a marker key to a value that no other write has. */
 export class WriteHistory {

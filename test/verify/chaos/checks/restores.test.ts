@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { WriteHistory } from '../../../../verify/chaos/checks/restores.ts';
+import { findIntervals, type RepositoryObject } from '../../../../storage/backup/index.ts';
+import { upToLogEnd, WriteHistory } from '../../../../verify/chaos/checks/restores.ts';
 import type { Atomic, Mutation, Operation } from '../../../../verify/sim/linearizability/index.ts';
 
 const add = { kind: 'sum', key: 'count', operand: 1 } as const;
@@ -53,4 +54,15 @@ test.each([
   ['has a write that failed', '01', [...first, entry('m3', 'v', '01')]],
 ])('a restore that %s is caught', (_, versionstamp, restored) => {
   expect(history.findDifference(versionstamp, restored)).toMatch('but is restored as');
+});
+
+const stored = (kind: string, first: number, last = first) =>
+  ({ kind, first: { index: first, time: 0 }, last: { index: last, time: 0 } }) as RepositoryObject;
+
+test('a full backup ahead of the log is a gap only once the log goes on without joining it', () => {
+  const ahead = [stored('full', 7), stored('log', 8, 20), stored('full', 22)];
+  expect(findIntervals(ahead)).toHaveLength(2);
+  expect(findIntervals(upToLogEnd(ahead))).toHaveLength(1);
+  expect(findIntervals(upToLogEnd([...ahead, stored('log', 21, 30)]))).toHaveLength(1);
+  expect(findIntervals(upToLogEnd([...ahead, stored('log', 23, 30)]))).toHaveLength(2);
 });
