@@ -56,8 +56,8 @@ test.each([
   expect(history.findDifference(versionstamp, restored)).toMatch('but is restored as');
 });
 
-const stored = (kind: string, first: number, last = first) =>
-  ({ kind, first: { index: first, time: 0 }, last: { index: last, time: 0 } }) as RepositoryObject;
+const stored = (kind: string, from: number, to = from) =>
+  ({ kind, first: { index: from, time: 0 }, last: { index: to, time: 0 } }) as RepositoryObject;
 
 test('a full backup ahead of the log is a gap only once the log goes on without joining it', () => {
   const ahead = [stored('full', 7), stored('log', 8, 20), stored('full', 22)];
