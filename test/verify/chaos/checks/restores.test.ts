@@ -57,7 +57,12 @@ test.each([
 });
 
 const stored = (kind: string, from: number, to = from) =>
-  ({ kind, first: { index: from, time: 0 }, last: { index: to, time: 0 } }) as RepositoryObject;
+  ({
+    kind,
+    savedAt: 0,
+    first: { index: from, time: 0 },
+    last: { index: to, time: 0 },
+  }) as RepositoryObject;
 
 test('a full backup ahead of the log is a gap only once the log goes on without joining it', () => {
   const ahead = [stored('full', 7), stored('log', 8, 20), stored('full', 22)];
