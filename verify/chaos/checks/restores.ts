@@ -6,7 +6,10 @@ type Commit = { readonly versionstamp: string; readonly mutations: readonly Muta
 
 /** A full backup can be stored before the segment that leads to it. Until then the full backup would look like a gap. */
 export function upToLogEnd(objects: readonly RepositoryObject[]): readonly RepositoryObject[] {
-  let end = 0;
+  // The log begins at the first full backup.
+  let end = Math.min(
+    ...objects.filter(({ kind }) => kind === 'full').map(({ last }) => last.index),
+  );
   for (const { kind, last } of objects) if (kind === 'log') end = Math.max(end, last.index);
   return objects.filter((object) => object.kind !== 'full' || object.last.index <= end);
 }

@@ -65,6 +65,7 @@ const stored = (kind: string, from: number, to = from) =>
   }) as RepositoryObject;
 
 test('a full backup ahead of the log is a gap only once the log goes on without joining it', () => {
+  expect(upToLogEnd([stored('full', 7)])).toHaveLength(1);
   const ahead = [stored('full', 7), stored('log', 8, 20), stored('full', 22)];
   expect(findIntervals(ahead)).toHaveLength(2);
   expect(findIntervals(upToLogEnd(ahead))).toHaveLength(1);
