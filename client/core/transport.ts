@@ -9,6 +9,8 @@ export type CallTiming = {
   /** Recent writes were slow, so a transport that cannot see this request move should assume that it does. */
   readonly mayBeSlow?: boolean;
   readonly signal?: AbortSignal | undefined;
+  /** The access token, for a channel that was opened without one. */
+  readonly token?: string | undefined;
 };
 
 /** One endpoint. Calls reject with `KvorumCallError`, immediately if there is no connection. */

@@ -57,7 +57,7 @@ export function fetchChannel(
   async function* call(
     path: string,
     request: Uint8Array,
-    { deadline, signal, graceMsMax = 0, mayBeSlow }: CallTiming,
+    { deadline, signal, graceMsMax = 0, mayBeSlow, token }: CallTiming,
   ): Messages {
     const timeoutMs = Math.ceil(deadline - clock.wall());
     if (signal?.aborted) throw cancelledError(endpoint, false);
@@ -65,6 +65,7 @@ export function fetchChannel(
     const end = new AbortController();
     const cancel = (): void => end.abort(cancelledError(endpoint, true));
     const headers: [string, string][] = [...fields, ['content-type', contentType]];
+    if (token) headers.push(['authorization', `Bearer ${token}`]);
     let timer, status;
     let hasResponse = false;
     const sentAt = clock.monotonic();
