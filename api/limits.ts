@@ -70,6 +70,11 @@ export const tokenLabelCharactersMax = 128;
 /** The prefixes of one token, and their total encoded bytes. Every node keeps all tokens in memory. */
 export const tokenPrefixesMax = 16;
 export const tokenPrefixBytesMax = 1024;
+/** A signed token. Half of the 8 KiB that common proxies allow for a header or a URL. */
+export const signedTokenCharactersMax = 4096;
+/** In each of the claims `read` and `write`. */
+export const signedTokenPrefixesMax = 64;
+export const subjectCharactersMax = 256;
 /** Bytes of the entries in one get response. */
 export const getResponseBytesMax = 8 * 1024 * 1024;
 /** Entries and bytes in one message of a list. The last value may exceed the byte limit. */

@@ -79,7 +79,11 @@ const valueless = {
   setBlob: MutationKind.MUTATION_KIND_SET_BLOB,
 };
 /** `delete` is in neither group: a value that comes with it is ignored. */
-const numberByKind = { ...valued, ...valueless, delete: MutationKind.MUTATION_KIND_DELETE };
+export const mutationNumberByKind = {
+  ...valued,
+  ...valueless,
+  delete: MutationKind.MUTATION_KIND_DELETE,
+};
 
 /** The kinds that need a value, and those that must have none, by their number in a request. */
 export const valuedKinds = /* @__PURE__ */ byNumber(valued);
@@ -95,7 +99,7 @@ function byNumber<Kind extends string>(
 
 export function encodeMutation(mutation: Mutation): IMutation {
   const { key } = mutation;
-  const kind = numberByKind[mutation.kind];
+  const kind = mutationNumberByKind[mutation.kind];
   if (mutation.kind === 'delete') return { key, kind };
   if (mutation.kind === 'deleteRange') return { key, kind, end: mutation.end };
   if (mutation.kind === 'setExpiry') return addExpiry({ key, kind }, mutation.expiry);

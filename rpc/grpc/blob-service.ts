@@ -80,7 +80,7 @@ export class BlobService {
     deadline: MonotonicMs,
     access: CallAccess,
   ): Stream<wire.IReadBlobResponse> {
-    const ids = access.prefixes?.ids;
+    const ids = access.prefixes?.cursorIds;
     if (ids === undefined) return this.#read(request, deadline, access);
     // A cursor names no key, so it must be one that this token was given.
     const cursor = request.cursor && { ...request.cursor, blob: ids.open(request.cursor.blob) };

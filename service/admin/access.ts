@@ -212,7 +212,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     if (scope === undefined || scopes === undefined) return { database, isReadOnly };
     const known = this.#accessByToken.get(token);
     if (known !== undefined) return known;
-    const grant = { database, prefixes: scope.prefixes, secret: id + salt };
+    const grant = { database, tokenId: id, prefixes: scope.prefixes, secret: id + salt };
     const prefixes = scope.prefixes.length > 0 ? new KeyPrefixes(grant, scopes.state) : undefined;
     const access = { database, isReadOnly, prefixes, expiresMs: scope.expiresMs || undefined };
     this.#accessByToken.set(token, access);

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { PermissionDeniedError } from '../../api/index.ts';
+import { mutationNumberByKind, type Mutation } from '../../api/model/index.ts';
 import type { KvReads } from '../ports/gateway.ts';
 import { SealedIds } from './sealed-ids.ts';
 
@@ -14,52 +15,80 @@ export type IndexLookup = Pick<KvReads, 'indexOfKey' | 'indexOfRange'>;
 type Commit = {
   readonly checks: readonly { readonly key: Uint8Array; readonly range?: Range }[];
   /** `end` is that of a range deletion. */
-  readonly mutations: readonly { readonly key: Uint8Array; readonly end?: Uint8Array }[];
+  readonly mutations: readonly {
+    readonly kind: Mutation['kind'] | number;
+    readonly key: Uint8Array;
+    readonly end?: Uint8Array;
+  }[];
   readonly enqueues?: readonly unknown[] | undefined;
   readonly acknowledge?: readonly unknown[];
 };
 
-type Grant = {
+type Prefixes = readonly Uint8Array[];
+
+type Holder = {
   readonly database: number;
-  readonly prefixes: readonly Uint8Array[];
   /** The same on every node, and unknown to the token's holder. */
   readonly secret: string;
-};
+} & (
+  | { readonly tokenId: string; readonly prefixes: Prefixes }
+  | { readonly subject: string; readonly read: Prefixes; readonly write: Prefixes }
+);
+
+/** The result or the failure of any other kind reveals something about the entry, so the token must be able to read it. */
+const blindKinds: ReadonlySet<string | number> = new Set(
+  (['set', 'setVersionstampedKey', 'setBlob', 'delete', 'deleteRange'] as const).flatMap((kind) => [
+    kind,
+    mutationNumberByKind[kind],
+  ]),
+);
 
 export class KeyPrefixes {
-  /** Equal for tokens with the same prefixes. */
+  /** Unique in the database: the subject of a signed token, or a stored token. */
+  readonly user: string;
+  /** Equal for stored tokens with the same prefixes, and for signed tokens with the same subject. */
   readonly digest: string;
   /** For the ids of sessions and uploads. */
   readonly ids: SealedIds;
+  /** For the cursors of blobs. The id of a subject's upload is no cursor, because writing does not imply reading. */
+  readonly cursorIds: SealedIds;
   readonly #database: number;
-  readonly #ranges: readonly Range[];
+  /** As Latin-1 text, which takes a fraction of the memory of byte arrays. */
+  readonly #read: readonly string[];
+  readonly #write: readonly string[];
   readonly #indexes: () => IndexLookup;
 
-  constructor({ database, prefixes, secret }: Grant, indexes: () => IndexLookup) {
-    // No key part starts with ff, which after 00 continues a string.
-    this.#ranges = prefixes.map((start) => ({ start, end: Uint8Array.of(...start, 0xff) }));
-    this.#database = database;
+  constructor(holder: Holder, indexes: () => IndexLookup) {
+    this.#database = holder.database;
     this.#indexes = indexes;
-    this.ids = new SealedIds(secret);
-    const texts = prefixes.map((prefix) => Buffer.from(prefix).toString('hex'));
-    this.digest = createHash('sha256').update(texts.toSorted().join()).digest('hex');
+    if ('subject' in holder) {
+      this.user = `subject:${holder.subject}`;
+      this.digest = digestOf(this.user);
+      this.ids = new SealedIds(holder.secret + this.digest);
+      this.cursorIds = new SealedIds(`${holder.secret}${this.digest} cursor`);
+      this.#read = holder.read.map(textOf);
+      this.#write = holder.write.map(textOf);
+    } else {
+      this.user = `token:${holder.tokenId}`;
+      const texts = holder.prefixes.map((prefix) => Buffer.from(prefix).toString('hex'));
+      this.digest = digestOf(texts.toSorted().join());
+      this.ids = new SealedIds(holder.secret);
+      this.cursorIds = this.ids;
+      this.#read = holder.prefixes.map(textOf);
+      this.#write = this.#read;
+    }
   }
 
-  /** Returns true if one prefix covers `key`, and all keys from there up to `end`. */
-  covers(key: Uint8Array, end: Uint8Array = key): boolean {
-    return this.#ranges.some(
-      (range) =>
-        Buffer.compare(range.start, key) <= 0 &&
-        Buffer.compare(key, range.end) < 0 &&
-        Buffer.compare(end, range.end) <= 0,
-    );
+  /** Returns true if one prefix for reading covers `key`, and all keys from there up to `end`. */
+  covers(key: Uint8Array, end?: Uint8Array): boolean {
+    return isCovered(this.#read, key, end);
   }
 
   /** For gets, watches and checks. */
   requireKeys(keys: readonly Uint8Array[]): void {
     for (const key of keys) {
       const index = this.#indexes().indexOfKey(this.#database, key);
-      if (!this.covers(index?.prefix ?? key)) throw outside('key');
+      if (!this.covers(index?.prefix ?? key)) throw this.#outside('key');
     }
   }
 
@@ -69,12 +98,12 @@ export class KeyPrefixes {
     if (Buffer.compare(start, end) >= 0) return;
     const index = this.#indexes().indexOfRange({ database: this.#database, start, end });
     if (index === undefined) this.requireStored({ start, end });
-    else if (!this.covers(index.prefix)) throw outside('range');
+    else if (!this.covers(index.prefix)) throw this.#outside('range');
   }
 
   /** For feeds, which follow no index. */
   requireStored({ start, end }: Range): void {
-    if (!this.covers(start, end)) throw outside('range');
+    if (!this.covers(start, end)) throw this.#outside('range');
   }
 
   /** A check is a read. */
@@ -89,19 +118,48 @@ export class KeyPrefixes {
     if (enqueues.length + acknowledge.length > 0)
       throw new PermissionDeniedError('a token with key prefixes cannot enqueue or acknowledge');
     this.requireChecks(checks);
-    for (const { key, end } of mutations)
-      if (!this.covers(key, end)) throw outside(end?.length ? 'range' : 'key');
+    for (const { kind, key, end } of mutations) {
+      if (!isCovered(this.#write, key, end))
+        throw this.#outside(end?.length ? 'range' : 'key', 'write');
+      if (!blindKinds.has(kind) && !this.covers(key)) throw new PermissionDeniedError(readNeeded);
+    }
   }
 
-  /** Returns the key to store. It is shared by tokens with the same prefixes, so a retry may use a newer token. */
+  /** Returns the key to store. It is shared by tokens with the same `digest`, so a retry may use a newer token. */
   idempotencyKeyOf(key: Uint8Array): Uint8Array {
     return createHash('sha256').update(this.digest).update(key).digest();
   }
+
+  /** The same with and without an index, so that it does not reveal one. */
+  #outside(what: 'key' | 'range', claim: 'read' | 'write' = 'read'): Error {
+    const isStored = this.#read === this.#write;
+    const prefixes = isStored ? 'prefixes' : `"${claim}" prefixes`;
+    const index = isStored || claim === 'read' ? ', nor in an index of entries that are' : '';
+    return new PermissionDeniedError(
+      `the ${what} is not within one of the token's ${prefixes}${index}`,
+    );
+  }
 }
 
-/** The same with and without an index, so that it does not reveal one. */
-function outside(what: 'key' | 'range'): Error {
-  return new PermissionDeniedError(
-    `the ${what} is not within one of the token's prefixes, nor in an index of entries that are`,
+const readNeeded =
+  'a sum, min, max, increment, change of expiry or If-Match depends on the entry, so the key must also be within one of the token\'s "read" prefixes';
+
+function isCovered(prefixes: readonly string[], key: Uint8Array, end?: Uint8Array): boolean {
+  const first = textOf(key);
+  const last = end?.length ? textOf(end) : undefined;
+  // No key part starts with ff, which after 00 continues a string.
+  return prefixes.some(
+    (prefix) =>
+      first.startsWith(prefix) &&
+      first[prefix.length] !== '\u00FF' &&
+      (last === undefined || last <= `${prefix}\u00FF`),
   );
+}
+
+function textOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+}
+
+function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
 }

@@ -21,7 +21,7 @@ const keyOf = fc.array(part, { maxLength: 3 });
 const runs = { seed: 1, numRuns: 2000 };
 
 function narrowedTo(prefix: readonly KeyPart[]): KeyPrefixes {
-  const grant = { database: 0, prefixes: [encodeKey(prefix)], secret: '' };
+  const grant = { database: 0, tokenId: 't', prefixes: [encodeKey(prefix)], secret: '' };
   return new KeyPrefixes(grant, () => expect.unreachable());
 }
 
