@@ -97,6 +97,8 @@ export { MemoryEngine } from './engine/memory-engine.ts';
 export type { BackupProgress, BackupState } from './kv/model/backup.ts';
 export { isUuid } from './kv/catalog/catalog-codec.ts';
 export type { Token } from './kv/catalog/catalog-record.ts';
+export type { SigningKey } from './kv/catalog/key-ring.ts';
+export { changesAccess } from './kv/model/catalog-command.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
 export type { Slots } from './kv/catalog/slots.ts';

@@ -1,4 +1,23 @@
-/** Databases and tokens. */
+/** Databases, tokens and signing keys. Changing a limit changes the log format (N-6). */
+
+/** Each database can store `tokensReserved` tokens. Beyond those, all databases together can store `tokensMax`. */
+export const tokenLimits = { tokensReserved: 100, tokensMax: 100_000 } as const;
+
+/** For each database. */
+export const signingKeysMax = 10;
+
+export const signingAlgorithms = ['ES256', 'EdDSA', 'RS256'] as const;
+
+export type SigningAlgorithm = (typeof signingAlgorithms)[number];
+
+/** Verifies the tokens that an application signs for its users (U-2). Needs cluster version 4. */
+export type PublicSigningKey = {
+  /** The `kid` of its tokens; unique in its database. */
+  readonly id: string;
+  readonly algorithm: SigningAlgorithm;
+  /** The text of a JWK with only the members that RFC 7638 requires, in their order. So equal keys have equal texts. */
+  readonly publicKey: string;
+};
 
 /** `admin` allows everything. The others give read-write or read-only access to one database. */
 export type TokenKind = 'admin' | 'full' | 'readOnly';

@@ -2,7 +2,7 @@
 export * from './atomic.ts';
 export type * from './backup.ts';
 export * from './blob.ts';
-export type * from './catalog.ts';
+export * from './catalog.ts';
 export * from './database-id.ts';
 export * from './index-definition.ts';
 export * from './index-limits.ts';

@@ -65,4 +65,8 @@ export const featureVersions = {
   orderingKeys: 4,
   /** An older leader cannot evaluate ranges that wrap, or `L-3`. */
   denoCronForms: 4,
+  /** A database has public keys, which verify signed tokens (U-2). */
+  signingKeys: 4,
+  /** Each database has a share of the stored tokens, and a revoked token takes none of it. */
+  tokenShares: 4,
 } as const;

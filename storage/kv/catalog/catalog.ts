@@ -1,39 +1,25 @@
 /**
- * The cluster's databases and tokens: replicated state in key space `m`, mirrored in memory and maintained by apply.
+ * The cluster's databases, tokens and signing keys: replicated state in key space `m`, mirrored in memory and maintained
+ * by apply.
  *
  * A dropped database keeps its number, but not its name, until the leader has deleted its data
  * (`ClearDatabaseCommand`). Apply rejects every write to it, so once it is empty it stays empty. A staged database
  * (../load/) has a number too, but takes its name only when it is published.
  *
- * From cluster version 2, revoking a token retires every id under which a retry could recreate it: its own, the id
- * derived for token files, and the ids of duplicate creations. Retired ids stay in the engine forever, but not in
- * memory. Only an operator's creation with a new id can reuse the secret.
- *
- * A token with an expiry retires nothing, since log time stops a late retry. Until then, it stays in the catalog even
- * if it is revoked. Each creation removes a few tokens that have expired.
- *
  * Database 0, the default, always exists and is not stored. Changing a limit below changes the log format (N-6).
  */
 import type { Engine } from '../../engine/engine.ts';
-import type {
-  CatalogCommand,
-  CatalogResult,
-  ClearDatabaseCommand,
-} from '../model/catalog-command.ts';
-import { featureVersions, loadIdleMs, type Replacement } from '../../../api/model/index.ts';
+import type { CatalogCommand, ClearDatabaseCommand } from '../model/catalog-command.ts';
+import { loadIdleMs, tokenLimits, type Replacement } from '../../../api/model/index.ts';
 import { kindOf } from '../records/kinds.ts';
 import { belongsTo } from '../records/owners.ts';
 import {
   decodeAssignment,
   decodeCounter,
   decodeDatabase,
-  decodeToken,
   encodeAssignment,
   encodeCounter,
   encodeDatabase,
-  encodeToken,
-  idOfSharedToken,
-  isSameScope,
 } from './catalog-record.ts';
 import type { Database, StagedDatabase, Token } from './catalog-record.ts';
 import { type Effects, type Writes, joinWrites } from '../effects.ts';
@@ -44,17 +30,21 @@ import {
   databasesPrefix,
   dropOrderKey,
   idOfTokenKey,
+  keyRingsPrefix,
   metaCatalogKey,
-  retiredTokenKey,
   slotKey,
   slotsPrefix,
-  tokenKey,
   tokensPrefix,
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { pageAfter, partitionPoint } from '../search.ts';
+import { pageAfter } from '../search.ts';
+import { effectsOf, type Stored } from './catalog-effects.ts';
+import type { SigningKey } from './key-ring.ts';
+import { KeyRings } from './key-rings.ts';
+import type { TokenLimits } from './token-shares.ts';
+import { Tokens, type TokenCounts } from './tokens.ts';
 import { Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
 import { Directory, type DirectoryReads } from '../groups/directory.ts';
@@ -62,9 +52,6 @@ import { deriveNumber, hasHistories } from '../groups/history.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
-const tokensMax = 100_000;
-/** Expired tokens that one creation removes. */
-const expiredPerCreationMax = 16;
 
 /** The name of database 0. */
 export const defaultDatabaseName = 'default';
@@ -74,6 +61,7 @@ export interface CatalogReads {
   /** Increases with every change, except that a token with an expiry is added or has expired: neither takes access away. */
   readonly version: number;
   readonly hasAdminToken: boolean;
+  readonly tokenCounts: TokenCounts;
   readonly slots: Slots;
   readonly directory: DirectoryReads;
   readonly hasHadDatabases: boolean;
@@ -94,13 +82,13 @@ export interface CatalogReads {
   tokensAfter(id: string, countMax: number, now?: number): readonly Token[];
   /** `hash` is the SHA-256 in hex. The token may have expired. */
   findToken(hash: string): Token | undefined;
+  /** Oldest first. A dropped database has none. */
+  signingKeysOf(database: number): readonly SigningKey[];
+  /** See `KeyRing.secret`. Undefined until the database gets its first signing key. */
+  userSecretOf(database: number): string | undefined;
+  /** Counts the live databases that have, or have had, a signing key. */
+  countKeyRings(): number;
 }
-
-/** State that apply needs besides the in-memory catalog. */
-type Stored = {
-  readonly clusterVersion: number;
-  readonly find: (key: KeyText) => unknown;
-};
 
 export class Catalog implements CatalogReads {
   readonly directory = new Directory();
@@ -110,19 +98,16 @@ export class Catalog implements CatalogReads {
   readonly #live = new Map<string, Database>();
   /** By number. */
   readonly #staged = new Map<number, StagedDatabase>();
-  /** By id. Apply must not depend on the iteration order, which differs after a restart. */
-  readonly #tokens = new Map<string, Token>();
-  readonly #tokenByHash = new Map<string, Token>();
-  /** The tokens with an expiry, sorted by `byExpiry`. */
-  readonly #expiring: Token[] = [];
-  readonly #limits: { readonly databasesMax: number; readonly tokensMax: number };
+  readonly #tokens: Tokens;
+  readonly #keyRings = new KeyRings((database) => this.isLive(database));
+  readonly #databasesMax: number;
   #slots = new Slots();
-  #adminCount = 0;
   #newest = 0;
   #version = 0;
 
-  constructor(limits = { databasesMax, tokensMax }) {
-    this.#limits = limits;
+  constructor(limits: Partial<TokenLimits & { readonly databasesMax: number }> = {}) {
+    this.#databasesMax = limits.databasesMax ?? databasesMax;
+    this.#tokens = new Tokens(this, { ...tokenLimits, ...limits });
   }
 
   static async read(engine: Engine): Promise<Catalog> {
@@ -132,11 +117,8 @@ export class Catalog implements CatalogReads {
     await forEachRecord(engine, databasesPrefix, (key, text) => {
       catalog.#putDatabase(decodeDatabase(key, text));
     });
-    const tokens: Token[] = [];
-    await forEachRecord(engine, tokensPrefix, (key, text) => {
-      tokens.push(decodeToken(key, text));
-    });
-    for (const token of tokens.toSorted(byExpiry)) catalog.#putToken(token);
+    await catalog.#tokens.putStored(engine);
+    await catalog.#keyRings.putStored(engine);
     const assignments = new Map<number, Assignment>();
     await forEachRecord(engine, slotsPrefix, (key, text) => {
       assignments.set(...decodeAssignment(key, text));
@@ -151,7 +133,9 @@ export class Catalog implements CatalogReads {
   }
 
   get version(): number {
-    return this.#version + this.directory.changeCount;
+    return (
+      this.#version + this.#tokens.version + this.#keyRings.version + this.directory.changeCount
+    );
   }
 
   get hasHadDatabases(): boolean {
@@ -159,7 +143,11 @@ export class Catalog implements CatalogReads {
   }
 
   get hasAdminToken(): boolean {
-    return this.#adminCount > 0;
+    return this.#tokens.hasAdmin;
+  }
+
+  get tokenCounts(): TokenCounts {
+    return this.#tokens.counts;
   }
 
   databasesAfter(name: string, countMax: number): readonly Database[] {
@@ -184,25 +172,27 @@ export class Catalog implements CatalogReads {
   }
 
   tokensAfter(id: string, countMax: number, now = 0): readonly Token[] {
-    return pageAfter(this.#tokens.values(), {
-      after: id,
-      countMax,
-      keyOf: (token) => token.id,
-      filter: (token) => this.#isInForce(token) && expiryOf(token) > now,
-    });
+    return this.#tokens.after(id, countMax, now);
   }
 
   findToken(hash: string): Token | undefined {
-    const token = this.#tokenByHash.get(hash);
-    return token !== undefined && this.#isInForce(token) ? token : undefined;
+    return this.#tokens.find(hash);
   }
 
   findTokenById(id: string): Token | undefined {
-    return this.#tokens.get(id);
+    return this.#tokens.findById(id);
   }
 
-  #isInForce({ database, isRevoked }: Token): boolean {
-    return isRevoked !== true && this.isLive(database);
+  signingKeysOf(database: number): readonly SigningKey[] {
+    return this.#keyRings.find(database)?.keys ?? [];
+  }
+
+  userSecretOf(database: number): string | undefined {
+    return this.#keyRings.find(database)?.secret;
+  }
+
+  countKeyRings(): number {
+    return this.#keyRings.count();
   }
 
   isLive(database: number): boolean {
@@ -262,13 +252,7 @@ export class Catalog implements CatalogReads {
 
   /** Returns the storage keys of up to `countMax` of the database's tokens. */
   tokenKeysOf(database: number, countMax: number): readonly KeyText[] {
-    const keys: KeyText[] = [];
-    for (const token of this.#tokens.values()) {
-      if (token.database !== database) continue;
-      if (keys.length === countMax) break;
-      keys.push(tokenKey(token.id));
-    }
-    return keys;
+    return this.#tokens.keysOf(database, countMax);
   }
 
   /** Applies a command to the in-memory catalog and returns the writes to store. */
@@ -286,13 +270,14 @@ export class Catalog implements CatalogReads {
         return this.#replaceDatabase(command, at, stored);
       case 'clearDatabase':
         return this.#clearDatabase(command, at);
-      case 'createToken': {
-        const removed = this.#removeExpired(command.hash, at.now);
-        const { result, writes } = this.#createToken(command, at, stored);
-        return { result, writes: new Map([...removed, ...writes]) };
-      }
+      case 'createToken':
+        return this.#tokens.create(command, at, stored);
       case 'revokeToken':
-        return this.#revokeToken(command.id, at, stored);
+        return this.#tokens.revoke(command.id, at, stored);
+      case 'addSigningKey':
+        return this.#keyRings.add(command, at.now);
+      case 'removeSigningKey':
+        return this.#keyRings.remove(command, at.now);
     }
   }
 
@@ -342,7 +327,7 @@ export class Catalog implements CatalogReads {
   }
 
   /** Takes a record of another group's directory. That drops a database which it lacks, so the proposer must check Z-15. */
-  mirror(key: KeyText, record: RecordText | undefined): Writes {
+  mirror(key: KeyText, record: RecordText | undefined, now = 0): Writes {
     if (kindOf(key)?.name === 'dropOrder')
       return joinWrites(this.#dropDatabase(record ?? '').writes, new Map([[key, record]]));
     if (key.startsWith(databasesPrefix)) {
@@ -352,22 +337,8 @@ export class Catalog implements CatalogReads {
         return known === undefined ? noWrites : this.#dropDatabase(known.id).writes;
       return known?.isDropped === true ? noWrites : this.#store(given);
     }
-    if (key.startsWith(tokensPrefix)) {
-      const given = record === undefined ? undefined : decodeToken(key, record);
-      const writes = new Map<KeyText, RecordText | undefined>();
-      for (const old of new Set([
-        this.#tokens.get(idOfTokenKey(key)),
-        this.#tokenByHash.get(given?.hash ?? ''),
-      ])) {
-        if (old === undefined) continue;
-        // A token with an expiry is deleted only when it grants nothing, so cached decisions still hold.
-        if (given === undefined && expires(old)) this.#forgetToken(old);
-        else this.#removeToken(old);
-        writes.set(tokenKey(old.id), undefined);
-      }
-      if (given !== undefined) this.#putToken(given);
-      return writes.set(key, record);
-    }
+    if (key.startsWith(tokensPrefix)) return this.#tokens.mirror(key, record, now);
+    if (key.startsWith(keyRingsPrefix)) return this.#keyRings.putRecord(key, record);
     if (key !== metaCatalogKey) return this.directory.putRecord(key, record);
     this.#newest = record === undefined ? 0 : decodeCounter(record);
     return new Map([[key, record]]);
@@ -388,7 +359,7 @@ export class Catalog implements CatalogReads {
     const sameName = this.#live.get(name);
     if (sameName !== undefined) return effectsOf('exists', sameName.id);
     if (name === defaultDatabaseName) return effectsOf('exists', '');
-    if (this.#databases.size >= this.#limits.databasesMax) return effectsOf('limit', '');
+    if (this.#databases.size >= this.#databasesMax) return effectsOf('limit', '');
     const { number, writes: counted } = this.takeNumber(id, stored);
     const database = { number, id, name, createdAt: at.now, isDropped: false };
     const writes = this.#store({ ...database, ...(load && { load }) });
@@ -444,8 +415,10 @@ export class Catalog implements CatalogReads {
     const writes = new Map<KeyText, RecordText | undefined>();
     const address = this.#slots.addressOf(database);
     for (const key of keys) {
-      const token = key.startsWith(tokensPrefix) ? this.#tokens.get(idOfTokenKey(key)) : undefined;
-      if (token?.database === database) this.#removeToken(token);
+      const token = key.startsWith(tokensPrefix)
+        ? this.findTokenById(idOfTokenKey(key))
+        : undefined;
+      if (token?.database === database) this.#tokens.remove(token);
       else if (kindOf(key)?.drop !== 'scan' || !belongsTo(address, key, () => undefined)) continue;
       writes.set(key, undefined);
     }
@@ -453,6 +426,7 @@ export class Catalog implements CatalogReads {
       this.#databases.delete(database);
       this.#byId.delete(found.id);
       writes.set(databaseKey(database), undefined);
+      for (const key of this.#keyRings.forget(database).keys()) writes.set(key, undefined);
       for (const key of this.directory.forget(database).keys()) writes.set(key, undefined);
       if (this.#slots.replacedAt(database) > 0) {
         this.#slots = this.#slots.with(new Map([[database, undefined]]));
@@ -460,75 +434,6 @@ export class Catalog implements CatalogReads {
       }
     }
     return effectsOf('done', found.id, writes);
-  }
-
-  /** Includes the token with this hash, whose secret may then be used again. */
-  #removeExpired(hash: string, now: number): Writes {
-    const writes = new Map<KeyText, undefined>();
-    const oldest = this.#expiring.slice(0, expiredPerCreationMax);
-    for (const token of new Set([...oldest, this.#tokenByHash.get(hash)])) {
-      if (token === undefined || expiryOf(token) > now) continue;
-      this.#forgetToken(token);
-      writes.set(tokenKey(token.id), undefined);
-    }
-    return writes;
-  }
-
-  #createToken(
-    command: Extract<CatalogCommand, { kind: 'createToken' }>,
-    at: ApplyPosition,
-    stored: Stored,
-  ): Effects {
-    const { id, hash, tokenKind, database, label, scope, salt } = command;
-    if (expiryOf(command) <= at.now) return effectsOf('notFound', id);
-    const same = this.#tokenByHash.get(hash);
-    if (same !== undefined && this.isLive(same.database)) {
-      const isEqual =
-        same.tokenKind === tokenKind &&
-        same.database === database &&
-        isSameScope(same.scope, scope);
-      const retired = retire(
-        id === same.id || (isEqual && expires(command)) ? [] : [id],
-        at,
-        stored,
-      );
-      if (same.isRevoked) return effectsOf('exists', '', retired);
-      return effectsOf(isEqual ? 'done' : 'exists', same.id, retired);
-    }
-    if (this.#tokens.has(id)) return effectsOf('exists', id);
-    if (stored.find(retiredTokenKey(id)) !== undefined) return effectsOf('exists', '');
-    if (!this.isLive(database)) return effectsOf('notFound', '');
-    if (this.#tokens.size >= this.#limits.tokensMax) return effectsOf('limit', '');
-    const token = {
-      id,
-      hash,
-      tokenKind,
-      database,
-      createdAt: at.now,
-      label,
-      ...(scope && { scope, salt }),
-    };
-    const writes = new Map<KeyText, RecordText | undefined>();
-    if (same !== undefined) {
-      // The old token belongs to a dropped database and would be deleted anyway.
-      this.#removeToken(same);
-      writes.set(tokenKey(same.id), undefined);
-    }
-    this.#putToken(token);
-    return effectsOf('done', id, writes.set(tokenKey(id), encodeToken(token)));
-  }
-
-  #revokeToken(id: string, at: ApplyPosition, stored: Stored): Effects {
-    const token = this.#tokens.get(id);
-    if (token === undefined || token.isRevoked) return effectsOf('notFound', id);
-    this.#removeToken(token);
-    if (expires(token)) {
-      const revoked = { ...token, isRevoked: true } as const;
-      this.#putToken(revoked);
-      return effectsOf('done', id, new Map([[tokenKey(id), encodeToken(revoked)]]));
-    }
-    const retired = retire([id, idOfSharedToken(token.hash)], at, stored);
-    return effectsOf('done', id, retired.set(tokenKey(id), undefined));
   }
 
   #store(database: Database): Map<KeyText, RecordText> {
@@ -553,68 +458,8 @@ export class Catalog implements CatalogReads {
     if (!database.isDropped) this.#live.set(database.name, database);
     this.#version += 1;
   }
-
-  #putToken(token: Token): void {
-    this.#tokens.set(token.id, token);
-    this.#tokenByHash.set(token.hash, token);
-    if (token.tokenKind === 'admin') this.#countAdmins(1);
-    if (expires(token)) this.#expiring.splice(this.#placeOf(token), 0, token);
-    else this.#version += 1;
-  }
-
-  #removeToken(token: Token): void {
-    this.#forgetToken(token);
-    this.#version += 1;
-  }
-
-  #forgetToken(token: Token): void {
-    this.#tokens.delete(token.id);
-    this.#tokenByHash.delete(token.hash);
-    if (token.tokenKind === 'admin') this.#countAdmins(-1);
-    if (expires(token)) this.#expiring.splice(this.#placeOf(token), 1);
-  }
-
-  #countAdmins(change: number): void {
-    this.#adminCount += change;
-    this.directory.markAdminsChanged();
-  }
-
-  #placeOf(token: Token): number {
-    return partitionPoint(this.#expiring, (other) => byExpiry(other, token) >= 0);
-  }
-}
-
-function expiryOf({ scope }: Pick<Token, 'scope'>): number {
-  return scope === undefined || scope.expiresMs === 0 ? Infinity : scope.expiresMs;
-}
-
-function expires(token: Pick<Token, 'scope'>): boolean {
-  return expiryOf(token) < Infinity;
-}
-
-function byExpiry(left: Token, right: Token): number {
-  if (expiryOf(left) !== expiryOf(right)) return expiryOf(left) - expiryOf(right);
-  return Number(left.id > right.id) - Number(left.id < right.id);
 }
 
 function isAbandoned({ load }: Database, now: number): boolean {
   return load !== undefined && load.activeAt + loadIdleMs <= now;
-}
-
-/** Returns the writes that retire `ids`; none at cluster version 1. */
-function retire(
-  ids: readonly string[],
-  { now }: ApplyPosition,
-  { clusterVersion, find }: Stored,
-): Map<KeyText, RecordText | undefined> {
-  const keys = clusterVersion >= featureVersions.retiredTokens ? ids.map(retiredTokenKey) : [];
-  return new Map(keys.filter((key) => find(key) === undefined).map((key) => [key, String(now)]));
-}
-
-function effectsOf(
-  outcome: CatalogResult['outcome'],
-  id: string,
-  writes: Effects['writes'] = noWrites,
-): Effects {
-  return { result: { kind: 'catalog', outcome, id }, writes };
 }

@@ -1,4 +1,4 @@
-import { featureVersions } from '../../../api/model/index.ts';
+import { featureVersions, signingAlgorithms } from '../../../api/model/index.ts';
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
@@ -148,6 +148,29 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     decode: ({ id }) => ({ kind: 'revokeToken', id: hexOf(id, tokenIdBytes) }),
     // It changes who may read.
     touches: () => everything,
+    apply,
+  },
+  addSigningKey: {
+    since: featureVersions.signingKeys,
+    storesMore: true,
+    cost: () => 'exempt',
+    encode: (command) => command,
+    decode(fields) {
+      const algorithm = signingAlgorithms.find((name) => name === fields.algorithm);
+      if (algorithm === undefined) throw unknown('a signing key of an unknown algorithm');
+      return { kind: 'addSigningKey', ...fields, algorithm };
+    },
+    touches: () => nothing,
+    apply,
+  },
+  removeSigningKey: {
+    since: featureVersions.signingKeys,
+    storesMore: false,
+    cost: () => 'exempt',
+    encode: (command) => command,
+    decode: (fields) => ({ kind: 'removeSigningKey', ...fields }),
+    // It changes who may read.
+    touches: ({ database }) => wholeDatabase(database),
     apply,
   },
 };

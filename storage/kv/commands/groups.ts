@@ -32,7 +32,7 @@ export const groupCommands: Definitions<'changeGroups'> = {
         case 'create':
           return createResident(change.create, at, state);
         case 'mirror':
-          return mirror(change.mirror, state);
+          return mirror(change.mirror, at, state);
         case 'merge':
           return merge(change.merge, state);
         case 'stale':

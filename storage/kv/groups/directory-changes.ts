@@ -1,4 +1,5 @@
 /** Applies the changes of the directory. The proposer decides; apply refuses what a concurrent change has outdated. */
+import { featureVersions } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { joinWrites, noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -102,17 +103,26 @@ export function createResident(
   };
 }
 
-export function mirror({ records, version }: wire.Mirror, state: Executor): Effects {
+/** The records of the directory that a node of an older release does not store. */
+const mirroredSince: Readonly<Record<string, number>> = {
+  dropOrder: featureVersions.groupHistories,
+  keyRing: featureVersions.signingKeys,
+};
+
+export function mirror(
+  { records, version }: wire.Mirror,
+  { now }: ApplyPosition,
+  state: Executor,
+): Effects {
   const { catalog } = state;
   const { directory } = catalog;
   const { identity } = directory;
   if (identity === undefined || directory.isAuthority) return outdated;
   const given = [...fromStoredRecords(records)].filter(
     ([key]) =>
-      isDirectoryKey(key) &&
-      (kindOf(key)?.name !== 'dropOrder' || hasHistories(state.version.current)),
+      isDirectoryKey(key) && state.version.current >= (mirroredSince[kindOf(key)?.name ?? ''] ?? 0),
   );
-  const stored = given.flatMap(([key, record]) => [...catalog.mirror(key, record)]);
+  const stored = given.flatMap(([key, record]) => [...catalog.mirror(key, record, now)]);
   const raised =
     version > identity.version ? directory.putIdentity({ ...identity, version }) : noWrites;
   return ended('done', new Map([...stored, ...raised]));

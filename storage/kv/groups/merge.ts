@@ -13,9 +13,17 @@ import {
   type Database,
 } from '../catalog/catalog-record.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { decodeKeyRing, encodeKeyRing, mergeKeyRings } from '../catalog/key-ring.ts';
 import { joinWrites, noWrites, type Effects, type FindRecord, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
-import { databaseKey, dropOrderKey, retiredTokenKey, type KeyText } from '../model/keyspace.ts';
+import {
+  databaseKey,
+  dropOrderKey,
+  keyRingsPrefix,
+  retiredTokenKey,
+  wordAt,
+  type KeyText,
+} from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
 import { decodeMessage, fromStoredRecords } from './group-records.ts';
@@ -52,6 +60,14 @@ const rules: ByKind<'scope', 'cluster', Rule> = {
     const given = decodeMessage(wire.Group, record);
     const isNewer = isNewerGroup(given, catalog.directory.groups.get(given.number));
     return isNewer ? catalog.mirror(key, record) : noWrites;
+  },
+  keyRing(key, record, catalog, find) {
+    if (!catalog.isLive(wordAt(key, keyRingsPrefix.length))) return noWrites;
+    const merged = mergeKeyRings(
+      decodeKeyRing(key, find(key) ?? record),
+      decodeKeyRing(key, record),
+    );
+    return catalog.mirror(key, encodeKeyRing(merged));
   },
   residence(_, record, catalog) {
     const given = decodeMessage(wire.Residence, record);

@@ -56,6 +56,8 @@ export function ownedPartOf(command: Command, { catalog, find }: Executor): Comm
       return onlyIf(directory.isAuthority);
     case 'createToken':
     case 'revokeToken':
+    case 'addSigningKey':
+    case 'removeSigningKey':
       // An operator may need a new admin token in order to reconnect.
       return onlyIf(directory.isAuthority || directory.isIsolated);
     case 'replaceDatabase':

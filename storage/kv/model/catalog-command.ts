@@ -1,13 +1,41 @@
 /**
- * Commands that change the catalog (databases and tokens), and their results. The caller generates the ids, which makes
- * the commands idempotent.
+ * Commands that change the catalog (databases, tokens and signing keys), and their results. The caller generates the
+ * ids, which makes the commands idempotent.
  */
-import type { Replacement, TokenKind, TokenScope } from '../../../api/model/index.ts';
+import type {
+  PublicSigningKey,
+  Replacement,
+  TokenKind,
+  TokenScope,
+} from '../../../api/model/index.ts';
 import type { Term } from '../../../base/brand.ts';
 import type { KeyText } from './keyspace.ts';
 import type { Origin } from './origin.ts';
 
+type KeyChange = {
+  readonly database: number;
+  /** 16 hex digits. A repeat of the request changes nothing. */
+  readonly requestId: string;
+  readonly origin?: Origin;
+};
+
+/** With `exists`, the result has the request id of the key that has the same id or public key, or none if the key was removed. */
+export type AddSigningKeyCommand = KeyChange &
+  PublicSigningKey & {
+    readonly kind: 'addSigningKey';
+    readonly label: string;
+    /** Becomes `KeyRing.secret`, if this is the database's first key. */
+    readonly secret: string;
+  };
+
+export type RemoveSigningKeyCommand = KeyChange & {
+  readonly kind: 'removeSigningKey';
+  readonly id: string;
+};
+
 export type CatalogCommand =
+  | AddSigningKeyCommand
+  | RemoveSigningKeyCommand
   | (Replacement & { readonly kind: 'replaceDatabase'; readonly origin?: Origin })
   | {
       readonly kind: 'createDatabase';
@@ -60,3 +88,13 @@ export type CatalogResult = {
   /** The affected database or token (with `exists`, the existing one); empty if there is none. */
   readonly id: string;
 };
+
+/** Returns true if the command only changes who has access. */
+export function changesAccess({ kind }: { readonly kind: string }): boolean {
+  return (
+    kind === 'createToken' ||
+    kind === 'revokeToken' ||
+    kind === 'addSigningKey' ||
+    kind === 'removeSigningKey'
+  );
+}

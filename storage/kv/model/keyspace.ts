@@ -103,6 +103,9 @@ export const usagePrefix = prefixOf('usage');
 /** Followed by the 8-byte token id. */
 export const tokensPrefix = prefixOf('token');
 
+/** Followed by the database number; see catalog/key-ring.ts. */
+export const keyRingsPrefix = prefixOf('keyRing');
+
 /** See groups/directory.ts. The three prefixes are followed by the number of a group or database. */
 export const metaIdentityKey = prefixOf('identity');
 export const groupsPrefix = prefixOf('group');

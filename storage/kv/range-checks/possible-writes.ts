@@ -8,6 +8,7 @@ import { mutationOf } from '../commands/mutations.ts';
 import { definitionOf } from '../commands/table.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { covers, partsOf, pointerKey } from '../indexes/pointers.ts';
+import { changesAccess } from '../model/catalog-command.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import {
   textOfBytes,
@@ -48,7 +49,7 @@ export function possibleWritesOf(
     const command = decodeCommand(bytes);
     if (command.kind === 'atomic') return writesOfCommit(command, applied, state);
     // These touch reads only through their authorization.
-    if (command.kind === 'createToken' || command.kind === 'revokeToken') return none;
+    if (changesAccess(command)) return none;
     const { keys, spans: databases } = definitionOf(command.kind).touches(command, state);
     if (keys[0] === undefined) return { writes: [], databases };
     const database = wordAt(keys[0], 1);

@@ -1,7 +1,7 @@
 /** A catalog that tests fill with databases and known tokens. */
 import { createHash } from 'node:crypto';
 import { asClusterId, asLogIndex, asTerm, asWallMs } from '../../../base/brand.ts';
-import type { TokenKind } from '../../../api/model/index.ts';
+import type { PublicSigningKey, TokenKind } from '../../../api/model/index.ts';
 import type { CatalogCommand } from '../../../storage/kv/model/catalog-command.ts';
 import { Catalog } from '../../../storage/kv/catalog/catalog.ts';
 import type { CommandResult } from '../../../storage/kv/model/command.ts';
@@ -65,6 +65,19 @@ export class CatalogFixture {
   createToken(n: number, text: string, tokenKind: TokenKind, database = 0): void {
     const hash = hashOf(text);
     this.apply({ kind: 'createToken', id: tokenIdOf(n), hash, tokenKind, database, label: '' });
+  }
+
+  addSigningKey(database: number, key: PublicSigningKey): void {
+    const request = {
+      database,
+      requestId: tokenIdOf(this.#index),
+      secret: `secret-${this.#index}`,
+    };
+    this.apply({ kind: 'addSigningKey', ...request, ...key, label: '' });
+  }
+
+  removeSigningKey(database: number, id: string): void {
+    this.apply({ kind: 'removeSigningKey', database, requestId: tokenIdOf(this.#index), id });
   }
 
   revokeToken(n: number): void {

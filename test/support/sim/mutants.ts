@@ -675,7 +675,7 @@ export const simMutants: readonly SimMutant[] = [
   },
   {
     rule: 'tokens: a revoked token is created again',
-    file: 'storage/kv/catalog/catalog',
+    file: 'storage/kv/catalog/tokens',
     find: `stored.find(retiredTokenKey(id)) !== undefined`,
     replace: `false`,
     seedsMax: 20,

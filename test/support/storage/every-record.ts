@@ -35,6 +35,22 @@ export function tokenOf(digit: number, database: number): Command & { kind: 'cre
   return { kind: 'createToken', id, hash, tokenKind: 'full', database, label: '' };
 }
 
+export function signingKeyOf(
+  number: number,
+  database: number,
+): Command & { kind: 'addSigningKey' } {
+  const key = { id: `key${number}`, algorithm: 'ES256', publicKey: `{"x":"${number}"}` } as const;
+  const requestId = String(number).padStart(16, '0');
+  return {
+    kind: 'addSigningKey',
+    database,
+    requestId,
+    ...key,
+    label: '',
+    secret: `secret${number}`,
+  };
+}
+
 export async function openEmpty(): Promise<DrivenMachine> {
   const driven = await DrivenMachine.open();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
@@ -59,6 +75,7 @@ export async function openGroups(): Promise<Groups> {
   // Only now, so that the databases above have counted numbers.
   for (const driven of [first, owner])
     driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
+  for (const database of [1, 2, 3]) first.apply(signingKeyOf(database, database));
   change(first, { create: { id: idOf(4), name: 'dropped', group: 1 } });
   first.apply({ kind: 'dropDatabase', id: idOf(4) });
   await first.cleanUp();

@@ -47,7 +47,14 @@ const { database } = subject;
 const number = textOfWord(database);
 const token = `mt${'\x11'.repeat(8)}`;
 /** What the subject has before it is filled. */
-const catalogKeys = [`md${number}`, `mh${number}`, `mp${number}`, `mslot${number}`, token];
+const catalogKeys = [
+  `md${number}`,
+  `mh${number}`,
+  `mk${number}`,
+  `mp${number}`,
+  `mslot${number}`,
+  token,
+];
 
 const hasPrefix = (key: string, prefixes: string): boolean =>
   prefixes.split(' ').some((prefix) => key.startsWith(prefix));
@@ -165,7 +172,7 @@ async function checkMove(): Promise<void> {
 async function checkBackupOfOne(): Promise<void> {
   const { owner, filled, own } = await openFilled();
   const restored = await DrivenMachine.open(await restore(owner, database));
-  const catalog = only(filled, `md${number} mindexes mslot${number} ${token} mversion`);
+  const catalog = only(filled, `md${number} mindexes mk${number} mslot${number} ${token} mversion`);
   const counts = Object.entries({ mblobs: '1', mcatalog: '2', mexpiring: '1' });
   expect(await scan(restored)).toEqual(new Map([...portable(own), ...catalog, ...counts]));
   const ofDefault = await DrivenMachine.open(await restore(owner, 0));

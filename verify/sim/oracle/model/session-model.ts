@@ -68,6 +68,8 @@ export class SessionModel {
       case 'clearDatabase':
       case 'createToken':
       case 'revokeToken':
+      case 'addSigningKey':
+      case 'removeSigningKey':
       case 'reclaimRanges':
       case 'beginBlob':
       case 'writeBlob':

@@ -1,0 +1,76 @@
+/** A key ring is the one record with all the signing keys of a database (U-2). */
+import {
+  signingAlgorithms,
+  signingKeysMax,
+  type PublicSigningKey,
+} from '../../../api/model/index.ts';
+import * as wire from '../../../protos/gen/storage.ts';
+import { CorruptionError } from '../../errors.ts';
+import { decodeMessage, encodeMessage } from '../groups/group-records.ts';
+import { keyRingsPrefix, wordAt, type KeyText } from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+
+/** Part of the log format (N-6). A database's own token changes its keys, so their history needs a bound. */
+const retiredMax = 100;
+
+export type SigningKey = PublicSigningKey & {
+  readonly database: number;
+  readonly label: string;
+  readonly createdAt: number;
+  /** Of the request that added the key. */
+  readonly requestId: string;
+};
+
+export type KeyRing = {
+  /** Random, and never shown. It keys the ids of users' sessions and uploads, so it outlives every key. */
+  readonly secret: string;
+  /** Oldest first. */
+  readonly keys: readonly SigningKey[];
+  /** The latest requests that must not take effect again, oldest first: removals, the additions that they undid, and duplicates. */
+  readonly retired: readonly wire.RetiredRequest[];
+};
+
+export function encodeKeyRing(ring: KeyRing): RecordText {
+  return encodeMessage(wire.KeyRing, ring);
+}
+
+/** Throws `CorruptionError` if the record is malformed. */
+export function decodeKeyRing(key: KeyText, record: RecordText): KeyRing {
+  const database = wordAt(key, keyRingsPrefix.length);
+  const ring = decodeMessage(wire.KeyRing, record);
+  const keys = ring.keys.map((stored): SigningKey => {
+    const algorithm = signingAlgorithms.find((name) => name === stored.algorithm);
+    if (algorithm === undefined) throw new CorruptionError('a stored signing key is malformed');
+    return { ...stored, algorithm, database };
+  });
+  return { ...ring, keys };
+}
+
+export function isRetired({ retired }: KeyRing, requestId: string): boolean {
+  return retired.some((each) => each.requestId === requestId);
+}
+
+export function withRetired(ring: KeyRing, requests: KeyRing['retired']): KeyRing {
+  const all = [...ring.retired, ...requests.filter(({ requestId }) => !isRetired(ring, requestId))];
+  return { ...ring, retired: all.toSorted((a, b) => a.retiredAt - b.retiredAt).slice(-retiredMax) };
+}
+
+/** A public key is stored once, so that one removal ends all its tokens. */
+export function areRivals(left: PublicSigningKey, right: PublicSigningKey): boolean {
+  return left.id === right.id || left.publicKey === right.publicKey;
+}
+
+/** Joins two histories of a ring (Z-15). A removal in either holds. Among rivals, or too many keys, the newest stay. */
+export function mergeKeyRings(own: KeyRing, given: KeyRing): KeyRing {
+  const keys = [...own.keys, ...given.keys]
+    .filter((key) => !mayHaveRemoved(own, key) && !mayHaveRemoved(given, key))
+    .toSorted((a, b) => a.createdAt - b.createdAt)
+    .filter((key, at, all) => !all.slice(at + 1).some((newer) => areRivals(key, newer)));
+  return withRetired({ ...given, keys: keys.slice(-signingKeysMax) }, own.retired);
+}
+
+function mayHaveRemoved(ring: KeyRing, { requestId, createdAt }: SigningKey): boolean {
+  if (ring.keys.some((key) => key.requestId === requestId)) return false;
+  const forgottenUntil = ring.retired.at(-retiredMax)?.retiredAt ?? -1;
+  return isRetired(ring, requestId) || createdAt <= forgottenUntil;
+}

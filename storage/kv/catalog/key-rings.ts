@@ -1,0 +1,102 @@
+/** The signing keys of the catalog. The proposer validates a key: apply only compares texts, so it needs no cryptography (N-1). */
+import { signingKeysMax } from '../../../api/model/index.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { noWrites, type Effects, type Writes } from '../effects.ts';
+import type { AddSigningKeyCommand, RemoveSigningKeyCommand } from '../model/catalog-command.ts';
+import { keyRingsPrefix, textOfWord, wordAt, type KeyText } from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { forEachRecord } from '../read/engine-scan.ts';
+import { effectsOf } from './catalog-effects.ts';
+import {
+  areRivals,
+  decodeKeyRing,
+  encodeKeyRing,
+  isRetired,
+  withRetired,
+  type KeyRing,
+} from './key-ring.ts';
+
+export class KeyRings {
+  /** By database, including dropped databases. */
+  readonly #rings = new Map<number, KeyRing>();
+  readonly #isLive: (database: number) => boolean;
+  #version = 0;
+
+  constructor(isLive: (database: number) => boolean) {
+    this.#isLive = isLive;
+  }
+
+  async putStored(engine: Engine): Promise<void> {
+    await forEachRecord(engine, keyRingsPrefix, (key, record) => void this.putRecord(key, record));
+  }
+
+  /** Increases when a key is added or removed. */
+  get version(): number {
+    return this.#version;
+  }
+
+  find(database: number): KeyRing | undefined {
+    return this.#isLive(database) ? this.#rings.get(database) : undefined;
+  }
+
+  count(): number {
+    return [...this.#rings.keys()].filter(this.#isLive).length;
+  }
+
+  add(command: AddSigningKeyCommand, now: number): Effects {
+    const { database, requestId, id, algorithm, publicKey, label, secret } = command;
+    if (!this.#isLive(database)) return effectsOf('notFound', '');
+    const ring = this.#rings.get(database) ?? { secret, keys: [], retired: [] };
+    const rival = ring.keys.find((key) => areRivals(key, command));
+    if (rival !== undefined) {
+      if (rival.id !== id || rival.publicKey !== publicKey)
+        return effectsOf('exists', rival.requestId);
+      if (rival.requestId === requestId) return effectsOf('done', '');
+      return this.#store(database, withRetired(ring, [{ requestId, retiredAt: now }]));
+    }
+    if (isRetired(ring, requestId)) return effectsOf('exists', '');
+    if (ring.keys.length >= signingKeysMax) return effectsOf('limit', '');
+    const key = { database, requestId, id, algorithm, publicKey, label, createdAt: now };
+    return this.#store(database, { ...ring, keys: [...ring.keys, key] });
+  }
+
+  remove({ database, requestId, id }: RemoveSigningKeyCommand, now: number): Effects {
+    const ring = this.find(database);
+    const key = ring?.keys.find((each) => each.id === id);
+    // A repeat must not remove a key that was added since, nor report that key as removed.
+    if (ring !== undefined && isRetired(ring, requestId))
+      return effectsOf(key === undefined ? 'done' : 'exists', '');
+    if (ring === undefined || key === undefined) return effectsOf('notFound', '');
+    const keys = ring.keys.filter((each) => each !== key);
+    const ended = [key.requestId, requestId].map((each) => ({ requestId: each, retiredAt: now }));
+    return this.#store(database, withRetired({ ...ring, keys }, ended));
+  }
+
+  /** Removes the ring of a dropped database. */
+  forget(database: number): Writes {
+    return this.#rings.has(database) ? this.putRecord(keyOf(database), undefined) : noWrites;
+  }
+
+  putRecord(key: KeyText, record: RecordText | undefined): Writes {
+    const database = wordAt(key, keyRingsPrefix.length);
+    const ring = record === undefined ? undefined : decodeKeyRing(key, record);
+    // A backend may add its key at every start, which must not end the cached decisions of all databases.
+    if (accessOf(ring) !== accessOf(this.#rings.get(database))) this.#version += 1;
+    if (ring === undefined) this.#rings.delete(database);
+    else this.#rings.set(database, ring);
+    return new Map([[key, record]]);
+  }
+
+  #store(database: number, ring: KeyRing): Effects {
+    return effectsOf('done', '', this.putRecord(keyOf(database), encodeKeyRing(ring)));
+  }
+}
+
+function keyOf(database: number): KeyText {
+  return keyRingsPrefix + textOfWord(database);
+}
+
+/** Returns the part of the ring on which access depends. */
+function accessOf(ring: KeyRing | undefined): string | undefined {
+  return ring && encodeKeyRing({ ...ring, retired: [] });
+}

@@ -1,0 +1,305 @@
+/**
+ * The stored tokens of the catalog.
+ *
+ * From cluster version 2, revoking a token retires every id under which a retry could recreate it: its own, the id
+ * derived for token files, and the ids of duplicate creations. Retired ids stay in the engine forever, but not in
+ * memory. Only an operator's creation with a new id can reuse the secret.
+ *
+ * A token with an expiry retires nothing, since log time stops a late retry. Until then, it stays in the catalog even
+ * if it is revoked. Each creation removes a few tokens that have expired.
+ *
+ * From cluster version 4, a revoked token takes no part of its database's share. Once `tokensMax` revoked tokens wait
+ * for their expiry, each revocation retires the one that would wait longest.
+ */
+import { featureVersions } from '../../../api/model/index.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { Effects, Writes } from '../effects.ts';
+import type { Directory } from '../groups/directory.ts';
+import type { CatalogCommand } from '../model/catalog-command.ts';
+import {
+  idOfTokenKey,
+  retiredTokenKey,
+  tokenKey,
+  tokensPrefix,
+  type KeyText,
+} from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { forEachRecord } from '../read/engine-scan.ts';
+import { pageAfter, partitionPoint } from '../search.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import { effectsOf, type Stored } from './catalog-effects.ts';
+import {
+  decodeToken,
+  encodeToken,
+  idOfSharedToken,
+  isSameScope,
+  type Token,
+} from './catalog-record.ts';
+import { TokenShares, type TokenLimits } from './token-shares.ts';
+
+/** Expired tokens that one creation removes. */
+const expiredPerCreationMax = 16;
+
+type Creation = Extract<CatalogCommand, { kind: 'createToken' }>;
+
+type Host = {
+  readonly directory: Pick<Directory, 'markAdminsChanged'>;
+  isLive(database: number): boolean;
+};
+
+/** An expired token counts until a creation removes it. `pooled` tokens are beyond their database's share. */
+export type TokenCounts = Readonly<Record<'admin' | 'database' | 'revoked' | 'pooled', number>>;
+
+export class Tokens {
+  /** By id. Apply must not depend on the iteration order, which differs after a restart. */
+  readonly #tokens = new Map<string, Token>();
+  readonly #tokenByHash = new Map<string, Token>();
+  /** The tokens with an expiry, and the revoked tokens among them, both sorted by `byExpiry`. */
+  readonly #expiring: Token[] = [];
+  readonly #revoked: Token[] = [];
+  readonly #host: Host;
+  readonly #limits: TokenLimits;
+  readonly #shares: TokenShares;
+  #adminCount = 0;
+  #version = 0;
+
+  constructor(host: Host, limits: TokenLimits) {
+    this.#host = host;
+    this.#limits = limits;
+    this.#shares = new TokenShares(limits);
+  }
+
+  async putStored(engine: Engine): Promise<void> {
+    const tokens: Token[] = [];
+    await forEachRecord(engine, tokensPrefix, (key, text) => {
+      tokens.push(decodeToken(key, text));
+    });
+    for (const token of tokens.toSorted(byExpiry)) this.#putToken(token);
+  }
+
+  /** See `CatalogReads.version`. */
+  get version(): number {
+    return this.#version;
+  }
+
+  get hasAdmin(): boolean {
+    return this.#adminCount > 0;
+  }
+
+  get counts(): TokenCounts {
+    const [admin, revoked] = [this.#adminCount, this.#revoked.length];
+    return {
+      admin,
+      database: this.#tokens.size - admin - revoked,
+      revoked,
+      pooled: this.#shares.pooled,
+    };
+  }
+
+  after(id: string, countMax: number, now: number): readonly Token[] {
+    return pageAfter(this.#tokens.values(), {
+      after: id,
+      countMax,
+      keyOf: (token) => token.id,
+      filter: (token) => this.#isInForce(token) && expiryOf(token) > now,
+    });
+  }
+
+  find(hash: string): Token | undefined {
+    const token = this.#tokenByHash.get(hash);
+    return token !== undefined && this.#isInForce(token) ? token : undefined;
+  }
+
+  findById(id: string): Token | undefined {
+    return this.#tokens.get(id);
+  }
+
+  #isInForce({ database, isRevoked }: Token): boolean {
+    return isRevoked !== true && this.#host.isLive(database);
+  }
+
+  keysOf(database: number, countMax: number): readonly KeyText[] {
+    const keys: KeyText[] = [];
+    for (const token of this.#tokens.values()) {
+      if (token.database !== database) continue;
+      if (keys.length === countMax) break;
+      keys.push(tokenKey(token.id));
+    }
+    return keys;
+  }
+
+  mirror(key: KeyText, record: RecordText | undefined, now: number): Writes {
+    const given = record === undefined ? undefined : decodeToken(key, record);
+    const writes = new Map<KeyText, RecordText | undefined>();
+    for (const old of new Set([
+      this.#tokens.get(idOfTokenKey(key)),
+      this.#tokenByHash.get(given?.hash ?? ''),
+    ])) {
+      if (old === undefined) continue;
+      // Cached decisions still hold if the deleted token granted nothing.
+      if (given === undefined && (old.isRevoked || expiryOf(old) <= now)) this.#forgetToken(old);
+      else this.remove(old);
+      writes.set(tokenKey(old.id), undefined);
+    }
+    if (given !== undefined) this.#putToken(given);
+    return writes.set(key, record);
+  }
+
+  create(command: Creation, at: ApplyPosition, stored: Stored): Effects {
+    const removed = this.#removeExpired(command.hash, at.now);
+    const { result, writes } = this.#createToken(command, at, stored);
+    return { result, writes: new Map([...removed, ...writes]) };
+  }
+
+  /** Includes the token with this hash, whose secret may then be used again. */
+  #removeExpired(hash: string, now: number): Writes {
+    const writes = new Map<KeyText, undefined>();
+    const oldest = this.#expiring.slice(0, expiredPerCreationMax);
+    for (const token of new Set([...oldest, this.#tokenByHash.get(hash)])) {
+      if (token === undefined || expiryOf(token) > now) continue;
+      this.#forgetToken(token);
+      writes.set(tokenKey(token.id), undefined);
+    }
+    return writes;
+  }
+
+  #createToken(command: Creation, at: ApplyPosition, stored: Stored): Effects {
+    const { id, hash, tokenKind, database, label, scope, salt } = command;
+    if (expiryOf(command) <= at.now) return effectsOf('notFound', id);
+    const same = this.#tokenByHash.get(hash);
+    if (same !== undefined && this.#host.isLive(same.database)) {
+      const isEqual =
+        same.tokenKind === tokenKind &&
+        same.database === database &&
+        isSameScope(same.scope, scope);
+      const retired = retire(
+        id === same.id || (isEqual && expires(command)) ? [] : [id],
+        at,
+        stored,
+      );
+      if (same.isRevoked) return effectsOf('exists', '', retired);
+      return effectsOf(isEqual ? 'done' : 'exists', same.id, retired);
+    }
+    if (this.#tokens.has(id)) return effectsOf('exists', id);
+    if (stored.find(retiredTokenKey(id)) !== undefined) return effectsOf('exists', '');
+    if (
+      hasShares(stored) &&
+      expires(command) &&
+      stored.find(retiredTokenKey(idOfDuplicates(command))) !== undefined
+    )
+      return effectsOf('exists', '');
+    if (!this.#host.isLive(database)) return effectsOf('notFound', '');
+    if (!this.#hasRoom(command, stored)) return effectsOf('limit', '');
+    const token = {
+      id,
+      hash,
+      tokenKind,
+      database,
+      createdAt: at.now,
+      label,
+      ...(scope && { scope, salt }),
+    };
+    const writes = new Map<KeyText, RecordText | undefined>();
+    if (same !== undefined) {
+      // The old token belongs to a dropped database and would be deleted anyway.
+      this.remove(same);
+      writes.set(tokenKey(same.id), undefined);
+    }
+    this.#putToken(token);
+    return effectsOf('done', id, writes.set(tokenKey(id), encodeToken(token)));
+  }
+
+  #hasRoom(command: Creation, stored: Stored): boolean {
+    return hasShares(stored)
+      ? this.#shares.hasRoom(command)
+      : this.#tokens.size < this.#limits.tokensMax;
+  }
+
+  revoke(id: string, at: ApplyPosition, stored: Stored): Effects {
+    const token = this.#tokens.get(id);
+    if (token === undefined || token.isRevoked) return effectsOf('notFound', id);
+    this.remove(token);
+    if (expires(token)) {
+      const retired = this.#boundRevoked(at, stored);
+      const revoked = { ...token, isRevoked: true } as const;
+      this.#putToken(revoked);
+      return effectsOf('done', id, retired.set(tokenKey(id), encodeToken(revoked)));
+    }
+    const retired = retire([id, idOfSharedToken(token.hash)], at, stored);
+    return effectsOf('done', id, retired.set(tokenKey(id), undefined));
+  }
+
+  /** Makes room for one more revoked token. */
+  #boundRevoked(at: ApplyPosition, stored: Stored): Map<KeyText, RecordText | undefined> {
+    const last = this.#revoked.at(-1);
+    if (last === undefined || !hasShares(stored) || this.#revoked.length < this.#limits.tokensMax)
+      return new Map();
+    this.#forgetToken(last);
+    return retire([last.id, idOfDuplicates(last)], at, stored).set(tokenKey(last.id), undefined);
+  }
+
+  remove(token: Token): void {
+    this.#forgetToken(token);
+    this.#version += 1;
+  }
+
+  #putToken(token: Token): void {
+    this.#tokens.set(token.id, token);
+    this.#tokenByHash.set(token.hash, token);
+    if (token.tokenKind === 'admin') this.#countAdmins(1);
+    if (token.isRevoked) this.#revoked.splice(placeIn(this.#revoked, token), 0, token);
+    else this.#shares.count(token, 1);
+    if (expires(token)) this.#expiring.splice(placeIn(this.#expiring, token), 0, token);
+    else this.#version += 1;
+  }
+
+  #forgetToken(token: Token): void {
+    this.#tokens.delete(token.id);
+    this.#tokenByHash.delete(token.hash);
+    if (token.tokenKind === 'admin') this.#countAdmins(-1);
+    if (token.isRevoked) this.#revoked.splice(placeIn(this.#revoked, token), 1);
+    else this.#shares.count(token, -1);
+    if (expires(token)) this.#expiring.splice(placeIn(this.#expiring, token), 1);
+  }
+
+  #countAdmins(change: number): void {
+    this.#adminCount += change;
+    this.#host.directory.markAdminsChanged();
+  }
+}
+
+function hasShares({ clusterVersion }: Stored): boolean {
+  return clusterVersion >= featureVersions.tokenShares;
+}
+
+function placeIn(sorted: readonly Token[], token: Token): number {
+  return partitionPoint(sorted, (other) => byExpiry(other, token) >= 0);
+}
+
+/** Stands for all creations of a token with an expiry, since the ids of its duplicates are not recorded. */
+function idOfDuplicates(token: Pick<Token, 'hash' | 'scope'>): string {
+  return idOfSharedToken(`${token.hash} ${expiryOf(token)}`);
+}
+
+function expiryOf({ scope }: Pick<Token, 'scope'>): number {
+  return scope === undefined || scope.expiresMs === 0 ? Infinity : scope.expiresMs;
+}
+
+function expires(token: Pick<Token, 'scope'>): boolean {
+  return expiryOf(token) < Infinity;
+}
+
+function byExpiry(left: Token, right: Token): number {
+  if (expiryOf(left) !== expiryOf(right)) return expiryOf(left) - expiryOf(right);
+  return Number(left.id > right.id) - Number(left.id < right.id);
+}
+
+/** Returns the writes that retire `ids`; none at cluster version 1. */
+function retire(
+  ids: readonly string[],
+  { now }: ApplyPosition,
+  { clusterVersion, find }: Stored,
+): Map<KeyText, RecordText | undefined> {
+  const keys = clusterVersion >= featureVersions.retiredTokens ? ids.map(retiredTokenKey) : [];
+  return new Map(keys.filter((key) => find(key) === undefined).map((key) => [key, String(now)]));
+}
