@@ -80,6 +80,9 @@ export const getResponseBytesMax = 8 * 1024 * 1024;
 /** Entries and bytes in one message of a list. The last value may exceed the byte limit. */
 export const listChunkEntriesMax = 500;
 export const listChunkBytesMax = 256 * 1024;
+/** Entries and stored bytes in the page of a live list. A larger page ends the list. */
+export const livePageEntriesMax = 1000;
+export const livePageBytesMax = 2 * 1024 * 1024;
 /** A cached list up to this size is served synchronously. Larger ones go through the scan scheduler. */
 export const instantListBytesMax = 128 * 1024;
 /** A changes message ends with the commit that reaches this size, which keeps it below 4 MiB. */
@@ -171,6 +174,8 @@ export const tokenWaitMsMax = 4000;
  * state in order, so a slow program would otherwise fall minutes behind. Change streams batch for at most this long.
  */
 export const watchGapMs = 20;
+/** The longest pause between two reads of a live list that keeps changing. */
+export const liveListPauseMsMax = 3000;
 /** A watch sends a keepalive after this much silence. */
 export const watchKeepAliveMs = 5000;
 /** A client leaves a stream that has missed three keepalives. */

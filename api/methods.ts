@@ -55,6 +55,7 @@ export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
   Get: { access: 'read', retry: 'read', metric: 'get', isRechecked: true },
   List: { access: 'read', retry: 'read', metric: 'list', isRechecked: true },
   Watch: { access: 'read', retry: 'read', metric: 'watch', isLongLived: true },
+  WatchList: { access: 'read', retry: 'read', metric: 'watch', isLongLived: true },
   Changes: { access: 'read', retry: 'read', metric: 'changes', isLongLived: true },
   Atomic: { access: 'write', retry: 'write', metric: 'atomic' },
   AtomicOnce: { access: 'write', retry: 'idempotent', metric: 'atomic' },

@@ -38,6 +38,7 @@ export type {
   KvKeyEntry,
   KvKeyPart,
   KvListOptions,
+  KvListPage,
   KvListSelector,
   KvListenOptions,
   KvMutation,
@@ -46,5 +47,6 @@ export type {
   KvSetOptions,
   KvTransactionListOptions,
   KvTransactionReadOptions,
+  KvWatchListOptions,
   KvWatchOptions,
 } from './types.ts';

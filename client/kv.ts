@@ -57,12 +57,14 @@ import type {
   KvKeys,
   KvListenOptions,
   KvListOptions,
+  KvListPage,
   KvListSelector,
   KvReadOptions,
   KvSetOptions,
+  KvWatchListOptions,
   KvWatchOptions,
 } from './types.ts';
-import { watchStream } from './watch-stream.ts';
+import { watchListStream, watchStream } from './watch-stream.ts';
 import type { ValueCodec } from './internal/values.ts';
 import type { AtomicWrite } from './core/codec/kv-codec.ts';
 
@@ -289,6 +291,20 @@ export class Kv {
     return watchStream(this.#calls, { keys: encoded, options }, (entries) =>
       toEntriesMaybe<T>(this.#codec, entries, requested),
     );
+  }
+
+  /**
+   * Watches the first `limit` entries of a range or an index. The stream yields the current page, then a newer page
+   * whenever it differs. Each page is one snapshot of up to 1000 entries and 2 MiB; a larger page fails the stream. It
+   * skips, resumes and ends like `watch`.
+   */
+  watchList<T = unknown>(
+    selector: KvListSelector,
+    options: KvWatchListOptions = {},
+  ): ReadableStream<KvListPage<T>> {
+    checkArguments('kv.watchList', arguments, this.#scope);
+    this.#calls.checkOpen();
+    return watchListStream<T>(this.#calls, selector, options);
   }
 
   /**

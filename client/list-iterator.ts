@@ -1,6 +1,7 @@
 import { encodeCursor, resolveSelector } from '../api/model/index.ts';
 import type { Calls, RangeRead } from './internal/calls.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
+import { toListed, toReadVersionstamp } from './internal/entries.ts';
 import { checkBoundary, describe, encodeParts, wrongType, partsOf } from './internal/keys.ts';
 import type { KvKey, KvListOptions, KvListSelector } from './types.ts';
 import type { ClientEntry } from './core/codec/kv-codec.ts';
@@ -39,6 +40,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   #isLastBatch = false;
   #count = 0;
   #cursor: string | undefined;
+  #readVersionstamp: string | undefined = undefined;
   /** The last key returned. The cursor is encoded from it on demand, because few programs read the cursor. */
   #lastKey: Uint8Array | undefined = undefined;
   #commonPrefix: Uint8Array = new Uint8Array();
@@ -72,6 +74,16 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     return cursor;
   }
 
+  /**
+   * The entries returned so far reflect every commit up to this versionstamp, so a change feed that starts there misses
+   * nothing. It is that of the oldest batch. Throws before the first iteration, and in a transaction.
+   */
+  get readVersionstamp(): string {
+    if (this.#readVersionstamp !== undefined) return this.#readVersionstamp;
+    const when = this.#scan ? 'in a transaction' : 'before first iteration';
+    throw new Error(`Cannot get readVersionstamp ${when}`);
+  }
+
   async next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#options.limit !== undefined && this.#count >= this.#options.limit) return done;
     if (this.#scan) this.#scanNext ??= this.#scan(this.#nextRange(), this.#options);
@@ -85,28 +97,18 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     this.#position += 1;
     this.#count += 1;
     this.#lastKey = entry.key;
-    return { done: false, value: this.#itemOf(entry) };
+    return { done: false, value: toListed(entry, this.#toItem) };
   }
 
   [Symbol.asyncIterator](): this {
     return this;
   }
 
-  /** A value that this runtime cannot read throws only when it is used, so that the list can go past it. */
-  #itemOf(entry: ClientEntry): Item {
-    try {
-      return this.#toItem(entry);
-    } catch (error) {
-      return Object.defineProperty(this.#toItem({ ...entry, value: undefined }), 'value', {
-        get: () => {
-          throw error;
-        },
-      });
-    }
-  }
-
   async #readBatch(): Promise<void> {
-    this.#batch = await this.#calls.readEntries(this.#nextRange(), this.#options);
+    const batch = await this.#calls.readEntries(this.#nextRange(), this.#options);
+    const readAt = toReadVersionstamp(batch.versionstamp);
+    if (readAt <= (this.#readVersionstamp ?? readAt)) this.#readVersionstamp = readAt;
+    this.#batch = batch.entries;
     this.#position = 0;
     this.#isLastBatch = this.#batch.length < this.#batchSize;
   }

@@ -110,6 +110,20 @@ export type KvWatchOptions = {
   timeoutMs?: number;
 };
 
+export type KvWatchListOptions = Omit<KvWatchOptions, 'raw'> & {
+  /** The entries in a page, up to 1000. Default: all, and the stream fails if there are more than 1000. */
+  limit?: number;
+  reverse?: boolean;
+  /** As in a read. */
+  withExpiry?: boolean;
+};
+
+/** The entries of a live list in one snapshot. */
+export type KvListPage<T> = KvEntry<T>[] & {
+  /** The page reflects exactly the commits up to this versionstamp. Not enumerable. */
+  readonly readVersionstamp: string;
+};
+
 export type KvChangesOptions = {
   /** Starts after this versionstamp, taken from a commit, an entry or an event. Default: the current state. */
   since?: string;

@@ -1,6 +1,15 @@
+import { livePageEntriesMax } from '../api/limits.ts';
 import type { Calls } from './internal/calls.ts';
+import { toEntry, toListed, toReadVersionstamp } from './internal/entries.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
-import type { KvWatchOptions } from './types.ts';
+import { checkPositive, rangeOf } from './list-iterator.ts';
+import type {
+  KvEntry,
+  KvListPage,
+  KvListSelector,
+  KvWatchListOptions,
+  KvWatchOptions,
+} from './types.ts';
 import type { ClientEntry } from './core/codec/kv-codec.ts';
 
 /** Implements `Kv.watch`: one chunk per state, with all keys. Ends when the database closes or `signal` aborts. */
@@ -11,10 +20,42 @@ export function watchStream<Chunk>(
 ): ReadableStream<Chunk> {
   const { keys, options } = params;
   const { signal, timeoutMs = Infinity } = options;
-  const chunks = longLivedStream(calls, signal, async function* (end) {
+  return readableOf(calls, signal, async function* (end) {
     const states = calls.client.watch(keys, { ...options, signal: end, timeoutMs });
     for await (const { entries } of states) yield toChunk(entries);
   });
+}
+
+/** Implements `Kv.watchList`: one chunk per page. Throws for an invalid selector or limit. */
+export function watchListStream<T>(
+  calls: Calls,
+  selector: KvListSelector,
+  options: KvWatchListOptions,
+): ReadableStream<KvListPage<T>> {
+  const { limit, reverse, withExpiry, withPrimaryKey, signal, timeoutMs = Infinity } = options;
+  const { start, end } = rangeOf(selector);
+  checkPositive('Limit', limit);
+  if ((limit ?? 0) > livePageEntriesMax)
+    throw new TypeError(`Too many entries in a live list (max ${livePageEntriesMax})`);
+  const query = { start, end, limit, reverse: reverse === true, withExpiry, withPrimaryKey };
+  const toItem = (entry: ClientEntry): KvEntry<T> => toEntry<T>(calls.codec, entry);
+  return readableOf(calls, signal, async function* (ended) {
+    for await (const page of calls.client.watchList(query, { signal: ended, timeoutMs })) {
+      const entries = Object.assign(
+        page.entries.map((entry) => toListed(entry, toItem)),
+        { readVersionstamp: toReadVersionstamp(page.versionstamp) },
+      );
+      yield Object.defineProperty(entries, 'readVersionstamp', { enumerable: false });
+    }
+  });
+}
+
+function readableOf<Chunk>(
+  calls: Calls,
+  signal: AbortSignal | undefined,
+  open: (end: AbortSignal) => AsyncGenerator<Chunk, void, undefined>,
+): ReadableStream<Chunk> {
+  const chunks = longLivedStream(calls, signal, open);
   return new ReadableStream<Chunk>(
     {
       pull: async (controller) => {

@@ -93,13 +93,14 @@ export async function startServices(
   const ports = { ...deps, onFatal, hasFailed: () => failure !== undefined, dialer: noDialer };
   const parts = await startNode({ ...settings, ...overrides }, ports);
   const { gateway, requests, streams } = parts;
-  const { watches: watch, changes, queues } = streams;
+  const { watches: watch, lists, changes, queues } = streams;
   // A process that can open the directory has full access, regardless of tokens.
   const guard = { admit: () => defaultAccess, isAuthenticated: () => true };
   const services = new ClientServices({
     gateway,
     requests,
     watch,
+    lists,
     changes,
     queues,
     guard,

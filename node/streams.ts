@@ -1,11 +1,11 @@
 /**
- * The long-lived parts of a node that follow applied entries: watches, change feeds, queue consumers and the leader's
- * dispatcher.
+ * The long-lived parts of a node that follow applied entries: watches, live lists, change feeds, queue consumers and
+ * the leader's dispatcher.
  */
 import type { Clock } from '../base/clock.ts';
 import type { CoreEvent, RaftNode } from '../raft/index.ts';
 import type { Applied, CatalogReads, Delivery, KvStateMachine } from '../storage/index.ts';
-import { ChangesHub, Dispatcher, QueueHub, WatchHub } from '../service/index.ts';
+import { ChangesHub, Dispatcher, ListHub, QueueHub, WatchHub } from '../service/index.ts';
 import type { RequestGateway, QueueHubDeps } from '../service/index.ts';
 import { QueueService } from '../rpc/index.ts';
 
@@ -27,6 +27,7 @@ export type NodeStreamsDeps = {
 
 export class NodeStreams {
   readonly watches: WatchHub;
+  readonly lists: ListHub;
   readonly changes: ChangesHub;
   readonly dispatcher: Dispatcher;
   readonly queues: QueueService;
@@ -34,9 +35,10 @@ export class NodeStreams {
 
   constructor(deps: NodeStreamsDeps) {
     const { clock, gateway, stateMachine, node, connect, onDelivery } = deps;
-    const { watchedKeys, watchedRanges, queueChanges } = stateMachine;
+    const { watchedKeys, watchedRanges, watchedPages, queueChanges } = stateMachine;
     const catalog = (): CatalogReads => stateMachine.catalog;
     this.watches = new WatchHub({ clock, gateway, watchedKeys, catalog });
+    this.lists = new ListHub({ clock, gateway, watchedPages, catalog });
     this.changes = new ChangesHub({
       clock,
       gateway,
@@ -73,7 +75,7 @@ export class NodeStreams {
   /** What this node's clients have open. `claims` are the messages that its consumers hold. */
   get load(): Readonly<Record<'watches' | 'changeFeeds' | 'consumers' | 'claims', number>> {
     const { consumers, messages: claims } = this.#queueHub.load;
-    const { watches } = this.watches.load;
+    const watches = this.watches.load.watches + this.lists.listCount;
     return { watches, changeFeeds: this.changes.readerCount, consumers, claims };
   }
 
@@ -91,6 +93,7 @@ export class NodeStreams {
     this.watches.onApplied();
     this.#queueHub.onApplied();
     this.changes.onApplied();
+    this.lists.onApplied();
   }
 
   /** Call with every event of the Raft node. */
@@ -98,6 +101,7 @@ export class NodeStreams {
     if (kind === 'diverged') {
       this.watches.onDiverged();
       this.changes.onDiverged();
+      this.lists.onDiverged();
     }
     if (kind === 'diverged' || kind === 'leaderChanged' || kind === 'roleChanged') {
       this.#queueHub.onEvent();
@@ -110,6 +114,7 @@ export class NodeStreams {
    */
   stop(): void {
     this.watches.stop();
+    this.lists.stop();
     this.#queueHub.stop();
     this.changes.stop();
   }
@@ -118,6 +123,7 @@ export class NodeStreams {
   close(): void {
     this.watches.stop();
     this.changes.stop();
+    this.lists.stop();
     this.#queueHub.close();
   }
 }

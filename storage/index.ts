@@ -195,6 +195,7 @@ export {
 export type { StoredEntry } from './kv/model/record.ts';
 export { WatchedKeys } from './kv/changes/watched-keys.ts';
 export type { KeyWatch } from './kv/changes/watched-keys.ts';
+export type { PageWatch, WatchedPages } from './kv/changes/watched-pages.ts';
 export { WatchedRanges } from './kv/changes/watched-ranges.ts';
 export type { Origin } from './kv/model/origin.ts';
 export type { ListedEntry, RangeScan } from './kv/read/range-scan.ts';

@@ -31,6 +31,8 @@ import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './r
 import { SeenCommits } from './streams/seen-commits.ts';
 import { ClientSession, SessionAttempts, type SessionCalls } from './session.ts';
 import { followChanges, type ChangesEvent, type KeyRange } from './streams/changes.ts';
+import { watchPages, type WatchedPage } from './streams/watch-list.ts';
+import type { IWatchListRequest } from '../../protos/gen/kv.ts';
 import { watchKeys } from './streams/watch.ts';
 import { WriteTimeout } from './write-timeout.ts';
 import { listenToQueue } from './queue/listen.ts';
@@ -163,6 +165,14 @@ export class CoreClient {
   ): AsyncGenerator<WatchState, void, undefined> {
     const { timeoutMs = this.#timeoutMs } = options;
     return watchKeys({ ...options, keys, timeoutMs, seen: this.seen }, this.router.streamDeps());
+  }
+
+  /** Like `watch`, for the first page of a range. */
+  watchList(
+    query: IWatchListRequest,
+    { timeoutMs = this.#timeoutMs, signal }: CallOptions = {},
+  ): AsyncGenerator<WatchedPage, void, undefined> {
+    return watchPages({ query, timeoutMs, signal, seen: this.seen }, this.router.streamDeps());
   }
 
   /**

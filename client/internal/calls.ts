@@ -56,6 +56,12 @@ export type RangeRead = {
   readonly countOnly?: boolean;
 };
 
+/** The entries of one snapshot, and its versionstamp. */
+type Batch = {
+  readonly entries: readonly ClientEntry[];
+  readonly versionstamp?: Uint8Array | undefined;
+};
+
 export class Calls {
   readonly client: CoreClient;
   readonly codec: ValueCodec;
@@ -249,8 +255,11 @@ export class Calls {
     });
   }
 
-  readEntries(range: RangeRead, options: KvReadOptions): Promise<readonly ClientEntry[]> {
-    return this.read<ClientEntry[]>(range, options, [], (all, page) => all.concat(page.entries));
+  readEntries(range: RangeRead, options: KvReadOptions): Promise<Batch> {
+    return this.read<Batch>(range, options, { entries: [] }, (all, page) => ({
+      entries: all.entries.concat(page.entries),
+      versionstamp: page.readAt.versionstamp,
+    }));
   }
 
   /** See `CoreClient.validate`. */

@@ -57,6 +57,24 @@ export function toKeyEntry(read: ClientEntry): KvKeyEntry {
   return addRequested(entry, read);
 }
 
+/** A value that this runtime cannot read throws only when it is used, so that a list can go past it. */
+export function toListed<Item>(entry: ClientEntry, toItem: (entry: ClientEntry) => Item): Item {
+  try {
+    return toItem(entry);
+  } catch (error) {
+    return Object.defineProperty(toItem({ ...entry, value: undefined }), 'value', {
+      get: () => {
+        throw error;
+      },
+    });
+  }
+}
+
+/** A node that has applied nothing sends no versionstamp. */
+export function toReadVersionstamp(bytes: Uint8Array | undefined): string {
+  return formatVersionstamp(bytes?.length ? bytes : new Uint8Array(10));
+}
+
 function addRequested<T extends KvKeyEntry>(entry: T, { expireAtMs, primaryKey }: ClientEntry): T {
   if (expireAtMs !== undefined) entry.expireAt = expireAtMs;
   if (primaryKey) entry.primaryKey = decodeStoredKey(primaryKey);

@@ -43,6 +43,12 @@ const set: ShapeOf<types.KvSetOptions> = { expireIn: 'parsed' };
 const expiry: ShapeOf<Merged<types.KvExpiry>> = { expireIn: 'parsed', expireAt: 'parsed' };
 const commit: ShapeOf<types.KvCommitOptions> = { returnValues: 'boolean', ...call };
 const watch: ShapeOf<types.KvWatchOptions> = { raw: 'boolean', withPrimaryKey: 'boolean', ...call };
+const watchList: ShapeOf<types.KvWatchListOptions> = {
+  limit: 'parsed',
+  reverse: 'boolean',
+  ...details,
+  ...call,
+};
 const changes: ShapeOf<types.KvChangesOptions> = {
   since: 'parsed',
   rangeDeletes: 'boolean',
@@ -169,6 +175,7 @@ const signatures = {
   'kv.getBlob': own([null, read]),
   'kv.getBlobStream': own([null, read]),
   'kv.deleteBlob': own([null, call], lostCondition),
+  'kv.watchList': own([selector, watchList]),
   'kv.changes': own([selector, changes]),
   'kv.queue': own([listen], unnamedQueue),
   'kv.schedule': own([null, null, null, { ...schedule, ...call }]),

@@ -171,7 +171,7 @@ export class Attempt {
   async *#listStored(range: RangeRead, details: Details): AsyncGenerator<ClientEntry, undefined> {
     const options = this.#optionsOf(details);
     for (let rest = range; compareBytes(rest.start, rest.end) < 0;) {
-      const batch = await this.#calls.readEntries(rest, options);
+      const { entries: batch } = await this.#calls.readEntries(rest, options);
       this.reads.snapshots += 1;
       yield* batch;
       const last = batch.at(-1);

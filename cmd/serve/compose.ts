@@ -207,7 +207,7 @@ async function openClientPorts(
 ): Promise<KvorumServer> {
   const { parts, access, catalog, warnings, audit, gate, onBodyDropped, clock, opened } = deps;
   const { clusterId, gateway, requests, streams, admin, relay } = parts;
-  const { watches, changes, queues } = streams;
+  const { watches, lists, changes, queues } = streams;
   const onBug = (error: unknown): void => {
     if (!isUnderRepair(error)) deps.onFatal(error);
   };
@@ -226,6 +226,7 @@ async function openClientPorts(
       gateway,
       requests,
       watch: watches,
+      lists,
       changes,
       queues,
       guard: access,

@@ -95,12 +95,15 @@ export function encodeListResponse(
 }
 
 /** With `keysOnly`, a large record may end after its header. */
-function encodeListed({ key, record, primaryKey }: ListedEntry, call: ListCall): IEntry {
+export function encodeListed(
+  { key, record, primaryKey }: ListedEntry,
+  call: EntryDetails & { readonly keysOnly?: boolean },
+): IEntry {
   const entry: IEntry = {
     key: Buffer.from(key, 'latin1'),
     versionstamp: Buffer.from(recordVersionstamp(record), 'hex'),
   };
-  if (!call.keysOnly) entry.value = encodeValue(decodeRecord(record).value);
+  if (call.keysOnly !== true) entry.value = encodeValue(decodeRecord(record).value);
   if (call.withExpiry) entry.expireAtMs = recordExpiresAt(record) ?? 0;
   if (call.withPrimaryKey && primaryKey !== undefined)
     entry.primaryKey = Buffer.from(primaryKey, 'latin1');

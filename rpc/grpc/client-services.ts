@@ -3,6 +3,7 @@ import type {
   ChangesPort,
   CompactionPort,
   ContinuousBackupPort,
+  ListsPort,
   ScrubPort,
   WatchPort,
   ClusterCatalog,
@@ -21,6 +22,7 @@ import { PipelineService } from './pipeline-service.ts';
 import { probe } from './probe-service.ts';
 import type { QueueService } from './queue-service.ts';
 import { ScheduleService } from './schedule-service.ts';
+import { WatchListService } from './watch-list-service.ts';
 import { WatchService } from './watch-service.ts';
 import { CallWrapper, type CallWrapperDeps } from './call-wrapper.ts';
 import { routesOf, type Complete } from './routes.ts';
@@ -33,6 +35,7 @@ import type { Relay } from '../relay/relay.ts';
 export type ClientServicesDeps = AdminServiceDeps &
   CallWrapperDeps & {
     readonly watch: WatchPort;
+    readonly lists: ListsPort;
     readonly changes: ChangesPort;
     readonly queues: QueueService;
     readonly catalog?: CatalogService;
@@ -58,6 +61,7 @@ export class ClientServices {
       new KvService({ ...deps, clock: deps.callerClock ?? deps.clock }),
       new BlobService(deps),
       new WatchService(deps),
+      new WatchListService(deps),
       new ChangesService(deps),
       { probe: probe.bind(undefined, gateway) },
       deps.queues,

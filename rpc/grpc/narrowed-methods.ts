@@ -56,6 +56,7 @@ export const narrowedRules: {
   Get: 'inHandler',
   List: 'inHandler',
   Watch: 'inHandler',
+  WatchList: 'inHandler',
   Changes: 'inHandler',
   Atomic: { request: commit },
   AtomicOnce: { request: commit },

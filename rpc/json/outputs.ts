@@ -57,6 +57,33 @@ export function mapped<From, T>(
   return { schema, write: (from) => write(map(from)) };
 }
 
+/** A longer text is converted for each response, as its client reads it. */
+const sharedCharactersMax = 64 * 1024;
+
+/** Reuses the last text for a value of the same name. Equal names must mean equal texts. */
+export function shared<T>(
+  { schema, write }: Output<NoInfer<T>>,
+  nameOf: (from: T) => string,
+): Output<T> {
+  let last: { readonly name: string; readonly whole: string } | undefined;
+  return {
+    schema,
+    *write(from) {
+      const name = nameOf(from);
+      if (last?.name === name) {
+        yield last.whole;
+        return;
+      }
+      let whole = '';
+      for (const part of write(from)) {
+        if (whole.length <= sharedCharactersMax) whole += part;
+        yield part;
+      }
+      if (whole.length <= sharedCharactersMax) last = { name, whole };
+    },
+  };
+}
+
 export function list<T>(item: Output<T>): Output<readonly T[]> {
   return {
     schema: { type: 'array', items: item.schema },

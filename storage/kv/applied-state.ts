@@ -76,6 +76,7 @@ import { SessionIndex } from './session/session-index.ts';
 import { readSessionIndex } from './session/sessions.ts';
 import { emptyHash, StateHash } from './state-hash.ts';
 import type { WatchedKeys } from './changes/watched-keys.ts';
+import type { WatchedPages } from './changes/watched-pages.ts';
 import type { WatchedRanges } from './changes/watched-ranges.ts';
 import type { Span } from './read/range-scan.ts';
 import { LastWrites } from './usage/last-writes.ts';
@@ -101,10 +102,11 @@ export type AppliedStateDeps = {
   readonly room?: DiskRoom | undefined;
   readonly repairs?: RecordRepairs;
   readonly salvage?: Salvage | undefined;
-  /** These three are notified of applied writes. */
+  /** These four are notified of applied writes. */
   readonly watchedKeys: WatchedKeys;
   readonly queueChanges: QueueChanges;
   readonly watchedRanges: WatchedRanges;
+  readonly watchedPages: WatchedPages;
 };
 
 /** The active memtable, then the frozen one while a checkpoint is in progress. */
@@ -302,7 +304,7 @@ export class AppliedState {
       index === this.#applied.index + 1,
       () => `apply of entry ${index} after entry ${this.#applied.index}`,
     );
-    const { watchedKeys, watchedRanges, queueChanges } = this.#deps;
+    const { watchedKeys, watchedRanges, watchedPages, queueChanges } = this.#deps;
     const now = laterOf(stampedAt, this.#applied.now);
     const command = commandOf(entry);
     const writes = this.#writes;
@@ -334,6 +336,8 @@ export class AppliedState {
     this.#applied = { index, term, now };
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
     if (command !== undefined) this.trackedRanges.onApplied(command, writes.keys, deletedRanges);
+    // A reclaim removes only what a tombstone already hides.
+    if (command?.kind !== 'reclaimRanges') watchedPages.onApplied(writes.keys, this.executor);
     if (result === undefined) return {};
     const from = command?.origin;
     return from === undefined ? { result } : { result, origin: from };
@@ -566,17 +570,21 @@ export class AppliedState {
       for (const cache of this.#lists) cache.invalidateRange(range);
       this.#deps.watchedKeys.onRangeDeleted(range);
       this.#deps.watchedRanges.onRangeDeleted(range);
+      this.#deps.watchedPages.onRangeDeleted(range, this.executor);
     }
   }
 
   /** Wakes the change feeds under the name of a new index. Watches sleep until its build ends: a read would fail. */
   #onIndexesChanged(before: IndexSet): void {
-    const { watchedKeys, watchedRanges } = this.#deps;
+    const { watchedKeys, watchedRanges, watchedPages } = this.#deps;
     const after = this.executor.indexes.set;
     for (const { slot, name, id, names } of after.all)
       if (before.findByName(slot, name)?.id !== id) watchedRanges.onRangeDeleted(names);
     for (const { slot, name, state, names } of before.all)
       if (after.findByName(slot, name)?.state !== state) watchedKeys.onRangeDeleted(names);
+    for (const index of before.all)
+      if (after.findByName(index.slot, index.name)?.state !== index.state)
+        watchedPages.onIndexChanged(index);
   }
 
   /**

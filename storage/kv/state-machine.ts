@@ -50,6 +50,7 @@ import { StateRecords } from './snapshot/state-records.ts';
 import { StateQueries } from './read/state-queries.ts';
 import { SweepSearches } from './sweep-searches.ts';
 import { WatchedKeys } from './changes/watched-keys.ts';
+import { WatchedPages } from './changes/watched-pages.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
 import type { SizeView } from './usage/size-scan.ts';
 
@@ -97,10 +98,11 @@ const migrationPauseMs = 10;
 const migrationStepFraction = 1 / 8;
 
 export class KvStateMachine extends StateQueries implements StateMachine<Applied> {
-  /** These three are notified of applied writes and installed snapshots. */
+  /** These four are notified of applied writes and installed snapshots. */
   readonly watchedKeys: WatchedKeys;
   readonly queueChanges: QueueChanges;
   readonly watchedRanges: WatchedRanges;
+  readonly watchedPages: WatchedPages;
   readonly sweeps: SweepSearches;
   /** The node sets `begin` once it can reach its peers. */
   readonly repairs: RecordRepairs;
@@ -148,6 +150,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.watchedKeys = stateDeps.watchedKeys;
     this.queueChanges = stateDeps.queueChanges;
     this.watchedRanges = stateDeps.watchedRanges;
+    this.watchedPages = stateDeps.watchedPages;
     this.sweeps = new SweepSearches(options, {
       logger: deps.logger,
       state: () => this.state,
@@ -172,6 +175,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
       watchedKeys: new WatchedKeys(),
       queueChanges: new QueueChanges(),
       watchedRanges: new WatchedRanges(),
+      watchedPages: new WatchedPages(),
     };
     if (options.isSalvaged !== true) await repairLookupsIfNeeded(deps.directory, deps.logger);
     const state = await AppliedState.open(options, stateDeps);
@@ -516,6 +520,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.watchedKeys.onReplaced();
     this.queueChanges.onReplaced();
     this.watchedRanges.onReplaced();
+    this.watchedPages.onReplaced();
     this.#deps.logger.info({ lastApplied: state.applied.index }, 'snapshot installed');
     await before.changeLog.close();
     await before.migration.close();

@@ -59,13 +59,14 @@ async function setUp(version = 3) {
     hasLease: () => true,
     scopes: { clock, state: () => gateway.state },
   });
-  const { watches, changes, queues } = streams;
+  const { watches, lists, changes, queues } = streams;
   const requests = new RequestMeter(clock);
   const services = new ClientServices({
     gateway,
     clock,
     guard,
     watch: watches,
+    lists,
     changes,
     queues,
     admin: new FakeAdmin(),

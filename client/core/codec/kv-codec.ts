@@ -181,7 +181,7 @@ type WatchMessage =
   | ({ readonly kind: 'state' } & WatchState)
   | { readonly kind: 'keepAlive'; readonly stalenessMs: number | undefined };
 
-/** The tag of `WatchResponse.keep_alive`, the first byte of such a message. */
+/** The tag of `keep_alive` in a watch or a live list, the first byte of such a message. */
 const keepAliveTag = 0x12;
 
 export function isStateMessage(message: Uint8Array): boolean {

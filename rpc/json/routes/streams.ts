@@ -1,6 +1,7 @@
-/** Watches and change feeds as server-sent events. The id of an event is the versionstamp to resume from. */
-import { kvMethods } from '../../../api/index.ts';
+/** Watches, live lists and change feeds as server-sent events. An event's id has the versionstamp to resume from. */
+import { kvMethods, limits } from '../../../api/index.ts';
 import { selectorOfRange } from '../../../api/model/index.ts';
+import { hexOf } from '../../../base/byte-arrays.ts';
 import type { Clock } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import type { HttpHead } from '../../http/http-port.ts';
@@ -10,7 +11,7 @@ import { Failure } from '../failure.ts';
 import * as input from '../inputs.ts';
 import * as output from '../outputs.ts';
 import { route } from '../route.ts';
-import { entries, prefixOf, selector, withPrimaryKey } from './reads.ts';
+import { entries, paging, prefixOf, selector, withPrimaryKey } from './reads.ts';
 
 const noId = new Uint8Array();
 const cutOff = new Failure(503, 'TOO_STALE', 'This node may be missing changes; try another.');
@@ -68,6 +69,17 @@ const deletedRange = output.mapped(
   },
 );
 
+/** The id of a page is its versionstamp and the start of its digest, so that a reconnection repeats no page. */
+const pageId = /^([\da-f]{20})([\da-f]{12})$/;
+const idDigestDigits = 12;
+
+/** Equal lists get their pages in a row. */
+const page = output.shared(
+  output.object({ entries, readVersionstamp: output.hex }),
+  ({ digest, readVersionstamp, entries: [first] }: wire.WatchedPage) =>
+    `${digest} ${hexOf(readVersionstamp)} ${first?.primaryKey.length}`,
+);
+
 export const streamRoutes = {
   watch: route({
     verb: 'GET',
@@ -91,6 +103,38 @@ export const streamRoutes = {
             data: { entries: state.entries.flatMap(({ entry }) => entry ?? []) },
           },
         ];
+      };
+    },
+  }),
+  watchList: route({
+    verb: 'GET',
+    path: 'watch-list',
+    summary:
+      'Streams the first page of a range or an index: the current page, then the latest after any change.',
+    method: kvMethods.WatchList,
+    query: {
+      ...selector,
+      limit: input.optional(input.integer(1, limits.livePageEntriesMax)),
+      reverse: paging.reverse,
+      withPrimaryKey,
+      ...tokenQuery,
+    },
+    rest: 'prefix',
+    request: (query) => ({ ...query, prefix: prefixOf(query), withExpiry: true }),
+    output: page,
+    events: (head, clock) => {
+      const [, position, digest] = pageId.exec(positionOf(head)) ?? [];
+      const seen = lastEventId(head, position) ?? noId;
+      const isStale = trackStaleness(clock);
+      let known = digest;
+      return ({ page: data, keepAlive }) => {
+        if (data === undefined) return isStale(keepAlive?.stalenessMs) ? cutOff : [{ id: noId }];
+        if (Buffer.compare(data.readVersionstamp, seen) < 0) return behind;
+        const digits = data.digest.slice(0, idDigestDigits);
+        const id = Buffer.from(hexOf(data.readVersionstamp).padStart(20, '0') + digits, 'hex');
+        const isRepeated = digits === known;
+        known = undefined;
+        return [isRepeated ? { id } : { id, data }];
       };
     },
   }),
@@ -131,8 +175,7 @@ export const streamRoutes = {
   }),
 };
 
-function lastEventId(head: HttpHead): Uint8Array | undefined {
-  const id = positionOf(head);
+function lastEventId(head: HttpHead, id = positionOf(head)): Uint8Array | undefined {
   return id ? input.versionstamp.fromQuery?.([id], 'Last-Event-ID') : undefined;
 }
 

@@ -52,6 +52,20 @@ export function pointerKeysOf(
   return typeof parts === 'string' ? parts : parts.map((part) => pointerKey(index, dataKey, part));
 }
 
+/**
+ * Returns the pointers of the entry that is stored under `dataKey`. An entry that keeps its field values gets a new
+ * versionstamp without a write to them.
+ */
+export function currentPointersOf(
+  index: StoredIndex,
+  dataKey: KeyText,
+  state: { find(key: KeyText): RecordText | undefined },
+): readonly KeyText[] {
+  const record = covers(index, dataKey) ? state.find(dataKey) : undefined;
+  const pointers = record === undefined ? [] : pointerKeysOf(index, dataKey, record);
+  return typeof pointers === 'string' ? [] : pointers;
+}
+
 /** Returns the key of the pointer for a storage key under the index's name. */
 export function pointerKeyOfName(index: StoredIndex, key: KeyText): KeyText {
   return index.pointers.start + key.slice(index.names.start.length);

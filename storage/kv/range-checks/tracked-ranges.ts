@@ -6,7 +6,7 @@ import type { LogIndex } from '../../../base/brand.ts';
 import type { Slots } from '../catalog/slots.ts';
 import type { Executor } from '../executor.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
-import { covers, pointerKeysOf } from '../indexes/pointers.ts';
+import { currentPointersOf } from '../indexes/pointers.ts';
 import type { CheckedRange, Command } from '../model/command.ts';
 import { isUserDataKey, userDataPrefix, wordAt, type KeyText } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
@@ -59,9 +59,8 @@ export class TrackedRanges {
       if (ranges === undefined) continue;
       const indexes = new Set<StoredIndex>();
       for (const { index } of ranges) if (index !== undefined) indexes.add(index);
-      // An entry that keeps its field values gets a new versionstamp without a write to its pointers.
       const pointers = [...indexes].flatMap((index) =>
-        keys.flatMap((key) => this.#pointersOf(index, key)),
+        keys.flatMap((key) => currentPointersOf(index, key, this.#state)),
       );
       const sorted = [...keys, ...pointers].toSorted();
       for (const range of ranges) range.onWritten(sorted);
@@ -84,12 +83,6 @@ export class TrackedRanges {
       if (work > workMax) return true;
       return possible.writes.some((write) => ranges.some((range) => range.mayBeChangedBy(write)));
     });
-  }
-
-  #pointersOf(index: StoredIndex, key: KeyText): readonly KeyText[] {
-    const record = covers(index, key) ? this.#state.find(key) : undefined;
-    const pointers = record === undefined ? [] : pointerKeysOf(index, key, record);
-    return typeof pointers === 'string' ? [] : pointers;
   }
 
   #decode(command: Uint8Array): PossibleWrites {

@@ -57,6 +57,7 @@ describe.each(['own', 'library', 'in-process'] as const)('the %s server', (kind)
         } as never),
         catalog: new CatalogService({ ...deps, clusterId, random: unused, catalog: unused }),
         watch: unused,
+        lists: unused,
         changes: unused,
         groups: unused,
         openBackup: unused,

@@ -52,6 +52,7 @@ export function openClientPort(
     callerClock,
     relay,
     watch: streams.watches,
+    lists: streams.lists,
     changes: streams.changes,
     queues: streams.queues,
     guard: {

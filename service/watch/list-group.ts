@@ -1,0 +1,220 @@
+/**
+ * All live lists with the same query.
+ *
+ *   the page changes                  its lists become due, once the group's pause is over (list-pace.ts)
+ *   a due list has a ready reader     it waits for its turn (wait-queue.ts), and joins the next round
+ *   a round                           reads the page once, and sends it to each list whose last page differs
+ *
+ * As with a watch, a list is a flag: a slow reader skips pages. No page is kept between rounds, so an idle list needs
+ * little memory. A new list gets a round at once, which starts after its read barrier.
+ */
+import { DivergedError, TooStaleError } from '../../api/index.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import type { CatalogReads, PageWatch, WatchedPages } from '../../storage/index.ts';
+import { requireServed } from '../kv/served-state.ts';
+import type { Gateway } from '../ports/gateway.ts';
+import type { ListQuery, ListUpdate, LiveListParams } from '../ports/lists.ts';
+import type { Receiver } from '../ports/watch.ts';
+import { costOfMessage, costOfUpdate, type ListPace } from './list-pace.ts';
+import { bytesOfEntries, readPage } from './read-page.ts';
+import type { Waiter, WaitQueue } from './wait-queue.ts';
+
+/** A round yields to the event loop after messages of this cost: about a hundred small pages, or 2 MiB. */
+const costPerTurn = 128;
+
+export type LiveList = {
+  readonly params: LiveListParams;
+  readonly waiter: Waiter;
+  readonly receiver: Receiver<ListUpdate>;
+  readonly close: () => void;
+  /** Of its last page. */
+  digest: string | undefined;
+};
+
+export type ListDeps = {
+  readonly clock: Clock;
+  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
+  readonly watchedPages: WatchedPages;
+  readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
+};
+
+export type ListGroupDeps = ListDeps & {
+  readonly queue: WaitQueue;
+  readonly pace: ListPace;
+  /** Has `runRound` called once, in a later turn. */
+  readonly requestRound: (group: ListGroup) => void;
+};
+
+export class ListGroup {
+  readonly query: ListQuery;
+  readonly lists = new Set<LiveList>();
+  readonly #deps: ListGroupDeps;
+  /** The lists of the next round. */
+  readonly #ready = new Set<LiveList>();
+  #marks: PageWatch | undefined = undefined;
+  /** Of the page that was read last. */
+  #digest: string | undefined = undefined;
+  /** The page has changed, and the lists are not due yet. */
+  #isChanged = false;
+  /** A round is requested or running. */
+  #hasRound = false;
+  /** Of the updates since the last pause began. */
+  #cost = 0;
+  #pause: Timer | undefined = undefined;
+
+  constructor(query: ListQuery, deps: ListGroupDeps) {
+    this.query = query;
+    this.#deps = deps;
+  }
+
+  readonly onChanged = (): void => {
+    this.#isChanged = true;
+    this.#deps.clock.soon(() => this.#wakeIfChanged());
+  };
+
+  /** See `Source.pull`. */
+  pull(list: LiveList): void {
+    this.#deps.queue.wait(list.waiter, {
+      onCalled: (isActive) => {
+        if (isActive) this.#onTurn(list);
+        else this.#end(list);
+        return 1;
+      },
+    });
+  }
+
+  /** Returns false if the list has already left. */
+  remove(list: LiveList): boolean {
+    if (!this.lists.delete(list)) return false;
+    this.#ready.delete(list);
+    if (this.lists.size === 0) {
+      this.#marks?.close();
+      this.#pause?.cancel();
+    }
+    return true;
+  }
+
+  endAll(error?: unknown): void {
+    for (const list of this.lists) this.#end(list, error);
+  }
+
+  async runRound(): Promise<void> {
+    const lists = [...this.#ready].filter((list) => this.#passes(list, list.params.checkRange));
+    this.#ready.clear();
+    // Cleared in the turn that opens the view, so that any later write makes the lists due again.
+    for (const { waiter } of lists) waiter.isDue = false;
+    const isWhole = lists.length === this.lists.size;
+    if (isWhole) this.#isChanged = false;
+    try {
+      if (lists.length > 0) await this.#send(await this.#read(isWhole), lists);
+    } catch (error) {
+      for (const list of lists) this.#end(list, error);
+      // The failed read has replaced the marks on which the other lists depend.
+      this.#isChanged = true;
+    }
+    this.#hasRound = false;
+    if (this.lists.size === 0) return;
+    this.#pauseIfNeeded();
+    this.#wakeIfChanged();
+    this.#requestRound();
+  }
+
+  #onTurn(list: LiveList): void {
+    if (!this.#hasAccess(list)) return;
+    if (list.waiter.isDue) this.#ready.add(list);
+    else this.pull(list);
+    this.#requestRound();
+  }
+
+  #requestRound(): void {
+    if (this.#hasRound || this.#ready.size === 0) return;
+    this.#hasRound = true;
+    this.#deps.requestRound(this);
+  }
+
+  /** `isWhole`: every list is in the round. */
+  async #read(isWhole: boolean): Promise<ListUpdate> {
+    const { gateway, watchedPages, catalog } = this.#deps;
+    const { query } = this;
+    if (gateway.isFenced) throw new DivergedError();
+    if (gateway.lacksState) throw TooStaleError.stateIsLost();
+    requireServed(gateway.state, query.database);
+    const index = gateway.state.indexOfRange(query);
+    const isBuilding = index?.state === 'building';
+    const range = catalog().slots.resolve(query);
+    const marks = watchedPages.watch(range, isBuilding ? undefined : index, this.onChanged);
+    this.#marks?.close();
+    this.#marks = marks;
+    if (isBuilding) return 'building';
+    const page = await readPage(gateway.state, query);
+    marks.onRead(page.entries, page.entries.length === query.limit);
+    // An expiry changes the page before any write does, and the new marks may not cover the old page.
+    if (!isWhole && page.digest !== (this.#digest ?? page.digest)) this.#isChanged = true;
+    this.#digest = page.digest;
+    return page;
+  }
+
+  async #send(update: ListUpdate, lists: readonly LiveList[]): Promise<void> {
+    const { clock, gateway } = this.#deps;
+    const page = update === 'building' ? undefined : update;
+    const entries = page?.entries ?? [];
+    const size = { entries: entries.length, bytes: bytesOfEntries(entries) };
+    // A first page is like any list call, and must not delay the first change.
+    const updated = lists.filter(({ digest }) => digest !== undefined);
+    const messages = updated.filter(({ digest }) => digest !== page?.digest).length;
+    if (updated.length > 0) this.#cost += costOfUpdate(size, messages);
+    const listsPerTurn = Math.ceil(costPerTurn / costOfMessage(size));
+    for (const [position, list] of lists.entries()) {
+      if (position > 0 && position % listsPerTurn === 0)
+        await new Promise<void>((resolve) => clock.soon(resolve));
+      gateway.reads.add(this.query.database, Math.max(1, entries.length));
+      if (!this.#hasAccess(list)) continue;
+      const isRepeated = page !== undefined && page.digest === list.digest;
+      list.digest = page?.digest ?? list.digest;
+      if (isRepeated) this.pull(list);
+      else list.receiver.onNext(update);
+    }
+  }
+
+  #pauseIfNeeded(): void {
+    if (this.#cost === 0 || this.#pause !== undefined) return;
+    this.#pause = this.#deps.pace.pause(this.query.database, this.#cost, () => {
+      this.#pause = undefined;
+      if (!this.#isChanged) this.#cost = 0;
+      this.#wakeIfChanged();
+    });
+    this.#cost = 0;
+  }
+
+  #wakeIfChanged(): void {
+    if (!this.#isChanged || this.#pause !== undefined || this.#hasRound) return;
+    this.#isChanged = false;
+    for (const { waiter } of this.lists) this.#deps.queue.makeDue(waiter);
+  }
+
+  /** Returns false if the list has ended. */
+  #hasAccess(list: LiveList): boolean {
+    if (!list.waiter.needsAccessCheck) return this.lists.has(list);
+    list.waiter.needsAccessCheck = false;
+    return this.#passes(list, () => {
+      list.params.checkAccess?.();
+      requireServed(this.#deps.gateway.state, this.query.database);
+    });
+  }
+
+  /** Ends the list with the error of `check`. Returns false if the list has ended. */
+  #passes(list: LiveList, check: (() => void) | undefined): boolean {
+    try {
+      check?.();
+    } catch (error) {
+      this.#end(list, error);
+    }
+    return this.lists.has(list);
+  }
+
+  #end(list: LiveList, error?: unknown): void {
+    if (!this.lists.has(list)) return;
+    list.close();
+    list.receiver.onEnd(error);
+  }
+}

@@ -1,0 +1,116 @@
+/** Serves live lists from this node's state (A-9). Equal lists form a group, and groups take turns to read. */
+import { DivergedError, OverloadedError, limits } from '../../api/index.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
+import { FairShare } from '../../base/fair-share.ts';
+import { Turns } from '../../base/turns.ts';
+import type { CatalogReads } from '../../storage/index.ts';
+import type { ListQuery, ListsPort, ListUpdate, LiveListParams } from '../ports/lists.ts';
+import type { Receiver, Source } from '../ports/watch.ts';
+import { ListGroup, type ListDeps, type ListGroupDeps, type LiveList } from './list-group.ts';
+import { ListPace } from './list-pace.ts';
+import { WaitQueue } from './wait-queue.ts';
+
+/** Each running round holds a view and a page. */
+const roundsMax = 16;
+
+export class ListHub implements ListsPort {
+  readonly #deps: ListGroupDeps;
+  readonly #groups = new Map<string, ListGroup>();
+  readonly #watches = new FairShare(limits.watchesMax);
+  readonly #waitingRounds = new Turns<ListGroup>();
+  #roundCount = 0;
+  #isTurnDue = false;
+  /** Those under which the pages are marked. */
+  #slots: CatalogReads['slots'];
+
+  constructor(deps: ListDeps) {
+    const { clock, catalog } = deps;
+    this.#slots = catalog().slots;
+    this.#deps = {
+      ...deps,
+      queue: new WaitQueue({ clock, catalog, onTurn: () => undefined }),
+      pace: new ListPace(clock),
+      requestRound: (group) => {
+        this.#waitingRounds.add(group.query.database, group);
+        this.#startRoundsSoon();
+      },
+    };
+  }
+
+  get listCount(): number {
+    return this.#deps.queue.size;
+  }
+
+  watch(params: LiveListParams, receiver: Receiver<ListUpdate>): Source {
+    const { queue } = this.#deps;
+    const { query } = params;
+    const { database } = query;
+    params.checkRange?.();
+    if (!this.#watches.hasRoom(database)) {
+      throw new OverloadedError(
+        `too many watches and live lists on this node: the caller is at its share of ${limits.watchesMax}; watch on another node, or close unused watches`,
+      );
+    }
+    this.#watches.add(database, 1);
+    const name = nameOf(query);
+    const group = this.#groups.get(name) ?? new ListGroup(query, this.#deps);
+    this.#groups.set(name, group);
+    const waiter = queue.join(database, 0);
+    const close = (): void => {
+      if (!group.remove(list)) return;
+      this.#watches.add(database, -1);
+      queue.leave(waiter);
+      if (group.lists.size > 0) return;
+      this.#groups.delete(name);
+      this.#waitingRounds.delete(database, group);
+    };
+    const list: LiveList = { params, waiter, receiver, close, digest: undefined };
+    group.lists.add(list);
+    return { pull: () => group.pull(list), close };
+  }
+
+  /** See `WatchHub.onDiverged`. */
+  onDiverged(): void {
+    if (!this.#deps.gateway.isFenced) return;
+    for (const group of this.#groups.values()) group.endAll(new DivergedError());
+  }
+
+  /** See `WatchHub.onApplied`. */
+  onApplied(): void {
+    this.#deps.queue.onApplied();
+    const before = this.#slots;
+    this.#slots = this.#deps.catalog().slots;
+    if (this.#slots === before) return;
+    for (const { query, onChanged } of this.#groups.values())
+      if (this.#slots.replacedAt(query.database) !== before.replacedAt(query.database)) onChanged();
+  }
+
+  /** See `WatchHub.stop`. */
+  stop(): void {
+    this.#deps.queue.stop();
+    for (const group of this.#groups.values()) group.endAll();
+  }
+
+  #startRoundsSoon(): void {
+    if (this.#isTurnDue || this.#waitingRounds.isEmpty) return;
+    this.#isTurnDue = true;
+    this.#deps.clock.soon(() => {
+      this.#isTurnDue = false;
+      const free = roundsMax - this.#roundCount;
+      if (free > 0) this.#waitingRounds.run(free, this.#startRound);
+    });
+  }
+
+  readonly #startRound = (group: ListGroup): number => {
+    this.#roundCount += 1;
+    void group.runRound().finally(() => {
+      this.#roundCount -= 1;
+      this.#startRoundsSoon();
+    });
+    return 1;
+  };
+}
+
+function nameOf({ database, start, end, reverse, limit }: ListQuery): string {
+  return `${database} ${hexOf(start)} ${hexOf(end)} ${reverse} ${limit}`;
+}
