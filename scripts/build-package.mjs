@@ -13,6 +13,8 @@ const entries = [
   ...['index', 'deno', 'preload'].flatMap((name) => [`client/${name}.js`, `client/${name}.d.ts`]),
   'client/web.d.ts',
   'web/index.js',
+  'client/token.d.ts',
+  'web/token.js',
   // Scripts and the Helm chart use these by their paths.
   'base/system.js',
   'cmd/init/chart-secrets-main.js',
@@ -53,7 +55,7 @@ function withImports(paths) {
 }
 
 // dist/web is also a package of its own.
-for (const path of withImports(['client/web.d.ts']))
+for (const path of withImports(['client/web.d.ts', 'client/token.d.ts']))
   cpSync(join(dist, path), join(dist, 'web/types', path));
 cpSync(join(root, 'LICENSE'), join(dist, 'web/LICENSE'));
 cpSync(join(root, 'docs/guide/web.md'), join(dist, 'web/README.md'));
@@ -66,12 +68,15 @@ const manifest = {
   license,
   type: 'module',
   types,
-  exports: { types, default: './index.js' },
-  files: ['index.js', 'index.js.map', 'types'],
+  exports: {
+    '.': { types, default: './index.js' },
+    './token': { types: './types/client/token.d.ts', default: './token.js' },
+  },
+  files: ['index.js', 'index.js.map', 'token.js', 'licenses.txt', 'types'],
 };
 write('web/package.json', JSON.stringify(manifest, undefined, 2));
 
-const shipped = withImports(entries).add('web/index.js.map');
+const shipped = withImports(entries).add('web/index.js.map').add('web/licenses.txt');
 
 // One list for each folder, because npm matches every file against every line above it.
 const outside = [...shipped].filter((path) => !folders.some((name) => path.startsWith(`${name}/`)));

@@ -1,7 +1,9 @@
-// Bundles client/web.ts into dist/web/index.js, with a source map that contains the sources.
+// Bundles client/web.ts into dist/web/index.js, with a source map that contains the sources, and client/token.ts
+// into dist/web/token.js.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
+import { writeLicenses } from './lib/licenses.mjs';
 
 const root = join(import.meta.dirname, '..');
 const folder = join(root, 'dist/web');
@@ -24,3 +26,17 @@ const { outputFiles } = await build({
 });
 mkdirSync(folder, { recursive: true });
 for (const { path, contents } of outputFiles) writeFileSync(join(folder, basename(path)), contents);
+
+// A file of its own, which no page loads. It includes jose, so that kvorum-web needs no other package.
+const { metafile } = await build({
+  absWorkingDir: root,
+  entryPoints: ['client/token.ts'],
+  bundle: true,
+  format: 'esm',
+  target: 'es2022',
+  preserveSymlinks: true,
+  banner: { js: '/*! Includes third-party software: see licenses.txt. */' },
+  outfile: join(folder, 'token.js'),
+  metafile: true,
+});
+writeLicenses(metafile, { workingDirectory: root, outdir: folder });

@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { PermissionDeniedError } from '../../api/index.ts';
 import { mutationNumberByKind, type Mutation } from '../../api/model/index.ts';
+import { textOfBytes } from '../../storage/index.ts';
 import type { KvReads } from '../ports/gateway.ts';
 import { SealedIds } from './sealed-ids.ts';
 
@@ -66,15 +67,15 @@ export class KeyPrefixes {
       this.digest = digestOf(this.user);
       this.ids = new SealedIds(holder.secret + this.digest);
       this.cursorIds = new SealedIds(`${holder.secret}${this.digest} cursor`);
-      this.#read = holder.read.map(textOf);
-      this.#write = holder.write.map(textOf);
+      this.#read = holder.read.map(textOfBytes);
+      this.#write = holder.write.map(textOfBytes);
     } else {
       this.user = `token:${holder.tokenId}`;
       const texts = holder.prefixes.map((prefix) => Buffer.from(prefix).toString('hex'));
       this.digest = digestOf(texts.toSorted().join());
       this.ids = new SealedIds(holder.secret);
       this.cursorIds = this.ids;
-      this.#read = holder.prefixes.map(textOf);
+      this.#read = holder.prefixes.map(textOfBytes);
       this.#write = this.#read;
     }
   }
@@ -145,8 +146,8 @@ const readNeeded =
   'a sum, min, max, increment, change of expiry or If-Match depends on the entry, so the key must also be within one of the token\'s "read" prefixes';
 
 function isCovered(prefixes: readonly string[], key: Uint8Array, end?: Uint8Array): boolean {
-  const first = textOf(key);
-  const last = end?.length ? textOf(end) : undefined;
+  const first = textOfBytes(key);
+  const last = end?.length ? textOfBytes(end) : undefined;
   // No key part starts with ff, which after 00 continues a string.
   return prefixes.some(
     (prefix) =>
@@ -154,10 +155,6 @@ function isCovered(prefixes: readonly string[], key: Uint8Array, end?: Uint8Arra
       first[prefix.length] !== '\u00FF' &&
       (last === undefined || last <= `${prefix}\u00FF`),
   );
-}
-
-function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
 
 function digestOf(text: string): string {

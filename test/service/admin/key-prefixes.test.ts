@@ -1,6 +1,12 @@
+import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodeKey, resolveSelector, type KeyPart } from '../../../api/model/index.ts';
+import {
+  encodeKey,
+  mutationNumberByKind,
+  resolveSelector,
+  type KeyPart,
+} from '../../../api/model/index.ts';
 import { KeyPrefixes } from '../../../service/admin/key-prefixes.ts';
 import { SealedIds } from '../../../service/admin/sealed-ids.ts';
 
@@ -70,4 +76,59 @@ test('a sealed id is a safe integer that only its secret opens', () => {
 
 test('the cipher does not change, because nodes of two releases serve one session', () => {
   expect(new SealedIds('a').seal(1)).toMatchInlineSnapshot(`880131312343408`);
+});
+
+test("a stored token's ids and idempotency keys are those of earlier releases", () => {
+  const prefixes = narrowedTo(['a']);
+  const sealed = new SealedIds('').seal(1);
+  expect([prefixes.ids.seal(1), prefixes.cursorIds.seal(1)]).toEqual([sealed, sealed]);
+  const digest = createHash('sha256').update('026100').digest('hex');
+  expect(prefixes.idempotencyKeyOf(Buffer.from('k'))).toEqual(
+    createHash('sha256').update(`${digest}k`).digest(),
+  );
+});
+
+function signedFor(read: KeyPart[][], write: KeyPart[][]): KeyPrefixes {
+  const holder = {
+    database: 0,
+    secret: '',
+    subject: 'ada',
+    read: read.map(encodeKey),
+    write: write.map(encodeKey),
+  };
+  return new KeyPrefixes(holder, () => ({
+    indexOfKey: () => undefined,
+    indexOfRange: () => undefined,
+  }));
+}
+
+test.each(Object.entries(mutationNumberByKind))(
+  '%s needs "write", and "read" if it depends on the entry',
+  (name, number) => {
+    const isBlind = !['sum', 'min', 'max', 'increment', 'setExpiry'].includes(name);
+    const grants = [signedFor([[]], []), signedFor([], [['a']]), signedFor([['a']], [[]])];
+    for (const kind of [name as keyof typeof mutationNumberByKind, number]) {
+      const allowed = grants.map((prefixes) => {
+        try {
+          prefixes.requireCommit({ checks: [], mutations: [{ kind, key: encodeKey(['a', 1]) }] });
+          return true;
+        } catch {
+          return false;
+        }
+      });
+      expect(allowed).toEqual([false, isBlind, true]);
+    }
+  },
+);
+
+test('a prefix for writing allows no read or check', () => {
+  const prefixes = signedFor([], [[]]);
+  const key = encodeKey(['a', 1]);
+  const range = { start: key, end: encodeKey(['a', 2]) };
+  const denied = '"read" prefixes';
+  expect(() => prefixes.requireKeys([key])).toThrow(denied);
+  expect(() => prefixes.requireList(range)).toThrow(denied);
+  expect(() => prefixes.requireStored(range)).toThrow(denied);
+  for (const check of [{ key }, { key, range }])
+    expect(() => prefixes.requireCommit({ checks: [check], mutations: [] })).toThrow(denied);
 });

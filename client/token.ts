@@ -1,0 +1,121 @@
+/** `kvorum/token`: signs a user's token (U-1) in any runtime that has Web Crypto, without calling the cluster. */
+import { CompactSign, importJWK, type JWK } from 'jose';
+import {
+  signedTokenCharactersMax,
+  signedTokenPrefixesMax,
+  subjectCharactersMax,
+} from '../api/limits.ts';
+import { signingAlgorithms } from '../api/model/index.ts';
+import { keyToJson } from '../api/tagged-json/index.ts';
+import { encodeUtf8 } from '../base/byte-arrays.ts';
+import { reasonOf } from '../base/errors.ts';
+import { checkSignature, isAbsent, type ShapeOf } from './internal/arguments.ts';
+import { decodeStoredKey, encodeParts, partsOf } from './internal/keys.ts';
+import type { KvKey } from './types.ts';
+
+export type SignTokenOptions = {
+  /** The name of the database that has the signing key. */
+  database: string;
+  /** Identifies the user, in 1 to 256 characters. Shares, sessions and idempotency keys belong to the subject. */
+  subject: string;
+  /** In milliseconds, up to 10 years. The expiry is rounded up to a whole second. */
+  expireIn: number;
+  /** The key prefixes that the user may read. Absent: none. `[[]]`: the whole database. */
+  read?: readonly KvKey[] | undefined;
+  /** The key prefixes that the user may write. Writing does not imply reading. */
+  write?: readonly KvKey[] | undefined;
+};
+
+const shape: ShapeOf<SignTokenOptions> = {
+  database: 'string',
+  subject: 'string',
+  expireIn: 'number',
+  read: 'parsed',
+  write: 'parsed',
+};
+
+/** Less than `Date.now()`, so that a time is not taken for a duration. */
+const expireInMax = 3653 * 86_400_000;
+
+/**
+ * Returns a JWT for one user. `key` is the private JWK that `kvorum signing-key create` printed, as text or parsed.
+ * Rejects with a `TypeError` for an invalid argument.
+ */
+export async function signToken(key: string | object, options: SignTokenOptions): Promise<string> {
+  checkSignature('signToken', { parameters: [null, shape] }, arguments, { strict: true });
+  const claims = JSON.stringify(claimsOf({ ...options }));
+  const { header, privateKey } = await importKey(key);
+  const token = await new CompactSign(encodeUtf8(claims))
+    .setProtectedHeader(header)
+    .sign(privateKey);
+  if (token.length <= signedTokenCharactersMax) return token;
+  throw invalid(
+    `the token has ${token.length} characters, and ${signedTokenCharactersMax} are allowed; use fewer or shorter prefixes`,
+  );
+}
+
+function claimsOf({ database, subject, expireIn, read, write }: SignTokenOptions): object {
+  if (!database) throw invalid('"database" must be the name of a database, such as "default"');
+  if (!subject || subject.length > subjectCharactersMax || /\p{Surrogate}/u.test(subject))
+    throw invalid(`"subject" must identify the user, in 1 to ${subjectCharactersMax} characters`);
+  if (!(expireIn > 0 && expireIn <= expireInMax))
+    throw invalid('"expireIn" must be a duration in milliseconds, above 0 and up to 10 years');
+  const now = Date.now();
+  return {
+    aud: database,
+    sub: subject,
+    iat: Math.floor(now / 1000),
+    exp: Math.ceil((now + expireIn) / 1000),
+    read: prefixesOf(read, 'read'),
+    write: prefixesOf(write, 'write'),
+  };
+}
+
+function prefixesOf(keys: unknown, name: string): readonly unknown[] | undefined {
+  if (isAbsent(keys)) return undefined;
+  if (!Array.isArray(keys) || !keys.every((key) => Array.isArray(key)))
+    throw invalid(`"${name}" must be an array of keys, such as [['users', 'ada']]`);
+  if (keys.length > signedTokenPrefixesMax)
+    throw invalid(`"${name}" may have ${signedTokenPrefixesMax} prefixes`);
+  try {
+    // Through the encoding, so that a prefix means what the same key means in a call.
+    return Array.from(keys, (key) => keyToJson(decodeStoredKey(encodeParts(partsOf(key)))));
+  } catch (error) {
+    throw invalid(`"${name}" has an invalid key part: ${reasonOf(error)}`);
+  }
+}
+
+async function importKey(key: string | object): Promise<{
+  readonly header: { readonly alg: string; readonly kid?: string };
+  readonly privateKey: Awaited<ReturnType<typeof importJWK>>;
+}> {
+  const jwk = jwkOf(key);
+  const { kty, d, kid } = jwk;
+  if (kty === undefined)
+    throw invalid(
+      'the key must be the JSON that `kvorum signing-key create` printed, as a string or parsed',
+    );
+  const alg = signingAlgorithms.find((name) => name === jwk.alg);
+  if (alg === undefined)
+    throw invalid(`the key's "alg" must be one of ${signingAlgorithms.join(', ')}`);
+  if (d === undefined) throw invalid('the key is a public key, and signing needs the private key');
+  try {
+    return { header: kid === undefined ? { alg } : { alg, kid }, privateKey: await importJWK(jwk) };
+  } catch {
+    throw invalid(`the key is not a valid ${alg} key, or this runtime's Web Crypto lacks ${alg}`);
+  }
+}
+
+function jwkOf(key: string | object): JWK {
+  try {
+    const parsed: unknown = typeof key === 'string' ? JSON.parse(key.trim()) : key;
+    return typeof parsed === 'object' ? { ...parsed } : {};
+  } catch {
+    // The parser's message would quote the private key.
+    return {};
+  }
+}
+
+function invalid(problem: string): TypeError {
+  return new TypeError(`signToken: ${problem}`);
+}

@@ -1,0 +1,130 @@
+/**
+ * Parses a signed token (U-1), without verifying it. A problem depends only on the token's text, so its message reveals
+ * nothing about the cluster.
+ */
+import { limits } from '../../api/index.ts';
+import { encodeKey, signingAlgorithms } from '../../api/model/index.ts';
+import { JsonError, keyFromJson, parseJson, type JsonNode } from '../../api/tagged-json/index.ts';
+
+export type Claims = {
+  readonly algorithm: string;
+  readonly keyId: string | undefined;
+  /** The database's name. */
+  readonly audience: string;
+  readonly subject: string;
+  readonly expiresMs: number;
+  readonly notBeforeMs: number | undefined;
+  readonly issuedMs: number | undefined;
+  /** Encoded keys. */
+  readonly read: readonly Uint8Array[];
+  readonly write: readonly Uint8Array[];
+};
+
+type Fields = ReadonlyMap<string, JsonNode>;
+
+/** The year 5138 in seconds, and 1973 in milliseconds. */
+const secondsMax = 1e11;
+
+/** Strict, because a replacement character would merge different subjects. */
+const utf8 = new TextDecoder('utf-8', { fatal: true });
+
+class ClaimError extends Error {
+  override readonly name = 'ClaimError';
+}
+
+/** Returns true if `token` has the form of a JWT. A stored token may have that form too. */
+export function isSignedToken(token: string): boolean {
+  // A header starts with "{", whose base64 starts with "e".
+  return /^e[\w-]+\.[\w-]+\.[\w-]*$/.test(token);
+}
+
+export function parseClaims(token: string): Claims | { readonly problem: string } {
+  const { signedTokenCharactersMax: most } = limits;
+  if (token.length > most)
+    return { problem: `it has ${token.length} characters, and ${most} are allowed` };
+  const [header = '', payload = '', signature = ''] = token.split('.');
+  // A decoder ignores the spare bits of the last character, so an altered token could verify.
+  if (
+    !isSignedToken(token) ||
+    Buffer.from(signature, 'base64url').toString('base64url') !== signature
+  )
+    return { problem: 'it is not a JWT, or was cut or altered' };
+  try {
+    return claimsOf(fieldsOf(header, 'header'), fieldsOf(payload, 'payload'));
+  } catch (error) {
+    if (error instanceof ClaimError) return { problem: error.message };
+    throw error;
+  }
+}
+
+/** `null` counts as absent. */
+function fieldsOf(base64: string, part: string): Fields {
+  const problem = `its ${part} must be a JSON object without duplicate fields`;
+  try {
+    const node = parseJson(utf8.decode(Buffer.from(base64, 'base64url')));
+    if (node.type === 'object')
+      return new Map([...node.fields()].filter(([, { type }]) => type !== 'null'));
+  } catch (error) {
+    throw new ClaimError(problem, { cause: error });
+  }
+  throw new ClaimError(problem);
+}
+
+function claimsOf(header: Fields, payload: Fields): Claims {
+  const algorithm = signingAlgorithms.find((name) => name === header.get('alg')?.text);
+  if (algorithm === undefined)
+    throw new ClaimError(`"alg" must be one of ${signingAlgorithms.join(', ')}`);
+  if (header.has('crit')) throw new ClaimError('"crit" is not supported');
+  const expiresMs = timeOf(payload, 'exp');
+  if (expiresMs === undefined) throw new ClaimError('"exp" is required, in seconds since 1970');
+  return {
+    algorithm,
+    keyId: header.get('kid')?.text,
+    audience: audienceOf(payload.get('aud')),
+    subject: subjectOf(payload.get('sub')),
+    expiresMs,
+    notBeforeMs: timeOf(payload, 'nbf'),
+    issuedMs: timeOf(payload, 'iat'),
+    read: prefixesOf(payload, 'read'),
+    write: prefixesOf(payload, 'write'),
+  };
+}
+
+function audienceOf(node: JsonNode | undefined): string {
+  // Some libraries always write an array.
+  const name = node?.type === 'array' && node.size === 1 ? node.items()[0] : node;
+  if (name?.type === 'string') return name.text;
+  throw new ClaimError('"aud" must be the name of one database, such as "default"');
+}
+
+function subjectOf(node: JsonNode | undefined): string {
+  const text = node?.type === 'string' ? node.text : '';
+  const { subjectCharactersMax: most } = limits;
+  if (text !== '' && text.length <= most && !/\p{Surrogate}/u.test(text)) return text;
+  throw new ClaimError(`"sub" must identify the user, as a string of 1 to ${most} characters`);
+}
+
+function timeOf(payload: Fields, name: string): number | undefined {
+  const node = payload.get(name);
+  if (node === undefined) return undefined;
+  const seconds = node.type === 'number' ? Number(node.source) : -1;
+  if (seconds >= 0 && seconds < secondsMax) return Math.round(seconds * 1000);
+  const hint = seconds > 0 ? ', not of milliseconds' : '';
+  throw new ClaimError(`"${name}" must be a number of seconds since 1970${hint}`);
+}
+
+function prefixesOf(payload: Fields, name: string): readonly Uint8Array[] {
+  const node = payload.get(name);
+  if (node === undefined) return [];
+  const keys = node.items();
+  if (node.type !== 'array' || keys.some(({ type }) => type !== 'array'))
+    throw new ClaimError(`"${name}" must be an array of keys, such as [["users","ada"]]`);
+  if (keys.length > limits.signedTokenPrefixesMax)
+    throw new ClaimError(`"${name}" may have ${limits.signedTokenPrefixesMax} prefixes`);
+  try {
+    return keys.map((key) => encodeKey(keyFromJson(key)));
+  } catch (error) {
+    if (!(error instanceof JsonError || error instanceof RangeError)) throw error;
+    throw new ClaimError(`"${name}" has an invalid key part: ${error.message}`, { cause: error });
+  }
+}
