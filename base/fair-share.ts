@@ -2,9 +2,19 @@
  * Shares a limit among owners, such as databases, without knowing how many there are. An owner may hold at most four times
  * what remains free (the dynamic threshold of Choudhury and Hahne, 1998). The capacity is a quarter above the limit, so
  * one owner alone reaches exactly the limit, and leaves a quarter of it for the others.
+ *
+ * The same rule divides an owner's share between its backend and its users, and again among the users (U-4).
  */
 
 const heldPerFree = 4;
+/** Beyond that rule each user may hold a small part, until the users together hold `usersPartMax`. */
+const smallPart = 1 / 500;
+const usersPartMax = 0.9;
+
+/** A key for one user of an owner, or for its backend. */
+export function partyOf(owner: number, user: string | undefined): number | string {
+  return user === undefined ? owner : `${owner} ${user}`;
+}
 
 /** The most that all owners together can hold. */
 export function capacityOf(limit: number): number {
@@ -26,10 +36,18 @@ export function isWithinShare(limit: number, held: number, total: number): boole
   return held <= heldPerFree * (capacityOf(limit) - total);
 }
 
+/** The most that a user may hold of the `room` that the backend leaves, while the other users hold `others`. */
+export function userShareBeside(room: number, others: number): number {
+  const small = Math.min(Math.ceil(smallPart * room), usersPartMax * room - others);
+  return Math.floor(Math.max(limitWithin(limitWithin(room) - others), small));
+}
+
 export class FairShare<Owner = number> {
   readonly limit: number;
   /** Has no zeros, so its size is bounded by the capacity. */
   readonly #held = new Map<Owner, number>();
+  /** The part of `#held` that users hold. Has no zeros either. */
+  readonly #users = new Map<Owner, FairShare<string>>();
   #total = 0;
 
   constructor(limit: number) {
@@ -40,16 +58,28 @@ export class FairShare<Owner = number> {
     return this.#total;
   }
 
-  heldBy(owner: Owner): number {
-    return this.#held.get(owner) ?? 0;
+  /** Without `user`: by the backend and all users together. */
+  heldBy(owner: Owner, user?: string): number {
+    return (user === undefined ? this.#held.get(owner) : this.#users.get(owner)?.heldBy(user)) ?? 0;
   }
 
-  hasRoom(owner: Owner, amount = 1): boolean {
-    return isWithinShare(this.limit, this.heldBy(owner) + amount, this.#total + amount);
+  hasRoom(owner: Owner, amount = 1, user?: string): boolean {
+    const held = this.heldBy(owner);
+    if (user === undefined) return isWithinShare(this.limit, held + amount, this.#total + amount);
+    const byUsers = this.#users.get(owner)?.total ?? 0;
+    const own = this.heldBy(owner, user);
+    const room = shareBeside(this.limit, this.#total - held) - (held - byUsers);
+    return own + amount <= userShareBeside(room, byUsers - own);
   }
 
   /** Does not check for room. A negative amount gives it back. */
-  add(owner: Owner, amount: number): void {
+  add(owner: Owner, amount: number, user?: string): void {
+    if (user !== undefined) {
+      const users = this.#users.get(owner) ?? new FairShare<string>(this.limit);
+      users.add(user, amount);
+      if (users.total === 0) this.#users.delete(owner);
+      else this.#users.set(owner, users);
+    }
     const held = this.heldBy(owner) + amount;
     if (held === 0) this.#held.delete(owner);
     else this.#held.set(owner, held);

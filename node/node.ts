@@ -353,7 +353,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       receive(envelopes);
       return undefined;
     },
-    propose: async (term, command) => await gateway.proposeForwarded(term, command),
+    propose: async (term, command, user) => await gateway.proposeForwarded(term, command, user),
     logEnd: async () => await gateway.logEnd(),
     openDispatch: (handlers) => streams.dispatcher.open(handlers),
   };

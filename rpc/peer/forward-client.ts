@@ -125,7 +125,11 @@ export class ForwardClient {
 
 type Settle = (outcome: ForwardOutcome) => void;
 
-type Sender = { readonly database: number; readonly settle: Settle };
+type Sender = {
+  readonly database: number;
+  readonly user: string | undefined;
+  readonly settle: Settle;
+};
 
 type StreamState =
   | { readonly kind: 'idle' }
@@ -161,17 +165,17 @@ export class ForwardStream {
     this.#deps = deps;
   }
 
-  async send({ term, command }: ForwardCommand, database = 0): Promise<ForwardOutcome> {
+  async send({ term, command, user }: ForwardCommand, database = 0): Promise<ForwardOutcome> {
     if (this.#state.kind === 'closed') return refused('PEER_UNREACHABLE', 'this node is stopping');
     if (this.#state.kind === 'cooldown') return refused('PEER_UNREACHABLE', this.#state.reason);
     const full =
       this.#queued.length + this.#sent.size >= inFlightMax ||
-      !this.#bytes.hasRoom(database, command.length);
+      !this.#bytes.hasRoom(database, command.length, user);
     if (full) return refused('OVERLOADED', 'too many commands are waiting for the leader');
     return await new Promise((settle) => {
-      this.#queued.push({ id: this.#nextId, term, command, database, settle });
+      this.#queued.push({ id: this.#nextId, term, command, database, user, settle });
       this.#nextId += 1;
-      this.#bytes.add(database, command.length);
+      this.#bytes.add(database, command.length, user);
       if (this.#state.kind === 'idle') this.#connect();
       else this.#flushSoon();
     });
@@ -227,8 +231,8 @@ export class ForwardStream {
   /** Dequeues a batch, whose commands count as sent from now on. */
   #takeBatch(): readonly NumberedCommand[] {
     const batch = takeBatch(this.#queued, ({ command }) => command.length);
-    for (const { id, command, database, settle } of batch) {
-      this.#sent.set(id, { bytes: command.length, database, settle });
+    for (const { id, command, database, user, settle } of batch) {
+      this.#sent.set(id, { bytes: command.length, database, user, settle });
     }
     return batch;
   }
@@ -277,7 +281,7 @@ export class ForwardStream {
         const open = this.#sent.get(id);
         if (open === undefined) continue;
         this.#sent.delete(id);
-        this.#bytes.add(open.database, -open.bytes);
+        this.#bytes.add(open.database, -open.bytes, open.user);
         open.settle(outcome);
       }
     } catch (error) {

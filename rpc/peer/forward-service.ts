@@ -14,7 +14,7 @@ import type { ForwardOutcome } from '../../service/index.ts';
 const undecidedMax = 20_000;
 
 /** Proposes a command if this node leads in `term`. Must not reject: a rejection ends the process. */
-export type Propose = (term: Term, command: Uint8Array) => Promise<ForwardOutcome>;
+export type Propose = (term: Term, command: Uint8Array, user?: string) => Promise<ForwardOutcome>;
 
 export type ForwardSessionDeps = {
   readonly clock: Clock;
@@ -40,14 +40,14 @@ export class ForwardSession {
 
   receive(commands: readonly NumberedCommand[]): void {
     if (this.#closed) return;
-    for (const { id, term, command } of commands) {
+    for (const { id, term, command, user } of commands) {
       if (this.#undecided >= undecidedMax) {
         const message = 'too many forwarded commands are undecided';
         this.#respond(id, { kind: 'refused', code: 'OVERLOADED', message });
         continue;
       }
       this.#undecided += 1;
-      void this.#propose(id, { term, command });
+      void this.#propose(id, { term, command, user });
     }
   }
 
@@ -62,8 +62,8 @@ export class ForwardSession {
     if (!this.#closed) this.#deps.write(encodeForwardAcceptance(logEnd));
   }
 
-  async #propose(id: number, { term, command }: ForwardCommand): Promise<void> {
-    const outcome = await this.#deps.propose(term, command);
+  async #propose(id: number, { term, command, user }: ForwardCommand): Promise<void> {
+    const outcome = await this.#deps.propose(term, command, user);
     this.#undecided -= 1;
     this.#respond(id, outcome);
   }

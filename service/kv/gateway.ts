@@ -155,7 +155,7 @@ export class RequestGateway implements Gateway {
 
   write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
     const database = databaseOf(command);
-    if (!this.#inFlight.hasRoom(database)) {
+    if (!this.#inFlight.hasRoom(database, 1, times.user)) {
       return Promise.reject(new OverloadedError('too many writes are in flight on this node'));
     }
     const needed = clusterVersionOf(command);
@@ -227,7 +227,7 @@ export class RequestGateway implements Gateway {
   }
 
   /** The leader's side of `forward`: proposes a peer's command if this node leads in exactly that term. */
-  async proposeForwarded(term: Term, command: Uint8Array): Promise<ForwardOutcome> {
+  async proposeForwarded(term: Term, command: Uint8Array, user?: string): Promise<ForwardOutcome> {
     const decoded = decodeForwarded(command);
     if (decoded instanceof KvorumError) {
       return { kind: 'refused', code: 'INVALID_REQUEST', message: decoded.message };
@@ -235,7 +235,7 @@ export class RequestGateway implements Gateway {
     const refusal = this.#findRefusal(decoded);
     if (refusal !== undefined)
       return { kind: 'refused', code: refusal.code, message: refusal.message };
-    const gated = this.#weigh(decoded);
+    const gated = this.#weigh(decoded, user);
     return await new Promise((resolve) => {
       const propose = (refused?: KvorumError): void => {
         if (refused !== undefined) {
@@ -248,7 +248,7 @@ export class RequestGateway implements Gateway {
           // A fenced node's result may differ from the quorum's.
           resolve(isCommitted && this.isFenced ? { kind: 'unknown' } : toForwardOutcome(outcome));
         };
-        this.#resolver.propose(decoded, settle, { term, bytes: command });
+        this.#resolver.propose(decoded, settle, { term, bytes: command }, user);
       };
       if (gated === undefined || this.#gate.tryEnter(gated)) propose();
       else this.#gate.wait(gated, Infinity, propose);
@@ -315,18 +315,18 @@ export class RequestGateway implements Gateway {
     return !this.#stopping && this.#node?.leadership().role === 'leader';
   }
 
-  #weigh(command: ClientCommand): GatedWrite | undefined {
-    return this.#leads ? this.#gate.weigh(command) : undefined;
+  #weigh(command: ClientCommand, user: string | undefined): GatedWrite | undefined {
+    return this.#leads ? this.#gate.weigh(command, user) : undefined;
   }
 
   #admit(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
-    const gated = this.#weigh(command);
+    const gated = this.#weigh(command, times.user);
     if (gated === undefined) return this.#writes.add(command, times);
     if (this.#gate.tryEnter(gated)) return this.#entered(gated, times);
-    this.#inFlight.add(gated.database, 1);
+    this.#inFlight.add(gated.database, 1, gated.user);
     return new Promise((resolve, reject) => {
       this.#gate.wait(gated, times.deadline, (refusal) => {
-        this.#inFlight.add(gated.database, -1);
+        this.#inFlight.add(gated.database, -1, gated.user);
         if (refusal === undefined) resolve(this.#entered(gated, times));
         else reject(refusal);
       });

@@ -15,6 +15,8 @@ export type Reading<T> = {
   readonly isKeyed?: true;
   /** Set for a client's read, which only this database's owner serves. It is counted, and subject to the limit on rate. */
   readonly database?: number;
+  /** Whose shares and rate it uses (U-4). Absent: the backend's. */
+  readonly user?: string | undefined;
   /** The reads that it counts as; at least 1. */
   readonly count?: number;
 };

@@ -76,7 +76,7 @@ export class LocalReads {
     const admitted =
       database === undefined
         ? undefined
-        : this.#gateway.reads.admit(database, countOf(reading), deadline);
+        : this.#gateway.reads.admit(database, countOf(reading), deadline, reading.user);
     return admitted === undefined
       ? this.#run(consistency, deadline, reading)
       : admitted.then(() => this.#run(consistency, deadline, reading));

@@ -55,6 +55,7 @@ type PendingWrite = {
   readonly command: ClientCommand;
   readonly deadline: MonotonicMs;
   readonly holdMs: number;
+  readonly user: string | undefined;
   /** When it stops waiting for a leader. */
   heldUntil: MonotonicMs;
   readonly resolve: (result: CommandResult) => void;
@@ -86,7 +87,11 @@ export type PendingWritesDeps = {
   /** Sends a command to `leader`, which may propose it only in `term`. */
   readonly forward: (
     leader: NodeId,
-    command: { readonly term: Term; readonly command: Uint8Array },
+    command: {
+      readonly term: Term;
+      readonly command: Uint8Array;
+      readonly user?: string | undefined;
+    },
     database: number,
   ) => Promise<ForwardOutcome>;
   /** Returns true once this node has been removed (M-11), after which no leader responds to it. */
@@ -131,7 +136,7 @@ export class PendingWrites {
   /** Resolves to the write's result, or rejects with an error that says whether it may have been applied. */
   add(
     command: ClientCommand,
-    { deadline, holdMs = electionHoldMs }: RequestTimes,
+    { deadline, holdMs = electionHoldMs, user }: RequestTimes,
   ): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
       if (this.#stopping) {
@@ -147,6 +152,7 @@ export class PendingWrites {
         command,
         deadline,
         holdMs,
+        user,
         heldUntil: this.#holdUntil({ deadline, holdMs }),
         resolve: (result) =>
           result.kind === 'notOwner' ? reject(new DatabaseMovingError()) : resolve(result),
@@ -154,7 +160,7 @@ export class PendingWrites {
         state: { kind: 'queued' },
       };
       this.#writes.set(write.requestId, write);
-      this.#deps.inFlight.add(databaseOf(command), 1);
+      this.#deps.inFlight.add(databaseOf(command), 1, user);
       this.#armSweep();
       this.#attempt(write);
     });
@@ -215,9 +221,12 @@ export class PendingWrites {
         return;
       }
       write.state = { kind: 'proposed' };
-      this.#deps.resolver.propose(write.command, (outcome) => {
-        this.#onProposed(write, outcome);
-      });
+      this.#deps.resolver.propose(
+        write.command,
+        (outcome) => this.#onProposed(write, outcome),
+        undefined,
+        write.user,
+      );
     } else if (leader !== undefined) {
       this.#forward(write, leader, term);
     } else {
@@ -241,7 +250,7 @@ export class PendingWrites {
     };
     // Not a spread: on Node.js 20, adding a key after one gives each object its own hidden class, which is slow.
     const command = encodeCommand(Object.assign({}, write.command, { origin }));
-    this.#deps.forward(leader, { term, command }, databaseOf(write.command)).then(
+    this.#deps.forward(leader, { term, command, user: write.user }, databaseOf(write.command)).then(
       (outcome) => {
         // An attempt may be proven lost before its paused or partitioned leader responds. That late refusal must not
         // count for the current attempt. A result is valid from any attempt.
@@ -425,7 +434,7 @@ export class PendingWrites {
     const write = this.#writes.get(requestId);
     if (write === undefined) return;
     this.#writes.delete(requestId);
-    this.#deps.inFlight.add(databaseOf(write.command), -1);
+    this.#deps.inFlight.add(databaseOf(write.command), -1, write.user);
     how(write);
   }
 

@@ -42,6 +42,7 @@ type Commit = {
   readonly command: AtomicCommand;
   readonly term: Term;
   readonly settle: Settle;
+  readonly user: string | undefined;
   readonly rangeCount: number;
   /** By the position of the check. */
   readonly ranges: Map<number, TrackedRange>;
@@ -69,10 +70,10 @@ export class Resolver {
   }
 
   /** Like `RaftNode.propose`. A database's commands keep their order, but may overtake a commit with range checks. */
-  propose(command: ClientCommand, settle: Settle, forwarded?: Forwarded): void {
+  propose(command: ClientCommand, settle: Settle, forwarded?: Forwarded, user?: string): void {
     const node = this.#deps.node();
     if (command.kind === 'atomic' && hasRangeChecks(command)) {
-      this.#begin(command, forwarded?.term ?? node.leadership().term, settle);
+      this.#begin(command, forwarded?.term ?? node.leadership().term, settle, user);
       return;
     }
     const held = this.#rounds.size === 0 ? undefined : this.#rounds.get(databaseOf(command))?.held;
@@ -95,9 +96,9 @@ export class Resolver {
     for (const commit of this.#commits) this.#refuse(commit, 'notLeader');
   }
 
-  #begin(command: AtomicCommand, term: Term, settle: Settle): void {
+  #begin(command: AtomicCommand, term: Term, settle: Settle, user: string | undefined): void {
     const rangeCount = command.checks.filter(({ range }) => range !== undefined).length;
-    if (!this.#rangeCounts.hasRoom(command.database, rangeCount)) {
+    if (!this.#rangeCounts.hasRoom(command.database, rangeCount, user)) {
       settle({ kind: 'refused', reason: 'overloaded' });
       return;
     }
@@ -105,11 +106,12 @@ export class Resolver {
       command,
       term,
       settle,
+      user,
       rangeCount,
       ranges: new Map(),
       hasWaitedWholeRound: false,
     };
-    this.#rangeCounts.add(command.database, rangeCount);
+    this.#rangeCounts.add(command.database, rangeCount, user);
     this.#commits.add(commit);
     if (this.#mayDecide(commit)) void this.#resolve(commit);
   }
@@ -220,7 +222,7 @@ export class Resolver {
 
   #release(commit: Commit): void {
     this.#commits.delete(commit);
-    this.#rangeCounts.add(commit.command.database, -commit.rangeCount);
+    this.#rangeCounts.add(commit.command.database, -commit.rangeCount, commit.user);
     for (const range of commit.ranges.values()) this.#deps.state.trackedRanges().remove(range);
   }
 }

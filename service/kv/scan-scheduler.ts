@@ -5,9 +5,10 @@
  * Much of a small read's cost is waking a thread and writing to a socket. So while reads are small and quick, more of
  * them run at once, and those of one turn respond together.
  *
- * Databases take turns by cost: a turn is one read, or several small ones.
+ * Databases take turns by cost: a turn is one read, or several small ones. Users share a turn, as in base/turns.ts.
  */
 import type { Clock } from '../../base/clock.ts';
+import { laneKeyOf, newLane, type Lane } from '../../base/turns.ts';
 import type { ListedEntry, RangeScan, ReadView } from '../../storage/index.ts';
 import { limits, scansAtOnceMax } from '../../api/index.ts';
 
@@ -18,7 +19,7 @@ const quickMsMax = 100;
 /** Scans of stored records take their turns together. */
 const noDatabase = -1;
 
-type Queue = { readonly reads: (() => void)[]; wasLastReadSmall: boolean };
+type Queue = { readonly reads: Lane<() => void>; wasLastReadSmall: boolean };
 
 export class ScanScheduler {
   readonly #clock: Clock;
@@ -26,7 +27,7 @@ export class ScanScheduler {
   /** Each small and quick read adds a slot, and any other takes all added ones away. */
   #slots: number = scansAtOnceMax;
   #turnEnd: Promise<void> | undefined;
-  /** By database, in the order of their turns. No queue is empty. Bounded by the number of open views. */
+  /** By lane, in the order of their turns. No queue is empty. Bounded by the number of open views. */
   readonly #waiting = new Map<number, Queue>();
 
   constructor(clock: Clock) {
@@ -34,10 +35,10 @@ export class ScanScheduler {
   }
 
   /** Wraps `view` so that its scans wait for a slot before each read. */
-  wrap(view: ReadView): ReadView {
+  wrap(view: ReadView, user?: string): ReadView {
     return {
       appliedIndex: view.appliedIndex,
-      scan: (range) => this.#wrapScan(view.scan(range), range.database),
+      scan: (range) => this.#wrapScan(view.scan(range), range.database, user),
       scanStored: (range) => this.#wrapScan(view.scanStored(range), noDatabase),
       indexesOf: (database) => view.indexesOf(database),
       verifyIndex: (request) => view.verifyIndex(request),
@@ -45,22 +46,22 @@ export class ScanScheduler {
     };
   }
 
-  #wrapScan(scan: RangeScan, database: number): RangeScan {
+  #wrapScan(scan: RangeScan, database: number, user?: string): RangeScan {
     const requeue = async (): Promise<void> => {
       this.#slots = scansAtOnceMax;
-      const turn = this.#awaitTurn(database);
+      const turn = this.#awaitTurn(database, user);
       this.#releaseSlot();
       await turn;
     };
     return {
       next: async (limit) => {
         if (this.#waiting.size === 0 && this.#readingCount < this.#slots) this.#readingCount += 1;
-        else await this.#awaitTurn(database);
+        else await this.#awaitTurn(database, user);
         try {
           const startedAt = this.#clock.monotonic();
           const entries = await scan.next(limit, requeue);
           const isCheap = isSmall(entries) && this.#clock.monotonic() < startedAt + quickMsMax;
-          const queue = this.#waiting.get(database);
+          const queue = this.#waiting.get(laneKeyOf(database, user));
           if (queue !== undefined) queue.wasLastReadSmall = isCheap;
           this.#slots = isCheap
             ? Math.min(this.#slots + 1, smallReadsPerSlot * scansAtOnceMax)
@@ -86,12 +87,15 @@ export class ScanScheduler {
     }));
   }
 
-  #awaitTurn(database: number): Promise<void> {
+  #awaitTurn(database: number, user?: string): Promise<void> {
     return new Promise((resolve) => {
-      const queue = this.#waiting.get(database);
-      if (queue === undefined)
-        this.#waiting.set(database, { reads: [resolve], wasLastReadSmall: false });
-      else queue.reads.push(resolve);
+      const key = laneKeyOf(database, user);
+      const queue: Queue = this.#waiting.get(key) ?? {
+        reads: newLane(user),
+        wasLastReadSmall: false,
+      };
+      queue.reads.add(resolve, user);
+      this.#waiting.set(key, queue);
     });
   }
 
@@ -99,15 +103,18 @@ export class ScanScheduler {
   #releaseSlot(): void {
     this.#readingCount -= 1;
     // The loop also visits the queues that it moves to the end.
-    for (const [database, queue] of this.#waiting) {
+    for (const [key, queue] of this.#waiting) {
       if (this.#readingCount >= this.#slots) return;
-      const count = queue.wasLastReadSmall && this.#waiting.size > 1 ? smallReadsPerSlot : 1;
-      for (const start of queue.reads.splice(0, count)) {
+      let count = queue.wasLastReadSmall && this.#waiting.size > 1 ? smallReadsPerSlot : 1;
+      for (const start of queue.reads) {
+        queue.reads.delete(start);
         this.#readingCount += 1;
         start();
+        count -= 1;
+        if (count === 0) break;
       }
-      this.#waiting.delete(database);
-      if (queue.reads.length > 0) this.#waiting.set(database, queue);
+      this.#waiting.delete(key);
+      if (queue.reads.size > 0) this.#waiting.set(key, queue);
     }
   }
 }

@@ -139,18 +139,18 @@ export class SetBatcher {
       times,
     ).then(
       (result) => {
-        this.#onSettled(database, callers.length);
+        this.#onSettled(database, callers.length, times.user);
         resolveAll(callers, result);
       },
       (error: unknown) => {
-        this.#onSettled(database, callers.length);
+        this.#onSettled(database, callers.length, times.user);
         for (const { reject } of callers) reject(error);
       },
     );
   }
 
-  #onSettled(database: number, count: number): void {
-    this.#inFlight.add(database, -count);
+  #onSettled(database: number, count: number, user: string | undefined): void {
+    this.#inFlight.add(database, -count, user);
     this.#inFlightCount -= count;
     const isHeld = this.#holdTimer !== undefined && !this.#isDue;
     if (isHeld && this.#inFlightCount < busySetsMin) this.#makeDue();
@@ -176,6 +176,7 @@ export class SetBatcher {
       open?.database === database &&
       open.mutations.length < setsMax &&
       open.bytes + bytes <= bytesMax &&
+      open.times.user === times.user &&
       canShare(open.times, times) &&
       !open.keys.has(key);
     if (!fits) this.flush();
@@ -183,7 +184,7 @@ export class SetBatcher {
     this.#batch.mutations.push(set);
     this.#batch.keys.add(key);
     this.#batch.bytes += bytes;
-    this.#inFlight.add(database, 1);
+    this.#inFlight.add(database, 1, times.user);
     return this.#batch;
   }
 }

@@ -99,8 +99,10 @@ export interface KvReads
   trackedRanges(): KvStateMachine['trackedRanges'];
 }
 
-/** A request's time limits. */
+/** A request's time limits, and who waits. */
 export type RequestTimes = {
+  /** Whose shares and rate a write uses (U-4). Absent: the backend's. */
+  readonly user?: string | undefined;
   /** When the node stops waiting for the outcome. */
   readonly deadline: MonotonicMs;
   /**
@@ -120,11 +122,18 @@ export type AppliedWait = {
 /** Counts the keys, entries and changes that clients read, and limits their rate. `LocalReads` calls the first two. */
 export interface ClientReads {
   /** Pays for `count` reads. Returns a promise if the request must wait, which may reject with `RateLimitedError`. */
-  admit(database: number, count: number, deadline: MonotonicMs): Promise<void> | undefined;
+  admit(
+    database: number,
+    count: number,
+    deadline: MonotonicMs,
+    user?: string,
+  ): Promise<void> | undefined;
   /** Counts reads that `admit` has paid for. */
   addAdmitted(database: number, count: number): void;
   /** Counts further reads, such as those of a stream. It never refuses: later requests pay. */
-  add(database: number, count: number): void;
+  add(database: number, count: number, user?: string): void;
+  /** Returns 0 if a user's stream may read now, or else when to ask again. */
+  streamDelayMs(database: number, user: string): number;
 }
 
 export interface Gateway {

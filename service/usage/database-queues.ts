@@ -1,22 +1,26 @@
 /**
- * One FIFO queue of requests for each database. A request has one deadline, whatever it waits for.
+ * One FIFO queue of requests for each database's backend, and one for each user. A request has one deadline, whatever
+ * it waits for.
  *
  * The queues are served by deficit round robin (Shreedhar and Varghese, 1995), one round in each turn of the event loop.
  * So a busy node does other work between rounds, and a node that only waits for a disk or a peer runs them back to back.
  */
 import { writesInFlightMax } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { FairShare } from '../../base/fair-share.ts';
+import { FairShare, partyOf } from '../../base/fair-share.ts';
 import type { RateLimit } from './rate-limit.ts';
 
-/** What a database may start in one round. */
+/** What a database's backend may start in one round, and its users together. */
 export const unitsPerRound = 512;
 /** Shorter than a client's attempt, whose deadline a forwarded write does not carry. */
 const waitMsMax = 1500;
 /** The waiters of one database: a leader's own writes, and as many forwarded ones. */
 const waitersMax = 2 * writesInFlightMax;
+/** Users ask the rate limit again less often the more queues there are, which bounds the timers per second. */
+const recheckMsPerQueue = 0.1;
 
 export type Waiter = {
+  readonly user?: string | undefined;
   /** What it takes of the rate limit. Undefined if it is exempt, and waits only for a backlog. */
   readonly tokens: number | undefined;
   /** What it takes of a round. */
@@ -29,7 +33,9 @@ export type Waiter = {
 };
 
 type Queue = {
+  readonly key: number | string;
   readonly database: number;
+  readonly user: string | undefined;
   /** All waiters with their timeouts, in order of arrival. Never empty. */
   readonly waiters: Map<Waiter, Timer>;
   /** The waiters that no backlog is known to hold up. */
@@ -45,7 +51,7 @@ export class DatabaseQueues {
   readonly #clock: Clock;
   readonly #rate: RateLimit;
   /** The queue that was served longest ago comes first. */
-  readonly #queues = new Map<number, Queue>();
+  readonly #queues = new Map<Queue['key'], Queue>();
   readonly #share = new FairShare(waitersMax);
   #isRoundDue = false;
   #lacksCapacity = false;
@@ -56,17 +62,19 @@ export class DatabaseQueues {
   }
 
   /** True if a new request must wait behind others, or for the rate limit. */
-  mustWait(database: number): boolean {
-    return (this.#queues.get(database)?.eligible.size ?? 0) > 0 || this.#rate.delayMs(database) > 0;
+  mustWait(database: number, user?: string): boolean {
+    const queue = this.#queues.get(partyOf(database, user));
+    return (queue?.eligible.size ?? 0) > 0 || this.#rate.delayMs(database, 0, user) > 0;
   }
 
   add(database: number, deadline: number, waiter: Waiter): void {
     // The other half of the time is for the request itself.
     const waitMs = Math.max(0, Math.min(waitMsMax, (deadline - this.#clock.monotonic()) / 2));
-    const queue = this.#queues.get(database) ?? emptyQueue(database);
+    const { user } = waiter;
+    const queue = this.#queues.get(partyOf(database, user)) ?? emptyQueue(database, user);
     const rateMs = this.#rateDelayMs(queue, waiter, queue.tokens);
     // A hopeless wait could outlast the deadline of a forwarded write, whose outcome would then be unknown.
-    if (waitMs <= rateMs || !this.#share.hasRoom(database)) {
+    if (waitMs <= rateMs || !this.#share.hasRoom(database, 1, user)) {
       waiter.refuse(rateMs > 0);
       return;
     }
@@ -78,8 +86,8 @@ export class DatabaseQueues {
       waiter.refuse(this.#rateDelayMs(queue, waiter, queue.tokens) > 0);
       this.#serve(queue, 0);
     });
-    this.#queues.set(database, queue);
-    this.#share.add(database, 1);
+    this.#queues.set(queue.key, queue);
+    this.#share.add(database, 1, user);
     queue.waiters.set(waiter, timeout);
     if (waiter.tokens === undefined) return;
     queue.tokens += waiter.tokens;
@@ -126,7 +134,14 @@ export class DatabaseQueues {
   #runRound(): void {
     this.#lacksCapacity = false;
     // A copy, because serving a queue moves it to the end.
-    for (const queue of Array.from(this.#queues.values())) this.#serve(queue, unitsPerRound);
+    const queues = Array.from(this.#queues.values());
+    const userCounts = new Map<number, number>();
+    for (const { database, user } of queues)
+      if (user !== undefined) userCounts.set(database, (userCounts.get(database) ?? 0) + 1);
+    for (const queue of queues) {
+      const sharers = queue.user === undefined ? 1 : (userCounts.get(queue.database) ?? 1);
+      this.#serve(queue, Math.ceil(unitsPerRound / sharers));
+    }
   }
 
   /** Returns true if it has stopped only because of `isSingle`, which allows one start. */
@@ -137,7 +152,10 @@ export class DatabaseQueues {
       const rateMs = this.#rateDelayMs(queue, waiter, 0);
       if (rateMs > 0) {
         queue.rateTimer?.cancel();
-        queue.rateTimer = this.#clock.after(rateMs, () => this.#serve(queue, unitsPerRound));
+        const gapMs = queue.user === undefined ? 0 : recheckMsPerQueue * this.#queues.size;
+        queue.rateTimer = this.#clock.after(Math.max(rateMs, gapMs), () =>
+          this.#serve(queue, unitsPerRound),
+        );
         break;
       }
       const obstacle = waiter.findObstacle?.();
@@ -156,15 +174,15 @@ export class DatabaseQueues {
       }
       deficit -= waiter.units;
       this.#remove(queue, waiter);
-      if (this.#queues.delete(queue.database)) this.#queues.set(queue.database, queue);
+      if (this.#queues.delete(queue.key)) this.#queues.set(queue.key, queue);
       waiter.start();
       if (isSingle) return true;
     }
     return false;
   }
 
-  #rateDelayMs({ database }: Queue, { tokens }: Waiter, tokensAhead: number): number {
-    return tokens === undefined ? 0 : this.#rate.delayMs(database, tokensAhead);
+  #rateDelayMs({ database, user }: Queue, { tokens }: Waiter, tokensAhead: number): number {
+    return tokens === undefined ? 0 : this.#rate.delayMs(database, tokensAhead, user);
   }
 
   #remove(queue: Queue, waiter: Waiter): void {
@@ -172,16 +190,18 @@ export class DatabaseQueues {
     queue.waiters.delete(waiter);
     queue.eligible.delete(waiter);
     queue.tokens -= waiter.tokens ?? 0;
-    this.#share.add(queue.database, -1);
+    this.#share.add(queue.database, -1, queue.user);
     if (queue.waiters.size > 0) return;
     queue.rateTimer?.cancel();
-    this.#queues.delete(queue.database);
+    this.#queues.delete(queue.key);
   }
 }
 
-function emptyQueue(database: number): Queue {
+function emptyQueue(database: number, user: string | undefined): Queue {
   return {
+    key: partyOf(database, user),
     database,
+    user,
     waiters: new Map(),
     eligible: new Set(),
     tokens: 0,

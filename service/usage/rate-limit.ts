@@ -1,16 +1,35 @@
 /**
  * A token bucket for each database that has a limit. It holds a second's tokens. A request passes while there is one,
  * whatever it costs, and later requests wait until the debt is paid.
+ *
+ * Users take only from the upper half of the bucket, so the backend always finds tokens. What a user takes beyond that is
+ * the user's own debt (user-debts.ts), which is paid from the same half.
  */
 import { RateLimitedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import { debtSecondsMax, UserDebts } from './user-debts.ts';
 
-/** One huge list must not lock its database out for hours. */
-const debtSecondsMax = 60;
+const backendSeconds = 0.5;
+/** The part of the rate that pays users' debts, however busy the backend is. */
+const usersPartMin = 0.25;
+/** A payment visits every debtor, so it is made at most this often. */
+const paymentGapMs = 20;
+/** The most that one request takes of `Bucket.credit`. */
+const creditSecondsMax = 0.1;
+/** When a stream asks again at the latest, since the limit and the debtors change. */
+const recheckMs = 1000;
 /** Above this many buckets, a new one first removes those of databases that no longer have a limit. */
 const bucketsMin = 1024;
 
-type Bucket = { tokens: number; filledAt: number; refusedCount: number };
+type Bucket = {
+  tokens: number;
+  filledAt: number;
+  refusedCount: number;
+  readonly debts: UserDebts;
+  paidAt: number;
+  /** A second bucket, for requests that make new debtors. It holds a crowd of users to the rate. */
+  credit: number;
+};
 
 export class RateLimit {
   readonly #clock: Clock;
@@ -27,16 +46,43 @@ export class RateLimit {
   }
 
   /** Returns the milliseconds until there is a token, if others first take `ahead`. */
-  delayMs(database: number, ahead = 0): number {
+  delayMs(database: number, ahead = 0, user?: string): number {
     const perSecond = this.#perSecondOf(database);
     if (perSecond === 0) return 0;
-    const tokens = this.#fill(database, perSecond).tokens - ahead;
-    return tokens >= 1 ? 0 : Math.ceil((1000 * (1 - tokens)) / perSecond);
+    const { tokens, debts, credit } = this.#fill(database, perSecond);
+    if (user === undefined) return msUntilToken(tokens - ahead, perSecond);
+    return Math.max(
+      debts.delayMs(user, ahead, perSecond),
+      debts.has(user) ? 0 : msUntilToken(credit, perSecond),
+      debts.fullness(perSecond) < 1 ? 0 : recheckMs,
+    );
   }
 
-  take(database: number, cost: number): void {
+  /** Streams yield to requests: they wake a little later, and stop at half of the bound on debts. */
+  streamDelayMs(database: number, user: string): number {
     const perSecond = this.#perSecondOf(database);
-    if (perSecond > 0) this.#fill(database, perSecond).tokens -= cost;
+    if (perSecond === 0) return 0;
+    const { debts } = this.#fill(database, perSecond);
+    const delayMs = debts.fullness(perSecond) < 0.5 ? debts.delayMs(user, 0, perSecond) : recheckMs;
+    return delayMs === 0 ? 0 : Math.min(delayMs + 2 * paymentGapMs, recheckMs);
+  }
+
+  /** `isRequest` is false for the further cost of a request or a stream. */
+  take(database: number, cost: number, user?: string, isRequest = true): void {
+    const perSecond = this.#perSecondOf(database);
+    if (perSecond === 0) return;
+    const bucket = this.#fill(database, perSecond);
+    if (user === undefined) {
+      bucket.tokens -= cost;
+      return;
+    }
+    const { debts } = bucket;
+    const spare = debts.size > 0 ? 0 : Math.max(0, bucket.tokens - backendSeconds * perSecond);
+    bucket.tokens -= Math.min(cost, spare);
+    if (cost <= spare) return;
+    if (isRequest && !debts.has(user))
+      bucket.credit -= Math.min(cost - spare, Math.max(1, creditSecondsMax * perSecond));
+    debts.add(user, cost - spare, perSecond);
   }
 
   isLimited(database: number): boolean {
@@ -44,11 +90,15 @@ export class RateLimit {
   }
 
   /** Counts a refusal, and returns its error. */
-  refuse(database: number): RateLimitedError {
+  refuse(database: number, user?: string): RateLimitedError {
     const bucket = this.#buckets.get(database);
     if (bucket !== undefined) bucket.refusedCount += 1;
+    const who =
+      user === undefined
+        ? 'the database is over its'
+        : "this user is over a fair share of the database's";
     return new RateLimitedError(
-      `the database is over its limit of ${this.#perSecondOf(database)} ${this.#unit}; slow down, or raise the limit`,
+      `${who} limit of ${this.#perSecondOf(database)} ${this.#unit}; slow down, or raise the limit`,
     );
   }
 
@@ -59,8 +109,16 @@ export class RateLimit {
   #fill(database: number, perSecond: number): Bucket {
     const now = this.#clock.monotonic();
     const bucket = this.#buckets.get(database) ?? this.#add(database, perSecond, now);
-    const before = Math.max(bucket.tokens, -debtSecondsMax * perSecond);
-    bucket.tokens = Math.min(perSecond, before + ((now - bucket.filledAt) * perSecond) / 1000);
+    const earned = ((now - bucket.filledAt) * perSecond) / 1000;
+    let tokens = Math.max(bucket.tokens, -debtSecondsMax * perSecond) + earned;
+    if (bucket.debts.size === 0) bucket.paidAt = now;
+    else if (now - bucket.paidAt >= paymentGapMs) {
+      const least = (usersPartMin * (now - bucket.paidAt) * perSecond) / 1000;
+      tokens -= bucket.debts.pay(Math.max(least, tokens - backendSeconds * perSecond), perSecond);
+      bucket.paidAt = now;
+    }
+    bucket.tokens = Math.min(perSecond, tokens);
+    bucket.credit = Math.min(perSecond, bucket.credit + earned);
     bucket.filledAt = now;
     return bucket;
   }
@@ -72,8 +130,19 @@ export class RateLimit {
       }
       this.#pruneAtSize = Math.max(bucketsMin, 2 * this.#buckets.size);
     }
-    const bucket = { tokens, filledAt, refusedCount: 0 };
+    const bucket = {
+      tokens,
+      filledAt,
+      refusedCount: 0,
+      debts: new UserDebts(),
+      paidAt: filledAt,
+      credit: tokens,
+    };
     this.#buckets.set(database, bucket);
     return bucket;
   }
+}
+
+function msUntilToken(tokens: number, perSecond: number): number {
+  return tokens >= 1 ? 0 : Math.ceil((1000 * (1 - tokens)) / perSecond);
 }

@@ -21,11 +21,16 @@ export class ReadMeter implements ClientReads {
     this.#queues = new DatabaseQueues(clock, this.rate);
   }
 
-  admit(database: number, count: number, deadline: number): Promise<void> | undefined {
+  admit(
+    database: number,
+    count: number,
+    deadline: number,
+    user?: string,
+  ): Promise<void> | undefined {
     const { rate } = this;
     if (!rate.isLimited(database)) return undefined;
-    if (this.#queues.mustWait(database)) return this.#wait(database, count, deadline);
-    rate.take(database, count);
+    if (this.#queues.mustWait(database, user)) return this.#wait(database, count, deadline, user);
+    rate.take(database, count, user);
     return undefined;
   }
 
@@ -33,10 +38,14 @@ export class ReadMeter implements ClientReads {
     this.unreported.set(database, (this.unreported.get(database) ?? 0) + count);
   }
 
-  add(database: number, count: number): void {
+  add(database: number, count: number, user?: string): void {
     if (count <= 0) return;
-    this.rate.take(database, count);
+    this.rate.take(database, count, user, false);
     this.addAdmitted(database, count);
+  }
+
+  streamDelayMs(database: number, user: string): number {
+    return this.rate.streamDelayMs(database, user);
   }
 
   /** Lets the waiting reads go on. */
@@ -44,17 +53,18 @@ export class ReadMeter implements ClientReads {
     this.#queues.flush();
   }
 
-  #wait(database: number, count: number, deadline: number): Promise<void> {
+  #wait(database: number, count: number, deadline: number, user?: string): Promise<void> {
     const { rate } = this;
     return new Promise((resolve, reject) => {
       this.#queues.add(database, deadline, {
+        user,
         tokens: count,
         units: 0,
         start: () => {
-          rate.take(database, count);
+          rate.take(database, count, user);
           resolve();
         },
-        refuse: () => reject(rate.refuse(database)),
+        refuse: () => reject(rate.refuse(database, user)),
       });
     });
   }

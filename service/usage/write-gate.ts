@@ -5,6 +5,8 @@
  *   - while the database has its share of the uncommitted bytes,
  *   - while the write would add to the backlog of a background task that is behind, and
  *   - for a round, if the database already has a round's worth in flight beside another database's writes.
+ *
+ * A user has a queue, a share and a part of the rate of their own (U-4).
  */
 import { OverloadedError } from '../../api/index.ts';
 import type { RateLimitedError } from '../../api/index.ts';
@@ -23,11 +25,13 @@ const bytesPerUnit = 1024;
 const unitsPerEntry = 4;
 /** With the quarter that is kept for others, this is below the Raft core's 64 MiB. */
 const unitsInFlightMax = (48 * 1024 * 1024) / bytesPerUnit;
+const oneWrite = { writes: 1, checks: 0, bytes: 0 };
 
 /** A write that the gate has weighed. */
 export type GatedWrite = {
   readonly command: ClientCommand;
   readonly database: number;
+  readonly user: string | undefined;
   /** See `Waiter`. */
   readonly tokens: number | undefined;
   readonly units: number;
@@ -59,12 +63,15 @@ export class WriteGate {
     this.#queues = new DatabaseQueues(clock, this.rate);
   }
 
-  weigh(command: ClientCommand): GatedWrite {
-    const cost = costOf(command);
-    const isExempt = cost === 'exempt' || this.#takeFreeRepeat(command);
+  weigh(command: ClientCommand, user?: string): GatedWrite {
+    const listed = costOf(command);
+    // Otherwise a user could fill the log by opening sessions.
+    const cost = listed === 'exempt' && user !== undefined ? oneWrite : listed;
+    const isExempt = cost === 'exempt' || this.#takeFreeRepeat(command, user);
     return {
       command,
       database: databaseOf(command),
+      user,
       tokens: isExempt ? undefined : cost.writes,
       units: isExempt
         ? 0
@@ -76,9 +83,12 @@ export class WriteGate {
 
   /** After true, the caller proposes the write, and calls `leave` when it has any outcome. After false, it calls `wait`. */
   tryEnter(write: GatedWrite): boolean {
-    const { database, tokens } = write;
+    const { database, user, tokens } = write;
     const needsTurn =
-      tokens !== undefined && (this.#queues.mustWait(database) || this.#crowdsOthers(database));
+      tokens !== undefined &&
+      (this.#queues.mustWait(database, user) ||
+        this.#crowdsOthers(database) ||
+        (user !== undefined && this.#crowdsOthers(database, user)));
     if (needsTurn || this.#findObstacle(write) !== undefined) return false;
     this.#enter(write);
     return true;
@@ -90,8 +100,9 @@ export class WriteGate {
     deadline: number,
     settle: (refusal?: RateLimitedError | OverloadedError) => void,
   ): void {
-    const { database, tokens, units } = write;
+    const { database, user, tokens, units } = write;
     this.#queues.add(database, deadline, {
+      user,
       tokens,
       units,
       findObstacle: () => this.#findObstacle(write),
@@ -102,15 +113,15 @@ export class WriteGate {
       refuse: (isOverRate) =>
         settle(
           isOverRate && write.slowedBy === undefined
-            ? this.rate.refuse(database)
+            ? this.rate.refuse(database, user)
             : overloadedBy(write.slowedBy),
         ),
     });
   }
 
   /** Lets no write in before it returns, so it may be called while the Raft node reports outcomes. */
-  leave({ database, units }: GatedWrite): void {
-    this.#inFlight.add(database, -units);
+  leave({ database, user, units }: GatedWrite): void {
+    this.#inFlight.add(database, -units, user);
     this.#queues.onCapacity();
   }
 
@@ -128,25 +139,26 @@ export class WriteGate {
   }
 
   /** A lone database takes no turns: they would split its batches, which costs throughput on a slow disk. */
-  #crowdsOthers(database: number): boolean {
-    const held = this.#inFlight.heldBy(database);
+  #crowdsOthers(database: number, user?: string): boolean {
+    const held = this.#inFlight.heldBy(database, user);
     return held >= unitsPerRound && held < this.#inFlight.total;
   }
 
   /** The rate limit must not keep a client from learning that its write was applied. But a repeat is a log entry too. */
-  #takeFreeRepeat(command: ClientCommand): boolean {
+  #takeFreeRepeat(command: ClientCommand, user: string | undefined): boolean {
     if (command.kind !== 'atomic' || command.idempotency === undefined) return false;
     const { database, idempotency } = command;
     const isFree =
       this.rate.isLimited(database) &&
-      this.#repeats.delayMs(database) === 0 &&
+      this.#repeats.delayMs(database, 0, user) === 0 &&
       this.#state.hasIdempotencyKey(database, idempotency.key, command);
-    if (isFree) this.#repeats.take(database, 1);
+    if (isFree) this.#repeats.take(database, 1, user);
     return isFree;
   }
 
   #findObstacle(write: GatedWrite): 'capacity' | 'backlog' | undefined {
-    if (write.units > 0 && !this.#inFlight.hasRoom(write.database, write.units)) return 'capacity';
+    if (write.units > 0 && !this.#inFlight.hasRoom(write.database, write.units, write.user))
+      return 'capacity';
     write.slowedBy = this.#takeCredits(write);
     return write.slowedBy === undefined ? undefined : 'backlog';
   }
@@ -164,9 +176,9 @@ export class WriteGate {
     return undefined;
   }
 
-  #enter({ database, tokens, units }: GatedWrite): void {
-    if (tokens !== undefined) this.rate.take(database, tokens);
-    this.#inFlight.add(database, units);
+  #enter({ database, user, tokens, units }: GatedWrite): void {
+    if (tokens !== undefined) this.rate.take(database, tokens, user);
+    this.#inFlight.add(database, units, user);
   }
 }
 

@@ -96,7 +96,12 @@ export class ChangesHub implements ChangesPort {
   constructor(deps: ChangesHubDeps) {
     const { clock, catalog, watchedRanges } = deps;
     this.#deps = deps;
-    this.#queue = new WaitQueue({ clock, catalog, onTurn: () => undefined });
+    this.#queue = new WaitQueue({
+      clock,
+      catalog,
+      onTurn: () => undefined,
+      reads: deps.gateway.reads,
+    });
     this.#matchedUpTo = deps.changes().newest;
     watchedRanges.onMarked(() => this.#matchSoon());
   }
@@ -231,9 +236,9 @@ export class ChangesHub implements ChangesPort {
     yield this.#resync('rangeDeleted', reader.database, deletion.index);
   }
 
-  #countReads({ database }: Reader, commits: readonly CommittedChanges[]): void {
+  #countReads({ database, waiter }: Reader, commits: readonly CommittedChanges[]): void {
     const count = commits.reduce((sum, { changes }) => sum + changes.length, 0);
-    this.#deps.gateway.reads.add(database, count);
+    this.#deps.gateway.reads.add(database, count, waiter.user);
   }
 
   /** Reads about one message of commits from the reader's position. The reader stays due if more remain. */
@@ -335,19 +340,19 @@ export class ChangesHub implements ChangesPort {
   }
 
   #open(
-    { range }: ChangesParams,
+    { range, user }: ChangesParams,
     position: LogIndex,
   ): { readonly reader: Reader; readonly close: () => void } {
     const { database } = range;
-    if (!this.#readers.hasRoom(database)) {
+    if (!this.#readers.hasRoom(database, 1, user)) {
       throw new OverloadedError(
-        `too many change streams on this node: this database is at its share of ${changeReadersMax}; read on another node`,
+        `too many change streams on this node: this ${user === undefined ? 'database' : 'user'} is at its share of ${changeReadersMax}; read on another node`,
       );
     }
-    this.#readers.add(database, 1);
+    this.#readers.add(database, 1, user);
     const reader: Reader = {
       database,
-      waiter: this.#queue.join(database, 0),
+      waiter: this.#queue.join(database, 0, user),
       offset: this.#deps.catalog().slots.offsetOf(database),
       position,
       delivered: position,
@@ -362,7 +367,7 @@ export class ChangesHub implements ChangesPort {
     });
     const close = (): void => {
       if (!this.#queue.leave(reader.waiter)) return;
-      this.#readers.add(database, -1);
+      this.#readers.add(database, -1, user);
       marks.close();
     };
     return { reader, close };

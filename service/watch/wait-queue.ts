@@ -4,13 +4,19 @@
  *
  * The queue runs in its own event loop turns, with bounded work per turn, so that many waiters never block other work.
  * Databases take turns within it. A busy waiter runs at most once per `gapMs`; an idle one runs immediately.
+ *
+ * A user's waiters are held while the user is over the rate of reads (U-4). They stay due, so no change is lost.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
+import { partyOf } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
 import type { CatalogReads } from '../../storage/index.ts';
+import type { ClientReads } from '../ports/gateway.ts';
 
 /** The work units after which a turn yields. */
 const workPerTurn = 1024;
+/** Held waiters are queued again less often the more waiters there are, which bounds that work. */
+const holdMsPerWaiter = 0.05;
 
 export interface Callee {
   /** `isActive` is false if the wait has ended. Returns the work done, in units of about a microsecond. */
@@ -19,6 +25,9 @@ export interface Callee {
 
 export type Waiter = {
   readonly database: number;
+  readonly user: string | undefined;
+  /** It may have to end, so its next turn does not wait for the rate. */
+  isUrgent: boolean;
   /** It has unread changes. */
   isDue: boolean;
   /** Tokens or databases have changed since its access was last checked. */
@@ -33,7 +42,10 @@ export type Waiter = {
   callee: Callee | undefined;
 };
 
+type Hold = { readonly waiters: Set<Waiter>; readonly timer: Timer };
+
 export type WaitQueueDeps = {
+  readonly reads: Pick<ClientReads, 'streamDelayMs'>;
   readonly clock: Clock;
   readonly catalog: () => Pick<CatalogReads, 'version'>;
   /** Called at the start of each turn, to mark waiters as due. */
@@ -44,6 +56,8 @@ export class WaitQueue {
   readonly #deps: WaitQueueDeps;
   readonly #waiters = new Set<Waiter>();
   readonly #queue = new Turns<Waiter>();
+  /** By `partyOf`. */
+  readonly #holds = new Map<number | string, Hold>();
   /** The catalog, and its version, at the last `onApplied`. */
   #catalog: Pick<CatalogReads, 'version'>;
   #catalogVersion: number;
@@ -61,9 +75,11 @@ export class WaitQueue {
   }
 
   /** Adds a waiter that starts out due and with its access unchecked. */
-  join(database: number, gapMs: number): Waiter {
+  join(database: number, gapMs: number, user?: string): Waiter {
     const waiter: Waiter = {
       database,
+      user,
+      isUrgent: false,
       gapMs,
       isDue: true,
       needsAccessCheck: true,
@@ -79,7 +95,8 @@ export class WaitQueue {
   leave(waiter: Waiter): boolean {
     if (!this.#waiters.delete(waiter)) return false;
     waiter.timer?.cancel();
-    this.#queue.delete(waiter.database, waiter);
+    this.#queue.delete(waiter.database, waiter, waiter.user);
+    this.#holdOf(waiter)?.waiters.delete(waiter);
     this.#call(waiter, false);
     return true;
   }
@@ -115,7 +132,10 @@ export class WaitQueue {
   }
 
   makeAllDue(): void {
-    for (const waiter of this.#waiters) this.makeDue(waiter);
+    for (const waiter of this.#waiters) {
+      waiter.isUrgent = true;
+      this.makeDue(waiter);
+    }
   }
 
   /** Call after each apply. Cheap unless tokens or databases have changed. */
@@ -125,6 +145,7 @@ export class WaitQueue {
     this.#catalog = catalog;
     this.#catalogVersion = catalog.version;
     for (const waiter of this.#waiters) {
+      waiter.isUrgent = true;
       waiter.needsAccessCheck = true;
       if (waiter.callee !== undefined) this.#enqueue(waiter);
     }
@@ -141,6 +162,7 @@ export class WaitQueue {
   stop(): void {
     this.#isStopped = true;
     this.#queue.clear();
+    for (const { timer } of this.#holds.values()) timer.cancel();
     for (const waiter of this.#waiters) this.#call(waiter, false);
   }
 
@@ -149,7 +171,7 @@ export class WaitQueue {
     const { clock } = this.#deps;
     const delayMs = waiter.gapMs === 0 ? 0 : waiter.lastReadAt + waiter.gapMs - clock.monotonic();
     if (delayMs <= 0) {
-      this.#queue.add(waiter.database, waiter);
+      this.#queue.add(waiter.database, waiter, waiter.user);
       this.scheduleTurn();
       return;
     }
@@ -173,5 +195,40 @@ export class WaitQueue {
     if (!this.#queue.isEmpty) this.scheduleTurn();
   }
 
-  readonly #serve = (waiter: Waiter): number => this.#call(waiter, true);
+  #holdOf({ database, user }: Waiter): Hold | undefined {
+    return this.#holds.size === 0 ? undefined : this.#holds.get(partyOf(database, user));
+  }
+
+  /** Held waiters keep their order, so that a user's busy stream cannot starve the user's other streams. */
+  #tryHolding(waiter: Waiter, user: string): boolean {
+    if (waiter.isUrgent) {
+      waiter.isUrgent = false;
+      this.#holdOf(waiter)?.waiters.delete(waiter);
+      return false;
+    }
+    const hold = this.#holdOf(waiter) ?? this.#beginHold(waiter.database, user);
+    hold?.waiters.add(waiter);
+    return hold !== undefined;
+  }
+
+  /** Returns undefined if the user may read. */
+  #beginHold(database: number, user: string): Hold | undefined {
+    const { clock, reads } = this.#deps;
+    const delayMs = reads.streamDelayMs(database, user);
+    if (delayMs === 0) return undefined;
+    const key = partyOf(database, user);
+    const waiters = new Set<Waiter>();
+    const timer = clock.after(Math.max(delayMs, holdMsPerWaiter * this.size), () => {
+      this.#holds.delete(key);
+      for (const waiter of waiters) this.#enqueue(waiter);
+    });
+    const hold = { waiters, timer };
+    this.#holds.set(key, hold);
+    return hold;
+  }
+
+  readonly #serve = (waiter: Waiter): number =>
+    waiter.user !== undefined && this.#tryHolding(waiter, waiter.user)
+      ? 1
+      : this.#call(waiter, true);
 }

@@ -62,7 +62,7 @@ type Read = {
 type Shared = {
   readonly queue: WaitQueue;
   /** Throws if this node's state must not be served. */
-  readonly read: (group: WatchGroup) => Read;
+  readonly read: (group: WatchGroup, user: string | undefined) => Read;
   readonly requireServed: (group: WatchGroup) => void;
   readonly leave: (group: WatchGroup, waiter: Waiter) => void;
   readonly clock: Clock;
@@ -96,11 +96,11 @@ export class WatchHub implements WatchPort {
       this.#lastRead = undefined;
       watchedKeys.takeMarks();
     };
-    this.#queue = new WaitQueue({ clock, catalog, onTurn });
+    this.#queue = new WaitQueue({ clock, catalog, onTurn, reads: gateway.reads });
     this.#shared = {
       clock,
       queue: this.#queue,
-      read: (group) => this.#read(group),
+      read: (group, user) => this.#read(group, user),
       requireServed: ({ database }) => requireServed(gateway.state, database),
       leave: (group, waiter) => this.#leave(group, waiter),
     };
@@ -118,12 +118,12 @@ export class WatchHub implements WatchPort {
 
   /** See `WatchPort`. Also ends with `TooStaleError` if this node has lost its state, or with the error of a get. */
   watch(params: WatchParams, receiver: Receiver<WatchedState>): Source {
-    const { database, keys, gapMs = 0, checkAccess } = params;
+    const { database, user, keys, gapMs = 0, checkAccess } = params;
     const keyBytes = keys.reduce((sum, { length }) => sum + length, 0);
-    this.#requireCapacity(database, keys.length, keyBytes);
+    this.#requireCapacity(database, keys.length, keyBytes, user);
     const group = this.#groupOf(database, keys, keyBytes);
-    this.#count(group, 1);
-    const waiter = this.#queue.join(database, gapMs);
+    this.#count(group, 1, user);
+    const waiter = this.#queue.join(database, gapMs, user);
     group.waiters.add(waiter);
     return new Watch(this.#shared, { group, waiter, checkAccess }, receiver);
   }
@@ -153,13 +153,13 @@ export class WatchHub implements WatchPort {
   }
 
   /** The watches of a group run consecutively and share one read, because nothing is applied during a turn. */
-  #read(group: WatchGroup): Read {
+  #read(group: WatchGroup, user: string | undefined): Read {
     const { gateway } = this.#deps;
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
     const { database, keys } = group;
     requireServed(gateway.state, database);
-    gateway.reads.add(database, keys.length);
+    gateway.reads.add(database, keys.length, user);
     if (this.#lastRead?.group === group) return this.#lastRead;
     const state = readKeys(gateway.state, database, keys);
     const linkCount = this.#markLinks(group);
@@ -208,7 +208,7 @@ export class WatchHub implements WatchPort {
   /** Idempotent. */
   #leave(group: WatchGroup, waiter: Waiter): void {
     if (!group.waiters.delete(waiter)) return;
-    this.#count(group, -1);
+    this.#count(group, -1, waiter.user);
     if (group.waiters.size === 0) {
       group.marks.close();
       group.linkMarks?.close();
@@ -218,21 +218,26 @@ export class WatchHub implements WatchPort {
   }
 
   /** Counts one watch of `group` in, or with -1 out. */
-  #count({ database, keys, keyBytes }: WatchGroup, sign: 1 | -1): void {
-    this.#watches.add(database, sign);
-    this.#keys.add(database, sign * keys.length);
-    this.#keyBytes.add(database, sign * keyBytes);
+  #count({ database, keys, keyBytes }: WatchGroup, sign: 1 | -1, user: string | undefined): void {
+    this.#watches.add(database, sign, user);
+    this.#keys.add(database, sign * keys.length, user);
+    this.#keyBytes.add(database, sign * keyBytes, user);
   }
 
-  #requireCapacity(database: number, keyCount: number, keyBytes: number): void {
+  #requireCapacity(
+    database: number,
+    keyCount: number,
+    keyBytes: number,
+    user: string | undefined,
+  ): void {
     const hasCapacity =
-      this.#watches.hasRoom(database) &&
-      this.#keys.hasRoom(database, keyCount) &&
-      this.#keyBytes.hasRoom(database, keyBytes);
+      this.#watches.hasRoom(database, 1, user) &&
+      this.#keys.hasRoom(database, keyCount, user) &&
+      this.#keyBytes.hasRoom(database, keyBytes, user);
     if (hasCapacity) return;
     const { watchesMax, watchedKeysMax, watchedKeyBytesMax } = limits;
     throw new OverloadedError(
-      `too many watches on this node: this database is at its share of ${watchesMax} watches, ${watchedKeysMax} keys and ` +
+      `too many watches on this node: this ${user === undefined ? 'database' : 'user'} is at its share of ${watchesMax} watches, ${watchedKeysMax} keys and ` +
         `${watchedKeyBytesMax} key bytes; watch on another node, or close unused watches`,
     );
   }
@@ -307,7 +312,7 @@ class Watch implements Source, Callee {
     // Cleared before the read, in the same turn, so that any later write makes the watch due again.
     waiter.isDue = false;
     if (waiter.gapMs > 0) waiter.lastReadAt = this.#shared.clock.monotonic();
-    return this.#shared.read(this.#group);
+    return this.#shared.read(this.#group, waiter.user);
   }
 
   #end(error?: unknown): void {

@@ -11,7 +11,11 @@ import { decodeCopy, decodeKept, decodeWire, fromU64, toU64 } from './raft-codec
 import type { ForwardOutcome } from '../../../service/index.ts';
 
 /** A command that only the leader of exactly this term may propose. */
-export type ForwardCommand = { readonly term: Term; readonly command: Uint8Array };
+export type ForwardCommand = {
+  readonly term: Term;
+  readonly command: Uint8Array;
+  readonly user?: string | undefined;
+};
 
 export type NumberedCommand = ForwardCommand & { readonly id: number };
 export type NumberedOutcome = { readonly id: number; readonly outcome: ForwardOutcome };
@@ -27,10 +31,11 @@ export function encodeForwardHandshake(handshake: Handshake): Uint8Array {
 export function encodeForwardCommands(commands: readonly NumberedCommand[]): Uint8Array {
   return wire.ForwardRequest.encode({
     commands: {
-      commands: commands.map(({ id, term, command }) => ({
+      commands: commands.map(({ id, term, command, user }) => ({
         id: toU64(id),
         term: toU64(term),
         command,
+        user,
       })),
     },
   }).finish();
@@ -43,10 +48,11 @@ export function decodeForward(bytes: Uint8Array): ForwardContent {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }
   if (!request.commands) throw new PeerProtocolError('the Forward message is empty');
-  const commands = request.commands.commands.map(({ id, term, command }) => ({
+  const commands = request.commands.commands.map(({ id, term, command, user }) => ({
     id: fromU64(id),
     term: asTerm(fromU64(term)),
     command,
+    user,
   }));
   return { kind: 'commands', commands };
 }

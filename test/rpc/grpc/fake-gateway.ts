@@ -43,6 +43,7 @@ export class FakeGateway implements Gateway {
   readCount = 0;
   readonly reads: Gateway['reads'] = {
     admit: () => undefined,
+    streamDelayMs: () => 0,
     addAdmitted: (_database, count) => void (this.readCount += count),
     add: (_database, count) => void (this.readCount += Math.max(0, count)),
   };
