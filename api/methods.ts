@@ -8,6 +8,7 @@ import { Backup } from '../protos/gen/backup.ts';
 import { Indexes } from '../protos/gen/index.ts';
 import { KV } from '../protos/gen/kv.ts';
 import { Queue } from '../protos/gen/queue.ts';
+import { SigningKeys } from '../protos/gen/signing.ts';
 
 type Policy = {
   /**
@@ -105,6 +106,18 @@ export const indexMethods = /* @__PURE__ */ withPolicies(Indexes, {
   ListIndexes: { access: 'read', retry: 'read', metric: 'admin', isRechecked: true },
   DropIndex: { access: 'write', retry: 'idempotent', metric: 'admin', audit: 'index.drop' },
   VerifyIndex: { access: 'read', retry: 'read', metric: 'admin', isRechecked: true },
+});
+
+// The group that owns the database serves these, because only it is sure to know of a revocation (Z-12).
+export const signingKeyMethods = /* @__PURE__ */ withPolicies(SigningKeys, {
+  AddSigningKey: { access: 'write', retry: 'idempotent', metric: 'admin', audit: 'signingKey.add' },
+  ListSigningKeys: { access: 'write', retry: 'read', metric: 'admin' },
+  RemoveSigningKey: {
+    access: 'write',
+    retry: 'idempotent',
+    metric: 'admin',
+    audit: 'signingKey.remove',
+  },
 });
 
 const cluster = { access: 'admin', retry: 'write', metric: 'admin' } as const;

@@ -82,6 +82,16 @@ Examples:
   kvorum token create --read-only --prefix users/ada --expire-in 1h
   kvorum token create --from-file /run/secrets/kvorum-token --token-file admin-token`;
 
+export const signingKeyHelp = `
+An application signs a token (a JWT) for each user with its private key. The cluster stores only the public key, and no
+such token. These commands need an admin token, or the database's own full token without prefixes or an expiry.
+
+Examples:
+  kvorum signing-key create --db shop > key.json
+  kvorum signing-key add public.pem --db shop --id 2027-01
+  kvorum signing-key list --db shop
+  kvorum signing-key remove 2027-01 --db shop`;
+
 export const indexHelp = `
 An index is a read-only key prefix that changes in the same commit as its entries. Any client can read it.
 

@@ -8,6 +8,7 @@ import type { RandomBytes } from './access-token.ts';
 import { declareBench } from './bench/bench-options.ts';
 import type { RawBenchOptions } from './bench/bench-options.ts';
 import { databaseCommand, tokenCommand } from './catalog/catalog-commands.ts';
+import { signingKeyCommand } from './catalog/signing-key-commands.ts';
 import { choiceOption } from './common/choice-option.ts';
 import { findClientToken } from './common/client-token.ts';
 import { clusterCommand, membersCommand } from './cluster/cluster-commands.ts';
@@ -169,6 +170,7 @@ class ProgramRun {
       groupCommand(this.#run),
       databaseCommand(this.#run),
       tokenCommand(this.#run).addCommand(resetAdminCommand(this.#offlineContext)),
+      signingKeyCommand(this.#run),
       kvCommand(this.#run, this.#deps),
       indexCommand(this.#run),
       queueCommand(this.#run),

@@ -80,3 +80,4 @@ export { ScheduleService } from './grpc/schedule-service.ts';
 export { GroupCaller } from './peer/group-calls.ts';
 export { PulledCall } from './relay/pulled-call.ts';
 export { fetchLogPart, logPartBytes } from './peer/log-fetch.ts';
+export { readSigningKey } from './codec/signing-key-codec.ts';

@@ -12,6 +12,7 @@ const publicNames = [
   ...withJson,
   'admin',
   'backup',
+  'signing',
   'health',
   ...withJson.map((name) => `gen/${name}_json`),
 ];

@@ -144,7 +144,7 @@ export function tokenCommand(run: Run): Command {
 }
 
 /** Builds the action of a command that takes one argument, `--dry-run` and `--yes`. */
-function withConfirmation(run: Run, act: typeof dropDatabase) {
+export function withConfirmation(run: Run, act: typeof dropDatabase) {
   return async (
     subject: string,
     raw: { readonly dryRun?: boolean; readonly yes?: boolean },

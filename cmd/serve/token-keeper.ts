@@ -14,6 +14,7 @@ import type { TokenRequest } from '../../api/index.ts';
 /** How long one attempt waits for a leader, and the pause before the next. */
 const attemptMs = 10_000;
 const pauseMs = 1000;
+const fullPauseMs = 5000;
 
 const files = {
   full: { name: 'token file', scope: 'the default database' },
@@ -85,6 +86,9 @@ export class TokenKeeper {
         return;
       }
       logger.error({ err: error }, `failed to create the token from the ${name}`);
+      // The end of an upgrade makes room.
+      if (error.code === 'CATALOG_FULL')
+        this.#timer = clock.after(fullPauseMs, () => void this.#attempt());
     }
     this.#isSettled = true;
   }

@@ -36,10 +36,7 @@ export function decodeCreateToken(request: wire.CreateTokenRequest): TokenReques
   requireValid(tokenKind !== undefined, `The token kind ${request.kind} is unknown.`);
   requireValid(sha256.length === hashBytes, 'The field sha256 must have 32 bytes.');
   requireValid(tokenKind !== 'admin' || database === '', 'An admin token cannot have a database.');
-  requireValid(
-    label.length <= tokenLabelCharactersMax && !/\p{Cc}/u.test(label),
-    `A label must have at most ${tokenLabelCharactersMax} characters, and no control characters.`,
-  );
+  requireLabel(label);
   const scope = decodeScope(request);
   requireValid(
     tokenKind !== 'admin' || scope === undefined,
@@ -103,4 +100,11 @@ export function requireUuid(id: string): string {
 export function requireTokenId(id: string): string {
   requireValid(/^[0-9a-f]{16}$/.test(id), 'The id of a token must be 16 hex digits in lower case.');
   return id;
+}
+
+export function requireLabel(label: string): void {
+  requireValid(
+    label.length <= tokenLabelCharactersMax && !/\p{Cc}/u.test(label),
+    `A label must have at most ${tokenLabelCharactersMax} characters, and no control characters.`,
+  );
 }

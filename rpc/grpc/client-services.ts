@@ -69,6 +69,7 @@ export class ClientServices {
       new IndexService(deps),
       new AdminService(deps),
       deps.catalog,
+      deps.catalog?.signingKeys,
       deps.catalog && deps.groups && new GroupService(deps.groups, deps.catalog),
       openBackup && new BackupService({ ...deps, openBackup }),
       continuousBackup && new ContinuousBackupService(continuousBackup, deps.groups),

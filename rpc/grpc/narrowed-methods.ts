@@ -46,7 +46,7 @@ function openUpload<Message extends { readonly blob: number }>(
   return { ...message, blob: ids.open(message.blob) };
 }
 
-/** The methods that need an admin token are denied too. */
+/** The methods that need an admin token, and those for signing keys, are denied too. */
 export const narrowedRules: {
   readonly [Name in Exclude<keyof Methods, 'Pipeline' | 'Identify'>]: NarrowedRule<
     ReturnType<Methods[Name]['request']['decode']>,

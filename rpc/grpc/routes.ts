@@ -9,6 +9,7 @@ import {
   kvMethods,
   PermissionDeniedError,
   queueMethods,
+  signingKeyMethods,
 } from '../../api/index.ts';
 import type { Method } from '../../api/index.ts';
 import type { SessionRequest } from '../../api/model/index.ts';
@@ -25,6 +26,7 @@ const methods = {
   ...kvMethods,
   ...queueMethods,
   ...indexMethods,
+  ...signingKeyMethods,
   ...adminMethods,
   ...backupMethods,
 };
@@ -183,7 +185,7 @@ export function requireAccess(
 ): void {
   if (prefixes !== undefined && allowsPrefixes !== true) {
     throw new PermissionDeniedError(
-      'a token with key prefixes cannot use queues or schedules, or manage indexes',
+      'a token with key prefixes cannot use queues or schedules, or manage indexes or signing keys',
     );
   }
   if (isReadOnly && access === 'write') throw new PermissionDeniedError('the token is read-only');

@@ -75,6 +75,11 @@ export const versionstamp = hex(/^[0-9a-fA-F]{20}$/, 'a versionstamp of 20 hex d
 export const messageId = hex(/^[0-9a-fA-F]{24}$/, 'the id of a message, of 24 hex digits');
 export const delivery = hex(/^(?:[0-9a-fA-F]{2}){1,160}$/, 'the delivery of a message');
 export const hexCursor = hex(/^(?:[0-9a-fA-F]{2})*$/, 'the cursor of the previous response');
+export const signingKey = scalar(
+  { description: 'A public key: a JWK, or a string with PEM.' },
+  'a public key',
+  (json) => stringOf(json) ?? json,
+);
 export const ignored = optional(scalar({ description: 'Ignored.' }, 'anything', () => true));
 
 function hex(pattern: RegExp, expected: string): Input<Uint8Array> {

@@ -26,6 +26,10 @@ export const time = scalar<number>(
 export const hex = scalar<Uint8Array>(text.schema, (bytes) => `"${hexOf(bytes)}"`);
 export const key = scalar<Uint8Array>(schemas.Key, (bytes) => JSON.stringify(encodeKeyPath(bytes)));
 export const conditions = scalar<unknown>(schemas.Where, JSON.stringify);
+export const jwk = scalar<string>(
+  { type: 'object', additionalProperties: text.schema },
+  (json) => json,
+);
 export const message = scalar<Uint8Array>(schemas.Value, (bytes) =>
   encodeJsonValue({ encoding: 'v8', bytes }),
 );

@@ -6,6 +6,7 @@ import {
   kvMethods,
   OutcomeUnknownError,
   queueMethods,
+  signingKeyMethods,
 } from '../../api/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
 import { AtomicSession } from '../../protos/gen/relay.ts';
@@ -22,10 +23,12 @@ type Deps = { readonly relay: Relay; readonly calls: CallWrapper; readonly clock
 
 const { Settle, DeleteSchedule } = queueMethods;
 const { DropIndex } = indexMethods;
+const { RemoveSigningKey } = signingKeyMethods;
 
 const absenceTests = new Map<string, (response: Uint8Array) => boolean>([
   [DeleteSchedule.path, (bytes) => !DeleteSchedule.response.decode(bytes).existed],
   [DropIndex.path, (bytes) => !DropIndex.response.decode(bytes).existed],
+  [RemoveSigningKey.path, (bytes) => !RemoveSigningKey.response.decode(bytes).existed],
   [
     Settle.path,
     (bytes) => {

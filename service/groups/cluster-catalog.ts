@@ -3,12 +3,13 @@ import { featureVersions } from '../../api/model/index.ts';
 import {
   GroupConflictError,
   NoLeaderError,
+  UpgradeRequiredError,
   type GroupsOverview,
   GroupUnavailableError,
 } from '../../api/index.ts';
 import type { Replacement } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
-import { ignoreFailure, reasonOf } from '../../base/errors.ts';
+import { ignoreFailure, KvorumError, reasonOf } from '../../base/errors.ts';
 import {
   decodeCommandResult,
   encodeCommand,
@@ -68,29 +69,57 @@ export class ClusterCatalog {
     return decodeCommandResult((await this.administer({ create }, deadline)).result);
   }
 
-  /** Commits a command about databases, tokens or quotas. */
+  /** Commits a command about databases, tokens, signing keys or quotas. */
   async write(command: ClientCommand, deadline: MonotonicMs): Promise<CommandResult> {
     const { directory, isIsolated, deps } = this.#context;
     this.#requireEnlisted();
     if (directory.identity === undefined) return await deps.gateway.write(command, { deadline });
+    if (command.kind === 'addSigningKey' || command.kind === 'removeSigningKey')
+      return await this.#changeKeys(command, deadline);
     if (isIsolated && ['createToken', 'revokeToken', 'setBackup'].includes(command.kind))
       return await deps.gateway.write(command, { deadline });
     if (command.kind !== 'setQuota') this.#context.requireConnected();
     if (command.kind === 'createDatabase') return await this.create(command, deadline);
     if (command.kind === 'replaceDatabase') return await this.#replace(command, deadline);
     const group = command.kind === 'setQuota' ? this.#ownerOf(command.database) : 0;
+    return await this.#writeIn(group, command, deadline);
+  }
+
+  /** This group owns the database. It stores no keys below their cluster version, whatever the first group does. */
+  async #changeKeys(command: ClientCommand, deadline: MonotonicMs): Promise<CommandResult> {
+    const { isIsolated, deps } = this.#context;
+    const needed = featureVersions.signingKeys;
+    if (isIsolated) {
+      const result = await deps.gateway.write(command, { deadline });
+      if (command.kind === 'removeSigningKey')
+        this.requireRevokedEverywhere('signing key', 'remove');
+      return result;
+    }
+    await awaitClusterVersion(needed, { deadline }, deps);
+    return await this.#writeIn(0, command, deadline).catch((error: unknown) => {
+      // A leader of an older release cannot decode the command.
+      const isOlder = error instanceof KvorumError && error.code === 'INVALID_REQUEST';
+      throw isOlder ? new UpgradeRequiredError(needed, featureVersions.groups) : error;
+    });
+  }
+
+  async #writeIn(
+    group: number,
+    command: ClientCommand,
+    deadline: MonotonicMs,
+  ): Promise<CommandResult> {
     return decodeCommandResult(
       (await this.#links.call(group, { write: encodeCommand(command) }, deadline)).result,
     );
   }
 
   /** Call after a revocation, which a detached group commits alone (Z-12). */
-  requireRevokedEverywhere(): void {
+  requireRevokedEverywhere(noun = 'token', verb: 'revoke' | 'remove' = 'revoke'): void {
     const { isIsolated, groups, own } = this.#context;
     const others = groups.filter(({ number }) => number !== own.number).map(({ name }) => name);
     if (isIsolated && others.length > 0)
       throw new GroupUnavailableError(
-        `the token is revoked only in this detached group, not in ${others.join(', ')}; revoke it again after "kvorum group reconnect"`,
+        `the ${noun} is ${verb}d only in this detached group, not in ${others.join(', ')}; ${verb} it again after "kvorum group reconnect"`,
       );
   }
 

@@ -1,4 +1,4 @@
-/** Creating and moving databases, and changing tokens, on the first group's leader. */
+/** Creating and moving databases, and changing tokens and signing keys, on the first group's leader. */
 import { DatabaseNotFoundError, GroupConflictError, NoLeaderError } from '../../api/index.ts';
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
@@ -59,12 +59,7 @@ export class DatabaseAdmin {
   /** What takes access away is acknowledged only once every group that could grant it has the change (Z-12). */
   async write(command: ClientCommand, { deadline }: LeaderCall): Promise<CommandResult> {
     const { gateway, machine } = this.#context.deps;
-    const token =
-      command.kind === 'revokeToken' ? machine.catalog.findTokenById(command.id) : undefined;
-    const dropped =
-      command.kind === 'dropDatabase' ? machine.catalog.findById(command.id) : undefined;
-    const database =
-      token === undefined || token.tokenKind === 'admin' ? dropped?.number : token.database;
+    const database = this.#findAffected(command);
     const before = machine.catalog.directory.residenceOf(database ?? 0);
     const result = await gateway.write(command, { deadline });
     if (command.kind === 'loadDatabase' && command.action.kind !== 'publish') return result;
@@ -84,6 +79,16 @@ export class DatabaseAdmin {
     if (owner === undefined) await this.#writer.publish(deadline, mustConfirm);
     else await this.#writer.publish(deadline, (number) => number === owner).catch(ignoreFailure);
     return result;
+  }
+
+  /** Returns the database whose groups must confirm the command. */
+  #findAffected(command: ClientCommand): number | undefined {
+    const { catalog } = this.#context.deps.machine;
+    if (command.kind === 'addSigningKey' || command.kind === 'removeSigningKey')
+      return command.database;
+    if (command.kind === 'dropDatabase') return catalog.findById(command.id)?.number;
+    const token = command.kind === 'revokeToken' ? catalog.findTokenById(command.id) : undefined;
+    return token?.tokenKind === 'admin' ? undefined : token?.database;
   }
 
   async move(

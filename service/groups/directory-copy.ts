@@ -1,5 +1,6 @@
 /** Both ends of copying the directory (Z-2): its recent changes, or else all of it, page by page. */
 import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Term } from '../../base/brand.ts';
 import {
@@ -29,8 +30,10 @@ export async function servePull(
   const { version } = context.directory;
   const changes = isFull ? undefined : findChanges(context, since);
   const backup = backupCommandOf(context);
-  if (changes !== undefined)
-    return { version, backup, hasHistories, records: toStoredRecords(changes) };
+  if (changes !== undefined) {
+    const keyRingCount = context.deps.machine.catalog.countKeyRings() || undefined;
+    return { version, backup, hasHistories, keyRingCount, records: toStoredRecords(changes) };
+  }
   const request = { ...pageLimit, after: textOfBytes(after) };
   const { records, last } = await context.read(
     async (view) => await readPage(view, directoryPrefixes, request),
@@ -76,10 +79,11 @@ export async function copyDirectory(
   links: GroupLinks,
   term: Term,
   source: Callee,
+  options = { isFull: false },
 ): Promise<wire.Pulled> {
   // Later pages may be newer, and the next call takes the changes since the first.
   let first: wire.Pulled | undefined;
-  for await (const { changes, page, isLast } of compareDirectory(context, links, source)) {
+  for await (const { changes, page, isLast } of compareDirectory(context, links, source, options)) {
     first ??= page;
     if (page.version < context.directory.version)
       throw new GroupConflictError('the first group has an older directory than this one');
@@ -96,7 +100,20 @@ export async function copyDirectory(
       await context.change(term, { mirror: { records: toStoredRecords(changes), version } });
   }
   invariant(first !== undefined, 'a directory has a page');
-  return first;
+  return lacksKeyRings(context, first)
+    ? await copyDirectory(context, links, term, source, { isFull: true })
+    : first;
+}
+
+/** A group passes over signing keys until it has their cluster version, so the recent changes do not have them all. */
+function lacksKeyRings(
+  { deps: { machine } }: GroupContext,
+  { keyRingCount = 0 }: wire.Pulled,
+): boolean {
+  return (
+    machine.clusterVersion >= featureVersions.signingKeys &&
+    machine.catalog.countKeyRings() < keyRingCount
+  );
 }
 
 /** Unless `isFull`, `source` may send only its recent changes. The deletions of a page come before its records. */

@@ -8,7 +8,12 @@ import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { CoreEvent, Entry, ProposalOutcome, RaftNode, ReadTicket } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../storage/index.ts';
-import { clusterVersionOf, storesMore, UnappliedEntries } from '../../storage/index.ts';
+import {
+  clusterVersionOf,
+  changesAccess,
+  storesMore,
+  UnappliedEntries,
+} from '../../storage/index.ts';
 import { AppliedWaiters } from './applied-waiters.ts';
 import {
   DiskFullError,
@@ -354,7 +359,7 @@ export class RequestGateway implements Gateway {
     const { fullDisks } = this.#requireNode();
     const isCrowding =
       'database' in command &&
-      command.kind !== 'createToken' &&
+      !changesAccess(command) &&
       this.#deps.crowdsDisk?.(databaseOf(command)) === true;
     if ((fullDisks.length === 0 && !isCrowding) || !storesMore(command) || this.#isRepeat(command))
       return undefined;

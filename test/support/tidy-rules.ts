@@ -208,7 +208,7 @@ const packages: Readonly<Record<string, Allowed>> = {
     'uplot',
     'wouter',
   ],
-  cmd: ['@peculiar/x509', 'commander', 'pino', 'reflect-metadata', 'yaml'],
+  cmd: ['@peculiar/x509', 'commander', 'jose', 'pino', 'reflect-metadata', 'yaml'],
   client: ['jose'],
   service: ['jose'],
   bin: [],

@@ -12,6 +12,7 @@ import { CatalogClient } from './catalog-client.ts';
 import { ContinuousBackupClient } from './continuous-backup-client.ts';
 import { GroupClient } from './group-client.ts';
 import { QueueClient } from './queue-client.ts';
+import { SigningKeyClient } from './signing-key-client.ts';
 
 /** A node that does not return its status within this time counts as unreachable. */
 const statusTimeoutMsMax = 2_000;
@@ -32,6 +33,7 @@ export class ClusterClient extends KvorumClient {
   readonly continuousBackup: ContinuousBackupClient;
   readonly groups: GroupClient;
   readonly queues: QueueClient;
+  readonly signingKeys: SigningKeyClient = new SigningKeyClient(this);
   readonly #options: KvorumClientOptions;
   readonly #deps: Required<Deps>;
   /** For the status of members that are not among the endpoints. Never pruned, because a cluster has few addresses. */

@@ -15,9 +15,19 @@ import {
   type CommandResult,
 } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
-import { featureVersions, defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
+import {
+  featureVersions,
+  defaultDatabaseId,
+  formatUuid,
+  tokenLimits,
+} from '../../../api/model/index.ts';
 import type { Quota, Usage } from '../../../api/model/index.ts';
-import { LocalReads, type Gateway, type ClusterCatalog } from '../../../service/index.ts';
+import {
+  awaitClusterVersion,
+  LocalReads,
+  type Gateway,
+  type ClusterCatalog,
+} from '../../../service/index.ts';
 import {
   decodeCreateToken,
   decodeLoadDatabase,
@@ -35,6 +45,7 @@ import {
   DatabaseNotFoundError,
   InvalidRequestError,
   TokenNotFoundError,
+  UpgradeRequiredError,
   numberByTokenKind,
   groupNameRule,
   isGroupName,
@@ -43,12 +54,15 @@ import type { TokenRequest } from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import type { Action } from '../routes.ts';
+import { SigningKeyService } from './signing-key-service.ts';
 import { isRegionName, regionNameRule } from '../../../base/region.ts';
 
 export type CatalogServiceDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
   readonly random: Random;
+  /** For the simulator. Secrets are not drawn from `random`, which is predictable. */
+  readonly secretHex?: (byteCount: number) => string;
   /** Read at every use: it changes when the cluster becomes a group. */
   readonly clusterId: ClusterId;
   /** Absent: the cluster cannot have groups. */
@@ -73,12 +87,19 @@ const measureMsMax = 2000;
 
 /** All calls reject with a `KvorumError`. */
 export class CatalogService {
+  readonly signingKeys: SigningKeyService;
   readonly #deps: CatalogServiceDeps;
   readonly #reads: LocalReads;
 
   constructor(deps: CatalogServiceDeps) {
     this.#deps = deps;
     this.#reads = new LocalReads(deps);
+    this.signingKeys = new SigningKeyService({
+      reads: this.#reads,
+      catalog: () => deps.catalog(),
+      write: async (command, deadline) => await this.#write(command, deadline),
+      secretHex: deps.secretHex ?? ((byteCount) => randomBytes(byteCount).toString('hex')),
+    });
   }
 
   get #defaultId(): string {
@@ -309,6 +330,7 @@ export class CatalogService {
     // A secret, so it is not drawn from the injected `Random`.
     const salt = scope?.prefixes.length ? { salt: randomBytes(16).toString('hex') } : undefined;
     const scoped = scope === undefined ? command : { ...command, scope, ...salt };
+    const hadShares = this.#deps.gateway.state.clusterVersion >= featureVersions.tokenShares;
     const { outcome, ...stored } = await this.#write(scoped, deadline);
     switch (outcome) {
       case 'done':
@@ -328,7 +350,13 @@ export class CatalogService {
         requireValid(stored.id !== id, "The token's expiry is in the past by the cluster's clock.");
         throw noDatabase(request.database ?? '');
       case 'limit':
-        throw new CatalogFullError('the maximum number of tokens is reached; revoke some first');
+        if (hadShares) throw tooManyTokens(request);
+        await awaitClusterVersion(featureVersions.tokenShares, { deadline }, this.#deps).catch(
+          (error: unknown) => {
+            throw error instanceof UpgradeRequiredError ? tooManyTokensWithoutShares() : error;
+          },
+        );
+        return await this.ensureToken(request, deadline);
       default:
         return assertNever(outcome);
     }
@@ -425,6 +453,26 @@ function catalogResultOf(result: CommandResult): CatalogResult {
 
 function noDatabase(name: string): DatabaseNotFoundError {
   return new DatabaseNotFoundError(`there is no database "${name.slice(0, 64)}"`);
+}
+
+function tooManyTokens({
+  tokenKind,
+  database = defaultDatabaseName,
+}: TokenRequest): CatalogFullError {
+  if (tokenKind === 'admin')
+    return new CatalogFullError(
+      'the maximum number of admin tokens is reached; revoke some, or run "kvorum token reset-admin"',
+    );
+  const { tokensReserved, tokensMax } = tokenLimits;
+  return new CatalogFullError(
+    `the maximum number of tokens is reached for the database "${database}": its own ${tokensReserved} places and the ${tokensMax} that all databases share are taken; revoke some of its tokens, and give users signed tokens, which are not stored (see "kvorum signing-key")`,
+  );
+}
+
+function tooManyTokensWithoutShares(): CatalogFullError {
+  return new CatalogFullError(
+    `the maximum number of tokens is reached; revoke some that have no expiry, or finish the upgrade to cluster version ${featureVersions.tokenShares}, which has room for admin tokens and for each database, and signed tokens`,
+  );
 }
 
 function tooManyDatabases(): CatalogFullError {

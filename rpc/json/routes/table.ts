@@ -4,6 +4,7 @@ import { indexRoutes } from './indexes.ts';
 import { queueRoutes } from './queues.ts';
 import { readRoutes } from './reads.ts';
 import { scheduleRoutes } from './schedules.ts';
+import { signingKeyRoutes } from './signing-keys.ts';
 import { streamRoutes } from './streams.ts';
 import { writeRoutes } from './writes.ts';
 
@@ -16,4 +17,5 @@ export const routes: Readonly<Record<string, Route>> = {
   ...queueRoutes,
   ...scheduleRoutes,
   ...indexRoutes,
+  ...signingKeyRoutes,
 };

@@ -6,6 +6,7 @@ import {
   kvMethods,
   LimitExceededError,
   queueMethods,
+  signingKeyMethods,
 } from '../../../api/index.ts';
 import { AtomicRequest } from '../../../protos/gen/kv.ts';
 import { BoundedReader } from '../../../protos/message-reader.ts';
@@ -38,6 +39,7 @@ const methods = Object.entries({
   ...kvMethods,
   ...queueMethods,
   ...indexMethods,
+  ...signingKeyMethods,
   ...adminMethods,
   ...backupMethods,
 });

@@ -6,6 +6,7 @@ import {
   indexMethods,
   kvMethods,
   queueMethods,
+  signingKeyMethods,
   UnauthenticatedError,
 } from '../../../api/index.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
@@ -26,6 +27,7 @@ const methods = Object.values({
   ...kvMethods,
   ...queueMethods,
   ...indexMethods,
+  ...signingKeyMethods,
   ...adminMethods,
   ...backupMethods,
 });

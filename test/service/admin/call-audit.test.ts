@@ -13,6 +13,7 @@ import {
   indexMethods,
   kvMethods,
   queueMethods,
+  signingKeyMethods,
 } from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { encodeAtomicRequest } from '../../../client/core/index.ts';
@@ -113,6 +114,7 @@ const methods = Object.entries<Method>({
   ...kvMethods,
   ...queueMethods,
   ...indexMethods,
+  ...signingKeyMethods,
   ...adminMethods,
   ...backupMethods,
 });

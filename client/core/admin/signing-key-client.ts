@@ -1,0 +1,37 @@
+/** Manages the signing keys of the client's database. */
+import { signingKeyMethods } from '../../../api/index.ts';
+import { hexOf } from '../../../base/byte-arrays.ts';
+import type * as wire from '../../../protos/gen/signing.ts';
+import type { KvorumClient } from '../../transport/client.ts';
+import { explainingUnknownMethods } from '../older-nodes.ts';
+
+export class SigningKeyClient {
+  readonly #client: Pick<KvorumClient, 'call'>;
+
+  constructor(client: Pick<KvorumClient, 'call'>) {
+    this.#client = explainingUnknownMethods(client);
+  }
+
+  async add(
+    key: Omit<wire.IAddSigningKeyRequest, 'requestId'>,
+  ): Promise<wire.AddSigningKeyResponse> {
+    return await this.#client.call(signingKeyMethods.AddSigningKey, {
+      requestId: newRequestId(),
+      ...key,
+    });
+  }
+
+  async list(): Promise<readonly wire.SigningKey[]> {
+    return (await this.#client.call(signingKeyMethods.ListSigningKeys, {})).keys;
+  }
+
+  /** Returns false if there is no such key. */
+  async remove(id: string): Promise<boolean> {
+    const request = { id, requestId: newRequestId() };
+    return (await this.#client.call(signingKeyMethods.RemoveSigningKey, request)).existed;
+  }
+}
+
+function newRequestId(): string {
+  return hexOf(crypto.getRandomValues(new Uint8Array(8)));
+}

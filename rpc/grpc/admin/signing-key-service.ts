@@ -1,0 +1,142 @@
+/** The SigningKeys service (U-2). The group that owns the database authorizes a change, and the first group commits it. */
+import {
+  AlreadyExistsError,
+  CatalogFullError,
+  DatabaseNotFoundError,
+  PermissionDeniedError,
+} from '../../../api/index.ts';
+import { signingKeysMax, type PublicSigningKey } from '../../../api/model/index.ts';
+import { requireValid } from '../../../api/wire/index.ts';
+import type { MonotonicMs } from '../../../base/brand.ts';
+import type * as wire from '../../../protos/gen/signing.ts';
+import type { CallAccess, LocalReads } from '../../../service/index.ts';
+import type {
+  CatalogReads,
+  CatalogResult,
+  ClientCommand,
+  SigningKey,
+} from '../../../storage/index.ts';
+import { requireLabel } from '../../codec/catalog-codec.ts';
+import { readPublicKey, requireKeyId } from '../../codec/signing-key-codec.ts';
+import type { Action } from '../routes.ts';
+
+type Deps = {
+  readonly reads: LocalReads;
+  readonly catalog: () => CatalogReads;
+  readonly write: (command: ClientCommand, deadline: MonotonicMs) => Promise<CatalogResult>;
+  readonly secretHex: (byteCount: number) => string;
+};
+
+export class SigningKeyService {
+  readonly #deps: Deps;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  addSigningKey(request: wire.AddSigningKeyRequest): Action<Promise<wire.IAddSigningKeyResponse>> {
+    const { label } = request;
+    requireLabel(label);
+    const requestId = this.#requestIdOf(request);
+    const key = readPublicKey(request.publicKey, request.id || undefined);
+    const { id, algorithm } = key;
+    return {
+      describe: (database) => ({ database, id, algorithm, label }),
+      run: async (deadline, grant) => {
+        const before = await this.#read(grant, deadline);
+        const { database } = grant;
+        const secret = this.#deps.secretHex(16);
+        const result = await this.#deps.write(
+          { kind: 'addSigningKey', database, requestId, ...key, label, secret },
+          deadline,
+        );
+        if (result.outcome === 'done') return { id, algorithm };
+        throw refusalOf(result, key, before);
+      },
+    };
+  }
+
+  async listSigningKeys(
+    _: unknown,
+    deadline: MonotonicMs,
+    grant: CallAccess,
+  ): Promise<wire.IListSigningKeysResponse> {
+    const keys = await this.#read(grant, deadline);
+    return {
+      keys: keys.map(({ id, algorithm, publicKey, label, createdAt }) => ({
+        id,
+        algorithm,
+        publicKey,
+        label,
+        createdMs: createdAt,
+      })),
+    };
+  }
+
+  removeSigningKey(
+    request: wire.RemoveSigningKeyRequest,
+  ): Action<Promise<wire.IRemoveSigningKeyResponse>> {
+    const id = requireKeyId(request.id);
+    const requestId = this.#requestIdOf(request);
+    return {
+      describe: (database) => ({ database, id }),
+      run: async (deadline, grant) => {
+        await this.#read(grant, deadline);
+        const { database } = grant;
+        const { outcome } = await this.#deps.write(
+          { kind: 'removeSigningKey', database, requestId, id },
+          deadline,
+        );
+        if (outcome === 'exists')
+          throw new AlreadyExistsError(
+            `a signing key "${id}" was added after this request was first applied; remove it with a new request`,
+          );
+        return { existed: outcome === 'done' };
+      },
+    };
+  }
+
+  /** Authorizes after a strong read, so that a revoked token cannot add a key through a node that lags. */
+  async #read(grant: CallAccess, deadline: MonotonicMs): Promise<readonly SigningKey[]> {
+    if (grant.expiresMs !== undefined)
+      throw new PermissionDeniedError(
+        'a token with an expiry cannot manage signing keys, because a key would outlast the token',
+      );
+    const { database } = grant;
+    const read = (): readonly SigningKey[] => this.#deps.catalog().signingKeysOf(database);
+    const { result } = await this.#deps.reads.run({ kind: 'strong' }, deadline, { database, read });
+    return result;
+  }
+
+  #requestIdOf({ requestId }: { readonly requestId: string }): string {
+    requireValid(
+      /^(?:[0-9a-f]{16})?$/.test(requestId),
+      'The request id must be 16 lowercase hex digits.',
+    );
+    return requestId || this.#deps.secretHex(8);
+  }
+}
+
+function refusalOf(
+  result: CatalogResult,
+  { id }: PublicSigningKey,
+  known: readonly SigningKey[],
+): Error {
+  if (result.outcome === 'notFound') return new DatabaseNotFoundError('the database was dropped');
+  if (result.outcome === 'limit')
+    return new CatalogFullError(
+      `a database can have at most ${signingKeysMax} signing keys; remove one first`,
+    );
+  if (result.id === '')
+    return new AlreadyExistsError(
+      `the signing key "${id}" was removed after this request was first applied; add it with a new request`,
+    );
+  const rival = known.find(({ requestId }) => requestId === result.id);
+  if (rival === undefined)
+    return new AlreadyExistsError('the database already has this key or this id');
+  return new AlreadyExistsError(
+    rival.id === id
+      ? `another signing key has the id "${id}"; choose another id, or remove that key first`
+      : `the database already has this key, with the id "${rival.id}"`,
+  );
+}
