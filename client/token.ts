@@ -79,7 +79,8 @@ function prefixesOf(keys: unknown, name: string): readonly unknown[] | undefined
     throw invalid(`"${name}" may have ${signedTokenPrefixesMax} prefixes`);
   try {
     // Through the encoding, so that a prefix means what the same key means in a call.
-    return Array.from(keys, (key) => keyToJson(decodeStoredKey(encodeParts(partsOf(key)))));
+    const encoded = Array.from(keys, (key) => encodeParts(partsOf(key)));
+    return encoded.map((bytes) => keyToJson(partsOf(decodeStoredKey(bytes))));
   } catch (error) {
     throw invalid(`"${name}" has an invalid key part: ${reasonOf(error)}`);
   }
