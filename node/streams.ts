@@ -38,7 +38,7 @@ export class NodeStreams {
     const { watchedKeys, watchedRanges, watchedPages, queueChanges } = stateMachine;
     const catalog = (): CatalogReads => stateMachine.catalog;
     this.watches = new WatchHub({ clock, gateway, watchedKeys, catalog });
-    this.lists = new ListHub({ clock, gateway, watchedPages, catalog });
+    this.lists = new ListHub({ clock, gateway, watchedPages, catalog, watches: this.watches });
     this.changes = new ChangesHub({
       clock,
       gateway,

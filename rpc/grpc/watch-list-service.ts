@@ -34,7 +34,12 @@ export class WatchListService {
     const { gateway, lists } = this.#deps;
     const query = decodeWatchListRequest(request, database);
     const details = { withExpiry: request.withExpiry, withPrimaryKey: request.withPrimaryKey };
-    const params = { ...context, query, checkRange: () => prefixes?.requireList(query) };
+    const params = {
+      ...context,
+      query,
+      user: prefixes?.user,
+      checkRange: () => prefixes?.requireList(query),
+    };
     // The keepalive has the same field number as in a watch.
     const keepAlive = (): Uint8Array => encodeKeepAlive(gateway.ageMs());
     const options = {

@@ -18,6 +18,7 @@ import type { Receiver } from '../ports/watch.ts';
 import { costOfMessage, costOfUpdate, type ListPace } from './list-pace.ts';
 import { bytesOfEntries, readPage } from './read-page.ts';
 import type { Waiter, WaitQueue } from './wait-queue.ts';
+import type { WatchHub } from './watch-hub.ts';
 
 /** A round yields to the event loop after messages of this cost: about a hundred small pages, or 2 MiB. */
 const costPerTurn = 128;
@@ -35,6 +36,7 @@ export type ListDeps = {
   readonly clock: Clock;
   readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
   readonly watchedPages: WatchedPages;
+  readonly watches: Pick<WatchHub, 'reserve'>;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
 };
 
@@ -48,6 +50,8 @@ export type ListGroupDeps = ListDeps & {
 export class ListGroup {
   readonly query: ListQuery;
   readonly lists = new Set<LiveList>();
+  /** Whose turn and pace the current round uses (U-4). */
+  user: string | undefined = undefined;
   readonly #deps: ListGroupDeps;
   /** The lists of the next round. */
   readonly #ready = new Set<LiveList>();
@@ -129,6 +133,7 @@ export class ListGroup {
   #requestRound(): void {
     if (this.#hasRound || this.#ready.size === 0) return;
     this.#hasRound = true;
+    this.user = userOf(this.lists);
     this.#deps.requestRound(this);
   }
 
@@ -167,7 +172,7 @@ export class ListGroup {
     for (const [position, list] of lists.entries()) {
       if (position > 0 && position % listsPerTurn === 0)
         await new Promise<void>((resolve) => clock.soon(resolve));
-      gateway.reads.add(this.query.database, Math.max(1, entries.length));
+      gateway.reads.add(this.query.database, Math.max(1, entries.length), list.params.user);
       if (!this.#hasAccess(list)) continue;
       const isRepeated = page !== undefined && page.digest === list.digest;
       list.digest = page?.digest ?? list.digest;
@@ -178,7 +183,7 @@ export class ListGroup {
 
   #pauseIfNeeded(): void {
     if (this.#cost === 0 || this.#pause !== undefined) return;
-    this.#pause = this.#deps.pace.pause(this.query.database, this.#cost, () => {
+    this.#pause = this.#deps.pace.pause(this.query.database, this.user, this.#cost, () => {
       this.#pause = undefined;
       if (!this.#isChanged) this.#cost = 0;
       this.#wakeIfChanged();
@@ -217,4 +222,14 @@ export class ListGroup {
     list.close();
     list.receiver.onEnd(error);
   }
+}
+
+/** Groups of several users count as one more user, so that nobody can slow a list by opening an equal one. */
+function userOf(lists: ReadonlySet<LiveList>): string | undefined {
+  let sole: string | undefined;
+  for (const { params } of lists) {
+    if (params.user === undefined) return undefined;
+    sole = params.user === (sole ?? params.user) ? params.user : '';
+  }
+  return sole;
 }

@@ -1,7 +1,6 @@
 /** Serves live lists from this node's state (A-9). Equal lists form a group, and groups take turns to read. */
-import { DivergedError, OverloadedError, limits } from '../../api/index.ts';
+import { DivergedError } from '../../api/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
-import { FairShare } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
 import type { CatalogReads } from '../../storage/index.ts';
 import type { ListQuery, ListsPort, ListUpdate, LiveListParams } from '../ports/lists.ts';
@@ -16,7 +15,6 @@ const roundsMax = 16;
 export class ListHub implements ListsPort {
   readonly #deps: ListGroupDeps;
   readonly #groups = new Map<string, ListGroup>();
-  readonly #watches = new FairShare(limits.watchesMax);
   readonly #waitingRounds = new Turns<ListGroup>();
   #roundCount = 0;
   #isTurnDue = false;
@@ -24,14 +22,14 @@ export class ListHub implements ListsPort {
   #slots: CatalogReads['slots'];
 
   constructor(deps: ListDeps) {
-    const { clock, catalog } = deps;
+    const { clock, catalog, gateway } = deps;
     this.#slots = catalog().slots;
     this.#deps = {
       ...deps,
-      queue: new WaitQueue({ clock, catalog, onTurn: () => undefined }),
+      queue: new WaitQueue({ clock, catalog, reads: gateway.reads, onTurn: () => undefined }),
       pace: new ListPace(clock),
       requestRound: (group) => {
-        this.#waitingRounds.add(group.query.database, group);
+        this.#waitingRounds.add(group.query.database, group, group.user);
         this.#startRoundsSoon();
       },
     };
@@ -42,27 +40,22 @@ export class ListHub implements ListsPort {
   }
 
   watch(params: LiveListParams, receiver: Receiver<ListUpdate>): Source {
-    const { queue } = this.#deps;
-    const { query } = params;
+    const { queue, watches } = this.#deps;
+    const { query, user } = params;
     const { database } = query;
     params.checkRange?.();
-    if (!this.#watches.hasRoom(database)) {
-      throw new OverloadedError(
-        `too many watches and live lists on this node: the caller is at its share of ${limits.watchesMax}; watch on another node, or close unused watches`,
-      );
-    }
-    this.#watches.add(database, 1);
+    const release = watches.reserve(database, [query.start, query.end], user);
     const name = nameOf(query);
     const group = this.#groups.get(name) ?? new ListGroup(query, this.#deps);
     this.#groups.set(name, group);
-    const waiter = queue.join(database, 0);
+    const waiter = queue.join(database, 0, user);
     const close = (): void => {
       if (!group.remove(list)) return;
-      this.#watches.add(database, -1);
+      release();
       queue.leave(waiter);
       if (group.lists.size > 0) return;
       this.#groups.delete(name);
-      this.#waitingRounds.delete(database, group);
+      this.#waitingRounds.delete(database, group, group.user);
     };
     const list: LiveList = { params, waiter, receiver, close, digest: undefined };
     group.lists.add(list);

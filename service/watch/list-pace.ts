@@ -2,9 +2,12 @@
  * Paces live lists by their cost, so that writers keep most of the node. After an update, a group of equal lists pauses
  * for several times what the update has cost. The pause grows with the number of groups that pause, so that all busy
  * groups together take about as much time as one. A change of a quiet list is not delayed.
+ *
+ * A database's backend has such a budget, and its users divide another one evenly (U-4).
  */
 import { limits } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { laneKeyOf } from '../../base/turns.ts';
 
 /** The pause for each part of an update, in milliseconds. A read counts as `messagesPerRead` messages. */
 const pauseMs = { message: 0.5, entry: 0.1, byte: 1 / 16_384 };
@@ -23,26 +26,31 @@ export function costOfUpdate(size: PageSize, messages: number): number {
 
 export class ListPace {
   readonly #clock: Clock;
-  /** By database, so that the lists of one database do not slow those of another. No set is empty. */
-  readonly #pauses = new Map<number, Set<Timer>>();
+  /** By `laneKeyOf`, then by user. Nothing in it is empty. */
+  readonly #lanes = new Map<number, Map<string | undefined, Set<Timer>>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Calls `onEnd` after the pause that `cost` has earned. */
-  pause(database: number, cost: number, onEnd: () => void): Timer {
-    const pauses = this.#pauses.get(database) ?? new Set();
-    const delayMs = Math.min(Math.ceil(cost * (pauses.size + 1)), limits.liveListPauseMsMax);
+  pause(database: number, user: string | undefined, cost: number, onEnd: () => void): Timer {
+    const key = laneKeyOf(database, user);
+    const users = this.#lanes.get(key) ?? new Map<string | undefined, Set<Timer>>();
+    const pauses = users.get(user) ?? new Set();
+    this.#lanes.set(key, users.set(user, pauses));
+    const delayMs = Math.ceil(cost * (pauses.size + 1) * users.size);
     const cancel = (): void => {
       timer.cancel();
-      if (pauses.delete(timer) && pauses.size === 0) this.#pauses.delete(database);
+      if (!pauses.delete(timer) || pauses.size > 0) return;
+      users.delete(user);
+      if (users.size === 0) this.#lanes.delete(key);
     };
-    const timer = this.#clock.after(delayMs, () => {
+    const timer = this.#clock.after(Math.min(delayMs, limits.liveListPauseMsMax), () => {
       cancel();
       onEnd();
     });
-    this.#pauses.set(database, pauses.add(timer));
+    pauses.add(timer);
     return { cancel };
   }
 }

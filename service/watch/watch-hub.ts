@@ -128,6 +128,14 @@ export class WatchHub implements WatchPort {
     return new Watch(this.#shared, { group, waiter, checkAccess }, receiver);
   }
 
+  /** Takes the share of a watch of `keys` for a live list. Returns its release. Throws `OverloadedError`. */
+  reserve(database: number, keys: readonly Uint8Array[], user: string | undefined): () => void {
+    const keyBytes = keys.reduce((sum, { length }) => sum + length, 0);
+    this.#requireCapacity(database, keys.length, keyBytes, user);
+    this.#count({ database, keys, keyBytes }, 1, user);
+    return () => this.#count({ database, keys, keyBytes }, -1, user);
+  }
+
   /** Call when any node has diverged. If it is this one, every watch ends with `DivergedError`. */
   onDiverged(): void {
     if (this.#deps.gateway.isFenced) this.#queue.makeAllDue();
@@ -218,7 +226,11 @@ export class WatchHub implements WatchPort {
   }
 
   /** Counts one watch of `group` in, or with -1 out. */
-  #count({ database, keys, keyBytes }: WatchGroup, sign: 1 | -1, user: string | undefined): void {
+  #count(
+    { database, keys, keyBytes }: Pick<WatchGroup, 'database' | 'keys' | 'keyBytes'>,
+    sign: 1 | -1,
+    user: string | undefined,
+  ): void {
     this.#watches.add(database, sign, user);
     this.#keys.add(database, sign * keys.length, user);
     this.#keyBytes.add(database, sign * keyBytes, user);
