@@ -1,8 +1,10 @@
 /**
- * One gRPC-Web call: a `ServerCall` whose response is a plain HTTP body. Each frame is a flag byte, a 4-byte length and
+ * One gRPC-Web call, whose response is a plain HTTP body. Each frame is a flag byte, a 4-byte length and
  * a payload. The last frame has the status, so the call needs neither HTTP/2 nor trailers.
  */
-import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
+import type { CallFailure } from '../../net/index.ts';
+import { releasing } from '../kvconnect/releasing.ts';
+import type { PulledCall } from '../relay/pulled-call.ts';
 import type { HttpResponse } from './http-port.ts';
 
 const contentType = 'application/grpc-web+proto';
@@ -42,102 +44,29 @@ function statusFrame({ code, message, details }: CallFailure): Buffer {
 
 const succeeded = statusFrame({ code: 0, message: '' });
 
-type Chunk = { readonly bytes: Buffer; readonly onSent?: () => void };
-
-/** The HTTP server applies the quotas: it replaces or aborts a response that exceeds them. */
-export class WebCall implements ServerCall {
-  readonly head: CallHead;
-  readonly timeoutMs: number | undefined;
-  readonly remoteAddress: string | undefined;
-  onCancelled: (() => void) | undefined = undefined;
-  isCancelled = false;
-  readonly #respond: (response: HttpResponse) => void;
-  readonly #isReading: () => boolean;
-  /** Undefined unless the response is streamed. Short, because handlers wait for `onSent`. */
-  #unsent: Chunk[] | undefined;
-  #hasEnded = false;
-  #wake: (() => void) | undefined;
-
-  /** Calls `respond` once, as soon as the handler writes or ends. */
-  constructor(
-    request: Pick<ServerCall, 'head' | 'timeoutMs' | 'remoteAddress'> & {
-      readonly signal: AbortSignal;
-      readonly isReading: () => boolean;
-    },
-    respond: (response: HttpResponse) => void,
-  ) {
-    this.head = request.head;
-    this.timeoutMs = request.timeoutMs;
-    this.remoteAddress = request.remoteAddress;
-    this.#respond = respond;
-    this.#isReading = request.isReading;
-    this.isCancelled = request.signal.aborted;
-    request.signal.addEventListener('abort', () => this.#cancel());
+/**
+ * Responds as soon as the handler writes or ends. The HTTP server applies the quotas: it replaces or aborts a response that
+ * exceeds them.
+ */
+export async function responseOf(call: PulledCall, signal: AbortSignal): Promise<HttpResponse> {
+  const status = (): Buffer => (call.failure ? statusFrame(call.failure) : succeeded);
+  // Not `close`: the request counts against the quotas until its handler has ended.
+  if (signal.aborted) call.cancel();
+  else signal.addEventListener('abort', () => call.cancel());
+  let next = await call.take();
+  if (next?.onSent === undefined) {
+    const body = next ? Buffer.concat([frame(0, next.bytes), succeeded]) : status();
+    return { status: 200, contentType, body };
   }
-
-  get isReading(): boolean {
-    return this.#isReading();
-  }
-
-  tryRespond(message: Uint8Array): boolean {
-    this.#finish(Buffer.concat([frame(0, message), succeeded]));
-    return true;
-  }
-
-  tryWrite(message: Uint8Array, onSent: () => void): boolean {
-    if (this.#hasEnded || this.isCancelled) return true;
-    if (this.#unsent === undefined) {
-      this.#unsent = [];
-      this.#respond({ status: 200, contentType, body: this.#chunks(this.#unsent) });
+  call.closeOn(signal);
+  async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
+    for (; next !== undefined; next = await call.take()) {
+      yield frame(0, next.bytes);
+      next.onSent?.();
+      // An idle stream must not retain its last message.
+      next = undefined;
     }
-    this.#unsent.push({ bytes: frame(0, message), onSent });
-    this.#wake?.();
-    return true;
+    yield status();
   }
-
-  /** The request's bytes count against the quota until the response ends anyway. */
-  keep(): () => void {
-    return () => undefined;
-  }
-
-  end(): void {
-    this.#finish(succeeded);
-  }
-
-  fail(failure: CallFailure): void {
-    this.#finish(statusFrame(failure));
-  }
-
-  #finish(last: Buffer): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    if (this.#unsent === undefined) this.#respond({ status: 200, contentType, body: last });
-    else this.#unsent.push({ bytes: last });
-    this.#wake?.();
-  }
-
-  #cancel(): void {
-    if (this.#hasEnded || this.isCancelled) return;
-    this.isCancelled = true;
-    this.#wake?.();
-    this.onCancelled?.();
-  }
-
-  async *#chunks(unsent: Chunk[]): AsyncGenerator<Uint8Array, void, undefined> {
-    try {
-      while (!this.isCancelled && (unsent.length > 0 || !this.#hasEnded)) {
-        const chunk = unsent.shift();
-        if (chunk === undefined) {
-          await new Promise<void>((resolve) => {
-            this.#wake = resolve;
-          });
-        } else {
-          yield chunk.bytes;
-          chunk.onSent?.();
-        }
-      }
-    } finally {
-      this.#cancel();
-    }
-  }
+  return { status: 200, contentType, body: releasing(chunks(), () => call.close()) };
 }

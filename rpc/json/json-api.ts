@@ -185,7 +185,7 @@ class JsonApi {
     const call = new JsonCall(caller, undefined);
     try {
       handler.handle(call, Buffer.alloc(0));
-      const message = await call.next();
+      const message = await call.messageOrFailure();
       if (message instanceof Failure) return false;
       return response.decode(message).indexes.some((index) => index.name === name);
     } finally {

@@ -45,7 +45,7 @@ export async function respondOnce({
 }: Responding): Promise<HttpResponse> {
   let isStreamed = false;
   try {
-    const message = await call.next();
+    const message = await call.messageOrFailure();
     if (message instanceof Failure) return message.toResponse();
     const response = route.method.response.decode(message);
     const result = route.result?.(response, head, await warn?.());
@@ -58,7 +58,7 @@ export async function respondOnce({
     const texts = writeLine(route, result);
     const first = await pace(takeChunk(texts));
     isStreamed = !first.isLast;
-    const body = isStreamed ? releasing(chunksOf(texts, pace, first), call.close) : first.bytes;
+    const body = isStreamed ? releasing(chunksOf(texts, pace, first), () => call.close()) : first.bytes;
     return { status: 200, contentType: 'application/json', fields, body };
   } finally {
     if (!isStreamed) call.close();
@@ -71,7 +71,7 @@ export async function respondWithEvents(
   toEvents: (response: unknown) => Events,
 ): Promise<HttpResponse> {
   const next = async (): Promise<Events> => {
-    const message = await call.next();
+    const message = await call.messageOrFailure();
     return message instanceof Failure ? message : toEvents(route.method.response.decode(message));
   };
   let events = await next();
@@ -95,7 +95,7 @@ export async function respondWithEvents(
         failureEvent(head, events, position),
     );
   }
-  return { ...eventsHead, body: releasing(stream(), call.close) };
+  return { ...eventsHead, body: releasing(stream(), () => call.close()) };
 }
 
 function lastIdOf(events: readonly Event<unknown>[]): string | undefined {

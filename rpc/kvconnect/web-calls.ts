@@ -9,7 +9,8 @@ import type { MethodHandler } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { ClientServices } from '../grpc/client-services.ts';
 import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
-import { failureResponse, unframe, WebCall } from '../http/web-call.ts';
+import { failureResponse, responseOf, unframe } from '../http/web-call.ts';
+import { PulledCall } from '../relay/pulled-call.ts';
 import type { OperationMeter } from '../request-meter.ts';
 import { bearerToken } from './admission.ts';
 import { parseWebCall } from './paths.ts';
@@ -52,7 +53,6 @@ function serve(
   database: string | undefined,
 ): Promise<HttpResponse> {
   const { header, body, signal, remoteAddress } = request;
-  const isReading = (): boolean => request.isReading === true;
   const message = unframe(body);
   if (message === undefined) {
     throw new InvalidRequestError('The body must be one uncompressed gRPC-Web message.');
@@ -64,10 +64,9 @@ function serve(
     database,
     cluster: header('kvorum-cluster'),
   };
-  return new Promise((respond) => {
-    handler.handle(
-      new WebCall({ head, timeoutMs, remoteAddress, signal, isReading }, respond),
-      message,
-    );
-  });
+  const call = new PulledCall(head, timeoutMs, remoteAddress);
+  call.client = request;
+  const response = responseOf(call, signal);
+  handler.handle(call, message);
+  return response;
 }

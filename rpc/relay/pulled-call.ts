@@ -3,7 +3,7 @@ import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
 import { errorOf } from './failures.ts';
 
 /** One without `onSent` is the last. */
-type Response = { readonly bytes: Uint8Array; readonly onSent?: () => void };
+type Response = { readonly bytes: Uint8Array; readonly onSent?: (() => void) | undefined };
 
 /** The front end applies its own quotas. */
 export class PulledCall implements ServerCall {
@@ -30,13 +30,23 @@ export class PulledCall implements ServerCall {
     return this.client?.isReading === true;
   }
 
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  get failure(): CallFailure | undefined {
+    return this.#failure;
+  }
+
+  /** Like `next`, but returns undefined after a `failure` too. */
+  async take(): Promise<Response | undefined> {
+    if (this.#isWaiting) await this.#woken();
+    return this.#untaken.shift();
+  }
+
   /** Returns undefined at the end. Rejects with an error that is meant for the client. */
   async next(): Promise<Response | undefined> {
-    if (this.#untaken.length === 0 && !this.#hasEnded) {
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
+    if (this.#isWaiting) await this.#woken();
     if (this.#untaken.length === 0 && this.#failure !== undefined) throw errorOf(this.#failure);
     return this.#untaken.shift();
   }
@@ -48,13 +58,24 @@ export class PulledCall implements ServerCall {
     this.onCancelled?.();
   }
 
+  /** Cancels the call without waiting for its handler to end it. Idempotent. */
+  close(): void {
+    this.cancel();
+    this.end();
+  }
+
+  closeOn(signal: AbortSignal): void {
+    if (signal.aborted) this.close();
+    else signal.addEventListener('abort', () => this.close());
+  }
+
   tryRespond(bytes: Uint8Array): boolean {
-    if (!this.#hasEnded) this.#untaken.push({ bytes });
+    if (!this.tryWrite(bytes)) return false;
     this.end();
     return true;
   }
 
-  tryWrite(bytes: Uint8Array, onSent: () => void): boolean {
+  tryWrite(bytes: Uint8Array, onSent?: () => void): boolean {
     if (!this.#hasEnded) this.#untaken.push({ bytes, onSent });
     this.#wake?.();
     return true;
@@ -72,5 +93,15 @@ export class PulledCall implements ServerCall {
   fail(failure: CallFailure): void {
     if (!this.#hasEnded) this.#failure = failure;
     this.end();
+  }
+
+  get #isWaiting(): boolean {
+    return this.#untaken.length === 0 && !this.#hasEnded;
+  }
+
+  #woken(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
   }
 }
