@@ -91,6 +91,9 @@ export const changesMessageBytes = 256 * 1024;
 /** Bytes of one message of a pipelined stream: the largest request plus its envelope. */
 export const pipelineMessageBytesMax = requestBytesMax + 64;
 
+/** Watches, live lists and change feeds in one `Web.Multiplex` request. */
+export const multiplexedCallsMax = 500;
+
 /** Pending requests across all pipelined streams of a node. */
 export const pipelinedOnNodeMax = 20_000;
 

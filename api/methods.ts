@@ -73,6 +73,11 @@ export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
   ReadBlob: { access: 'read', retry: 'read', metric: 'blob_read' },
 });
 
+/** The methods whose calls `Web.Multiplex` carries. */
+export const multiplexedPaths: ReadonlySet<string> = new Set(
+  Object.values(kvMethods).flatMap((method) => ('isLongLived' in method ? [method.path] : [])),
+);
+
 export const queueMethods = /* @__PURE__ */ withPolicies(Queue, {
   Listen: { access: 'write', retry: 'idempotent', metric: 'queue_listen' },
   Poll: { access: 'write', retry: 'idempotent', metric: 'queue_poll' },

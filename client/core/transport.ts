@@ -55,6 +55,8 @@ export type StreamReadOptions = {
    * most one message is buffered. Otherwise every message is delivered, under flow control.
    */
   readonly isNewest?: ((message: Uint8Array) => boolean) | undefined;
+  /** Returns a request that continues after the last message taken, so that the channel may restart the call unnoticed. */
+  readonly resume?: () => Uint8Array;
 };
 
 /** What a node reports about itself on the pipeline. */

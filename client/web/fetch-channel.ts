@@ -1,13 +1,19 @@
-/** gRPC-Web calls to one URL, each a single `fetch`. Calls share no I/O object, so each may belong to another request of a worker. */
-import { queueMethods } from '../../api/methods.ts';
+/**
+ * gRPC-Web calls to one URL, each a single `fetch`. Calls share no I/O object, so each may belong to another request of a
+ * worker. Only in a browser, which has few connections, long-lived streams share a `fetch`.
+ */
+import { multiplexedPaths, queueMethods } from '../../api/methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { toObject } from '../../base/realms.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
 import { afterSilence, LinkPace, queuedMsMax } from '../core/link-pace.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
 import { diagnose } from './fetch-failure.ts';
 import { frameOf, readFrames } from './frames.ts';
+import { Multiplexer } from '../core/multiplex/multiplexer.ts';
+import type { Messages, StreamCall } from '../core/multiplex/shared-stream.ts';
 
 const contentType = 'application/grpc-web';
 /** `grpc-timeout` has at most eight digits. */
@@ -20,7 +26,20 @@ const browserConnectionsMax = 6;
 const smallRequestBytesMax = 4096;
 const heldPaths: readonly string[] = [queueMethods.Poll.path, queueMethods.Receive.path];
 
-type Messages = AsyncGenerator<Uint8Array, void, undefined>;
+/** By URL, for all clients of a page. A client keeps its multiplexer when the map is cleared. */
+const multiplexers = new Map<string, Multiplexer>();
+const multiplexersMax = 256;
+
+/** Returns undefined outside a browser. Its pages and its workers of every kind have a `location`. */
+function multiplexerOf(endpoint: string, clock: Clock): Multiplexer | undefined {
+  const { location }: { readonly location?: object } = toObject(globalThis);
+  // Libraries define a `location` in workerd too.
+  if (!location || 'WebSocketPair' in globalThis) return undefined;
+  const multiplexer = multiplexers.get(endpoint) ?? new Multiplexer(endpoint, clock);
+  if (multiplexers.size >= multiplexersMax) multiplexers.clear();
+  multiplexers.set(endpoint, multiplexer);
+  return multiplexer;
+}
 
 /** With `hasOthers`, a refusal is retried at another URL. */
 export function fetchChannel(
@@ -29,7 +48,8 @@ export function fetchChannel(
   hasOthers: boolean,
   clock: Clock,
 ): ClientChannel {
-  const pace = new LinkPace(clock);
+  const multiplexer = multiplexerOf(endpoint, clock);
+  const pace = multiplexer?.pace ?? new LinkPace(clock);
   let lastRoundTripMs = Infinity;
   /** A single slow response may be the node's fault. */
   const onRoundTrip = (ms: number): void => {
@@ -39,7 +59,7 @@ export function fetchChannel(
   let streamCount = 0;
   const silenceHint = (): string =>
     streamCount === browserConnectionsMax
-      ? '; over HTTP/1.1 a browser opens only six connections to a host, and watches or feeds hold all six: use HTTPS with HTTP/2, or fewer streams'
+      ? '; over HTTP/1.1 a browser opens only six connections to a host, and watches or feeds hold all six: upgrade the cluster, or use HTTPS with HTTP/2'
       : '';
   const failure = (what: string, httpStatus?: number, cause?: unknown): KvorumCallError => {
     const isRefusal = refusals.includes(httpStatus ?? 0);
@@ -125,6 +145,20 @@ export function fetchChannel(
     if (status.code !== grpcCodes.OK) throw statusError(status, endpoint);
   }
 
+  const stream: ClientChannel['stream'] = (path, request, timing) => {
+    const { isNewest, resume, token } = timing;
+    const send = (to: string, message: Uint8Array, signal = timing.signal): Messages =>
+      call(to, message, { ...timing, signal });
+    const alone = (message: Uint8Array, signal?: AbortSignal): Messages =>
+      isNewest ? newestOf(send(path, message, signal), isNewest) : send(path, message, signal);
+    if (!multiplexer || !resume || !multiplexedPaths.has(path)) return alone(request);
+    const { authorization = `Bearer ${token}`, 'kvorum-database': database } =
+      Object.fromEntries(fields);
+    const caller = { authorization, database };
+    const shared: StreamCall = { path, resume, isNewest, signal: timing.signal, caller, send };
+    return multiplexer.stream(shared, (signal) => alone(resume(), signal));
+  };
+
   return {
     endpoint,
     pace,
@@ -140,10 +174,7 @@ export function fetchChannel(
       if (!response) throw failure('sent no response');
       return response;
     },
-    stream(path, request, timing) {
-      const messages = call(path, request, timing);
-      return timing.isNewest ? newestOf(messages, timing.isNewest) : messages;
-    },
+    stream,
     // Calls end by their own deadlines and signals.
     close() {},
   };

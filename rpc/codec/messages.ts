@@ -17,10 +17,13 @@ import {
 import type { Method } from '../../api/index.ts';
 import { decodeMessage, requireWithin } from '../../api/wire/index.ts';
 import type { Codec, MessageWriter } from '../../protos/codec.ts';
+import { Web } from '../../protos/gen/web.ts';
 import { BoundedReader } from '../../protos/message-reader.ts';
 
 export const tooManyKeys = (method: string, max: number): string =>
   `Too many keys in one ${method}: ${max} are allowed.`;
+
+export const tooManyCalls = `Too many calls in one request: ${limits.multiplexedCallsMax} are allowed.`;
 
 /** Allows for the fields that do not repeat, and for those that later versions may add. */
 const plainFieldsMax = 64;
@@ -29,7 +32,7 @@ const plainFieldsMax = 64;
 const transactionFieldsMax = 4 * (limits.transactionChecksMax + limits.checkedEntriesMax);
 
 function bound(
-  { path }: Method,
+  { path }: Pick<Method, 'path'>,
   repeatedMax: number,
   message?: string,
 ): readonly [string, { readonly repeatedMax: number; readonly message: string | undefined }] {
@@ -54,6 +57,7 @@ const bounds = new Map([
     `Too many checks or entries: ${limits.transactionChecksMax} checks are allowed, and ${limits.checkedEntriesMax} entries in range checks.`,
   ),
   ...Object.values(queueMethods).map((method) => bound(method, 3 * settledMax)),
+  bound(Web.Multiplex, 8 * limits.multiplexedCallsMax, tooManyCalls),
   bound(adminMethods.Compact, 0),
   bound(adminMethods.Scrub, 0),
   bound(backupMethods.Save, 0),

@@ -5,7 +5,11 @@ import type { ServerCall } from '../../net/index.ts';
 import { PulledCall } from '../relay/pulled-call.ts';
 
 /** The bytes of the messages that all calls hold, and whose this call is. */
-export type Held = { readonly bytes: FairShare; readonly database: number };
+export type Held = {
+  readonly bytes: FairShare;
+  readonly database: number;
+  readonly user?: string | undefined;
+};
 
 export class HeldCall extends PulledCall {
   readonly #held: Held | undefined;
@@ -36,14 +40,15 @@ export class HeldCall extends PulledCall {
 
   override tryWrite(message: Uint8Array, onSent?: () => void): boolean {
     if (message.length > limits.smallResponseBytesMax && !this.hasEnded) {
-      if (this.#held?.bytes.hasRoom(this.#held.database, message.length) === false) return false;
+      if (this.#held?.bytes.hasRoom(this.#held.database, message.length, this.#held.user) === false)
+        return false;
       this.#hold(message.length);
     }
     return super.tryWrite(message, onSent);
   }
 
   #hold(bytes: number): void {
-    this.#held?.bytes.add(this.#held.database, bytes - this.#heldBytes);
+    this.#held?.bytes.add(this.#held.database, bytes - this.#heldBytes, this.#held.user);
     this.#heldBytes = bytes;
   }
 }

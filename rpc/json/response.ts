@@ -58,7 +58,9 @@ export async function respondOnce({
     const texts = writeLine(route, result);
     const first = await pace(takeChunk(texts));
     isStreamed = !first.isLast;
-    const body = isStreamed ? releasing(chunksOf(texts, pace, first), () => call.close()) : first.bytes;
+    const body = isStreamed
+      ? releasing(chunksOf(texts, pace, first), () => call.close())
+      : first.bytes;
     return { status: 200, contentType: 'application/json', fields, body };
   } finally {
     if (!isStreamed) call.close();

@@ -91,7 +91,7 @@ export function requireVersion({ path, header }: HttpHead): void {
 }
 
 /** Throws `UnauthenticatedError`. */
-export function bearerToken({ header }: HttpHead): string {
+export function bearerToken({ header }: Pick<HttpHead, 'header'>): string {
   const authorization = header('authorization');
   // Fast path for the spelling that all clients use.
   if (authorization?.startsWith('Bearer ') === true) return authorization.slice(7);

@@ -5,7 +5,8 @@
  */
 import { InvalidRequestError } from '../../api/index.ts';
 import { parseGrpcTimeout } from '../../net/index.ts';
-import type { MethodHandler } from '../../net/index.ts';
+import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
+import { Web } from '../../protos/gen/web.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { ClientServices } from '../grpc/client-services.ts';
 import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
@@ -13,11 +14,13 @@ import { failureResponse, responseOf, unframe } from '../http/web-call.ts';
 import { PulledCall } from '../relay/pulled-call.ts';
 import type { OperationMeter } from '../request-meter.ts';
 import { bearerToken } from './admission.ts';
+import { multiplex, type Admitted, type MultiplexDeps } from './multiplexed-calls.ts';
 import { parseWebCall } from './paths.ts';
 import type { TokenCheck } from './token-check.ts';
 
 export type WebServices = Pick<ClientServices, 'handlers'> & {
   readonly calls: Pick<ClientServices['calls'], 'toFailure'>;
+  readonly jsonPacer: Pick<ClientServices['jsonPacer'], 'heldBytes'>;
 };
 
 const notServed = failureResponse({
@@ -32,25 +35,45 @@ export async function serveWebCall(
   tokens: TokenCheck,
   rejected: OperationMeter,
 ): Promise<HttpResponse> {
-  try {
-    const { method, database } = parseWebCall(request.path);
-    const handler = services.handlers.get(method);
-    const name = request.header('kvorum-database') ?? database;
-    if (name !== (database ?? name)) {
+  const { header } = request;
+  const { method, database: inUrl } = parseWebCall(request.path);
+  const admit = async (authorization: string | undefined, database = inUrl): Promise<Admitted> => {
+    if (database !== (inUrl ?? database)) {
       throw new InvalidRequestError('The URL names one database, and the options name another.');
     }
-    await tokens.open(bearerToken(request), name === undefined ? undefined : { name });
-    return handler?.kind === 'single' ? await serve(request, handler, name) : notServed;
-  } catch (error) {
+    const token = bearerToken({ header: () => authorization });
+    const grant = await tokens.open(token, database === undefined ? undefined : { name: database });
+    const bytes = services.jsonPacer.heldBytes;
+    return {
+      held: { bytes, database: grant.database, user: grant.prefixes?.user },
+      head: { authorization, database, cluster: header('kvorum-cluster') },
+    };
+  };
+  const toFailure = (error: unknown): CallFailure => {
     rejected.reject(error);
-    return failureResponse(services.calls.toFailure(error));
+    return services.calls.toFailure(error);
+  };
+  try {
+    const { head, held } = await admit(header('authorization'), header('kvorum-database'));
+    const handler = services.handlers.get(method);
+    if (handler?.kind === 'single') return await serve(request, head, handler);
+    if (method !== Web.Multiplex.path) return notServed;
+    const deps: MultiplexDeps = {
+      handlers: services.handlers,
+      held,
+      admit: ({ authorization, database }) => admit(authorization, database),
+      toFailure,
+    };
+    return await serve(request, head, { handle: (call, bytes) => multiplex(call, bytes, deps) });
+  } catch (error) {
+    return failureResponse(toFailure(error));
   }
 }
 
 function serve(
   request: HttpRequest,
-  handler: Extract<MethodHandler, { readonly kind: 'single' }>,
-  database: string | undefined,
+  head: CallHead,
+  handler: { handle(call: ServerCall, message: Buffer): void },
 ): Promise<HttpResponse> {
   const { header, body, signal, remoteAddress } = request;
   const message = unframe(body);
@@ -59,11 +82,6 @@ function serve(
   }
   const timeoutMs = parseGrpcTimeout(header('grpc-timeout'));
   if (timeoutMs === 'malformed') throw new InvalidRequestError('grpc-timeout is malformed');
-  const head = {
-    authorization: header('authorization'),
-    database,
-    cluster: header('kvorum-cluster'),
-  };
   const call = new PulledCall(head, timeoutMs, remoteAddress);
   call.client = request;
   const response = responseOf(call, signal);

@@ -148,7 +148,7 @@ async function* messagesOf(
   try {
     const deadline = clock.monotonic() + firstMessageMs;
     if (channel.isConnected !== true) await requireConnection(channel, firstMessageMs, clock);
-    const timing = { deadline: Infinity, signal: end.signal, isNewest };
+    const timing = { deadline: Infinity, signal: end.signal, isNewest, resume: request };
     const messages = channel.stream(path, request(), timing);
     const leftMs = Math.max(0, deadline - clock.monotonic());
     const first = await withIdleTimeout(messages.next(), leftMs, source);

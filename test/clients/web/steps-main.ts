@@ -74,6 +74,39 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
       await failureOfSet({ endpoints: faulty['hung'], timeoutMs: 200 }),
     ];
   },
+  /** Each round adds a client with eight streams; the last eight clients stay open. Returns the values of each round. */
+  async manyStreams(runtime: string) {
+    const prefix = [runtime, 'many'];
+    const key = [...prefix, 1];
+    const clients: { readonly kv: Kv; readonly readers: (() => Promise<unknown>)[] }[] = [];
+    const seen = [];
+    for (let round = 0; round < 10; round += 1) {
+      const kv = await openKv({ ...access, endpoints: healthy });
+      const readers = Array.from({ length: 8 }, async (_, at) => {
+        if (at % 3 < 2) {
+          const watch = (at % 3 === 0 ? kv.watch([key]) : kv.watchList({ prefix })).getReader();
+          await watch.read();
+          return async () => (await watch.read()).value?.[0]?.value;
+        }
+        const feed = kv.changes({ prefix });
+        await feed.next();
+        return async () => {
+          for (;;) {
+            const { value: event } = await feed.next();
+            if (event?.kind !== 'progress')
+              return event && 'changes' in event ? event.changes[0]?.value : event;
+          }
+        };
+      });
+      clients.push({ kv, readers: await Promise.all(readers) });
+      if (clients.length > 8) clients.shift()?.kv.close();
+      await kv.set(key, round);
+      const values = await Promise.all(clients.flatMap((it) => it.readers.map((next) => next())));
+      seen.push(...new Set([...values, (await kv.get(key)).value]));
+    }
+    for (const { kv } of clients) kv.close();
+    return seen;
+  },
   async count() {
     const { value } = await shared.increment(['requests']);
     for await (const [entry] of shared.watch<[number]>([['requests']]))

@@ -1,4 +1,5 @@
 /** Builds KV Connect requests for tests, and sends them to a handler. */
+import { FairShare } from '../../../base/fair-share.ts';
 import type {
   Access,
   AccessControl,
@@ -64,6 +65,7 @@ const noWatches: WatchPort = {
 
 export const noServices = {
   handlers: new Map(),
+  jsonPacer: { heldBytes: new FairShare(1) },
   calls: {
     toFailure: (error: unknown): { code: number; message: string } => ({
       code: 2,
