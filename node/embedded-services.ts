@@ -6,7 +6,7 @@ import { reasonOf } from '../base/errors.ts';
 import type { WriteOutcome } from '../base/errors.ts';
 import type { LogFields, Logger } from '../base/logger.ts';
 import { ClientServices, InProcessServer, noDialer } from '../rpc/index.ts';
-import { defaultAccess } from '../service/index.ts';
+import { openGuard } from '../service/index.ts';
 import { NodeEndedError } from '../api/index.ts';
 import type { ClientConnection } from '../net/index.ts';
 import { isStateDamage } from '../storage/index.ts';
@@ -95,7 +95,6 @@ export async function startServices(
   const { gateway, requests, streams } = parts;
   const { watches: watch, lists, changes, queues } = streams;
   // A process that can open the directory has full access, regardless of tokens.
-  const guard = { admit: () => defaultAccess, isAuthenticated: () => true };
   const services = new ClientServices({
     gateway,
     requests,
@@ -103,7 +102,7 @@ export async function startServices(
     lists,
     changes,
     queues,
-    guard,
+    guard: openGuard,
     clock,
     onBug: onFatal,
   });

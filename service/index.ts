@@ -9,8 +9,8 @@
  *   admin/   access control, membership changes, the cluster version, and the audit log
  *   backup/  continuous backup
  */
-export { bearerOf, CatalogAccess, defaultAccess } from './admin/access.ts';
-export type { CallAccess, CallGuard, RequiredAccess } from './admin/access.ts';
+export { CatalogAccess, defaultAccess, openGuard } from './admin/access.ts';
+export { bearerOf, deniedDatabase, requireBearer } from './admin/port-rules.ts';
 export { unlessFailed } from './admin/admin-node.ts';
 export { AuditLog, endOfError, endOfFailure } from './admin/audit-log.ts';
 export type { ActionEnd, Actor } from './admin/audit-log.ts';
@@ -30,7 +30,7 @@ export { RequestGateway } from './kv/gateway.ts';
 export { requireServed, stampedIndexOf } from './kv/served-state.ts';
 export { LocalReads, ReadCounts } from './kv/local-reads.ts';
 export type { WithStaleness } from './kv/local-reads.ts';
-export { openBlob, readBlobPart } from './kv/read-blob.ts';
+export { openBlob } from './kv/read-blob.ts';
 export type { BlobPart, BlobPosition, OpenedBlob } from './kv/read-blob.ts';
 export { readKeys } from './kv/read-keys.ts';
 export type { FoundKeys } from './kv/read-keys.ts';
@@ -60,7 +60,10 @@ export { LongLivedStream } from './watch/long-lived-stream.ts';
 export type { LongLivedStreamDeps, Sink } from './watch/long-lived-stream.ts';
 export { pullMessages } from './watch/pulled-messages.ts';
 export { WatchHub } from './watch/watch-hub.ts';
-export { guardWatches } from './admin/guarded-watches.ts';
+export { ClientData } from './kv/client-data.ts';
+export type { DataCommand, HandlerGateway } from './kv/client-data.ts';
+export { grantedChanges, grantedLists, grantedWatches } from './watch/granted-streams.ts';
+export type { GrantedChanges, GrantedLists, GrantedWatches } from './watch/granted-streams.ts';
 export type { KeyPrefixes } from './admin/key-prefixes.ts';
 export { ReadReporter, readReportMs } from './usage/read-reporter.ts';
 export type { ClusterCatalog } from './groups/cluster-catalog.ts';

@@ -18,7 +18,7 @@ import {
   HttpServer,
   KvorumServer,
   admitKvConnect,
-  Callers,
+  prepareRequest,
   makeKvConnectHandler,
   networkDialer,
   PeerServer,
@@ -212,7 +212,6 @@ async function openClientPorts(
     if (!isUnderRepair(error)) deps.onFatal(error);
   };
   const metrics = startMonitoring(config, deps);
-  const callers = new Callers(access);
   const server = await KvorumServer.open(
     {
       address: formatAddress(config.grpc),
@@ -272,11 +271,11 @@ async function openClientPorts(
     finishTimer.cancel();
   });
   const kvConnect: HttpRoutes = {
-    admit: (head) => admitKvConnect(head, callers, requests),
+    admit: (head) => admitKvConnect(head, access, requests),
     handler: makeKvConnectHandler({
       gateway,
       clock: parts.callerClock,
-      callers,
+      access,
       relay,
       requests,
       watches,
@@ -285,12 +284,13 @@ async function openClientPorts(
   };
   const routes = withJsonApi(
     { ...kvConnect, onBodyDropped },
-    { gateway, clock, access, requests, services: server.services },
+    { clock, access, requests, services: server.services },
   );
   httpServer = await HttpServer.open(
     { address: formatAddress(config.http), tls: config.tls },
     {
       gate,
+      prepare: (head) => prepareRequest(head, access),
       ...withCors(withMetrics(routes, metrics), config.corsOrigins),
       health: parts.health,
       onDraining: () => watches.stop(),

@@ -50,8 +50,9 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
     authorize: (token) => {
       // Hashes are compared, so the time that it takes says nothing about the token.
       if (hashToken(token) === tokenHash()) return 'granted';
-      if (access.authenticate(token) === undefined) return 'unknown';
-      return access.isAdmin(token) ? 'granted' : 'denied';
+      const credentials = { authorization: `Bearer ${token}`, database: undefined };
+      if (access.authenticate(credentials) === undefined) return 'unknown';
+      return access.isAdmin(credentials) ? 'granted' : 'denied';
     },
     scrape: async () => {
       const format = loadPrometheusFormat();

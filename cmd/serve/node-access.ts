@@ -95,7 +95,8 @@ export function startAccess(
     // After a repair there is no hash if the file has become unusable.
     isAlwaysClosed: config.adminTokenFile !== undefined || config.adminTokenHash !== undefined,
     isCreating: (hash) => fileTokens.isCreating(hash),
-    scopes: { clock, state: () => gateway.state },
+    gateway,
+    clock,
   });
   if (!access.isClosed) {
     logger.info({}, 'the gRPC port needs no authentication until an admin token exists');
@@ -123,7 +124,7 @@ export function startAccess(
     warnings,
     audit: new CallAudit({ log: parts.audit, access, catalog: reads }),
     gate: makeGate(clock, logger),
-    onBodyDropped: makeDroppedBodyHandler({ gateway, clock, access }),
+    onBodyDropped: makeDroppedBodyHandler(access),
   };
 }
 

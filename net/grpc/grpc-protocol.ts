@@ -23,6 +23,8 @@ const probeBytesMax = 1024;
 type AuthPolicy = {
   /** The quota that all unauthenticated calls share. */
   readonly unauthenticated: Quota;
+  /** See `Protocol.prepare`. */
+  readonly prepare?: (head: CallHead) => Promise<unknown> | undefined;
   /** Runs for every call, and repeatedly for long-lived ones, so it must be cheap. */
   readonly isAuthenticated: (head: CallHead) => boolean;
   /** Whose share an authenticated call counts against; by default the same for all. It must be cheap too. */
@@ -68,6 +70,10 @@ export class GrpcProtocol implements Protocol {
   constructor(deps: GrpcProtocolDeps, quotas?: OwnerQuotas) {
     this.#quotas = quotas;
     this.#deps = deps;
+  }
+
+  prepare(head: RequestHead): Promise<unknown> | undefined {
+    return this.#deps.auth?.prepare?.(head);
   }
 
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array {

@@ -36,6 +36,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
   readonly socket: Socket;
   readonly #owner: ServerContext;
   readonly #onClosed: (connection: Http1Connection) => void;
+  readonly #input: PacedSocket;
   readonly #reader: RequestReader;
   readonly #reading: OutputProgress;
   readonly #sending: Progress;
@@ -85,7 +86,9 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     const receive = (bytes: Buffer): undefined => {
       this.#receive(bytes);
     };
-    new PacedSocket(socket, { scheduler, gate, receive }).resume();
+    const isBacklogged = (): boolean => this.#reader.isPaused;
+    this.#input = new PacedSocket(socket, { scheduler, gate, receive, isBacklogged });
+    this.#input.resume();
     socket.on('end', () => this.#onClientEnded());
     socket.on('error', () => this.destroy());
     socket.on('close', () => this.destroy());
@@ -164,6 +167,21 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     this.#owner.scheduler.onRequest();
     const deps = { connection: this, owner: this.#owner };
     const exchange = new Http1Exchange(head, contentLength, deps);
+    const prepared = this.#owner.prepare?.(exchange);
+    if (prepared === undefined) {
+      this.#open(exchange);
+      return;
+    }
+    this.#reader.pause();
+    void prepared.then(() => {
+      if (!this.#reader.isStopped) this.#open(exchange);
+      const refusal = this.#reader.resume();
+      if (refusal !== undefined) this.#refuse(refusal);
+      this.#input.resume();
+    });
+  }
+
+  #open(exchange: Http1Exchange): void {
     this.#exchanges.push(exchange);
     this.#arriving = exchange;
     exchange.open();

@@ -39,6 +39,8 @@ export class RequestReader {
   #bodyBytesLeft = 0;
   #chunks: ChunkedBody | undefined = undefined;
   #refusal: Refusal | undefined = undefined;
+  /** While paused: the bytes after the head. */
+  #held: GrowingBuffer | undefined = undefined;
   readonly #onData = (chunk: Buffer): void => {
     if (this.#state !== 'stopped') this.#sink.onBody(chunk);
   };
@@ -62,6 +64,23 @@ export class RequestReader {
     return this.#state === 'stopped';
   }
 
+  get isPaused(): boolean {
+    return this.#held !== undefined;
+  }
+
+  /** Call from `onHead`: keeps all further input until `resume`. The caller must stop reading its socket. */
+  pause(): void {
+    this.#held = new GrowingBuffer();
+  }
+
+  /** Like `read`, for the input that was kept. */
+  resume(): Refusal | undefined {
+    const held = this.#held?.take();
+    this.#held = undefined;
+    this.#endIfEmpty();
+    return held && this.read(held);
+  }
+
   /** Ignores all further input. */
   stop(): void {
     this.#state = 'stopped';
@@ -73,7 +92,8 @@ export class RequestReader {
     if (this.#state === 'stopped') return undefined;
     const bytes = this.#partialHead.length === 0 ? received : this.#finishHead(received);
     let at = 0;
-    while (at < bytes.length) at = this.#step(bytes, at);
+    while (at < bytes.length && !this.isPaused) at = this.#step(bytes, at);
+    this.#held?.append(bytes.subarray(at));
     return this.#refusal;
   }
 
@@ -141,8 +161,12 @@ export class RequestReader {
     this.#state = head.isChunked ? 'chunks' : 'body';
     if (head.isChunked) this.#chunks = new ChunkedBody(this.#headBytesMax);
     this.#sink.onHead(head, contentLength);
-    if (!head.isChunked && contentLength === 0) this.#end();
+    if (!this.isPaused) this.#endIfEmpty();
     return end;
+  }
+
+  #endIfEmpty(): void {
+    if (this.#state === 'body' && this.#bodyBytesLeft === 0) this.#end();
   }
 
   #readBody(bytes: Buffer, at: number): number {

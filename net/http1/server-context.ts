@@ -1,5 +1,5 @@
 /** What the HTTP/1.1 connections of one server share. */
-import type { Admit, ExchangeHandler, Refuse } from '../socket/exchange.ts';
+import type { Admit, ExchangeHandler, Prepare, Refuse } from '../socket/exchange.ts';
 import type { ConnectionGate } from '../socket/connection-gate.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import type { ReadScheduler } from '../socket/read-scheduler.ts';
@@ -25,6 +25,7 @@ export interface ServerContext {
   readonly fieldNames: ReadonlySet<string>;
   readonly heads: ResponseHeadFormatter;
   readonly scheduler: ReadScheduler;
+  readonly prepare?: Prepare | undefined;
   readonly admit: Admit;
   readonly refuse?: Refuse;
   readonly handle: ExchangeHandler;

@@ -24,7 +24,10 @@ export class Http1Server {
   /** `load` may be shared with the port's HTTP/2 server. */
   constructor(
     options: Pick<ServerContext, 'bounds' | 'load' | 'unauthenticated' | 'fieldNames'>,
-    deps: Pick<ServerContext, 'admit' | 'refuse' | 'handle' | 'onBodyDropped' | 'gate'> & {
+    deps: Pick<
+      ServerContext,
+      'prepare' | 'admit' | 'refuse' | 'handle' | 'onBodyDropped' | 'gate'
+    > & {
       readonly clock: Clock;
     },
   ) {

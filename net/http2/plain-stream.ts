@@ -5,6 +5,7 @@
 import { grpcCodes } from '../../base/error-codes.ts';
 import type {
   Admit,
+  Prepare,
   Refuse,
   ResponseHead,
   Exchange,
@@ -36,6 +37,7 @@ export type PlainOptions = {
   readonly discardedBytesMax: number;
   /** The quota of unauthenticated requests. */
   readonly unauthenticated: Quota;
+  readonly prepare?: Prepare | undefined;
   readonly admit: Admit;
   readonly refuse?: Refuse;
   readonly diverts?: Protocol['diverts'];
@@ -61,6 +63,10 @@ export class PlainProtocol implements Protocol {
     this.#handle = handle;
   }
 
+  prepare(head: RequestHead): Promise<unknown> | undefined {
+    return this.#options.prepare?.(exchangeHeadOf(head));
+  }
+
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array {
     const hasLongUrl = head.isTooLong && head.path === '';
     const longUrl = hasLongUrl
@@ -71,13 +77,8 @@ export class PlainProtocol implements Protocol {
     if (/^application\/grpc(?!-web)/.test(head.fields.get('content-type') ?? ''))
       return wrongPortBlock;
     const { admit, refuse, unauthenticated, discardedBytesMax } = this.#options;
-    const { method, path, fields } = head;
-    const request: ExchangeHead = {
-      method,
-      target: path,
-      field: (name) => fields.get(name),
-      identity: head,
-    };
+    const { method } = head;
+    const request = exchangeHeadOf(head);
     const admission = longUrl ?? admit(request, deps.socket);
     const isAuthenticated = isQuota(admission);
     const { bounds, load }: Quota = isAuthenticated ? admission : deps.quotaOf(unauthenticated);
@@ -117,6 +118,11 @@ export class PlainProtocol implements Protocol {
       refusal,
     });
   }
+}
+
+function exchangeHeadOf(head: RequestHead): ExchangeHead {
+  const { method, path, fields } = head;
+  return { method, target: path, field: (name) => fields.get(name), identity: head };
 }
 
 /** A body that is too long only for an unauthenticated request gets a retryable 503: the token may be new. */

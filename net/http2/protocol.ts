@@ -36,6 +36,8 @@ export interface Protocol {
   readonly needsEarlyAck?: boolean;
   /** If it returns true, the request gets GOAWAY and REFUSED_STREAM, so that the client repeats it on a new connection. */
   readonly diverts?: ((head: RequestHead) => boolean) | undefined;
+  /** Returns a promise, which must not reject, if the request must wait before `begin` can tell who sent it. */
+  prepare(head: RequestHead): Promise<unknown> | undefined;
   /** Returns the stream, or the header block that rejects the request. `head` is well-formed or too long. */
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array;
 }

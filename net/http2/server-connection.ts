@@ -10,6 +10,7 @@ import { InFlight } from '../../base/in-flight.ts';
 import { isBytes } from '../../base/realms.ts';
 import { anonymousBounds, narrowQuota } from '../socket/anonymous-limits.ts';
 import { HeaderBlockReader } from './header-block.ts';
+import { HeldRequests } from './held-requests.ts';
 import { FrameBudget } from './frame-budget.ts';
 import type { ConnectionGate } from '../socket/connection-gate.ts';
 import { PeerProtocolError } from '../socket/errors.ts';
@@ -91,6 +92,7 @@ export class ServerConnection implements OutputOwner {
   readonly #reader = new FrameReader();
   readonly #heads: RequestHeadDecoder;
   readonly #streams = new InFlight<Stream>();
+  readonly #held = new HeldRequests();
   #state: State = 'preface';
   #prefaceBytes = 0;
   #hasSettings = false;
@@ -116,7 +118,8 @@ export class ServerConnection implements OutputOwner {
   /** Requests started by the current read. */
   #startedCount = 0;
   readonly #stopsBefore = (type: number): boolean =>
-    this.#startedCount >= requestsPerTurn && type === frameType.headers && this.#state === 'open';
+    (this.#held.isFull || (this.#startedCount >= requestsPerTurn && type === frameType.headers)) &&
+    this.#state === 'open';
   readonly #onFrame = (frame: Frame): void => {
     this.#owner.scheduler.onFrame();
     if (this.#state === 'open') this.#dispatch(frame);
@@ -148,8 +151,9 @@ export class ServerConnection implements OutputOwner {
       receive: (bytes) => this.#receive(bytes),
       isPreferred: () => owner.bounds.prefersAuthenticated === true && this.isAuthenticated,
       isBacklogged: () =>
+        this.#held.isFull ||
         this.#output.waitingBytes >
-        (this.#isAnonymous ? anonymousBounds.unreadBytesMax : backlogBytesMax),
+          (this.#isAnonymous ? anonymousBounds.unreadBytesMax : backlogBytesMax),
     });
     owner.gate?.watch(socket, () => this.#recheck());
     // A client that half-closes cannot reliably read its responses, so treat it as gone.
@@ -366,6 +370,13 @@ export class ServerConnection implements OutputOwner {
     if (this.#blocks.isOpen && type !== frameType.continuation) {
       throw violation('a header block was interrupted');
     }
+    if (this.#held.has(streamId) && type !== frameType.headers && type !== frameType.continuation) {
+      const copy = { type, flags, streamId, payload: Buffer.from(payload) };
+      this.#held.add(streamId, payload.length, () => this.#handle(copy));
+    } else this.#handle(frame);
+  }
+
+  #handle({ type, flags, streamId, payload }: Frame): void {
     switch (type) {
       case frameType.data:
         this.#onData(streamId, flags, payload);
@@ -456,16 +467,42 @@ export class ServerConnection implements OutputOwner {
   #onHeaderBlock(streamId: number, endStream: boolean, block: Buffer): void {
     // Decode even an ignored block, because it may change the HPACK table (RFC 9113 §4.3).
     const head = this.#heads.decode(block);
-    if (this.#isAnonymous) this.#boundHeads(head);
     const requestCount = 1 + Math.floor(block.length / blockBytesPerRequest);
     this.#owner.scheduler.onRequest(requestCount);
     this.#startedCount += requestCount;
     if (streamId > this.#lastStreamId) {
       this.#lastStreamId = streamId;
-      if (streamId <= this.#lastStreamIdMax) this.#onRequest(streamId, head, endStream);
-      else this.#budget.countIdleFrame();
-      return;
+      const prepared =
+        streamId <= this.#lastStreamIdMax ? this.#owner.protocol.prepare(head) : undefined;
+      if (prepared === undefined) this.#onRequest(streamId, head, endStream);
+      else {
+        this.#held.add(streamId, keptBytesOf(head), () =>
+          this.#onRequest(streamId, head, endStream),
+        );
+        void prepared.then(() => this.#release(streamId));
+      }
+    } else if (this.#held.has(streamId)) {
+      this.#held.add(streamId, keptBytesOf(head), () =>
+        this.#onTrailers(streamId, head, endStream),
+      );
+    } else this.#onTrailers(streamId, head, endStream);
+  }
+
+  /** Handles what has arrived for a held request. */
+  #release(streamId: number): void {
+    try {
+      for (const step of this.#held.take(streamId)) if (this.#state === 'open') step();
+    } catch (error) {
+      if (!(error instanceof PeerProtocolError)) throw error;
+      this.#fail(error);
     }
+    if (this.#state === 'closed') return;
+    this.#output.flush();
+    this.onWritten();
+  }
+
+  #onTrailers(streamId: number, head: RequestHead, endStream: boolean): void {
+    if (this.#isAnonymous) this.#boundHeads(head);
     const stream = this.#streams.get(streamId);
     if (stream === undefined) {
       // Late trailers are harmless, but a request here would never get a response (RFC 9113 §5.1.1).
@@ -480,6 +517,11 @@ export class ServerConnection implements OutputOwner {
 
   #onRequest(streamId: number, head: RequestHead, endStream: boolean): void {
     const { bounds, load, protocol, scheduler, nowMs } = this.#owner;
+    if (this.#isAnonymous) this.#boundHeads(head);
+    if (streamId > this.#lastStreamIdMax) {
+      this.#budget.countIdleFrame();
+      return;
+    }
     if (this.#streams.size >= bounds.streamsPerConnectionMax) {
       this.#refuseStream(streamId, errorCode.refusedStream);
       return;
@@ -649,7 +691,7 @@ export class ServerConnection implements OutputOwner {
 
   #closeIfDrained(): void {
     if (this.#lastStreamIdMax === streamIdMax || this.#streams.size > 0) return;
-    if (this.#state !== 'open') return;
+    if (this.#state !== 'open' || !this.#held.isEmpty) return;
     this.#output.flush();
     // `onWritten` calls this again.
     if (this.#output.waitingBytes > 0) return;

@@ -41,6 +41,9 @@ export function headOfLongUrl(method: string): ExchangeHead {
   return { method, target: '', field: () => undefined, identity: {} };
 }
 
+/** Returns a promise, which must not reject, if the request must wait before `Admit` can tell who sent it. */
+export type Prepare = (head: ExchangeHead) => Promise<unknown> | undefined;
+
 /** Decides on a request as soon as its head arrives. Must not throw. */
 export type Admit = (head: ExchangeHead, socket: Socket) => Admission;
 

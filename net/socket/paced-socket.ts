@@ -12,7 +12,7 @@ type Deps = {
   readonly gate?: ConnectionGate | undefined;
   /** Called when bytes arrive, even if they are deferred. */
   readonly onActivity?: () => void;
-  /** Returns the bytes to defer, which is allowed only once the turn's budget is spent. */
+  /** Returns the bytes to defer, which is allowed only once the turn's budget is spent, or while backlogged. */
   readonly receive: (bytes: Buffer) => Buffer | undefined;
   /** True if the connection bypasses the queue. */
   readonly isPreferred?: () => boolean;
@@ -60,9 +60,11 @@ export class PacedSocket implements WaitingReader {
       if (isBacklogged?.() === true) this.#socket.pause();
       return;
     }
-    this.#isQueued = true;
     this.#socket.pause();
     this.#socket.unshift(unread);
+    // The scheduler calls back only after a turn whose budget was spent.
+    if (scheduler.mayRead && isBacklogged?.() === true) return;
+    this.#isQueued = true;
     scheduler.wait(this, this.#deps.gate?.ownerOf(this.#socket));
   }
 }

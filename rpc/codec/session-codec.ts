@@ -1,6 +1,7 @@
 /** The session messages. Checks that need the session's state are made by the state machine; see `toSessionError`. */
 import type * as kvWire from '../../protos/gen/kv.ts';
-import type { AtomicCommand, ClientCommand, SessionRefusal } from '../../storage/index.ts';
+import type { DataCommand } from '../../service/index.ts';
+import type { AtomicCommand, SessionRefusal } from '../../storage/index.ts';
 import type { SessionRequest } from '../../api/model/index.ts';
 import { requireCount, requireValid, requireWithin } from '../../api/wire/index.ts';
 import {
@@ -17,7 +18,7 @@ import {
 export function decodeOpenSession(
   { ttlMs }: kvWire.OpenSessionRequest,
   database: number,
-): ClientCommand {
+): DataCommand {
   if (ttlMs < sessionTtlMsMin || ttlMs > sessionTtlMsMax) {
     throw new InvalidRequestError(
       `The ttl of a session must be ${sessionTtlMsMin} to ${sessionTtlMsMax} ms, not ${ttlMs}.`,
@@ -30,7 +31,7 @@ export function decodeOpenSession(
 export function decodeCloseSession(
   { session }: kvWire.CloseSessionRequest,
   database: number,
-): ClientCommand {
+): DataCommand {
   return { kind: 'closeSession', session: requireCount('session', session), database };
 }
 

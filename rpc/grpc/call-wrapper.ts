@@ -1,19 +1,16 @@
 /** What surrounds every handler: the deadline, authorization, decoding and encoding, metrics and the audit log. */
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { invariant } from '../../base/invariant.ts';
+import { codeOf } from '../../base/errors.ts';
 import { isPromise } from '../../base/realms.ts';
-import { SharedBarrier, endOfFailure } from '../../service/index.ts';
-import type { CallAccess, CallGuard, RequiredAccess, Gateway, Sink } from '../../service/index.ts';
+import { endOfFailure } from '../../service/index.ts';
+import type { Grant, CallGuard, Gateway } from '../../service/index.ts';
 import { CallSink } from './call-sink.ts';
 import type { CallAudit, Recorder } from './admin/call-audit.ts';
 import {
   backupMethods,
   DatabaseMovingError,
-  DatabaseNotFoundError,
   DeadlineExceededError,
-  NoLeaderError,
-  UnauthenticatedError,
   droppedResponseError,
   limits,
   kvMethods,
@@ -25,7 +22,6 @@ import type {
   RequestSink,
   ServerCall,
 } from '../../net/index.ts';
-import type { ListenCall } from './queue-listen.ts';
 import { describeFailure, encodeFailure, isReportable, readDetail } from '../../api/wire/index.ts';
 import { RequestMeter } from '../request-meter.ts';
 import { writeStream } from './stream-writer.ts';
@@ -37,6 +33,7 @@ import type {
   Caller,
   DuplexRoute,
   DuplexSession,
+  LongLivedCall,
   LongLivedRoute,
   Route,
   RouteOf,
@@ -68,8 +65,15 @@ const needs = {
   write: 'data',
   status: 'status',
   admin: 'admin',
-  currentAdmin: 'admin',
+  currentAdmin: 'currentAdmin',
 } as const;
+
+/** The relay leaves these to the handler, which counts and audits them. */
+const finalRefusals: ReadonlySet<unknown> = new Set([
+  'UNAUTHENTICATED',
+  'PERMISSION_DENIED',
+  'DATABASE_NOT_FOUND',
+]);
 
 /** A shorter timeout counts as expired, since no response would arrive in time. */
 const expiredBelowMs = 2;
@@ -77,13 +81,10 @@ const expiredBelowMs = 2;
 export class CallWrapper {
   readonly meters: RequestMeter['operations'];
   readonly #deps: CallWrapperDeps;
-  /** Shared by calls with an unknown token, so together they cost the leader one read index request at a time. */
-  readonly #barrier: SharedBarrier;
 
   constructor(deps: CallWrapperDeps) {
     this.#deps = deps;
     this.meters = (deps.requests ?? new RequestMeter(deps.clock)).operations;
-    this.#barrier = new SharedBarrier(deps, limits.electionHoldMs);
   }
 
   wrap(route: Route): MethodHandler {
@@ -118,32 +119,30 @@ export class CallWrapper {
     bytes?: Uint8Array,
   ): Unary<number | undefined> {
     const { guard } = this.#deps;
-    const find = (hasCaughtUp: boolean): Unary<number | undefined> => {
-      try {
-        const isBackup = route.path === backupMethods.Save.path;
-        const saved =
-          isBackup && bytes ? decodeRequest(backupMethods.Save, bytes).database : undefined;
-        if (saved === '') return undefined;
-        const access = guard.admit(call.head, needs[route.access], hasCaughtUp);
-        const chosen =
-          access && isBackup
-            ? guard.admit({ ...call.head, database: saved }, 'data', hasCaughtUp)
-            : access;
-        if (chosen !== undefined) return chosen.database;
-        const leftMs = this.#deadlineOf(call.timeoutMs) - this.#deps.clock.monotonic();
-        return this.#barrier.passWithin(Math.min(leftMs, limits.tokenWaitMsMax)).then(
-          async () => await find(true),
-          (error: unknown) => {
-            this.#reportIfBug(error);
-            throw error;
-          },
-        );
-      } catch (error) {
-        this.#reportIfBug(error);
-        return undefined;
-      }
-    };
-    return find(false);
+    const { head } = call;
+    try {
+      const isBackup = route.path === backupMethods.Save.path;
+      const saved =
+        isBackup && bytes ? decodeRequest(backupMethods.Save, bytes).database : undefined;
+      if (saved === '') return undefined;
+      const deadline = this.#deadlineOf(call.timeoutMs);
+      const choose = (own: Grant): Unary<Grant> =>
+        isBackup ? guard.authorize({ ...head, database: saved }, 'data', deadline) : own;
+      const own = this.#admit(route, call, deadline);
+      const chosen = isPromise(own) ? own.then(choose) : choose(own);
+      if (!isPromise(chosen)) return chosen.database;
+      return chosen.then(
+        ({ database }) => database,
+        (error: unknown) => {
+          this.#reportIfBug(error);
+          if (finalRefusals.has(codeOf(error))) return undefined;
+          throw error;
+        },
+      );
+    } catch (error) {
+      this.#reportIfBug(error);
+      return undefined;
+    }
   }
 
   /** Converts an error to a status, and reports it to `onBug` if it is not meant for the client. */
@@ -160,10 +159,9 @@ export class CallWrapper {
   }
 
   /** Returns the failure of any call with these headers, if this node can decide that without catching up. */
-  findRefusal(head: CallHead, hasCaughtUp = false): CallFailure | undefined {
+  findRefusal(head: CallHead): CallFailure | undefined {
     try {
-      // Passes a copy: the guard caches its decision per `head` object, and the call may need more than data access.
-      this.#deps.guard.admit({ ...head }, 'data', hasCaughtUp);
+      this.#deps.guard.admit(head, 'data');
       return undefined;
     } catch (error) {
       return this.toFailure(error);
@@ -172,20 +170,19 @@ export class CallWrapper {
 
   /** Like `findRefusal`, but catches up with the cluster if necessary. */
   async awaitRefusal(head: CallHead): Promise<CallFailure | undefined> {
-    return (
-      this.findRefusal(head) ??
-      (await this.#barrier.passWithin(limits.tokenWaitMsMax).then(
-        () => this.findRefusal(head, true),
-        (error: unknown) => this.toFailure(error),
-      ))
-    );
+    try {
+      await this.#deps.guard.authorize(head, 'data');
+      return undefined;
+    } catch (error) {
+      return this.toFailure(error);
+    }
   }
 
   #invoke(
     route: RouteOf<Unary>,
     bytes: Uint8Array,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
     caller: Caller,
   ): Unary {
     if (
@@ -203,7 +200,7 @@ export class CallWrapper {
     const response = invoke(route, bytes, deadline, access, caller);
     if (!isPromise(response) || !route.isRechecked) return response;
     return response.then((late: object) => {
-      this.#requireSame(caller, access);
+      access.recheck();
       return late;
     });
   }
@@ -251,30 +248,8 @@ export class CallWrapper {
     }
   }
 
-  #admit(route: Pick<Route, 'access'>, caller: Caller, deadline: MonotonicMs): Unary<CallAccess> {
-    const { gateway, guard } = this.#deps;
-    const need = needs[route.access];
-    const access = guard.admit(caller.head, need);
-    if (access === undefined) return this.#admitAfterCatchUp(caller, need, deadline);
-    if (route.access !== 'currentAdmin') return access;
-    return gateway.readBarrier({ deadline }).then(() => this.#admitCaughtUp(caller, need));
-  }
-
-  /** Waits for this node to catch up with the cluster, then authorizes the call. */
-  async #admitAfterCatchUp(
-    call: Caller,
-    need: RequiredAccess,
-    deadline: MonotonicMs,
-  ): Promise<CallAccess> {
-    const { clock } = this.#deps;
-    await this.#barrier.passWithin(Math.min(deadline - clock.monotonic(), limits.tokenWaitMsMax));
-    return this.#admitCaughtUp(call, need);
-  }
-
-  #admitCaughtUp({ head }: Caller, need: RequiredAccess): CallAccess {
-    const access = this.#deps.guard.admit(head, need, true);
-    invariant(access !== undefined, 'the guard must decide once the node has caught up');
-    return access;
+  #admit(route: Pick<Route, 'access'>, caller: Caller, deadline: MonotonicMs): Unary<Grant> {
+    return this.#deps.guard.authorize(caller.head, needs[route.access], deadline);
   }
 
   #unary(route: RouteOf<Unary>): MethodHandler {
@@ -329,8 +304,7 @@ export class CallWrapper {
         method: route,
         // A stream can last minutes, so access is rechecked for each message.
         checkAccess: () => {
-          if (needs[route.access] === 'data') this.#requireSame(call, access);
-          else this.#admitCaughtUp(call, needs[route.access]);
+          access.recheck();
           measure();
         },
         onGone: () => pending?.cancel?.(),
@@ -347,10 +321,8 @@ export class CallWrapper {
   }
 
   async #longLived(route: LongLivedRoute, call: ServerCall, bytes: Uint8Array): Promise<void> {
-    await this.#openLongLived(route, call, (context, fail, checkExpiry) => {
-      const plain = new CallSink(call, fail);
-      const sink = checkExpiry ? checkedSink(plain, checkExpiry, () => stream.close()) : plain;
-      const stream: { close(): void } = route.handle(decodeRequest(route, bytes), context, sink);
+    await this.#openLongLived(route, call, (context, fail) => {
+      const stream = route.handle(decodeRequest(route, bytes), context, new CallSink(call, fail));
       const end = (): void => {
         stream.close();
         call.end();
@@ -364,7 +336,7 @@ export class CallWrapper {
   /** Decodes no message before the client is authorized. */
   #duplex(route: DuplexRoute, call: ServerCall): RequestSink {
     let session: DuplexSession | undefined;
-    const begun = this.#openLongLived(route, call, (context, fail, checkExpiry) => {
+    const begun = this.#openLongLived(route, call, (context, fail) => {
       const abort = new AbortController();
       const isLost = (): boolean => call.isLost === true;
       session = route.handle({ ...context, signal: abort.signal, isLost });
@@ -372,7 +344,7 @@ export class CallWrapper {
         clock: this.#deps.clock,
         method: route,
         onGone: () => abort.abort(),
-        ...(checkExpiry && { checkAccess: checkExpiry }),
+        checkAccess: context.grant.recheck,
       };
       writeStream(call, session.messages(), deps).catch(fail);
     });
@@ -389,14 +361,9 @@ export class CallWrapper {
   async #openLongLived(
     route: LongLivedRoute | DuplexRoute,
     call: ServerCall,
-    open: (
-      context: Omit<ListenCall, 'signal'> & Pick<CallAccess, 'prefixes'>,
-      fail: (error: unknown) => void,
-      /** Present if the token expires, which no log entry announces. It must precede each message, even a keepalive. */
-      checkExpiry: (() => void) | undefined,
-    ) => void,
+    open: (context: LongLivedCall, fail: (error: unknown) => void) => void,
   ): Promise<void> {
-    const { head, timeoutMs } = call;
+    const { timeoutMs } = call;
     const meter = this.meters[route.metric];
     meter.begin();
     const fail = (error: unknown): void => {
@@ -404,33 +371,14 @@ export class CallWrapper {
       call.fail(this.toFailure(error));
     };
     try {
-      const need = needs[route.access];
-      const access =
-        this.#deps.guard.admit(head, need) ??
-        (await this.#admitAfterCatchUp(call, need, this.#deadlineOf(timeoutMs)));
+      const admitted = this.#admit(route, call, this.#deadlineOf(timeoutMs));
+      const access = isPromise(admitted) ? await admitted : admitted;
       requireAccess(route, access);
-      const { database, prefixes, expiresMs } = access;
       const deadline = timeoutMs === undefined ? undefined : this.#deadlineAfter(timeoutMs);
-      const checkAccess = (): void => this.#requireSame(call, access);
-      const checkExpiry = expiresMs === undefined ? undefined : checkAccess;
-      open({ deadline, database, prefixes, checkAccess }, fail, checkExpiry);
+      open({ grant: access, deadline }, fail);
     } catch (error) {
       fail(error);
     }
-  }
-
-  /** Throws if a new call with the same headers would be rejected, or would reach other data. */
-  #requireSame(call: Caller, { database, prefixes }: CallAccess): void {
-    const access = this.#deps.guard.admit(call.head, 'stream');
-    // The token is unknown, and this node may be too far behind to reject it.
-    if (access === undefined) throw new NoLeaderError();
-    if (access.database !== database) {
-      throw new DatabaseNotFoundError('the database of this call no longer exists');
-    }
-    if (access.prefixes?.digest !== prefixes?.digest)
-      throw new UnauthenticatedError(
-        'the token was revoked, and created again with other prefixes',
-      );
   }
 
   /** Returns a deadline slightly before the client's, so that the client still receives the outcome. */
@@ -450,27 +398,6 @@ export class CallWrapper {
   #reportIfBug(error: unknown): void {
     if (!isReportable(error)) this.#deps.onBug(error);
   }
-}
-
-/** Once `check` throws, closes the stream and ends the call instead of writing. */
-function checkedSink(sink: Sink, check: () => void, close: () => void): Sink {
-  return {
-    get isTimed() {
-      return sink.isTimed;
-    },
-    end: (error) => sink.end(error),
-    tryWrite(message, onSent) {
-      try {
-        check();
-      } catch (error) {
-        // The stream may be writing from its constructor.
-        queueMicrotask(close);
-        sink.end(error);
-        return true;
-      }
-      return sink.tryWrite(message, onSent);
-    },
-  };
 }
 
 /** The audit log records what the client is told. A call that follows its database is recorded there. */

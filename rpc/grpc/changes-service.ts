@@ -1,12 +1,13 @@
 /** `KV.Changes`: decodes the request and encodes the stream of commits. */
 import { asLogIndex } from '../../base/brand.ts';
 import { decodeChangesRequest, encodeChanges, encodeProgress } from '../codec/changes-codec.ts';
-import { LongLivedStream, sourceOf } from '../../service/index.ts';
+import { grantedChanges, LongLivedStream, sourceOf } from '../../service/index.ts';
 import type {
   ChangesPort,
   ChangesReader,
   ChangeStreamEvent,
   Gateway,
+  GrantedChanges,
   LongLivedStreamDeps,
   Sink,
   Receiver,
@@ -20,31 +21,31 @@ export type ChangesServiceDeps = LongLivedStreamDeps & {
 };
 
 export class ChangesService {
-  readonly #deps: ChangesServiceDeps;
+  readonly #deps: Omit<ChangesServiceDeps, 'changes'>;
+  readonly #read: GrantedChanges;
 
   constructor(deps: ChangesServiceDeps) {
     this.#deps = deps;
+    this.#read = grantedChanges(deps.changes);
   }
 
   /** Throws `InvalidRequestError`. A resync ends the stream. */
   changes(
     request: ChangesRequest,
-    { deadline, database, prefixes, ...context }: LongLivedCall,
+    { grant, deadline }: LongLivedCall,
     sink: Sink,
   ): LongLivedStream<ChangeStreamEvent> {
-    const { gateway, changes } = this.#deps;
+    const { gateway } = this.#deps;
     const { start, end, since, rangeDeletes } = decodeChangesRequest(request);
-    const range = { database, start, end };
-    prefixes?.requireStored(range);
+    const range = { start, end };
     let reader: ChangesReader | undefined;
     const options = {
+      grant,
       deadline,
       open: (receiver: Receiver<ChangeStreamEvent>, how: { readonly isCaughtUp: boolean }) => {
         const abort = new AbortController();
-        reader = changes.read({
-          ...context,
+        reader = this.#read(grant, range, {
           ...how,
-          range,
           since: since?.index,
           rangeDeletes,
           signal: abort.signal,

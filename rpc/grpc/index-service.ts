@@ -14,7 +14,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import { pause, type Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type * as wire from '../../protos/gen/index.ts';
-import type { CallAccess, Gateway } from '../../service/index.ts';
+import { ClientData, type Gateway, type Grant } from '../../service/index.ts';
 import type { IndexCommand, ReadView, VerifiedPage } from '../../storage/index.ts';
 import { encodeKeyPath } from '../codec/json-codec.ts';
 import { toRefusalError } from '../codec/refusals.ts';
@@ -31,15 +31,17 @@ const selectionNote = '[has depth or where: upgrade this client]';
 
 type Deps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'write'>;
-  readonly queues: Pick<QueueService, 'read'>;
+  readonly gateway: Gateway;
+  readonly queues: Pick<QueueService, 'read' | 'consistency'>;
 };
 
 export class IndexService {
-  readonly #deps: Deps;
+  readonly #deps: Omit<Deps, 'gateway'>;
+  readonly #data: ClientData;
 
   constructor(deps: Deps) {
     this.#deps = deps;
+    this.#data = new ClientData(deps);
   }
 
   createIndex(request: wire.CreateIndexRequest): Action<Promise<wire.ICreateIndexResponse>> {
@@ -59,8 +61,9 @@ export class IndexService {
         unique,
         ...selection,
       }),
-      run: async (deadline, { database }) => {
-        const old = await this.#deps.queues.read(database, deadline, async (view) => {
+      run: async (deadline, access) => {
+        const { database } = access;
+        const old = await this.#deps.queues.read(access, deadline, async (view) => {
           const found = view.indexesOf(database).find((each) => each.name === name);
           if (found === undefined) await requireUnusedName(view, database, name);
           return found;
@@ -68,7 +71,7 @@ export class IndexService {
         // Every instance declares its indexes at its start, which must work on a full disk too.
         const existed =
           (old !== undefined && old.state !== 'failed' && isSameIndex(old, definition)) ||
-          (await this.#write({ kind: 'createIndex', database, ...definition }, deadline));
+          (await this.#write(access, { kind: 'createIndex', database, ...definition }, deadline));
         return { created: !existed };
       },
     };
@@ -78,8 +81,12 @@ export class IndexService {
     refuse(validateIndexName(name));
     return {
       describe: (database) => ({ database, name }),
-      run: async (deadline, { database }) => ({
-        existed: await this.#write({ kind: 'dropIndex', database, name }, deadline),
+      run: async (deadline, access) => ({
+        existed: await this.#write(
+          access,
+          { kind: 'dropIndex', database: access.database, name },
+          deadline,
+        ),
       }),
     };
   }
@@ -87,11 +94,11 @@ export class IndexService {
   async listIndexes(
     { name, wait, withSelection }: wire.ListIndexesRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
   ): Promise<wire.IListIndexesResponse> {
     if (name === undefined) {
       requireValid(!wait, 'To wait for an index, give its name.');
-      const all = await this.#list(access, deadline);
+      const all = await this.#data.listIndexes(access, this.#deps.queues.consistency, deadline);
       return {
         indexes: all
           .toSorted((a, b) => (a.name < b.name ? -1 : 1))
@@ -103,7 +110,9 @@ export class IndexService {
     const startedAt = clock.monotonic();
     const endsAt = startedAt + Math.min(waitMsMax, (deadline - startedAt) / 2);
     for (let pollMs = firstPollMs; ; pollMs *= 2) {
-      const index = (await this.#list(access, deadline)).find((each) => each.name === name);
+      const index = (
+        await this.#data.listIndexes(access, this.#deps.queues.consistency, deadline)
+      ).find((each) => each.name === name);
       if (index === undefined) throw new IndexNotFoundError(`there is no index "${name}"`);
       if (wait && index.failure !== undefined) {
         const { reason, keys } = index.failure;
@@ -120,11 +129,11 @@ export class IndexService {
   async verifyIndex(
     { name, cursor }: wire.VerifyIndexRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
   ): Promise<wire.IVerifyIndexResponse> {
     refuse(validateIndexName(name));
-    const page = await this.#deps.queues.read(database, deadline, (view) =>
-      view.verifyIndex({ database, name, cursor }),
+    const page = await this.#deps.queues.read(access, deadline, (view) =>
+      view.verifyIndex({ database: access.database, name, cursor }),
     );
     return {
       checked: page.entryCount,
@@ -133,28 +142,9 @@ export class IndexService {
     };
   }
 
-  /** Returns the indexes that the caller may read (Y-10). */
-  async #list(
-    { database, prefixes }: CallAccess,
-    deadline: MonotonicMs,
-  ): Promise<readonly IndexStatus[]> {
-    const all = await this.#deps.queues.read(database, deadline, (view) =>
-      Promise.resolve(view.indexesOf(database)),
-    );
-    if (prefixes === undefined) return all;
-    return all.flatMap((index) => {
-      if (!prefixes.covers(index.prefix)) return [];
-      const { failure } = index;
-      if (failure === undefined) return [index];
-      // A build also fails on an entry under the index's name.
-      const keys = failure.keys.filter((key) => prefixes.covers(key));
-      return [{ ...index, failure: { ...failure, keys } }];
-    });
-  }
-
   /** Returns whether the index existed. */
-  async #write(command: IndexCommand, deadline: MonotonicMs): Promise<boolean> {
-    const result = await this.#deps.gateway.write(command, { deadline });
+  async #write(access: Grant, command: IndexCommand, deadline: MonotonicMs): Promise<boolean> {
+    const result = await this.#data.write(access, command, { deadline });
     if (result.kind === 'rejected') throw toRefusalError(result);
     invariant(result.kind === 'indexChanged', 'an index command returned another kind of result');
     return result.existed;

@@ -7,14 +7,13 @@ import { isPromise } from '../../base/realms.ts';
 import { hasRangeChecks } from '../../storage/index.ts';
 import type {
   AtomicCommand,
-  ClientCommand,
   CommandResult,
   EncodedList,
   ListedEntry,
   ReadView,
 } from '../../storage/index.ts';
 import {
-  LocalReads,
+  ClientData,
   readKeys,
   readsOfRanges,
   endOfError,
@@ -22,10 +21,12 @@ import {
   Validation,
 } from '../../service/index.ts';
 import type {
-  CallAccess,
+  Grant,
   ClientReads,
   FoundKeys,
   Gateway,
+  DataCommand,
+  HandlerGateway,
   KeyReads,
   WithStaleness,
 } from '../../service/index.ts';
@@ -62,9 +63,9 @@ import type { Caller, Stream, Unary } from './routes.ts';
 import type * as wire from '../../protos/gen/kv.ts';
 
 export class KvService {
-  readonly #gateway: Gateway;
+  readonly #gateway: HandlerGateway;
   readonly #clock: Clock;
-  readonly #reads: LocalReads;
+  readonly #data: ClientData;
   readonly #audit: CallAudit | undefined;
   readonly #openLists = new FairShare(limits.listStreamsMax);
   /** Bytes that gets have read but not yet encoded. */
@@ -78,38 +79,35 @@ export class KvService {
     this.#audit = deps.audit;
     this.#gateway = deps.gateway;
     this.#clock = deps.clock;
-    this.#reads = new LocalReads(deps);
+    this.#data = new ClientData(deps);
   }
 
   /** Throws, or rejects with, a `KvorumError`. */
-  get(request: wire.GetRequest, deadline: MonotonicMs, access: CallAccess): Unary<Uint8Array> {
+  get(request: wire.GetRequest, deadline: MonotonicMs, access: Grant): Unary<Uint8Array> {
     const call = decodeGetRequest(request);
     const { keys, readOptions } = call;
-    const { database } = access;
+    const { database, user } = access;
     let heldBytes = 0;
     const read = (state: KeyReads): FoundKeys => {
       // All gets behind one read barrier read before any of them responds, so their total needs a limit.
-      if (!this.#foundBytes.hasRoom(database)) {
+      if (!this.#foundBytes.hasRoom(database, 1, user)) {
         throw new OverloadedError('too many bytes are being read on this node; retry later');
       }
-      access.prefixes?.requireKeys(keys);
       const found = readKeys(state, database, keys);
       heldBytes = found.bytes;
-      this.#foundBytes.add(database, heldBytes);
+      this.#foundBytes.add(database, heldBytes, user);
       return found;
     };
     const discard = (): void => {
-      this.#foundBytes.add(database, -heldBytes);
+      this.#foundBytes.add(database, -heldBytes, user);
     };
     const encode = (dated: WithStaleness<FoundKeys>): Uint8Array => {
       discard();
       return encodeFound(dated, call);
     };
-    const dated = this.#reads.run(readOptions, deadline, {
+    const dated = this.#data.read(access, readOptions, deadline, {
       read,
       discard,
-      isKeyed: true,
-      database,
       count: keys.length,
     });
     return isPromise(dated) ? dated.then(encode) : encode(dated);
@@ -119,7 +117,7 @@ export class KvService {
   atomic(
     request: wire.AtomicRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
     caller?: Caller,
   ): Promise<Uint8Array> {
     requireValid(
@@ -133,7 +131,7 @@ export class KvService {
   atomicOnce(
     request: wire.AtomicRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
     caller?: Caller,
   ): Promise<Uint8Array> {
     requireValid(request.idempotencyKey.length > 0, 'The idempotency key is empty.');
@@ -143,7 +141,7 @@ export class KvService {
   #commit(
     request: wire.AtomicRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
     caller?: Caller,
   ): Promise<Uint8Array> {
     const context = { database: access.database, now: this.#clock.wall() };
@@ -151,8 +149,8 @@ export class KvService {
     const command = caller?.writeId ? { ...decoded, session: caller.writeId } : decoded;
     const encode = command.areSeparate ? encodeSeparate : encodeResult;
     const record = caller && this.#audit?.beginWrite(caller, command);
-    if (record === undefined) return this.#write(command, deadline, encode);
-    return this.#write(command, deadline, (result) => {
+    if (record === undefined) return this.#write(access, command, deadline, encode);
+    return this.#write(access, command, deadline, (result) => {
       const response = encode(result);
       record(
         result.kind === 'committed'
@@ -173,27 +171,23 @@ export class KvService {
   async validate(
     request: wire.ValidateRequest,
     deadline: MonotonicMs,
-    { database, prefixes }: CallAccess,
+    access: Grant,
   ): Promise<wire.IValidateResponse> {
+    const { database, user } = access;
     const checks = decodeValidateRequest(request);
     const count = readsOfRanges(checks) + checks.filter(({ range }) => range === undefined).length;
-    this.#openList(database);
+    this.#openList(access);
     try {
-      const { result } = await this.#reads.run({ kind: 'strong' }, deadline, {
-        isKeyed: true,
-        database,
+      const { result } = await this.#data.read(access, { kind: 'strong' }, deadline, {
         count,
-        read: (state) => {
-          prefixes?.requireChecks(checks);
-          return new Validation(state, database, checks);
-        },
+        read: (state) => new Validation(state, database, checks),
         discard: (unusable) => unusable.close(),
       });
       const failedChecks = await result.finish();
       if (this.#gateway.isFenced) throw new DivergedError();
       return { failedChecks };
     } finally {
-      this.#openLists.add(database, -1);
+      this.#openLists.add(database, -1, user);
     }
   }
 
@@ -201,9 +195,9 @@ export class KvService {
   openSession(
     request: wire.OpenSessionRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
   ): Promise<wire.IOpenSessionResponse> {
-    return this.#write(decodeOpenSession(request, access.database), deadline, (result) =>
+    return this.#write(access, decodeOpenSession(request, access.database), deadline, (result) =>
       result.kind === 'sessionOpened' ? { session: result.session } : reject(result),
     );
   }
@@ -212,34 +206,39 @@ export class KvService {
   closeSession(
     request: wire.CloseSessionRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
   ): Promise<wire.ICloseSessionResponse> {
-    return this.#write(decodeCloseSession(request, access.database), deadline, (result) =>
+    return this.#write(access, decodeCloseSession(request, access.database), deadline, (result) =>
       result.kind === 'sessionClosed' ? {} : reject(result),
     );
   }
 
   #write<Response>(
-    command: ClientCommand,
+    access: Grant,
+    command: DataCommand,
     deadline: MonotonicMs,
     encode: (result: CommandResult) => Response,
   ): Promise<Response> {
     const written =
       command.kind === 'atomic' && hasRangeChecks(command)
-        ? this.#readAndWrite(command, deadline)
-        : this.#gateway.write(command, { deadline });
+        ? this.#readAndWrite(access, command, deadline)
+        : this.#data.write(access, command, { deadline });
     return written.then(encode, (error: unknown) => {
       throw this.#explainWriteFailure(error, deadline);
     });
   }
 
   /** Pays for the leader's scans first. */
-  async #readAndWrite(command: AtomicCommand, deadline: MonotonicMs): Promise<CommandResult> {
+  async #readAndWrite(
+    access: Grant,
+    command: AtomicCommand,
+    deadline: MonotonicMs,
+  ): Promise<CommandResult> {
     const { reads } = this.#gateway;
     const count = readsOfRanges(command.checks);
-    await reads.admit(command.database, count, deadline);
+    await reads.admit(command.database, count, deadline, access.user);
     reads.addAdmitted(command.database, count);
-    return await this.#gateway.write(command, { deadline });
+    return await this.#data.write(access, command, { deadline });
   }
 
   /**
@@ -249,17 +248,15 @@ export class KvService {
   async *list(
     request: wire.ListRequest,
     deadline: MonotonicMs,
-    { database, prefixes }: CallAccess,
+    access: Grant,
   ): Stream<StreamedMessage> {
+    const { database, user } = access;
     const call = decodeListRequest(request);
-    this.#openList(database);
+    this.#openList(access);
     let view: ReadView | undefined;
     try {
-      const { result, stalenessMs } = await this.#reads.run(call.readOptions, deadline, {
-        isKeyed: true,
-        database,
+      const { result, stalenessMs } = await this.#data.read(access, call.readOptions, deadline, {
         read: (state) => {
-          prefixes?.requireList(call);
           const { start, end, reverse, limit } = call;
           return (
             findList(state, database, call) ?? {
@@ -275,7 +272,7 @@ export class KvService {
       const readAt = { appliedIndex: result.appliedIndex, stalenessMs };
       if ('list' in result) {
         const { list } = result;
-        this.#gateway.reads.add(database, list.count - 1);
+        this.#gateway.reads.add(database, list.count - 1, user);
         const exhausted = list.count < call.limit;
         yield { last: encodeListResponse(list, { call, readAt, exhausted }) };
         return;
@@ -284,7 +281,7 @@ export class KvService {
       const endsAt = this.#clock.monotonic() + limits.streamedReadMsMax;
       for await (const message of listChunks(
         view,
-        { database, call, readAt },
+        { database, user, call, readAt },
         this.#gateway.reads,
       )) {
         // The node may be fenced during the list (rule H-2).
@@ -296,15 +293,15 @@ export class KvService {
       }
     } finally {
       view?.close();
-      this.#openLists.add(database, -1);
+      this.#openLists.add(database, -1, user);
     }
   }
 
-  #openList(database: number): void {
-    if (!this.#openLists.hasRoom(database)) {
+  #openList({ database, user }: Grant): void {
+    if (!this.#openLists.hasRoom(database, 1, user)) {
       throw new OverloadedError('too many lists are open on this node');
     }
-    this.#openLists.add(database, 1);
+    this.#openLists.add(database, 1, user);
   }
 
   #explainWriteFailure(error: unknown, deadline: MonotonicMs): unknown {
@@ -361,12 +358,13 @@ async function* listChunks(
   view: ReadView,
   listing: {
     readonly database: number;
+    readonly user: string | undefined;
     readonly call: ListCall;
     readonly readAt: ReadAt;
   },
   reads: ClientReads,
 ): AsyncGenerator<StreamedMessage, void, undefined> {
-  const { database, call, readAt } = listing;
+  const { database, user, call, readAt } = listing;
   const { start, end, reverse, keysOnly: headsOnly, countOnly } = call;
   const encoding = call.keysOnly || hasDetails(call) ? undefined : listEncoding;
   const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly });
@@ -374,7 +372,7 @@ async function* listChunks(
   // The request itself has counted as one read.
   let prepaid = 1;
   const encode = (entries: readonly ListedEntry[], exhausted: boolean): Uint8Array => {
-    reads.add(database, entries.length - prepaid);
+    reads.add(database, entries.length - prepaid, user);
     prepaid = 0;
     return encodeListResponse(entries, { call, readAt, exhausted });
   };

@@ -161,8 +161,18 @@ export class LibraryServer {
   }
 
   #begin(call: LibraryCall, handler: MethodHandler): void {
-    const { auth } = this.#deps;
     const head = headOf(call.metadata);
+    const prepared = this.#deps.auth?.prepare?.(head);
+    if (prepared === undefined) this.#admit(call, handler, head);
+    else {
+      void prepared.then(() => {
+        if (!call.cancelled) this.#admit(call, handler, head);
+      });
+    }
+  }
+
+  #admit(call: LibraryCall, handler: MethodHandler, head: CallHead): void {
+    const { auth } = this.#deps;
     const client = this.#clients.get(call.getPeer());
     const owner = ownerOfCall(auth, head);
     const isClaimed =

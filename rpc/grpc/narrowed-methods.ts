@@ -13,17 +13,14 @@ export type Narrowing<Request, Response> = {
   response?(response: Response, prefixes: KeyPrefixes): Response;
 };
 
-/** `inHandler`: the answer depends on the state that the handler reads, so it checks `CallAccess.prefixes` itself. */
-export type NarrowedRule<Request, Response> =
-  | 'denied'
-  | 'allowed'
-  | 'inHandler'
-  | Narrowing<Request, Response>;
+/** Whatever the rule, the keys that the handler reads and writes are checked by `ClientData`. */
+export type NarrowedRule<Request, Response> = 'denied' | 'allowed' | Narrowing<Request, Response>;
 
 function commit(request: wire.AtomicRequest, prefixes: KeyPrefixes): wire.AtomicRequest {
   const checks = request.checks.map(({ key, range }) =>
     range === undefined ? { key } : { key, range: decodeCheckedBounds(range) },
   );
+  // Refuses early: before the values are validated, and the range checks are paid for.
   prefixes.requireCommit({ ...request, checks });
   const { session, mutations, idempotencyKey: key } = request;
   const isValidKey = key.length > 0 && key.length <= idempotencyKeyBytesMax;
@@ -53,21 +50,21 @@ export const narrowedRules: {
     Parameters<Methods[Name]['response']['encode']>[0]
   >;
 } = {
-  Get: 'inHandler',
-  List: 'inHandler',
-  Watch: 'inHandler',
-  WatchList: 'inHandler',
-  Changes: 'inHandler',
+  Get: 'allowed',
+  List: 'allowed',
+  Watch: 'allowed',
+  WatchList: 'allowed',
+  Changes: 'allowed',
   Atomic: { request: commit },
   AtomicOnce: { request: commit },
-  Validate: 'inHandler',
+  Validate: 'allowed',
   OpenSession: { response: ({ session }, { ids }) => ({ session: ids.seal(session ?? 0) }) },
   CloseSession: { request: ({ session }, { ids }) => ({ session: ids.open(session) }) },
   Probe: 'allowed',
   BeginBlob: { response: ({ blob }, { ids }) => ({ blob: ids.seal(blob ?? 0) }) },
   WriteBlob: { request: openUpload },
   AbortBlob: { request: openUpload },
-  ReadBlob: 'inHandler',
+  ReadBlob: 'allowed',
 
   // Messages and schedules have no keys.
   Listen: 'denied',
@@ -87,7 +84,7 @@ export const narrowedRules: {
   ListSchedules: 'denied',
 
   CreateIndex: 'denied',
-  ListIndexes: 'inHandler',
+  ListIndexes: 'allowed',
   DropIndex: 'denied',
   VerifyIndex: 'denied',
 };

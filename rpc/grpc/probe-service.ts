@@ -1,7 +1,7 @@
 /** `KV.Probe`: what a client needs in order to choose the node for its reads. */
 import { regionOf } from '../../base/region.ts';
 import type { IProbeResponse, ProbeRequest } from '../../protos/gen/kv.ts';
-import { stampedIndexOf, type CallAccess, type Gateway } from '../../service/index.ts';
+import { stampedIndexOf, type Grant, type Gateway } from '../../service/index.ts';
 
 const uint32Max = 2 ** 32 - 1;
 
@@ -9,7 +9,7 @@ export function probe(
   gateway: Gateway,
   known: ProbeRequest,
   _deadline: unknown,
-  { database, isReadOnly }: CallAccess,
+  { database, isReadOnly }: Grant,
 ): IProbeResponse {
   const { nodeId, leaderId, role, members, membership, holdsReadLease = false } = gateway.status();
   const membershipIndex = membership?.index ?? 0;

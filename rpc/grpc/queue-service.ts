@@ -10,7 +10,6 @@ import type {
   Delivery,
   QueueCommand,
   QueuedMessage,
-  QueueName,
   ReadView,
   Slots,
 } from '../../storage/index.ts';
@@ -30,15 +29,17 @@ import {
 } from '../../storage/index.ts';
 import {
   endOfBatch,
-  LocalReads,
+  ClientData,
   removeMessages,
   requireServed,
   stampedIndexOf,
 } from '../../service/index.ts';
 import type {
   Activity,
-  CallAccess,
+  Grant,
   Gateway,
+  HandlerGateway,
+  ReadConsistency,
   Inspection,
   QueueHub,
   Removal,
@@ -60,11 +61,10 @@ import {
 } from '../codec/queue-codec.ts';
 import type { Settlement } from '../codec/queue-codec.ts';
 import { ListenSession } from './queue-listen.ts';
-import type { ListenCall } from './queue-listen.ts';
 import { poll, receive } from './queue-poll.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from '../codec/enqueue-codec.ts';
 import { requireValid } from '../../api/wire/index.ts';
-import type { Action, Caller } from './routes.ts';
+import type { Action, Caller, DuplexCall } from './routes.ts';
 
 export type QueueServiceDeps = {
   readonly clock: Clock;
@@ -87,27 +87,25 @@ const unmeasuredMax = 64;
 type DeadLettersAction = Action<Promise<wire.IChangeDeadLettersResponse>>;
 
 export class QueueService {
-  readonly #deps: QueueServiceDeps;
-  readonly #reads: LocalReads;
+  readonly #deps: Omit<QueueServiceDeps, 'gateway'> & { readonly gateway: HandlerGateway };
+  readonly #data: ClientData;
 
   constructor(deps: QueueServiceDeps) {
     this.#deps = deps;
-    this.#reads = new LocalReads(deps);
+    this.#data = new ClientData(deps);
   }
 
-  listen(call: ListenCall): ListenSession {
-    const { database } = call;
-    const { slot, requireSame } = this.#pin(database);
+  listen({ grant: access, deadline: endsAt, ...call }: DuplexCall): ListenSession {
+    const { slot, requireSame } = this.#pin(access);
     const checkAccess = (): void => {
-      call.checkAccess();
+      access.recheck();
       requireSame();
     };
     return new ListenSession(
-      { ...call, database: slot, checkAccess },
+      { ...call, deadline: endsAt, database: slot, checkAccess },
       {
         ...this.#deps,
-        settle: async (settlement, deadline) =>
-          await this.#settle({ ...settlement, database }, deadline),
+        settle: async (settlement, deadline) => await this.#settle(access, settlement, deadline),
       },
     );
   }
@@ -115,10 +113,10 @@ export class QueueService {
   async poll(
     request: wire.PollRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
     caller?: Caller,
   ): Promise<wire.IPollResponse> {
-    const { slot, requireSame } = this.#pin(access.database);
+    const { slot, requireSame } = this.#pin(access);
     const response = await poll(
       request,
       { database: slot, deadline, caller, requireSame },
@@ -131,10 +129,10 @@ export class QueueService {
   async receive(
     request: wire.ReceiveRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
     caller?: Caller,
   ): Promise<wire.IPollResponse> {
-    const { slot, requireSame } = this.#pin(database);
+    const { slot, requireSame } = this.#pin(access);
     const response = await receive(
       request,
       { database: slot, deadline, caller, requireSame },
@@ -145,7 +143,8 @@ export class QueueService {
   }
 
   /** `requireSame` throws once the data has moved or was replaced. Its errors are retryable, so consumers subscribe again. */
-  #pin(database: number): { readonly slot: number; readonly requireSame: () => void } {
+  #pin(access: Grant): { readonly slot: number; readonly requireSame: () => void } {
+    const database = this.#data.openQueues(access);
     const { gateway, slots } = this.#deps;
     const since = slots().replacedAt(database);
     const requireSame = (): void => {
@@ -159,20 +158,20 @@ export class QueueService {
   async settle(
     request: wire.SettleRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
   ): Promise<wire.ISettleResponse> {
-    const settlement = { ...toSettlement(request.settle ?? {}), database: access.database };
-    const settled = await this.#settle(settlement, deadline);
+    const settlement = toSettlement(request.settle ?? {});
+    const settled = await this.#settle(access, settlement, deadline);
     return { settled };
   }
 
   async extend(
     request: wire.ExtendRequest,
     deadline: MonotonicMs,
-    access: CallAccess,
+    access: Grant,
   ): Promise<wire.IExtendResponse> {
     const deliveries = requireDeliveries('deliveries', request.extend?.deliveries ?? []);
-    const { slot, requireSame } = this.#pin(access.database);
+    const { slot, requireSame } = this.#pin(access);
     const failed = await this.#deps.hub.extend(slot, deliveries, deadline);
     requireSame();
     return { failed };
@@ -181,14 +180,14 @@ export class QueueService {
   async peek(
     request: wire.PeekRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
   ): Promise<wire.IPeekResponse> {
     const { clock, gateway } = this.#deps;
     const { after } = request;
     if (after.length > 0) requireDeliveries('after', [after]);
     const topic = requireTopic(request.topic);
     const limit = pageOf(request.limit);
-    const found = await this.read(database, deadline, async (view, slot) => {
+    const found = await this.read(access, deadline, async (view, slot) => {
       const last = after.length === 0 ? undefined : decodeDelivery(slot, after);
       const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
       const from = last !== undefined && { from: `${last.key}\0` };
@@ -221,12 +220,12 @@ export class QueueService {
   async stats(
     request: wire.StatsRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
   ): Promise<wire.IStatsResponse> {
     const after = request.after === undefined ? undefined : requireTopic(request.after);
     const only = request.topic === undefined ? undefined : requireTopic(request.topic);
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
-    const found = await this.read(database, deadline, async (view, slot) => {
+    const found = await this.read(access, deadline, async (view, slot) => {
       const summaries = await readSummaries(view, { database: slot, after, only }, page);
       const stats: (wire.IQueueStats & { topic: string })[] = [];
       for (const { topic, summary } of summaries.items) {
@@ -264,14 +263,14 @@ export class QueueService {
   async listDeadLetters(
     request: wire.ListDeadLettersRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
   ): Promise<wire.IListDeadLettersResponse> {
     const topic = requireTopic(request.topic);
     const limit = pageOf(request.limit);
     const after = requireNumber(request.after);
     const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
     const found = await this.read(
-      database,
+      access,
       deadline,
       async (view, slot) =>
         await readDeadLetters(view, { queue: { database: slot, topic }, after }, page),
@@ -295,8 +294,8 @@ export class QueueService {
     const suffix = textOfBytes(id);
     return {
       describe: (database) => ({ database, topic, id: hexOf(id) }),
-      run: async (deadline, { database }) => {
-        const { count, next } = await this.#remove(database, deadline, {
+      run: async (deadline, access) => {
+        const { count, next } = await this.#remove(access, deadline, {
           topic,
           from: '',
           triesHeadsEarly: true,
@@ -315,7 +314,8 @@ export class QueueService {
     const resumed = decodePurgeCursor(request.cursor);
     return {
       describe: (database) => ({ database, topic }),
-      run: async (deadline, { database }) => {
+      run: async (deadline, access) => {
+        const { database } = access;
         const until = (clock.monotonic() + deadline) / 2;
         await gateway.readBarrier({ deadline });
         const { state } = gateway;
@@ -336,7 +336,7 @@ export class QueueService {
           index > start.index &&
           index <= stampedIndexOf(state, database) &&
           decodeQueueKey(key).deadlineMs >= start.time;
-        const { count, next } = await this.#remove(database, deadline, {
+        const { count, next } = await this.#remove(access, deadline, {
           topic,
           from: start.from,
           matches: (key) => !isLater(key),
@@ -349,20 +349,20 @@ export class QueueService {
     };
   }
 
-  async #remove(database: number, deadline: MonotonicMs, removal: Removal): Promise<Removed> {
-    const { requireSame } = this.#pin(database);
+  async #remove(access: Grant, deadline: MonotonicMs, removal: Removal): Promise<Removed> {
+    const { requireSame } = this.#pin(access);
     let isUnchanged = true;
     return await removeMessages(removal, {
       read: (isStrong, read) =>
         runStep(isUnchanged, async () => {
-          const page = await this.read(database, deadline, read, isStrong);
+          const page = await this.read(access, deadline, read, isStrong);
           requireSame();
           return page;
         }),
       acknowledge: (acknowledge) =>
         runStep(isUnchanged, async () => {
-          const settlement = { database, acknowledge, reject: [], errors: [] };
-          const { failedAcknowledge } = await this.#settle(settlement, deadline);
+          const settlement = { acknowledge, reject: [], errors: [] };
+          const { failedAcknowledge } = await this.#settle(access, settlement, deadline);
           isUnchanged &&= failedAcknowledge.length === acknowledge.length;
           return failedAcknowledge;
         }),
@@ -382,18 +382,19 @@ export class QueueService {
     requireAtMost(request.numbers.length, queueLimits.queuePageMax, 'dead letters');
     const topic = requireTopic(request.topic);
     const requested = request.numbers.map(requireNumber);
-    const run: DeadLettersAction['run'] = async (deadline, { database }) => {
+    const run: DeadLettersAction['run'] = async (deadline, access) => {
+      const { database } = access;
       let left = requested.toSorted((one, other) => one - other);
       let count = 0;
       while (left.length > 0) {
         const first = left[0] ?? 0;
         const isFirst = left.length === requested.length;
         const result = await runStep(isFirst, async () => {
-          const last = await this.#endOfDeadLetters({ database, topic }, first, deadline);
+          const last = await this.#endOfDeadLetters(access, topic, first, deadline);
           const numbers = left.filter((number) => number <= last);
           left = left.filter((number) => number > last);
           const command = { kind: 'changeDeadLetters', database, topic, numbers, isRetry } as const;
-          return await this.#write(command, deadline);
+          return await this.#write(access, command, deadline);
         });
         invariant(
           result.kind === 'deadLettersChanged',
@@ -407,23 +408,30 @@ export class QueueService {
   }
 
   /** Returns the last dead letter number of the page that starts at `first`. This bounds the work of one log entry. */
-  async #endOfDeadLetters(queue: QueueName, first: number, deadline: MonotonicMs): Promise<number> {
+  async #endOfDeadLetters(
+    access: Grant,
+    topic: string,
+    first: number,
+    deadline: MonotonicMs,
+  ): Promise<number> {
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
     const after = Math.max(0, first - 1);
     const { items, hasMore } = await this.read(
-      queue.database,
+      access,
       deadline,
       async (view, slot) =>
-        await readDeadLetters(view, { queue: { ...queue, database: slot }, after }, page),
+        await readDeadLetters(view, { queue: { database: slot, topic }, after }, page),
     );
     return hasMore ? (items.at(-1)?.number ?? Infinity) : Infinity;
   }
 
   /** Uses one log entry, or several if it would write too much. */
   async #settle(
-    { database, acknowledge, reject, errors }: Settlement & { readonly database: number },
+    access: Grant,
+    { acknowledge, reject, errors }: Settlement,
     deadline: MonotonicMs,
   ): Promise<wire.Settled> {
+    const { database } = access;
     const { gateway, sizeOfRejection } = this.#deps;
     const hasErrors =
       errors.length > 0 && gateway.state.clusterVersion >= featureVersions.queueErrors;
@@ -447,7 +455,7 @@ export class QueueService {
       const command = { kind: 'settleMessages', database, ...batch } as const;
       const result = await runStep(
         start + acknowledged === 0,
-        async () => await this.#write(command, deadline),
+        async () => await this.#write(access, command, deadline),
       );
       invariant(
         result.kind === 'messagesSettled',
@@ -470,25 +478,27 @@ export class QueueService {
     return first + endOfBatch(rest, 0, this.#deps.sizeOfRelease);
   }
 
-  async #write(command: QueueCommand, deadline: MonotonicMs): ReturnType<Gateway['write']> {
-    return await this.#deps.gateway.write(command, { deadline });
+  async #write(
+    access: Grant,
+    command: QueueCommand,
+    deadline: MonotonicMs,
+  ): ReturnType<Gateway['write']> {
+    return await this.#data.write(access, command, { deadline });
+  }
+
+  get consistency(): ReadConsistency {
+    return consistencyOf(this.#deps.isSalvaged !== true);
   }
 
   /** Reads from a view. */
   async read<T>(
-    database: number,
+    access: Grant,
     deadline: MonotonicMs,
     read: (view: ReadView, slot: number) => Promise<T>,
     isStrong = this.#deps.isSalvaged !== true,
   ): Promise<T> {
-    const kind = isStrong ? 'strong' : 'eventual';
-    const consistency = { kind, maxStalenessMs: undefined, atLeast: undefined } as const;
-    const { result } = await this.#reads.run(consistency, deadline, {
-      database,
-      read: () => ({
-        view: this.#deps.gateway.state.view(),
-        slot: this.#deps.slots().of(database),
-      }),
+    const { result } = await this.#data.readAll(access, consistencyOf(isStrong), deadline, {
+      read: (state) => ({ view: state.view(), slot: this.#deps.slots().of(access.database) }),
       discard: ({ view }) => view.close(),
     });
     const { view, slot } = result;
@@ -498,6 +508,12 @@ export class QueueService {
       view.close();
     }
   }
+}
+
+function consistencyOf(isStrong: boolean): ReadConsistency {
+  return isStrong
+    ? { kind: 'strong' }
+    : { kind: 'eventual', maxStalenessMs: undefined, atLeast: undefined };
 }
 
 /** Runs one step of a request. After the first step has been written, any failure makes the outcome unknown. */

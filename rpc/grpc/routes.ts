@@ -16,7 +16,7 @@ import type { SessionRequest } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ServerCall } from '../../net/index.ts';
 import type { Codec } from '../../protos/codec.ts';
-import type { CallAccess, Sink, WatchParams } from '../../service/index.ts';
+import type { Grant, Sink } from '../../service/index.ts';
 import { decodeRequest } from '../codec/messages.ts';
 import { narrowedRules, type NarrowedRule, type Narrowing } from './narrowed-methods.ts';
 import type { ListenCall, ListenSession } from './queue-listen.ts';
@@ -38,10 +38,10 @@ export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'> &
     readonly writeId?: SessionRequest | undefined;
   };
 
-export type LongLivedCall = Omit<WatchParams, 'keys'> & {
+export type LongLivedCall = {
+  readonly grant: Grant;
   /** Absent: no deadline. */
   readonly deadline?: MonotonicMs | undefined;
-  readonly prefixes?: CallAccess['prefixes'];
 };
 
 /** Synchronous where possible, so that the fast path allocates no promise. */
@@ -59,7 +59,7 @@ export type Action<Result> = {
   readonly isRoutine?: boolean;
   /** For a call that clients repeat to poll: it is recorded again only if this changes. */
   versionOf?(response: Awaited<Result>): number | undefined;
-  run(deadline: MonotonicMs, access: CallAccess): Result;
+  run(deadline: MonotonicMs, access: Grant): Result;
   /** Called if the client leaves a stream. */
   cancel?(): void;
 };
@@ -67,13 +67,14 @@ export type Action<Result> = {
 type Plain<Request, Result> = (
   request: Request,
   deadline: MonotonicMs,
-  access: CallAccess,
+  access: Grant,
   caller?: Caller,
 ) => Result;
 type Audited<Request, Result> = (request: Request) => Action<Result>;
 type LongLived<Request> = (request: Request, call: LongLivedCall, to: Sink) => { close(): void };
 export type DuplexSession = Pick<ListenSession, 'take' | 'finish'> & { messages(): Stream };
-type Duplex = (call: ListenCall) => DuplexSession;
+export type DuplexCall = LongLivedCall & Pick<ListenCall, 'signal' | 'isLost'>;
+type Duplex = (call: DuplexCall) => DuplexSession;
 
 /** A handler with a fast codec returns the bytes of its response. */
 type ResultOf<M, Response> = M extends { streams: 'none' }
@@ -169,7 +170,7 @@ export function invoke<Result>(
   route: RouteOf<Result>,
   bytes: Uint8Array,
   deadline: MonotonicMs,
-  access: CallAccess,
+  access: Grant,
   caller?: Caller,
 ): Result {
   requireAccess(route, access);
@@ -181,7 +182,7 @@ export function invoke<Result>(
 
 export function requireAccess(
   { access, allowsPrefixes }: Row,
-  { isReadOnly, prefixes }: CallAccess,
+  { isReadOnly, prefixes }: Grant,
 ): void {
   if (prefixes !== undefined && allowsPrefixes !== true) {
     throw new PermissionDeniedError(

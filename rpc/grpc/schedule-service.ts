@@ -5,7 +5,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type * as wire from '../../protos/gen/queue.ts';
-import type { CallAccess, Gateway } from '../../service/index.ts';
+import { ClientData, type Gateway, type Grant } from '../../service/index.ts';
 import {
   encodeSchedule,
   findScheduleProblem,
@@ -25,24 +25,26 @@ import type { QueueService } from './queue-service.ts';
 
 type Deps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'write'>;
+  readonly gateway: Gateway;
   readonly queues: Pick<QueueService, 'read'>;
 };
 
 export class ScheduleService {
-  readonly #deps: Deps;
+  readonly #deps: Omit<Deps, 'gateway'>;
+  readonly #data: ClientData;
 
   constructor(deps: Deps) {
     this.#deps = deps;
+    this.#data = new ClientData(deps);
   }
 
   async setSchedule(
     request: wire.SetScheduleRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
   ): Promise<wire.ISetScheduleResponse> {
     const schedule = toSchedule(request.schedule, this.#deps.clock.wall());
-    const old = await this.#find(database, schedule.name, deadline);
+    const old = await this.#find(access, schedule.name, deadline);
     // A program that stored such a zone under an earlier release must still start.
     const problem =
       old?.timeZone === schedule.timeZone ? undefined : findZoneProblem(schedule.timeZone);
@@ -51,45 +53,57 @@ export class ScheduleService {
     const isSame = old !== undefined && encodeSchedule(old, 0) === encodeSchedule(schedule, 0);
     const { fromMs } = isSame
       ? old
-      : await this.#write({ kind: 'setSchedule', database, ...schedule }, deadline);
+      : await this.#write(
+          access,
+          { kind: 'setSchedule', database: access.database, ...schedule },
+          deadline,
+        );
     return { nextTickMs: nextTickOf(schedule, fromMs) };
   }
 
   async deleteSchedule(
     { name }: wire.DeleteScheduleRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
   ): Promise<wire.IDeleteScheduleResponse> {
     // This also keeps an invalid name out of the log.
-    if ((await this.#find(database, name, deadline)) === undefined) return { existed: false };
-    const { existed } = await this.#write({ kind: 'deleteSchedule', database, name }, deadline);
+    if ((await this.#find(access, name, deadline)) === undefined) return { existed: false };
+    const { existed } = await this.#write(
+      access,
+      { kind: 'deleteSchedule', database: access.database, name },
+      deadline,
+    );
     return { existed };
   }
 
   async listSchedules(
     _: wire.ListSchedulesRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: Grant,
   ): Promise<wire.IListSchedulesResponse> {
-    const stored = await this.#deps.queues.read(database, deadline, readSchedules);
+    const stored = await this.#deps.queues.read(access, deadline, readSchedules);
     return { schedules: stored.map((schedule) => toWireSchedule(schedule)) };
   }
 
   async #find(
-    database: number,
+    access: Grant,
     name: string,
     deadline: MonotonicMs,
   ): Promise<StoredSchedule | undefined> {
     const [found] = await this.#deps.queues.read(
-      database,
+      access,
       deadline,
       async (view, slot) => await readSchedules(view, slot, name),
     );
     return found;
   }
 
-  async #write(command: ScheduleCommand, deadline: MonotonicMs): Promise<ScheduleResult> {
-    const result = await this.#deps.gateway.write(command, { deadline });
+  async #write(
+    access: Grant,
+    command: ScheduleCommand,
+    deadline: MonotonicMs,
+  ): Promise<ScheduleResult> {
+    const result = await this.#data.write(access, command, { deadline });
     if (result.kind === 'rejected') throw toRefusalError(result);
     invariant(
       result.kind === 'scheduleChanged',

@@ -101,6 +101,7 @@ export class KvorumServer {
             bounds: unauthenticatedBounds(grpcBounds),
             load: { calls: 0, requestBytes: 0, responseBytes: 0 },
           },
+          prepare: (head) => deps.guard.prepare?.(head),
           isAuthenticated: (head) => deps.guard.isAuthenticated(head),
           ownerOf: (head) => deps.guard.databaseOf?.(head) ?? 0,
           findRefusal: (head) => server.services.calls.findRefusal(head),

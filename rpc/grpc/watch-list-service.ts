@@ -1,8 +1,9 @@
 /** `KV.WatchList`: decodes the request and encodes the stream of pages. */
 import type { WatchListRequest } from '../../protos/gen/kv.ts';
-import { LongLivedStream } from '../../service/index.ts';
+import { grantedLists, LongLivedStream } from '../../service/index.ts';
 import type {
   Gateway,
+  GrantedLists,
   ListsPort,
   ListUpdate,
   LongLivedStreamDeps,
@@ -19,32 +20,29 @@ export type WatchListServiceDeps = LongLivedStreamDeps & {
 };
 
 export class WatchListService {
-  readonly #deps: WatchListServiceDeps;
+  readonly #deps: Omit<WatchListServiceDeps, 'lists'>;
+  readonly #watch: GrantedLists;
 
   constructor(deps: WatchListServiceDeps) {
     this.#deps = deps;
+    this.#watch = grantedLists(deps.lists);
   }
 
   /** Throws `InvalidRequestError`. */
   watchList(
     request: WatchListRequest,
-    { deadline, database, prefixes, ...context }: LongLivedCall,
+    { grant, deadline }: LongLivedCall,
     sink: Sink,
   ): LongLivedStream<ListUpdate> {
-    const { gateway, lists } = this.#deps;
-    const query = decodeWatchListRequest(request, database);
+    const { gateway } = this.#deps;
+    const query = decodeWatchListRequest(request, grant.database);
     const details = { withExpiry: request.withExpiry, withPrimaryKey: request.withPrimaryKey };
-    const params = {
-      ...context,
-      query,
-      user: prefixes?.user,
-      checkRange: () => prefixes?.requireList(query),
-    };
     // The keepalive has the same field number as in a watch.
     const keepAlive = (): Uint8Array => encodeKeepAlive(gateway.ageMs());
     const options = {
+      grant,
       deadline,
-      open: (receiver: Receiver<ListUpdate>) => lists.watch(params, receiver),
+      open: (receiver: Receiver<ListUpdate>) => this.#watch(grant, query, receiver),
       encoder: {
         encode: (update: ListUpdate) =>
           update === 'building' ? keepAlive() : encodePage(update, details),

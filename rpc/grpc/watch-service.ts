@@ -1,7 +1,8 @@
 /** `KV.Watch`: decodes the request and encodes the stream of states. */
-import { guardWatches, LongLivedStream } from '../../service/index.ts';
+import { grantedWatches, LongLivedStream } from '../../service/index.ts';
 import type {
   Gateway,
+  GrantedWatches,
   LongLivedStreamDeps,
   Sink,
   Receiver,
@@ -23,26 +24,28 @@ export type WatchServiceDeps = LongLivedStreamDeps & {
 };
 
 export class WatchService {
-  readonly #deps: WatchServiceDeps;
+  readonly #deps: Omit<WatchServiceDeps, 'watch'>;
+  readonly #watch: GrantedWatches;
   readonly #lastMessage = new LastMessage();
   readonly #lastWithPrimaryKeys = new LastMessage({ withPrimaryKey: true });
 
   constructor(deps: WatchServiceDeps) {
     this.#deps = deps;
+    this.#watch = grantedWatches(deps.watch);
   }
 
   /** Throws `InvalidRequestError`. */
   watch(
     request: WatchRequest,
-    { deadline, prefixes, ...context }: LongLivedCall,
+    { grant, deadline }: LongLivedCall,
     sink: Sink,
   ): LongLivedStream<WatchedState> {
-    const { gateway, watch: all } = this.#deps;
-    const watch = prefixes ? guardWatches(all, (keys) => prefixes.requireKeys(keys)) : all;
+    const { gateway } = this.#deps;
     const keys = decodeWatchRequest(request);
     const options = {
+      grant,
       deadline,
-      open: (receiver: Receiver<WatchedState>) => watch.watch({ ...context, keys }, receiver),
+      open: (receiver: Receiver<WatchedState>) => this.#watch(grant, { keys }, receiver),
       encoder: new WatchMessages(
         keys,
         request.withPrimaryKey ? this.#lastWithPrimaryKeys : this.#lastMessage,

@@ -20,6 +20,7 @@ import {
   type Admit,
   type ConnectionGate,
   type Exchange,
+  type ExchangeHead,
   type Refuse,
   type ServerLoad,
   type TlsIdentity,
@@ -43,6 +44,8 @@ export type HttpServerOptions = {
 export type HttpServerDeps = HttpRoutes & {
   /** If set, unauthenticated connections are held to `anonymousBounds`. */
   readonly gate?: ConnectionGate;
+  /** Returns a promise, which must not reject, if a request must wait before `admit` can tell who sent it. */
+  readonly prepare?: (head: HttpHead) => Promise<unknown> | undefined;
   /** For HTTP/2 requests; see `Protocol`. */
   readonly diverts?: (head: HttpHead, userAgent: string) => boolean;
   readonly health: () => ProbedHealth;
@@ -107,6 +110,8 @@ export class HttpServer {
     const { gate, diverts } = deps;
     const decide = withHealth(deps.admit, health);
     const quotas = new OwnerQuotas({ bounds, load: this.load }, gate);
+    const prepare = (head: ExchangeHead): Promise<unknown> | undefined =>
+      deps.prepare?.(headOf(head));
     const admit: Admit = (head, socket) => {
       const admission = decide(headOf(head));
       if (typeof admission === 'object' || admission === 'unauthenticated') return admission;
@@ -157,6 +162,7 @@ export class HttpServer {
             )),
         discardedBytesMax: bounds.discardedBytesMax,
         unauthenticated,
+        prepare,
         admit,
         refuse,
         onBodyDropped,
@@ -165,7 +171,7 @@ export class HttpServer {
     );
     this.#http1 = new Http1Server(
       { bounds, load, unauthenticated, fieldNames: headerNames },
-      { clock, admit, refuse, handle, onBodyDropped, gate },
+      { clock, prepare, admit, refuse, handle, onBodyDropped, gate },
     );
     this.#http2 = new Http2Server({ bounds, load }, { protocol, clock, gate });
   }

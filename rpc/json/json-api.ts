@@ -6,8 +6,7 @@ import { indexMethods, limits, OverloadedError, UnauthenticatedError } from '../
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
-import type { CallHead } from '../../net/index.ts';
-import type { AccessControl, Gateway } from '../../service/index.ts';
+import type { AccessControl, Credentials } from '../../service/index.ts';
 import type {
   BufferedResponse,
   HttpAdmission,
@@ -18,8 +17,8 @@ import type {
 } from '../http/http-port.ts';
 import { hasLongUrl } from '../http/http-port.ts';
 import { httpBounds } from '../http/limits.ts';
+import { credentialsOf } from '../kvconnect/admission.ts';
 import { isJsonCall, parseJsonPath } from '../kvconnect/paths.ts';
-import { TokenCheck } from '../kvconnect/token-check.ts';
 import type { WebServices } from '../kvconnect/web-calls.ts';
 import type { RequestMeter } from '../request-meter.ts';
 import { refuse } from './event-source.ts';
@@ -33,14 +32,11 @@ import { respondOnce, respondWithEvents } from './response.ts';
 import { isRead } from './route.ts';
 
 export type JsonApiDeps = {
-  readonly gateway: Gateway;
   readonly clock: Clock;
   readonly access: AccessControl;
   readonly services: WebServices & { readonly jsonPacer: Pacer };
   readonly requests: RequestMeter;
 };
-
-const cachedHeadsMax = 1024;
 
 const overloaded = new Failure(
   503,
@@ -100,24 +96,25 @@ export function withJsonApi(
   };
 }
 
+/** For any request of the HTTP port; see `CallGuard.prepare`. */
+export function prepareRequest(
+  head: HttpHead,
+  access: AccessControl,
+): Promise<unknown> | undefined {
+  const mayUseQuery = head.query !== undefined && isJsonCall(head);
+  return access.prepare?.(mayUseQuery ? jsonCredentialsOf(head) : credentialsOf(head));
+}
+
 class JsonApi {
   readonly #deps: JsonApiDeps;
-  readonly #tokens: TokenCheck;
-  /** By valid token. The guard hashes the token of each head that it has not seen. */
-  readonly #heads = new Map<string, CallHead>();
   #document: Buffer | undefined = undefined;
 
   constructor(deps: JsonApiDeps) {
     this.#deps = deps;
-    this.#tokens = new TokenCheck(deps);
   }
 
   admit(head: HttpHead): HttpAdmission {
-    const token = tokenOf(head);
-    return (
-      (token === undefined ? undefined : this.#deps.access.authenticate(token)?.database) ??
-      'unauthenticated'
-    );
+    return this.#deps.access.authenticate(jsonCredentialsOf(head))?.database ?? 'unauthenticated';
   }
 
   async handle(request: HttpRequest, isBodyDropped = false): Promise<HttpResponse> {
@@ -127,17 +124,17 @@ class JsonApi {
     if ('status' in route) return route;
     const { services, requests, clock } = this.#deps;
     try {
-      const token = tokenOf(request);
-      if (token === undefined)
+      const credentials = jsonCredentialsOf(request);
+      if (credentials.authorization === undefined)
         throw new UnauthenticatedError('Send the header "Authorization: Bearer TOKEN".');
-      const opened = this.#tokens.open(token);
+      const opened = this.#deps.access.authorize(credentials, 'http');
       const own = isPromise(opened) ? await opened : opened;
       if (isBodyDropped)
         throw new OverloadedError('This node had not applied the token yet. Try again.');
       const query = readQuery(route, request, target);
       const { database, timeout } = query;
-      const access =
-        database === undefined ? own : await this.#tokens.open(token, { name: database });
+      const head = { ...credentials, database };
+      const access = database === undefined ? own : await this.#deps.access.authorize(head, 'http');
       const pace = <T>(steps: Steps<T>): Promise<T> =>
         services.jsonPacer.run(access.database, steps);
       const toEvents = route.events?.(request, clock);
@@ -147,7 +144,7 @@ class JsonApi {
       const { waitMsMax } = route;
       const call = new JsonCall(
         {
-          head: this.#headOf(token, database),
+          head,
           timeoutMs: timeout ?? (waitMsMax && waitMsMax + limits.defaultDeadlineMs),
           remoteAddress: request.remoteAddress,
         },
@@ -160,7 +157,7 @@ class JsonApi {
       handler.handle(call, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
       const isIndex = (name: string): Promise<boolean> =>
         this.#isIndex(name, {
-          head: this.#headOf(token, database),
+          head,
           timeoutMs: timeout,
           remoteAddress: request.remoteAddress,
         });
@@ -199,13 +196,10 @@ class JsonApi {
     this.#document ??= Buffer.from(describeApi());
     return { status: 200, contentType: 'application/json', body: this.#document };
   }
+}
 
-  #headOf(token: string, database: string | undefined): CallHead {
-    const known = this.#heads.get(token);
-    if (known !== undefined && known.database === database) return known;
-    if (this.#heads.size >= cachedHeadsMax) this.#heads.clear();
-    const head = { authorization: `Bearer ${token}`, database };
-    this.#heads.set(token, head);
-    return head;
-  }
+function jsonCredentialsOf(head: HttpHead): Credentials {
+  const token = tokenOf(head);
+  const authorization = token === undefined ? undefined : `Bearer ${token}`;
+  return { authorization, database: undefined, identity: head.identity };
 }

@@ -2,16 +2,11 @@
  * Checks a request's headers before its body is read: path, method, version, authorization, database, in that order.
  * The metadata exchange validates its body before its authorization, so its token is never rejected here.
  */
-import {
-  DatabaseNotFoundError,
-  InvalidRequestError,
-  UnauthenticatedError,
-} from '../../api/index.ts';
-import type { AccessControl, DatabaseChoice } from '../../service/index.ts';
+import { InvalidRequestError } from '../../api/index.ts';
+import type { AccessControl, Credentials } from '../../service/index.ts';
 import { textResponse } from '../http/http-port.ts';
-import type { HttpAdmission, HttpHead, BufferedResponse } from '../http/http-port.ts';
+import type { HttpAdmission, HttpHandler, HttpHead, BufferedResponse } from '../http/http-port.ts';
 import type { RequestMeter } from '../request-meter.ts';
-import type { Callers } from './callers.ts';
 import { toErrorResponse } from './failures.ts';
 import {
   databaseNameOf,
@@ -34,19 +29,17 @@ const firstVersions: ReadonlyMap<string, 2 | 3> = new Map(
 /** Must be cheap: it runs for every request, before any limit on their number applies. */
 export function admitKvConnect(
   head: HttpHead,
-  callers: Callers,
+  access: AccessControl,
   requests?: RequestMeter,
 ): HttpAdmission {
-  const known = callers.find(head);
-  if (known !== undefined) return known.access.database;
-  const { access } = callers;
   const rejection = rejectPath(head);
   if (rejection !== undefined) return rejection;
   try {
-    if (firstVersions.has(head.path)) return admitData(head, callers);
-    return access.authenticate(bearerToken(head))?.database ?? 'unauthenticated';
+    const grant = firstVersions.has(head.path)
+      ? access.admit(dataCredentialsOf(head), 'httpById')
+      : undefined;
+    return (grant ?? access.authenticate(credentialsOf(head)))?.database ?? 'unauthenticated';
   } catch (error) {
-    if (!firstVersions.has(head.path)) return 'unauthenticated';
     const failure = toErrorResponse(error)?.response;
     if (failure === undefined) throw error;
     requests?.operations.unknown.reject(error);
@@ -54,20 +47,24 @@ export function admitKvConnect(
   }
 }
 
-function admitData(head: HttpHead, callers: Callers): number | 'unauthenticated' {
-  const { access } = callers;
-  requireVersion(head);
-  const token = bearerToken(head);
-  const opened = access.authenticate(token);
-  if (opened !== undefined) {
-    const id = databaseIdOf(head);
-    const chosen = id === opened.databaseId ? opened : access.choose(token, { id });
-    if (chosen === 'denied') throw deniedDatabase({ id });
-    if (chosen !== undefined) callers.remember(head, { token, access: chosen });
-    return (chosen ?? opened).database;
-  }
-  if (access.isRefusalFinal(token)) throw refusalOf(token, access);
-  return 'unauthenticated';
+/**
+ * Responds to a request whose body was dropped because its token was not known: 401 if the token is wrong, else 503.
+ * Clients repeat a 503 forever, so it must not be sent for a wrong token.
+ */
+export function makeDroppedBodyHandler(access: AccessControl): HttpHandler {
+  return async (request) => {
+    try {
+      await access.authorize(credentialsOf(request), 'http');
+      return textResponse(
+        503,
+        'This node had not applied the token yet. Nothing was written. Try again.',
+      );
+    } catch (error) {
+      const failure = toErrorResponse(error);
+      if (failure === undefined) throw error;
+      return failure.response;
+    }
+  };
 }
 
 /** Returns 404 or 405 for a request that is not KV Connect. */
@@ -80,7 +77,7 @@ export function rejectPath(head: HttpHead): BufferedResponse | undefined {
 }
 
 /** Throws `InvalidRequestError`. */
-export function requireVersion({ path, header }: HttpHead): void {
+function requireVersion({ path, header }: HttpHead): void {
   const version = header('x-denokv-version');
   if (version !== '2' && version !== '3') {
     throw new InvalidRequestError('Expected protocol version 2.');
@@ -90,38 +87,12 @@ export function requireVersion({ path, header }: HttpHead): void {
   }
 }
 
-/** Throws `UnauthenticatedError`. */
-export function bearerToken({ header }: Pick<HttpHead, 'header'>): string {
-  const authorization = header('authorization');
-  // Fast path for the spelling that all clients use.
-  if (authorization?.startsWith('Bearer ') === true) return authorization.slice(7);
-  const space = authorization?.indexOf(' ') ?? -1;
-  if (authorization === undefined || space === -1) {
-    throw new UnauthenticatedError('Malformed authorization header.');
-  }
-  if (authorization.slice(0, space).toLowerCase() !== 'bearer') throw invalidToken();
-  return authorization.slice(space + 1);
+export function credentialsOf({ header, identity }: HttpHead, database?: string): Credentials {
+  return { authorization: header('authorization'), database, identity };
 }
 
-export function databaseIdOf({ header }: HttpHead): string {
-  return header('x-denokv-database-id')?.toLowerCase() ?? '';
-}
-
-/** The same whether or not the database exists. */
-export function deniedDatabase(choice: DatabaseChoice): Error {
-  if ('id' in choice) return new InvalidRequestError('Invalid database id.');
-  return new DatabaseNotFoundError(
-    `There is no database ${JSON.stringify(choice.name.slice(0, 128))} that this token can open.`,
-  );
-}
-
-/** For a token that `authenticate` rejects. */
-export function refusalOf(token: string, access: AccessControl): UnauthenticatedError {
-  return access.hasExpired?.(token) === true
-    ? new UnauthenticatedError('The access token has expired.')
-    : invalidToken();
-}
-
-function invalidToken(): UnauthenticatedError {
-  return new UnauthenticatedError('Invalid access token.');
+/** For the data path. Throws `InvalidRequestError` for a wrong version. */
+export function dataCredentialsOf(head: HttpHead): Credentials {
+  requireVersion(head);
+  return credentialsOf(head, head.header('x-denokv-database-id') ?? '');
 }

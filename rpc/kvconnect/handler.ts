@@ -11,23 +11,27 @@ import type { Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
-import { DatabaseMovingError, InvalidRequestError, NoLeaderError } from '../../api/index.ts';
+import { DatabaseMovingError, InvalidRequestError } from '../../api/index.ts';
 import { toRefusalError } from '../codec/refusals.ts';
 import { toSessionError } from '../codec/session-codec.ts';
-import { guardWatches, SharedBarrier } from '../../service/index.ts';
-import type { DatabaseChoice, Gateway, WatchPort } from '../../service/index.ts';
+import {
+  ClientData,
+  deniedDatabase,
+  grantedWatches,
+  requireBearer,
+  SharedBarrier,
+} from '../../service/index.ts';
+import type {
+  AccessControl,
+  Gateway,
+  Grant,
+  HandlerGateway,
+  WatchPort,
+} from '../../service/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../http/http-port.ts';
 import { RequestMeter, type OperationMeter } from '../request-meter.ts';
-import {
-  bearerToken,
-  databaseIdOf,
-  deniedDatabase,
-  refusalOf,
-  rejectPath,
-  requireVersion,
-} from './admission.ts';
+import { credentialsOf, dataCredentialsOf, rejectPath } from './admission.ts';
 import { decodeAtomicCommand } from './atomic-command.ts';
-import type { Caller, Callers } from './callers.ts';
 import { encodeCommitted, encodeConflict } from './datapath-encoder.ts';
 import { toErrorResponse } from './failures.ts';
 import * as limits from './limits.ts';
@@ -36,14 +40,13 @@ import { databaseNameOf, dataPath, eventualDataPath, hasIgnoredPath, isWebCall }
 import type { Relay } from '../relay/relay.ts';
 import { isWatch, relayedMethod, RelayedRequest, relayRequest } from './relayed.ts';
 import { SnapshotReads } from './snapshot-reads.ts';
-import { TokenCheck } from './token-check.ts';
 import { serveWatch, type WatchDeps } from './watches.ts';
 import { serveWebCall, type WebServices } from './web-calls.ts';
 
 export type KvConnectDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
-  readonly callers: Callers;
+  readonly access: AccessControl;
   readonly watches: WatchPort;
   readonly services: WebServices;
   readonly relay?: Relay;
@@ -64,22 +67,23 @@ export function makeKvConnectHandler(deps: KvConnectDeps): HttpHandler {
 }
 
 class KvConnect {
-  readonly #deps: KvConnectDeps;
+  readonly #deps: Omit<KvConnectDeps, 'gateway' | 'watches'> & { readonly gateway: HandlerGateway };
   readonly #reads: SnapshotReads;
   readonly #watchDeps: WatchDeps;
-  readonly #tokens: TokenCheck;
+  readonly #data: ClientData;
   readonly #meters: RequestMeter['operations'];
   readonly #routes: ReadonlyMap<string, Route>;
   readonly #metadataRoute: Route;
 
   constructor(deps: KvConnectDeps) {
     this.#deps = deps;
-    this.#reads = new SnapshotReads({
+    this.#reads = new SnapshotReads(deps);
+    this.#watchDeps = {
       ...deps,
-      checkAccess: (caller) => this.#checkAccess(caller),
-    });
-    this.#watchDeps = { ...deps, barrier: new SharedBarrier(deps, limits.holdMs) };
-    this.#tokens = new TokenCheck({ ...deps, access: deps.callers.access });
+      watch: grantedWatches(deps.watches),
+      barrier: new SharedBarrier(deps, limits.holdMs),
+    };
+    this.#data = new ClientData(deps);
     this.#meters = (deps.requests ?? new RequestMeter(deps.clock)).operations;
     const {
       metadata,
@@ -105,7 +109,7 @@ class KvConnect {
     if (rejection !== undefined) return rejection;
     const route = this.#routes.get(request.path);
     if (route === undefined && isWebCall(request)) {
-      return serveWebCall(request, this.#deps.services, this.#tokens, this.#meters.unknown);
+      return serveWebCall(request, this.#deps.services, this.#deps.access, this.#meters.unknown);
     }
     const { relay } = this.#deps;
     if (route !== undefined && relay?.routing.isNeeded === true)
@@ -115,24 +119,29 @@ class KvConnect {
 
   /** Serves a request of the data path wherever its database is. */
   #route(route: Route, request: HttpRequest, relay: Relay): HandlerResult {
-    const respond = (caller: Caller): HandlerResult => {
+    const { access } = this.#deps;
+    const respond = (grant: Grant): HandlerResult => {
       const follow = (): HandlerResult =>
-        relayRequest(relay, caller, request).catch(this.#respondToError);
-      if (isWatch(request.path) || !relay.isHere(caller.access.database)) return follow();
+        relayRequest(
+          relay,
+          { database: grant.database, id: access.idOf(grant.database) },
+          request,
+        ).catch(this.#respondToError);
+      if (isWatch(request.path) || !relay.isHere(grant.database)) return follow();
       return this.#serve(route, request, (error) =>
         error instanceof DatabaseMovingError ? follow() : this.#respondToError(error),
       );
     };
-    const known = this.#deps.callers.find(request);
-    if (known !== undefined) return respond(known);
-    const authorize = async (): Promise<HttpResponse> => {
-      requireVersion(request);
-      return await this.#authorized(request, { id: databaseIdOf(request) }, respond);
-    };
-    return authorize().catch((error: unknown) => {
+    const refuse = (error: unknown): HandlerResult => {
       route.meter.reject(error);
       return this.#respondToError(error);
-    });
+    };
+    try {
+      const grant = access.authorize(dataCredentialsOf(request), 'httpById');
+      return isPromise(grant) ? grant.then(respond, refuse) : respond(grant);
+    } catch (error) {
+      return refuse(error);
+    }
   }
 
   #serve(
@@ -185,19 +194,20 @@ class KvConnect {
     if (kvorum !== undefined && header('authorization') === undefined) {
       return json(Buffer.from(JSON.stringify({ kvorum })));
     }
-    return this.#authorized(
-      request,
-      name === undefined ? undefined : { name },
-      ({ token, access }) => {
-        // An admin token may have meant any database.
-        if (hasIgnoredPath(request) && this.#deps.callers.access.isAdmin(token))
-          throw deniedDatabase({ name: path });
-        const { databaseId } = access;
-        const now = this.#deps.clock.wall();
-        const prefix = header('x-forwarded-prefix');
-        return json(encodeMetadata({ version, databaseId, token, now, prefix, path, kvorum }));
-      },
-    );
+    const { access } = this.#deps;
+    const credentials = credentialsOf(request, name);
+    const respond = ({ database }: Grant): HttpResponse => {
+      const databaseId = access.idOf(database);
+      // An admin token may have meant any database.
+      if (databaseId === undefined || (hasIgnoredPath(request) && access.isAdmin(credentials)))
+        throw deniedDatabase('http', path);
+      const token = requireBearer(credentials.authorization);
+      const now = this.#deps.clock.wall();
+      const prefix = header('x-forwarded-prefix');
+      return json(encodeMetadata({ version, databaseId, token, now, prefix, path, kvorum }));
+    };
+    const grant = access.authorize(credentials, 'http');
+    return isPromise(grant) ? grant.then(respond) : respond(grant);
   }
 
   #identify(database: string | undefined): NodeIdentity {
@@ -211,95 +221,45 @@ class KvConnect {
 
   #onDataPath(
     meter: OperationMeter,
-    respond: (caller: Caller, request: HttpRequest) => HandlerResult,
+    respond: (grant: Grant, request: HttpRequest) => HandlerResult,
   ): Route {
     const authorize = (request: HttpRequest): HandlerResult => {
-      const known = this.#deps.callers.find(request);
-      if (known !== undefined) return respond(known, request);
-      requireVersion(request);
-      return this.#authorized(request, { id: databaseIdOf(request) }, (caller) =>
-        respond(caller, request),
-      );
+      const grant = this.#deps.access.authorize(dataCredentialsOf(request), 'httpById');
+      return isPromise(grant)
+        ? grant.then((late) => respond(late, request))
+        : respond(grant, request);
     };
     return { meter, respond: authorize };
   }
 
-  /**
-   * Authenticates the request, then calls `respond`. Clients treat `UnauthenticatedError` as final, so a node that
-   * may be behind first catches up, and rejects with `NoLeaderError` if it cannot.
-   */
-  #authorized(
-    request: HttpRequest,
-    database: DatabaseChoice | undefined,
-    respond: (caller: Caller) => HandlerResult,
-  ): HandlerResult {
-    const token = bearerToken(request);
-    const access = this.#tokens.open(token, database);
-    return isPromise(access)
-      ? access.then((late) => respond({ token, access: late }))
-      : respond({ token, access });
-  }
+  readonly #snapshotRead = (grant: Grant, request: HttpRequest): HandlerResult =>
+    this.#reads.read(grant, request, 'strong');
 
-  readonly #snapshotRead = (caller: Caller, request: HttpRequest): HandlerResult =>
-    this.#reads.read(caller, request, 'strong');
+  readonly #eventualRead = (grant: Grant, request: HttpRequest): HandlerResult =>
+    this.#reads.read(grant, request, 'eventual');
 
-  readonly #eventualRead = (caller: Caller, request: HttpRequest): HandlerResult =>
-    this.#reads.read(caller, request, 'eventual');
-
-  readonly #atomicWrite = ({ access }: Caller, request: HttpRequest): HandlerResult => {
-    if (access.isReadOnly) throw new InvalidRequestError('This database is read only.');
-    const { database } = access;
+  readonly #atomicWrite = (grant: Grant, request: HttpRequest): HandlerResult => {
+    if (grant.isReadOnly) throw new InvalidRequestError('This database is read only.');
+    const { database } = grant;
     const command = decodeAtomicCommand(request.body, { database, now: this.#deps.clock.wall() });
-    access.prefixes?.requireCommit(command);
     const session = request instanceof RelayedRequest ? request.writeId : undefined;
-    return this.#write(session === undefined ? command : { session, ...command });
+    return this.#write(grant, session === undefined ? command : { session, ...command });
   };
 
   /** Waits up to `holdMs` for a leader, and up to `outcomeMs` for the outcome. */
-  #write(command: AtomicCommand): Promise<HttpResponse> {
-    const { clock, gateway } = this.#deps;
+  #write(grant: Grant, command: AtomicCommand): Promise<HttpResponse> {
+    const { clock } = this.#deps;
     const deadline = asMonotonicMs(clock.monotonic() + limits.outcomeMs);
-    return gateway.write(command, { deadline, holdMs: limits.holdMs }).then(toWriteResponse);
+    return this.#data
+      .write(grant, command, { deadline, holdMs: limits.holdMs })
+      .then(toWriteResponse);
   }
 
-  /** Throws if the token of a long-lived request no longer grants access to its database. */
-  #checkAccess({ token, access: { database, databaseId, prefixes } }: Caller): void {
-    const { access } = this.#deps.callers;
-    const opened = access.authenticate(token);
-    if (opened !== undefined && opened.prefixes?.digest !== prefixes?.digest)
-      throw refusalOf(token, access);
-    // The same secret may have been recreated for another database, or as a token that this node has not applied.
-    if (opened?.database === database) return;
-    const chosen = opened && access.choose(token, { id: databaseId });
-    if (typeof chosen === 'object' && chosen.database === database) return;
-    const isFinal = opened !== undefined || access.isCurrent || access.hasExpired?.(token) === true;
-    throw isFinal ? refusalOf(token, access) : new NoLeaderError();
-  }
-
-  readonly #watch = (caller: Caller, request: HttpRequest): HandlerResult => {
+  readonly #watch = (grant: Grant, request: HttpRequest): HandlerResult => {
     const { body, signal } = request;
-    const { database } = caller.access;
-    const checkAccess = (): void => this.#checkAccess(caller);
-    return serveWatch(this.#watchDepsOf(caller), {
-      database,
-      body,
-      signal,
-      checkAccess,
-      isRelayed: request instanceof RelayedRequest,
-    });
+    const isRelayed = request instanceof RelayedRequest;
+    return serveWatch(this.#watchDeps, { grant, body, signal, isRelayed });
   };
-
-  #watchDepsOf(caller: Caller): WatchDeps {
-    const { prefixes, expiresMs } = caller.access;
-    if (prefixes === undefined && expiresMs === undefined) return this.#watchDeps;
-    const check = (keys: readonly Uint8Array[]): void => {
-      this.#checkAccess(caller);
-      prefixes?.requireKeys(keys);
-    };
-    const { clock, watches } = this.#watchDeps;
-    const expiry = expiresMs === undefined ? undefined : { clock, atMs: expiresMs };
-    return { ...this.#watchDeps, watches: guardWatches(watches, check, expiry) };
-  }
 }
 
 function rethrow(error: unknown): never {

@@ -12,7 +12,6 @@ import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
 import type { RelayedCall, RelayedMethod } from '../relay/ports.ts';
 import { PulledCall } from '../relay/pulled-call.ts';
 import type { Relay } from '../relay/relay.ts';
-import type { Caller } from './callers.ts';
 import { keepAliveFrame } from './datapath-encoder.ts';
 import { holdMs, outcomeMs } from './limits.ts';
 import { releasing } from './releasing.ts';
@@ -90,17 +89,17 @@ async function* generatorOf(body: AsyncIterable<Uint8Array>): Chunks {
 /** Rejects with an error that is meant for the client. */
 export async function relayRequest(
   relay: Relay,
-  { token, access }: Caller,
+  { database, id }: { readonly database: number; readonly id: string | undefined },
   request: HttpRequest,
 ): Promise<HttpResponse> {
   const { path, body, remoteAddress } = request;
-  const head = { authorization: `Bearer ${token}`, database: access.databaseId };
+  const head = { authorization: request.header('authorization'), database: id };
   const call = new PulledCall(head, isWrite(path) ? outcomeMs : undefined, remoteAddress);
   call.client = request;
   const cancel = (): void => call.cancel();
   if (request.signal.aborted) cancel();
   else request.signal.addEventListener('abort', cancel);
-  relay.route(path, call, () => access.database, body);
+  relay.route(path, call, () => database, body);
   const first = await call.next().catch((error: unknown) => {
     // As for a missing leader in watches.ts.
     const isPassing = codeOf(error) === 'NO_LEADER' || codeOf(error) === 'DATABASE_MOVING';

@@ -30,10 +30,10 @@ import {
   listChunkEntriesMax,
   streamedReadMsMax,
 } from '../../api/index.ts';
-import { LocalReads, type Gateway, type KeyReads } from '../../service/index.ts';
+import { ClientData } from '../../service/index.ts';
+import type { Gateway, Grant, HandlerGateway, KeyReads } from '../../service/index.ts';
 import { textResponse } from '../http/http-port.ts';
 import type { HttpResponse, HttpRequest } from '../http/http-port.ts';
-import type { Caller } from './callers.ts';
 import type { WireRange } from './datapath-decoder.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { decodeSnapshotRead, requireSize } from './datapath-decoder.ts';
@@ -67,7 +67,7 @@ type Found =
 type ReadRequest = Pick<HttpRequest, 'body' | 'signal'>;
 
 type ReadCall = {
-  readonly caller: Caller;
+  readonly grant: Grant;
   readonly ranges: readonly WireRange[];
   /** Its `signal` is created lazily; point reads never access it. */
   readonly request: ReadRequest;
@@ -76,7 +76,7 @@ type ReadCall = {
 };
 
 /** The entry bytes that one read has buffered. */
-type Hold = { readonly database: number; bytes: number };
+type Hold = Pick<Grant, 'database' | 'user'> & { bytes: number };
 
 type Measured = {
   readonly rangeBytes: readonly number[];
@@ -86,41 +86,35 @@ type Measured = {
 export type SnapshotReadsDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
-  /** Throws a `KvorumError` if the token no longer grants access to the database. */
-  readonly checkAccess: (caller: Caller) => void;
 };
 
 export class SnapshotReads {
-  readonly #checkAccess: SnapshotReadsDeps['checkAccess'];
-  readonly #gateway: Gateway;
+  readonly #gateway: HandlerGateway;
   readonly #clock: Clock;
-  readonly #reads: LocalReads;
+  readonly #data: ClientData;
   readonly #openViews = new FairShare(limits.openViewsMax);
   /** The entry bytes that all reads have buffered. */
   readonly #heldBytes = new FairShare(limits.heldBytesMax);
 
   constructor(deps: SnapshotReadsDeps) {
-    this.#checkAccess = deps.checkAccess;
     this.#gateway = deps.gateway;
     this.#clock = deps.clock;
-    this.#reads = new LocalReads({ ...deps, holdMs: limits.holdMs });
+    this.#data = new ClientData({ ...deps, holdMs: limits.holdMs });
   }
 
   /** Synchronous where possible. Throws, or rejects with, a `KvorumError`; so may a streamed body. */
   read(
-    caller: Caller,
+    grant: Grant,
     request: ReadRequest,
     kind: keyof typeof consistencies = 'strong',
   ): HttpResponse | Promise<HttpResponse> {
     const call = {
-      caller,
+      grant,
       ranges: decodeRanges(request.body),
       request,
       end: snapshotReadEnds[kind],
     };
-    const dated = this.#reads.run(consistencies[kind], this.#deadline(), {
-      isKeyed: true,
-      database: caller.access.database,
+    const dated = this.#data.read(grant, consistencies[kind], this.#deadline(), {
       count: call.ranges.length,
       read: (state) => this.#find(state, call),
       discard: (found) => {
@@ -138,20 +132,21 @@ export class SnapshotReads {
 
   /** Synchronous, so that all ranges see one state. */
   #find(state: KeyReads, call: ReadCall): Found {
-    const { database, prefixes } = call.caller.access;
-    const ranges = call.ranges.map((range) => this.#narrowed(call.caller.access, range));
+    const { database, prefixes, user } = call.grant;
+    const ranges = call.ranges.map((range) => this.#narrowed(call.grant, range));
+    // Refuses the request as a whole, and as the ranges that it names.
     if (prefixes !== undefined) for (const range of ranges) prefixes.requireList(range);
     const points = findPoints(state, database, ranges);
     if (points !== undefined) return { kind: 'points', ranges: points };
     const lists = findLists(state, database, ranges);
     if (lists !== undefined) return { kind: 'lists', lists };
-    if (!this.#openViews.hasRoom(database)) {
+    if (!this.#openViews.hasRoom(database, 1, user)) {
       throw new OverloadedError('too many lists are open on this node');
     }
     const view = state.viewFor(
       ranges.map(({ start, end, reverse, limit }) => ({ database, start, end, reverse, limit })),
     );
-    this.#openViews.add(database, 1);
+    this.#openViews.add(database, 1, user);
     return { kind: 'view', view, ranges };
   }
 
@@ -159,7 +154,7 @@ export class SnapshotReads {
    * The range of a get from `@deno/kv` reaches beyond any index or token's prefix, so a scan of it would miss an index
    * key (Y-7) or be denied.
    */
-  #narrowed({ database, prefixes }: Caller['access'], range: WireRange): WireRange {
+  #narrowed({ database, prefixes }: Grant, range: WireRange): WireRange {
     const { start } = range;
     if (!isKeyOrNext(range)) return range;
     if (prefixes === undefined && this.#gateway.state.indexOfKey(database, start) === undefined)
@@ -167,15 +162,15 @@ export class SnapshotReads {
     return { ...range, end: Uint8Array.of(...start, 0) };
   }
 
-  #close({ caller }: ReadCall, view: ReadView): void {
-    this.#openViews.add(caller.access.database, -1);
+  #close({ grant }: ReadCall, view: ReadView): void {
+    this.#openViews.add(grant.database, -1, grant.user);
     view.close();
   }
 
   /** The entries that the read waited for may have revoked its token or dropped its database. */
   #finishLate(call: ReadCall, found: Found): HttpResponse | Promise<HttpResponse> {
     try {
-      this.#checkAccess(call.caller);
+      call.grant.recheck();
     } catch (error) {
       if (found.kind === 'view') this.#close(call, found.view);
       throw error;
@@ -195,13 +190,13 @@ export class SnapshotReads {
   }
 
   /** Each range has already counted as one read. */
-  #countRange({ caller }: Pick<ReadCall, 'caller'>, entryCount: number): void {
-    this.#gateway.reads.add(caller.access.database, entryCount - 1);
+  #countRange({ grant }: Pick<ReadCall, 'grant'>, entryCount: number): void {
+    this.#gateway.reads.add(grant.database, entryCount - 1, grant.user);
   }
 
   async #respondFromView(call: ReadCall, view: ReadView): Promise<HttpResponse> {
     let isStreamed = false;
-    const hold: Hold = { database: call.caller.access.database, bytes: 0 };
+    const hold: Hold = { database: call.grant.database, user: call.grant.user, bytes: 0 };
     try {
       const measured = await this.#measure(call, view, hold);
       if (measured === undefined) return clientDisconnected;
@@ -219,14 +214,14 @@ export class SnapshotReads {
       const chunks = this.#streamRanges(call, view, rangeBytes);
       return { status: 200, contentType, body: releasing(chunks, () => this.#close(call, view)) };
     } finally {
-      this.#heldBytes.add(hold.database, -hold.bytes);
+      this.#heldBytes.add(hold.database, -hold.bytes, hold.user);
       if (!isStreamed) this.#close(call, view);
     }
   }
 
   /** Returns each range's size, and the entries if they can be buffered; undefined if the client has disconnected. */
   async #measure(
-    { caller, ranges, request }: ReadCall,
+    { grant, ranges, request }: ReadCall,
     view: ReadView,
     hold: Hold,
   ): Promise<Measured | undefined> {
@@ -237,7 +232,7 @@ export class SnapshotReads {
       const entries: ListedEntry[] = [];
       let bytes = 0;
       let count = 0;
-      for await (const chunk of chunksOf(view, caller.access.database, range)) {
+      for await (const chunk of chunksOf(view, grant.database, range)) {
         if (signal.aborted) return undefined;
         const chunkBytes = rangeEntriesBytes(chunk);
         bytes += chunkBytes;
@@ -245,7 +240,7 @@ export class SnapshotReads {
         if (held !== undefined && this.#tryHold(hold, chunkBytes)) entries.push(...chunk);
         else held = undefined;
       }
-      this.#countRange({ caller }, count);
+      this.#countRange({ grant }, count);
       rangeBytes.push(bytes);
       held?.push(entries);
     }
@@ -254,14 +249,14 @@ export class SnapshotReads {
 
   #tryHold(hold: Hold, bytes: number): boolean {
     if (hold.bytes + bytes > limits.heldResponseBytesMax) return false;
-    if (!this.#heldBytes.hasRoom(hold.database, bytes)) return false;
+    if (!this.#heldBytes.hasRoom(hold.database, bytes, hold.user)) return false;
     hold.bytes += bytes;
-    this.#heldBytes.add(hold.database, bytes);
+    this.#heldBytes.add(hold.database, bytes, hold.user);
     return true;
   }
 
   async *#streamRanges(
-    { caller, ranges, end }: ReadCall,
+    { grant, ranges, end }: ReadCall,
     view: ReadView,
     rangeBytes: readonly number[],
   ): AsyncGenerator<Uint8Array, void, undefined> {
@@ -270,11 +265,11 @@ export class SnapshotReads {
       const announced = rangeBytes[position] ?? 0;
       yield encodeRangeHeader(announced);
       let sent = 0;
-      for await (const entries of chunksOf(view, caller.access.database, range)) {
+      for await (const entries of chunksOf(view, grant.database, range)) {
         const chunk = encodeRangeEntries(entries);
         sent += chunk.length;
         if (this.#gateway.isFenced) throw new DivergedError();
-        this.#checkAccess(caller);
+        grant.recheck();
         if (this.#clock.monotonic() >= endsAt) throw SlowReaderError.tookTooLong(streamedReadMsMax);
         yield chunk;
       }

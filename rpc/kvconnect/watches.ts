@@ -9,12 +9,12 @@
 import type { Clock } from '../../base/clock.ts';
 import { LongLivedStream, pullMessages } from '../../service/index.ts';
 import type {
-  Gateway,
+  Grant,
+  GrantedWatches,
+  HandlerGateway,
   Receiver,
   SharedBarrier,
   WatchedState,
-  WatchParams,
-  WatchPort,
 } from '../../service/index.ts';
 import type { HttpResponse } from '../http/http-port.ts';
 import { DatabaseMovingError, keyBytesMax, StoppingError, watchGapMs } from '../../api/index.ts';
@@ -27,9 +27,9 @@ import { releasing } from './releasing.ts';
 const contentType = 'application/octet-stream';
 
 export type WatchDeps = {
-  readonly gateway: Gateway;
+  readonly gateway: HandlerGateway;
   readonly clock: Clock;
-  readonly watches: WatchPort;
+  readonly watch: GrantedWatches;
   readonly barrier: SharedBarrier;
 };
 
@@ -37,21 +37,22 @@ type Frames = AsyncGenerator<Uint8Array, void, undefined>;
 
 /** Throws, or rejects with, a `KvorumError`. After it has returned, such errors only end the stream. */
 export async function serveWatch(
-  { gateway, clock, watches, barrier }: WatchDeps,
-  call: Omit<WatchParams, 'keys'> & {
+  { gateway, clock, watch, barrier }: WatchDeps,
+  call: {
+    readonly grant: Grant;
     readonly body: Uint8Array;
     readonly signal: AbortSignal;
     /** The body throws `DatabaseMovingError` and `StoppingError`, so that the relay can continue the watch. */
     readonly isRelayed?: boolean;
   },
 ): Promise<HttpResponse> {
-  const { body, signal, isRelayed = false, ...context } = call;
+  const { body, signal, isRelayed = false, grant } = call;
   const keys = decodeWatch(body);
   for (const key of keys) requireSize(key, keyBytesMax);
   const options = {
+    grant,
     barrier: async () => await barrier.pass(signal),
-    open: (receiver: Receiver<WatchedState>) =>
-      watches.watch({ ...context, keys, gapMs: watchGapMs }, receiver),
+    open: (receiver: Receiver<WatchedState>) => watch(grant, { keys, gapMs: watchGapMs }, receiver),
     encoder: { encode: ({ entries }: WatchedState) => encodeWatchFrame(keys, entries) },
     encodeKeepAlive: () => keepAliveFrame,
   };

@@ -13,10 +13,9 @@ import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
 import { failureResponse, responseOf, unframe } from '../http/web-call.ts';
 import { PulledCall } from '../relay/pulled-call.ts';
 import type { OperationMeter } from '../request-meter.ts';
-import { bearerToken } from './admission.ts';
 import { multiplex, type Admitted, type MultiplexDeps } from './multiplexed-calls.ts';
 import { parseWebCall } from './paths.ts';
-import type { TokenCheck } from './token-check.ts';
+import type { AccessControl } from '../../service/index.ts';
 
 export type WebServices = Pick<ClientServices, 'handlers'> & {
   readonly calls: Pick<ClientServices['calls'], 'toFailure'>;
@@ -32,7 +31,7 @@ const notServed = failureResponse({
 export async function serveWebCall(
   request: HttpRequest,
   services: WebServices,
-  tokens: TokenCheck,
+  access: AccessControl,
   rejected: OperationMeter,
 ): Promise<HttpResponse> {
   const { header } = request;
@@ -41,12 +40,14 @@ export async function serveWebCall(
     if (database !== (inUrl ?? database)) {
       throw new InvalidRequestError('The URL names one database, and the options name another.');
     }
-    const token = bearerToken({ header: () => authorization });
-    const grant = await tokens.open(token, database === undefined ? undefined : { name: database });
+    // A multiplexed call may bring another token.
+    const identity = authorization === header('authorization') ? request.identity : {};
+    const grant = await access.authorize({ authorization, database, identity }, 'http');
+    const head = { authorization, database, cluster: header('kvorum-cluster'), identity };
     const bytes = services.jsonPacer.heldBytes;
     return {
-      held: { bytes, database: grant.database, user: grant.prefixes?.user },
-      head: { authorization, database, cluster: header('kvorum-cluster') },
+      held: { bytes, database: grant.database, user: grant.user },
+      head,
     };
   };
   const toFailure = (error: unknown): CallFailure => {

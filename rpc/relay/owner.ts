@@ -143,7 +143,7 @@ export class RelayOwner {
     return error;
   }
 
-  /** The guard caches its decision by this object, whatever the method needs, so methods must not share one. */
+  /** The guard caches one grant by this object, so each method has its own. */
   #headOf({ path, authorization, choice }: RelayOpen): CallHead {
     const key = `${path} ${choice} ${authorization}`;
     const known = this.#heads.get(key);

@@ -1,20 +1,33 @@
 /**
- * Authenticates and authorizes calls against this node's catalog, which stores only the SHA-256 of each token.
- * Decisions are cached per header block and per token until the catalog changes: the fast path costs one lookup, and a
- * revoked token fails as soon as this node applies the revocation. A cached decision ends with its token's expiry.
+ * Authorizes the calls of every front end against this node's catalog (U-3). A grant is cached per header block until
+ * the catalog changes or its token expires: the fast path costs one lookup, and a revoked token fails as soon as this
+ * node applies the revocation.
  *
  * The gRPC port is open until the cluster has an admin token, unless the node was started with one. A node that has
- * just joined cannot know whether one exists, and any node but the leaseholder may lag behind a new token or database.
- * Such a node returns "undecided", because clients treat a rejection as final. Errors never contain a token.
+ * just joined cannot know whether one exists, and any node but the leaseholder may lag behind a new token, signing key
+ * or database. Such a node catches up before it refuses, because clients treat a refusal as final.
  */
-import { createHash, timingSafeEqual } from 'node:crypto';
-import { asClusterId, type ClusterId } from '../../base/brand.ts';
+import { createHash } from 'node:crypto';
+import { asClusterId, asMonotonicMs, type ClusterId, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { defaultDatabaseName, type CatalogReads, type Token } from '../../storage/index.ts';
+import { defaultDatabaseName, type CatalogReads } from '../../storage/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
-import type { Access, AccessControl, DatabaseChoice } from '../ports/access.ts';
+import type {
+  AccessControl,
+  CallGuard,
+  Credentials,
+  Grant,
+  RequiredAccess,
+  Rights,
+} from '../ports/access.ts';
+import type { Gateway } from '../ports/gateway.ts';
 import { notJoined } from '../groups/routing.ts';
-import { KeyPrefixes, type IndexLookup } from './key-prefixes.ts';
+import { SharedBarrier } from '../kv/shared-barrier.ts';
+import { deniedDatabase, grpcRules, httpRules, requireBearer, rulesOf } from './port-rules.ts';
+import type { PortRules } from './port-rules.ts';
+import { isSignedToken, SignedTokens } from './signed-tokens.ts';
+import type { SignedAccess, TokenRefusal } from './signed-tokens.ts';
+import { sha256, StoredTokens, type StoredAccess } from './stored-tokens.ts';
 import {
   DatabaseNotFoundError,
   NoLeaderError,
@@ -22,48 +35,27 @@ import {
   UnauthenticatedError,
   WrongClusterError,
   catalogAgeMsMax,
+  tokenWaitMsMax,
 } from '../../api/index.ts';
 
-/** The headers that determine a call's access. An empty value means that the header was repeated. */
-type CallHead = {
-  readonly authorization: string | undefined;
-  readonly database: string | undefined;
-  readonly cluster?: string | undefined;
+/** Read and write access to the default database, forever. */
+export const defaultAccess: Grant = { database: 0, isReadOnly: false, recheck: () => undefined };
+
+/** For a database inside its only client's process. */
+export const openGuard: CallGuard = {
+  authorize: () => defaultAccess,
+  admit: () => defaultAccess,
+  isAuthenticated: () => true,
 };
 
-/** The database that a KV call uses, and what it may do there. */
-export type CallAccess = Omit<Access, 'databaseId'>;
-
-/** Read and write access to the default database. */
-export const defaultAccess: CallAccess = { database: 0, isReadOnly: false };
-
-/**
- * The kind of access that a call needs.
- *
- *   data     the KV service
- *   stream   like `data`, for a call that was already admitted: a token or database that is missing now was removed
- *   admin    cluster-wide operations
- *   status   like `admin`, but a node that knows of no admin token responds even if it cannot identify the caller
- */
-export type RequiredAccess = 'data' | 'stream' | 'admin' | 'status';
-
-/** Authorizes gRPC calls. */
-export interface CallGuard {
-  /**
-   * Returns undefined if this node must catch up before it can decide. That never happens with `hasCaughtUp`, which
-   * means that it passed a read barrier after the call arrived. Throws `UnauthenticatedError`, `PermissionDeniedError`
-   * or `DatabaseNotFoundError`.
-   */
-  admit(head: CallHead, need: RequiredAccess, hasCaughtUp?: boolean): CallAccess | undefined;
-  /** Returns true if the port is open or the call has a valid token. This authorizes nothing; `admit` does. */
-  isAuthenticated(head: CallHead): boolean;
-  /** Returns the database whose share of the node an authenticated call counts against. This authorizes nothing. */
-  databaseOf?(head: CallHead): number;
-}
-
-export type CatalogAccessDeps = {
+export type CatalogAccessDeps = Pick<
+  ConstructorParameters<typeof SignedTokens>[0],
+  'isSignedBy'
+> & {
   readonly clusterId: ClusterId;
   readonly catalog: () => CatalogReads;
+  readonly gateway: Pick<Gateway, 'readBarrier' | 'state'>;
+  readonly clock: Clock;
   /** See `Routing`. Absent: the cluster has one group. */
   readonly groups?: {
     readonly publicClusterId: string;
@@ -82,52 +74,68 @@ export type CatalogAccessDeps = {
   readonly isAlwaysClosed?: boolean;
   /** Returns true for the SHA-256 of a token from this node's token files that is still being created. */
   readonly isCreating?: (hash: string) => boolean;
-  /** Absent: tokens with prefixes or an expiry are not valid. `now` is log time. */
-  readonly scopes?: {
-    readonly clock: Pick<Clock, 'wall'>;
-    readonly state: () => IndexLookup & { readonly now: number };
-  };
 };
 
-const cachedTokensMax = 100_000;
+/** Long enough that a request's admission and its handler share one verification, and short because of `nbf`. */
+const refusalKeptMs = 250;
 
-type Decision = {
-  readonly catalog: CatalogReads;
-  readonly version: number;
-  readonly access: CallAccess;
+type Holder = StoredAccess | SignedAccess;
+/** Undefined: there is no token, or the catalog does not have it. */
+type Verdict = Holder | TokenRefusal | undefined;
+/** `caughtUp`: the node has passed a read barrier since the call arrived. `running`: the call was granted before. */
+type Stage = 'arrived' | 'caughtUp' | 'running';
+type Asked = { readonly need: RequiredAccess; readonly stage: Stage; readonly verdict: Verdict };
+type CatalogVersion = { readonly catalog: CatalogReads; readonly version: number };
+
+/** What is known about one header block. */
+type Seen = {
+  readonly authorization: string | undefined;
+  /** Kept here, so that neither a change of the catalog nor an eviction costs another verification. */
+  holder: Holder | undefined;
+  refused:
+    | { readonly verdict: TokenRefusal; readonly at: CatalogVersion; readonly untilMs: number }
+    | undefined;
+  granted:
+    | {
+        readonly grant: Grant;
+        readonly at: CatalogVersion;
+        readonly need: RequiredAccess;
+        readonly credentials: Credentials;
+      }
+    | undefined;
+  /** The last call that waits. */
+  waiting: Promise<Grant> | undefined;
 };
 
 export class CatalogAccess implements AccessControl, CallGuard {
   readonly #deps: CatalogAccessDeps;
+  readonly #stored: StoredTokens;
+  readonly #signed: SignedTokens;
+  readonly #seen = new WeakMap<object, Seen>();
+  /** Together, the calls of a port with an unknown token cost the leader one read index request at a time. */
+  readonly #grpcBarrier: SharedBarrier;
+  readonly #httpBarrier: SharedBarrier;
   /** Clients that came while this group stood alone still use it. */
   readonly #ownDefaultId: string;
   #public: { readonly clusterId: string; readonly defaultId: string };
-  readonly #decisionCache = new WeakMap<CallHead, Decision>();
-  /** The valid tokens presented since the catalog last changed. Some may have expired. */
-  readonly #tokenCache = new Map<string, Access>();
-  readonly #accessByToken = new WeakMap<Token, CallAccess>();
-  #tokenCacheEpoch: Pick<Decision, 'catalog' | 'version'> | undefined = undefined;
+  #lastVersion: CatalogVersion | undefined = undefined;
   #hasState: boolean;
   /** The node has caught up with the cluster at least once since it started. */
   #hasCaughtUpOnce = false;
 
   constructor(deps: CatalogAccessDeps) {
+    const tokenDeps = { ...deps, state: () => deps.gateway.state };
     this.#deps = deps;
+    this.#stored = new StoredTokens(tokenDeps);
+    this.#signed = new SignedTokens(tokenDeps);
+    this.#grpcBarrier = new SharedBarrier(deps, grpcRules.holdMs);
+    this.#httpBarrier = new SharedBarrier(deps, httpRules.holdMs);
     this.#hasState = deps.hasState;
     this.#ownDefaultId = defaultDatabaseId(deps.clusterId, createHash);
     this.#public = { clusterId: deps.clusterId, defaultId: this.#ownDefaultId };
   }
 
-  get defaultId(): string {
-    this.#enterEpoch();
-    return this.#public.defaultId;
-  }
-
-  /** Such a node knows no token or database to be wrong, however current it is. */
-  get #lacksDirectory(): boolean {
-    return this.#deps.groups?.lacksDirectory === true;
-  }
-
+  /** True if this node's state is at most `catalogAgeMsMax` old. */
   get isCurrent(): boolean {
     return (this.#deps.ageMs() ?? Infinity) <= catalogAgeMsMax;
   }
@@ -143,262 +151,337 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return this.#hasState && !this.isClosed;
   }
 
-  get epoch(): object {
-    return this.#enterEpoch();
+  authorize(
+    credentials: Credentials,
+    need: RequiredAccess,
+    deadline?: MonotonicMs,
+  ): Grant | Promise<Grant> {
+    const seen = this.#seenOf(credentials);
+    const grant = this.#admit(seen, credentials, need);
+    const earlier = seen.waiting;
+    if (grant !== undefined && earlier === undefined && need !== 'currentAdmin') return grant;
+    const until = deadline ?? asMonotonicMs(this.#deps.clock.monotonic() + tokenWaitMsMax);
+    const own = this.#authorizeLate(seen, credentials, need, until);
+    if (need !== 'data') return own;
+    // A pipelined request must not overtake the requests that still wait.
+    const waiting =
+      earlier === undefined ? own : Promise.allSettled([earlier, own]).then(() => own);
+    const leave = (): void => {
+      if (seen.waiting === waiting) seen.waiting = undefined;
+    };
+    seen.waiting = waiting;
+    waiting.then(leave, leave);
+    return waiting;
   }
 
-  /** Clears the token cache if the catalog or the cluster's id has changed. */
-  #enterEpoch(): object {
+  admit(credentials: Credentials, need: RequiredAccess): Grant | undefined {
+    return this.#admit(this.#seenOf(credentials), credentials, need);
+  }
+
+  prepare(credentials: Credentials): Promise<unknown> | undefined {
+    // Every signed token has dots, and no generated token has.
+    if (credentials.authorization?.includes('.') !== true) return undefined;
+    const seen = this.#seenOf(credentials);
+    if (seen.holder !== undefined) return undefined;
+    const found = this.#identify(seen, grpcRules);
+    // `authorize` tries again, and reports a failure.
+    return typeof found === 'string' ? Promise.allSettled([this.#verify(seen, found)]) : undefined;
+  }
+
+  isAuthenticated(credentials: Credentials): boolean {
+    return this.isOpen || this.#findValid(credentials, grpcRules) !== undefined;
+  }
+
+  authenticate(credentials: Credentials): Rights | undefined {
+    return this.#isReplaying() ? undefined : this.#findValid(credentials, httpRules);
+  }
+
+  databaseOf(credentials: Credentials): number {
+    const holder = this.#findValid(credentials, grpcRules);
+    const { database } = credentials;
+    const own = holder?.database ?? 0;
+    if (database === undefined || this.#isConfined(holder, 'data')) return own;
+    return this.#findDatabase(database, 'data') ?? own;
+  }
+
+  /** Returns the token that a call carries; a stored token may have expired. This authorizes nothing. */
+  holderOf(credentials: Credentials, rules: PortRules = grpcRules): Holder | undefined {
+    const seen = this.#seenOf(credentials);
+    if (seen.granted?.at !== this.#version) this.#identify(seen, rules);
+    return seen.holder;
+  }
+
+  isAdmin(credentials: Credentials): boolean {
+    return isAdmin(this.holderOf(credentials));
+  }
+
+  /** True if the caller may administer the cluster. Others get `status` too; see `RequiredAccess`. */
+  mayAdminister(credentials: Credentials): boolean {
+    return (this.isOpen && this.isCurrent) || this.isAdmin(credentials);
+  }
+
+  idOf(database: number): string | undefined {
+    if (database !== 0) return this.#deps.catalog().find(database)?.id;
     const clusterId = this.#deps.groups?.publicClusterId ?? this.#deps.clusterId;
-    if (clusterId !== this.#public.clusterId) {
+    if (clusterId !== this.#public.clusterId)
       this.#public = {
         clusterId,
         defaultId: defaultDatabaseId(asClusterId(clusterId), createHash),
       };
-      this.#tokenCacheEpoch = undefined;
-    }
+    return this.#public.defaultId;
+  }
+
+  /** The same object until the catalog changes. */
+  get #version(): CatalogVersion {
     const catalog = this.#deps.catalog();
     const { version } = catalog;
-    if (this.#tokenCacheEpoch?.catalog !== catalog || this.#tokenCacheEpoch.version !== version) {
-      this.#tokenCache.clear();
-      this.#tokenCacheEpoch = { catalog, version };
+    if (this.#lastVersion?.catalog !== catalog || this.#lastVersion.version !== version)
+      this.#lastVersion = { catalog, version };
+    return this.#lastVersion;
+  }
+
+  #seenOf(credentials: Credentials): Seen {
+    const { authorization, identity = credentials } = credentials;
+    let seen = this.#seen.get(identity);
+    if (seen === undefined || seen.authorization !== authorization) {
+      seen = {
+        authorization,
+        holder: undefined,
+        refused: undefined,
+        granted: undefined,
+        waiting: undefined,
+      };
+      this.#seen.set(identity, seen);
     }
-    return this.#tokenCacheEpoch;
+    return seen;
+  }
+
+  #findValid(credentials: Credentials, rules: PortRules): Holder | undefined {
+    if (credentials.authorization === undefined) return undefined;
+    const holder = this.holderOf(credentials, rules);
+    return holder === undefined || this.#isExpired(holder) ? undefined : holder;
+  }
+
+  /** Returns the token's text if the token must be verified first. */
+  #identify(seen: Seen, rules: PortRules): Verdict | string {
+    const { authorization = '', holder, refused } = seen;
+    if (holder !== undefined) {
+      if ('stored' in holder ? this.#stored.has(holder) : !this.#signed.refusalOf(holder))
+        return holder;
+      seen.holder = undefined;
+    }
+    const token = rules.tokenOf(authorization);
+    if (token === undefined) return undefined;
+    seen.holder =
+      this.#stored.findCached(token) ?? this.#signed.find(token) ?? this.#stored.find(token);
+    if (seen.holder !== undefined || !isSignedToken(token)) return seen.holder;
+    const isRecent =
+      refused?.at === this.#version && this.#deps.clock.monotonic() < refused.untilMs;
+    return isRecent ? refused.verdict : token;
+  }
+
+  async #verify(seen: Seen, token: string): Promise<Verdict> {
+    const at = this.#version;
+    const verdict = await this.#signed.verify(token);
+    if ('refusal' in verdict)
+      seen.refused = { verdict, at, untilMs: this.#deps.clock.monotonic() + refusalKeptMs };
+    else seen.holder = verdict;
+    return verdict;
+  }
+
+  async #authorizeLate(
+    seen: Seen,
+    credentials: Credentials,
+    need: RequiredAccess,
+    deadline: MonotonicMs,
+  ): Promise<Grant> {
+    const { gateway, clock } = this.#deps;
+    const rules = rulesOf(need);
+    const barrier = rules === httpRules ? this.#httpBarrier : this.#grpcBarrier;
+    for (let stage: Stage = 'arrived'; ; stage = 'caughtUp') {
+      const found = this.#identify(seen, rules);
+      const verdict = typeof found === 'string' ? await this.#verify(seen, found) : found;
+      const grant = this.#grant(seen, credentials, { need, stage, verdict });
+      if (grant !== undefined && (need !== 'currentAdmin' || stage === 'caughtUp')) return grant;
+      // Retryable: the token may be in one of this node's token files, and about to be created.
+      if (stage === 'caughtUp') throw new NoLeaderError();
+      await (grant === undefined
+        ? barrier.passWithin(Math.min(deadline - clock.monotonic(), tokenWaitMsMax))
+        : gateway.readBarrier({ deadline }));
+      this.#hasCaughtUpOnce = true;
+    }
+  }
+
+  #admit(seen: Seen, credentials: Credentials, need: RequiredAccess): Grant | undefined {
+    const { granted } = seen;
+    if (
+      granted?.at === this.#version &&
+      granted.need === need &&
+      granted.credentials.database === credentials.database &&
+      granted.credentials.cluster === credentials.cluster &&
+      !this.#isExpired(granted.grant)
+    )
+      return granted.grant;
+    const { clusterId, groups } = this.#deps;
+    const { cluster = clusterId } = credentials;
+    if (cluster !== clusterId && cluster !== groups?.publicClusterId)
+      throw new WrongClusterError(groups?.publicClusterId ?? clusterId);
+    const verdict = this.#identify(seen, rulesOf(need));
+    if (typeof verdict === 'string') return undefined;
+    return this.#grant(seen, credentials, { need, stage: 'arrived', verdict });
+  }
+
+  #grant(seen: Seen, credentials: Credentials, asked: Asked): Grant | undefined {
+    const rights = this.#decide(credentials, asked);
+    if (rights === undefined) return undefined;
+    const { database, isReadOnly, prefixes, expiresMs } = rights;
+    let at = this.#version;
+    const recheck = (): void => {
+      if (at === this.#version && !this.#isExpired(rights)) return;
+      this.#requireSame(credentials, asked, rights);
+      at = this.#version;
+    };
+    const grant = { database, isReadOnly, prefixes, expiresMs, user: prefixes?.user, recheck };
+    seen.granted = { grant, at, need: asked.need, credentials };
+    return grant;
+  }
+
+  /** Throws if a new call with the same headers would be rejected, or would reach other data. */
+  #requireSame(credentials: Credentials, { need, verdict: first }: Asked, before: Rights): void {
+    const verdict = isSigned(first) ? first : this.holderOf(credentials, rulesOf(need));
+    const now = this.#decide(credentials, {
+      need,
+      stage: isData(need) ? 'running' : 'caughtUp',
+      verdict,
+    });
+    // The token is unknown, and this node may be too far behind to reject it.
+    if (now === undefined) throw new NoLeaderError();
+    const isSameDatabase = now.database === before.database;
+    if (isSameDatabase && now.prefixes?.digest === before.prefixes?.digest) return;
+    if (rulesOf(need) === httpRules) throw new UnauthenticatedError(httpRules.invalid);
+    if (!isSameDatabase)
+      throw new DatabaseNotFoundError('the database of this call no longer exists');
+    throw new UnauthenticatedError('the token was revoked, and created again with other prefixes');
+  }
+
+  /** Returns undefined if this node must catch up first. */
+  #decide({ authorization, database }: Credentials, asked: Asked): Rights | undefined {
+    const { need, stage, verdict } = asked;
+    const rules = rulesOf(need);
+    const isCurrent = stage === 'caughtUp' || this.isCurrent;
+    this.#hasState ||= isCurrent;
+    const undecided =
+      need === 'status' && !this.isClosed && (!isCurrent || this.#lacksDirectory)
+        ? defaultAccess
+        : undefined;
+    if (rules === httpRules) requireBearer(authorization);
+    if (authorization === undefined) {
+      if (this.isClosed) throw new UnauthenticatedError(tokenMissing);
+      if (!this.#hasState) return undecided;
+      return isData(need) ? this.#choose(undefined, database, asked) : defaultAccess;
+    }
+    // The key may have been removed since the verification.
+    const holder = (isSigned(verdict) ? this.#signed.refusalOf(verdict) : undefined) ?? verdict;
+    if (holder === undefined || 'refusal' in holder) {
+      const hash = sha256(rules.tokenOf(authorization)).toString('hex');
+      const isFinal = holder?.isFinal === true || this.#knowsAll(stage);
+      if (isFinal && this.#deps.isCreating?.(hash) !== true)
+        throw new UnauthenticatedError(holder?.refusal ?? rules.invalid);
+      if (undecided === undefined) this.#requireDirectory(need);
+      return undecided;
+    }
+    if (this.#isExpired(holder)) throw new UnauthenticatedError(rules.expired);
+    // Status stays available, to show why a node does not catch up.
+    if (stage === 'arrived' && need !== 'status' && this.#isReplaying()) return undefined;
+    if (isData(need)) return this.#choose(holder, database, asked);
+    if (this.#isConfined(holder, need)) throw new PermissionDeniedError(adminNeeded);
+    return defaultAccess;
+  }
+
+  /** Returns undefined if the database may exist in entries that this node has not applied. */
+  #choose(
+    holder: Holder | undefined,
+    name: string | undefined,
+    { need, stage }: Asked,
+  ): Rights | undefined {
+    const own = holder ?? defaultAccess;
+    if (name === undefined) return own;
+    const database = this.#findDatabase(name, need);
+    if (database === own.database) return own;
+    const isHttp = rulesOf(need) === httpRules;
+    if (isHttp && database === undefined && this.#lacksDirectory) return undefined;
+    if (!this.#isConfined(holder, need)) {
+      if (database !== undefined) return { ...own, database };
+      this.#requireDirectory(need);
+      if (!this.#knowsAll(stage)) return undefined;
+      if (!isHttp) throw new DatabaseNotFoundError(`there is no database "${name.slice(0, 64)}"`);
+    }
+    if (isHttp && stage === 'running') throw new UnauthenticatedError(httpRules.invalid);
+    throw deniedDatabase(need, name);
+  }
+
+  /** An open gRPC port confines only narrowed tokens: any caller could reach more by omitting the token. */
+  #isConfined(holder: Holder | undefined, need: RequiredAccess): boolean {
+    if (isAdmin(holder)) return false;
+    return holder?.prefixes !== undefined || rulesOf(need) === httpRules || this.isClosed;
+  }
+
+  #findDatabase(name: string, need: RequiredAccess): number | undefined {
+    const catalog = this.#deps.catalog();
+    if (need !== 'httpById')
+      return name === defaultDatabaseName ? 0 : catalog.findByName(name)?.number;
+    const id = name.toLowerCase();
+    return id === this.idOf(0) || id === this.#ownDefaultId ? 0 : catalog.findById(id)?.number;
+  }
+
+  /** True if what the catalog lacks does not exist. What a running call lacks was removed. */
+  #knowsAll(stage: Stage): boolean {
+    if (this.#lacksDirectory) return false;
+    return stage === 'caughtUp' || (stage === 'running' && this.isCurrent) || this.#deps.hasLease();
+  }
+
+  /** Such a node knows no token or database to be wrong, however current it is. */
+  get #lacksDirectory(): boolean {
+    return this.#deps.groups?.lacksDirectory === true;
+  }
+
+  /** The HTTP port waits for a barrier instead, because its clients retry at once. */
+  #requireDirectory(need: RequiredAccess): void {
+    if (this.#lacksDirectory && rulesOf(need) === grpcRules)
+      throw new NoLeaderError(this.#deps.groups?.fenceReason ?? notJoined);
   }
 
   /**
    * A node that restarts or is rebuilt replays old states, in which a revoked token is valid again. It trusts such a
    * state only if it finds no leader, so that it can still serve eventual reads.
    */
-  #isReplaying(hasCaughtUp: boolean): boolean {
+  #isReplaying(): boolean {
     if (this.#hasCaughtUpOnce) return false;
     const { ageMs, hasLease, hasState, expectsLeader } = this.#deps;
-    this.#hasCaughtUpOnce = hasCaughtUp || ageMs() !== undefined || hasLease();
+    this.#hasCaughtUpOnce = ageMs() !== undefined || hasLease();
     return !this.#hasCaughtUpOnce && (!hasState || expectsLeader?.() === true);
   }
 
-  authenticate(token: string, hasCaughtUp = false): Access | undefined {
-    return this.#isReplaying(hasCaughtUp) ? undefined : this.#lookUp(token);
-  }
-
-  #lookUp(token: string): Access | undefined {
-    this.#enterEpoch();
-    // V8 hashes map keys with a secret seed, so the lookup time does not reveal how close a guess is.
-    const known = this.#tokenCache.get(token);
-    if (known !== undefined && !this.#isExpired(known)) return known;
-    const access = this.#resolveToken(token);
-    if (access === undefined || this.#isExpired(access)) return undefined;
-    if (this.#tokenCache.size >= cachedTokensMax) this.#tokenCache.clear();
-    this.#tokenCache.set(token, access);
-    return access;
-  }
-
   /** Goes by the later of this node's clock and log time, so that a slow clock revives no token. */
-  #isExpired({ expiresMs }: CallAccess): boolean {
-    if (expiresMs === undefined) return false;
-    const { scopes } = this.#deps;
-    return scopes === undefined || Math.max(scopes.clock.wall(), scopes.state().now) >= expiresMs;
-  }
-
-  hasExpired(token: string): boolean {
-    const found = this.#findToken(token);
-    return found !== undefined && this.#isExpired(this.#accessOf(found));
-  }
-
-  #accessOf(token: Token): CallAccess {
-    const { id, salt = '', database, tokenKind, scope } = token;
-    const isReadOnly = tokenKind === 'readOnly';
-    const { scopes } = this.#deps;
-    if (scope === undefined || scopes === undefined) return { database, isReadOnly };
-    const known = this.#accessByToken.get(token);
-    if (known !== undefined) return known;
-    const grant = { database, tokenId: id, prefixes: scope.prefixes, secret: id + salt };
-    const prefixes = scope.prefixes.length > 0 ? new KeyPrefixes(grant, scopes.state) : undefined;
-    const access = { database, isReadOnly, prefixes, expiresMs: scope.expiresMs || undefined };
-    this.#accessByToken.set(token, access);
-    return access;
-  }
-
-  isRefusalFinal(token: string | undefined, hasCaughtUp = false): boolean {
-    if (token !== undefined && this.hasExpired(token)) return true;
-    if (this.#lacksDirectory || (!hasCaughtUp && !this.#deps.hasLease())) return false;
-    return this.#deps.isCreating?.(sha256(token).toString('hex')) !== true;
-  }
-
-  isAdmin(token: string): boolean {
-    return this.#findToken(token)?.tokenKind === 'admin';
-  }
-
-  /** Returns the valid token that a call carries. This authorizes nothing. */
-  tokenOf({ authorization }: CallHead): Token | undefined {
-    return this.#findToken(bearerOf(authorization ?? ''));
-  }
-
-  /** True if the caller may administer the cluster. `admit` grants `status` to others too; see `RequiredAccess`. */
-  mayAdminister(head: CallHead): boolean {
-    return (this.isOpen && this.isCurrent) || this.tokenOf(head)?.tokenKind === 'admin';
-  }
-
-  choose(
-    token: string,
-    choice: DatabaseChoice,
-    hasCaughtUp = false,
-  ): Access | 'denied' | undefined {
-    const own = this.#lookUp(token);
-    const found = this.#findDatabase(choice);
-    if (own !== undefined && own.database === found?.number) return own;
-    if (found === undefined && this.#lacksDirectory) return undefined;
-    if (!this.isAdmin(token)) return 'denied';
-    if (found === undefined) return hasCaughtUp || this.#deps.hasLease() ? 'denied' : undefined;
-    return { database: found.number, databaseId: found.id, isReadOnly: false };
-  }
-
-  #findDatabase(
-    choice: DatabaseChoice,
-  ): { readonly number: number; readonly id: string } | undefined {
-    const catalog = this.#deps.catalog();
-    const isDefault =
-      'name' in choice
-        ? choice.name === defaultDatabaseName
-        : choice.id === this.defaultId || choice.id === this.#ownDefaultId;
-    if (isDefault) return { number: 0, id: this.defaultId };
-    return 'name' in choice ? catalog.findByName(choice.name) : catalog.findById(choice.id);
-  }
-
-  #resolveToken(token: string): Access | undefined {
-    const found = this.#findToken(token);
-    if (found === undefined) return undefined;
-    const { database } = found;
-    const databaseId = database === 0 ? this.defaultId : this.#deps.catalog().find(database)?.id;
-    if (databaseId === undefined) return undefined;
-    return { databaseId, ...this.#accessOf(found) };
-  }
-
-  isAuthenticated(head: CallHead): boolean {
-    if (this.isOpen || this.#cachedDecision(head, this.#deps.catalog()) !== undefined) return true;
-    const token = bearerOf(head.authorization ?? '');
-    return token !== undefined && this.#lookUp(token) !== undefined;
-  }
-
-  databaseOf(head: CallHead): number {
-    const token = bearerOf(head.authorization ?? '');
-    const access = token === undefined ? undefined : this.#lookUp(token);
-    const own = access?.database ?? 0;
-    if (head.database === undefined || access?.prefixes !== undefined) return own;
-    const mayChoose = !this.isClosed || (own === 0 && token !== undefined && this.isAdmin(token));
-    return (mayChoose ? this.#findDatabase({ name: head.database })?.number : undefined) ?? own;
-  }
-
-  /** Returns the cached decision, unless `catalog` has changed since or the token has expired. */
-  #cachedDecision(head: CallHead, catalog: CatalogReads): CallAccess | undefined {
-    const known = this.#decisionCache.get(head);
-    return known?.catalog === catalog &&
-      known.version === catalog.version &&
-      !this.#isExpired(known.access)
-      ? known.access
-      : undefined;
-  }
-
-  admit(head: CallHead, need: RequiredAccess, hasCaughtUp = false): CallAccess | undefined {
-    const catalog = this.#deps.catalog();
-    const { version } = catalog;
-    const known = this.#cachedDecision(head, catalog);
-    if (known !== undefined) return known;
-    const { clusterId, groups } = this.#deps;
-    if ((head.cluster ?? clusterId) !== clusterId && head.cluster !== groups?.publicClusterId)
-      throw new WrongClusterError(groups?.publicClusterId ?? clusterId);
-    const access = this.#decide(head, need, hasCaughtUp);
-    if (access !== undefined) this.#decisionCache.set(head, { catalog, version, access });
-    return access;
-  }
-
-  #decide(
-    { authorization, database }: CallHead,
-    need: RequiredAccess,
-    hasCaughtUp: boolean,
-  ): CallAccess | undefined {
-    const { isClosed } = this;
-    const isCurrent = hasCaughtUp || this.isCurrent;
-    this.#hasState ||= isCurrent;
-    this.#hasCaughtUpOnce ||= hasCaughtUp;
-    const undecided =
-      need === 'status' && !isClosed && (!isCurrent || this.#lacksDirectory)
-        ? defaultAccess
-        : undefined;
-    const isData = need === 'data' || need === 'stream';
-    const isLatest = need === 'stream' ? isCurrent : hasCaughtUp;
-    if (authorization === undefined) {
-      if (isClosed) throw new UnauthenticatedError(tokenMissing);
-      if (!this.#hasState) return undecided;
-      return isData ? this.#resolveDatabase(database, isLatest) : defaultAccess;
-    }
-    const bearer = bearerOf(authorization);
-    const token = this.#findToken(bearer);
-    if (token === undefined) {
-      if (this.isRefusalFinal(bearer, isLatest)) throw new UnauthenticatedError(tokenInvalid);
-      if (this.#lacksDirectory && undecided === undefined)
-        throw new NoLeaderError(this.#deps.groups?.fenceReason ?? notJoined);
-      // Retryable: the token is in one of this node's token files and is about to be created.
-      if (hasCaughtUp) throw new NoLeaderError();
-      return undecided;
-    }
-    const own = this.#accessOf(token);
-    if (this.#isExpired(own)) throw new UnauthenticatedError('the token has expired');
-    // Status stays available, to show why a node does not catch up. A stream was already admitted.
-    if ((need === 'data' || need === 'admin') && this.#isReplaying(hasCaughtUp)) return undefined;
-    const isAdmin = token.tokenKind === 'admin';
-    const isConfined = isClosed || own.prefixes !== undefined;
-    if (!isData) {
-      if (isConfined && !isAdmin) throw new PermissionDeniedError(adminNeeded);
-      return defaultAccess;
-    }
-    if (isAdmin) return this.#resolveDatabase(database, isLatest);
-    if (database === undefined) return own;
-    if (!isConfined) {
-      // While the port is open, the caller could reach that database by omitting the token.
-      const named = this.#resolveDatabase(database, isLatest);
-      return named && { ...own, database: named.database };
-    }
-    // One response, so that the caller does not learn which other databases exist.
-    if (this.#findDatabase({ name: database })?.number === token.database) return own;
-    throw new PermissionDeniedError('the token does not grant access to the requested database');
-  }
-
-  /** Returns undefined if the database may exist in entries that this node has not applied. */
-  #resolveDatabase(name: string | undefined, isLatest: boolean): CallAccess | undefined {
-    if (name === undefined || name === defaultDatabaseName) return defaultAccess;
-    const database = this.#deps.catalog().findByName(name);
-    if (database === undefined) {
-      if (this.#lacksDirectory)
-        throw new NoLeaderError(this.#deps.groups?.fenceReason ?? notJoined);
-      if (!isLatest && !this.#deps.hasLease()) return undefined;
-      throw new DatabaseNotFoundError(`there is no database "${name.slice(0, 64)}"`);
-    }
-    return { database: database.number, isReadOnly: false };
-  }
-
-  /** The comparison takes the same time whether or not the token exists. */
-  #findToken(token: string | undefined): Token | undefined {
-    const hash = sha256(token);
-    const found = this.#deps.catalog().findToken(hash.toString('hex'));
-    const expected = Buffer.from(found?.hash ?? noHash, 'hex');
-    if (!timingSafeEqual(hash, expected) || token === undefined) return undefined;
-    return found?.scope === undefined || this.#deps.scopes !== undefined ? found : undefined;
+  #isExpired({ expiresMs }: Rights): boolean {
+    const { clock, gateway } = this.#deps;
+    return expiresMs !== undefined && Math.max(clock.wall(), gateway.state.now) >= expiresMs;
   }
 }
 
 const tokenMissing =
   'this cluster requires a token: send it in the header "authorization: Bearer TOKEN"';
-const tokenInvalid = 'the token is not valid: it is wrong, has expired, or was revoked';
 const adminNeeded =
   'the token only grants access to the data of one database; this needs an admin token';
-const noHash = '0'.repeat(64);
 
-function sha256(token = ''): Buffer {
-  return createHash('sha256').update(token).digest();
+function isData(need: RequiredAccess): boolean {
+  return need === 'data' || rulesOf(need) === httpRules;
 }
 
-/** Returns the token of "Bearer TOKEN", or undefined for any other value. */
-export function bearerOf(authorization: string): string | undefined {
-  return /^bearer +(?<token>\S+)$/i.exec(authorization)?.groups?.['token'];
+function isAdmin(holder: Holder | undefined): boolean {
+  return holder !== undefined && 'stored' in holder && holder.stored.tokenKind === 'admin';
+}
+
+function isSigned(verdict: Verdict): verdict is SignedAccess {
+  return verdict !== undefined && !('stored' in verdict) && !('refusal' in verdict);
 }

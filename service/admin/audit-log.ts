@@ -19,10 +19,12 @@ const refusalCodes: ReadonlySet<string> = new Set([
 ]);
 
 export type Actor = {
-  /** `peer` calls the peer port; `node` is this node, acting by itself. */
-  readonly kind: 'token' | 'invalidToken' | 'anonymous' | 'peer' | 'node';
+  /** `user` has a signed token; `peer` calls the peer port; `node` is this node, acting by itself. */
+  readonly kind: 'token' | 'user' | 'invalidToken' | 'anonymous' | 'peer' | 'node';
   readonly tokenId?: string;
   readonly label?: string;
+  readonly subject?: string;
+  readonly keyId?: string;
   readonly address?: string | undefined;
 };
 
@@ -47,7 +49,7 @@ export type AuditLogDeps = {
 
 export class AuditLog {
   readonly #deps: AuditLogDeps;
-  /** In this window, by token id. Callers without a valid token share one count. */
+  /** In this window, by the id of the token or signing key. Callers without a valid token share one count. */
   readonly #refusals = new Map<string | undefined, number>();
   #windowEndsAt = -Infinity;
   #omittedCount = 0;
@@ -87,8 +89,9 @@ export class AuditLog {
 
   /** Returns false if the refusal is not to be logged. */
   #countRefusal(actor: Actor): boolean {
-    const count = (this.#refusals.get(actor.tokenId) ?? 0) + 1;
-    this.#refusals.set(actor.tokenId, count);
+    const id = actor.keyId === undefined ? actor.tokenId : `key ${actor.keyId}`;
+    const count = (this.#refusals.get(id) ?? 0) + 1;
+    this.#refusals.set(id, count);
     if (count <= refusalsMax) return true;
     if (count === refusalsMax + 1)
       this.#deps.logger.audit?.({ actor }, 'too many refused actions; leaving some out');
@@ -120,9 +123,10 @@ function describeArguments(args: AuditedAction['arguments']): string {
   return words.length === 0 ? '' : `: ${words.join(' ')}`;
 }
 
-function describeActor({ kind, tokenId, label, address }: Actor): string {
+function describeActor({ kind, tokenId, label, subject, address }: Actor): string {
   const names = {
     token: `token ${tokenId}${label ? ` (${label})` : ''}`,
+    user: `user ${JSON.stringify(subject)}`,
     invalidToken: 'an invalid token',
     anonymous: 'no token',
     peer: 'a peer',

@@ -10,7 +10,7 @@ import { RecordedReads } from './recorded-reads.ts';
 /** One attempt to read. `read` is synchronous; `discard` releases a result that must not be returned. */
 export type Reading<T> = {
   readonly read: (state: KeyReads) => T;
-  readonly discard?: (result: T) => void;
+  readonly discard?: ((result: T) => void) | undefined;
   /** `read` depends only on what it looks up in `state`, so it need not wait for writes to other keys. */
   readonly isKeyed?: true;
   /** Set for a client's read, which only this database's owner serves. It is counted, and subject to the limit on rate. */
@@ -18,7 +18,7 @@ export type Reading<T> = {
   /** Whose shares and rate it uses (U-4). Absent: the backend's. */
   readonly user?: string | undefined;
   /** The reads that it counts as; at least 1. */
-  readonly count?: number;
+  readonly count?: number | undefined;
 };
 
 /** A result that is valid if the lease still holds, or the index to apply before the next attempt. */

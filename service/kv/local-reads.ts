@@ -207,6 +207,6 @@ export class LocalReads {
   }
 }
 
-function countOf({ count = 1 }: { readonly count?: number }): number {
+function countOf({ count = 1 }: { readonly count?: number | undefined }): number {
   return Math.max(1, count);
 }

@@ -9,6 +9,9 @@ export function requireServed(state: Pick<KvReads, 'serves'>, database: number):
 }
 
 /** Returns the applied index as the database's versionstamps carry it (Z-6). Clients see no other. */
-export function stampedIndexOf(state: KeyReads, database: number): LogIndex {
+export function stampedIndexOf(
+  state: Pick<KeyReads, 'appliedIndex' | 'offsetOf'>,
+  database: number,
+): LogIndex {
   return asLogIndex(state.appliedIndex + state.offsetOf(database));
 }

@@ -1,12 +1,32 @@
-/** Authentication against this node's copy of the replicated catalog, which may lag slightly. */
+/** Authorization against this node's copy of the replicated catalog, which may lag slightly (U-3). */
+import type { MonotonicMs } from '../../base/brand.ts';
 import type { KeyPrefixes } from '../admin/key-prefixes.ts';
 
-/** The access that a token grants. */
-export type Access = {
+/** The headers that determine a call's access. An empty value means that the header was repeated. */
+export type Credentials = {
+  readonly authorization: string | undefined;
+  readonly database: string | undefined;
+  readonly cluster?: string | undefined;
+  /** Shared by requests with the same headers, so that it can key a cache. Defaults to the credentials themselves. */
+  readonly identity?: object;
+};
+
+/**
+ * The kind of access that a call needs.
+ *
+ *   data          a database, by the rules of the gRPC port
+ *   http          a database, by the rules of the HTTP port, which always requires a token
+ *   httpById      like `http`, but `Credentials.database` is an id
+ *   admin         cluster-wide operations
+ *   currentAdmin  like `admin`, decided behind a read barrier
+ *   status        like `admin`, but a node that knows of no admin token responds even if it cannot identify the caller
+ */
+export type RequiredAccess = 'data' | 'http' | 'httpById' | 'admin' | 'currentAdmin' | 'status';
+
+/** The database that a call uses, and what it may do there. */
+export type Rights = {
   /** The database's number; 0 is the default database. */
   readonly database: number;
-  /** The database's id as clients see it: a lowercase UUID. */
-  readonly databaseId: string;
   readonly isReadOnly: boolean;
   /** Absent: the whole database. */
   readonly prefixes?: KeyPrefixes | undefined;
@@ -14,35 +34,42 @@ export type Access = {
   readonly expiresMs?: number | undefined;
 };
 
-/** A database as a request names it. */
-export type DatabaseChoice = { readonly name: string } | { readonly id: string };
+export type Grant = Rights & {
+  /** Whose shares and rates the call uses (U-4). Absent: the backend's. */
+  readonly user?: string | undefined;
+  /**
+   * Throws a `KvorumError` once the token has expired, or the token, its signing key or the database was removed. Cheap
+   * enough for every message of a stream.
+   */
+  readonly recheck: () => void;
+};
 
-export interface AccessControl {
+/** What the gRPC port and its handlers need. */
+export interface CallGuard {
   /**
-   * Returns undefined if the token is unknown, expired or revoked, or if a node that has just started cannot decide yet. Takes
-   * the same time for every wrong token. See `isRefusalFinal` for `hasCaughtUp`.
+   * Returns a promise if this node must verify a signed token or catch up first. Calls with the same identity are
+   * granted in order. Throws, or rejects with, a `KvorumError`.
    */
-  authenticate(token: string, hasCaughtUp?: boolean): Access | undefined;
-  /**
-   * For a token that `authenticate` rejects: returns false if the token may exist in entries that this node has not
-   * applied. `hasCaughtUp` means that the node has passed a read barrier since the request arrived.
-   */
-  isRefusalFinal(token: string, hasCaughtUp?: boolean): boolean;
-  /**
-   * For a token that `authenticate` accepts: returns its access to a database, which must be its own unless it is an
-   * admin token. `denied` does not reveal whether the database exists. Undefined: this node must catch up first.
-   */
-  choose(
-    token: string,
-    database: DatabaseChoice,
-    hasCaughtUp?: boolean,
-  ): Access | 'denied' | undefined;
-  /** For a token that `authenticate` accepts: returns true if it opens every database. */
-  isAdmin(token: string): boolean;
-  /** For a token that `authenticate` rejects. False again once the catalog has removed the token. */
-  hasExpired?(token: string): boolean;
-  /** True if this node's state is at most `catalogAgeMsMax` old. */
-  readonly isCurrent: boolean;
-  /** Changes identity whenever the access granted by any token may have changed, except by expiry. */
-  readonly epoch: object;
+  authorize(
+    credentials: Credentials,
+    need: RequiredAccess,
+    deadline?: MonotonicMs,
+  ): Grant | Promise<Grant>;
+  /** Like `authorize`, but returns undefined instead of waiting. */
+  admit(credentials: Credentials, need: RequiredAccess): Grant | undefined;
+  /** Verifies a signed token that is new to this node, so that the methods below know the caller. Never rejects. */
+  prepare?(credentials: Credentials): Promise<unknown> | undefined;
+  /** Returns true if the port is open or the call has a valid token. This authorizes nothing. */
+  isAuthenticated(credentials: Credentials): boolean;
+  /** Returns the database whose share of the node an authenticated call counts against. This authorizes nothing. */
+  databaseOf?(credentials: Credentials): number;
+}
+
+/** What the HTTP port needs. */
+export interface AccessControl extends Pick<CallGuard, 'authorize' | 'admit' | 'prepare'> {
+  /** Returns the rights of a token that is known to be valid, in its own database. This authorizes nothing. */
+  authenticate(credentials: Credentials): Rights | undefined;
+  isAdmin(credentials: Credentials): boolean;
+  /** Returns a database's id as clients see it: a lowercase UUID. */
+  idOf(database: number): string | undefined;
 }

@@ -22,6 +22,7 @@ import {
   watchKeepAliveMs,
   unreadResponsesMessage,
 } from '../../api/index.ts';
+import type { Grant } from '../ports/access.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import type { Receiver, Source } from '../ports/watch.ts';
 
@@ -31,6 +32,8 @@ export type LongLivedStreamDeps = {
 };
 
 export type LongLivedStreamOptions<State> = {
+  /** Rechecked before each message and at its expiry, which no log entry announces. */
+  readonly grant: Grant;
   /** Without one, the stream runs until it is ended. */
   readonly deadline?: MonotonicMs | undefined;
   /** Replaces the default read barrier, for a stream that must not start without one. A rejection ends the stream. */
@@ -161,7 +164,19 @@ export class LongLivedStream<State> implements Receiver<State> {
     else this.#write(message);
   }
 
+  /** Ends the stream unless its grant still holds. */
+  #recheck(): boolean {
+    try {
+      this.#options.grant.recheck();
+      return true;
+    } catch (error) {
+      this.#end(error);
+      return false;
+    }
+  }
+
   #write(message: Uint8Array): void {
+    if (!this.#recheck()) return;
     this.#isWriting = true;
     this.#sinceMs = undefined;
     if (!this.#sink.tryWrite(message, this.#onSent)) {
@@ -173,10 +188,12 @@ export class LongLivedStream<State> implements Receiver<State> {
     this.#sinceMs = Math.floor(this.#deps.clock.monotonic());
   }
 
-  /** Handles the deadline, stalls and keepalives, and schedules the next check. */
+  /** Handles the expiry, the deadline, stalls and keepalives, and schedules the next check. */
   #onTimer(): void {
     const { clock, gateway } = this.#deps;
-    const { deadline = Infinity, encodeKeepAlive } = this.#options;
+    const { deadline = Infinity, encodeKeepAlive, grant } = this.#options;
+    const validMs = grant.expiresMs === undefined ? Infinity : grant.expiresMs - clock.wall();
+    if (validMs <= 0 && !this.#recheck()) return;
     const nowMs = clock.monotonic();
     this.#sinceMs ??= Math.floor(nowMs);
     const elapsedMs = nowMs - this.#sinceMs;
@@ -189,7 +206,10 @@ export class LongLivedStream<State> implements Receiver<State> {
     // A pending write may finish at any time, and the keepalive interval starts then.
     const quietMs = this.#isWriting ? watchKeepAliveMs : watchKeepAliveMs - elapsedMs;
     // At least 1 ms: a fraction may be too small to advance the clock, and the wait would never end.
-    const waitMs = Math.max(1, Math.min(quietMs, deadline - nowMs));
+    const waitMs = Math.max(
+      1,
+      Math.min(quietMs, deadline - nowMs, validMs > 0 ? validMs : Infinity),
+    );
     this.#timer = clock.after(waitMs, () => this.#onTimer());
   }
 

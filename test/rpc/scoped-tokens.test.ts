@@ -10,7 +10,6 @@ import { KV as JsonKV } from '../../protos/gen/kv_json.ts';
 import type * as wire from '../../protos/gen/kv.ts';
 import { ClientServices, withJsonApi } from '../../rpc/index.ts';
 import { admitKvConnect } from '../../rpc/kvconnect/admission.ts';
-import { Callers } from '../../rpc/kvconnect/callers.ts';
 import { makeKvConnectHandler } from '../../rpc/kvconnect/handler.ts';
 import { RequestMeter } from '../../rpc/request-meter.ts';
 import { CatalogAccess } from '../../service/index.ts';
@@ -57,7 +56,8 @@ async function setUp(version = 3) {
     hasState: true,
     ageMs: () => 0,
     hasLease: () => true,
-    scopes: { clock, state: () => gateway.state },
+    gateway,
+    clock,
   });
   const { watches, lists, changes, queues } = streams;
   const requests = new RequestMeter(clock);
@@ -72,11 +72,10 @@ async function setUp(version = 3) {
     admin: new FakeAdmin(),
     onBug,
   });
-  const callers = new Callers(guard);
-  const handler = makeKvConnectHandler({ gateway, clock, callers, watches, services });
+  const handler = makeKvConnectHandler({ gateway, clock, access: guard, watches, services });
   const routes = withJsonApi(
-    { admit: (head) => admitKvConnect(head, callers), handler, onBodyDropped: handler },
-    { gateway, clock, access: guard, requests, services },
+    { admit: (head) => admitKvConnect(head, guard), handler, onBodyDropped: handler },
+    { clock, access: guard, requests, services },
   );
   const settle = async (): Promise<void> => {
     for (let turn = 0; turn < 8; turn += 1) {
@@ -144,7 +143,7 @@ async function setUp(version = 3) {
     path: string,
     body: Uint8Array = Buffer.of(),
   ) => {
-    const headers = { authorization: `Bearer ${token}`, 'x-denokv-database-id': guard.defaultId };
+    const headers = { authorization: `Bearer ${token}`, 'x-denokv-database-id': guard.idOf(0) };
     const sent = request(path, body, {
       method,
       headers,

@@ -6,7 +6,7 @@ import {
   decodePlacementRequest,
   optionalName,
 } from '../../codec/admin-codec.ts';
-import type { AdminPort, Gateway, CallAccess } from '../../../service/index.ts';
+import type { AdminPort, Gateway, Grant } from '../../../service/index.ts';
 import { encodeMembersResponse, encodeStatus, NotLeaderError } from '../../../api/index.ts';
 import type { NodeDetails, NodeMeasurements, NodeWarning } from '../../../api/index.ts';
 import type { CallHead } from '../../../net/index.ts';
@@ -33,7 +33,7 @@ export class AdminService {
   status(
     { details }: wire.StatusRequest,
     _deadline: MonotonicMs,
-    _access: CallAccess,
+    _access: Grant,
     caller?: Caller,
   ): Uint8Array {
     const { gateway, warnings, history, measurements } = this.#deps;

@@ -19,7 +19,7 @@ export type Recorder = (end: ActionEnd, response?: object) => void;
 
 export type CallAuditDeps = {
   readonly log: Pick<AuditLog, 'record'>;
-  readonly access: Pick<CatalogAccess, 'tokenOf'>;
+  readonly access: Pick<CatalogAccess, 'holderOf'>;
   readonly catalog: () => CatalogReads;
 };
 
@@ -81,7 +81,7 @@ export class CallAudit {
     // The name comes from the catalog, because a header may hold anything.
     const number =
       head.database === undefined
-        ? access.tokenOf(head)?.database
+        ? access.holderOf(head)?.database
         : catalog().findByName(head.database)?.number;
     const isKnown =
       number !== undefined || (head.database ?? defaultDatabaseName) === defaultDatabaseName;
@@ -90,9 +90,17 @@ export class CallAudit {
 
   #actorOf({ head, remoteAddress: address }: Caller): Actor {
     if (head.authorization === undefined) return { kind: 'anonymous', address };
-    const token = this.#deps.access.tokenOf(head);
+    const token = this.#deps.access.holderOf(head);
     if (token === undefined) return { kind: 'invalidToken', address };
-    return { kind: 'token', tokenId: token.id, label: token.label, address };
+    if ('stored' in token)
+      return { kind: 'token', tokenId: token.stored.id, label: token.stored.label, address };
+    const { prefixes, basis } = token;
+    return {
+      kind: 'user',
+      subject: prefixes.user.slice('subject:'.length),
+      keyId: basis.signer.id,
+      address,
+    };
   }
 
   #nameOf(database: number): string | undefined {

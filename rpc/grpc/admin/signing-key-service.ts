@@ -9,7 +9,7 @@ import { signingKeysMax, type PublicSigningKey } from '../../../api/model/index.
 import { requireValid } from '../../../api/wire/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type * as wire from '../../../protos/gen/signing.ts';
-import type { CallAccess, LocalReads } from '../../../service/index.ts';
+import type { Grant, LocalReads } from '../../../service/index.ts';
 import type {
   CatalogReads,
   CatalogResult,
@@ -59,7 +59,7 @@ export class SigningKeyService {
   async listSigningKeys(
     _: unknown,
     deadline: MonotonicMs,
-    grant: CallAccess,
+    grant: Grant,
   ): Promise<wire.IListSigningKeysResponse> {
     const keys = await this.#read(grant, deadline);
     return {
@@ -97,7 +97,7 @@ export class SigningKeyService {
   }
 
   /** Authorizes after a strong read, so that a revoked token cannot add a key through a node that lags. */
-  async #read(grant: CallAccess, deadline: MonotonicMs): Promise<readonly SigningKey[]> {
+  async #read(grant: Grant, deadline: MonotonicMs): Promise<readonly SigningKey[]> {
     if (grant.expiresMs !== undefined)
       throw new PermissionDeniedError(
         'a token with an expiry cannot manage signing keys, because a key would outlast the token',
@@ -105,6 +105,7 @@ export class SigningKeyService {
     const { database } = grant;
     const read = (): readonly SigningKey[] => this.#deps.catalog().signingKeysOf(database);
     const { result } = await this.#deps.reads.run({ kind: 'strong' }, deadline, { database, read });
+    grant.recheck();
     return result;
   }
 

@@ -59,7 +59,7 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
       return {
         take: (bytes) => session.take(bytes),
         finish: () => session.finish(),
-        messages: () => toJson(call.database, session.messages()),
+        messages: () => toJson(call.grant.database, session.messages()),
       };
     };
     return { ...binary, handle };
@@ -105,7 +105,7 @@ function adaptLongLived(
       sink.end(error);
     };
     const write = async (message: Uint8Array, onSent: () => void): Promise<void> => {
-      const converted = await converter.toJson(call.database, forms, message, check);
+      const converted = await converter.toJson(call.grant.database, forms, message, check);
       check();
       if (!sink.tryWrite(converted, onSent)) throw new OverloadedError(unreadResponsesMessage);
     };
@@ -114,7 +114,7 @@ function adaptLongLived(
       return true;
     };
     const open = async (): Promise<void> => {
-      await converter.toBinary(call.database, request, check);
+      await converter.toBinary(call.grant.database, request, check);
       check();
       const stream = binary.handle(request, call, { isTimed: sink.isTimed, tryWrite, end });
       abort.signal.addEventListener('abort', () => stream.close());

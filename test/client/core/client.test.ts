@@ -13,7 +13,6 @@ import {
 import { KvorumServer } from '../../../rpc/grpc/server.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { openGuard } from '../../support/rpc/open-guard.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import {
   bytesValue,
@@ -26,6 +25,7 @@ import { respond, serveHttp2, serveTcp } from '../../net/http2/support.ts';
 import { failure as nodeFailure, ScriptedChannel } from './scripted-channel.ts';
 import type { ClientChannel } from '../../../client/core/transport.ts';
 import { KvorumClient } from '../../../client/transport/client.ts';
+import { openGuard } from '../../../service/index.ts';
 
 const write = { checks: [], mutations: [{ kind: 'delete', key: keyOf('a') }] } as const;
 const toClose: (() => Promise<void> | void)[] = [];

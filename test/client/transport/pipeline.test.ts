@@ -13,10 +13,10 @@ import {
   encodeGetRequest,
 } from '../../../client/core/codec/kv-codec.ts';
 import { KvorumServer } from '../../../rpc/grpc/server.ts';
-import { openGuard } from '../../support/rpc/open-guard.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf } from '../../rpc/grpc/fake-gateway.ts';
 import { respond, grpcMessage, serveHttp2 } from '../../net/http2/support.ts';
+import { openGuard } from '../../../service/index.ts';
 
 const getPath = '/kvorum.kv.v1.KV/Get';
 const atomicPath = '/kvorum.kv.v1.KV/Atomic';

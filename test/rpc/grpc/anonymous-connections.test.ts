@@ -9,13 +9,11 @@ import * as wire from '../../../protos/gen/reflection.ts';
 import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
 import { anonymousBounds } from '../../../net/socket/anonymous-limits.ts';
-import { admitKvConnect } from '../../../rpc/kvconnect/admission.ts';
-import { Callers } from '../../../rpc/kvconnect/callers.ts';
+import { admitKvConnect, makeDroppedBodyHandler } from '../../../rpc/kvconnect/admission.ts';
 import { ConnectionGate } from '../../../net/socket/connection-gate.ts';
 import { encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
 import { HttpServer } from '../../../rpc/http/server.ts';
 import { KvorumServer } from '../../../rpc/grpc/server.ts';
-import { makeDroppedBodyHandler } from '../../../rpc/kvconnect/token-check.ts';
 import { makeKvConnectHandler } from '../../../rpc/kvconnect/handler.ts';
 import { CATALOG_CLUSTER, CatalogFixture } from '../../support/rpc/catalog-fixture.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
@@ -63,6 +61,8 @@ async function start(
   const fixture = new CatalogFixture();
   fixture.createToken(1, 'root', 'admin');
   const access = new CatalogAccess({
+    gateway,
+    clock,
     clusterId: CATALOG_CLUSTER,
     catalog: () => fixture.catalog,
     hasState: true,
@@ -75,15 +75,14 @@ async function start(
     { address, tls, drainMs: 0, grpcServer, gate },
     { gateway, guard: access, clock, onBug },
   );
-  const callers = new Callers(access);
   const watches = { watch: () => expect.unreachable() };
   const http = await HttpServer.open(
     { address, tls },
     {
       gate,
-      admit: (head) => admitKvConnect(head, callers),
-      handler: makeKvConnectHandler({ gateway, clock, callers, watches, services: noServices }),
-      onBodyDropped: makeDroppedBodyHandler({ gateway, clock, access }),
+      admit: (head) => admitKvConnect(head, access),
+      handler: makeKvConnectHandler({ gateway, clock, access, watches, services: noServices }),
+      onBodyDropped: makeDroppedBodyHandler(access),
       health: () => healthy,
       onDraining: () => undefined,
       onBug,

@@ -117,12 +117,12 @@ test('a read-only token only reads, and another database sees nothing', async ()
   const { begin, write, abort, read, store } = await setUp();
   await store();
   const blob = await begin();
-  const readOnly = { database: 0, isReadOnly: true };
+  const readOnly = { ...defaultAccess, database: 0, isReadOnly: true };
   await expect(begin(readOnly)).rejects.toThrow('read-only');
   await expect(write(blob, 0, 'ab', readOnly)).rejects.toThrow('read-only');
   await expect(abort(blob, readOnly)).rejects.toThrow('read-only');
   const cursor = (await read({ key }, readOnly))[0]?.cursor ?? undefined;
-  const other = { database: 1, isReadOnly: false };
+  const other = { ...defaultAccess, database: 1, isReadOnly: false };
   await expect(read({ cursor }, other)).rejects.toMatchObject({ code: 'BLOB_GONE' });
   await expect(write(blob, 0, 'ab', other)).rejects.toMatchObject({ code: 'BLOB_GONE' });
 });

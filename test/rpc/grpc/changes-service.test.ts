@@ -8,6 +8,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 import { FakeGateway, stamp } from './fake-gateway.ts';
 import { decodeRequest } from '../../../rpc/codec/messages.ts';
 import { kvMethods } from '../../../api/index.ts';
+import { defaultAccess } from '../../../service/index.ts';
 
 test('an idle stream reports progress, and a resync ends the call', async () => {
   const clock = new ManualClock();
@@ -32,7 +33,12 @@ test('an idle stream reports progress, and a resync ends the call', async () => 
   const request = ChangesRequest.encode({ prefix: Buffer.from('p'), since: stamp(3) }).finish();
   const { signal } = new AbortController();
   const messages = pullMessages(
-    (sink) => service.changes(decodeRequest(kvMethods.Changes, request), { database: 5 }, sink),
+    (sink) =>
+      service.changes(
+        decodeRequest(kvMethods.Changes, request),
+        { grant: { ...defaultAccess, database: 5 } },
+        sink,
+      ),
     signal,
   );
   const next = async () => {

@@ -18,12 +18,12 @@ import { WatchedKeys } from '../../../storage/index.ts';
 import type { ClientCommand } from '../../../storage/index.ts';
 import type { CatalogCommand } from '../../../storage/kv/model/catalog-command.ts';
 import { CATALOG_CLUSTER, CatalogFixture } from '../../support/rpc/catalog-fixture.ts';
-import { openGuard } from '../../support/rpc/open-guard.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { FakeAdmin, sampleMembers } from './fake-admin.ts';
 import { bytesValue, FakeGateway, keyOf, sampleStatus } from './fake-gateway.ts';
 import { framed, RawClient } from '../../support/rpc/raw-client.ts';
+import { openGuard } from '../../../service/index.ts';
 
 const loadOptions = { keepCase: true, enums: String, longs: Number, defaults: true, oneofs: true };
 const root = join(import.meta.dirname, '../../..');

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Clock } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/kv.ts';
-import type { CallGuard } from '../../../service/admin/access.ts';
+import type { CallGuard } from '../../../service/ports/access.ts';
 import { NoLeaderError, UnauthenticatedError } from '../../../api/errors.ts';
 import { Connection } from '../../../net/grpc/client-connection.ts';
 import type { CallEnd } from '../../../net/grpc/call.ts';
@@ -11,10 +11,10 @@ import type { RequestStream } from '../../../net/grpc/client-connection.ts';
 import { pipelinedRequestsMax, requestBytesMax } from '../../../api/limits.ts';
 import { KvorumServer } from '../../../rpc/grpc/server.ts';
 import { TestClient } from '../../support/cluster/cluster-client.ts';
-import { openGuard } from '../../support/rpc/open-guard.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
 import { framed, RawClient } from '../../support/rpc/raw-client.ts';
+import { openGuard } from '../../../service/index.ts';
 
 const path = '/kvorum.kv.v1.KV/Pipeline';
 const setA = { mutations: [{ key: keyOf('a'), kind: 2 }] };
@@ -184,9 +184,9 @@ test('a revoked token stops working on an open stream', async () => {
   let isRevoked = false;
   const guard: CallGuard = {
     ...openGuard,
-    admit: (...call) => {
+    authorize: (...call) => {
       if (isRevoked) throw new UnauthenticatedError('the token is not valid');
-      return openGuard.admit(...call);
+      return openGuard.authorize(...call);
     },
   };
   const { port, gateway } = await startNode({ guard });

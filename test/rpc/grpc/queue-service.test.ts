@@ -91,7 +91,7 @@ test('dead letters are listed, retried and purged', async () => {
 });
 
 test('a read-only token can inspect queues but not change them', async () => {
-  const access = { database: 0, isReadOnly: true };
+  const access = { ...defaultAccess, database: 0, isReadOnly: true };
   const none = new Uint8Array();
   expect(() => overBytes(node.service).settle(none, deadline(), access)).toThrow(
     PermissionDeniedError,

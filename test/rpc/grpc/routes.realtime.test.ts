@@ -51,7 +51,7 @@ describe.each(['own', 'library', 'in-process'] as const)('the %s server', (kind)
       { address: '127.0.0.1:0', drainMs: 0, grpcServer: kind === 'library' ? kind : 'own' },
       {
         ...deps,
-        guard: { admit, isAuthenticated: () => true },
+        guard: { authorize: admit, admit, isAuthenticated: () => true },
         queues: new QueueService({
           ...deps,
           hub: unused,

@@ -17,13 +17,13 @@ import type { CatalogReads } from '../../../storage/index.ts';
 import { CATALOG_CLUSTER, CatalogFixture } from '../../support/rpc/catalog-fixture.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { TestClient } from '../../support/cluster/cluster-client.ts';
-import { openGuard } from '../../support/rpc/open-guard.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf, sampleStatus, stamp } from './fake-gateway.ts';
 import { headers, RawPeer } from '../../net/http2/server-support.ts';
 import { frame } from '../../net/http2/support.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 import { healthy, unreadyFor } from '../../support/sample-health.ts';
+import { openGuard } from '../../../service/index.ts';
 
 const getPath = '/kvorum.kv.v1.KV/Get';
 const atomicPath = '/kvorum.kv.v1.KV/Atomic';
@@ -107,6 +107,8 @@ async function startGuarded(options: { isVouchedFor: boolean; hasState: boolean 
     {
       gateway,
       guard: new CatalogAccess({
+        gateway,
+        clock: systemClock,
         clusterId,
         catalog,
         hasState: options.hasState,

@@ -8,6 +8,7 @@ import type { WatchedState, WatchParams, WatchPort } from '../../../service/inde
 import { WatchService } from '../../../rpc/grpc/watch-service.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
+import { defaultAccess } from '../../../service/index.ts';
 
 /** A service whose watch emits the states at the given indexes, then stays idle. */
 function setUp(...indexes: readonly number[]) {
@@ -34,7 +35,7 @@ function setUp(...indexes: readonly number[]) {
   const service = new WatchService({ watch: port, clock, gateway });
   const watch = (keys: readonly Uint8Array[]) =>
     pullMessages(
-      (sink) => service.watch({ keys }, { database: 5 }, sink),
+      (sink) => service.watch({ keys }, { grant: { ...defaultAccess, database: 5 } }, sink),
       new AbortController().signal,
     );
   return { clock, received, watch };

@@ -4,18 +4,18 @@ import { status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, test } from 'vitest';
 import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
-import type { CallGuard } from '../../../service/admin/access.ts';
+import type { CallGuard } from '../../../service/ports/access.ts';
 import { KvorumServer } from '../../../rpc/grpc/server.ts';
 import { WatchHub } from '../../../service/watch/watch-hub.ts';
 import { WatchedKeys } from '../../../storage/index.ts';
 import { Catalog } from '../../../storage/kv/catalog/catalog.ts';
 import { textOfBytes, userDataPrefix } from '../../../storage/kv/model/keyspace.ts';
 import { CATALOG_CLUSTER, CatalogFixture, uuidOf } from '../../support/rpc/catalog-fixture.ts';
-import { openGuard } from '../../support/rpc/open-guard.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 import { backupMethods } from '../../../api/index.ts';
+import { openGuard } from '../../../service/index.ts';
 
 const watchPath = '/kvorum.kv.v1.KV/Watch';
 const a = keyOf('a');
@@ -161,6 +161,8 @@ test('a node that has diverged ends its watches', async () => {
 async function startGuarded() {
   const fixture = new CatalogFixture();
   const guard = new CatalogAccess({
+    gateway: new FakeGateway(),
+    clock: systemClock,
     clusterId: CATALOG_CLUSTER,
     catalog: () => fixture.catalog,
     hasState: true,

@@ -1,19 +1,20 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { HttpHead } from '../../../rpc/http/http-port.ts';
 import { admitKvConnect } from '../../../rpc/kvconnect/admission.ts';
-import { Callers } from '../../../rpc/kvconnect/callers.ts';
-import { databaseId, FakeAccess, readOnlyToken, request } from './connect-client.ts';
+import { databaseId, TestAccess, readOnlyToken, request } from './connect-client.ts';
+import { FakeGateway } from '../grpc/fake-gateway.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
-let access: FakeAccess;
+let access: TestAccess;
 beforeEach(() => {
-  access = new FakeAccess();
+  access = new TestAccess({ gateway: new FakeGateway(), clock: new ManualClock() });
 });
 
 type Change = Readonly<Record<string, string | undefined>>;
 
 function admission(path: string, headers: Change = {}, method = 'POST'): string | number {
   const head: HttpHead = request(path, '', { method, headers });
-  const admitted = admitKvConnect(head, new Callers(access));
+  const admitted = admitKvConnect(head, access);
   if (typeof admitted !== 'object') return admitted;
   return `${admitted.status} ${Buffer.from(admitted.body).toString()}`;
 }
@@ -53,7 +54,7 @@ describe('on the data path', () => {
   });
 
   test('an unknown token counts as unauthenticated while the node may be stale', () => {
-    access.isCurrent = false;
+    access.node.isCurrent = false;
     expect(admission('/v2/atomic_write', { authorization: 'Bearer other' })).toBe(
       'unauthenticated',
     );

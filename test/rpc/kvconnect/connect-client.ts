@@ -1,14 +1,7 @@
 /** Builds KV Connect requests for tests, and sends them to a handler. */
 import { FairShare } from '../../../base/fair-share.ts';
-import type {
-  Access,
-  AccessControl,
-  DatabaseChoice,
-  Gateway,
-  WatchPort,
-} from '../../../service/index.ts';
+import type { AccessControl, Gateway, WatchPort } from '../../../service/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../../../rpc/http/http-port.ts';
-import { Callers } from '../../../rpc/kvconnect/callers.ts';
 import { makeKvConnectHandler } from '../../../rpc/kvconnect/handler.ts';
 import { encodeKey, type KeyPart } from '../../../api/model/index.ts';
 import type { KvNode } from '../../support/rpc/kv-node.ts';
@@ -21,39 +14,44 @@ import {
   encodeRead,
   encodeWrite,
 } from './datapath-reference.ts';
+import { CatalogAccess } from '../../../service/index.ts';
+import { CATALOG_CLUSTER, CatalogFixture } from '../../support/rpc/catalog-fixture.ts';
 
 export const token = 'a-token-of-the-test';
 export const readOnlyToken = 'a-token-that-may-only-read';
-export const databaseId = '3f2504e0-4f89-41d3-9a0c-0305e82c3301';
+export const databaseId = 'd3bd4075-51da-85d2-9794-d85581a354ef';
 
 /** Two tokens for one database, which a test can revoke. */
-export class FakeAccess implements AccessControl {
-  readonly revoked = new Set<string>();
-  database = 0;
-  isCurrent = true;
-  /** The cache of validated headers; empty by default. */
-  keptEpoch: object | undefined = undefined;
+export class TestAccess extends CatalogAccess {
+  readonly node: { isCurrent: boolean };
+  readonly #fixture: CatalogFixture;
+  #tokenNumber = 1;
 
-  get epoch(): object {
-    return this.keptEpoch ?? {};
+  constructor(deps: { readonly gateway: Gateway; readonly clock: ManualClock }) {
+    const fixture = new CatalogFixture();
+    const node = { isCurrent: true };
+    super({
+      ...deps,
+      clusterId: CATALOG_CLUSTER,
+      catalog: () => fixture.catalog,
+      hasState: true,
+      ageMs: () => (node.isCurrent ? 0 : undefined),
+      hasLease: () => node.isCurrent,
+    });
+    this.node = node;
+    this.#fixture = fixture;
+    fixture.createDatabases('another');
+    fixture.createToken(1, readOnlyToken, 'readOnly');
+    this.create();
   }
 
-  isAdmin(): boolean {
-    return false;
+  create(database = 0): void {
+    this.#tokenNumber += 1;
+    this.#fixture.createToken(this.#tokenNumber, token, 'full', database);
   }
 
-  isRefusalFinal(_token: string, hasCaughtUp = false): boolean {
-    return hasCaughtUp || this.isCurrent;
-  }
-
-  authenticate(given: string): Access | undefined {
-    if (this.revoked.has(given) || (given !== token && given !== readOnlyToken)) return undefined;
-    return { database: this.database, databaseId, isReadOnly: given === readOnlyToken };
-  }
-
-  choose(given: string, choice: DatabaseChoice): Access | 'denied' {
-    const isOwn = 'name' in choice ? choice.name === 'default' : choice.id === databaseId;
-    return (isOwn ? this.authenticate(given) : undefined) ?? 'denied';
+  revoke(): void {
+    this.#fixture.revokeToken(this.#tokenNumber);
   }
 }
 
@@ -80,11 +78,11 @@ export function makeHandler(deps: {
   readonly watches?: WatchPort;
   readonly access?: AccessControl;
 }): HttpHandler {
-  const { access = new FakeAccess(), ...others } = deps;
+  const { access = new TestAccess(deps), ...others } = deps;
   return makeKvConnectHandler({
     watches: noWatches,
     services: noServices,
-    callers: new Callers(access),
+    access,
     ...others,
   });
 }

@@ -16,7 +16,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 import { bytesValue, FakeGateway, keyOf } from '../grpc/fake-gateway.ts';
 import {
   collect,
-  FakeAccess,
+  TestAccess,
   databaseId,
   makeHandler,
   pointRange,
@@ -165,11 +165,11 @@ describe('metadata', () => {
 
 describe('an unknown token on a node that may be stale', () => {
   const headers = { authorization: `Bearer ${token}` };
-  let access: FakeAccess;
+  let access: TestAccess;
   beforeEach(() => {
-    access = new FakeAccess();
-    access.isCurrent = false;
-    access.revoked.add(token);
+    access = new TestAccess({ gateway, clock });
+    access.node.isCurrent = false;
+    access.revoke();
     handle = makeHandler({ gateway, clock, access });
   });
   const both = (): readonly HttpRequest[] => [
@@ -179,10 +179,10 @@ describe('an unknown token on a node that may be stale', () => {
 
   test('is accepted if the node finds it after catching up', async () => {
     for (const requested of both()) {
-      access.revoked.add(token);
+      access.revoke();
       gateway.onBarrier = async () => {
         await Promise.resolve();
-        access.revoked.clear();
+        access.create();
       };
       expect((await collect(handle(requested))).status).toBe(200);
     }

@@ -8,7 +8,6 @@ import {
 import type { HttpResponse } from '../../../rpc/http/http-port.ts';
 import { heldResponseBytesMax, heldBytesMax, openViewsMax } from '../../../rpc/kvconnect/limits.ts';
 import { SnapshotReads } from '../../../rpc/kvconnect/snapshot-reads.ts';
-import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { bytesValue, FakeGateway, keyOf } from '../grpc/fake-gateway.ts';
 import { collect, pointRange } from './connect-client.ts';
@@ -18,18 +17,18 @@ let gateway: FakeGateway;
 let reads: SnapshotReads;
 let clock: ManualClock;
 let isRevoked = false;
-const caller = {
-  token: 'valid',
-  access: { database: 7, databaseId: uuidOf(7), isReadOnly: false },
+const grant = {
+  database: 7,
+  isReadOnly: false,
+  recheck: (): void => {
+    if (isRevoked) throw new UnauthenticatedError('Invalid access token.');
+  },
 };
 beforeEach(() => {
   gateway = new FakeGateway();
   clock = new ManualClock();
   isRevoked = false;
-  const checkAccess = (): void => {
-    if (isRevoked) throw new UnauthenticatedError('Invalid access token.');
-  };
-  reads = new SnapshotReads({ gateway, clock, checkAccess });
+  reads = new SnapshotReads({ gateway, clock });
 });
 
 const everything = { start: Buffer.of(0), end: Buffer.of(0xff), limit: 990 };
@@ -38,7 +37,7 @@ const manyCount = Math.ceil(heldResponseBytesMax / valueBytes) + 20;
 
 async function response(...ranges: readonly object[]): Promise<HttpResponse> {
   const { signal } = new AbortController();
-  return await reads.read(caller, { body: encodeRead({ ranges }), signal });
+  return await reads.read(grant, { body: encodeRead({ ranges }), signal });
 }
 
 function putMany(): void {
@@ -87,7 +86,7 @@ test('reading stops and the view is closed when the client disconnects', async (
   putMany();
   const client = new AbortController();
   const body = encodeRead({ ranges: [everything] });
-  const responding = reads.read(caller, { body, signal: client.signal });
+  const responding = reads.read(grant, { body, signal: client.signal });
   client.abort();
   await responding;
   expect(gateway.pulls).toBe(1);

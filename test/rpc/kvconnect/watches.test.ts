@@ -20,7 +20,7 @@ import { CorruptionError } from '../../../storage/errors.ts';
 import type { StoredEntry } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from '../grpc/fake-gateway.ts';
-import { collect, FakeAccess, makeHandler, request, token } from './connect-client.ts';
+import { collect, TestAccess, makeHandler, request } from './connect-client.ts';
 import { decodeWatchOutput, encodeWatch } from './datapath-reference.ts';
 
 /** Emits the states that the test pushes, and records how each watch ended. */
@@ -74,13 +74,13 @@ class Watches implements WatchPort {
 let clock: ManualClock;
 let gateway: FakeGateway;
 let watches: Watches;
-let access: FakeAccess;
+let access: TestAccess;
 let handle: HttpHandler;
 beforeEach(() => {
   clock = new ManualClock();
   gateway = new FakeGateway();
   watches = new Watches();
-  access = new FakeAccess();
+  access = new TestAccess({ gateway, clock });
   handle = makeHandler({ gateway, clock, watches, access });
 });
 
@@ -287,14 +287,13 @@ describe('a revoked token or a dropped database', () => {
     watches.push(undefined);
     await start(watchOf(a));
     expect(accessCheckOf(0)).not.toThrow();
-    access.revoked.add(token);
+    access.revoke();
     expect(accessCheckOf(0)).toThrow(new UnauthenticatedError('Invalid access token.'));
-    access.isCurrent = false;
+    access.node.isCurrent = false;
     expect(accessCheckOf(0)).toThrow(NoLeaderError);
-    access.isCurrent = true;
-    access.revoked.clear();
+    access.node.isCurrent = true;
     // The same secret now belongs to another token.
-    access.database = 4;
+    access.create(1);
     expect(accessCheckOf(0)).toThrow(UnauthenticatedError);
   });
 
@@ -303,7 +302,7 @@ describe('a revoked token or a dropped database', () => {
     const { chunks, ended, drain } = await start(watchOf(a));
     void drain();
     await clock.run();
-    access.revoked.add(token);
+    access.revoke();
     watches.end(new UnauthenticatedError('Invalid access token.'));
     await clock.run();
     expect([ended.isEnded, chunks.length]).toEqual([true, 2]);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { asClusterId } from '../../../base/brand.ts';
-import { bearerOf, CatalogAccess, defaultAccess } from '../../../service/admin/access.ts';
+import { bearerOf, CatalogAccess } from '../../../service/index.ts';
 import type { CallHead } from '../../../net/grpc/server-stream.ts';
 import {
   DatabaseNotFoundError,
@@ -18,12 +18,16 @@ import {
   hashOf,
   uuidOf,
 } from '../../support/rpc/catalog-fixture.ts';
+import { FakeGateway } from '../../rpc/grpc/fake-gateway.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
+const node = { gateway: new FakeGateway(), clock: new ManualClock() };
 let fixture = new CatalogFixture();
 let ageMs: number | undefined = 0;
 
 function makeAccess(hasState = true): CatalogAccess {
   return new CatalogAccess({
+    ...node,
     clusterId: CATALOG_CLUSTER,
     catalog: () => fixture.catalog,
     hasState,
@@ -45,6 +49,7 @@ beforeEach(() => {
   ageMs = 0;
 });
 
+const inDefault = { database: 0, isReadOnly: false };
 const inShop = { database: 1, isReadOnly: false };
 const inBlog = { database: 2, isReadOnly: false };
 
@@ -52,47 +57,47 @@ describe('a token', () => {
   test('grants access to its database, with the database id, until it is revoked', () => {
     const access = makeAccess();
     const databaseId = defaultDatabaseId(CATALOG_CLUSTER, createHash);
-    expect(access.authenticate('of-default')).toEqual({
-      database: 0,
-      databaseId,
-      isReadOnly: false,
-    });
-    expect(access.authenticate('of-shop')).toEqual({ ...inShop, databaseId: uuidOf(1) });
-    expect(access.authenticate('reads-shop')?.isReadOnly).toBe(true);
-    expect(access.authenticate('of-shop ')).toBeUndefined();
-    expect(access.authenticate('')).toBeUndefined();
+    expect(access.authenticate(head('of-default'))).toMatchObject(inDefault);
+    expect(access.authenticate(head('of-shop'))).toMatchObject(inShop);
+    expect([access.idOf(0), access.idOf(1)]).toEqual([databaseId, uuidOf(1)]);
+    expect(access.authenticate(head('reads-shop'))?.isReadOnly).toBe(true);
+    expect(access.authenticate(head('of-shop '))).toBeUndefined();
+    expect(access.authenticate(head(''))).toBeUndefined();
     fixture.revokeToken(2);
-    expect(access.authenticate('of-shop')).toBeUndefined();
+    expect(access.authenticate(head('of-shop'))).toBeUndefined();
     fixture.dropDatabase(1);
-    expect(access.authenticate('reads-shop')).toBeUndefined();
+    expect(access.authenticate(head('reads-shop'))).toBeUndefined();
   });
 
   test('of kind admin grants access to the default database', () => {
     fixture.createToken(9, 'root', 'admin');
-    expect(makeAccess().authenticate('root')).toMatchObject(defaultAccess);
+    expect(makeAccess().authenticate(head('root'))).toMatchObject(inDefault);
   });
 });
 
 describe('without an admin token, a gRPC call', () => {
   test('needs no token, and uses the database that it names', () => {
     const access = makeAccess();
-    expect(access.admit(head(), 'data')).toEqual(defaultAccess);
-    expect(access.admit(head(), 'admin')).toEqual(defaultAccess);
-    expect(access.admit(head(undefined, 'default'), 'data')).toEqual(defaultAccess);
-    expect(access.admit(head(undefined, 'shop'), 'data')).toEqual(inShop);
+    expect(access.admit(head(), 'data')).toMatchObject(inDefault);
+    expect(access.admit(head(), 'admin')).toMatchObject(inDefault);
+    expect(access.admit(head(undefined, 'default'), 'data')).toMatchObject(inDefault);
+    expect(access.admit(head(undefined, 'shop'), 'data')).toMatchObject(inShop);
     expect(() => access.admit(head(undefined, 'nope'), 'data')).toThrow(DatabaseNotFoundError);
     expect(() => access.admit(head(undefined, ''), 'data')).toThrow(DatabaseNotFoundError);
-    expect(access.admit(head(undefined, 'nope'), 'admin')).toEqual(defaultAccess);
+    expect(access.admit(head(undefined, 'nope'), 'admin')).toMatchObject(inDefault);
   });
 
   test("with a token uses the token's database unless it names another, and may administer", () => {
     const access = makeAccess();
-    expect(access.admit(head('of-shop'), 'data')).toEqual(inShop);
-    expect(access.admit(head('of-shop', 'shop'), 'data')).toEqual(inShop);
-    expect(access.admit(head('reads-shop'), 'data')).toEqual({ database: 1, isReadOnly: true });
-    expect(access.admit(head('of-shop', 'blog'), 'data')).toEqual(inBlog);
+    expect(access.admit(head('of-shop'), 'data')).toMatchObject(inShop);
+    expect(access.admit(head('of-shop', 'shop'), 'data')).toMatchObject(inShop);
+    expect(access.admit(head('reads-shop'), 'data')).toMatchObject({
+      database: 1,
+      isReadOnly: true,
+    });
+    expect(access.admit(head('of-shop', 'blog'), 'data')).toMatchObject(inBlog);
     const readsBlog = { ...inBlog, isReadOnly: true };
-    expect(access.admit(head('reads-shop', 'blog'), 'data')).toEqual(readsBlog);
+    expect(access.admit(head('reads-shop', 'blog'), 'data')).toMatchObject(readsBlog);
     expect(() => access.admit(head('of-shop', 'nope'), 'data')).toThrow(DatabaseNotFoundError);
     expect(access.admit(head('of-shop'), 'admin')).toBeDefined();
     for (const need of ['data', 'admin'] as const) {
@@ -109,10 +114,10 @@ describe('with an admin token, a gRPC call', () => {
     for (const need of ['data', 'admin'] as const) {
       expect(() => access.admit(head(), need)).toThrow(UnauthenticatedError);
       expect(() => access.admit(head('wrong'), need)).toThrow(UnauthenticatedError);
-      expect(access.admit(head('root'), need)).toEqual(defaultAccess);
+      expect(access.admit(head('root'), need)).toMatchObject(inDefault);
     }
-    expect(access.admit(head('root', 'shop'), 'data')).toEqual(inShop);
-    expect(access.admit(head('of-shop'), 'data')).toEqual(inShop);
+    expect(access.admit(head('root', 'shop'), 'data')).toMatchObject(inShop);
+    expect(access.admit(head('of-shop'), 'data')).toMatchObject(inShop);
     expect(() => access.admit(head('of-shop', 'blog'), 'data')).toThrow(PermissionDeniedError);
     expect(() => access.admit(head('of-shop'), 'admin')).toThrow(PermissionDeniedError);
     expect(() => access.admit(head('reads-shop'), 'admin')).toThrow(PermissionDeniedError);
@@ -124,24 +129,24 @@ describe('with an admin token, a gRPC call', () => {
     expect(access.admit(shop, 'data')).toBe(access.admit(shop, 'data'));
     fixture.revokeToken(2);
     expect(() => access.admit(shop, 'data')).toThrow(UnauthenticatedError);
-    expect(access.admit(root, 'admin')).toEqual(defaultAccess);
+    expect(access.admit(root, 'admin')).toMatchObject(inDefault);
     fixture.catalog = new Catalog();
     expect(() => access.admit(root, 'admin')).toThrow(UnauthenticatedError);
-    expect(access.admit(head(), 'admin')).toEqual(defaultAccess);
+    expect(access.admit(head(), 'admin')).toMatchObject(inDefault);
   });
 
   test('is authorized again when a snapshot installs another catalog of the same version', () => {
     const access = makeAccess();
     const root = head('root');
-    expect(access.admit(root, 'admin')).toEqual(defaultAccess);
-    expect(access.authenticate('root')).toBe(access.authenticate('root'));
+    expect(access.admit(root, 'admin')).toMatchObject(inDefault);
+    expect(access.authenticate(head('root'))).toBe(access.authenticate(head('root')));
     const { version } = fixture.catalog;
     const other = new CatalogFixture();
     for (let n = 1; other.catalog.version < version; n += 1) other.createToken(n, `t${n}`, 'admin');
     fixture.catalog = other.catalog;
     expect(fixture.catalog.version).toBe(version);
     expect(() => access.admit(root, 'admin')).toThrow(UnauthenticatedError);
-    expect(access.authenticate('root')).toBeUndefined();
+    expect(access.authenticate(head('root'))).toBeUndefined();
   });
 
   test.each(['root', 'Basic root', 'Bearer', 'Bearer  ', 'Bearer a b', ''])(
@@ -164,8 +169,8 @@ test('a stale node stays undecided about an unknown token', () => {
   ageMs = 1001;
   expect(access.isCurrent).toBe(false);
   expect(access.admit(head('new'), 'data')).toBeUndefined();
-  expect(access.admit(head('of-shop'), 'data')).toEqual(inShop);
-  expect(access.admit(head(), 'data')).toEqual(defaultAccess);
+  expect(access.admit(head('of-shop'), 'data')).toMatchObject(inShop);
+  expect(access.admit(head(), 'data')).toMatchObject(inDefault);
 });
 
 describe('a node that has not caught up since it started', () => {
@@ -173,30 +178,30 @@ describe('a node that has not caught up since it started', () => {
     ageMs = undefined;
   });
 
-  test('stays undecided about an unknown token until it has caught up', () => {
+  test('stays undecided about an unknown token until it has caught up', async () => {
     const access = makeAccess();
     const call = head('new');
     expect(access.admit(call, 'data')).toBeUndefined();
-    expect(access.admit(head('of-shop'), 'data')).toEqual(inShop);
+    expect(access.admit(head('of-shop'), 'data')).toMatchObject(inShop);
     fixture.createToken(4, 'new', 'full', 1);
-    expect(access.admit(call, 'data')).toEqual(inShop);
+    expect(access.admit(call, 'data')).toMatchObject(inShop);
     expect(access.admit(head('wrong'), 'data')).toBeUndefined();
-    expect(() => access.admit(head('wrong'), 'data', true)).toThrow(UnauthenticatedError);
+    await expect(access.authorize(head('wrong'), 'data')).rejects.toThrow(UnauthenticatedError);
     // Another token may be created while the node is out of contact.
     expect(access.admit(head('newer'), 'data')).toBeUndefined();
   });
 
-  test('stays open if it has a state, and admits no call until it gets one otherwise', () => {
-    expect(makeAccess(true).admit(head(), 'admin')).toEqual(defaultAccess);
+  test('stays open if it has a state, and admits no call until it gets one otherwise', async () => {
+    expect(makeAccess(true).admit(head(), 'admin')).toMatchObject(inDefault);
     const blank = makeAccess(false);
     expect(blank.admit(head(), 'data')).toBeUndefined();
-    expect(blank.admit(head(), 'data', true)).toEqual(defaultAccess);
-    expect(blank.admit(head(), 'data')).toEqual(defaultAccess);
+    expect(await blank.authorize(head(), 'data')).toMatchObject(inDefault);
+    expect(blank.admit(head(), 'data')).toMatchObject(inDefault);
     const current = makeAccess(false);
     ageMs = 0;
-    expect(current.admit(head(), 'data')).toEqual(defaultAccess);
+    expect(current.admit(head(), 'data')).toMatchObject(inDefault);
     ageMs = undefined;
-    expect(current.admit(head(), 'data')).toEqual(defaultAccess);
+    expect(current.admit(head(), 'data')).toMatchObject(inDefault);
   });
 });
 
@@ -239,6 +244,7 @@ test('the bearer scheme is case-insensitive', () => {
 describe.each([true, false])('a node with an admin token file (has a state: %s)', (hasState) => {
   const makeClosed = () =>
     new CatalogAccess({
+      ...node,
       clusterId: CATALOG_CLUSTER,
       catalog: () => fixture.catalog,
       hasState,
@@ -248,46 +254,53 @@ describe.each([true, false])('a node with an admin token file (has a state: %s)'
       isCreating: (hash) => hash === hashOf('root'),
     });
 
-  test('is closed while the catalog has no admin token', () => {
+  test('is closed while the catalog has no admin token', async () => {
     const access = makeClosed();
     for (const need of ['data', 'admin', 'status'] as const) {
       expect(() => access.admit(head(), need)).toThrow(UnauthenticatedError);
-      expect(() => access.admit(head('wrong'), need, true)).toThrow(UnauthenticatedError);
+      await expect(access.authorize(head('wrong'), need)).rejects.toThrow(UnauthenticatedError);
     }
     expect(access.isAuthenticated(head())).toBe(false);
     expect(() => access.admit(head('of-shop'), 'admin')).toThrow(PermissionDeniedError);
     expect(() => access.admit(head('of-shop', 'blog'), 'data')).toThrow(PermissionDeniedError);
   });
 
-  test('makes the holder of that token retry until it is replicated', () => {
+  test('makes the holder of that token retry until it is replicated', async () => {
     const access = makeClosed();
-    expect(() => access.admit(head('root'), 'admin', true)).toThrow(NoLeaderError);
+    await expect(access.authorize(head('root'), 'admin')).rejects.toThrow(NoLeaderError);
     fixture.createToken(9, 'root', 'admin');
-    expect(access.admit(head('root'), 'admin')).toEqual(defaultAccess);
+    expect(access.admit(head('root'), 'admin')).toMatchObject(inDefault);
   });
 });
 
-test('a follower that lags by a millisecond stays undecided about unknown tokens and databases', () => {
+test('a follower that lags by a millisecond stays undecided about unknown tokens and databases', async () => {
   fixture.createToken(9, 'root', 'admin');
   ageMs = 1;
   const access = makeAccess();
   for (const need of ['data', 'admin', 'status'] as const) {
     expect(access.admit(head('new'), need)).toBeUndefined();
   }
-  expect(access.isRefusalFinal('new')).toBe(false);
-  expect(access.isRefusalFinal('new', true)).toBe(true);
+  expect(access.admit(head('new'), 'http')).toBeUndefined();
+  await expect(access.authorize(head('new'), 'http')).rejects.toThrow(UnauthenticatedError);
   expect(access.admit(head('root', 'fresh'), 'data')).toBeUndefined();
-  expect(() => access.admit(head('root', 'fresh'), 'data', true)).toThrow(DatabaseNotFoundError);
-  // A running stream was admitted before, so its token or database was removed.
-  expect(() => access.admit(head('new'), 'stream')).toThrow(UnauthenticatedError);
-  expect(() => access.admit(head('root', 'fresh'), 'stream')).toThrow(DatabaseNotFoundError);
+  await expect(access.authorize(head('root', 'fresh'), 'data')).rejects.toThrow(
+    DatabaseNotFoundError,
+  );
+  // A running stream was granted before, so its token or database was removed.
+  const ofToken = await access.authorize(head('of-shop'), 'data');
+  const ofDatabase = await access.authorize(head('root', 'blog'), 'data');
+  fixture.revokeToken(2);
+  fixture.dropDatabase(2);
+  expect(ofToken.recheck).toThrow(UnauthenticatedError);
+  expect(ofDatabase.recheck).toThrow(DatabaseNotFoundError);
 });
 
 test.each([true, false])(
   'a node that replays old states accepts no token before it has caught up (had a state: %s)',
-  (hasState) => {
+  async (hasState) => {
     let expectsLeader = true;
     const access = new CatalogAccess({
+      ...node,
       clusterId: CATALOG_CLUSTER,
       catalog: () => fixture.catalog,
       hasState,
@@ -296,14 +309,14 @@ test.each([true, false])(
       expectsLeader: () => expectsLeader,
     });
     expect(access.admit(head('of-shop'), 'data')).toBeUndefined();
-    expect(access.authenticate('of-shop')).toBeUndefined();
-    expect(access.isRefusalFinal('of-shop')).toBe(false);
-    expect(access.admit(head('of-shop'), 'status')).toEqual(defaultAccess);
+    expect(access.authenticate(head('of-shop'))).toBeUndefined();
+    expect(access.admit(head('of-shop'), 'http')).toBeUndefined();
+    expect(access.admit(head('of-shop'), 'status')).toMatchObject(inDefault);
     expectsLeader = false;
-    expect(access.admit(head('of-shop'), 'data')).toEqual(hasState ? inShop : undefined);
+    expect(access.admit(head('of-shop'), 'data')?.database).toBe(hasState ? 1 : undefined);
     expectsLeader = true;
-    expect(access.admit(head('of-shop'), 'data', true)).toEqual(inShop);
-    expect(access.authenticate('of-shop')).toMatchObject(inShop);
+    expect(await access.authorize(head('of-shop'), 'data')).toMatchObject(inShop);
+    expect(access.authenticate(head('of-shop'))).toMatchObject(inShop);
   },
 );
 
@@ -313,16 +326,16 @@ test.each([0, 60_000])(
     fixture.createToken(9, 'root', 'admin');
     ageMs = age;
     const access = makeAccess();
-    expect(access.admit(head('of-shop', 'shop'), 'data')).toEqual(inShop);
+    expect(access.admit(head('of-shop', 'shop'), 'data')).toMatchObject(inShop);
     for (const name of ['blog', 'default', 'nope', '']) {
-      for (const need of ['data', 'stream'] as const)
-        expect(() => access.admit(head('of-shop', name), need)).toThrow('does not grant access');
+      expect(() => access.admit(head('of-shop', name), 'data')).toThrow('does not grant access');
     }
   },
 );
 
 const inGroup = (groups: { publicClusterId: string; lacksDirectory: boolean }) =>
   new CatalogAccess({
+    ...node,
     clusterId: CATALOG_CLUSTER,
     catalog: () => fixture.catalog,
     hasState: true,
@@ -337,23 +350,22 @@ describe('in a group', () => {
   test("the cluster's id replaces the group's own, which is still accepted", () => {
     const groups = { publicClusterId: CATALOG_CLUSTER, lacksDirectory: false };
     const access = inGroup(groups);
-    const id = access.authenticate('of-default')?.databaseId ?? '';
+    const id = access.idOf(0);
     expect(() => access.admit({ ...head(), cluster: rootId }, 'data')).toThrow('another cluster');
     groups.publicClusterId = rootId;
-    expect(access.choose('of-default', { id })).toMatchObject({
-      databaseId: defaultDatabaseId(rootId, createHash),
-    });
+    expect(access.admit(head('of-default', id), 'httpById')).toMatchObject(inDefault);
+    expect(access.idOf(0)).toBe(defaultDatabaseId(rootId, createHash));
     for (const cluster of [rootId, CATALOG_CLUSTER])
-      expect(access.admit({ ...head(), cluster }, 'data')).toEqual(defaultAccess);
+      expect(access.admit({ ...head(), cluster }, 'data')).toMatchObject(inDefault);
   });
 
-  test('no token or database is refused for good before the directory has arrived', () => {
+  test('no token or database is refused for good before the directory has arrived', async () => {
     const groups = { publicClusterId: rootId, lacksDirectory: true };
     const access = inGroup(groups);
-    expect(access.isRefusalFinal('new', true)).toBe(false);
-    expect(access.choose('of-default', { name: 'new' }, true)).toBeUndefined();
+    for (const unknown of [head('new'), head('of-default', 'new')])
+      await expect(access.authorize(unknown, 'http')).rejects.toThrow(NoLeaderError);
     for (const unknown of [head('new'), head(undefined, 'new')])
-      expect(() => access.admit(unknown, 'data', true)).toThrow(NoLeaderError);
+      expect(() => access.authorize(unknown, 'data')).toThrow(NoLeaderError);
     groups.lacksDirectory = false;
     expect(() => access.admit(head('new'), 'data')).toThrow(UnauthenticatedError);
   });

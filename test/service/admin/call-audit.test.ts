@@ -53,6 +53,8 @@ function setUp() {
   gateway.onWrite = async (command) =>
     command.kind === 'atomic' ? await commit(command) : fixture.apply(command as CatalogCommand);
   const guard = new CatalogAccess({
+    gateway,
+    clock,
     clusterId,
     catalog,
     hasState: true,
@@ -317,13 +319,19 @@ test('any bytes yield arguments or an invalid request', async () => {
 });
 
 test('a node that cannot identify a caller does not take it for an admin', () => {
-  const { guard, fixture } = setUp();
+  const { guard, gateway, fixture } = setUp();
   expect(['root-secret', 'shop-secret'].map((token) => guard.mayAdminister(headOf(token)))).toEqual(
     [true, false],
   );
   fixture.revokeToken(1);
   expect(guard.mayAdminister(headOf('any'))).toBe(true);
-  const deps = { clusterId, catalog: () => fixture.catalog, hasLease: () => false };
+  const deps = {
+    gateway,
+    clock: new ManualClock(),
+    clusterId,
+    catalog: () => fixture.catalog,
+    hasLease: () => false,
+  };
   const isolated = new CatalogAccess({ ...deps, hasState: true, ageMs: () => undefined });
   expect(isolated.mayAdminister(headOf('any'))).toBe(false);
 });

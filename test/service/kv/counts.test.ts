@@ -11,6 +11,7 @@ import { openLevelDirectory } from '../../support/storage/level-directory.ts';
 import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
 import { deleteUsers, IndexedUsers, key, setUser } from './indexed-users.ts';
 import { deadline } from './lease-holder.ts';
+import { defaultAccess } from '../../../service/index.ts';
 
 class CountingDisk extends NodeDisk {
   valueBytesRead = 0;
@@ -29,7 +30,11 @@ class CountingDisk extends NodeDisk {
 async function count({ service }: IndexedUsers, selector: ListSelector) {
   const request = encodeListRequest({ ...selector, countOnly: true });
   let sum = 0;
-  for await (const message of service.list(request, deadline, { database: 0, isReadOnly: true })) {
+  for await (const message of service.list(request, deadline, {
+    ...defaultAccess,
+    database: 0,
+    isReadOnly: true,
+  })) {
     const page = decodeListResponse(bytesOfMessage(message));
     expect(page.entries).toEqual([]);
     sum += page.count ?? Number.NaN;

@@ -9,7 +9,6 @@ import { encodeKey, versionstampAt, type Mutation } from '../../../api/model/ind
 import { unappliedWeightMax } from '../../../storage/kv/touches/unapplied-entries.ts';
 import {
   collect,
-  FakeAccess,
   makeHandler,
   pointRange,
   prefixRange,
@@ -300,12 +299,12 @@ describe('decoding', () => {
   });
 });
 
+const read = (...ranges: readonly object[]) =>
+  makeHandler({ gateway: holder.gateway, clock: holder.clock })(
+    request('/v2/snapshot_read', encodeRead({ ranges })),
+  );
+
 describe('over KV Connect', () => {
-  const access = new FakeAccess();
-  const read = (...ranges: readonly object[]) =>
-    makeHandler({ gateway: holder.gateway, clock: holder.clock, access })(
-      request('/v2/snapshot_read', encodeRead({ ranges })),
-    );
   const firstBytes = async (response: ReturnType<typeof read>) =>
     decodeReadOutput((await collect(response)).body).ranges.map(({ values }) =>
       values.map(({ value }) => value[0]),

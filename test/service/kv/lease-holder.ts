@@ -22,6 +22,7 @@ import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
 import { atomic, entryOf } from '../../support/storage/kv-fixture.ts';
 import { overBytes } from '../../support/rpc/over-bytes.ts';
 import type { OverBytes } from '../../support/rpc/over-bytes.ts';
+import { defaultAccess } from '../../../service/index.ts';
 
 export const deadline = asMonotonicMs(10_000);
 
@@ -92,7 +93,7 @@ export class LeaseHolder {
     database = 0,
   ): Promise<ReturnType<typeof decodeGetResponse>> {
     const request = encodeGetRequest(keys, { withExpiry: true });
-    const access = { database, isReadOnly: true };
+    const access = { ...defaultAccess, database, isReadOnly: true };
     return decodeGetResponse(await this.service.get(request, deadline, access));
   }
 
@@ -100,7 +101,7 @@ export class LeaseHolder {
     selector: Parameters<typeof encodeListRequest>[0],
     database = 0,
   ): Promise<readonly ClientEntry[]> {
-    const access = { database, isReadOnly: true };
+    const access = { ...defaultAccess, database, isReadOnly: true };
     const entries = [];
     for await (const message of this.service.list(encodeListRequest(selector), deadline, access)) {
       entries.push(...decodeListResponse(bytesOfMessage(message)).entries);

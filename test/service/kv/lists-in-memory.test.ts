@@ -7,7 +7,6 @@ import { KvService } from '../../../rpc/grpc/kv-service.ts';
 import { SnapshotReads } from '../../../rpc/kvconnect/snapshot-reads.ts';
 import { bytesOfMessage } from '../../../rpc/grpc/stream-writer.ts';
 import { encodeKey } from '../../../api/model/index.ts';
-import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { startKvNode } from '../../support/rpc/kv-node.ts';
 import { encodeRead } from '../../rpc/kvconnect/datapath-reference.ts';
@@ -25,7 +24,7 @@ async function open(count: number) {
   await write(...Array.from({ length: count }, (_, at) => at));
   const views = vi.spyOn(machine, 'openView');
   const service = overBytes(new KvService({ gateway, clock }));
-  const reads = new SnapshotReads({ gateway, clock, checkAccess: () => undefined });
+  const reads = new SnapshotReads({ gateway, clock });
   const list = async (selector: ListSelector): Promise<string> => {
     const messages: string[] = [];
     for await (const message of service.list(
@@ -38,9 +37,8 @@ async function open(count: number) {
     return messages.join();
   };
   const read = async (ranges: readonly object[]): Promise<unknown> => {
-    const caller = { token: '', access: { database: 0, databaseId: uuidOf(1), isReadOnly: false } };
     const { signal } = new AbortController();
-    return await reads.read(caller, { body: encodeRead({ ranges }), signal });
+    return await reads.read(defaultAccess, { body: encodeRead({ ranges }), signal });
   };
   return { list, read, run, views, write };
 }

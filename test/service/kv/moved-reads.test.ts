@@ -115,15 +115,13 @@ describe.each(strongReads)('a %s', (_, read) => {
 
 test('a snapshot read closes its view when it meets a seal', async () => {
   const { gateway, clock, machine } = holder;
-  const reads = new SnapshotReads({ gateway, clock, checkAccess: () => undefined });
+  const reads = new SnapshotReads({ gateway, clock });
   const view = machine.openView();
   const close = vi.spyOn(view, 'close');
   vi.spyOn(machine, 'openView').mockReturnValue(view);
   holder.append(seal);
   const call = request('/v2/snapshot_read', encodeRead({ ranges: [prefixRange(['k'], 5)] }));
-  await expect(reads.read({ access: defaultAccess } as never, call)).rejects.toThrow(
-    DatabaseMovingError,
-  );
+  await expect(reads.read(defaultAccess, call)).rejects.toThrow(DatabaseMovingError);
   expect(close).toHaveBeenCalledOnce();
 });
 

@@ -13,6 +13,7 @@ import { LongLivedStream } from '../../../service/watch/long-lived-stream.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
 import type { Receiver, Source } from '../../../service/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { defaultAccess } from '../../../service/index.ts';
 
 /** A fake read barrier. */
 type Barrier = (deadline: MonotonicMs) => Promise<void>;
@@ -78,6 +79,7 @@ function setUp(
   let last: number | undefined;
   const messageOptions = {
     deadline: timeoutMs === undefined ? undefined : asMonotonicMs(clock.monotonic() + timeoutMs),
+    grant: defaultAccess,
     open: (receiver: Receiver<number>) => watch.open(receiver),
     // A repeated state produces no message.
     encoder: {
@@ -309,6 +311,7 @@ test('a write that stalls for 30 s ends the stream, regardless of the silence be
   const written: (() => void)[] = [];
   const ends: unknown[] = [];
   const options = {
+    grant: defaultAccess,
     open: (receiver: Receiver<number>) => watch.open(receiver),
     encoder: { encode: (state: number) => Uint8Array.of(state) },
     encodeKeepAlive: () => new Uint8Array(),

@@ -6,7 +6,7 @@ import { isLast } from '../../../rpc/grpc/stream-writer.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { defaultAccess } from '../../../service/index.ts';
-import type { CallAccess } from '../../../service/index.ts';
+import type { Grant } from '../../../service/index.ts';
 
 export function fromBytes<Request, Rest extends unknown[], Result>(
   method: Parameters<typeof decodeRequest<Request>>[0],
@@ -25,7 +25,7 @@ type Encoded<Result> = Result extends { run(...args: never[]): infer Ran }
 
 export type OverBytes<Service> = {
   readonly [Name in keyof Service]: Service[Name] extends (...args: never[]) => infer Result
-    ? (bytes: Uint8Array, deadline?: MonotonicMs, access?: CallAccess) => Encoded<Result>
+    ? (bytes: Uint8Array, deadline?: MonotonicMs, access?: Grant) => Encoded<Result>
     : never;
 };
 

@@ -14,6 +14,7 @@ import { atomic } from '../storage/kv-fixture.ts';
 import { startKvNode } from './kv-node.ts';
 import type { KvNode } from './kv-node.ts';
 import type { BidiStream, ClientChannel } from '../../../client/core/transport.ts';
+import { defaultAccess } from '../../../service/index.ts';
 
 const { ListenRequest, ListenResponse } = wire;
 
@@ -186,7 +187,7 @@ export function openChannel(endpoint: string, { service }: QueueServer): ClientC
     unary: unexpected,
     stream: unexpected,
     openBidi: (_path, signal): BidiStream => {
-      const call = { database: 0, deadline: undefined, signal, checkAccess: () => undefined };
+      const call = { grant: defaultAccess, signal };
       const session = service.listen(call);
       return {
         messages: messagesOf(session),
@@ -229,10 +230,9 @@ export class TestConsumer {
     const deadline =
       deadlineMs === undefined ? undefined : asMonotonicMs(kv.clock.monotonic() + deadlineMs);
     this.#session = service.listen({
-      database: 0,
+      grant: { ...defaultAccess, recheck: checkAccess },
       deadline,
       signal,
-      checkAccess,
       isLost: () => this.isLost,
     });
     void this.#read();

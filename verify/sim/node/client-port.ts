@@ -1,7 +1,12 @@
 /** A node's whole gRPC front end, without sockets. Bookings call it, and so do runs with groups, because it relays requests. */
 import type { NodeParts } from '../../../node/index.ts';
 import { ClientServices, PulledCall } from '../../../rpc/index.ts';
-import { CatalogAccess } from '../../../service/index.ts';
+import {
+  CatalogAccess,
+  defaultAccess,
+  type Credentials,
+  type Grant,
+} from '../../../service/index.ts';
 import type { Host } from '../world/host.ts';
 
 export type PortCall = {
@@ -41,6 +46,8 @@ export function openClientPort(
   const access = new CatalogAccess({
     clusterId,
     hasState,
+    gateway,
+    clock: host.clock,
     catalog: () => stores.stateMachine.catalog,
     groups: groups.routing,
     ageMs: () => gateway.ageMs(),
@@ -56,12 +63,8 @@ export function openClientPort(
     changes: streams.changes,
     queues: streams.queues,
     guard: {
-      admit: (head, ...rest) => {
-        const database = Number(head.database);
-        return Number.isNaN(database)
-          ? access.admit(head, ...rest)
-          : { database, isReadOnly: false };
-      },
+      authorize: (head, ...rest) => numbered(head) ?? access.authorize(head, ...rest),
+      admit: (head, need) => numbered(head) ?? access.admit(head, need),
       isAuthenticated: () => true,
     },
     clock: host.clock,
@@ -85,6 +88,11 @@ export function openClientPort(
       take: (message) => sink?.onMessage(Buffer.from(message)),
     };
   };
+}
+
+function numbered(head: Credentials): Grant | undefined {
+  const database = Number(head.database);
+  return Number.isNaN(database) ? undefined : { ...defaultAccess, database };
 }
 
 async function* responsesOf(call: PulledCall): AsyncGenerator<Uint8Array, void, undefined> {

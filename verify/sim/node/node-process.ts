@@ -1,4 +1,5 @@
 /** A node on a simulated host: `startNode` with simulated ports and small limits, and the gRPC services that clients call. */
+import { defaultAccess } from '../../../service/index.ts';
 import type { AdminChange, NodeHealth, PlacementChange } from '../../../api/index.ts';
 import type { NodeId, MonotonicMs } from '../../../base/brand.ts';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
@@ -281,7 +282,7 @@ export class NodeProcess {
   ): Promise<Uint8Array> {
     const route = this.#routes.get(path);
     if (route?.streams !== 'none') throw new Error(`the simulator does not serve ${path}`);
-    const access = { database, isReadOnly: false };
+    const access = { ...defaultAccess, database };
     return encodeResponse(route, await invoke(route, request, deadline, access));
   }
 

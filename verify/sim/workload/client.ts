@@ -196,7 +196,7 @@ async function callService(
           encodeGetRequest(keys, readOptionsOf(operation)),
         );
         const { entries, readAt } = decodeGetResponse(
-          await service.get(request, deadline, { database, isReadOnly: true }),
+          await service.get(request, deadline, { ...defaultAccess, database }),
         );
         return { kind: 'read', entries: foundIn(database, entries), readAt: stateOf(readAt) };
       }
@@ -208,8 +208,8 @@ async function callService(
         let readAt: number | undefined;
         const request = decodeRequest(kvMethods.List, encodeListRequest(selector));
         for await (const message of service.list(request, deadline, {
+          ...defaultAccess,
           database,
-          isReadOnly: true,
         })) {
           const page = decodeListResponse(bytesOfMessage(message));
           entries.push(...foundIn(database, page.entries));

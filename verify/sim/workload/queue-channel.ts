@@ -1,4 +1,5 @@
 /** The client channel of queue consumers, on `ClientStream`. */
+import { defaultAccess } from '../../../service/index.ts';
 import type { ClientChannel } from '../../../client/core/index.ts';
 import type { Host } from '../world/host.ts';
 import { messagesOf, ClientStream, connectTo } from './client-stream.ts';
@@ -17,13 +18,7 @@ export function queueChannel(host: Host, lost: AbortSignal, deps: ClientStreamDe
     stream: unsupported,
     openBidi: (_path, signal) => {
       const stream = new ClientStream(host, deps, ({ queues }, gone) => {
-        const call = {
-          database: 0,
-          deadline: undefined,
-          signal: gone,
-          checkAccess: () => undefined,
-        };
-        const session = queues.listen(call);
+        const session = queues.listen({ grant: defaultAccess, signal: gone });
         return { messages: session.messages(), take: (message) => session.take(message) };
       });
       return {

@@ -52,7 +52,7 @@ function watchChannel(host: Host, deps: ClientStreamDeps): ClientChannel {
               messages: encodeParts(process.blobs.readBlob(asked, deadline, defaultAccess)),
             };
           }
-          const call = { database: 0 };
+          const call = { grant: defaultAccess };
           const messages = pullMessages(
             (sink) =>
               path === kvMethods.Changes.path

@@ -10,11 +10,11 @@ import {
 } from '../../../../api/errors.ts';
 import { KvorumServer } from '../../../../rpc/grpc/server.ts';
 import { freePorts } from '../../../support/free-ports.ts';
-import { openGuard } from '../../../support/rpc/open-guard.ts';
 import { systemClock } from '../../../support/rpc/peer-nodes.ts';
 import { identity } from '../../../support/tls/identities.ts';
 import { FakeAdmin, sampleMembers } from '../../../rpc/grpc/fake-admin.ts';
 import { FakeGateway } from '../../../rpc/grpc/fake-gateway.ts';
+import { openGuard } from '../../../../service/index.ts';
 
 const removal = {
   change: { kind: 'remove', member: 'n3' },

@@ -1,0 +1,144 @@
+/**
+ * How handlers read and write a database (U-3). Every method takes the call's grant and checks it, so a handler has no
+ * check to forget. Methods throw, or reject with, a `KvorumError`.
+ */
+import type { IndexStatus } from '../../api/model/index.ts';
+import type { MonotonicMs } from '../../base/brand.ts';
+import type { ClientCommand, CommandResult } from '../../storage/index.ts';
+import type { Grant } from '../ports/access.ts';
+import type { Gateway, KvReads, ReadConsistency, RequestTimes } from '../ports/gateway.ts';
+import type { Reading } from './holder-read.ts';
+import { LocalReads, type WithStaleness } from './local-reads.ts';
+import { denyUngranted, NarrowedReads } from './narrowed-reads.ts';
+import { readBlobPart, type BlobPart, type BlobPosition } from './read-blob.ts';
+
+/** What handlers keep of the gateway: nothing that reads or writes an entry. */
+export type HandlerGateway = Omit<Gateway, 'write' | 'state'> & {
+  readonly state: Omit<
+    KvReads,
+    'get' | 'findBlob' | 'findList' | 'readBlobChunk' | 'linksOf' | 'view' | 'viewFor'
+  >;
+};
+
+export type DataCommand = ClientCommand & { readonly database: number };
+type Served<T> = WithStaleness<T> | Promise<WithStaleness<T>>;
+
+/** What a narrowed token may write besides commits. These commands name no key. */
+const keylessKinds: ReadonlySet<DataCommand['kind']> = new Set([
+  'openSession',
+  'closeSession',
+  'beginBlob',
+  'writeBlob',
+  'abortBlob',
+] as const);
+
+export class ClientData {
+  readonly #gateway: Gateway;
+  readonly #reads: LocalReads;
+
+  constructor(deps: ConstructorParameters<typeof LocalReads>[0]) {
+    this.#gateway = deps.gateway;
+    this.#reads = new LocalReads(deps);
+  }
+
+  /** Reads keys and lists. Synchronous where possible. */
+  read<T>(
+    grant: Grant,
+    consistency: ReadConsistency,
+    deadline: MonotonicMs,
+    { read, discard, count }: Pick<Reading<T>, 'read' | 'discard' | 'count'>,
+  ): Served<T> {
+    const { database, prefixes, user } = grant;
+    return this.#reads.run(consistency, deadline, {
+      read:
+        prefixes === undefined
+          ? read
+          : (state) => read(new NarrowedReads(state, database, prefixes)),
+      discard,
+      isKeyed: true,
+      database,
+      user,
+      count,
+    });
+  }
+
+  /** Reads what has no key, such as queues. A narrowed token is denied. */
+  readAll<T>(
+    { database, prefixes }: Grant,
+    consistency: ReadConsistency,
+    deadline: MonotonicMs,
+    { read, discard }: Pick<Reading<T>, 'discard'> & { readonly read: (state: KvReads) => T },
+  ): Served<T> {
+    if (prefixes !== undefined) denyUngranted();
+    return this.#reads.run(consistency, deadline, {
+      database,
+      read: () => read(this.#gateway.state),
+      discard,
+    });
+  }
+
+  /** A position names no key, so a narrowed token must have got the blob's sealed id from `read`. */
+  readBlobPart(
+    { database, prefixes }: Grant,
+    consistency: ReadConsistency,
+    deadline: MonotonicMs,
+    position: BlobPosition,
+  ): Served<BlobPart> {
+    const { blob } = position;
+    const opened = { ...position, blob: prefixes?.cursorIds.open(blob) ?? blob };
+    return this.#reads.run(consistency, deadline, {
+      database,
+      user: prefixes?.user,
+      read: () => {
+        const { data, next } = readBlobPart(this.#gateway.state, database, opened);
+        return { data, next: next && { ...next, blob } };
+      },
+    });
+  }
+
+  /** Returns the indexes that the caller may read (Y-10). */
+  async listIndexes(
+    { database, prefixes }: Grant,
+    consistency: ReadConsistency,
+    deadline: MonotonicMs,
+  ): Promise<readonly IndexStatus[]> {
+    const { result: all } = await this.#reads.run(consistency, deadline, {
+      database,
+      user: prefixes?.user,
+      read: () => {
+        const view = this.#gateway.state.view();
+        try {
+          return view.indexesOf(database);
+        } finally {
+          view.close();
+        }
+      },
+    });
+    if (prefixes === undefined) return all;
+    return all.flatMap((index) => {
+      if (!prefixes.covers(index.prefix)) return [];
+      const { failure } = index;
+      if (failure === undefined) return [index];
+      // A build also fails on an entry under the index's name.
+      const keys = failure.keys.filter((key) => prefixes.covers(key));
+      return [{ ...index, failure: { ...failure, keys } }];
+    });
+  }
+
+  /** Returns the database whose messages the caller may take from the hub. */
+  openQueues({ database, isReadOnly, prefixes }: Grant): number {
+    return isReadOnly || prefixes !== undefined ? denyUngranted() : database;
+  }
+
+  /** See `Gateway.write`. */
+  write(
+    { database, isReadOnly, prefixes }: Grant,
+    command: DataCommand,
+    times: RequestTimes,
+  ): Promise<CommandResult> {
+    if (isReadOnly || command.database !== database) denyUngranted();
+    if (command.kind === 'atomic') prefixes?.requireCommit(command);
+    else if (prefixes !== undefined && !keylessKinds.has(command.kind)) denyUngranted();
+    return this.#gateway.write(command, prefixes ? { user: prefixes.user, ...times } : times);
+  }
+}
