@@ -158,6 +158,8 @@ const requestErrors = {
 const clientErrors = {
   /** No endpoint accepted a connection; nothing was sent. */
   UNREACHABLE: ['not-applied', 'retry', 'unavailable', 503],
+  /** The client's `token` function threw, hung or returned no token. See the error's `cause`. */
+  TOKEN_UNAVAILABLE: ['not-applied', 'retry', 'unavailable', 503],
   /** Only one side uses TLS, or the certificate is invalid; nothing was sent. */
   HANDSHAKE_FAILED: ['not-applied', 'retry', 'unavailable', 503],
   /** `bench` could not connect. */

@@ -7,7 +7,7 @@ import { grpcCodes } from '../base/error-codes.ts';
 import { ProcessHold, SystemClock, SystemRandom } from '../base/system.ts';
 import { Calls } from './internal/calls.ts';
 import { Kv } from './kv.ts';
-import { headerValue } from './internal/header-value.ts';
+import { headerValue } from './core/header-value.ts';
 import { splitEndpoints } from './internal/settings.ts';
 import { memoryPath, parseEndpoint, resolveCluster, resolveTarget, urlsOf } from './target.ts';
 import type {
@@ -19,6 +19,8 @@ import type {
   OpenPathOptions,
 } from './target.ts';
 import { notApplied, KvorumCallError } from './core/errors.ts';
+import { TokenSource } from './core/token-source.ts';
+import { TokenUse } from './core/token-use.ts';
 import { nativeRuntime, requireSockets, requireSupportedRuntime } from './native/runtime.ts';
 import { Channel } from './transport/channel.ts';
 import { ClusterPin } from './transport/cluster-pin.ts';
@@ -26,12 +28,13 @@ import { findRoute } from './transport/url-route.ts';
 import { isNonGrpcServer } from './core/call-failures.ts';
 import { isWebEndpoint } from './transport/web-connection.ts';
 import { ThreadedClient } from './consumer-thread/client.ts';
-import type { NoRoute, Route } from './transport/url-route.ts';
+import type { NoRoute, Route, RouteOptions } from './transport/url-route.ts';
 
 const timeoutMsDefault = 10_000;
 
 type ConnectDeps = {
   readonly hold: ProcessHold;
+  readonly tokens?: TokenSource | undefined;
   /** Default: a new pin. */
   readonly pin?: ClusterPin;
   /** The time limit for reaching a node. Default: that of a call. */
@@ -113,12 +116,12 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     urls,
     named,
     isDefault,
-    token,
     tls,
     allowsAnyPath: true,
     timeoutMs: timeoutMsDefault,
   };
-  const route = await hold.until(findRoute(wanted, new SystemClock({ isBackground: true })));
+  const tokens = tokenSourceOf(given);
+  const route = await hold.until(findRouteWith(tokens ?? fixedToken(token), wanted));
   if (route.kind !== 'route') {
     if (mayLeaveToDeno) return undefined;
     throw noRouteError(route, url);
@@ -132,7 +135,7 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     ...(token !== undefined && { token }),
   };
   try {
-    return await hold.until(followRoute(route, claims, { hold, openMs: timeoutMsDefault }));
+    return await hold.until(followRoute(route, claims, { hold, tokens, openMs: timeoutMsDefault }));
   } catch (error) {
     // A proxy may pass only the paths of KV Connect.
     if (
@@ -163,19 +166,45 @@ async function openCluster(
   hold: ProcessHold,
 ): Promise<Kv> {
   requireSockets();
-  if (urls === undefined) return await connect(options, { hold });
+  const tokens = tokenSourceOf(options);
+  if (urls === undefined) return await connect(options, { hold, tokens });
   if (!options.endpoints.some(isWebEndpoint)) {
     try {
-      return await connect(options, { hold });
+      return await connect(options, { hold, tokens });
     } catch (error) {
       if (!(error instanceof NotGrpcError)) throw error;
     }
   }
   const { token, tls, timeoutMs = timeoutMsDefault } = options;
-  const clock = new SystemClock({ isBackground: true });
-  const route = await findRoute({ urls, named, token, tls, timeoutMs }, clock);
+  const route = await findRouteWith(tokens ?? fixedToken(token), { urls, named, tls, timeoutMs });
   if (route.kind !== 'route') throw noRouteError(route, urls.at(-1)?.href ?? '');
-  return await followRoute(route, options, { hold });
+  return await followRoute(route, options, { hold, tokens });
+}
+
+function fixedToken(token: ConnectOptions['token']): string | undefined {
+  return typeof token === 'function' ? undefined : token;
+}
+
+function tokenSourceOf({
+  token,
+  timeoutMs = timeoutMsDefault,
+}: ConnectOptions): TokenSource | undefined {
+  if (typeof token !== 'function') return undefined;
+  return new TokenSource(token, { clock: new SystemClock({ isBackground: true }), timeoutMs });
+}
+
+async function findRouteWith(
+  token: TokenSource | string | undefined,
+  options: RouteOptions,
+): Promise<Route | NoRoute> {
+  const clock = new SystemClock({ isBackground: true });
+  if (typeof token !== 'object') return await findRoute({ ...options, token }, clock);
+  const use = new TokenUse(token);
+  for (;;) {
+    const route = await findRoute({ ...options, token: await use.next(options.timeoutMs) }, clock);
+    const isRefused = route.kind === 'other' && route.status === 401;
+    if (!isRefused || !use.shouldRenew(notApplied('UNAUTHENTICATED', route.reason))) return route;
+  }
 }
 
 async function followRoute(
@@ -236,7 +265,8 @@ function isNotGrpcListener(error: KvorumCallError): boolean {
 
 async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   const { endpoints, timeoutMs = timeoutMsDefault, monotonic = true } = target;
-  const options = { ...target, timeoutMs, monotonic, isBackground: true };
+  const token = fixedToken(target.token);
+  const options = { ...target, token, timeoutMs, monotonic, isBackground: true };
   const clock = new SystemClock({ isBackground: true });
   // Through a proxy that buffers requests, the check below would only time out.
   const opening = { isOver: false, isWebServer: false };

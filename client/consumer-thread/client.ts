@@ -1,3 +1,4 @@
+import { consumerTokens } from '../core/queue/listen.ts';
 import type { ListenOptions } from '../core/queue/queue-handlers.ts';
 import type { Sender } from '../internal/sender.ts';
 import { KvorumClient } from '../transport/client.ts';
@@ -53,7 +54,8 @@ export class ThreadedClient extends KvorumClient {
     starting.add(check);
     const usesThread = await check.finally(() => starting.delete(check));
     const thread = usesThread ? await ConsumerThread.get() : undefined;
-    return await (thread?.listen(target, options) ?? super.listen(options));
+    const nextToken = this.tokens && consumerTokens(this.tokens, options.signal);
+    return await (thread?.listen(target, options, nextToken) ?? super.listen(options));
   }
 
   /** The thread does not see what the program has changed in `node:dns`, `node:tls` or Deno's permissions. */

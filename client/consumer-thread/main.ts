@@ -1,14 +1,15 @@
 /** The consumer thread's program. `npm run gen` bundles it into a string, so that it needs no file and no permission. */
 import { parentPort } from 'node:worker_threads';
 import { SystemClock } from '../../base/system.ts';
-import { KvorumCallError } from '../core/errors.ts';
-import { consume } from '../core/queue/listen.ts';
-import type { Addressed, Probe, Report, Request, Start } from './messages.ts';
+import { KvorumCallError, notApplied } from '../core/errors.ts';
+import { consume, type TokenRefusal } from '../core/queue/listen.ts';
+import type { Addressed, NewToken, Probe, Report, Request, Start } from './messages.ts';
 import { Relay } from './relay.ts';
 import { channelsTo, reaches } from './target.ts';
 
 const clock = new SystemClock();
 const relays = new Map<number, Relay>();
+const awaitingToken = new Map<number, (response: NewToken) => void>();
 
 const send = (report: Addressed<Report>): void => parentPort?.postMessage(report, []);
 
@@ -16,14 +17,31 @@ async function probe(id: number, { target }: Probe): Promise<void> {
   send([id, { kind: 'probed', isReached: await reaches(target, clock) }]);
 }
 
+async function askForToken(consumer: number, refusal?: TokenRefusal): Promise<string> {
+  send([consumer, { kind: 'needsToken', refusal }]);
+  const { token } = await new Promise<NewToken>((resolve) => {
+    awaitingToken.set(consumer, resolve);
+  });
+  awaitingToken.delete(consumer);
+  if (token === undefined) throw notApplied('TOKEN_UNAVAILABLE', 'the program has no token');
+  return token;
+}
+
 async function run(consumer: number, { target, ...start }: Start): Promise<void> {
   const report = (body: Report): void => send([consumer, body]);
   const { endpoints } = target;
   const openChannel = channelsTo(target, clock);
   const relay = new Relay(start, { clock, report });
+  const nextToken = start.asksForTokens ? askForToken.bind(undefined, consumer) : undefined;
   relays.set(consumer, relay);
   try {
-    await consume(relay.handlers, { endpoints, timeoutMs: Infinity, clock, openChannel });
+    await consume(relay.handlers, {
+      endpoints,
+      timeoutMs: Infinity,
+      clock,
+      openChannel,
+      nextToken,
+    });
     report({ kind: 'ended' });
   } catch (error) {
     if (!(error instanceof KvorumCallError)) throw error;
@@ -34,9 +52,10 @@ async function run(consumer: number, { target, ...start }: Start): Promise<void>
   }
 }
 
-parentPort?.on('message', ([consumer, body]: Addressed<Probe | Start | Request>) => {
+parentPort?.on('message', ([consumer, body]: Addressed<Probe | Start | NewToken | Request>) => {
   if (body.kind === 'start') void run(consumer, body);
   else if (body.kind === 'probe') void probe(consumer, body);
+  else if (body.kind === 'token') awaitingToken.get(consumer)?.(body);
   else relays.get(consumer)?.take(body);
 });
 parentPort?.postMessage('ready', []);

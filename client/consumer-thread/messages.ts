@@ -1,6 +1,7 @@
 /** What a program's thread and its consumer thread send each other. */
 import type { KvorumCallError } from '../core/errors.ts';
 import type { QueueMessage } from '../core/queue/listen-call.ts';
+import type { TokenRefusal } from '../core/queue/listen.ts';
 import type { ListenOptions, MessageOutcome } from '../core/queue/queue-handlers.ts';
 import type { Target } from './target.ts';
 
@@ -11,6 +12,8 @@ export type Start = {
   readonly kind: 'start';
   readonly target: Target;
   readonly options: Pick<ListenOptions, 'topic' | 'inFlightMax' | 'leaseMs'>;
+  /** The tokens come from the program's function, which only the program's thread can call. */
+  readonly asksForTokens?: boolean;
   /** How many messages a pull consumer awaits. */
   readonly awaited: number | undefined;
   /**
@@ -19,6 +22,9 @@ export type Start = {
    */
   readonly nextOffer: BigInt64Array;
 };
+
+/** The response to `needsToken`. Without a token, the consumer ends. */
+export type NewToken = { readonly kind: 'token'; readonly token?: string };
 
 export type Request =
   | { readonly kind: 'settle'; readonly offer: bigint; readonly outcome: MessageOutcome }
@@ -33,6 +39,7 @@ export type Report =
       readonly delivery: Uint8Array;
     }
   | { readonly kind: 'paused' }
+  | { readonly kind: 'needsToken'; readonly refusal: TokenRefusal | undefined }
   | { readonly kind: 'probed'; readonly isReached: boolean }
   | { readonly kind: 'ended'; readonly failure?: ConstructorParameters<typeof KvorumCallError> };
 

@@ -4,9 +4,10 @@
  */
 import type { Worker } from 'node:worker_threads';
 import { KvorumCallError } from '../core/errors.ts';
+import type { NextToken } from '../core/queue/listen.ts';
 import { failedWith, type ListenOptions } from '../core/queue/queue-handlers.ts';
 import { deno } from '../internal/deno-runtime.ts';
-import type { Addressed, Report, Request, Start } from './messages.ts';
+import type { Addressed, NewToken, Report, Request, Start } from './messages.ts';
 import type { Target } from './target.ts';
 
 type Consumer = { readonly take: (report: Report) => void; readonly fail: (error: Error) => void };
@@ -48,10 +49,15 @@ export class ConsumerThread {
   }
 
   /** Like `CoreClient.listen`, except that a `handle` that throws only fails its message. */
-  async listen(target: Target, { signal, pull, handle, ...options }: ListenOptions): Promise<void> {
+  async listen(
+    target: Target,
+    { signal, pull, handle, ...options }: ListenOptions,
+    nextToken?: NextToken,
+  ): Promise<void> {
     if (signal.aborted) return;
     const id = this.#consumerCount++;
-    const send = (body: Start | Request): void => this.#worker.postMessage([id, body], []);
+    const send = (body: Start | NewToken | Request): void =>
+      this.#worker.postMessage([id, body], []);
     const stop = (): void => send({ kind: 'stop' });
     const nextOffer = new BigInt64Array(new SharedArrayBuffer(8));
     const onOffer = async ({
@@ -65,16 +71,29 @@ export class ConsumerThread {
         : await handle(message, delivery).catch(failedWith);
       send({ kind: 'settle', offer, outcome });
     };
-    send({ kind: 'start', target, options, awaited: pull?.count(), nextOffer });
+    /** Kept here, because its cause may not be cloneable. */
+    let tokenFailure: unknown;
+    const onNeedsToken = ({ refusal }: Report & { kind: 'needsToken' }): void => {
+      nextToken?.(refusal).then(
+        (token) => send({ kind: 'token', token }),
+        (error: unknown) => {
+          tokenFailure = error;
+          send({ kind: 'token' });
+        },
+      );
+    };
+    const asksForTokens = nextToken !== undefined;
+    send({ kind: 'start', target, options, asksForTokens, awaited: pull?.count(), nextOffer });
     pull?.onNode((count) => send({ kind: 'want', count }));
     signal.addEventListener('abort', stop);
     try {
       await new Promise<void>((resolve, reject) => {
         const take = (report: Report): void => {
           if (report.kind === 'offer') void onOffer(report);
+          else if (report.kind === 'needsToken') onNeedsToken(report);
           else if (report.kind === 'paused') send({ kind: 'resume', count: pull?.count() ?? 0 });
           else if (report.kind === 'ended' && report.failure)
-            reject(new KvorumCallError(...report.failure));
+            reject(tokenFailure ?? new KvorumCallError(...report.failure));
           else resolve();
         };
         this.#consumers.set(id, { take, fail: reject });

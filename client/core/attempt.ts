@@ -58,10 +58,12 @@ export class LastFailure {
 export function attemptTiming(call: CallTiming, dueAt: number, mayBeSlow = false): CallTiming {
   const deadline = Math.min(call.deadline, dueAt);
   const graceMsMax = call.deadline - deadline + (call.graceMsMax ?? 0);
-  return { deadline, graceMsMax, mayBeSlow, signal: call.signal };
+  return { deadline, graceMsMax, mayBeSlow, signal: call.signal, token: call.token };
 }
 
-type Limits = Pick<CallTiming, 'signal' | 'graceMsMax'> & { readonly deadline: MonotonicMs };
+type Limits = Pick<CallTiming, 'signal' | 'graceMsMax' | 'token'> & {
+  readonly deadline: MonotonicMs;
+};
 
 type AttemptDeps<Value> = {
   readonly clock: Clock;
@@ -71,11 +73,11 @@ type AttemptDeps<Value> = {
 /** Connects if necessary, then calls. On a connected channel it adds no promise of its own. */
 export function connectAndCall<Value>(
   channel: ClientChannel,
-  { deadline, signal, graceMsMax }: Limits,
+  { deadline, signal, graceMsMax, token }: Limits,
   { clock, call }: AttemptDeps<Value>,
 ): Promise<Value> {
   const leftMs = deadline - clock.monotonic();
-  const timing = { deadline: clock.wall() + leftMs, signal, graceMsMax };
+  const timing = { deadline: clock.wall() + leftMs, signal, graceMsMax, token };
   if (channel.isConnected === true) return call(channel, timing);
   return requireConnection(channel, leftMs, clock).then(() => call(channel, timing));
 }

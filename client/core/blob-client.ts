@@ -6,9 +6,11 @@ import { cancelledError } from './call-failures.ts';
 import { encodeConsistency, type ReadConsistency } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
 import { explainUnknownMethod } from './older-nodes.ts';
-import { resumableStream, type ResumableDeps } from './streams/resumable-stream.ts';
+import { failureAt, resumableStream, type ResumableDeps } from './streams/resumable-stream.ts';
 import type { CallOptions } from './router.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
+import { isSameUser } from './token-claims.ts';
+import { compareBytes } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
 
 /** `timeoutMs` limits silence, not the time of the whole blob. */
@@ -78,13 +80,31 @@ export class BlobClient {
     const { timeoutMs = this.#deps.timeoutMs, signal } = options;
     const { seen } = this.#deps;
     const start = { key, ...encodeConsistency(options, seen?.boundOf(options)) };
-    let cursor: wire.IBlobCursor | undefined;
+    let cursor: wire.BlobCursor | undefined;
+    /** The id in a cursor is sealed for one user. With the token of another, the blob's first message gives the new id. */
+    let cursorToken: string | undefined;
+    let sentToken: string | undefined;
+    let reopened: Error | undefined;
     const responses = resumableStream(
       {
         path: kvMethods.ReadBlob.path,
-        request: () =>
-          wire.ReadBlobRequest.encode(cursor === undefined ? start : { cursor }).finish(),
-        read: (message) => wire.ReadBlobResponse.decode(message),
+        request: (token) => {
+          sentToken = token;
+          if (cursor === undefined || isSameUser(cursorToken, token)) cursorToken = token;
+          if (cursor === undefined) return wire.ReadBlobRequest.encode(start).finish();
+          return wire.ReadBlobRequest.encode(cursorToken === token ? { cursor } : { key }).finish();
+        },
+        read: (message, { channel }) => {
+          const response = wire.ReadBlobResponse.decode(message);
+          if (cursor === undefined || cursorToken === sentToken) return response;
+          cursorToken = sentToken;
+          // If the blob was replaced, the node says whether the old id still leads to it.
+          const { cursor: first } = response;
+          if (first && compareBytes(first.versionstamp, cursor.versionstamp) === 0)
+            cursor = { ...cursor, blob: first.blob };
+          throw (reopened = failureAt(channel, 'sent the start of the blob'));
+        },
+        isMiss: (error) => error === reopened,
         timeoutMs,
         signal,
       },

@@ -34,8 +34,10 @@ import { followChanges, type ChangesEvent, type KeyRange } from './streams/chang
 import { watchPages, type WatchedPage } from './streams/watch-list.ts';
 import type { IWatchListRequest } from '../../protos/gen/kv.ts';
 import { watchKeys } from './streams/watch.ts';
+import { isSameUser } from './token-claims.ts';
+import type { TokenSource } from './token-source.ts';
 import { WriteTimeout } from './write-timeout.ts';
-import { listenToQueue } from './queue/listen.ts';
+import { consumerTokens, listenToQueue } from './queue/listen.ts';
 import type { ListenOptions } from './queue/queue-handlers.ts';
 
 /** A large request gets more time, as on a link this slow, and twice that on each retry. */
@@ -63,8 +65,15 @@ export type CoreOptions = {
   readonly monotonic?: boolean;
 };
 
+type Resending = {
+  readonly attempts: SessionAttempts;
+  /** Returns the request of an attempt with this token. */
+  readonly requestFor: (token: string | undefined) => Uint8Array;
+};
+
 export class CoreClient {
   readonly blobs: BlobClient;
+  readonly tokens: TokenSource | undefined;
   readonly #timeoutMs: number;
   readonly #deps: RouterDeps;
   protected readonly router: Router;
@@ -87,6 +96,7 @@ export class CoreClient {
     const router = new Router(options, deps);
     this.#timeoutMs = timeoutMs;
     this.#deps = deps;
+    this.tokens = deps.tokens;
     this.seen = seen;
     this.router = router;
     this.#reads = new Reads({ clock, router, seen, timeoutMs });
@@ -191,7 +201,8 @@ export class CoreClient {
   /** Consumes a queue on channels of its own, and waits out any outage; see `listenToQueue`. */
   listen(params: ListenOptions): Promise<void> {
     const endpoints = this.router.channels.map(({ endpoint }) => endpoint);
-    return listenToQueue(params, { ...this.#deps, endpoints, timeoutMs: Infinity });
+    const nextToken = this.tokens && consumerTokens(this.tokens, params.signal);
+    return listenToQueue(params, { ...this.#deps, endpoints, nextToken, timeoutMs: Infinity });
   }
 
   /** Applies all mutations if all checks pass. A failed check is a result, not an error. */
@@ -214,16 +225,33 @@ export class CoreClient {
     const { path, response } = kvMethods.AtomicOnce;
     const attempts = new SessionAttempts();
     const startedAt = clock.wall();
+    let firstToken: string | undefined;
+    const resend = { isLookUp: false };
     for (let tookMs = 0; ;) {
       const deadlineMs = startedAt + this.#skewMs + Math.min(timeoutMs + keyMarginMs, keyMsMax);
       const request = this.#encodeWrite(write, undefined, { key, deadlineMs });
       const limits = { timeoutMs: timeoutMs - tookMs, signal, excludesTransferTime };
-      const sent = this.#callIdempotent(path, request, limits, (same) => same, attempts);
+      const requestFor = (token: string | undefined): Uint8Array => {
+        if (!attempts.mayBeApplied) firstToken = token;
+        // Another user has other keys, and would apply the write again. Past its deadline, a key only finds a result.
+        resend.isLookUp = !isSameUser(firstToken, token);
+        return resend.isLookUp
+          ? this.#encodeWrite(write, undefined, { key, deadlineMs: 1 })
+          : request;
+      };
+      const sent = this.#callIdempotent(path, request, limits, (same) => same, {
+        attempts,
+        requestFor,
+      });
       const bytes = await explainingOrdering(write.enqueues, sent).catch((error: unknown) => {
         throw attempts.mayBeApplied ? error : explainUnknownMethod(error, 'serve this client');
       });
       const { outOfWindow } = response.decode(bytes);
       if (!outOfWindow) return this.#decodeOutcome(bytes);
+      if (resend.isLookUp) {
+        const reason = 'no response arrived, and the new token finds no result of the write';
+        throw notApplied('UNAUTHENTICATED', reason).withOutcome('unknown');
+      }
       this.#skewMs = outOfWindow.nowMs - clock.wall();
       tookMs = Math.abs(clock.wall() - startedAt);
       // The cluster may have applied the write and forgotten the key; see OutOfWindow in kv.proto.
@@ -248,7 +276,8 @@ export class CoreClient {
     try {
       return await ClientSession.open(ttlMs, calls, options);
     } catch (error) {
-      throw error instanceof KvorumCallError ? error.withOutcome('not-applied') : error;
+      const isUnknown = error instanceof KvorumCallError && error.outcome === 'unknown';
+      throw isUnknown ? error.withOutcome('not-applied') : error;
     }
   }
 
@@ -258,8 +287,9 @@ export class CoreClient {
     request: Uint8Array,
     options: CallOptions,
     decode: (response: Uint8Array) => Result,
-    attempts = new SessionAttempts(),
+    resending?: Resending,
   ): Promise<Result> {
+    const attempts = resending?.attempts ?? new SessionAttempts();
     let transferMs = Math.floor(request.length / slowBytesPerMs);
     const { clock } = this.#deps;
     let attemptMs = this.#writeTimeout.firstMs;
@@ -282,7 +312,8 @@ export class CoreClient {
         const dueAt = clock.wall() + attemptMs + transferMs;
         transferMs *= 2;
         sentAt = clock.monotonic();
-        return channel.unary(path, request, attemptTiming(timing, dueAt, mayBeSlow));
+        const bytes = resending?.requestFor(timing.token) ?? request;
+        return channel.unary(path, bytes, attemptTiming(timing, dueAt, mayBeSlow));
       })
       .then(onResponse, (error: unknown) => {
         throw error instanceof KvorumCallError ? attempts.conclude(error) : error;

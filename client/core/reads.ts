@@ -88,12 +88,13 @@ export class Reads {
     const pageMs = timeoutOf === 'page' ? timeoutMs : Infinity;
     const attempts = new ReadAttempts(selector, this.#deps);
     const { first, rest } = await router
-      .call(options, attempts, async (channel, { deadline, signal, graceMsMax }) => {
+      .call(options, attempts, async (channel, { deadline, signal, graceMsMax, token }) => {
         const request = encodeListRequest(selector, seen.boundOf(selector));
         const timing = {
           deadline,
           signal,
           graceMsMax,
+          token,
           firstPageMs: attempts.begin(channel),
           pageMs,
         };
@@ -180,6 +181,7 @@ async function* listOn(
     deadline,
     signal,
     graceMsMax,
+    token,
     firstPageMs,
     pageMs,
   }: CallTiming & { readonly firstPageMs: number; readonly pageMs: number },
@@ -200,7 +202,7 @@ async function* listOn(
   let timer = abortAfter(
     isWhole && firstPageMs >= leftMs ? Infinity : Math.min(firstPageMs, leftMs),
   );
-  const timing = { deadline: isWhole ? deadline : Infinity, signal: end.signal, graceMsMax };
+  const timing = { deadline: isWhole ? deadline : Infinity, signal: end.signal, graceMsMax, token };
   try {
     for await (const message of channel.stream(kvMethods.List.path, request, timing)) {
       timer?.cancel();

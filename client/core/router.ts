@@ -18,6 +18,8 @@ import { transferMsMax, type LinkPace } from './link-pace.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
 import { inTurn, StreamRoute, type StreamRouteDeps } from './streams/stream-route.ts';
+import type { TokenSource } from './token-source.ts';
+import { TokenUse } from './token-use.ts';
 import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './transport.ts';
 
 /** How often the timeout of a call starts anew because an attempt failed after a slow transfer. */
@@ -48,6 +50,8 @@ type Attempt<Value> = (channel: ClientChannel, timing: CallTiming) => Promise<Va
 export type RouterDeps = {
   readonly clock: Clock;
   readonly openChannel: (endpoint: string) => ClientChannel;
+  /** Absent if the channels have a fixed token, or need none. */
+  readonly tokens?: TokenSource | undefined;
 };
 
 export class Router {
@@ -96,7 +100,8 @@ export class Router {
   }
 
   call<Value>(options: CallOptions, policy: RetryPolicy, call: Attempt<Value>): Promise<Value> {
-    const { clock } = this.#deps;
+    const { clock, tokens } = this.#deps;
+    const tokenUse = tokens && new TokenUse(tokens);
     const graceMsMax = options.excludesTransferTime === true ? transferMsMax : 0;
     const limits = { deadline: this.#deadlineOf(options), signal: options.signal, graceMsMax };
     let restartsLeft = graceMsMax > 0 ? restartsMax : 0;
@@ -108,17 +113,25 @@ export class Router {
     let channel: ClientChannel;
     let failures = 0;
     const lastFailure = new LastFailure();
-    const attempt = (): Promise<Value> => {
+    const send = (token?: string): Promise<Value> => {
       near = this.#nearFor(purpose);
       channel = near ?? this.#otherFor(purpose);
       this.#lastPace = channel.pace;
-      return connectAndCall(channel, limits, { clock, call });
+      return connectAndCall(channel, token ? { token, ...limits } : limits, { clock, call });
+    };
+    const attempt = (): Promise<Value> => {
+      const token = tokenUse?.next(
+        limits.deadline - clock.monotonic() - attemptMsMin,
+        limits.signal,
+      );
+      return typeof token === 'object' ? token.then(send) : send(token);
     };
     const learn = (): void => {
       // Near nodes take turns, and each would repeat the others' news.
       if (near === undefined) this.hints?.learn(channel);
     };
     const onFailure = (error: KvorumCallError, backoffMs: number): number => {
+      if (tokenUse?.shouldRenew(error) === true) return 0;
       learn();
       failures += 1;
       const failure = explainUnknownMutation(error);
@@ -145,7 +158,11 @@ export class Router {
       attemptedAt = clock.monotonic() + pauseMs;
       return pauseMs;
     };
-    return retry(clock, { attempt, onFailure, onSuccess: learn });
+    const onSuccess = (): void => {
+      tokenUse?.onAccepted();
+      learn();
+    };
+    return retry(clock, { attempt, onFailure, onSuccess });
   }
 
   /** Makes one attempt at a configured endpoint. */
@@ -158,7 +175,7 @@ export class Router {
 
   /** Returns the route of one new stream. */
   streamDeps(): ResumableDeps {
-    const { clock } = this.#deps;
+    const { clock, tokens } = this.#deps;
     const route: StreamRouteDeps = {
       clock,
       nearest: this.nearest,
@@ -171,6 +188,7 @@ export class Router {
     return {
       endpoints: this.current().hidesConnections ? inTurn(route) : new StreamRoute(route),
       clock,
+      tokens,
     };
   }
 

@@ -40,7 +40,9 @@ export interface ClientChannel {
     timing: CallTiming & StreamReadOptions,
   ): AsyncGenerator<Uint8Array, void, undefined>;
   /** Opens a bidirectional stream that lasts until `signal` aborts. Without it, queue consumers poll. */
-  readonly openBidi?: ((path: string, signal: AbortSignal) => BidiStream) | undefined;
+  readonly openBidi?:
+    | ((path: string, signal: AbortSignal, token?: string) => BidiStream)
+    | undefined;
   close(): void;
 }
 

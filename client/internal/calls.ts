@@ -10,6 +10,7 @@ import { badArgument, wrongType, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from '../types.ts';
 import { retry } from '../core/attempt.ts';
 import { transferDeadline } from '../core/link-pace.ts';
+import { isTokenRefusal } from '../core/token-use.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
 import type {
@@ -144,6 +145,7 @@ export class Calls {
   async #close(): Promise<void> {
     this.sender.batching?.flush();
     this.#isClosed = true;
+    this.client.tokens?.close();
     for (const onClose of this.#onClose) onClose();
     const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(new BadResource());
@@ -235,11 +237,14 @@ export class Calls {
   ): Promise<Total> {
     return await this.#runRead(options, undefined, async (readOptions, deadline) => {
       const leftMs = (): number => this.#leftMs(readOptions, deadline);
+      let hasPage = false;
       const attempt = async (): Promise<Total> => {
+        hasPage = false;
         let total = empty;
         const measure = this.sender.pacing?.onRange();
         const left = { ...readOptions, timeoutMs: leftMs() };
         for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
+          hasPage = true;
           measure?.(page.entries);
           total = add(total, page);
         }
@@ -247,6 +252,8 @@ export class Calls {
         return total;
       };
       const onFailure = (error: KvorumCallError, backoffMs: number): number => {
+        // The token expired midway. The next attempt renews the token.
+        if (hasPage && this.client.tokens && isTokenRefusal(error) && leftMs() > 0) return 0;
         const isOver = this.#isClosed || leftMs() - backoffMs < retryMsMin;
         if (isOver || !error.retryable) throw error;
         return backoffMs;

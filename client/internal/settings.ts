@@ -1,10 +1,11 @@
 /** Reads the arguments of `openKv` for every client. Each client then parses the endpoints that it can reach. */
-import { classOf, toObject } from '../../base/realms.ts';
+import { classOf, isPromise, toObject } from '../../base/realms.ts';
 import { isNear } from '../../base/suggest.ts';
+import type { KvTokenFunction } from '../core/token-source.ts';
 import { checkSignature, isAbsent, isOptions, report } from './arguments.ts';
 import type { Shape, ShapeOf, Unused } from './arguments.ts';
 import { readEnvironment, variablesOf } from './environment.ts';
-import { headerValue } from './header-value.ts';
+import { headerValue } from '../core/header-value.ts';
 
 export type CommonOptions = {
   /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
@@ -16,8 +17,8 @@ export type CommonOptions = {
 };
 
 export type AccessOptions = CommonOptions & {
-  /** An access token from `kvorum token create`. Surrounding whitespace is ignored. */
-  readonly token?: string;
+  /** An access token, or a function that the client calls whenever it needs a new token. Surrounding whitespace is ignored. */
+  readonly token?: string | KvTokenFunction;
   /** The name that `@deno/kv` has for `token`. */
   readonly accessToken?: string | undefined;
   /** The database name. Default: the one in the URL, or the token's, or else the default database. */
@@ -90,7 +91,7 @@ export function readSettings([target, ...more]: readonly unknown[], client: Clie
     database: name,
     ...others
   } = withEnvironment({ ...merged, token: ownToken ?? '' }, client);
-  const token = headerValue('token', text);
+  const token = tokenOf(text);
   const database = headerValue('database', name);
   const endpoints = splitEndpoints(list)?.map(resolve);
   const settings = { ...others, endpoints, ...(token && { token }), ...(database && { database }) };
@@ -134,8 +135,10 @@ export function asksForMemory({ name, value }: Unused): boolean {
 
 export const opensAnother = 'the call could open another database';
 
-function tokenOf(token: unknown, accessToken: unknown): string | undefined {
-  const first = headerValue('token', token);
+function tokenOf(token: Given['token'], accessToken?: unknown): Given['token'] {
+  if (typeof accessToken === 'function' || isPromise(token))
+    throw new TypeError('openKv: to renew a token, pass the function itself, as `token`');
+  const first = typeof token === 'function' ? token : headerValue('token', token);
   const second = headerValue('accessToken', accessToken ?? undefined);
   if (first && second && first !== second)
     throw new TypeError('openKv: token and accessToken differ; pass only one');

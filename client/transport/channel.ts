@@ -8,6 +8,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { ClientConnection, ConnectError, Field, TlsTrust } from '../../net/index.ts';
 import { cancelledError, deadlineError, toCallError } from '../core/call-failures.ts';
 import { afterSilence, type LinkPace } from '../core/link-pace.ts';
+import type { TokenSource } from '../core/token-source.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { Link, type Dial } from './link.ts';
 import { pipelineTagOf } from './pipeline-codec.ts';
@@ -39,6 +40,8 @@ export type ChannelOptions = CallerClaims & {
 type ConnectionState = {
   readonly connection: ClientConnection;
   pipeline: Pipeline | undefined;
+  /** A stream has one set of headers, so a renewed token needs a new pipeline. */
+  pipelineToken?: string | undefined;
   /** The node's version does not support pipelining, or the calls are gRPC-Web. */
   lacksPipeline: boolean;
 };
@@ -49,6 +52,7 @@ export class Channel implements ClientChannel {
   readonly openBidi: ClientChannel['openBidi'];
   readonly #link: Link;
   readonly #clock: Clock;
+  readonly #tokens: TokenSource | undefined;
   #state: ConnectionState | undefined;
   #nodeState: NodeState | undefined;
 
@@ -59,18 +63,22 @@ export class Channel implements ClientChannel {
       clock,
       dial,
       pin,
+      tokens,
     }: {
       readonly clock: Clock;
       /** Connects to an embedded node. Default: dials `endpoint` over the network. */
       readonly dial?: Dial;
       /** Without a pin, any server at `endpoint` receives the token and the calls. */
       readonly pin?: ClusterPin;
+      /** For the calls that bring no token, such as probes. */
+      readonly tokens?: TokenSource | undefined;
     },
   ) {
     this.endpoint = endpoint;
     this.openBidi = isWebEndpoint(endpoint) ? undefined : this.#openBidi.bind(this);
     this.isInProcess = dial !== undefined;
     this.#clock = clock;
+    this.#tokens = tokens;
     const { tls, isBackground } = options;
     this.#link = new Link(
       endpoint,
@@ -109,10 +117,10 @@ export class Channel implements ClientChannel {
     if (tag === undefined || state === undefined || state.lacksPipeline) {
       return this.#unpipelined(path, request, timing);
     }
-    const { signal, graceMsMax } = timing;
+    const { signal, graceMsMax, token = this.#tokens?.latest } = timing;
     const timeoutMs = timing.deadline - this.#clock.wall();
     const deadline = asMonotonicMs(this.#clock.monotonic() + timeoutMs);
-    const pipeline = this.#pipelineOn(state);
+    const pipeline = this.#pipelineOn(state, token);
     const response = pipeline.send({ tag, bytes: request, deadline, signal, graceMsMax });
     if (pipeline.hasResponded) return response;
     return response.catch(async (error: unknown) => {
@@ -126,7 +134,14 @@ export class Channel implements ClientChannel {
   async *stream(
     path: string,
     request: Uint8Array,
-    { deadline, signal, isNewest, graceMsMax = 0, mayBeSlow }: CallTiming & StreamReadOptions,
+    {
+      deadline,
+      signal,
+      isNewest,
+      graceMsMax = 0,
+      mayBeSlow,
+      token,
+    }: CallTiming & StreamReadOptions,
   ): AsyncGenerator<Uint8Array, void, undefined> {
     const { endpoint, pace } = this;
     const state = this.#currentState();
@@ -135,7 +150,8 @@ export class Channel implements ClientChannel {
     if (timeoutMs <= 0) throw deadlineError(endpoint, false);
     if (state === undefined) throw unconnectedError(endpoint);
     const messages = new ResponseStream(endpoint, isNewest);
-    const call = state.connection.stream(path, messages, { timeoutMs });
+    const fields = headersOf({ token: token ?? this.#tokens?.latest });
+    const call = state.connection.stream(path, messages, { timeoutMs, fields });
     messages.attach(call);
     call.end(request);
     this.#keepAlive(state);
@@ -156,11 +172,11 @@ export class Channel implements ClientChannel {
     });
   }
 
-  #openBidi(path: string, signal: AbortSignal): BidiStream {
+  #openBidi(path: string, signal: AbortSignal, token?: string): BidiStream {
     const { endpoint } = this;
     const state = this.#currentState();
     const response = new ResponseStream(endpoint);
-    const call = state?.connection.stream(path, response);
+    const call = state?.connection.stream(path, response, { fields: headersOf({ token }) });
     if (state === undefined || call === undefined) response.fail(unconnectedError(endpoint));
     else {
       response.attach(call);
@@ -208,11 +224,16 @@ export class Channel implements ClientChannel {
     return this.#state;
   }
 
-  #pipelineOn(state: ConnectionState): Pipeline {
-    if (state.pipeline?.isOpen === true) return state.pipeline;
+  #pipelineOn(state: ConnectionState, token: string | undefined): Pipeline {
+    if (state.pipeline?.isOpen === true) {
+      if (state.pipelineToken === token) return state.pipeline;
+      state.pipeline.drain();
+    }
+    state.pipelineToken = token;
     state.pipeline = new Pipeline(state.connection, this.endpoint, {
       clock: this.#clock,
       pace: this.pace,
+      fields: headersOf({ token }),
       onBusy: () => this.#keepAlive(state),
       onNodeState: (nodeState) => {
         this.#nodeState = nodeState;

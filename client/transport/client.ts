@@ -4,6 +4,7 @@ import { decodeStatusResponse, encodeStatusRequest, adminMethods } from '../../a
 import type { Clock } from '../../base/clock.ts';
 import { CoreClient, type CoreOptions } from '../core/client.ts';
 import type { CallOptions } from '../core/router.ts';
+import type { TokenSource } from '../core/token-source.ts';
 import type { ClientChannel } from '../core/transport.ts';
 import { Channel, type ChannelOptions } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
@@ -16,6 +17,8 @@ export type KvorumClientDeps = {
   readonly clock: Clock;
   /** Shared by all parts of one user's client. Default: a new pin. */
   readonly pin?: ClusterPin;
+  /** Replaces the option `token`. */
+  readonly tokens?: TokenSource | undefined;
   /** Default: a gRPC `Channel`. */
   readonly openChannel?: (endpoint: string) => ClientChannel;
 };
@@ -24,9 +27,10 @@ export class KvorumClient extends CoreClient {
   readonly #routeDeps: LeaderRouteDeps;
 
   constructor(options: KvorumClientOptions, deps: KvorumClientDeps) {
-    const { clock, pin = new ClusterPin(options.endpoints) } = deps;
-    const { openChannel = (endpoint) => new Channel(endpoint, options, { clock, pin }) } = deps;
-    super(options, { clock, openChannel });
+    const { clock, tokens, pin = new ClusterPin(options.endpoints) } = deps;
+    const { openChannel = (endpoint) => new Channel(endpoint, options, { clock, pin, tokens }) } =
+      deps;
+    super(options, { clock, openChannel, tokens });
     this.#routeDeps = { clock, openChannel, endpoints: this.router.channels };
     this.router.hints = new LeaderRoute(this.#routeDeps);
   }

@@ -6,7 +6,7 @@
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
-import type { CallEnd, ClientConnection, RequestStream } from '../../net/index.ts';
+import type { CallEnd, ClientConnection, Field, RequestStream } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { cancelledError, deadlineError, toCallError } from '../core/call-failures.ts';
 import { KvorumCallError } from '../core/errors.ts';
@@ -53,6 +53,8 @@ export type PipelineCall = {
 export type PipelineDeps = {
   readonly clock: Clock;
   readonly pace?: LinkPace;
+  /** The header of a token that renews. */
+  readonly fields?: readonly Field[];
   /** Called when the pipeline stops being idle. */
   readonly onBusy: () => void;
   readonly onNodeState: (nodeState: NodeState) => void;
@@ -102,10 +104,14 @@ export class Pipeline {
   constructor(connection: Pick<ClientConnection, 'stream'>, endpoint: string, deps: PipelineDeps) {
     this.#endpoint = endpoint;
     this.#deps = deps;
-    this.#stream = connection.stream(pipelinePath, {
-      onMessage: (message) => this.#onMessage(message),
-      onEnd: (end) => this.#onEnd(end),
-    });
+    this.#stream = connection.stream(
+      pipelinePath,
+      {
+        onMessage: (message) => this.#onMessage(message),
+        onEnd: (end) => this.#onEnd(end),
+      },
+      { fields: deps.fields },
+    );
   }
 
   /** False once the stream has ended or is draining. The caller must then open another. */
@@ -229,9 +235,15 @@ export class Pipeline {
     this.#pending.clear();
     const isUnsupported =
       end.kind === 'responded' && end.code === grpcCodes.UNIMPLEMENTED && !this.#hasResponded;
+    // A node refuses the whole stream if a large request comes with a bad token. A token that renews must learn that.
+    const isRefused =
+      end.kind === 'responded' &&
+      end.code === grpcCodes.UNAUTHENTICATED &&
+      Boolean(this.#deps.fields?.length);
     for (const { wasSent, reject, removeAbortListener } of pending) {
       removeAbortListener?.();
       if (isUnsupported) reject(new PipelineUnsupportedError(end.message));
+      else if (isRefused) reject(refusalOf(end, wasSent, this.#endpoint));
       else reject(toCallError(wasSent ? asLost(end) : asUnsent(end), this.#endpoint));
     }
   }
@@ -273,6 +285,16 @@ function asLost(end: CallEnd): CallEnd {
   if (end.kind !== 'responded') return end;
   const message = end.message === '' ? 'the node ended the stream' : end.message;
   return { kind: 'unknown', reason: 'lost', message };
+}
+
+function refusalOf({ message }: CallEnd, wasSent: boolean, endpoint: string): KvorumCallError {
+  return new KvorumCallError(message, {
+    code: 'UNAUTHENTICATED',
+    retryable: wasSent,
+    outcome: wasSent ? 'unknown' : 'not-applied',
+    grpcCode: grpcCodes.UNAUTHENTICATED,
+    endpoint,
+  });
 }
 
 function asUnsent({ message }: CallEnd): CallEnd {

@@ -68,9 +68,13 @@ export class WebConnection implements PooledConnection {
   stream(
     path: string,
     handler: CallHandler,
-    { timeoutMs = Infinity }: { readonly timeoutMs?: number } = {},
+    { timeoutMs = Infinity, fields = [] }: Parameters<PooledConnection['stream']>[2] = {},
   ): RequestStream {
-    const headers = { ':path': this.#path + path, 'grpc-timeout': formatGrpcTimeout(timeoutMs) };
+    const headers = {
+      ':path': this.#path + path,
+      'grpc-timeout': formatGrpcTimeout(timeoutMs),
+      ...Object.fromEntries(fields),
+    };
     const onBytes = this.#deps.pace.track();
     const call: WebCall = new WebCall(handler, {
       request: (bytes) =>

@@ -1,5 +1,6 @@
 import { toObject } from '../../base/realms.ts';
 import { CoreClient } from '../core/client.ts';
+import { TokenSource, type KvTokenFunction } from '../core/token-source.ts';
 import { Calls } from '../internal/calls.ts';
 import { report } from '../internal/arguments.ts';
 import { accessShape, readSettings } from '../internal/settings.ts';
@@ -7,13 +8,13 @@ import type { AccessOptions, Location } from '../internal/settings.ts';
 import { Kv } from '../kv.ts';
 import { fetchChannel } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
-import { clock, codec, random, shareSignal } from './runtime.ts';
+import { clock, codec, isolatesRequests, random, shareSignal } from './runtime.ts';
 
 export type OpenKvOptions = AccessOptions & {
   /** URLs of one database, tried in order: a node's HTTP port (`http://host:4512`) or a proxy (`https://host/kv/shop`, or `/kv` in a page). */
   readonly endpoints: string | readonly string[];
-  /** An access token from `kvorum token create`. Surrounding whitespace is ignored. */
-  readonly token: string;
+  /** An access token, or a function that the client calls whenever it needs a new token. Surrounding whitespace is ignored. */
+  readonly token: string | KvTokenFunction;
 };
 
 /**
@@ -44,11 +45,14 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
       settings,
     );
   }
-  const fields: [string, string][] = [['authorization', `Bearer ${token}`]];
+  const fields: [string, string][] = [];
+  let tokens: TokenSource | undefined;
+  if (typeof token === 'string') fields.push(['authorization', `Bearer ${token}`]);
+  else tokens = new TokenSource(token, { clock, timeoutMs, isolatesRequests });
   if (database) fields.push(['kvorum-database', database]);
   const client = new CoreClient(
     { endpoints, timeoutMs, monotonic },
-    { clock, openChannel: (url) => fetchChannel(url, fields, endpoints.length > 1, clock) },
+    { clock, tokens, openChannel: (url) => fetchChannel(url, fields, endpoints.length > 1, clock) },
   );
   return new Kv(
     new Calls(

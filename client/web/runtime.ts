@@ -30,6 +30,9 @@ export const codec: ValueCodec = {
   deserialize: deserializeOrThrow,
 };
 
+/** In workerd, a promise belongs to the request that created it. */
+export const isolatesRequests = 'WebSocketPair' in globalThis;
+
 type Events = { setMaxListeners(count: number, signal: AbortSignal): void };
 const runtime: { process?: { getBuiltinModule?(name: 'events'): Events | undefined } } = globalThis;
 

@@ -98,6 +98,12 @@ const endedStream: RequestStream = {
 
 const nameLookups = new NameLookups();
 
+type StreamOptions = {
+  readonly timeoutMs?: number;
+  /** Headers of this call, besides those of the connection. */
+  readonly fields?: readonly Field[] | undefined;
+};
+
 /** The part of a connection that other transports also implement. */
 export type ClientConnection = Pick<
   Connection,
@@ -248,14 +254,14 @@ export class Connection {
   stream(
     path: string,
     handler: CallHandler,
-    { timeoutMs = Infinity }: { readonly timeoutMs?: number } = {},
+    { timeoutMs = Infinity, fields }: StreamOptions = {},
   ): RequestStream {
     if (!this.hasFreeStream) {
       const message = this.isOpen ? 'the stream limit of the peer is reached' : this.#endReason;
       handler.onEnd({ kind: 'unsent', message });
       return endedStream;
     }
-    const begin = { isOpenEnded: true, timeoutMs };
+    const begin = { isOpenEnded: true, timeoutMs, fields };
     const { streamId, call } = this.#begin(path, handler, begin);
     const hasEnded = (): boolean => this.#calls.get(streamId) !== call;
     return {
@@ -360,7 +366,11 @@ export class Connection {
   #begin(
     path: string,
     handler: CallHandler,
-    { isOpenEnded, timeoutMs }: { readonly isOpenEnded: boolean; readonly timeoutMs: number },
+    {
+      isOpenEnded,
+      timeoutMs = Infinity,
+      fields,
+    }: StreamOptions & { readonly isOpenEnded: boolean },
   ): { readonly streamId: number; readonly call: Call } {
     const streamId = this.#nextStreamId;
     this.#nextStreamId += 2;
@@ -371,7 +381,8 @@ export class Connection {
       isOpenEnded,
     });
     this.#calls.set(streamId, call);
-    const headers = this.#headersFor(path);
+    const shared = this.#headersFor(path);
+    const headers = fields?.length ? Buffer.concat([shared, encodeFields(fields)]) : shared;
     const timeout = formatGrpcTimeout(timeoutMs);
     this.#output.headers(
       streamId,

@@ -41,6 +41,8 @@ export type ListenCallDeps = {
   readonly clock: Clock;
   /** The timeout for reaching the node. */
   readonly timeoutMs: number;
+  /** See `CallTiming`. */
+  readonly token?: string | undefined;
   /** Called for each response message. */
   readonly onServed: () => void;
 };
@@ -143,10 +145,10 @@ export class ListenCall {
   }
 
   async #open(): Promise<BidiStream> {
-    const { clock, timeoutMs } = this.#deps;
+    const { clock, timeoutMs, token } = this.#deps;
     await requireConnection(this.#channel, timeoutMs, clock);
     invariant(this.#channel.openBidi !== undefined, 'a channel without streams must poll');
-    return this.#channel.openBidi(queueMethods.Listen.path, this.#call.signal);
+    return this.#channel.openBidi(queueMethods.Listen.path, this.#call.signal, token);
   }
 
   #take({ delivered, settled, subscribed, noMore }: wire.ListenResponse): void {

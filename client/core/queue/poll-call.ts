@@ -110,8 +110,8 @@ export class PollCall implements ConsumerCall {
     method: Method<Request, Response>,
     request: Request,
   ): Promise<Response> {
-    const { clock } = this.#deps;
-    const timing = { deadline: clock.wall() + pollSilenceMsMax, graceMsMax: transferMsMax };
+    const { clock, token } = this.#deps;
+    const timing = { deadline: clock.wall() + pollSilenceMsMax, graceMsMax: transferMsMax, token };
     const bytes = method.request.encode(request).finish();
     await requireConnection(this.#channel, pollSilenceMsMax, clock);
     return method.response.decode(await this.#channel.unary(method.path, bytes, timing));

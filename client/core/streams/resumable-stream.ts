@@ -12,6 +12,8 @@ import {
 import { isNonGrpcServer } from '../call-failures.ts';
 import { KvorumCallError, notApplied } from '../errors.ts';
 import { afterSilence } from '../link-pace.ts';
+import type { TokenSource } from '../token-source.ts';
+import { streamRefusedMsMax, streamTokenMsMax, TokenUse } from '../token-use.ts';
 import type { ClientChannel, StreamReadOptions } from '../transport.ts';
 
 /** A live node that is this stale is partitioned or no longer a member. */
@@ -26,8 +28,8 @@ export type ServingNode = {
 
 export type ResumableCall<Value> = StreamReadOptions & {
   readonly path: string;
-  /** Called again for each node. */
-  readonly request: () => Uint8Array;
+  /** Called again for each node, and for each renewed token. */
+  readonly request: (token?: string) => Uint8Array;
   /** Converts a message to the value to yield, if any. Throws `KvorumCallError` to fail over. */
   readonly read: (message: Uint8Array, node: ServingNode) => Value | undefined;
   readonly onFailure?: (error: KvorumCallError) => void;
@@ -40,6 +42,7 @@ export type ResumableCall<Value> = StreamReadOptions & {
 
 export type ResumableDeps = {
   readonly clock: Clock;
+  readonly tokens?: TokenSource | undefined;
   readonly endpoints: {
     readonly count: number;
     readonly current: () => ClientChannel;
@@ -52,7 +55,7 @@ export type ResumableDeps = {
 /** Ends normally when `signal` aborts. Rejects with `KvorumCallError` if the request is rejected or on timeout. */
 export async function* resumableStream<Value>(
   call: ResumableCall<Value>,
-  { clock, endpoints }: ResumableDeps,
+  { clock, endpoints, tokens }: ResumableDeps,
 ): AsyncGenerator<Value, void, undefined> {
   const { timeoutMs, signal } = call;
   let servedAt = clock.monotonic();
@@ -61,7 +64,16 @@ export async function* resumableStream<Value>(
   /** Attempts in a row that ran out of time before their first message. */
   let silentCount = 0;
   const isAborted = (): boolean => signal?.aborted === true;
+  const tokenUse = tokens && new TokenUse(tokens, streamRefusedMsMax);
+  const tokenMs = timeoutMs === Infinity ? streamTokenMsMax : timeoutMs;
   while (!isAborted()) {
+    let token: string | undefined;
+    try {
+      token = tokenUse && (await tokenUse.next(tokenMs, signal));
+    } catch (error) {
+      if (!isAborted()) throw error;
+    }
+    if (isAborted()) return;
     const channel = endpoints.current();
     const beganAt = clock.monotonic();
     let failure = failureAt(channel, 'ended the stream');
@@ -70,7 +82,8 @@ export async function* resumableStream<Value>(
     const rounds = channel.hidesConnections ? Math.floor(silentCount / endpoints.count) : 0;
     const firstMs = Math.min(idempotentAttemptMs * 4 ** rounds, streamSilenceMsMax);
     try {
-      for await (const message of messagesOf(call, firstMs, { channel, clock })) {
+      for await (const message of messagesOf(call, firstMs, { channel, clock, token, tokens })) {
+        tokenUse?.onAccepted();
         const value = call.read(message, {
           channel,
           endpointCount: endpoints.count,
@@ -88,7 +101,12 @@ export async function* resumableStream<Value>(
       }
     } catch (error) {
       if (isAborted()) return;
-      if (!(error instanceof KvorumCallError) || !mayResume(error)) throw error;
+      if (!(error instanceof KvorumCallError)) throw error;
+      if (tokenUse?.shouldRenew(error) === true) {
+        servedAt = clock.monotonic();
+        continue;
+      }
+      if (!mayResume(error)) throw error;
       failure = error;
       call.onFailure?.(error);
     }
@@ -138,9 +156,9 @@ type Source = { readonly channel: ClientChannel; readonly clock: Clock };
 async function* messagesOf(
   call: Pick<ResumableCall<unknown>, 'path' | 'request' | 'signal' | 'isNewest'>,
   firstMessageMs: number,
-  source: Source,
+  source: Source & Pick<ResumableDeps, 'tokens'> & { readonly token: string | undefined },
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { channel, clock } = source;
+  const { channel, clock, token, tokens } = source;
   const { path, request, signal, isNewest } = call;
   const end = new AbortController();
   const onAbort = (): void => end.abort();
@@ -148,13 +166,15 @@ async function* messagesOf(
   try {
     const deadline = clock.monotonic() + firstMessageMs;
     if (channel.isConnected !== true) await requireConnection(channel, firstMessageMs, clock);
-    const timing = { deadline: Infinity, signal: end.signal, isNewest, resume: request };
-    const messages = channel.stream(path, request(), timing);
+    const resume = (): Uint8Array => request(token);
+    const timing = { deadline: Infinity, signal: end.signal, isNewest, resume, token };
+    const messages = channel.stream(path, resume(), timing);
     const leftMs = Math.max(0, deadline - clock.monotonic());
     const first = await withIdleTimeout(messages.next(), leftMs, source);
     for (let next = first; next.done !== true;) {
       yield next.value;
-      next = await withIdleTimeout(messages.next(), streamSilenceMsMax, source);
+      const message = withIdleTimeout(messages.next(), streamSilenceMsMax, source);
+      next = await (tokens?.renewDuring(message) ?? message);
     }
   } finally {
     signal?.removeEventListener('abort', onAbort);

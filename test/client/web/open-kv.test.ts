@@ -9,6 +9,8 @@ test.each([
   [{ endpoints: [url] }, 'token'],
   [{ endpoints: [], token: 'a' }, 'endpoints'],
   [{ endpoints: [url], token: 'a b' }, 'token must be ASCII'],
+  [{ endpoints: [url], token: Promise.resolve('a') }, 'pass the function itself'],
+  [{ endpoints: [url], accessToken: () => 'a' }, 'pass the function itself'],
   [{ endpoints: ['127.0.0.1:4513'], token: 'a' }, 'not a URL'],
   [{ endpoints: [`${url}/?db=a`], token: 'a' }, 'not a URL'],
   [{ endpoints: '/kv', token: 'a' }, 'not a URL'],

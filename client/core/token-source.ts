@@ -1,0 +1,231 @@
+/**
+ * The token of a client whose `token` is a function (U-5). Calls and streams drive the renewal, so an idle client has no
+ * timer and asks for nothing. Only a node's refusal makes a token unusable, because the device's clock may be wrong.
+ */
+import type { Clock, Timer } from '../../base/clock.ts';
+import { isError } from '../../base/realms.ts';
+import { headerValue } from './header-value.ts';
+import { cancelledError } from './call-failures.ts';
+import { notApplied, type KvorumCallError } from './errors.ts';
+import { lifetimeOf } from './token-claims.ts';
+
+/** Returns a new access token, or null if the user has signed out. */
+export type KvTokenFunction = () => string | null | PromiseLike<string | null>;
+
+/** A token is renewed this long before its expiry, but not in the first half of its life. */
+const earlyMsMax = 60_000;
+/** The pause between renewals. It doubles until a node accepts a new token. */
+const pauseMs = { first: 100, max: 2000 };
+/** A renewal that takes this long no longer holds back the next. Its token is still welcome. */
+const hungMsMax = 5000;
+/** The same for a renewal that may have ended with another request of a worker. */
+const foreignMsMax = 250;
+/** How long calls wait for the successor of a token that seems to have expired, before they let a node decide. */
+const doubtMsMax = 1000;
+const pollMs = 50;
+
+export type HeldToken = {
+  readonly text: string;
+  /** The number of the renewal that returned the token. */
+  readonly renewal: number;
+  readonly expiresAt: { readonly monotonic: number; readonly wall: number };
+  readonly earlyMs: number;
+  isAccepted: boolean;
+  refusal?: KvorumCallError;
+  doubtedUntil?: number;
+};
+
+type TokenSourceOptions = {
+  readonly clock: Clock;
+  /** The default timeout of the client's calls. */
+  readonly timeoutMs: number;
+  /** As in workerd: a promise belongs to one request, and may never settle once that request has ended. */
+  readonly isolatesRequests?: boolean;
+};
+
+export class TokenSource {
+  readonly clock: Clock;
+  readonly #ask: KvTokenFunction;
+  readonly #hungMs: number;
+  readonly #isolatesRequests: boolean;
+  #held: HeldToken | undefined;
+  /** The last token that worked, in case a node refuses its successor. */
+  #spare: HeldToken | undefined;
+  #renewals = 0;
+  /** Undefined unless the last renewal is pending. */
+  #askedAt: number | undefined;
+  #settledAt = -Infinity;
+  #pauseMs = 0;
+  #failure: KvorumCallError | undefined;
+  /** One for each call or stream that waits. */
+  readonly #wakers = new Set<() => void>();
+  #isClosed = false;
+
+  constructor(ask: KvTokenFunction, options: TokenSourceOptions) {
+    this.#ask = ask;
+    this.clock = options.clock;
+    this.#hungMs = Math.max(foreignMsMax, Math.min(options.timeoutMs, hungMsMax));
+    this.#isolatesRequests = options.isolatesRequests === true;
+  }
+
+  /** The latest token, for a call that neither waits nor retries. */
+  get latest(): string | undefined {
+    return this.#held?.text;
+  }
+
+  /** How many renewals have started. */
+  get renewals(): number {
+    return this.#renewals;
+  }
+
+  /** Returns a token unless the caller should `wait`. Renews in the background if that is due. */
+  take(): HeldToken | undefined {
+    const held = this.#held;
+    if (held === undefined || held.refusal) return undefined;
+    const leftMs = this.#leftMs(held);
+    if (leftMs > held.earlyMs || this.#isClosed) return held;
+    const now = this.clock.monotonic();
+    if (leftMs <= 0 && now < (held.doubtedUntil ??= now + doubtMsMax)) return undefined;
+    if (this.#mayRenew(this.#hungMs)) void this.#renew();
+    return held;
+  }
+
+  /** Renews until there is a token. Rejects with `KvorumCallError`. */
+  async wait(timeoutMs: number, signal?: AbortSignal): Promise<HeldToken> {
+    const startedAt = this.clock.monotonic();
+    const earlierFailure = this.#failure;
+    let hungMs = this.#isolatesRequests ? foreignMsMax : this.#hungMs;
+    for (;;) {
+      if (this.#isClosed || signal?.aborted) throw cancelledError('', false);
+      let own: Promise<void> | undefined;
+      if (this.#mayRenew(hungMs)) {
+        own = this.#renew();
+        hungMs = this.#hungMs;
+      }
+      await this.#sleep(startedAt + timeoutMs - this.clock.monotonic(), own, signal);
+      const waitedMs = this.clock.monotonic() - startedAt;
+      const mustTry = waitedMs >= timeoutMs / 2 && !this.#held?.refusal;
+      const held = mustTry ? this.#held : this.take();
+      if (held) return held;
+      const failure = this.#failure;
+      if (failure?.retryable === false && failure !== earlierFailure) throw failure;
+      if (waitedMs < timeoutMs) continue;
+      const refusal = this.#askedAt === undefined ? this.#held?.refusal : undefined;
+      throw failure ?? refusal ?? unavailable('did not return in time', this.#held?.refusal);
+    }
+  }
+
+  /** Keeps the token fresh while a stream awaits `message`, so that the stream resumes at once when its own expires. */
+  renewDuring<Message>(message: Promise<Message>): Promise<Message> {
+    let timer: Timer | undefined;
+    const check = (): void => {
+      const held = this.take();
+      const dueMs = held ? this.#leftMs(held) - held.earlyMs : 0;
+      if (dueMs < earlyMsMax && !this.#isClosed)
+        timer = this.clock.after(Math.max(dueMs, this.#pauseMs), check);
+    };
+    check();
+    return message.finally(() => timer?.cancel());
+  }
+
+  onAccepted(token: HeldToken): void {
+    if (token.isAccepted) return;
+    token.isAccepted = true;
+    if (token !== this.#held) return;
+    this.#spare = undefined;
+    this.#pauseMs = pauseMs.first;
+  }
+
+  onRefused(token: HeldToken, refusal: KvorumCallError): void {
+    token.refusal = refusal;
+    const spare = this.#spare;
+    if (token === this.#held && spare && !spare.refusal && this.#leftMs(spare) > 0)
+      this.#held = spare;
+  }
+
+  /** Ends all waits. The function is not called again. */
+  close(): void {
+    this.#isClosed = true;
+    for (const wake of this.#wakers) wake();
+  }
+
+  /** The monotonic clock stops while a device sleeps, and the wall clock may be set back. */
+  #leftMs({ expiresAt }: HeldToken): number {
+    const { clock } = this;
+    return Math.min(expiresAt.monotonic - clock.monotonic(), expiresAt.wall - clock.wall());
+  }
+
+  #mayRenew(hungMs: number): boolean {
+    const askedAt = this.#askedAt;
+    const dueAt = askedAt === undefined ? this.#settledAt + this.#pauseMs : askedAt + hungMs;
+    return this.clock.monotonic() >= dueAt;
+  }
+
+  /** Never rejects. */
+  async #renew(): Promise<void> {
+    const renewal = ++this.#renewals;
+    this.#askedAt = this.clock.monotonic();
+    const result = await askForToken(this.#ask);
+    if (typeof result === 'string') this.#hold(result, renewal);
+    if (renewal === this.#renewals) {
+      this.#failure = typeof result === 'string' ? undefined : result;
+      this.#askedAt = undefined;
+      this.#settledAt = this.clock.monotonic();
+      this.#pauseMs = Math.min(2 * this.#pauseMs || pauseMs.first, pauseMs.max);
+    }
+    if (!this.#isolatesRequests) for (const wake of this.#wakers) wake();
+  }
+
+  #hold(text: string, renewal: number): void {
+    const last = this.#held;
+    if (last && !last.refusal && (last.text === text || last.renewal > renewal)) return;
+    if (last?.isAccepted) this.#spare = last;
+    const wall = this.clock.wall();
+    // The first token may come from a cache, or with the page.
+    const lifetimeMs = lifetimeOf(text, wall, last === undefined);
+    this.#held = {
+      text,
+      renewal,
+      expiresAt: { monotonic: this.clock.monotonic() + lifetimeMs, wall: wall + lifetimeMs },
+      earlyMs: Math.min(lifetimeMs / 2, earlyMsMax),
+      isAccepted: false,
+    };
+  }
+
+  /** Each caller has its own timer, and awaits only its `own` renewal; see `isolatesRequests`. */
+  #sleep(leftMs: number, own: Promise<void> | undefined, signal?: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        this.#wakers.delete(wake);
+        signal?.removeEventListener('abort', wake);
+        resolve();
+      };
+      const timer = this.clock.after(Math.max(1, Math.min(leftMs, pollMs)), wake);
+      this.#wakers.add(wake);
+      signal?.addEventListener('abort', wake);
+      void own?.then(wake);
+    });
+  }
+}
+
+/** An error never quotes the result, which may contain a token. */
+async function askForToken(ask: KvTokenFunction): Promise<string | KvorumCallError> {
+  try {
+    const result: unknown = await ask();
+    if (result === null)
+      return notApplied('UNAUTHENTICATED', 'the token function returned null: sign in again');
+    if (typeof result !== 'string')
+      throw new TypeError(`its result must be a string, but has the type ${typeof result}`);
+    const token = headerValue('its result', result);
+    if (token === undefined) throw new TypeError('its result is empty');
+    return token;
+  } catch (error) {
+    const reason = isError(error) ? error.message : error;
+    return unavailable(typeof reason === 'string' ? `failed: ${reason}` : 'failed', error);
+  }
+}
+
+function unavailable(what: string, cause: unknown): KvorumCallError {
+  return notApplied('TOKEN_UNAVAILABLE', `the token function ${what}`, '', cause);
+}
