@@ -51,13 +51,13 @@ export class TokenNode implements ClientChannel {
     return token;
   }
 
-  open(ask: KvTokenFunction, { usesSessions = false, isolatesRequests = false } = {}): Kv {
+  open(ask: KvTokenFunction, { usesSessions = false, isolatesRequests = false } = {}) {
     const { clock } = this;
     const options = { endpoints: [this.endpoint], timeoutMs: 10_000 };
     const tokens = new TokenSource(ask, { ...options, clock, isolatesRequests });
     const client = new CoreClient(options, { clock, tokens, openChannel: () => this });
     const sender = usesSessions ? nativeRuntime.sender : keyedSender;
-    return new Kv(new Calls(options, { ...nativeRuntime, client, clock, sender }));
+    return { client, kv: new Kv(new Calls(options, { ...nativeRuntime, client, clock, sender })) };
   }
 
   /** Returns the result or the error of `work` after `ms`, or 'pending'. */

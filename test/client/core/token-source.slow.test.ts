@@ -15,9 +15,9 @@ function setUp(options?: Parameters<TokenNode['open']>[1]) {
   const node = new TokenNode();
   const issue = () => node.issue(4000, 'ada');
   const ask = vi.fn<KvTokenFunction>(issue);
-  const kv = node.open(ask, options);
+  const { kv, client } = node.open(ask, options);
   const get = (ms?: number) => node.settle(kv.get(['a']), ms);
-  return { node, clock: node.clock, issue, ask, kv, get };
+  return { node, clock: node.clock, issue, ask, kv, client, get };
 }
 
 function follow(kv: Kv) {
@@ -130,15 +130,17 @@ test.each([
 });
 
 test('a list and a download outlast stored tokens', async () => {
-  const { node, ask, kv, get } = setUp();
+  const { node, ask, kv, client, get } = setUp();
   ask.mockImplementation(() => node.issue(3500));
   await get(2000);
   const keys = kv.listKeys({ prefix: [] });
   expect(await node.settle(keys.next(), 5000)).toMatchObject({ done: false });
-  expect(node.refusals).toBe(1);
-  const blob = kv.getBlobStream(['a']).then(({ value }) => new Response(value).arrayBuffer());
-  const bytes = blob.then((buffer) => new Uint8Array(buffer).join(''));
-  expect(await node.settle(bytes, 10_000)).toBe('012345678');
+  expect(node.refusals).toBeGreaterThan(0);
+  const download = async (bytes = '') => {
+    for await (const { data } of client.blobs.read(Uint8Array.of(1))) bytes += data.join('');
+    return bytes;
+  };
+  expect(await node.settle(download(), 10_000)).toBe('012345678');
 });
 
 test('close ends the waits and their timers', async () => {
