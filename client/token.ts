@@ -34,6 +34,12 @@ const shape: ShapeOf<SignTokenOptions> = {
   write: 'parsed',
 };
 
+const algorithmByType: Readonly<Record<string, string>> = {
+  EC: 'ES256',
+  OKP: 'EdDSA',
+  RSA: 'RS256',
+};
+
 /** Less than `Date.now()`, so that a time is not taken for a duration. */
 const expireInMax = 3653 * 86_400_000;
 
@@ -96,12 +102,17 @@ async function importKey(key: string | object): Promise<{
     throw invalid(
       'the key must be the JSON that `kvorum signing-key create` printed, as a string or parsed',
     );
-  const alg = signingAlgorithms.find((name) => name === jwk.alg);
+  // A key that another tool exported may lack "alg", or have RFC 9864's name for EdDSA.
+  const stated = jwk.alg === undefined || jwk.alg === 'Ed25519' ? algorithmByType[kty] : jwk.alg;
+  const alg = signingAlgorithms.find((name) => name === stated);
   if (alg === undefined)
     throw invalid(`the key's "alg" must be one of ${signingAlgorithms.join(', ')}`);
   if (d === undefined) throw invalid('the key is a public key, and signing needs the private key');
   try {
-    return { header: kid === undefined ? { alg } : { alg, kid }, privateKey: await importJWK(jwk) };
+    return {
+      header: kid === undefined ? { alg } : { alg, kid },
+      privateKey: await importJWK({ ...jwk, alg }),
+    };
   } catch {
     throw invalid(`the key is not a valid ${alg} key, or this runtime's Web Crypto lacks ${alg}`);
   }

@@ -2,6 +2,7 @@
 import type * as Jose from 'jose';
 import { toObject } from '../../base/realms.ts';
 import type { SigningKey } from '../../storage/index.ts';
+import { namesOf } from './token-claims.ts';
 
 let jose: typeof Jose | undefined;
 const importedKeys = new WeakMap<SigningKey, ReturnType<typeof Jose.importJWK>>();
@@ -12,7 +13,7 @@ export async function isSignedBy(token: string, key: SigningKey): Promise<boolea
     const imported =
       importedKeys.get(key) ?? jose.importJWK(toObject(JSON.parse(key.publicKey)), key.algorithm);
     importedKeys.set(key, imported);
-    await jose.compactVerify(token, await imported, { algorithms: [key.algorithm] });
+    await jose.compactVerify(token, await imported, { algorithms: namesOf(key.algorithm) });
     return true;
   } catch {
     // Also if this runtime cannot import the key.

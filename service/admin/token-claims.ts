@@ -38,6 +38,11 @@ export function isSignedToken(token: string): boolean {
   return /^e[\w-]+\.[\w-]+\.[\w-]*$/.test(token);
 }
 
+/** Returns what a header may call `algorithm`. RFC 9864 gives EdDSA the name of its curve. */
+export function namesOf(algorithm: string): string[] {
+  return algorithm === 'EdDSA' ? [algorithm, 'Ed25519'] : [algorithm];
+}
+
 export function parseClaims(token: string): Claims | { readonly problem: string } {
   const { signedTokenCharactersMax: most } = limits;
   if (token.length > most)
@@ -71,7 +76,8 @@ function fieldsOf(base64: string, part: string): Fields {
 }
 
 function claimsOf(header: Fields, payload: Fields): Claims {
-  const algorithm = signingAlgorithms.find((name) => name === header.get('alg')?.text);
+  const stated = header.get('alg')?.text ?? '';
+  const algorithm = signingAlgorithms.find((name) => namesOf(name).includes(stated));
   if (algorithm === undefined)
     throw new ClaimError(`"alg" must be one of ${signingAlgorithms.join(', ')}`);
   if (header.has('crit')) throw new ClaimError('"crit" is not supported');

@@ -27,6 +27,15 @@ test.each([
   });
 });
 
+test.each([
+  ['ES256', undefined],
+  ['RS256', undefined],
+  ['EdDSA', 'Ed25519'],
+] as const)('signs with an exported %s key whose "alg" is %s', async (algorithm, alg) => {
+  const key = { ...(JSON.parse(makeKey('', algorithm).privateKey) as object), alg, kid: undefined };
+  expect(parseClaims(await signToken(key, options))).toMatchObject({ algorithm, keyId: undefined });
+});
+
 test.each<[string, object]>([
   ['"database" must be', { database: undefined }],
   ['"subject" must', { subject: '' }],

@@ -1,3 +1,4 @@
+import * as fc from 'fast-check';
 import { assert, expect, test, vi } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
 import { asWallMs } from '../../../base/brand.ts';
@@ -39,7 +40,7 @@ test.each(['ES256', 'EdDSA', 'RS256'] as const)(
     const { fixture, accept } = setUp();
     const { stored, privateKey } = makeKey('own', algorithm);
     for (const key of [stored, second.stored]) fixture.addSigningKey(1, key);
-    for (const header of [{}, { kid: undefined }]) {
+    for (const header of [{}, { kid: undefined, alg: algorithm.replace('EdDSA', 'Ed25519') }]) {
       const access = await accept(signClaims(privateKey, claims, header));
       expect(access).toMatchObject({ database: 1, expiresMs: 2_000_000 });
       expect(
@@ -67,6 +68,24 @@ test('one refusal covers every wrong key, database and signature', async () => {
   const verdicts = await Promise.all(wrong.map((each) => tokens.verify(each)));
   expect([...new Set(verdicts)]).toEqual([noSigner]);
   expect(wrong.filter((each) => tokens.find(each))).toEqual([]);
+});
+
+test('no edit of one character leaves a token valid', async () => {
+  const { tokens, accept } = setUp();
+  await accept(token);
+  const positions = fc.nat(token.length);
+  await fc.assert(
+    fc.asyncProperty(
+      positions,
+      fc.nat(1),
+      fc.string({ maxLength: 1 }),
+      async (at, removed, added) => {
+        const edited = token.slice(0, at) + added + token.slice(at + removed);
+        expect('refusal' in (await tokens.verify(edited))).toBe(edited !== token);
+      },
+    ),
+    { seed: 1, numRuns: 300 },
+  );
 });
 
 test.each(['wall', 'log'] as const)('a token expires by %s time', async (clock) => {
