@@ -50,6 +50,10 @@ await runScenario('bench', {
     'what a flooded database and a quiet one cost each other',
     () => import('./bench/scenarios/tenants.ts'),
   ],
+  users: [
+    "memory for many users' signed tokens, and gets against those with a stored token",
+    () => import('./bench/scenarios/users.ts'),
+  ],
   groups: [
     'writes of three groups against one, and the cost of relaying',
     () => import('./bench/scenarios/groups.ts'),

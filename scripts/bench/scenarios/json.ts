@@ -3,7 +3,6 @@
  * over HTTP/1.1 connections to all nodes. Kvorum converts each value; etcd stores the text as opaque bytes.
  */
 import { writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 
 import { Command } from 'commander';
 
@@ -11,6 +10,7 @@ import { waitFor } from '../../../tools/launcher/index.ts';
 import { median, print, progress, reportTargets, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
 import { BenchCluster, type ClusterName } from '../cluster.ts';
+import { drive } from '../load/http1-load.ts';
 import { cpuUs, Processes } from '../processes.ts';
 
 const keyCount = 10_000;
@@ -48,36 +48,6 @@ function requestOf(name: ClusterName, workload: Workload, key: string): string {
           isPut ? value : '',
         ];
   return `${start}\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
-}
-
-/** Sends one request after another on a raw socket, because `fetch` would cost more CPU than the servers. */
-async function drive(address: string, next: () => string | undefined): Promise<void> {
-  const socket = connect({
-    host: '127.0.0.1',
-    port: Number(address.split(':').at(-1)),
-    noDelay: true,
-  });
-  await new Promise<void>((resolve, reject) => {
-    let text = '';
-    const send = (): void => {
-      text = '';
-      const request = next();
-      if (request === undefined) resolve();
-      else socket.write(request);
-    };
-    socket.on('connect', send).on('error', reject);
-    socket.on('close', () => reject(new Error(`${address} closed the connection`)));
-    socket.on('data', (bytes: Buffer) => {
-      text += bytes.toString('latin1');
-      const [head, length] = /^.*?Content-Length: (\d+).*?\r\n\r\n/s.exec(text) ?? [];
-      const isWhole =
-        head === undefined
-          ? text.endsWith('\r\n0\r\n\r\n')
-          : text.length >= head.length + Number(length);
-      if (isWhole && text.startsWith('HTTP/1.1 200')) send();
-      else if (isWhole) reject(new Error(`${address} responded: ${text}`));
-    });
-  }).finally(() => socket.destroy());
 }
 
 /** Uses every key at least once, and runs for at least `ms`. */
