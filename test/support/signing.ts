@@ -1,5 +1,6 @@
 /** Signs tokens with node:crypto, so that tests do not check jose against itself, and can get any claim wrong. */
 import { createHmac, createPrivateKey, generateKeyPairSync, sign } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 
 const generators = {
   ES256: () => generateKeyPairSync('ec', { namedCurve: 'P-256' }),
@@ -43,4 +44,21 @@ export function signWithSecret(secret: string, claims: object): string {
 /** Replaces the claims, and keeps the signature. */
 export function alter(token: string, claims: object): string {
   return token.replace(/\..*\./, `${encodeToken('', claims)}.`);
+}
+
+/** Returns the first block in `language` of docs/guide/users.md. */
+export function guideExample(language: string): string {
+  const page = readFileSync(new URL('../../docs/guide/users.md', import.meta.url), 'utf8');
+  return (
+    page
+      .split('```')
+      .find((block) => block.startsWith(`${language}\n`))
+      ?.slice(language.length) ?? ''
+  );
+}
+
+/** Returns the guide's example as a program that prints its token. */
+export function signingProgram(packageName: string): string {
+  const example = guideExample('js').replace('kvorum/', `${packageName}/`);
+  return `const key = ${makeKey('key').privateKey};${example}console.log(token);`;
 }

@@ -26,6 +26,7 @@ import {
   startKvCluster,
   startTlsNode,
 } from '../../support/cluster/kv-cluster.ts';
+import { signingProgram } from '../../support/signing.ts';
 import { importsOf } from '../../support/tidy-rules.ts';
 import { denoPath, root } from '../client-process.ts';
 import { packBuild } from './tarball.ts';
@@ -136,6 +137,12 @@ test.each([
   const endpoint = cluster?.nodes[0]?.endpoint ?? '';
   const output = await run(command, [...flags, 'program.js', endpoint, clusterToken]);
   expect(output).toBe(`true Ada true ${count}\n`);
+});
+
+test('Node and Deno programs sign a token', async () => {
+  writeFileSync(join(project, 'signs.js'), signingProgram('kvorum'));
+  expect(await run(process.execPath, ['signs.js'])).toMatch(/^eyJ/);
+  expect(await run(denoPath, ['run', 'signs.js'])).toMatch(/^eyJ/);
 });
 
 test('Node and Deno programs connect over TLS', async () => {

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { signingAlgorithms } from '../../../api/model/index.ts';
 import { KvU64, openKv } from '../../../client/index.ts';
 import type * as Web from '../../../client/web.ts';
 import { program, waitFor } from '../../support/cluster/cluster-process.ts';
@@ -48,11 +49,18 @@ beforeAll(async () => {
   endpoints = [...new Set([url, ...cluster.nodes.map(({ httpUrl }) => httpUrl)])];
   const kvorum = (...args: string[]) => node([program, ...args, '--endpoint', leader.endpoint]);
   await kvorum('db', 'create', 'shop');
+  const signingKeys = await Promise.all(
+    signingAlgorithms.map(
+      async (name) => (await kvorum('signing-key', 'create', '--algorithm', name)).stdout,
+    ),
+  );
   admin = (await kvorum('token', 'create', '--admin')).stdout.trim();
   const faulty = Object.fromEntries(faults.map((fault) => [fault, `${proxy.url}/${fault}`]));
   faulty['dead'] = `http://127.0.0.1:${(await freePorts(1))[0]}`;
-  run = await startRuntimes({ endpoints, token, timeoutMs, faulty }, proxy.url, (close) =>
-    closers.push(close),
+  run = await startRuntimes(
+    { endpoints, token, timeoutMs, faulty, signingKeys },
+    proxy.url,
+    (close) => closers.push(close),
   );
 });
 afterAll(async () => {
@@ -87,6 +95,10 @@ describe('in every runtime', () => {
     expect(await inEach('failover')).toEqual(
       forEach(runtimeNames, forEach([...faults, 'dead'], [1, 1])),
     );
+  });
+
+  test('signToken makes a valid token with each algorithm', async () => {
+    expect(await inEach('sign')).toEqual(forEach(runtimeNames, [1, 2, 3]));
   });
 
   test('a failure names its cause and its outcome', async () => {

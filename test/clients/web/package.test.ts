@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { clusterToken, startKvCluster } from '../../support/cluster/kv-cluster.ts';
+import { signingProgram } from '../../support/signing.ts';
 import { root } from '../client-process.ts';
 import { npm } from '../install/tarball.ts';
 
@@ -52,6 +53,7 @@ test('the exports keep their names', async () => {
 
 test("it type-checks without Node's types", async () => {
   writeFileSync(join(cwd, 'typed.ts'), `${example}await kv.get(1);`);
+  writeFileSync(join(cwd, 'signs.ts'), signingProgram('kvorum-web'));
   const compilerOptions = {
     strict: true,
     noEmit: true,
@@ -67,6 +69,11 @@ test("it type-checks without Node's types", async () => {
   expect(stdout.trim()).toMatch(
     /^typed\.ts.*'number' is not assignable to parameter of type 'KvKey'\.$/,
   );
+});
+
+test('it signs a token', async () => {
+  writeFileSync(join(cwd, 'signs.js'), signingProgram('kvorum-web'));
+  expect((await run(process.execPath, 'signs.js')).stdout).toMatch(/^eyJ/);
 });
 
 test('the first program of the guide runs', async () => {

@@ -39,7 +39,6 @@ export async function startRuntimes(
 ): Promise<Run> {
   const cwd = mkdtempSync(join(tmpdir(), 'kvorum-web-'));
   onEnd(() => rmSync(cwd, { recursive: true }));
-  const shipped = { path: join(root, 'dist/web/index.js') };
   await build({
     entryPoints: [join(import.meta.dirname, 'steps-main.ts')],
     outfile: join(cwd, 'steps.mjs'),
@@ -49,7 +48,10 @@ export async function startRuntimes(
     plugins: [
       {
         name: 'shipped',
-        setup: (bundler) => bundler.onResolve({ filter: /client\/web\.ts$/ }, () => shipped),
+        setup: (bundler) =>
+          bundler.onResolve({ filter: /client\/(web|token)\.ts$/ }, ({ path }) => ({
+            path: join(root, 'dist/web', path.endsWith('web.ts') ? 'index.js' : 'token.js'),
+          })),
       },
     ],
   });

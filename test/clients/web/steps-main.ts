@@ -1,15 +1,19 @@
-/** What conformance.test.ts runs in each runtime. It bundles this with the shipped file in place of client/web.ts. */
+/** What conformance.test.ts runs in each runtime. It bundles this with the shipped files in place of client/. */
+import { signToken } from '../../../client/token.ts';
 import { KvU64, openKv } from '../../../client/web.ts';
 import type { Kv, OpenKvOptions } from '../../../client/web.ts';
 import { failureOf, runScenarios } from './scenarios.ts';
 import { refusedValues, sampleValues, show } from './values.ts';
 
-export type Settings = OpenKvOptions & { readonly faulty: Readonly<Record<string, string>> };
+export type Settings = OpenKvOptions & {
+  readonly faulty: Readonly<Record<string, string>>;
+  readonly signingKeys: readonly string[];
+};
 declare const settings: Settings;
 declare const Deno: { openKv(url: string): Promise<Kv>; KvU64: typeof KvU64 };
 
 // In the global scope, and never closed: the program must still end.
-const { faulty, ...access } = settings;
+const { faulty, signingKeys, ...access } = settings;
 const shared = await openKv(access);
 const [healthy = ''] = settings.endpoints;
 
@@ -65,6 +69,22 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
       return [fault, [eventual.value, watched.value?.[0]?.value]] as const;
     });
     return Object.fromEntries(await Promise.all(results));
+  },
+  async sign(subject: string) {
+    const own = [['users', subject]];
+    const counts = [];
+    for (const key of signingKeys) {
+      const token = await signToken(key, {
+        database: 'default',
+        subject,
+        expireIn: 600_000,
+        read: own,
+        write: own,
+      });
+      const kv = await openKv({ ...access, token });
+      counts.push((await kv.increment(['users', subject])).value);
+    }
+    return counts;
   },
   async failures() {
     return [
