@@ -23,7 +23,7 @@ import { ScalarReader } from './scalar-reader.ts';
 import { check, damaged, Unreadable } from './unreadable.ts';
 
 /** Well within the stack, so that the result does not depend on the caller. */
-const depthMax = 512;
+export const depthMax = 512;
 /** Each resizable buffer maps address space for its maximum length. */
 const resizableBuffersMax = 256;
 const reservedBytesMax = 2 ** 30;

@@ -17,6 +17,10 @@ export class ScalarReader {
     this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
+  get position(): number {
+    return this.#at;
+  }
+
   readTag(): string {
     this.#skipPadding();
     return String.fromCharCode(this.#readByte());
