@@ -11,8 +11,10 @@ const heldPerFree = 4;
 const smallPart = 1 / 500;
 const usersPartMax = 0.9;
 
-/** A key for one user of an owner, or for its backend. */
-export function partyOf(owner: number, user: string | undefined): number | string {
+/** Whose shares a call uses: those of one user of a database, or without `user` those of its backend. */
+export type Party = { readonly database: number; readonly user?: string | undefined };
+
+export function partyKeyOf(owner: number, user: string | undefined): number | string {
   return user === undefined ? owner : `${owner} ${user}`;
 }
 

@@ -182,7 +182,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       holdsWrites: (database): boolean => groups.holdsWrites(database),
       crowdsDisk: (database): boolean =>
         room.budget.pressure === 'tight' && usage.isLargestOfSeveral(database),
-      state: readsOf(stateMachine, (view) => scanScheduler.wrap(view)),
+      state: readsOf(stateMachine, (view, user) => scanScheduler.wrap(view, user)),
       status,
       grpcAddressOf: (id) => roster.latest.members.get(id)?.grpcAddress,
       nameOf,

@@ -23,7 +23,9 @@ import { ScalarReader } from './scalar-reader.ts';
 import { serialize } from './serialize.ts';
 import { check, damaged, Unreadable } from './unreadable.ts';
 
-/** What a value may cost a reader beyond its bytes. A reference costs as much as a copy. */
+/** What references and holes may add for a program that walks the value, as `JSON.stringify` does. */
+const copiedBytesMax = 4 * 1024 * 1024;
+/** What a value may cost a reader in memory, beyond its bytes. */
 const expansionMax = 4 * 1024 * 1024;
 const expansionOf = {
   hole: 32,
@@ -88,7 +90,7 @@ function hasNewSyntax({ source }: RegExp): boolean {
 /** What a reference needs to know of an object. */
 type Seen = {
   readonly tag: string;
-  /** Its bytes and its expansion; 0 until its end. */
+  /** Its bytes and its copied bytes; 0 until its end. */
   size: number;
   /** Of a buffer. */
   byteLength: number | undefined;
@@ -101,6 +103,7 @@ class Checker extends ScalarReader {
   /** In the order in which they begin. */
   readonly #objects: Seen[] = [];
   #expansion = 0;
+  #copiedBytes = 0;
   #version = 0;
   #form: 'common' | 'node' = 'common';
 
@@ -136,8 +139,13 @@ class Checker extends ScalarReader {
     this.#expansion += bytes;
     check(
       this.#expansion <= expansionMax,
-      'its references, holes, errors or resizable buffers would take too much memory',
+      'its holes, errors or resizable buffers would take too much memory',
     );
+  }
+
+  #copy(bytes: number): void {
+    this.#copiedBytes += bytes;
+    check(this.#copiedBytes <= copiedBytesMax, 'it refers to the same objects too often');
   }
 
   #value(depth: number): void {
@@ -171,9 +179,9 @@ class Checker extends ScalarReader {
         break;
       default: {
         const seen = this.#add(tag, 0);
-        const before = this.position + this.#expansion - 1;
+        const before = this.position + this.#copiedBytes - 1;
         this.#object(seen, depth + 1);
-        seen.size = this.position + this.#expansion - before;
+        seen.size = this.position + this.#copiedBytes - before;
         this.#tryView(seen);
       }
     }
@@ -192,7 +200,7 @@ class Checker extends ScalarReader {
       seen.tag !== tags.error || seen.size > 0,
       'Node.js 20 cannot read an error that is part of its own cause',
     );
-    if (!this.#tryView(seen)) this.#expand(seen.size);
+    if (!this.#tryView(seen)) this.#copy(seen.size);
   }
 
   #object(seen: Seen, depth: number): void {
@@ -256,7 +264,7 @@ class Checker extends ScalarReader {
       const name = this.#name();
       const index = indexOf(name);
       // V8 hashes a string of digits without a seed, so such strings could all collide.
-      (names ??= new Set()).add(index < 0 ? `.${name}` : `#${name}`);
+      (names ??= new Set()).add(`.${name}`);
       check(names.size > count);
       if (indexEnd !== undefined) check(index < indexEnd && name !== 'length');
       else if (index > slots && index < Math.min(slots + slotGapMax, slotsMax)) {
@@ -275,6 +283,7 @@ class Checker extends ScalarReader {
       this.#properties(tags.denseArrayEnd, depth, 0);
     } else {
       this.#expand(expansionOf.hole * length);
+      this.#copy(length);
       this.#properties(tags.sparseArrayEnd, depth, length);
     }
     check(this.readUint32() === length);
@@ -331,7 +340,7 @@ class Checker extends ScalarReader {
     const length = tracksLength ? byteLength - offset : stated;
     const width = View.BYTES_PER_ELEMENT ?? 1;
     check(offset + stated <= byteLength && (offset | stated | length) % width === 0);
-    this.#expand(this.#add(tags.view, length).size);
+    this.#copy(this.#add(tags.view, length).size);
     return true;
   }
 

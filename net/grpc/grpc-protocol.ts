@@ -1,5 +1,6 @@
 /** Turns HTTP/2 requests into gRPC calls, or into the header block that rejects them. */
 import { grpcCodes } from '../../base/error-codes.ts';
+import type { Party } from '../../base/fair-share.ts';
 import type { OwnerQuotas } from '../socket/owner-quotas.ts';
 import type { Quota } from '../socket/server-limits.ts';
 import { parseGrpcTimeout } from './grpc-timeout.ts';
@@ -18,6 +19,7 @@ const pathCharactersMax = 256;
 /** Health-check calls that each connection may have outside the server's quota. */
 const probesMax = 4;
 const probeBytesMax = 1024;
+const soleOwner: Party = { database: 0 };
 
 /** How a server treats unauthenticated calls. */
 type AuthPolicy = {
@@ -28,7 +30,7 @@ type AuthPolicy = {
   /** Runs for every call, and repeatedly for long-lived ones, so it must be cheap. */
   readonly isAuthenticated: (head: CallHead) => boolean;
   /** Whose share an authenticated call counts against; by default the same for all. It must be cheap too. */
-  readonly ownerOf?: (head: CallHead) => number;
+  readonly ownerOf?: (head: CallHead) => Party;
   /** For a call over quota: returns the failure that it would get anyway, such as an invalid token. */
   readonly findRefusal?: (head: CallHead) => CallFailure | undefined;
   /** Like `findRefusal`, but may wait in order to decide. Never rejects. */
@@ -47,8 +49,8 @@ export type GrpcProtocolDeps = {
 };
 
 /** Returns undefined for an unauthenticated call. */
-export function ownerOfCall(auth: AuthPolicy | undefined, head: CallHead): number | undefined {
-  return auth?.isAuthenticated(head) === false ? undefined : (auth?.ownerOf?.(head) ?? 0);
+export function ownerOfCall(auth: AuthPolicy | undefined, head: CallHead): Party | undefined {
+  return auth?.isAuthenticated(head) === false ? undefined : (auth?.ownerOf?.(head) ?? soleOwner);
 }
 
 function isGrpc(contentType: string): boolean {
@@ -103,7 +105,7 @@ export class GrpcProtocol implements Protocol {
     const isUnauthenticated = probes === undefined && auth !== undefined && !isAuthenticated;
     const { bounds, load } = isUnauthenticated
       ? deps.quotaOf(auth.unauthenticated)
-      : (probes ?? this.#quotas?.of(owner ?? 0) ?? deps);
+      : (probes ?? this.#quotas?.of(owner ?? soleOwner) ?? deps);
     if (load.calls >= bounds.callsMax) {
       const final = isUnauthenticated && !isProbe(handler) ? auth.findRefusal?.(head) : undefined;
       return encodeTrailersOnly(
@@ -129,7 +131,7 @@ export class GrpcProtocol implements Protocol {
         isCallerAuthenticated: auth?.isAuthenticated,
         pendingAuth: isUnauthenticated
           ? {
-              authenticatedQuota: () => this.#quotas?.of(auth.ownerOf?.(head) ?? 0) ?? deps,
+              authenticatedQuota: () => this.#quotas?.of(auth.ownerOf?.(head) ?? soleOwner) ?? deps,
               awaitRefusal: auth.awaitRefusal,
             }
           : undefined,

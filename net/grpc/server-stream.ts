@@ -3,6 +3,7 @@
  * handlers see it as a `ServerCall`.
  */
 import { copyOf, sliceOf } from '../../base/bytes.ts';
+import type { Party } from '../../base/fair-share.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { messagePrefixBytes } from '../http2/frames.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
@@ -130,7 +131,7 @@ export class ServerStream implements ServerCall, Stream {
   /** The request exceeded the quota and is discarded while `awaitRefusal` decides. */
   #isDropping = false;
   readonly #scheduler: ReadScheduler;
-  readonly #owner: number | undefined;
+  readonly #owner: Party | undefined;
   #sink: RequestSink | undefined = undefined;
   #request: Buffer | undefined = undefined;
   readonly #partial = new GrowingBuffer();
@@ -152,7 +153,7 @@ export class ServerStream implements ServerCall, Stream {
     deps: StreamDeps & {
       readonly scheduler: ReadScheduler;
       /** In whose turn its messages are read. */
-      readonly owner?: number | undefined;
+      readonly owner?: Party | undefined;
       readonly refusal: (message: string, isShare?: boolean) => CallFailure;
       readonly isCallerAuthenticated: ((head: CallHead) => boolean) | undefined;
       readonly pendingAuth?: PendingAuth | undefined;

@@ -4,7 +4,7 @@
  */
 import type { Server, Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
-import { FairShare, limitWithin } from '../../base/fair-share.ts';
+import { FairShare, limitWithin, type Party } from '../../base/fair-share.ts';
 import { anonymousBounds } from './anonymous-limits.ts';
 import { SweepTime } from './sweep-time.ts';
 import { addressOf } from './tls-server.ts';
@@ -23,7 +23,7 @@ export class ConnectionGate {
   /** Connections not yet seen to be authenticated, by `keyOf`, oldest first. */
   readonly #anonymous = new Map<string, Anonymous>();
   readonly #shares: FairShare;
-  readonly #owners = new WeakMap<Socket, number>();
+  readonly #owners = new WeakMap<Socket, Party>();
 
   constructor(connectionsMax: number, clock: Clock) {
     this.#connectionsMax = connectionsMax;
@@ -64,20 +64,20 @@ export class ConnectionGate {
    * Counts a connection, until it closes, for the first owner that has room for it here and in its port. After false,
    * refuse the request: the connection then stays anonymous, so it is closed soon, or to make room.
    */
-  claim(socket: Socket, owner: number, port: FairShare): boolean {
+  claim(socket: Socket, { database, user }: Party, port: FairShare): boolean {
     if (this.#owners.has(socket) || socket.destroyed) return true;
     const shares = [this.#shares, port];
-    if (!shares.every((share) => share.hasRoom(owner))) return false;
-    this.#owners.set(socket, owner);
-    for (const share of shares) share.add(owner, 1);
+    if (!shares.every((share) => share.hasRoom(database, 1, user))) return false;
+    this.#owners.set(socket, { database, user });
+    for (const share of shares) share.add(database, 1, user);
     socket.once('close', () => {
-      for (const share of shares) share.add(owner, -1);
+      for (const share of shares) share.add(database, -1, user);
     });
     return true;
   }
 
   /** Undefined until it is claimed. */
-  ownerOf(socket: Socket): number | undefined {
+  ownerOf(socket: Socket): Party | undefined {
     return this.#owners.get(socket);
   }
 

@@ -1,9 +1,16 @@
 /**
- * Divides a port's quota among the owners of authenticated requests, by the rule of base/fair-share.ts. An owner is an
- * opaque number. One alone can reach the port's limits on calls and bytes, and all together a quarter more.
+ * Divides a port's quota among the owners of authenticated requests, by the rule of base/fair-share.ts. One database
+ * alone can reach the port's limits on calls and bytes, and all together a quarter more.
  */
 import type { Socket } from 'node:net';
-import { FairShare, limitWithin, shareBeside } from '../../base/fair-share.ts';
+import {
+  FairShare,
+  limitWithin,
+  partyKeyOf,
+  shareBeside,
+  userShareBeside,
+  type Party,
+} from '../../base/fair-share.ts';
 import type { ConnectionGate } from './connection-gate.ts';
 import type { Quota, ServerLoad } from './server-limits.ts';
 
@@ -14,7 +21,10 @@ export class OwnerQuotas {
   readonly #pool: Quota;
   readonly #gate: ConnectionGate | undefined;
   readonly #connections: FairShare;
-  readonly #quotas = new Map<number, Quota>();
+  /** By `partyKeyOf`. The load of a database includes that of its users. */
+  readonly #quotas = new Map<number | string, Quota>();
+  /** The load of all users, by their database's quota. */
+  readonly #usersLoads = new WeakMap<Quota, ServerLoad>();
   #pruneAt = idleQuotasMax;
 
   /** Connections are shared only with a `gate`, which closes those that are refused. */
@@ -25,40 +35,61 @@ export class OwnerQuotas {
   }
 
   /** See `ConnectionGate.claim`. */
-  claim(socket: Socket, owner: number): boolean {
+  claim(socket: Socket, owner: Party): boolean {
     return this.#gate?.claim(socket, owner, this.#connections) ?? true;
   }
 
   /** Its usage also counts in the pool. Count a call in it at once, since a quota without calls may be dropped. */
-  of(owner: number): Quota {
-    const known = this.#quotas.get(owner);
+  of({ database, user }: Party): Quota {
+    const key = partyKeyOf(database, user);
+    const known = this.#quotas.get(key);
     if (known !== undefined) return known;
     if (this.#quotas.size >= this.#pruneAt) {
       for (const [other, { load }] of this.#quotas)
         if (load.calls === 0) this.#quotas.delete(other);
       this.#pruneAt = this.#quotas.size + idleQuotasMax;
     }
-    const quota = shareOf(this.#pool);
-    this.#quotas.set(owner, quota);
+    const quota =
+      user === undefined ? shareOf(this.#pool) : this.#userShareOf(this.of({ database }));
+    this.#quotas.set(key, quota);
     return quota;
+  }
+
+  #userShareOf(whole: Quota): Quota {
+    const users = this.#usersLoads.get(whole) ?? new OwnerLoad(whole.load);
+    this.#usersLoads.set(whole, users);
+    const load = new OwnerLoad(users);
+    return quotaOf(this.#pool, load, (used, max) =>
+      userShareBeside(whole.bounds[max] - whole.load[used] + users[used], users[used] - load[used]),
+    );
   }
 }
 
 /** Returns the quota of one more owner. */
-export function shareOf({ bounds, load: total }: Quota): Quota {
-  const load = new OwnerLoad(total);
+export function shareOf(pool: Quota): Quota {
+  const load = new OwnerLoad(pool.load);
+  return quotaOf(pool, load, (used, max) =>
+    shareBeside(pool.bounds[max], pool.load[used] - load[used]),
+  );
+}
+
+function quotaOf(
+  { bounds }: Quota,
+  load: ServerLoad,
+  share: (used: keyof ServerLoad, max: `${keyof ServerLoad}Max`) => number,
+): Quota {
   return {
     load,
     bounds: {
       ...bounds,
       get callsMax() {
-        return shareBeside(bounds.callsMax, total.calls - load.calls);
+        return share('calls', 'callsMax');
       },
       get requestBytesMax() {
-        return shareBeside(bounds.requestBytesMax, total.requestBytes - load.requestBytes);
+        return share('requestBytes', 'requestBytesMax');
       },
       get responseBytesMax() {
-        return shareBeside(bounds.responseBytesMax, total.responseBytes - load.responseBytes);
+        return share('responseBytes', 'responseBytesMax');
       },
     },
   };

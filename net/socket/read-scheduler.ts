@@ -6,6 +6,7 @@
  * started `requestsPerTurn` requests in one read, and a stream with a further message.
  */
 import type { Clock } from '../../base/clock.ts';
+import type { Party } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
 
 /**
@@ -43,8 +44,8 @@ export class ReadScheduler {
   }
 
   /** Queues `reader`. Call only while `mayRead` is false, or the queue would never be served. */
-  wait(reader: WaitingReader, owner = noOwner): void {
-    this.#queue.add(owner, reader);
+  wait(reader: WaitingReader, owner?: Party): void {
+    this.#queue.add(owner?.database ?? noOwner, reader, owner?.user);
   }
 
   onRequest(count = 1): void {

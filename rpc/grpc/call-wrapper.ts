@@ -117,7 +117,7 @@ export class CallWrapper {
     route: Pick<Route, 'access' | 'path'>,
     call: ServerCall,
     bytes?: Uint8Array,
-  ): Unary<number | undefined> {
+  ): Unary<Grant | undefined> {
     const { guard } = this.#deps;
     const { head } = call;
     try {
@@ -130,15 +130,12 @@ export class CallWrapper {
         isBackup ? guard.authorize({ ...head, database: saved }, 'data', deadline) : own;
       const own = this.#admit(route, call, deadline);
       const chosen = isPromise(own) ? own.then(choose) : choose(own);
-      if (!isPromise(chosen)) return chosen.database;
-      return chosen.then(
-        ({ database }) => database,
-        (error: unknown) => {
-          this.#reportIfBug(error);
-          if (finalRefusals.has(codeOf(error))) return undefined;
-          throw error;
-        },
-      );
+      if (!isPromise(chosen)) return chosen;
+      return chosen.catch((error: unknown) => {
+        this.#reportIfBug(error);
+        if (finalRefusals.has(codeOf(error))) return undefined;
+        throw error;
+      });
     } catch (error) {
       this.#reportIfBug(error);
       return undefined;

@@ -1,7 +1,7 @@
 /** `KV.Pipeline`: routes each stream's requests to the KV service, and reports this node's status to the clients. */
 import { pipelinedOnNodeMax } from '../../api/index.ts';
 import { KvorumError } from '../../base/errors.ts';
-import { FairShare } from '../../base/fair-share.ts';
+import { FairShare, type Party } from '../../base/fair-share.ts';
 import type { CallHead, MethodHandler, ServerCall } from '../../net/index.ts';
 import type { PipelineNode } from '../codec/pipeline-codec.ts';
 import { PipelineStream } from './pipeline-stream.ts';
@@ -58,12 +58,12 @@ export class PipelineService {
       toFailure: (error) => calls.describeFailure(error),
       toCallFailure: (error) => calls.toFailure(error),
       load: this.#load,
-      databaseOf: (head) => this.#databaseOf(head),
+      partyOf: (head) => this.#partyOf(head),
       meters: calls.meters,
       node: () => this.#describeNodeTo(call.head),
       isRelayed: (head) => {
         if (relay?.routing.isNeeded !== true) return false;
-        const database = this.#databaseOf(head);
+        const database = this.#partyOf(head)?.database;
         return database === undefined || !relay.isHere(database);
       },
       run: (caller, request, isRelayed) => {
@@ -79,9 +79,9 @@ export class PipelineService {
     return stream;
   }
 
-  #databaseOf(head: CallHead): number | undefined {
+  #partyOf(head: CallHead): Party | undefined {
     try {
-      return this.#deps.guard.admit(head, 'data')?.database;
+      return this.#deps.guard.admit(head, 'data');
     } catch (error) {
       // Each request reports its own refusal.
       if (error instanceof KvorumError) return undefined;
@@ -92,7 +92,7 @@ export class PipelineService {
   #describeNodeTo(head: CallHead): PipelineNode {
     const node = this.#describeNode();
     const routing = this.#deps.relay?.routing;
-    const database = routing?.isNeeded === true ? this.#databaseOf(head) : undefined;
+    const database = routing?.isNeeded === true ? this.#partyOf(head)?.database : undefined;
     if (database === undefined || routing?.locate(database).kind !== 'elsewhere') return node;
     if (this.#relaying?.base !== node)
       this.#relaying = { base: node, node: { ...node, isRelaying: true } };

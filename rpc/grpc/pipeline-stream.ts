@@ -6,7 +6,7 @@
  * further request, and the client's data waits in the HTTP/2 window, so its cost is bounded whatever the client does.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { FairShare } from '../../base/fair-share.ts';
+import type { FairShare, Party } from '../../base/fair-share.ts';
 import { isPromise } from '../../base/realms.ts';
 import {
   InvalidRequestError,
@@ -44,7 +44,7 @@ import type { RequestMeter } from '../request-meter.ts';
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */
 const requestCostBytes = 32;
 /** The owner of the requests of streams whose database is not known. */
-const noDatabase = -1;
+const noDatabase: Party = { database: -1 };
 /** The limit on unread rejections for a client without a valid token. */
 const anonymousUnsentBytesMax = 1024;
 /** Shared, because constructing an error costs more than the request that it rejects. */
@@ -66,7 +66,7 @@ export type PipelineStreamDeps = {
   /** The pending requests of all streams on this node. */
   readonly load: FairShare;
   /** Returns undefined unless the headers are known to open a database. */
-  readonly databaseOf: (head: CallHead) => number | undefined;
+  readonly partyOf: (head: CallHead) => Party | undefined;
   readonly meters: RequestMeter['operations'];
   /** Called once, when the stream has ended and no request is pending. */
   readonly onClosed: (stream: PipelineStream) => void;
@@ -101,7 +101,7 @@ export class PipelineStream implements RequestSink {
   /** The client's token was valid at some point. */
   #wasAuthenticated = false;
   /** Whose share the requests use. It grants nothing. */
-  #database = noDatabase;
+  #party = noDatabase;
 
   constructor(call: ServerCall, deps: PipelineStreamDeps) {
     this.#call = call;
@@ -111,8 +111,7 @@ export class PipelineStream implements RequestSink {
 
   onMessage(message: Buffer): Promise<void> | undefined {
     if (this.#end !== undefined) return undefined;
-    if (this.#database === noDatabase)
-      this.#database = this.#deps.databaseOf(this.#call.head) ?? noDatabase;
+    if (this.#party === noDatabase) this.#party = this.#deps.partyOf(this.#call.head) ?? noDatabase;
     this.#requests = new PipelinedRequests(message);
     this.#message = { holders: 1, release: this.#call.keep(message.length) };
     this.#startRequests();
@@ -204,8 +203,8 @@ export class PipelineStream implements RequestSink {
     const { id, method, bytes } = request;
     const { load, meters } = this.#deps;
     const { head } = this.#call;
-    const database = this.#database;
-    const hasRoom = load.hasRoom(database);
+    const { database, user } = this.#party;
+    const hasRoom = load.hasRoom(database, 1, user);
     const isRelayed = hasRoom && this.#deps.isRelayed?.(head) === true;
     const meter = isRelayed ? undefined : meters[pipelinedMethods[method].metric];
     const startedAt = meter?.begin() ?? 0;
@@ -230,12 +229,12 @@ export class PipelineStream implements RequestSink {
     const message = this.#message;
     if (message !== undefined) message.holders += 1;
     const weight = weightOf(request);
-    load.add(database, 1);
+    load.add(database, 1, user);
     this.#openRequests += weight;
     this.#openBytes += bytes.length;
     const leave = (error?: unknown): void => {
       meter?.end(startedAt, head, error);
-      load.add(database, -1);
+      load.add(database, -1, user);
       this.#openRequests -= weight;
       this.#openBytes -= bytes.length;
       if (message !== undefined) releaseHold(message);

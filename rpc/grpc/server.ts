@@ -91,7 +91,7 @@ export class KvorumServer {
         gate: options.gate,
         refusal: (message, isShare = false) => {
           const error = new OverloadedError(
-            isShare ? `${message}: this database is at its share` : message,
+            isShare ? `${message}: this user or this database is at its share` : message,
           );
           deps.requests?.operations.unknown.reject(error);
           return server.services.calls.toFailure(error);
@@ -103,7 +103,7 @@ export class KvorumServer {
           },
           prepare: (head) => deps.guard.prepare?.(head),
           isAuthenticated: (head) => deps.guard.isAuthenticated(head),
-          ownerOf: (head) => deps.guard.databaseOf?.(head) ?? 0,
+          ownerOf: (head) => deps.guard.partyOf?.(head) ?? { database: 0 },
           findRefusal: (head) => server.services.calls.findRefusal(head),
           awaitRefusal: async (head) => await server.services.calls.awaitRefusal(head),
         },

@@ -1,5 +1,5 @@
 /** Lets the pages of chosen origins call the HTTP port. They still need a token, and cookies play no part. */
-import { hasLongUrl, lineResponse } from './http-port.ts';
+import { isResponse, hasLongUrl, lineResponse } from './http-port.ts';
 import type {
   BufferedResponse,
   HttpHandler,
@@ -51,7 +51,7 @@ export function withCors(routes: HttpRoutes, origins: readonly string[] = []): H
     admit: (head) => {
       if (isPreflight(head)) return grantOf(head) ? share(head, preflight) : notAllowed;
       const admission = routes.admit(head);
-      return typeof admission === 'object' ? share(head, admission) : admission;
+      return isResponse(admission) ? share(head, admission) : admission;
     },
     handler: sharing(routes.handler),
     ...(routes.onBodyDropped && { onBodyDropped: sharing(routes.onBodyDropped) }),

@@ -1,5 +1,6 @@
 /** The request and response types of the HTTP port's handler, for either HTTP version. */
 import type { ResponseHead } from '../../net/index.ts';
+import type { Party } from '../../base/fair-share.ts';
 
 export type HttpHead = {
   readonly method: string;
@@ -37,10 +38,14 @@ export type BufferedResponse = HttpResponse & { readonly body: Uint8Array };
 
 /**
  * Either an immediate response of at most 1 KiB, which discards the body, or the quota that the request counts against.
- * A number is the database of a valid token, and `authenticated` is for a request of the node itself, such as a scrape.
+ * A party is that of a valid token, and `authenticated` is for a request of the node itself, such as a scrape.
  * The quota of unauthenticated requests is much smaller.
  */
-export type HttpAdmission = BufferedResponse | number | 'authenticated' | 'unauthenticated';
+export type HttpAdmission = BufferedResponse | Party | 'authenticated' | 'unauthenticated';
+
+export function isResponse(admission: HttpAdmission): admission is BufferedResponse {
+  return typeof admission === 'object' && 'status' in admission;
+}
 
 /** Must not reject on any client input: a rejection is a bug and ends the process. */
 export type HttpHandler = (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;

@@ -30,7 +30,7 @@ export const headerNames: ReadonlySet<string> = new Set([
 
 const unreadResponses = textResponse(
   503,
-  'Too many responses on this node have not been read: this database is at its share.',
+  'Too many responses on this node have not been read: this user or this database is at its share.',
 );
 const internalError = textResponse(500, 'An internal server error occurred.');
 const noBytes = new Uint8Array();

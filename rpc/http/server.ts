@@ -28,7 +28,13 @@ import {
 } from '../../net/index.ts';
 import { httpBounds, httpUnauthenticatedBounds, type HttpBounds } from './limits.ts';
 import { withHealth, type ProbedHealth } from './health.ts';
-import { textResponse, type HttpHandler, type HttpHead, type HttpRoutes } from './http-port.ts';
+import {
+  isResponse,
+  textResponse,
+  type HttpHandler,
+  type HttpHead,
+  type HttpRoutes,
+} from './http-port.ts';
 import { sniffVersion } from './protocol-sniffer.ts';
 import { headerNames, headOf, serveExchange } from './serve-exchange.ts';
 
@@ -64,10 +70,10 @@ const stopping: ProbedHealth = {
 /** Time for HTTP/1.1 clients to read the final 503. A request to a closed socket causes a reset that can destroy it. */
 const finalCloseDelayMs = 250;
 /** The owner of authenticated requests that belong to no database. */
-const noDatabase = -1;
+const noDatabase = { database: -1 };
 const tooManyConnections = textResponse(
   503,
-  'Too many connections are open on this node: this database is at its share.',
+  'Too many connections are open on this node: this user or this database is at its share.',
 );
 
 export class HttpServer {
@@ -114,7 +120,7 @@ export class HttpServer {
       deps.prepare?.(headOf(head));
     const admit: Admit = (head, socket) => {
       const admission = decide(headOf(head));
-      if (typeof admission === 'object' || admission === 'unauthenticated') return admission;
+      if (isResponse(admission) || admission === 'unauthenticated') return admission;
       const owner = admission === 'authenticated' ? noDatabase : admission;
       if (!quotas.claim(socket, owner))
         return explain?.(headOf(head), tooManyConnections, false) ?? tooManyConnections;

@@ -17,7 +17,7 @@ import type {
 } from '../http/http-port.ts';
 import { hasLongUrl } from '../http/http-port.ts';
 import { httpBounds } from '../http/limits.ts';
-import { credentialsOf } from '../kvconnect/admission.ts';
+import { admissionOf, credentialsOf } from '../kvconnect/admission.ts';
 import { isJsonCall, parseJsonPath } from '../kvconnect/paths.ts';
 import type { WebServices } from '../kvconnect/web-calls.ts';
 import type { RequestMeter } from '../request-meter.ts';
@@ -41,7 +41,7 @@ export type JsonApiDeps = {
 const overloaded = new Failure(
   503,
   'OVERLOADED',
-  'This node is overloaded or stopping, or this database is at its share of it. Try again.',
+  'This node is overloaded or stopping, or this user or this database is at its share of it. Try again.',
 );
 const responseLost = new Failure(
   504,
@@ -114,7 +114,7 @@ class JsonApi {
   }
 
   admit(head: HttpHead): HttpAdmission {
-    return this.#deps.access.authenticate(jsonCredentialsOf(head))?.database ?? 'unauthenticated';
+    return admissionOf(this.#deps.access, jsonCredentialsOf(head));
   }
 
   async handle(request: HttpRequest, isBodyDropped = false): Promise<HttpResponse> {
@@ -135,8 +135,7 @@ class JsonApi {
       const { database, timeout } = query;
       const head = { ...credentials, database };
       const access = database === undefined ? own : await this.#deps.access.authorize(head, 'http');
-      const pace = <T>(steps: Steps<T>): Promise<T> =>
-        services.jsonPacer.run(access.database, steps);
+      const pace = <T>(steps: Steps<T>): Promise<T> => services.jsonPacer.run(access, steps);
       const toEvents = route.events?.(request, clock);
       const { path, bytes } = await pace(readMessage(route, query, request));
       const handler = services.handlers.get(path);
@@ -150,7 +149,7 @@ class JsonApi {
         },
         // Overload must not hide the outcome of a write.
         isRead(route) || waitMsMax
-          ? { bytes: services.jsonPacer.heldBytes, database: access.database }
+          ? { bytes: services.jsonPacer.heldBytes, database: access.database, user: access.user }
           : undefined,
       );
       if (toEvents ?? waitMsMax) call.closeOn(request.signal);

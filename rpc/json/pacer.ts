@@ -1,7 +1,7 @@
-/** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. Databases take turns. */
+/** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. Databases and users take turns. */
 import { limits } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
-import { FairShare } from '../../base/fair-share.ts';
+import { FairShare, type Party } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
 
 /** Yields wherever other work may run. */
@@ -21,7 +21,7 @@ export class Pacer {
     this.#clock = clock;
   }
 
-  run<T>(database: number, steps: Steps<T>): Promise<T> {
+  run<T>({ database, user }: Party, steps: Steps<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const advance = (): void => {
         const wasOpen = this.#spentMs < sliceMs;
@@ -38,7 +38,7 @@ export class Pacer {
           }
           this.#spentMs = this.#clock.monotonic() - startMs;
         }
-        if (!isDone) this.#waiting.add(database, advance);
+        if (!isDone) this.#waiting.add(database, advance, user);
         if (wasOpen && this.#spentMs >= sliceMs) this.#clock.soon(() => this.#resume());
       };
       advance();

@@ -38,7 +38,7 @@ export function admitKvConnect(
     const grant = firstVersions.has(head.path)
       ? access.admit(dataCredentialsOf(head), 'httpById')
       : undefined;
-    return (grant ?? access.authenticate(credentialsOf(head)))?.database ?? 'unauthenticated';
+    return grant ?? admissionOf(access, credentialsOf(head));
   } catch (error) {
     const failure = toErrorResponse(error)?.response;
     if (failure === undefined) throw error;
@@ -65,6 +65,11 @@ export function makeDroppedBodyHandler(access: AccessControl): HttpHandler {
       return failure.response;
     }
   };
+}
+
+export function admissionOf(access: AccessControl, credentials: Credentials): HttpAdmission {
+  const rights = access.authenticate(credentials);
+  return rights ? { database: rights.database, user: rights.prefixes?.user } : 'unauthenticated';
 }
 
 /** Returns 404 or 405 for a request that is not KV Connect. */

@@ -122,11 +122,9 @@ class KvConnect {
     const { access } = this.#deps;
     const respond = (grant: Grant): HandlerResult => {
       const follow = (): HandlerResult =>
-        relayRequest(
-          relay,
-          { database: grant.database, id: access.idOf(grant.database) },
-          request,
-        ).catch(this.#respondToError);
+        relayRequest(relay, { party: grant, id: access.idOf(grant.database) }, request).catch(
+          this.#respondToError,
+        );
       if (isWatch(request.path) || !relay.isHere(grant.database)) return follow();
       return this.#serve(route, request, (error) =>
         error instanceof DatabaseMovingError ? follow() : this.#respondToError(error),

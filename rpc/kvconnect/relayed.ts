@@ -4,6 +4,7 @@
  */
 import { droppedResponseError, kvMethods, OutcomeUnknownError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { Party } from '../../base/fair-share.ts';
 import { codeOf, ignoreFailure } from '../../base/errors.ts';
 import { isBytes } from '../../base/realms.ts';
 import type { ServerCall } from '../../net/index.ts';
@@ -89,7 +90,7 @@ async function* generatorOf(body: AsyncIterable<Uint8Array>): Chunks {
 /** Rejects with an error that is meant for the client. */
 export async function relayRequest(
   relay: Relay,
-  { database, id }: { readonly database: number; readonly id: string | undefined },
+  { party, id }: { readonly party: Party; readonly id: string | undefined },
   request: HttpRequest,
 ): Promise<HttpResponse> {
   const { path, body, remoteAddress } = request;
@@ -99,7 +100,7 @@ export async function relayRequest(
   const cancel = (): void => call.cancel();
   if (request.signal.aborted) cancel();
   else request.signal.addEventListener('abort', cancel);
-  relay.route(path, call, () => database, body);
+  relay.route(path, call, () => party, body);
   const first = await call.next().catch((error: unknown) => {
     // As for a missing leader in watches.ts.
     const isPassing = codeOf(error) === 'NO_LEADER' || codeOf(error) === 'DATABASE_MOVING';

@@ -1,5 +1,6 @@
 /** One attempt at a client's call, on this node or on another. */
 import { droppedResponseError } from '../../api/index.ts';
+import type { Party } from '../../base/fair-share.ts';
 import type { CallFailure, CallHead, RequestSink, ServerCall } from '../../net/index.ts';
 import {
   FrameKind,
@@ -84,13 +85,13 @@ export interface AttemptLine {
   add(attempt: RemoteAttempt): number;
   /** Returns false if it was removed before. */
   remove(id: number): boolean;
-  send(database: number, frame: IRelayFrame): void;
+  send(party: Party, frame: IRelayFrame): void;
 }
 
 export class RemoteAttempt implements RequestSink {
   readonly #line: AttemptLine;
   readonly #id: number;
-  readonly #database: number;
+  readonly #party: Party;
   readonly #isWrite: boolean;
   readonly #client: ServerCall | undefined;
   readonly #mayLeave: () => boolean;
@@ -100,7 +101,7 @@ export class RemoteAttempt implements RequestSink {
   constructor(
     line: AttemptLine,
     call: {
-      readonly open: IRelayOpen & { readonly database: number };
+      readonly open: IRelayOpen & Party;
       readonly data: Uint8Array | undefined;
       readonly isWrite: boolean;
       /** Returns true if the call, or its client, can continue on another node. */
@@ -112,12 +113,12 @@ export class RemoteAttempt implements RequestSink {
     const { open, data } = call;
     this.#line = line;
     this.#id = line.add(this);
-    this.#database = open.database;
+    this.#party = open;
     this.#isWrite = call.isWrite;
     this.#client = call.client;
     this.#mayLeave = call.mayLeave;
     this.#outcomes = outcomes;
-    line.send(open.database, { id: this.#id, kind: FrameKind.FRAME_KIND_OPEN, open, data });
+    line.send(open, { id: this.#id, kind: FrameKind.FRAME_KIND_OPEN, open, data });
   }
 
   async onMessage(message: Buffer): Promise<void> {
@@ -134,7 +135,7 @@ export class RemoteAttempt implements RequestSink {
   /** Ends the attempt without an outcome. `isLost` is false only if the client itself has cancelled. */
   cancel(isLost: boolean): void {
     if (this.#leave())
-      this.#line.send(this.#database, { id: this.#id, kind: FrameKind.FRAME_KIND_CANCEL, isLost });
+      this.#line.send(this.#party, { id: this.#id, kind: FrameKind.FRAME_KIND_CANCEL, isLost });
   }
 
   reportReading(): void {
@@ -196,6 +197,6 @@ export class RemoteAttempt implements RequestSink {
   }
 
   #send(kind: RelayFrame['kind'], data?: Uint8Array): void {
-    this.#line.send(this.#database, { id: this.#id, kind, data });
+    this.#line.send(this.#party, { id: this.#id, kind, data });
   }
 }

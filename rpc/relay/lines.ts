@@ -5,7 +5,7 @@
 import { limits } from '../../api/index.ts';
 import type { Timer } from '../../base/clock.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
-import { FairShare } from '../../base/fair-share.ts';
+import { FairShare, type Party } from '../../base/fair-share.ts';
 import type { Group } from '../../protos/gen/groups.ts';
 import { RelayMessage, type IRelayFrame } from '../../protos/gen/relay.ts';
 import { peerMethods, type PeerStream } from '../peer/channel.ts';
@@ -175,8 +175,8 @@ export class Line implements AttemptLine {
     return this.#calls.delete(id);
   }
 
-  send(database: number, frame: IRelayFrame): void {
-    this.#link?.frames.send(database, frame);
+  send(party: Party, frame: IRelayFrame): void {
+    this.#link?.frames.send(party, frame);
   }
 
   /** Runs every `idleMs`. Returns true if the line was idle, and is now closed. */

@@ -1,10 +1,11 @@
 /**
  * One end of the stream Relay. It batches the frames of a turn, and keeps at most a window of them in transit. The rest
- * wait here, where databases take turns, and not in the buffers that the peer port shares with Raft.
+ * wait here, where databases and users take turns, and not in the buffers that the peer port shares with Raft.
  */
 import { limits, PeerProtocolError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
-import { capacityOf, type FairShare } from '../../base/fair-share.ts';
+import { capacityOf, type FairShare, type Party } from '../../base/fair-share.ts';
+import { laneKeyOf, newLane, type Lane } from '../../base/turns.ts';
 import { FrameKind, RelayMessage } from '../../protos/gen/relay.ts';
 import type { IRelayFrame, IRelayMessage, RelayFrame } from '../../protos/gen/relay.ts';
 import { frameCostBytes, partBytes, windowBytes } from './limits.ts';
@@ -20,6 +21,11 @@ type MultiplexerDeps = {
   readonly onFrame: (frame: RelayFrame, data: Buffer) => void;
 };
 
+/** The unsent frames of one message. */
+type Unsent = { readonly party: Party; readonly frames: IRelayFrame[] };
+/** A lane finishes one message before the next, so the receiver holds no more parts for many users than for one. */
+type Queue = { readonly waiting: Lane<Unsent>; begun: Unsent | undefined };
+
 function costOf({ data, open }: IRelayFrame): number {
   const headBytes = (open?.authorization?.length ?? 0) + (open?.choice?.length ?? 0);
   return frameCostBytes + headBytes + (data?.length ?? 0);
@@ -27,8 +33,8 @@ function costOf({ data, open }: IRelayFrame): number {
 
 export class Multiplexer {
   readonly #deps: MultiplexerDeps;
-  /** By database, in the order of their turns. */
-  readonly #queues = new Map<number, IRelayFrame[]>();
+  /** By lane, in the order of their turns. */
+  readonly #queues = new Map<number, Queue>();
   /** By call. */
   readonly #parts = new Map<number, Uint8Array[]>();
   #partsCost = 0;
@@ -41,13 +47,22 @@ export class Multiplexer {
     this.#deps = deps;
   }
 
-  /** The frames of one database keep their order. The caller must not change `frame.data` afterwards. */
-  send(database: number, frame: IRelayFrame): void {
+  /** The frames of one party keep their order. The caller must not change `frame.data` afterwards. */
+  send(party: Party, frame: IRelayFrame): void {
     if (this.#isClosed) return;
+    const frames: IRelayFrame[] = [];
     let { data } = frame;
     for (; data !== undefined && data.length > partBytes; data = data.subarray(partBytes))
-      this.#enqueue(database, { id: frame.id, data: data.subarray(0, partBytes) });
-    this.#enqueue(database, data === frame.data ? frame : { ...frame, data });
+      frames.push({ id: frame.id, data: data.subarray(0, partBytes) });
+    frames.push(data === frame.data ? frame : { ...frame, data });
+    const key = laneKeyOf(party.database, party.user);
+    const queue: Queue = this.#queues.get(key) ?? {
+      waiting: newLane(party.user),
+      begun: undefined,
+    };
+    queue.waiting.add({ party, frames }, party.user);
+    this.#queues.set(key, queue);
+    for (const each of frames) this.#deps.unsent.add(party.database, costOf(each), party.user);
     this.#flushSoon();
   }
 
@@ -80,19 +95,11 @@ export class Multiplexer {
     if (this.#isClosed) return;
     const frames: IRelayFrame[] = [];
     // A queue that is set again comes up again, after the others.
-    for (const [database, queue] of this.#queues) {
+    for (const [key, queue] of this.#queues) {
       if (this.#window <= 0) break;
-      let [count, cost] = [0, 0];
-      for (const frame of queue) {
-        frames.push(frame);
-        count += 1;
-        cost += costOf(frame);
-        if (cost >= partBytes) break;
-      }
-      this.#window -= cost;
-      this.#deps.unsent.add(database, -cost);
-      this.#queues.delete(database);
-      if (count < queue.length) this.#queues.set(database, queue.slice(count));
+      this.#window -= this.#takeTurn(queue, frames);
+      this.#queues.delete(key);
+      if (queue.begun !== undefined || queue.waiting.size > 0) this.#queues.set(key, queue);
     }
     const message = { frames, credit: this.#credit, ...this.#deps.status?.() };
     this.#credit = 0;
@@ -101,8 +108,7 @@ export class Multiplexer {
 
   close(): void {
     this.#isClosed = true;
-    for (const [database, queue] of this.#queues)
-      for (const frame of queue) this.#deps.unsent.add(database, -costOf(frame));
+    for (const queue of this.#queues.values()) while (this.#takeTurn(queue, []) > 0);
     this.#queues.clear();
     this.#parts.clear();
   }
@@ -111,11 +117,27 @@ export class Multiplexer {
     return this.#credit >= windowBytes / 4;
   }
 
-  #enqueue(database: number, frame: IRelayFrame): void {
-    const queue = this.#queues.get(database);
-    if (queue === undefined) this.#queues.set(database, [frame]);
-    else queue.push(frame);
-    this.#deps.unsent.add(database, costOf(frame));
+  /** Moves about `partBytes` to `taken`, and returns their cost. */
+  #takeTurn(queue: Queue, taken: IRelayFrame[]): number {
+    let cost = 0;
+    const take = (unsent: Unsent): void => {
+      const { party, frames } = unsent;
+      // Every frame but a message's last fills a turn.
+      for (const frame of frames.splice(0, 1)) {
+        taken.push(frame);
+        cost += costOf(frame);
+        this.#deps.unsent.add(party.database, -costOf(frame), party.user);
+      }
+      queue.begun = frames.length > 0 ? unsent : undefined;
+    };
+    if (queue.begun !== undefined) take(queue.begun);
+    if (cost >= partBytes) return cost;
+    for (const unsent of queue.waiting) {
+      queue.waiting.delete(unsent);
+      take(unsent);
+      if (cost >= partBytes) break;
+    }
+    return cost;
   }
 
   #flushSoon(): void {

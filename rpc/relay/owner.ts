@@ -9,7 +9,7 @@ import {
   StoppingError,
 } from '../../api/index.ts';
 import type { KvorumError } from '../../base/errors.ts';
-import { FairShare } from '../../base/fair-share.ts';
+import { FairShare, type Party } from '../../base/fair-share.ts';
 import type { CallFailure, CallHead, RequestSink } from '../../net/index.ts';
 import { FrameKind, RelayMessage } from '../../protos/gen/relay.ts';
 import type { IRelayFrame, RelayFrame, RelayOpen } from '../../protos/gen/relay.ts';
@@ -114,7 +114,7 @@ export class RelayOwner {
     if (this.#load.unsent.heldBy(open.database) > 2 * limits.callBytesInFlightMax)
       throw new PeerUnreachableError('too many relayed responses have not been read');
     const handler = this.methods.get(open.path)?.handler;
-    const refusal = this.#findRefusal(open.database, request.length);
+    const refusal = this.#findRefusal(open, request.length);
     const call = new OwnedCall(
       { id, open, head: this.#headOf(open) },
       { entry, load: this.#load, routing: this.#deps.routing, clock: this.#deps.clock },
@@ -128,16 +128,17 @@ export class RelayOwner {
     else call.requests = handler.open(call);
   }
 
-  #findRefusal(database: number, bytes: number): KvorumError | undefined {
+  #findRefusal({ database, user }: Party, bytes: number): KvorumError | undefined {
     if (this.#onDrained !== undefined) return new StoppingError();
     const place = this.#deps.routing.locate(database);
     if (place.kind === 'fenced') return new NoLeaderError(place.reason);
     if (place.kind !== 'here')
       return new DatabaseMovingError(place.kind === 'waiting' ? place.reason : undefined);
     const { calls, requestBytes } = this.#load;
-    if (calls.hasRoom(database) && requestBytes.hasRoom(database, bytes)) return undefined;
+    if (calls.hasRoom(database, 1, user) && requestBytes.hasRoom(database, bytes, user))
+      return undefined;
     const error = new OverloadedError(
-      'too many relayed calls are open: this database is at its share',
+      'too many relayed calls are open: this user or this database is at its share',
     );
     this.#deps.onRefusal(error);
     return error;
@@ -171,7 +172,7 @@ class OwnedCall implements RelayedCall {
   onCancelled: (() => void) | undefined = undefined;
   requests: RequestSink | undefined = undefined;
   readonly #id: number;
-  readonly #database: number;
+  readonly #party: Party;
   readonly #deps: OwnedCallDeps;
   readonly #whenTaken: (() => void)[] = [];
   #keptBytes = 0;
@@ -187,10 +188,10 @@ class OwnedCall implements RelayedCall {
     this.remoteAddress = open.clientAddress;
     this.writeId = open.writeId && decodeSessionRequest(open.writeId);
     this.#id = id;
-    this.#database = open.database;
+    this.#party = { database: open.database, user: open.user };
     this.#deps = deps;
     deps.entry.calls.set(id, this);
-    deps.load.calls.add(open.database, 1);
+    deps.load.calls.add(open.database, 1, open.user);
   }
 
   get isReading(): boolean {
@@ -238,7 +239,7 @@ class OwnedCall implements RelayedCall {
   }
 
   fail({ message, details }: CallFailure): void {
-    const place = this.#deps.routing.locate(this.#database);
+    const place = this.#deps.routing.locate(this.#party.database);
     this.#finish({
       id: this.#id,
       kind: FrameKind.FRAME_KIND_FAILURE,
@@ -251,18 +252,18 @@ class OwnedCall implements RelayedCall {
   #hasRoom({ length }: Uint8Array): boolean {
     return (
       length <= limits.smallResponseBytesMax ||
-      this.#deps.load.unsent.hasRoom(this.#database, length)
+      this.#deps.load.unsent.hasRoom(this.#party.database, length, this.#party.user)
     );
   }
 
   #charge(bytes: number): void {
     if (this.#hasEnded) return;
     this.#keptBytes += bytes;
-    this.#deps.load.requestBytes.add(this.#database, bytes);
+    this.#deps.load.requestBytes.add(this.#party.database, bytes, this.#party.user);
   }
 
   #send(frame: IRelayFrame): void {
-    if (!this.#hasEnded && !this.isCancelled) this.#deps.entry.frames.send(this.#database, frame);
+    if (!this.#hasEnded && !this.isCancelled) this.#deps.entry.frames.send(this.#party, frame);
   }
 
   #finish(last: IRelayFrame): void {
@@ -271,6 +272,6 @@ class OwnedCall implements RelayedCall {
     this.#charge(-this.#keptBytes);
     this.#hasEnded = true;
     this.#deps.entry.calls.delete(this.#id);
-    this.#deps.load.calls.add(this.#database, -1);
+    this.#deps.load.calls.add(this.#party.database, -1, this.#party.user);
   }
 }

@@ -1,6 +1,7 @@
 /** What the parts of the relay share. */
 import type { SessionRequest } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { Party } from '../../base/fair-share.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { MethodHandler, ServerCall } from '../../net/index.ts';
 import type { Gateway, Groups } from '../../service/index.ts';
@@ -63,7 +64,7 @@ export type RelayedMethod = {
 };
 
 /**
- * Returns the database of a call; undefined if this node's handler should respond, as it does to a wrong token. A promise
+ * Returns the party of a call; undefined if this node's handler should respond, as it does to a wrong token. A promise
  * may reject with a `KvorumError`.
  */
-export type FindDatabase = () => number | undefined | Promise<number | undefined>;
+export type FindDatabase = () => Party | undefined | Promise<Party | undefined>;

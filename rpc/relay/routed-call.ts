@@ -14,7 +14,7 @@ import {
 } from '../../api/index.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
-import type { FairShare } from '../../base/fair-share.ts';
+import type { FairShare, Party } from '../../base/fair-share.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { CallFailure, RequestSink, ServerCall } from '../../net/index.ts';
 import type { Group } from '../../protos/gen/groups.ts';
@@ -53,6 +53,7 @@ export class RoutedCall implements Outcomes, RequestSink {
   #resumeReading: (() => void) | undefined;
   #isHalfClosed = false;
   #database = 0;
+  #user: string | undefined;
   #attempt: LocalAttempt | RemoteAttempt | undefined;
   #requests: RequestSink | undefined;
   /** Set when a write first goes to another node. */
@@ -89,13 +90,13 @@ export class RoutedCall implements Outcomes, RequestSink {
   resume(): void {
     this.#timer?.cancel();
     this.#deps.paused.delete(this);
-    const database = this.#find();
-    if (isPromise(database)) {
-      database.then(
+    const party = this.#find();
+    if (isPromise(party)) {
+      party.then(
         (late) => this.#route(late),
         (error: KvorumError) => this.#refuse(error),
       );
-    } else this.#route(database);
+    } else this.#route(party);
   }
 
   /** A local handler ends its own call. */
@@ -181,10 +182,11 @@ export class RoutedCall implements Outcomes, RequestSink {
     else if (!this.#tryAsking(routing.findTarget(this.#database))) this.#endRound(error);
   }
 
-  #route(database: number | undefined): void {
+  #route(party: Party | undefined): void {
     if (this.#hasEnded) return;
-    this.#database = database ?? 0;
-    const place = database === undefined ? undefined : this.#deps.routing.locate(database);
+    this.#database = party?.database ?? 0;
+    this.#user = party?.user;
+    const place = party && this.#deps.routing.locate(party.database);
     if (place === undefined || place.kind === 'here') {
       this.#runHere();
       return;
@@ -264,13 +266,20 @@ export class RoutedCall implements Outcomes, RequestSink {
     const { clock, lines } = this.#deps;
     const { path, handler, isWrite, isLongLived } = this.#method;
     const { head, remoteAddress } = this.#call;
-    if (!lines.unsent.hasRoom(this.#database, frameCostBytes + (this.#request?.length ?? 0))) {
+    if (
+      !lines.unsent.hasRoom(
+        this.#database,
+        frameCostBytes + (this.#request?.length ?? 0),
+        this.#user,
+      )
+    ) {
       this.#refuse(new OverloadedError('too many requests are waiting to be sent to other groups'));
       return;
     }
     const open = {
       path,
       database: this.#database,
+      user: this.#user,
       authorization: head.authorization,
       choice: head.database,
       clientAddress: remoteAddress,
@@ -352,11 +361,11 @@ export class RoutedCall implements Outcomes, RequestSink {
   #tryStalling(): boolean {
     if (this.#leaveStalled !== undefined) return true;
     const { stalled } = this.#deps;
-    const database = this.#database;
+    const [database, user] = [this.#database, this.#user];
     const weight = 1 + Math.floor((this.#request?.length ?? 0) / stalledUnitBytes);
-    if (!stalled.hasRoom(database, weight)) return false;
-    stalled.add(database, weight);
-    this.#leaveStalled = () => stalled.add(database, -weight);
+    if (!stalled.hasRoom(database, weight, user)) return false;
+    stalled.add(database, weight, user);
+    this.#leaveStalled = () => stalled.add(database, -weight, user);
     return true;
   }
 

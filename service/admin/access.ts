@@ -9,6 +9,7 @@
  */
 import { createHash } from 'node:crypto';
 import { asClusterId, asMonotonicMs, type ClusterId, type MonotonicMs } from '../../base/brand.ts';
+import type { Party } from '../../base/fair-share.ts';
 import type { Clock } from '../../base/clock.ts';
 import { defaultDatabaseName, type CatalogReads } from '../../storage/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
@@ -196,12 +197,13 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return this.#isReplaying() ? undefined : this.#findValid(credentials, httpRules);
   }
 
-  databaseOf(credentials: Credentials): number {
+  partyOf(credentials: Credentials): Party {
     const holder = this.#findValid(credentials, grpcRules);
     const { database } = credentials;
     const own = holder?.database ?? 0;
-    if (database === undefined || this.#isConfined(holder, 'data')) return own;
-    return this.#findDatabase(database, 'data') ?? own;
+    if (database === undefined || this.#isConfined(holder, 'data'))
+      return { database: own, user: holder?.prefixes?.user };
+    return { database: this.#findDatabase(database, 'data') ?? own };
   }
 
   /** Returns the token that a call carries; a stored token may have expired. This authorizes nothing. */

@@ -11,6 +11,7 @@ import type { Reading } from './holder-read.ts';
 import { LocalReads, type WithStaleness } from './local-reads.ts';
 import { denyUngranted, NarrowedReads } from './narrowed-reads.ts';
 import { readBlobPart, type BlobPart, type BlobPosition } from './read-blob.ts';
+import { withPortableValues } from './user-values.ts';
 
 /** What handlers keep of the gateway: nothing that reads or writes an entry. */
 export type HandlerGateway = Omit<Gateway, 'write' | 'state'> & {
@@ -137,8 +138,10 @@ export class ClientData {
     times: RequestTimes,
   ): Promise<CommandResult> {
     if (isReadOnly || command.database !== database) denyUngranted();
-    if (command.kind === 'atomic') prefixes?.requireCommit(command);
-    else if (prefixes !== undefined && !keylessKinds.has(command.kind)) denyUngranted();
-    return this.#gateway.write(command, prefixes ? { user: prefixes.user, ...times } : times);
+    if (prefixes === undefined) return this.#gateway.write(command, times);
+    if (command.kind === 'atomic') prefixes.requireCommit(command);
+    else if (!keylessKinds.has(command.kind)) denyUngranted();
+    const checked = command.kind === 'atomic' ? withPortableValues(command) : command;
+    return this.#gateway.write(checked, { user: prefixes.user, ...times });
   }
 }

@@ -36,6 +36,7 @@ import type {
 } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import { ReadMeter } from '../usage/read-meter.ts';
+import { UserRecords } from '../usage/user-records.ts';
 import { WriteGate, type GatedWrite } from '../usage/write-gate.ts';
 import { SetBatchers } from './set-batcher.ts';
 import { LeaderWaiters } from './leader-waiters.ts';
@@ -44,7 +45,7 @@ import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
 import { Resolver } from './resolver.ts';
 import { awaitClusterVersion } from './version-gate.ts';
-import { databaseOf } from './write-costs.ts';
+import { databaseOf, deletedRangesOf } from './write-costs.ts';
 
 /** The part of the Raft node that the gateway uses. */
 export type GatewayNode = Pick<
@@ -88,6 +89,7 @@ export class RequestGateway implements Gateway {
   readonly throttle: Pick<WriteGate, 'allow'>;
   readonly reads: ReadMeter;
   readonly #gate: WriteGate;
+  readonly #userRecords: UserRecords;
   readonly #resolver: Resolver;
   /** Waiting and pending writes, and batched sets. */
   readonly #inFlight = new FairShare(writesInFlightMax);
@@ -109,6 +111,7 @@ export class RequestGateway implements Gateway {
     const { clock } = deps;
     this.reads = new ReadMeter(deps);
     this.#gate = new WriteGate(deps);
+    this.#userRecords = new UserRecords(deps);
     this.throttle = this.#gate;
     this.#appliedWaiters = new AppliedWaiters(deps);
     this.#leaderWaiters = new LeaderWaiters(deps);
@@ -117,7 +120,7 @@ export class RequestGateway implements Gateway {
       ...deps,
       node: () => this.#requireNode(),
       isFenced: () => this.isFenced,
-      findRefusal: (command) => this.#findRefusal(command),
+      findRefusal: (command, user) => this.#findRefusal(command, user),
       resolver: this.#resolver,
       inFlight: this.#inFlight,
       leaderWaiters: this.#leaderWaiters,
@@ -237,7 +240,7 @@ export class RequestGateway implements Gateway {
     if (decoded instanceof KvorumError) {
       return { kind: 'refused', code: 'INVALID_REQUEST', message: decoded.message };
     }
-    const refusal = this.#findRefusal(decoded);
+    const refusal = this.#findRefusal(decoded, user);
     if (refusal !== undefined)
       return { kind: 'refused', code: refusal.code, message: refusal.message };
     const gated = this.#weigh(decoded, user);
@@ -345,13 +348,16 @@ export class RequestGateway implements Gateway {
     return result;
   }
 
-  #findRefusal(command: ClientCommand): KvorumError | undefined {
+  #findRefusal(command: ClientCommand, user: string | undefined): KvorumError | undefined {
     if (
       (command.kind === 'atomic' || command.kind === 'writeBlob') &&
       this.#deps.holdsWrites?.(command.database) === true
     )
       return new DatabaseMovingError();
-    if (deletesRange(command) && this.state.mustAwaitReclaim(databaseOf(command))) {
+    if (
+      deletedRangesOf(command) > 0 &&
+      this.state.mustAwaitReclaim(databaseOf(command), user !== undefined)
+    ) {
       return new OverloadedError(
         'too many deleted ranges are still being reclaimed; try again later',
       );
@@ -362,7 +368,7 @@ export class RequestGateway implements Gateway {
       !changesAccess(command) &&
       this.#deps.crowdsDisk?.(databaseOf(command)) === true;
     if ((fullDisks.length === 0 && !isCrowding) || !storesMore(command) || this.#isRepeat(command))
-      return undefined;
+      return user === undefined ? undefined : this.#userRecords.take(command, user);
     if (fullDisks.length > 0) return DiskFullError.of(fullDisks.map((id) => this.#deps.nameOf(id)));
     return new DiskFullError(
       'the disk of this node is getting full and this database is the largest, so nothing was written: the remaining space is kept for the others until you free some',
@@ -410,8 +416,4 @@ export class RequestGateway implements Gateway {
     if (this.#node === undefined) throw new StoppingError();
     return this.#node;
   }
-}
-
-function deletesRange(command: ClientCommand): boolean {
-  return command.kind === 'atomic' && command.mutations.some(({ kind }) => kind === 'deleteRange');
 }

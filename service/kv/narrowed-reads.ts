@@ -54,7 +54,7 @@ export class NarrowedReads implements KeyReads {
 
   viewFor(lists: readonly PlannedList[]): ReadView {
     for (const list of lists) this.#prefixesIn(list.database).requireList(list);
-    const view = this.#state.viewFor(lists);
+    const view = this.#state.viewFor(lists, this.#prefixes.user);
     return {
       appliedIndex: view.appliedIndex,
       scan: (range) =>

@@ -100,7 +100,10 @@ export type PendingWritesDeps = {
   readonly resolver: Pick<Resolver, 'propose'>;
   readonly isFenced: () => boolean;
   /** On the leader: returns an error if the cluster has no capacity for the command. */
-  readonly findRefusal: (command: ClientCommand) => KvorumError | undefined;
+  readonly findRefusal: (
+    command: ClientCommand,
+    user: string | undefined,
+  ) => KvorumError | undefined;
   /** Counts the pending writes. */
   readonly inFlight: FairShare;
   readonly leaderWaiters: LeaderWaiters;
@@ -215,7 +218,7 @@ export class PendingWrites {
     const node = this.#deps.node();
     const { role, term, leader } = node.leadership();
     if (role === 'leader') {
-      const refusal = this.#deps.findRefusal(write.command);
+      const refusal = this.#deps.findRefusal(write.command, write.user);
       if (refusal !== undefined) {
         this.#reject(write, refusal);
         return;

@@ -72,8 +72,8 @@ export class RecordedReads implements KeyReads {
     return list;
   }
 
-  viewFor(lists: readonly PlannedList[]): ReadView {
-    const view = this.#state.viewFor(lists);
+  viewFor(lists: readonly PlannedList[], user?: string): ReadView {
+    const view = this.#state.viewFor(lists, user);
     for (const list of lists) {
       this.#enter(list.database);
       this.#addIndex(list.database, this.#state.indexOfRange(list));

@@ -144,7 +144,7 @@ export class Resolver {
     for (const [position, { range }] of command.checks.entries())
       if (range !== undefined)
         ranges.set(position, state.trackedRanges().add(command.database, range));
-    const view = state.view();
+    const view = state.view(commit.user);
     try {
       for (const range of ranges.values()) if (this.#commits.has(commit)) await range.scan(view);
     } finally {

@@ -4,9 +4,9 @@ import type { KvReads } from '../ports/gateway.ts';
 /** Exposes the reads of a state machine. `wrapView` lets the node schedule the scans of its views. */
 export function readsOf(
   machine: KvStateMachine,
-  wrapView: (view: ReadView) => ReadView = (view) => view,
+  wrapView: (view: ReadView, user?: string) => ReadView = (view) => view,
 ): KvReads {
-  const view = (): ReadView => wrapView(machine.openView());
+  const view = (user?: string): ReadView => wrapView(machine.openView(), user);
   return {
     get appliedIndex() {
       return machine.lastApplied;
@@ -17,7 +17,7 @@ export function readsOf(
     get now() {
       return machine.now;
     },
-    mustAwaitReclaim: (database) => machine.mustAwaitReclaim(database),
+    mustAwaitReclaim: (database, isUser) => machine.mustAwaitReclaim(database, isUser),
     get hasDeadlines() {
       return machine.expiringCount > 0;
     },
@@ -38,7 +38,7 @@ export function readsOf(
     indexOfRange: (range) => machine.indexOfRange(range),
     linksOf: (database, keys) => machine.linksOf(database, keys),
     view,
-    viewFor: view,
+    viewFor: (_, user) => view(user),
     trackedRanges: () => machine.trackedRanges,
     touchesOf: (entry) => machine.touchesOf(entry),
   };

@@ -43,6 +43,10 @@ function storedBytes(command: ClientCommand): number {
   return bytes;
 }
 
+export function deletedRangesOf(command: ClientCommand): number {
+  return sumOf(command, ({ kind }) => Number(kind === 'deleteRange'));
+}
+
 function sumOf(command: ClientCommand, costOf: (mutation: Mutation) => number): number {
   if (command.kind !== 'atomic') return 0;
   return command.mutations.reduce((sum, each) => sum + costOf(each), 0);

@@ -1,5 +1,6 @@
 /** Authorization against this node's copy of the replicated catalog, which may lag slightly (U-3). */
 import type { MonotonicMs } from '../../base/brand.ts';
+import type { Party } from '../../base/fair-share.ts';
 import type { KeyPrefixes } from '../admin/key-prefixes.ts';
 
 /** The headers that determine a call's access. An empty value means that the header was repeated. */
@@ -61,8 +62,8 @@ export interface CallGuard {
   prepare?(credentials: Credentials): Promise<unknown> | undefined;
   /** Returns true if the port is open or the call has a valid token. This authorizes nothing. */
   isAuthenticated(credentials: Credentials): boolean;
-  /** Returns the database whose share of the node an authenticated call counts against. This authorizes nothing. */
-  databaseOf?(credentials: Credentials): number;
+  /** Returns whose share of the node an authenticated call counts against. This authorizes nothing. */
+  partyOf?(credentials: Credentials): Party;
 }
 
 /** What the HTTP port needs. */

@@ -65,7 +65,7 @@ export interface KeyReads {
   /** Returns the first entries of a recently listed range from the cache. Undefined means: scan a view. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined;
   /** Opens a snapshot of the current state in which the caller scans only `lists`. The caller must close it. */
-  viewFor(lists: readonly PlannedList[]): ReadView;
+  viewFor(lists: readonly PlannedList[], user?: string): ReadView;
 }
 
 /** This node's applied state. */
@@ -75,7 +75,7 @@ export interface KvReads
   /** Log time. */
   readonly now: number;
   /** So many deleted ranges are still being reclaimed that further ones of this database should wait. */
-  readonly mustAwaitReclaim: (database: number) => boolean;
+  readonly mustAwaitReclaim: (database: number, isUser?: boolean) => boolean;
   readonly hasIdempotencyKey: (
     database: number,
     key: Uint8Array,
@@ -92,8 +92,8 @@ export interface KvReads
   serves(database: number): boolean;
   /** Also serves a blob that its key has recently given up. */
   readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined;
-  /** Opens a snapshot of the current state, which the caller must close. */
-  view(): ReadView;
+  /** Opens a snapshot of the current state, which the caller must close. Its scans take the turns of `user`. */
+  view(user?: string): ReadView;
   /** Returns what an unapplied entry may change (G-7). */
   touchesOf(entry: Entry): Touches;
   trackedRanges(): KvStateMachine['trackedRanges'];

@@ -7,7 +7,7 @@
  */
 import { writesInFlightMax } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { FairShare, partyOf } from '../../base/fair-share.ts';
+import { FairShare, partyKeyOf } from '../../base/fair-share.ts';
 import type { RateLimit } from './rate-limit.ts';
 
 /** What a database's backend may start in one round, and its users together. */
@@ -63,7 +63,7 @@ export class DatabaseQueues {
 
   /** True if a new request must wait behind others, or for the rate limit. */
   mustWait(database: number, user?: string): boolean {
-    const queue = this.#queues.get(partyOf(database, user));
+    const queue = this.#queues.get(partyKeyOf(database, user));
     return (queue?.eligible.size ?? 0) > 0 || this.#rate.delayMs(database, 0, user) > 0;
   }
 
@@ -71,7 +71,7 @@ export class DatabaseQueues {
     // The other half of the time is for the request itself.
     const waitMs = Math.max(0, Math.min(waitMsMax, (deadline - this.#clock.monotonic()) / 2));
     const { user } = waiter;
-    const queue = this.#queues.get(partyOf(database, user)) ?? emptyQueue(database, user);
+    const queue = this.#queues.get(partyKeyOf(database, user)) ?? emptyQueue(database, user);
     const rateMs = this.#rateDelayMs(queue, waiter, queue.tokens);
     // A hopeless wait could outlast the deadline of a forwarded write, whose outcome would then be unknown.
     if (waitMs <= rateMs || !this.#share.hasRoom(database, 1, user)) {
@@ -199,7 +199,7 @@ export class DatabaseQueues {
 
 function emptyQueue(database: number, user: string | undefined): Queue {
   return {
-    key: partyOf(database, user),
+    key: partyKeyOf(database, user),
     database,
     user,
     waiters: new Map(),

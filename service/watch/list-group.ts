@@ -151,7 +151,7 @@ export class ListGroup {
     this.#marks?.close();
     this.#marks = marks;
     if (isBuilding) return 'building';
-    const page = await readPage(gateway.state, query);
+    const page = await readPage(gateway.state, query, this.user);
     marks.onRead(page.entries, page.entries.length === query.limit);
     // An expiry changes the page before any write does, and the new marks may not cover the old page.
     if (!isWhole && page.digest !== (this.#digest ?? page.digest)) this.#isChanged = true;

@@ -8,7 +8,7 @@
  * A user's waiters are held while the user is over the rate of reads (U-4). They stay due, so no change is lost.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
-import { partyOf } from '../../base/fair-share.ts';
+import { partyKeyOf } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
 import type { CatalogReads } from '../../storage/index.ts';
 import type { ClientReads } from '../ports/gateway.ts';
@@ -56,7 +56,7 @@ export class WaitQueue {
   readonly #deps: WaitQueueDeps;
   readonly #waiters = new Set<Waiter>();
   readonly #queue = new Turns<Waiter>();
-  /** By `partyOf`. */
+  /** By `partyKeyOf`. */
   readonly #holds = new Map<number | string, Hold>();
   /** The catalog, and its version, at the last `onApplied`. */
   #catalog: Pick<CatalogReads, 'version'>;
@@ -196,7 +196,7 @@ export class WaitQueue {
   }
 
   #holdOf({ database, user }: Waiter): Hold | undefined {
-    return this.#holds.size === 0 ? undefined : this.#holds.get(partyOf(database, user));
+    return this.#holds.size === 0 ? undefined : this.#holds.get(partyKeyOf(database, user));
   }
 
   /** Held waiters keep their order, so that a user's busy stream cannot starve the user's other streams. */
@@ -216,7 +216,7 @@ export class WaitQueue {
     const { clock, reads } = this.#deps;
     const delayMs = reads.streamDelayMs(database, user);
     if (delayMs === 0) return undefined;
-    const key = partyOf(database, user);
+    const key = partyKeyOf(database, user);
     const waiters = new Set<Waiter>();
     const timer = clock.after(Math.max(delayMs, holdMsPerWaiter * this.size), () => {
       this.#holds.delete(key);

@@ -1,13 +1,17 @@
 import { execFileSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { deserializeOrThrow, serialize } from '../../api/values/index.ts';
+import { deserializeOrThrow, PortableValues, serialize } from '../../api/values/index.ts';
 import { decodeJsonMessage, encodeJsonValue } from '../../rpc/codec/json-codec.ts';
+import { acceptedMutants, modestValues } from '../api/values/mutated.ts';
 import { observe, values } from '../api/values/samples.ts';
 import { denoPath } from './client-process.ts';
 
 /** Runs `program` with the serializer of Deno's KV as `read` and `write`, and deserializes what it writes. */
-function runInDeno(program: string): unknown[] {
+function runInDeno(
+  program: string,
+  read: (bytes: Uint8Array) => unknown = deserializeOrThrow,
+): unknown[] {
   const input = `
     const { core } = Deno[Deno.internal];
     const read = (hex) => core.deserialize(Uint8Array.fromHex(hex), { forStorage: true });
@@ -20,7 +24,7 @@ function runInDeno(program: string): unknown[] {
   return String(output)
     .trim()
     .split('\n')
-    .map((hex) => deserializeOrThrow(Buffer.from(hex, 'hex')));
+    .map((hex) => read(Buffer.from(hex, 'hex')));
 }
 
 test('any value is the same after Deno has read and written it', () => {
@@ -44,6 +48,33 @@ test('Deno reads what is written as JSON', () => {
   expect(runInDeno(lines.join('\n')).map((value) => observe(value))).toEqual(
     stored.map((bytes) => observe(deserializeOrThrow(bytes))),
   );
+});
+
+test('a user may store what Deno writes, unchanged', () => {
+  const lines = fc
+    .sample(modestValues, { seed: 5, numRuns: 200 })
+    .map((value) => `write(read('${Buffer.from(serialize(value)).toString('hex')}'));`);
+  lines.push(
+    `write([new DOMException('late'), new AggregateError([], 'all', { cause: 1 }), [1, , 2.5], new Date(NaN)]);`,
+  );
+  const kept = runInDeno(
+    lines.join('\n'),
+    (bytes) => new PortableValues().require(bytes) === bytes,
+  );
+  expect(kept).toEqual(lines.map(() => true));
+});
+
+test('Deno reads whatever a user may store', () => {
+  const deepest = ['[', '{"a":'].map((open, at) =>
+    serialize(JSON.parse(`${open.repeat(512)}1${']}'.charAt(at).repeat(512)}`)),
+  );
+  const stored = [...acceptedMutants(2, 300), ...deepest].map((bytes) =>
+    Buffer.from(bytes).toString('hex'),
+  );
+  const failed = runInDeno(
+    `for (const hex of ${JSON.stringify([...stored, '7b7d'])}) try { read(hex); } catch { write(hex); }`,
+  );
+  expect(failed).toEqual(['7b7d']);
 });
 
 test("references to Deno's host object and past it are read", () => {

@@ -1,6 +1,7 @@
 /** Converts the messages of the JSON services in time slices, and bounds the memory of those that wait. */
 import { AnswerTooLargeError, limits, OverloadedError } from '../../../api/index.ts';
 import { invariant } from '../../../base/invariant.ts';
+import type { Party } from '../../../base/fair-share.ts';
 import type { Codec } from '../../../protos/codec.ts';
 import { convertFields } from '../../codec/json-fields.ts';
 import { encodeResponse } from '../../codec/messages.ts';
@@ -24,23 +25,19 @@ export class Converter {
   }
 
   /** Converts a decoded request in place. */
-  async toBinary(database: number, request: unknown, check: Check): Promise<void> {
-    await this.#pacer.run(database, stepsOf(request, check));
+  async toBinary(party: Party, request: unknown, check: Check): Promise<void> {
+    await this.#pacer.run(party, stepsOf(request, check));
   }
 
-  async toJson(
-    database: number,
-    forms: Forms,
-    response: object,
-    check?: Check,
-  ): Promise<Uint8Array> {
+  async toJson(party: Party, forms: Forms, response: object, check?: Check): Promise<Uint8Array> {
     const bytes = encodeResponse(forms.binary, response);
     // A refusal would hide the outcome of a write, or lose a delivery.
     const mayFail = forms.binary.access !== 'write';
+    const { database, user } = party;
     let held = 0;
     const hold = (more: number): void => {
       held += more;
-      this.#pacer.heldBytes.add(database, more);
+      this.#pacer.heldBytes.add(database, more, user);
       check?.();
       if (!mayFail || held <= limits.smallResponseBytesMax) return;
       if (held - bytes.length > limits.jsonMessageCharactersMax) {
@@ -48,17 +45,17 @@ export class Converter {
           `the response has over ${limits.jsonMessageCharactersMax} characters of JSON; request fewer keys`,
         );
       }
-      if (!this.#pacer.heldBytes.hasRoom(database, 0)) {
+      if (!this.#pacer.heldBytes.hasRoom(database, 0, user)) {
         throw new OverloadedError(
-          'too many responses are being converted to JSON: this database is at its share; retry later',
+          'too many responses are being converted to JSON: this user or this database is at its share; retry later',
         );
       }
     };
     try {
       hold(bytes.length);
-      return await this.#pacer.run(database, recode(forms, bytes, hold));
+      return await this.#pacer.run(party, recode(forms, bytes, hold));
     } finally {
-      this.#pacer.heldBytes.add(database, -held);
+      this.#pacer.heldBytes.add(database, -held, user);
     }
   }
 }

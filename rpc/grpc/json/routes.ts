@@ -12,6 +12,7 @@ import {
 } from '../../../api/index.ts';
 import type { Method } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
+import type { Party } from '../../../base/fair-share.ts';
 import { Indexes } from '../../../protos/gen/index_json.ts';
 import { MutationKind } from '../../../protos/gen/kv.ts';
 import { KV } from '../../../protos/gen/kv_json.ts';
@@ -42,15 +43,15 @@ export function jsonRoutesOf(
 
 function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clock): Route {
   const forms = { binary, json };
-  const toBinary = async (database: number, request: unknown, deadline: number): Promise<void> =>
-    await converter.toBinary(database, request, () => {
+  const toBinary = async (party: Party, request: unknown, deadline: number): Promise<void> =>
+    await converter.toBinary(party, request, () => {
       if (clock.monotonic() >= deadline) throw new DeadlineExceededError('not-applied');
     });
-  async function* toJson(database: number, messages: Stream): Stream {
+  async function* toJson(party: Party, messages: Stream): Stream {
     for await (const message of messages) {
       yield isLast(message)
-        ? { last: await converter.toJson(database, forms, message.last) }
-        : await converter.toJson(database, forms, message);
+        ? { last: await converter.toJson(party, forms, message.last) }
+        : await converter.toJson(party, forms, message);
     }
   }
   if (binary.streams === 'both') {
@@ -59,7 +60,7 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
       return {
         take: (bytes) => session.take(bytes),
         finish: () => session.finish(),
-        messages: () => toJson(call.grant.database, session.messages()),
+        messages: () => toJson(call.grant, session.messages()),
       };
     };
     return { ...binary, handle };
@@ -75,9 +76,9 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
   if (binary.audit !== undefined) return binary;
   if (binary.streams === 'none') {
     const handle: typeof binary.handle = async (request, deadline, access, caller) => {
-      await toBinary(access.database, request, deadline);
+      await toBinary(access, request, deadline);
       return await converter.toJson(
-        access.database,
+        access,
         forms,
         await binary.handle(request, deadline, access, caller),
       );
@@ -85,8 +86,8 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
     return { ...binary, request: json.request, handle, toAudited: rangeDeletionsOf };
   }
   const handle: typeof binary.handle = async function* (request, deadline, access, caller) {
-    await toBinary(access.database, request, deadline);
-    yield* toJson(access.database, binary.handle(request, deadline, access, caller));
+    await toBinary(access, request, deadline);
+    yield* toJson(access, binary.handle(request, deadline, access, caller));
   };
   return { ...binary, request: json.request, handle };
 }
@@ -105,7 +106,7 @@ function adaptLongLived(
       sink.end(error);
     };
     const write = async (message: Uint8Array, onSent: () => void): Promise<void> => {
-      const converted = await converter.toJson(call.grant.database, forms, message, check);
+      const converted = await converter.toJson(call.grant, forms, message, check);
       check();
       if (!sink.tryWrite(converted, onSent)) throw new OverloadedError(unreadResponsesMessage);
     };
@@ -114,7 +115,7 @@ function adaptLongLived(
       return true;
     };
     const open = async (): Promise<void> => {
-      await converter.toBinary(call.grant.database, request, check);
+      await converter.toBinary(call.grant, request, check);
       check();
       const stream = binary.handle(request, call, { isTimed: sink.isTimed, tryWrite, end });
       abort.signal.addEventListener('abort', () => stream.close());

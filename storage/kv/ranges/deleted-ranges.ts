@@ -60,9 +60,10 @@ export class DeletedRanges {
   }
 
   /** The slot's clients should wait with further deletions. The other half of its share is for those already proposed. */
-  isBehind(slot: number | undefined): boolean {
+  isBehind(slot: number | undefined, isUser = false): boolean {
     if (slot === undefined) return this.#tombstones.length >= tombstonesMax / 2;
-    return !this.canAdd(this.countOf(slot) / 2 + 1, slot);
+    // Users wait from a quarter on, which leaves room for the backend (U-4).
+    return !this.canAdd(this.countOf(slot) * (isUser ? 1.5 : 0.5) + 1, slot);
   }
 
   /** A new tombstone may split an older one, so each range needs two places. With `slot`, the limit is shared fairly. */

@@ -124,10 +124,10 @@ export abstract class StateQueries {
   }
 
   /** If true, the database's further range deletions should wait. */
-  mustAwaitReclaim(database: number): boolean {
+  mustAwaitReclaim(database: number, isUser = false): boolean {
     const isShared = this.state.clusterVersion >= featureVersions.usage;
     const slot = isShared ? this.catalog.slots.of(database) : undefined;
-    return this.state.executor.deletedRanges.isBehind(slot);
+    return this.state.executor.deletedRanges.isBehind(slot, isUser);
   }
 
   /** Do not retain the result: installing a snapshot replaces it. */

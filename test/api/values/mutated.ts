@@ -3,6 +3,11 @@ import * as fc from 'fast-check';
 import { PortableValues, serialize, tags, Unreadable } from '../../../api/values/index.ts';
 import { values } from './samples.ts';
 
+/** Without huge sparse arrays, and with too few containers for references to multiply. */
+export const modestValues = values.filter(
+  (parts) => parts.length < 10 && !parts.some((part) => Array.isArray(part) && part.length > 1000),
+);
+
 const byte = fc.oneof(
   fc.nat(4),
   fc.nat(255),

@@ -11,8 +11,8 @@ import {
 import { encodeJsonValue } from '../../../rpc/codec/json-codec.ts';
 import { parseValue } from '../../../storage/kv/indexes/fields-parser.ts';
 import { valueToTyped } from '../../../tools/transfer/ndjson/typed-writer.ts';
-import { acceptedMutants } from './mutated.ts';
-import { observe, serializeInV8, values } from './samples.ts';
+import { acceptedMutants, modestValues } from './mutated.ts';
+import { observe, serializeInV8 } from './samples.ts';
 
 const portable = (bytes: Uint8Array) => new PortableValues().require(bytes);
 const raw = (content: string) => Buffer.from(`\u00FF\u000F${content}`, 'latin1');
@@ -20,20 +20,16 @@ const times = <T>(length: number, make: (at: number) => T) =>
   Array.from({ length }, (_, at) => make(at));
 const nest = (levels: number, wrap: (inner: unknown) => unknown): unknown =>
   levels === 0 ? 1 : wrap(nest(levels - 1, wrap));
-const isHuge = (part: unknown) => Array.isArray(part) && part.length > 1000;
 
 test('what V8 and our serializer write is accepted, and keeps its contents', () => {
-  const property = fc.property(
-    values.filter((parts) => !parts.some(isHuge)),
-    (value) => {
-      const ours = serialize(value);
-      expect(portable(ours)).toBe(ours);
-      const theirs = serializeInV8(value);
-      expect(observe(deserializeOrThrow(portable(theirs)))).toEqual(
-        observe(deserializeOrThrow(theirs)),
-      );
-    },
-  );
+  const property = fc.property(modestValues, (value) => {
+    const ours = serialize(value);
+    expect(portable(ours)).toBe(ours);
+    const theirs = serializeInV8(value);
+    expect(observe(deserializeOrThrow(portable(theirs)))).toEqual(
+      observe(deserializeOrThrow(theirs)),
+    );
+  });
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
 

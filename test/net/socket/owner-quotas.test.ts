@@ -8,8 +8,14 @@ import { TurningClock } from '../../support/manual-clock.ts';
 import { framed } from '../../support/rpc/raw-client.ts';
 import { bounds, testHandlers } from '../http2/server-support.ts';
 
+/** The token is a database's number, and perhaps a user. */
+function partyOf(token = '') {
+  const [database, user] = token.split(' ');
+  return { database: Number(database), user };
+}
+
 /** Resolves with the status message, which is empty on success. The token is the owner. */
-async function call(session: ClientHttp2Session, owner: number, path: string, bytes = 0) {
+async function call(session: ClientHttp2Session, owner: number | string, path: string, bytes = 0) {
   const stream = session.request({
     ':method': 'POST',
     ':path': path,
@@ -46,7 +52,7 @@ describe.each([
         auth: {
           unauthenticated: { bounds, load: { ...nothing } },
           isAuthenticated: () => true,
-          ownerOf: ({ authorization }) => Number(authorization),
+          ownerOf: ({ authorization }) => partyOf(authorization),
         },
       },
     );
@@ -72,6 +78,18 @@ describe.each([
     await expect.poll(() => held.length).toBe(8);
     expect(await call(session, 1, '/t/Echo')).toMatch(/too many calls.*share: true/);
     expect(await call(session, 2, '/t/Echo')).toBe('');
+  });
+
+  test.each([
+    ['calls', { callsMax: 25 }],
+    ['requests', { requestBytesMax: 25_500 }],
+    ['connections', { connectionsMax: 32 }],
+  ])('one user leaves %s for another user and the backend', async (what, change) => {
+    const { held, open } = await start(change);
+    for (let count = 0; count < 16; count += 1) void call(open(), '1 ada', '/t/Hold', 1000);
+    await expect.poll(() => held.length).toBe(16);
+    expect(await call(open(), '1 ada', '/t/Echo', 1000)).toContain(`too many ${what}`);
+    for (const other of ['1 bob', '1']) expect(await call(open(), other, '/t/Echo', 1000)).toBe('');
   });
 
   test('shares the bytes of requests', async () => {
@@ -112,7 +130,7 @@ test.each([
 ])('the HTTP port shares %s, between its versions too', async (_, small) => {
   const { server, port, held } = await startPort({
     bounds: small,
-    admit: ({ header }) => Number(header('authorization')),
+    admit: ({ header }) => partyOf(header('authorization')),
   });
   const session = connect(`http://127.0.0.1:${port}`).on('error', () => undefined);
   onTestFinished(async () => {
@@ -133,10 +151,27 @@ test.each([
   expect([await statusOf(1), await statusOf(2)]).toEqual(['503', '200']);
 });
 
+test("a user's unread responses count for the database, also after idle users were dropped", () => {
+  const pool = { bounds: { ...bounds, responseBytesMax: 1000 }, load: { ...nothing } };
+  const quotas = new OwnerQuotas(pool, undefined);
+  const of = (token: string) => quotas.of(partyOf(token));
+  const idle = of('1 idle');
+  Object.assign(of('1 ada').load, { calls: 1, responseBytes: 640 });
+  for (let user = 0; user < 2000; user += 1) of(`1 ${user}`);
+  expect(of('1 idle')).not.toBe(idle);
+  const left = ['1 ada', '1 bob', '1'].map(
+    (token) => of(token).bounds.responseBytesMax - of(token).load.responseBytes,
+  );
+  expect([left, pool.load.responseBytes]).toEqual([[0, 128, 360], 640]);
+});
+
 test('idle quotas are dropped, and busy ones are kept', () => {
   const quotas = new OwnerQuotas({ bounds, load: { ...nothing } }, undefined);
-  const [idle, busy] = [quotas.of(0), quotas.of(1)];
+  const [idle, busy] = [quotas.of({ database: 0 }), quotas.of({ database: 1 })];
   busy.load.calls += 1;
-  for (let owner = 2; owner < 2000; owner += 1) quotas.of(owner);
-  expect([quotas.of(0) === idle, quotas.of(1) === busy]).toEqual([false, true]);
+  for (let owner = 2; owner < 2000; owner += 1) quotas.of({ database: owner });
+  expect([quotas.of({ database: 0 }) === idle, quotas.of({ database: 1 }) === busy]).toEqual([
+    false,
+    true,
+  ]);
 });

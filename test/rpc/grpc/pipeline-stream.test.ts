@@ -65,7 +65,7 @@ function open(
       return response;
     },
     load,
-    databaseOf: () => 0,
+    partyOf: () => ({ database: 0 }),
     isAuthenticated: () => isAuthenticated,
     toFailure: (error) => describeFailure(error, undefined),
     toCallFailure: (error) => {

@@ -15,7 +15,10 @@ test('costly conversions take turns with each other and with the event loop', as
     }
     return name;
   }
-  const results = Promise.all([pacer.run(0, convert('a')), pacer.run(0, convert('b'))]);
+  const results = Promise.all([
+    pacer.run({ database: 0 }, convert('a')),
+    pacer.run({ database: 0 }, convert('b')),
+  ]);
   await clock.run();
   expect(await results).toEqual(['a', 'b']);
   expect(order.join('')).toBe('a.a.b.a.b.b.');
@@ -30,7 +33,7 @@ test("a conversion does not wait for another database's backlog", async () => {
     order.push(database);
     yield;
   }
-  for (const database of [1, 1, 1, 1, 1, 2]) void pacer.run(database, convert(database));
+  for (const database of [1, 1, 1, 1, 1, 2]) void pacer.run({ database }, convert(database));
   await clock.run();
   expect(order).toEqual([1, 1, 2, 1, 1, 1]);
 });

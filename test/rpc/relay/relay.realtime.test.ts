@@ -196,7 +196,9 @@ describe('failures', () => {
       call.fail({ code: 8, ...encodeFailure(new OverloadedError('full'), 'leader:1') });
     const seen: unknown[] = [];
     const fail = ({ details }: CallFailure) => seen.push(details && decodeFailureDetail(details));
-    world.node('1a').relay.route('read', { ...recordingCall().call, fail }, () => 1, Buffer.of());
+    world
+      .node('1a')
+      .relay.route('read', { ...recordingCall().call, fail }, () => ({ database: 1 }), Buffer.of());
     await world.clock.run();
     expect(seen).toEqual([{ code: 'OVERLOADED', outcome: 'not-applied', retryable: true }]);
   });
@@ -278,6 +280,24 @@ describe('bounds', () => {
     await world.clock.run();
     expect(sizes.indexOf(0)).toBe(0);
     expect(large.filter(([text]) => text === request.toString())).toHaveLength(4);
+  });
+
+  test("one user's requests leave room and turns for another user and the backend", async () => {
+    await world.ask('read');
+    const sizes: number[] = [];
+    world.node('2a').handle = (_, bytes) => sizes.push(bytes.length);
+    const send = () =>
+      Array.from({ length: 70 }, () => world.call('read', { user: 'ada', request }).seen);
+    const first = send();
+    world.call('read', { user: 'bob', request: Buffer.alloc(1) });
+    world.call('read');
+    await world.clock.run();
+    expect([sizes.slice(0, 3), first.flat().length]).toEqual([[0, request.length, 1], 30]);
+    // The owner still holds the first 40.
+    const second = send();
+    const other = world.call('read', { user: 'bob', request });
+    await world.clock.run();
+    expect([second.flat().length, other.seen]).toEqual([70, []]);
   });
 
   test('a slow owner is sent one window, and a bounded amount waits for it', async () => {

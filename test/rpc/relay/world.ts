@@ -142,7 +142,7 @@ export class World {
   /** Calls node 1a. `seen` gets each response, and then the code and outcome of a failure. */
   call(
     path: string,
-    { database = 1, request = Buffer.of(), reads = true } = {},
+    { database = 1, user = '', request = Buffer.of(), reads = true } = {},
   ): { call: PulledCall; requests: RequestSink; seen: string[] } {
     const call = new PulledCall(
       { authorization: 'Bearer secret', database: 'shop' },
@@ -152,7 +152,7 @@ export class World {
     const requests = this.node('1a').relay.route(
       path,
       call,
-      () => database,
+      () => ({ database, user: user || undefined }),
       path === 'listen' ? undefined : request,
     );
     const seen: string[] = [];

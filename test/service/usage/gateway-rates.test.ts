@@ -63,3 +63,35 @@ test('commits without mutations use up the rate too', async () => {
   for (const command of [atomic({ checks }), atomic({})])
     await expect(gateway.write(command, times)).rejects.toBeInstanceOf(RateLimitedError);
 });
+
+test("a user's debt holds up only that user's writes, local or forwarded", async () => {
+  const { gateway, raft, run } = await startLimited();
+  const forward = (count: number, user: string) =>
+    gateway.proposeForwarded(raft.status().term, encodeCommand(sets(count)), user);
+  expect(await run(forward(100, 'ada'))).toMatchObject({ kind: 'result' });
+  await expect(gateway.write(sets(2), { ...times, user: 'ada' })).rejects.toThrow('this user');
+  expect(await run(forward(1, 'bob'))).toMatchObject({ kind: 'result' });
+  expect(await run(gateway.write(sets(2), times))).toMatchObject({ kind: 'committed' });
+});
+
+test("a user's flood of range deletions leaves room for the backend's", async () => {
+  const { gateway, run, clock } = await startLimited();
+  await run(gateway.write({ kind: 'setQuota', database: 0, quota: { writesPerSecond: 0 } }, times));
+  const deletion = (...prefix: number[]) =>
+    atomic({
+      mutations: Array.from({ length: 100 }, (_, at) => ({
+        kind: 'deleteRange',
+        key: Uint8Array.of(...prefix, at, 0),
+        end: Uint8Array.of(...prefix, at, 1),
+      })),
+    });
+  for (let second = 0; second < 5; second += 1) {
+    const flood = Array.from({ length: 30 }, (_, at) =>
+      gateway.write(deletion(second, at), { ...times, user: 'ada' }),
+    );
+    await run(Promise.allSettled(flood));
+    await clock.advance(1000);
+  }
+  expect(gateway.state.mustAwaitReclaim(0, true)).toBe(true);
+  expect(await run(gateway.write(deletion(9), times))).toMatchObject({ kind: 'committed' });
+});

@@ -33,6 +33,7 @@ async function setUp(options: Parameters<typeof openMachine>[2] = {}) {
     add: vi.fn<ClientReads['add']>(),
     addAdmitted: () => undefined,
     admit: () => undefined,
+    streamDelayMs: () => 0,
   };
   const gateway = {
     state: readsOf(machine),
@@ -349,7 +350,7 @@ test('a reader counts a read for each change that it is sent', async () => {
   await next();
   write('a', 'b', 'z');
   await next();
-  expect(gateway.reads.add.mock.calls).toEqual([[0, 2]]);
+  expect(gateway.reads.add.mock.calls).toEqual([[0, 2, undefined]]);
 });
 
 test('readers that are far behind read one chunk in a turn between them', async () => {

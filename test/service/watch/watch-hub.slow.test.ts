@@ -56,6 +56,7 @@ async function setUp() {
       add: vi.fn<ClientReads['add']>(),
       addAdmitted: () => undefined,
       admit: () => undefined,
+      streamDelayMs: () => 0,
     },
   };
   const hub = new WatchHub({ clock, gateway, watchedKeys, catalog: () => machine.catalog });
@@ -620,7 +621,7 @@ test('each watch counts a read for each key, even if they share the read', async
   const { open, settled, gateway } = await setUp();
   await settled(Promise.all([open([a, a]).states.next(), open([a, a]).states.next()]));
   expect(gateway.reads.add.mock.calls).toEqual([
-    [0, 2],
-    [0, 2],
+    [0, 2, undefined],
+    [0, 2, undefined],
   ]);
 });

@@ -30,8 +30,10 @@ function slowConverter(): { converter: Converter; turn: () => void } {
 test('all calls share one slice of a turn, and a short one overtakes costly pages', async () => {
   const { converter, turn } = slowConverter();
   let steps = 0;
-  const pages = [1, 2].map(() => converter.toJson(0, forms, page(100, 1), () => void steps++));
-  const short = converter.toJson(0, forms, page(0, 1));
+  const pages = [1, 2].map(() =>
+    converter.toJson({ database: 0 }, forms, page(100, 1), () => void steps++),
+  );
+  const short = converter.toJson({ database: 0 }, forms, page(0, 1));
   expect(steps).toBeLessThan(10);
   for (let left = 3; left > 0; left -= 1) turn();
   await short;
@@ -45,19 +47,19 @@ test('waiting responses are bounded, but not those of a write or of another data
   const { converter, turn } = slowConverter();
   const large = kvMethods.Get.response.encode(page(200, 65_536)).finish();
   const reads = Promise.allSettled(
-    Array.from({ length: 6 }, () => converter.toJson(0, forms, large)),
+    Array.from({ length: 6 }, () => converter.toJson({ database: 0 }, forms, large)),
   );
   const write = converter.toJson(
-    0,
+    { database: 0 },
     { ...forms, binary: { ...kvMethods.Get, access: 'write' } },
     page(30, 65_536),
   );
-  const other = converter.toJson(1, forms, page(30, 65_536));
+  const other = converter.toJson({ database: 1 }, forms, page(30, 65_536));
   for (let left = 1000; left > 0; left -= 1) turn();
   expect((await reads)[5]).toMatchObject({ reason: { code: 'OVERLOADED' } });
   expect(KV.Get.response.decode(await write).entries).toHaveLength(30);
   expect(KV.Get.response.decode(await other).entries).toHaveLength(30);
-  const alone = converter.toJson(0, forms, large);
+  const alone = converter.toJson({ database: 0 }, forms, large);
   for (let left = 200; left > 0; left -= 1) turn();
   await expect(alone).rejects.toMatchObject({ code: 'ANSWER_TOO_LARGE' });
 });

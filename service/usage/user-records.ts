@@ -1,0 +1,42 @@
+/**
+ * Paces the sessions and deleted ranges that a database's users create (U-4). The state holds a limited number of each, and
+ * does not know whose they are. At this rate users need over a minute to evict a session that the backend has just used.
+ */
+import { OverloadedError } from '../../api/index.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { ClientCommand } from '../../storage/index.ts';
+import { databaseOf, deletedRangesOf } from '../kv/write-costs.ts';
+import type { KvReads } from '../ports/gateway.ts';
+import { RateLimit } from './rate-limit.ts';
+
+const recordsPerSecond = 1000;
+
+export class UserRecords {
+  readonly #rate: RateLimit;
+
+  constructor({
+    clock,
+    state,
+  }: {
+    readonly clock: Clock;
+    readonly state: Pick<KvReads, 'isLive'>;
+  }) {
+    // Without a limit, the bucket of a dropped database is removed.
+    this.#rate = new RateLimit(clock, 'records per second', (database) =>
+      state.isLive(database) ? recordsPerSecond : 0,
+    );
+  }
+
+  /** Pays for the command, or returns its refusal. */
+  take(command: ClientCommand, user: string): OverloadedError | undefined {
+    const count = command.kind === 'openSession' ? 1 : deletedRangesOf(command);
+    if (count === 0) return undefined;
+    const database = databaseOf(command);
+    if (this.#rate.delayMs(database, 0, user) > 0)
+      return new OverloadedError(
+        `this user is over a fair share of ${recordsPerSecond} new sessions and range deletions per second; try again later`,
+      );
+    this.#rate.take(database, count, user);
+    return undefined;
+  }
+}
