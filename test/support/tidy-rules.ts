@@ -173,6 +173,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   deploy: [],
   examples: [],
   'examples/client': [],
+  'examples/game': [],
   'examples/grpc': [],
   scripts: anything,
   test: anything,
@@ -214,6 +215,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   bin: [],
   examples: [],
   'examples/client': ['kvorum'],
+  'examples/game': ['kvorum'],
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
   scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'protobufjs'],
   test: [
@@ -273,6 +275,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   deploy: ['http', 'https'],
   examples: [],
   'examples/client': ['fs'],
+  'examples/game': ['crypto', 'events', 'fs', 'http', 'stream', 'util'],
   'examples/grpc': ['url', 'util'],
   scripts: anything,
   test: anything,
