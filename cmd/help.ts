@@ -241,6 +241,16 @@ Examples:
   kvorum kv watch --prefix users/ --since 00000000000000070000
   kvorum kv watch users/ada visits --output ndjson --endpoint node1.example:4513,node2.example:4513`;
 
+export const watchListHelp = `
+Prints the current page, and a newer one whenever it differs; rapid changes may be merged. A page has at most 1000
+entries. The command fails over and ends like "kv watch".
+
+${aboutKeys}
+
+Examples:
+  kvorum kv watch-list inbox/ada/
+  kvorum kv watch-list top/chess/ --reverse --limit 10 --output ndjson`;
+
 export const listHelp = `
 The key that equals the prefix is not listed.
 

@@ -57,8 +57,13 @@ export class Output {
     }
   }
 
-  /** Prints one snapshot of a watch. All formats except raw include missing entries. */
-  async printSnapshot({ entries, versionstamp }: WatchState): Promise<void> {
+  /** Prints one snapshot of a watch or a live list. All formats except raw include missing entries. */
+  async printSnapshot({
+    entries,
+    versionstamp,
+  }: Pick<WatchState, 'versionstamp'> & {
+    readonly entries: readonly (ClientEntry & { readonly changed?: boolean })[];
+  }): Promise<void> {
     const { format } = this.#options;
     if (format === 'json' || format === 'ndjson') {
       const state = {
@@ -71,7 +76,7 @@ export class Output {
       await this.printEntries(entries.filter((entry) => entry.versionstamp !== undefined));
     } else {
       if (this.#widths !== undefined) await this.#io.writeOut('\n');
-      await this.#rows(entries);
+      await (entries.length === 0 ? this.#io.writeOut('no entries\n') : this.#rows(entries));
     }
   }
 

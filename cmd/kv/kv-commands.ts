@@ -2,10 +2,10 @@
 import { Command } from 'commander';
 import type { Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { countHelp, getHelp, keyHelp, listHelp, watchHelp } from '../help.ts';
+import { countHelp, getHelp, keyHelp, listHelp, watchHelp, watchListHelp } from '../help.ts';
 import { UsageError } from '../common/errors.ts';
-import { kvChanges, kvCount, kvGet, kvList, kvWatch } from './kv-reads.ts';
-import type { ChangesSelection, Selection } from './kv-reads.ts';
+import { kvChanges, kvCount, kvGet, kvList, kvWatch, kvWatchList } from './kv-reads.ts';
+import type { ChangesSelection, PageSelection, Selection } from './kv-reads.ts';
 import { withReadOptions, parseReadOptions, type RawReadOptions } from './read-options.ts';
 import { writeCommands, type KvDeps } from './write-commands.ts';
 
@@ -68,7 +68,20 @@ function readCommands(run: Run): readonly Command[] {
         { onInterrupt },
       );
     });
-  return [get, list, count, watch];
+  return [get, list, count, watch, watchListCommand(run)];
+}
+
+function watchListCommand(run: Run): Command {
+  return withPageOptions(new Command('watch-list'))
+    .description('print the first entries of a range or an index whenever they change')
+    .addHelpText('after', watchListHelp)
+    .option('--with-expiry', 'show when each entry expires')
+    .option('--with-primary-key', 'in an index, show the key under which each entry is stored')
+    .action(async (prefix: string | undefined, options: PageSelection, command: Command) => {
+      const { signal, onInterrupt } = interruptible();
+      const selection = { ...options, prefix };
+      await run(command, (context) => kvWatchList(context, selection, signal), { onInterrupt });
+    });
 }
 
 type RawSelection = RawReadOptions & {
@@ -80,14 +93,20 @@ type RawSelection = RawReadOptions & {
   readonly keysOnly?: boolean;
 };
 
-function withRangeOptions(command: Command): Command {
-  const selected = command
+function withPageOptions(command: Command): Command {
+  return command
     .argument('[prefix]', 'key prefix, such as users/ (default: all keys)')
     .option('--start <key>', 'first key of the range')
     .option('--end <key>', 'end of the range (exclusive)')
     .option('--limit <count>', 'maximum number of entries')
-    .option('--reverse', 'use descending key order')
-    .option('--cursor <cursor>', 'resume from the cursor that a previous list printed');
+    .option('--reverse', 'use descending key order');
+}
+
+function withRangeOptions(command: Command): Command {
+  const selected = withPageOptions(command).option(
+    '--cursor <cursor>',
+    'resume from the cursor that a previous list printed',
+  );
   return withReadOptions(selected);
 }
 

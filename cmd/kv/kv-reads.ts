@@ -1,4 +1,5 @@
 /** Actions of the `kv` commands that read. Each returns an exit code, or throws on failure. */
+import { limits } from '../../api/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 import type { ClusterClient, ListSelector, ReadAt, ReadOptions } from '../../client/core/index.ts';
 import type { Context } from '../common/context.ts';
@@ -51,6 +52,28 @@ export async function kvWatch(
   for await (const state of context.client.watch(keys, { signal })) {
     await context.output.printSnapshot(state);
   }
+  return exitCodes.interrupted;
+}
+
+export type PageSelection = RawRange &
+  Partial<Pick<Selection, 'limit' | 'reverse' | 'withExpiry' | 'withPrimaryKey'>>;
+
+/** Runs until it is interrupted or fails. */
+export async function kvWatchList(
+  context: Context,
+  { prefix, start, end, limit, ...rest }: PageSelection,
+  signal: AbortSignal,
+): Promise<ExitCode> {
+  const range = parseRange({ prefix, start, end });
+  const bounds = { min: 1, max: limits.livePageEntriesMax };
+  const query = {
+    limit: limit === undefined ? 0 : valueOf('--limit', parseInteger(limit, bounds)),
+    ...encodeRange(range),
+    ...rest,
+  };
+  await warnOfSkippedIndex(context, range);
+  for await (const page of context.client.watchList(query, { signal }))
+    await context.output.printSnapshot(page);
   return exitCodes.interrupted;
 }
 
