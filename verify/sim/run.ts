@@ -26,6 +26,7 @@ import { drawRegionPlan } from './region-plan.ts';
 import { chance, pick, streamOf } from './seeded-random.ts';
 import type { RunResult } from './result.ts';
 import type { Stage } from './stage.ts';
+import { hasLiveLists } from './workload/list-watcher.ts';
 import { hasOrdering } from './workload/queue-users.ts';
 import { Users } from './workload/users.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
@@ -54,6 +55,8 @@ export type RunOptions = RunChoice & {
   readonly ordering?: boolean;
   /** Overrides whether the run has the booking workload. */
   readonly bookings?: boolean;
+  /** Overrides whether the run has live lists. */
+  readonly liveLists?: boolean;
   /** Overrides whether a run with groups has an operator's recoveries, as even seeds do, or constant moves. */
   readonly recoveries?: boolean;
   /** A run with groups takes only its script. */
@@ -107,6 +110,7 @@ class Run implements NodeProbe {
         indexes,
         bookings,
         ordering,
+        liveLists: options.liveLists ?? hasLiveLists(seed),
         selectiveIndexes: options.selectiveIndexes ?? hasSelectiveIndexes(seed),
       },
       {

@@ -31,6 +31,8 @@ export type SimMutant = {
   readonly ordering?: true;
   /** Every run has the booking workload. Otherwise none has. */
   readonly bookings?: true;
+  /** Every run has live lists. Otherwise none has. */
+  readonly liveLists?: true;
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
   readonly stage?: Stage;
   /** The search leaves out the seeds that lack one of these optional workloads. */
@@ -51,13 +53,14 @@ export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant):
 }
 
 export function runOf(
-  { indexes, bookings, groups, ordering, recoveries, stage }: SimMutant,
+  { indexes, bookings, groups, liveLists, ordering, recoveries, stage }: SimMutant,
   choice: RunChoice,
 ): RunOptions {
   return {
     ...choice,
     groups,
     recoveries: recoveries === true,
+    liveLists: liveLists === true,
     stage,
     ...(indexes
       ? { indexes: true, selectiveIndexes: indexes === 'selective', upgradeAtMs: 0 }

@@ -6,6 +6,7 @@ import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
+import { liveListMutants } from './live-list-mutants.ts';
 import { transactionMutants } from './transaction-mutants.ts';
 import { usageMutants } from './usage-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
@@ -697,6 +698,7 @@ export const simMutants: readonly SimMutant[] = [
   ...grayMutants,
   ...counterMutants,
   ...transactionMutants,
+  ...liveListMutants,
   ...usageMutants,
   ...groupMutants,
   ...indexMutants,

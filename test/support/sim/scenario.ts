@@ -53,6 +53,7 @@ export async function isReached(scenario: Scenario, seed: number): Promise<boole
     indexes: false,
     ordering: false,
     bookings: false,
+    liveLists: false,
     faults: { ...noChoice, without: new Set(grayFailures.map(({ name }) => name)) },
     stage: { faults: [], plan: planWith(), ...scenario, script },
     onTraceLine: (line) => {

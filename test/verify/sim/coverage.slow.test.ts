@@ -42,6 +42,7 @@ test('a returning peer gets a snapshot instead of the log, and the log if the tr
       ordering: false,
       faults: noChoice,
       bookings: false,
+      liveLists: false,
       onTraceLine,
     });
     expect(finding).toBeUndefined();

@@ -6,6 +6,7 @@ import { readWhole } from '../oracle/read-whole.ts';
 import type { RunResult } from '../result.ts';
 import { chance, pick, streamOf } from '../seeded-random.ts';
 import type { Stage } from '../stage.ts';
+import { hasLiveLists } from '../workload/list-watcher.ts';
 import { hasOrdering } from '../workload/queue-users.ts';
 import type { Host } from '../world/host.ts';
 import { Ambush } from './ambush.ts';
@@ -29,6 +30,7 @@ type Options = GroupRunOptions & {
   readonly stage?: Pick<Stage, 'script'> | undefined;
   readonly ordering?: boolean;
   readonly bookings?: boolean;
+  readonly liveLists?: boolean;
 };
 
 export class GroupRun {
@@ -71,6 +73,8 @@ export class GroupRun {
     this.#ambush = new Ambush(this.#world.faults, this.#tenants, this.#world);
     for (const tenant of this.#tenants) tenant.start(operationMs * this.#tenants.length);
     const { seed, bookings = hasBookings(seed, 0) } = this.#options;
+    if (this.#options.liveLists ?? hasLiveLists(seed))
+      for (const { subscribers } of this.#tenants) this.#world.spawn(subscribers.watchList());
     const booked = pick(streamOf(seed, 'booked database'), this.#ledger.models);
     if (bookings) this.#bookings = new BookingUsers(booked.number, booked.bookings, this.#world);
     this.#bookings?.start();

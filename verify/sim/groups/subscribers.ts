@@ -1,9 +1,9 @@
-/** A watch, a change feed and a queue consumer of one database. Each is one call that must outlast all moves (Z-9). */
+/** A watch, a live list, a change feed and a queue consumer of one database. Each is one call that must outlast all moves (Z-9). */
 import { deserializeOrThrow } from '../../../api/values/index.ts';
 import type { KvorumClient } from '../../../client/core/index.ts';
 import { modelValue } from '../oracle/model/model-key.ts';
 import { bytesOf } from '../workload/client.ts';
-import { markKey, setText, type CheckedCalls } from './calls.ts';
+import { markKey, plainPrefix, setText, type CheckedCalls } from './calls.ts';
 import { indexOf, keyOf } from './model.ts';
 import type { World } from './world.ts';
 
@@ -16,6 +16,8 @@ export class Subscribers {
   readonly #world: World;
   readonly #positions = new Map<'watch' | 'feed', number>();
   #handlerCount = 0;
+  /** The index of the live list's last page. */
+  #listedAt = Infinity;
 
   constructor(client: KvorumClient, calls: CheckedCalls, world: World) {
     this.#client = client;
@@ -27,6 +29,7 @@ export class Subscribers {
   findLagging(): string | undefined {
     const { model } = this.#calls;
     if (model.queued.size + this.#handlerCount > 0) return 'consumer';
+    if (this.#pageAt(this.#listedAt) !== this.#pageAt(model.lastIndex)) return 'live list';
     return [...this.#positions].find(([, index]) => index < model.lastIndex)?.[0];
   }
 
@@ -37,6 +40,22 @@ export class Subscribers {
     for await (const { entries, versionstamp } of this.#client.watch(keys.map(bytesOf), forever)) {
       model.checkState('watch', keys, entries, indexOf(versionstamp));
       this.#advance('watch', indexOf(versionstamp));
+      this.#world.count('watched states');
+    }
+  }
+
+  async watchList(): Promise<void> {
+    const { model } = this.#calls;
+    this.#listedAt = -1;
+    for await (const page of this.#client.watchList({ prefix: bytesOf(plainPrefix) }, forever)) {
+      const [before, index] = [this.#listedAt, indexOf(page.versionstamp)];
+      model.checkState('A-9', model.keysUnder(plainPrefix), page.entries, index);
+      model.require(
+        index > before && this.#pageAt(index) !== this.#pageAt(before),
+        'A-9',
+        `the live list has nothing newer at ${index} than at ${before}`,
+      );
+      this.#listedAt = index;
       this.#world.count('watched states');
     }
   }
@@ -111,6 +130,15 @@ export class Subscribers {
         return 'acknowledged';
       },
     });
+  }
+
+  #pageAt(index: number): string | undefined {
+    const { model } = this.#calls;
+    if (index < 0) return undefined;
+    return model
+      .keysUnder(plainPrefix)
+      .map((key) => model.versionAt(key, index)?.index)
+      .join();
   }
 
   #advance(name: 'watch' | 'feed', index: number): void {

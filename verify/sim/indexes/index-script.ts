@@ -56,7 +56,7 @@ export const watchableKeys = [
   ...ids.map((id) => keyOf('p_tag', 'x', id)),
   ...ids.slice(0, 3).flatMap((id) => [keyOf('p_top', 1n, id), keyOf('people', id)]),
 ];
-const listedPrefixes = [
+export const listedPrefixes = [
   ...definitions.map(({ name }) => keyOf(name)),
   keyOf('p_place', 'x'),
   keyOf('p_tag', 'y'),

@@ -260,7 +260,7 @@ function stateOf({ versionstamp }: ListPage['readAt']): number | undefined {
   return versionstamp === undefined ? undefined : indexOfVersionstamp(versionstamp);
 }
 
-function foundIn(database: number, entries: readonly ClientEntry[]): readonly Found[] {
+export function foundIn(database: number, entries: readonly ClientEntry[]): readonly Found[] {
   return entries.map(({ key, value, versionstamp, expireAtMs, primaryKey }) => ({
     key: modelKey(database, textOf(key)),
     value: value === undefined ? undefined : modelValue(value),

@@ -17,6 +17,7 @@ import type { User } from './client.ts';
 import { CounterWriter } from './counters/counter-writer.ts';
 import { DatabaseOwner } from './database-owner.ts';
 import { ExpiryScript, expiryClients } from './expiry-script.ts';
+import { drawListWatchers, type ListWatcher } from './list-watcher.ts';
 import { MixedScript } from './mixed-script.ts';
 import type { OperationResult } from './operation.ts';
 import { QueueUsers } from './queue-users.ts';
@@ -48,7 +49,7 @@ export class Users {
   /** Recovery calls each node through it. */
   readonly prober: Client;
   readonly clients: readonly User[];
-  readonly watchers: readonly Watcher[];
+  readonly watchers: readonly (Watcher | ListWatcher)[];
   readonly changeReaders: readonly ChangeReader[];
   readonly owner: DatabaseOwner;
   readonly tokenAdmin: TokenAdmin;
@@ -72,6 +73,7 @@ export class Users {
       readonly selectiveIndexes: boolean;
       readonly ordering: boolean;
       readonly bookings: boolean;
+      readonly liveLists: boolean;
     },
     deps: UsersDeps,
   ) {
@@ -105,6 +107,7 @@ export class Users {
       ...(isFull ? drawWatchers(seed, this.script.watchable, shared) : []),
       ...this.#ranges.watchers,
       ...(this.#indexUsers?.watchers ?? []),
+      ...(isFull && plan.liveLists ? drawListWatchers(seed, plan.indexes, deps) : []),
     ];
     this.changeReaders = isFull
       ? [...drawChangeReaders(seed, shared), ...this.#ranges.changeReaders]

@@ -17,6 +17,7 @@ test('leaders are deposed in turn, others are elected, and nothing is lost', asy
       ordering: false,
       seconds: 5,
       bookings: false,
+      liveLists: false,
       faults: { without, skip: new Set() },
       onTraceLine: (line) => {
         if (line.includes(' is deposed, ')) deposed += 1;

@@ -18,6 +18,7 @@ test('a rotten record is repaired from a peer within a few runs, and nothing is 
       faults,
       upgradeAtMs: 0,
       bookings: false,
+      liveLists: false,
       onTraceLine,
     });
     expect(finding).toBeUndefined();
