@@ -74,6 +74,10 @@ await runScenario('bench', {
     'transactions against checks by hand, under contention, and on a busy index',
     () => import('./bench/scenarios/transactions.ts'),
   ],
+  'live-lists': [
+    'cost to writers of a thousand live lists',
+    () => import('./bench/scenarios/live-lists.ts'),
+  ],
   churn: [
     'CPU of a read while keys, index keys and messages come and go, against before',
     () => import('./bench/scenarios/churn.ts'),
