@@ -177,8 +177,8 @@ type ResolvedRange = {
 };
 
 /** Throws `TypeError` for an invalid selector. */
-export function rangeOf(selector: KvListSelector): ResolvedRange {
-  return resolveRange(copySelector(selector), { cursor: '', reverse: false });
+export function rangeOf(selector: KvListSelector, cursor = '', reverse = false): ResolvedRange {
+  return resolveRange(copySelector(selector), { cursor, reverse });
 }
 
 /** Throws `TypeError` if the bounds or the cursor are inconsistent. */

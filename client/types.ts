@@ -114,6 +114,8 @@ export type KvWatchListOptions = Omit<KvWatchOptions, 'raw'> & {
   /** The entries in a page, up to 1000. Default: all, and the stream fails if there are more than 1000. */
   limit?: number;
   reverse?: boolean;
+  /** The page begins after this cursor of a list with the same selector. */
+  cursor?: string | undefined;
   /** As in a read. */
   withExpiry?: boolean;
 };

@@ -26,14 +26,14 @@ export function watchStream<Chunk>(
   });
 }
 
-/** Implements `Kv.watchList`: one chunk per page. Throws for an invalid selector or limit. */
+/** Implements `Kv.watchList`: one chunk per page. Throws for an invalid selector, cursor or limit. */
 export function watchListStream<T>(
   calls: Calls,
   selector: KvListSelector,
   options: KvWatchListOptions,
 ): ReadableStream<KvListPage<T>> {
   const { limit, reverse, withExpiry, withPrimaryKey, signal, timeoutMs = Infinity } = options;
-  const { start, end } = rangeOf(selector);
+  const { start, end } = rangeOf(selector, options.cursor ?? '', reverse);
   checkPositive('Limit', limit);
   if ((limit ?? 0) > livePageEntriesMax)
     throw new TypeError(`Too many entries in a live list (max ${livePageEntriesMax})`);

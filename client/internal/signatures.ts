@@ -44,6 +44,7 @@ const expiry: ShapeOf<Merged<types.KvExpiry>> = { expireIn: 'parsed', expireAt: 
 const commit: ShapeOf<types.KvCommitOptions> = { returnValues: 'boolean', ...call };
 const watch: ShapeOf<types.KvWatchOptions> = { raw: 'boolean', withPrimaryKey: 'boolean', ...call };
 const watchList: ShapeOf<types.KvWatchListOptions> = {
+  cursor: 'parsed',
   limit: 'parsed',
   reverse: 'boolean',
   ...details,
