@@ -119,7 +119,7 @@ test('sums and counters return JSON, once for an idempotency key', async () => {
   expect((await kv.get(['sum'])).value).toEqual(new KvU64(2n));
 });
 
-test('a watch and a feed report values and deleted ranges', async () => {
+test('a watch, a live list and a feed report values and deleted ranges', async () => {
   const { versionstamp: since } = await kv.set(['w'], 0);
   const watch = open<wire.WatchResponse>('Watch', { keys: ['w/1n'] });
   const feed = open<wire.ChangesResponse>('Changes', { prefix: 'w/', since, rangeDeletes: true });
@@ -127,6 +127,8 @@ test('a watch and a feed report values and deleted ranges', async () => {
   await kv.set(['w', 1n], new Set([1]));
   const entry = { key: 'w/1n', value: '{"$set":[1]}' };
   expect((await watch('state')).state?.entries).toMatchObject([{ entry }]);
+  const list = open<wire.WatchListResponse>('WatchList', { prefix: 'w/' });
+  expect((await list('page')).page?.entries).toMatchObject([entry]);
   expect((await feed('commits')).commits?.commits).toMatchObject([{ changes: [entry] }]);
   await call('Atomic', {
     mutations: [{ kind: 'MUTATION_KIND_DELETE_RANGE', key: 'w/:first', end: 'w/:last' }],

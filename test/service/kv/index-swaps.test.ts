@@ -1,12 +1,13 @@
 /** Index reads and watches when all data changes at once, so that the same names mean other indexes, or none. */
 import { expect, onTestFinished, test } from 'vitest';
 import { codeOf } from '../../../base/errors.ts';
-import { WatchHub } from '../../../service/index.ts';
+import { ListHub, WatchHub } from '../../../service/index.ts';
+import { decodeRecord } from '../../../storage/index.ts';
 import { temporaryDirectory } from '../../storage/backup/samples.ts';
 import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { openLevelDirectory } from '../../support/storage/level-directory.ts';
 import { metaOf, readAll, receive } from '../../support/storage/machine-snapshots.ts';
-import { creationOf, IndexedUsers, key, setUser } from './indexed-users.ts';
+import { creationOf, IndexedUsers, key, rangeOf, setUser } from './indexed-users.ts';
 
 const names = ['email', 'tag', 'plain'];
 const copyId = '11111111-1111-4111-8111-111111111111';
@@ -42,14 +43,36 @@ async function replaceDatabase(users: IndexedUsers) {
 test.each([
   ['a snapshot', installSnapshot],
   ['a replacement', replaceDatabase],
-])('gets, lists and open watches follow %s', async (_, swap) => {
+])('gets, lists, open watches and live lists follow %s', async (_, swap) => {
   const users = await IndexedUsers.open(await openLevelDirectory(temporaryDirectory()));
   const { clock, gateway, machine } = users;
   onTestFinished(async () => await machine.close());
   users.commit(setUser(1, { email: 'a', tags: ['a'] }), setOf(['plain', 'a'], bytesValue(1)));
   const keys = [key('email', 'a'), key('tag', 'a', 1), key('plain', 'a')];
-  const { watchedKeys } = machine;
+  const { watchedKeys, watchedPages } = machine;
   const hub = new WatchHub({ clock, gateway, watchedKeys, catalog: () => machine.catalog });
+  const lists = new ListHub({
+    clock,
+    gateway,
+    watchedPages,
+    watches: hub,
+    catalog: () => machine.catalog,
+  });
+  const listed: unknown[] = [];
+  for (const [at, name] of names.entries()) {
+    const source = lists.watch(
+      { query: { ...rangeOf(name), limit: 1 } },
+      {
+        onNext: (page) => {
+          if (page !== 'building')
+            listed[at] = page.entries.map(({ record }) => hexOf(decodeRecord(record))).join();
+          source.pull();
+        },
+        onEnd: (error) => (listed[at] = codeOf(error)),
+      },
+    );
+    source.pull();
+  }
   const watched: unknown[] = [];
   for (const [at, each] of keys.entries()) {
     const source = hub.watch(
@@ -70,8 +93,10 @@ test.each([
     for (const [at, name] of names.entries())
       expect((await users.list({ prefix: key(name) })).map(hexOf).join()).toBe(found[at]);
     hub.onApplied();
+    lists.onApplied();
     await clock.advance(20);
     expect(watched).toEqual(found);
+    await expect.poll(() => clock.advance(20).then(() => listed), { interval: 1 }).toEqual(found);
     return found.filter(Boolean).length;
   };
 
