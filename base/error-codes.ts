@@ -85,7 +85,7 @@ const requestErrors = {
   QUOTA_EXCEEDED: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 507, 429, 507],
   /** The database is over its limit on reads or writes per second. Back off, or raise the limit. */
   RATE_LIMITED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 429, 429, 503],
-  /** The response would exceed 8 MiB. Get or watch fewer keys. */
+  /** The response would exceed 8 MiB, or the page of a live list its limits. Ask for fewer entries. */
   ANSWER_TOO_LARGE: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 400, 502],
   /** A stream was read too slowly. Resume it. */
   SLOW_READER: ['not-applied', 'retry', 'unavailable', 'RESOURCE_EXHAUSTED', 503, 503, 503],
