@@ -118,7 +118,7 @@ export class ServerConnection implements OutputOwner {
   /** Requests started by the current read. */
   #startedCount = 0;
   readonly #stopsBefore = (type: number): boolean =>
-    (this.#held.isFull || (this.#startedCount >= requestsPerTurn && type === frameType.headers)) &&
+    (this.#isHolding || (this.#startedCount >= requestsPerTurn && type === frameType.headers)) &&
     this.#state === 'open';
   readonly #onFrame = (frame: Frame): void => {
     this.#owner.scheduler.onFrame();
@@ -151,7 +151,7 @@ export class ServerConnection implements OutputOwner {
       receive: (bytes) => this.#receive(bytes),
       isPreferred: () => owner.bounds.prefersAuthenticated === true && this.isAuthenticated,
       isBacklogged: () =>
-        this.#held.isFull ||
+        this.#isHolding ||
         this.#output.waitingBytes >
           (this.#isAnonymous ? anonymousBounds.unreadBytesMax : backlogBytesMax),
     });
@@ -187,6 +187,11 @@ export class ServerConnection implements OutputOwner {
   /** As of the last check; `#recheck` notices a token that has become valid since. */
   get #isAnonymous(): boolean {
     return !this.#wasAuthenticated && this.#owner.gate !== undefined;
+  }
+
+  /** No further frame may be read. An anonymous connection holds one request, which may lift its limits. */
+  get #isHolding(): boolean {
+    return !this.#held.isEmpty && (this.#isAnonymous || this.#held.isFull);
   }
 
   #recheck(): boolean {
@@ -516,8 +521,13 @@ export class ServerConnection implements OutputOwner {
   }
 
   #onRequest(streamId: number, head: RequestHead, endStream: boolean): void {
-    const { bounds, load, protocol, scheduler, nowMs } = this.#owner;
+    this.#begin(streamId, head, endStream);
+    // Afterwards, so that a valid token does not count.
     if (this.#isAnonymous) this.#boundHeads(head);
+  }
+
+  #begin(streamId: number, head: RequestHead, endStream: boolean): void {
+    const { bounds, load, protocol, scheduler, nowMs } = this.#owner;
     if (streamId > this.#lastStreamIdMax) {
       this.#budget.countIdleFrame();
       return;

@@ -3,8 +3,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
-import { afterEach, describe, expect, test } from 'vitest';
-import { noServices } from '../kvconnect/connect-client.ts';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import * as wire from '../../../protos/gen/reflection.ts';
 import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
@@ -22,6 +21,10 @@ import { identity } from '../../support/tls/identities.ts';
 import { FakeGateway, keyOf } from './fake-gateway.ts';
 import { http1, RawClient as TcpClient } from '../http/support.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
+import { prepareRequest } from '../../../rpc/index.ts';
+import { makeKey, signClaims } from '../../support/signing.ts';
+import { noServices, setOf as connectSetOf } from '../kvconnect/connect-client.ts';
+import { encodeWrite } from '../kvconnect/datapath-reference.ts';
 import { healthy } from '../../support/sample-health.ts';
 
 const { drainAfterMs, closeAfterMs, callsMax, requestBytesMax } = anonymousBounds;
@@ -30,6 +33,19 @@ const atomic = '/kvorum.kv.v1.KV/Atomic';
 const health = '/grpc.health.v1.Health';
 const empty = framed(new Uint8Array());
 const bearer = (token: string) => ({ authorization: `Bearer ${token}` });
+
+const signingKey = makeKey('key');
+
+/** Over `smallHeadBytesMax`, like a token with an RSA signature. */
+function tokenOf(sub: string, exp = 4e9) {
+  return signClaims(signingKey.privateKey, {
+    aud: 'default',
+    sub,
+    exp,
+    write: [[]],
+    note: 'x'.repeat(400),
+  });
+}
 
 function setOf(length: number) {
   const value = { encoding: 'bytes', bytes: Buffer.alloc(length) } as const;
@@ -60,6 +76,8 @@ async function start(
   const gateway = new FakeGateway();
   const fixture = new CatalogFixture();
   fixture.createToken(1, 'root', 'admin');
+  fixture.clusterVersion = 4;
+  fixture.addSigningKey(0, signingKey.stored);
   const access = new CatalogAccess({
     gateway,
     clock,
@@ -80,6 +98,7 @@ async function start(
     { address, tls },
     {
       gate,
+      prepare: (head) => prepareRequest(head, access),
       admit: (head) => admitKvConnect(head, access),
       handler: makeKvConnectHandler({ gateway, clock, access, watches, services: noServices }),
       onBodyDropped: makeDroppedBodyHandler(access),
@@ -148,6 +167,35 @@ describe.each(['own', 'library'] as const)('the %s gRPC server', (grpcServer) =>
         status.unauthenticated,
       );
     }
+  });
+
+  test('serves the large first writes of new users, among expired ones on the same connection', async () => {
+    const { server, clock } = await start({ grpcServer });
+    // So many requests take several turns of the read scheduler.
+    const turning = setInterval(() => void clock.run(), 1);
+    onTestFinished(() => clearInterval(turning));
+    using proxy = new RawClient(server.port);
+    const write = (name: string) => proxy.call(atomic, setOf(60_000), bearer(tokenOf(name)));
+    const first = write('first');
+    const expired = Array.from({ length: 50 }, () =>
+      proxy.call(atomic, setOf(1), bearer(tokenOf('gone', 1))),
+    );
+    const later = Array.from({ length: 30 }, (_, n) => write(`user-${n}`));
+    for (const call of [first, ...later]) expect((await call).status).toBe(status.ok);
+    // The library's server refuses further calls as overloaded.
+    for (const call of expired.slice(0, callsMax))
+      expect((await call).status).toBe(status.unauthenticated);
+  });
+
+  test('holds nothing for calls that are cancelled while their tokens are verified', async () => {
+    const { server } = await start({ grpcServer });
+    using client = new RawClient(server.port);
+    await client.call(atomic, setOf(1), bearer('root'));
+    const headers = Array.from({ length: 20 }, (_, n) => bearer(tokenOf(`user-${n}`)));
+    for (const each of headers) client.open(atomic, each).close(8);
+    for (const each of headers)
+      expect((await client.call(atomic, setOf(1), each)).status).toBe(status.ok);
+    await waitFor('nothing to be held', () => server.load.calls === 0 && server.load.bytes === 0);
   });
 
   test('serves a token that this node applies only after the call has come', async () => {
@@ -247,6 +295,40 @@ const metadata = (token: string) =>
   http1('POST', '/', '{"supportedVersions":[3]}', headerLines(token));
 
 describe('the HTTP port', () => {
+  test('serves the large first writes of new users in order, among expired ones', async () => {
+    const { http } = await start();
+    const path = '/v2/atomic_write';
+    const body = encodeWrite({ mutations: [connectSetOf(keyOf('k'), Buffer.alloc(60_000))] });
+    const expected = [200, 401, 200, 200, 401, 200];
+    const newTokens = () =>
+      expected.map((code, n) => tokenOf(`user-${n}`, code === 200 ? undefined : 1));
+    using client = await TcpClient.open(http.port);
+    const requests = newTokens().map((token, n) =>
+      http1(
+        'POST',
+        path,
+        expected[n] === 401 ? '' : Buffer.from(body).toString('latin1'),
+        headerLines(token),
+      ),
+    );
+    client.socket.write(requests.join(''), 'latin1');
+    await expect
+      .poll(() => client.text.match(/(?<=HTTP\/1.1 )\d+/g)?.map(Number))
+      .toEqual(expected);
+
+    using proxy = new RawClient(http.port);
+    const responses = newTokens().map(async (token) => {
+      const stream = proxy.open(path, {
+        ...kvConnectHeaders(token),
+        'content-type': 'application/x-protobuf',
+      });
+      return (await once(stream.end(body), 'response'))[0] as unknown;
+    });
+    expect(await Promise.all(responses)).toMatchObject(
+      expected.map((code) => ({ ':status': code })),
+    );
+  });
+
   test('asks a health checker to reconnect, and keeps an idle client that brought a token', async () => {
     const { clock, http } = await start();
     using known = await TcpClient.open(http.port, metadata('root'));
