@@ -23,7 +23,7 @@ type PollCall = {
   readonly database: number;
   readonly deadline: MonotonicMs;
   readonly caller: Caller | undefined;
-  /** Throws if the slot no longer holds the database's current data. */
+  /** Throws if the grant has ended, or the slot no longer holds the database's current data. */
   readonly requireSame: () => void;
 };
 type PollDeps = Omit<ListenDeps, 'settle'> & { readonly gateway: Pick<Gateway, 'readBarrier'> };

@@ -97,12 +97,8 @@ export class QueueService {
 
   listen({ grant: access, deadline: endsAt, ...call }: DuplexCall): ListenSession {
     const { slot, requireSame } = this.#pin(access);
-    const checkAccess = (): void => {
-      access.recheck();
-      requireSame();
-    };
     return new ListenSession(
-      { ...call, deadline: endsAt, database: slot, checkAccess },
+      { ...call, deadline: endsAt, database: slot, checkAccess: requireSame },
       {
         ...this.#deps,
         settle: async (settlement, deadline) => await this.#settle(access, settlement, deadline),
@@ -142,12 +138,13 @@ export class QueueService {
     return response;
   }
 
-  /** `requireSame` throws once the data has moved or was replaced. Its errors are retryable, so consumers subscribe again. */
+  /** `requireSame` throws once the grant has ended, or with a retryable error once the data has moved or was replaced. */
   #pin(access: Grant): { readonly slot: number; readonly requireSame: () => void } {
     const database = this.#data.openQueues(access);
     const { gateway, slots } = this.#deps;
     const since = slots().replacedAt(database);
     const requireSame = (): void => {
+      access.recheck();
       requireServed(gateway.state, database);
       if (slots().replacedAt(database) !== since)
         throw new ViewEndedError('the data of the database was replaced; try again');

@@ -18,6 +18,7 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import { CATALOG_CLUSTER, hashOf, tokenIdOf, uuidOf } from '../support/rpc/catalog-fixture.ts';
 import { raiseVersion, startKvNode } from '../support/rpc/kv-node.ts';
 import { recordingCall } from '../support/rpc/recording-call.ts';
+import { makeKey, signClaims } from '../support/signing.ts';
 import { FakeAdmin } from './grpc/fake-admin.ts';
 import { collect, pointRange, prefixRange, request, setOf } from './kvconnect/connect-client.ts';
 import {
@@ -56,6 +57,8 @@ async function setUp(version = 3) {
     hasState: true,
     ageMs: () => 0,
     hasLease: () => true,
+    // The manual clock cannot wait for Web Crypto.
+    isSignedBy: () => Promise.resolve(true),
     gateway,
     clock,
   });
@@ -455,3 +458,55 @@ describe('expiry', () => {
     expect(watches.load.watches).toBe(0);
   });
 });
+
+test('a poll that waits delivers nothing once its token is revoked', async () => {
+  const { call, write } = await setUp();
+  const poll = await call('whole', queueMethods.Poll, { subscribe: { prefetch: 1 } });
+  expect(poll.code).toBeUndefined();
+  await write({ kind: 'revokeToken', id: tokenIdOf(1) });
+  await call('brief', kvMethods.Atomic, { enqueues: [{ payload: own }] });
+  expect(poll).toMatchObject({ code: unauthenticated, messages: [] });
+});
+
+test.each(['it expires', 'its key is removed'])(
+  "a signed token's idle streams end as soon as %s",
+  async (event) => {
+    const { call, open, write, clock, watches } = await setUp(4);
+    const { stored, privateKey } = makeKey('key');
+    await write({
+      kind: 'addSigningKey',
+      database: 0,
+      requestId: tokenIdOf(1),
+      secret: 'ab'.repeat(16),
+      label: '',
+      ...stored,
+    });
+    const exp = Math.ceil(clock.wall() / 1000) + 2;
+    const token = signClaims(privateKey, {
+      aud: 'default',
+      sub: 'ada',
+      exp,
+      read: [['users', 'ada']],
+    });
+    const head = { authorization: `Bearer ${token}`, database: undefined };
+    const streamsAt = async (prefix: Uint8Array) => [
+      await call(head, kvMethods.Watch, { keys: [prefix] }),
+      await call(head, kvMethods.Changes, { prefix }),
+      await call(head, kvMethods.WatchList, { prefix }),
+    ];
+    const streams = [...(await streamsAt(own)), ...(await streamsAt(other))];
+    const overHttp = [
+      collect(await open(token, 'POST', '/v2/watch', encodeWatch({ keys: [{ key: own }] }))),
+      collect(await open(token, 'GET', '/v2/json/watch/users/ada/x')),
+    ];
+    await clock.advance(1000);
+    expect(streams.splice(3).map(({ code }) => code)).toEqual([denied, denied, denied]);
+    expect(streams.map(({ code }) => code)).toEqual([undefined, undefined, undefined]);
+    if (event === 'it expires') await clock.advance(exp * 1000 - clock.wall());
+    else await write({ kind: 'removeSigningKey', database: 0, requestId: tokenIdOf(2), id: 'key' });
+    await clock.advance(100);
+    expect(streams.map(({ code }) => code)).toEqual(streams.map(() => unauthenticated));
+    expect(watches.load.watches).toBe(0);
+    expect(await Promise.all(overHttp)).toMatchObject([{ status: 200 }, { status: 200 }]);
+  },
+);
