@@ -176,7 +176,9 @@ export class CatalogAccess implements AccessControl, CallGuard {
   }
 
   admit(credentials: Credentials, need: RequiredAccess): Grant | undefined {
-    return this.#admit(this.#seenOf(credentials), credentials, need);
+    const seen = this.#seenOf(credentials);
+    const grant = this.#admit(seen, credentials, need);
+    return seen.waiting === undefined ? grant : undefined;
   }
 
   prepare(credentials: Credentials): Promise<unknown> | undefined {

@@ -126,6 +126,14 @@ export class KeyPrefixes {
     }
   }
 
+  /** An upload names no key yet, but takes space. */
+  requireUpload(): void {
+    if (this.#write.length === 0)
+      throw new PermissionDeniedError(
+        'the token has no "write" prefixes, so it cannot upload a blob',
+      );
+  }
+
   /** Returns the key to store. It is shared by tokens with the same `digest`, so a retry may use a newer token. */
   idempotencyKeyOf(key: Uint8Array): Uint8Array {
     return createHash('sha256').update(this.digest).update(key).digest();

@@ -138,6 +138,7 @@ export class ClientData {
     times: RequestTimes,
   ): Promise<CommandResult> {
     if (isReadOnly || command.database !== database) denyUngranted();
+    if (command.kind === 'beginBlob' || command.kind === 'writeBlob') prefixes?.requireUpload();
     if (prefixes === undefined) return this.#gateway.write(command, times);
     if (command.kind === 'atomic') prefixes.requireCommit(command);
     else if (!keylessKinds.has(command.kind)) denyUngranted();

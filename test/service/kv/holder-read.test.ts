@@ -13,7 +13,7 @@ import {
   pointRange,
   prefixRange,
   request,
-  token,
+  TestAccess,
 } from '../../rpc/kvconnect/connect-client.ts';
 import { decodeReadOutput, encodeRead } from '../../rpc/kvconnect/datapath-reference.ts';
 import { replacementOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
@@ -322,9 +322,11 @@ describe('over KV Connect', () => {
 
   test('a read that waits for the revocation of its token is refused', async () => {
     holder.append({ kind: 'revokeToken', id: '1'.repeat(16) });
-    const response = read(prefixRange(['k'], 3));
-    access.revoked.add(token);
+    const { gateway, clock } = holder;
+    const access = new TestAccess({ gateway, clock });
+    const body = encodeRead({ ranges: [prefixRange(['k'], 3)] });
+    const response = makeHandler({ gateway, clock, access })(request('/v2/snapshot_read', body));
+    access.revoke();
     expect((await collect(response)).status).toBe(401);
-    access.revoked.clear();
   });
 });
