@@ -84,6 +84,16 @@ console.log('over');
   expect(await run(where, unread)).toBe('over\n');
 });
 
+test('a token function that hangs does not keep the program alive', async () => {
+  const program = `
+const open = (token, timeoutMs) => openKv({ endpoints: '${endpointByName()}', token, timeoutMs });
+console.log(await open(() => new Promise(() => {}), 200).catch(({ code }) => code));
+const renewing = await open(async () => '${clusterToken}');
+await renewing.watch([['watched']]).getReader().read();
+`;
+  expect(await run('cluster', program)).toBe('TOKEN_UNAVAILABLE\n');
+});
+
 test.each(places)(
   'an awaited event of a %s keeps the program alive until it arrives',
   async (where) => {

@@ -101,6 +101,11 @@ describe('in every runtime', () => {
     expect(await inEach('sign')).toEqual(forEach(runtimeNames, [1, 2, 3]));
   });
 
+  test('streams and writes continue after a signed token expires', async () => {
+    const results = await Promise.all([inEach('renew'), run('chromium', 'renewEventSource')]);
+    expect(results).toEqual([forEach(runtimeNames, [1, 1]), 'later']);
+  });
+
   test('a failure names its cause and its outcome', async () => {
     expect(await inEach('failures')).toMatchObject(
       forEach(runtimeNames, [

@@ -1,6 +1,6 @@
 /** Runs the steps of steps-main.ts in each runtime. */
 import { execFile, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -39,12 +39,14 @@ export async function startRuntimes(
 ): Promise<Run> {
   const cwd = mkdtempSync(join(tmpdir(), 'kvorum-web-'));
   onEnd(() => rmSync(cwd, { recursive: true }));
+  const guide = readFileSync(join(root, 'docs/guide/json.md'), 'utf8');
   await build({
     entryPoints: [join(import.meta.dirname, 'steps-main.ts')],
     outfile: join(cwd, 'steps.mjs'),
     bundle: true,
     format: 'esm',
     define: { settings: JSON.stringify(settings) },
+    banner: { js: /^function follow\(.*?^}/ms.exec(guide)?.[0] ?? '' },
     plugins: [
       {
         name: 'shipped',

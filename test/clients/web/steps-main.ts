@@ -6,16 +6,29 @@ import { failureOf, runScenarios } from './scenarios.ts';
 import { refusedValues, sampleValues, show } from './values.ts';
 
 export type Settings = OpenKvOptions & {
+  readonly token: string;
   readonly faulty: Readonly<Record<string, string>>;
   readonly signingKeys: readonly string[];
 };
 declare const settings: Settings;
+declare function follow(...args: unknown[]): () => void;
 declare const Deno: { openKv(url: string): Promise<Kv>; KvU64: typeof KvU64 };
 
 // In the global scope, and never closed: the program must still end.
 const { faulty, signingKeys, ...access } = settings;
 const shared = await openKv(access);
 const [healthy = ''] = settings.endpoints;
+
+const [signingKey = ''] = signingKeys;
+const sign = (expireIn = 1e6) =>
+  signToken(signingKey, { database: 'default', subject: 'ada', expireIn, read: [[]], write: [[]] });
+/** Its function does I/O, which in a worker belongs to one request. */
+const renewing = await openKv({ ...access, token: () => shared.get(['a']).then(() => sign()) });
+
+/** Resolves once a node refuses the token. */
+async function expiryOf(token: string) {
+  await failureOf((await openKv({ ...access, token })).watch([['a']]).pipeTo(new WritableStream()));
+}
 
 async function failureOfSet(options: object) {
   return await failureOf((await openKv({ ...access, ...options })).set(['a'], 1));
@@ -127,8 +140,38 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
     for (const { kv } of clients) kv.close();
     return seen;
   },
+  async renew(runtime: string) {
+    const first = await sign(1000);
+    let calls = 0;
+    const kv = await openKv({ ...access, token: () => (calls++ === 0 ? first : sign()) });
+    const prefix = ['renewed', runtime];
+    const readers = [kv.watch([[...prefix, 1]]).getReader(), kv.watchList({ prefix }).getReader()];
+    const next = () => Promise.all(readers.map(async (it) => (await it.read()).value?.[0]?.value));
+    await next();
+    await expiryOf(first);
+    await kv.increment([...prefix, 1]);
+    const values = await next();
+    for (const reader of readers) await reader.cancel();
+    return values;
+  },
+  /** Runs the function `follow` of docs/guide/json.md. */
+  async renewEventSource() {
+    const first = await sign(1000);
+    const address = `${healthy}/v2/json/watch/followed?access_token=${first}`;
+    return await new Promise((resolve, reject) => {
+      const onData = ({ entries }: { entries: { value: unknown }[] }) => {
+        if (!entries[0]?.value) return;
+        stop();
+        resolve(entries[0].value);
+      };
+      const stop = follow(address, onData, resolve, sign);
+      expiryOf(first)
+        .then(() => shared.set(['followed'], 'later'))
+        .catch(reject);
+    });
+  },
   async count() {
-    const { value } = await shared.increment(['requests']);
+    const { value } = await renewing.increment(['requests']);
     for await (const [entry] of shared.watch<[number]>([['requests']]))
       if (entry.value === 20) break;
     await shared.get(['requests']);
