@@ -56,7 +56,7 @@ export class BlobService {
     const blob = await this.#run(access, decodeWriteBlob(request, access.database), deadline);
     if (blob !== undefined) return {};
     throw new BlobGoneError(
-      `the upload does not exist: it was aborted, already stored, or idle for ${limits.blobIdleMsMax} ms`,
+      `the upload does not exist: it was aborted, already stored, begun with another token, or idle for ${limits.blobIdleMsMax} ms`,
     );
   }
 
