@@ -22,7 +22,8 @@ const hungMsMax = 5000;
 const foreignMsMax = 250;
 /** How long calls wait for the successor of a token that seems to have expired, before they let a node decide. */
 const doubtMsMax = 1000;
-const pollMs = 50;
+/** How often a waiting caller checks whether a renewal is due: less often in a long outage. */
+const pollMs = { first: 50, max: 1000 };
 
 export type HeldToken = {
   readonly text: string;
@@ -46,6 +47,7 @@ type TokenSourceOptions = {
 export class TokenSource {
   readonly clock: Clock;
   readonly #ask: KvTokenFunction;
+  readonly #timeoutMs: number;
   readonly #hungMs: number;
   readonly #isolatesRequests: boolean;
   #held: HeldToken | undefined;
@@ -64,6 +66,7 @@ export class TokenSource {
   constructor(ask: KvTokenFunction, options: TokenSourceOptions) {
     this.#ask = ask;
     this.clock = options.clock;
+    this.#timeoutMs = options.timeoutMs;
     this.#hungMs = Math.max(foreignMsMax, Math.min(options.timeoutMs, hungMsMax));
     this.#isolatesRequests = options.isolatesRequests === true;
   }
@@ -91,19 +94,22 @@ export class TokenSource {
   }
 
   /** Renews until there is a token. Rejects with `KvorumCallError`. */
-  async wait(timeoutMs: number, signal?: AbortSignal): Promise<HeldToken> {
+  async wait(limitMs: number, signal?: AbortSignal): Promise<HeldToken> {
+    // A function that has never returned a token probably has a bug, which an endless wait would hide.
+    const timeoutMs = limitMs === Infinity && !this.#held ? this.#timeoutMs : limitMs;
     const startedAt = this.clock.monotonic();
     const earlierFailure = this.#failure;
     let hungMs = this.#isolatesRequests ? foreignMsMax : this.#hungMs;
-    for (;;) {
+    for (let waitedMs = 0; ;) {
       if (this.#isClosed || signal?.aborted) throw cancelledError('', false);
       let own: Promise<void> | undefined;
       if (this.#mayRenew(hungMs)) {
         own = this.#renew();
         hungMs = this.#hungMs;
       }
-      await this.#sleep(startedAt + timeoutMs - this.clock.monotonic(), own, signal);
-      const waitedMs = this.clock.monotonic() - startedAt;
+      const sleepMs = Math.min(pollMs.first + waitedMs / 20, pollMs.max, timeoutMs - waitedMs);
+      await this.#sleep(sleepMs, own, signal);
+      waitedMs = this.clock.monotonic() - startedAt;
       const mustTry = waitedMs >= timeoutMs / 2 && !this.#held?.refusal;
       const held = mustTry ? this.#held : this.take();
       if (held) return held;
@@ -193,7 +199,7 @@ export class TokenSource {
   }
 
   /** Each caller has its own timer, and awaits only its `own` renewal; see `isolatesRequests`. */
-  #sleep(leftMs: number, own: Promise<void> | undefined, signal?: AbortSignal): Promise<void> {
+  #sleep(ms: number, own: Promise<void> | undefined, signal?: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
         timer.cancel();
@@ -201,7 +207,7 @@ export class TokenSource {
         signal?.removeEventListener('abort', wake);
         resolve();
       };
-      const timer = this.clock.after(Math.max(1, Math.min(leftMs, pollMs)), wake);
+      const timer = this.clock.after(Math.max(1, ms), wake);
       this.#wakers.add(wake);
       signal?.addEventListener('abort', wake);
       void own?.then(wake);

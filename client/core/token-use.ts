@@ -2,8 +2,6 @@
 import { KvorumCallError } from './errors.ts';
 import type { HeldToken, TokenSource } from './token-source.ts';
 
-/** A stream without a timeout must still end if its user gets no token any more. */
-export const streamTokenMsMax = 30_000;
 /** How long a stream tries new tokens that are refused: a cache may return an expired token for a moment. */
 export const streamRefusedMsMax = 3000;
 

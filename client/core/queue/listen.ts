@@ -6,7 +6,7 @@ import { failureAt, mayResume } from '../streams/resumable-stream.ts';
 import { QueueHandlers } from './queue-handlers.ts';
 import type { ListenOptions } from './queue-handlers.ts';
 import type { TokenSource } from '../token-source.ts';
-import { isTokenRefusal, streamRefusedMsMax, streamTokenMsMax, TokenUse } from '../token-use.ts';
+import { isTokenRefusal, streamRefusedMsMax, TokenUse } from '../token-use.ts';
 import type { ClientChannel } from '../transport.ts';
 
 /** A stopping consumer abandons its unsettled messages after this long without a node. */
@@ -28,7 +28,7 @@ export function consumerTokens(tokens: TokenSource, stopping: AbortSignal): Next
     if (refusal?.wasAccepted) use.onAccepted();
     if (refusal) use.shouldRenew(notApplied('UNAUTHENTICATED', refusal.message, refusal.endpoint));
     // A stopping consumer still needs a token to settle its messages.
-    return await (stopping.aborted ? use.next(drainMsMax) : use.next(streamTokenMsMax, stopping));
+    return await (stopping.aborted ? use.next(drainMsMax) : use.next(Infinity, stopping));
   };
 }
 

@@ -13,7 +13,7 @@ import { isNonGrpcServer } from '../call-failures.ts';
 import { KvorumCallError, notApplied } from '../errors.ts';
 import { afterSilence } from '../link-pace.ts';
 import type { TokenSource } from '../token-source.ts';
-import { streamRefusedMsMax, streamTokenMsMax, TokenUse } from '../token-use.ts';
+import { streamRefusedMsMax, TokenUse } from '../token-use.ts';
 import type { ClientChannel, StreamReadOptions } from '../transport.ts';
 
 /** A live node that is this stale is partitioned or no longer a member. */
@@ -65,11 +65,10 @@ export async function* resumableStream<Value>(
   let silentCount = 0;
   const isAborted = (): boolean => signal?.aborted === true;
   const tokenUse = tokens && new TokenUse(tokens, streamRefusedMsMax);
-  const tokenMs = timeoutMs === Infinity ? streamTokenMsMax : timeoutMs;
   while (!isAborted()) {
     let token: string | undefined;
     try {
-      token = tokenUse && (await tokenUse.next(tokenMs, signal));
+      token = tokenUse && (await tokenUse.next(timeoutMs, signal));
     } catch (error) {
       if (!isAborted()) throw error;
     }

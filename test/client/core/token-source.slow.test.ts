@@ -20,10 +20,10 @@ function setUp(options?: Parameters<TokenNode['open']>[1]) {
   return { node, clock: node.clock, issue, ask, kv, client, get };
 }
 
-function follow(kv: Kv) {
+function follow(kv: Kv, options = {}) {
   const seen = { states: 0 };
   const ended = (async () => {
-    for await (const _ of kv.watch([['a']])) seen.states += 1;
+    for await (const _ of kv.watch([['a']], options)) seen.states += 1;
   })().catch((error: unknown) => error);
   return { seen, ended };
 }
@@ -91,12 +91,18 @@ describe.each<[string, (node: TokenNode) => unknown, object]>([
     expect(failure).toMatchObject({ ...error, outcome: 'not-applied' });
     expect(ask.mock.calls.length).toBeLessThanOrEqual(10);
     ask.mockImplementation(issue);
-    expect(await get(2100)).toMatchObject(served);
+    expect(await get(2200)).toMatchObject(served);
   });
 
-  test('leaves a valid token in use, and then ends a watch', async () => {
+  test('ends any watch if it has never worked', async () => {
+    const { node, ask, kv } = setUp();
+    ask.mockImplementation(() => bad(node) as string);
+    expect(await node.settle(follow(kv).ended, 10_100)).toMatchObject(error);
+  });
+
+  test('leaves a valid token in use, and ends a watch by its timeout', async () => {
     const { node, ask, kv, get } = setUp();
-    const { ended } = follow(kv);
+    const { ended } = follow(kv, { timeoutMs: 30_000 });
     await get();
     ask.mockImplementation(() => bad(node) as string);
     for (let count = 0; count < 38; count += 1) expect(await get()).toMatchObject(served);
@@ -114,7 +120,7 @@ test('a watch sees every state once, and has the next token before it needs it',
 });
 
 test.each([
-  ['of the backend', 25_000, false],
+  ['of the backend', 600_000, false],
   ['of the whole network', 90_000, true],
 ])('a watch survives an outage %s', async (_, outageMs, isOffline) => {
   const { node, clock, issue, ask, kv } = setUp();
@@ -122,6 +128,7 @@ test.each([
   ask.mockImplementation(fail);
   node.isLost = () => isOffline;
   await clock.advance(outageMs);
+  expect(ask.mock.calls.length).toBeLessThan(10 + outageMs / 2000);
   seen.states = 0;
   ask.mockImplementation(issue);
   node.isLost = () => false;
