@@ -153,9 +153,12 @@ class Checker extends ScalarReader {
     const tag = this.readTag();
     switch (tag) {
       case tags.latin1:
-        this.readRawBytes(this.readUint32());
+      case tags.utf16: {
+        const length = this.readUint32();
+        check(tag === tags.latin1 || length % 2 === 0);
+        this.skip(length);
         break;
-      case tags.utf16:
+      }
       case tags.utf8:
         this.#string(tag);
         break;
@@ -164,7 +167,7 @@ class Checker extends ScalarReader {
         this.readUint32();
         break;
       case tags.double:
-        this.readRawBytes(8);
+        this.skip(8);
         break;
       case tags.bigint:
         this.#bigint();
@@ -218,7 +221,7 @@ class Checker extends ScalarReader {
         return this.#error(depth);
       case tags.date:
       case tags.boxedNumber:
-        return void this.readRawBytes(8);
+        return this.skip(8);
       case tags.regExp:
         return this.#regExp();
       case tags.boxedBigint:
@@ -325,7 +328,7 @@ class Checker extends ScalarReader {
       check(seen.byteLength <= reserved);
       this.#expand(expansionOf.resizableBuffer + expansionOf.reservedByte * reserved);
     }
-    this.readRawBytes(seen.byteLength);
+    this.skip(seen.byteLength);
   }
 
   /** A view follows its buffer, or a reference to it. */
@@ -352,7 +355,7 @@ class Checker extends ScalarReader {
       return;
     }
     check(kind !== nodeBufferIndex, 'Deno cannot read a Buffer of Node.js; store a Uint8Array');
-    this.readRawBytes(this.readUint32());
+    this.skip(this.readUint32());
     this.#form = 'node';
   }
 

@@ -80,9 +80,13 @@ export class ScalarReader {
 
   /** The result shares memory with the input. */
   readRawBytes(length: number): Uint8Array {
+    this.skip(length);
+    return this.#bytes.subarray(this.#at - length, this.#at);
+  }
+
+  skip(length: number): void {
     this.#at += length;
     check(this.#at <= this.#bytes.length);
-    return this.#bytes.subarray(this.#at - length, this.#at);
   }
 
   #readByte(): number {

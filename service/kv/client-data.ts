@@ -11,7 +11,7 @@ import type { Reading } from './holder-read.ts';
 import { LocalReads, type WithStaleness } from './local-reads.ts';
 import { denyUngranted, NarrowedReads } from './narrowed-reads.ts';
 import { readBlobPart, type BlobPart, type BlobPosition } from './read-blob.ts';
-import { withPortableValues } from './user-values.ts';
+import { UserValues } from './user-values.ts';
 
 /** What handlers keep of the gateway: nothing that reads or writes an entry. */
 export type HandlerGateway = Omit<Gateway, 'write' | 'state'> & {
@@ -36,10 +36,12 @@ const keylessKinds: ReadonlySet<DataCommand['kind']> = new Set([
 export class ClientData {
   readonly #gateway: Gateway;
   readonly #reads: LocalReads;
+  readonly #values: UserValues;
 
   constructor(deps: ConstructorParameters<typeof LocalReads>[0]) {
     this.#gateway = deps.gateway;
     this.#reads = new LocalReads(deps);
+    this.#values = new UserValues(deps.clock, deps.gateway.state);
   }
 
   /** Reads keys and lists. Synchronous where possible. */
@@ -142,7 +144,8 @@ export class ClientData {
     if (prefixes === undefined) return this.#gateway.write(command, times);
     if (command.kind === 'atomic') prefixes.requireCommit(command);
     else if (!keylessKinds.has(command.kind)) denyUngranted();
-    const checked = command.kind === 'atomic' ? withPortableValues(command) : command;
+    const checked =
+      command.kind === 'atomic' ? this.#values.require(command, prefixes.user) : command;
     return this.#gateway.write(checked, { user: prefixes.user, ...times });
   }
 }

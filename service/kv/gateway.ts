@@ -111,7 +111,7 @@ export class RequestGateway implements Gateway {
     const { clock } = deps;
     this.reads = new ReadMeter(deps);
     this.#gate = new WriteGate(deps);
-    this.#userRecords = new UserRecords(deps);
+    this.#userRecords = new UserRecords(clock, deps.state);
     this.throttle = this.#gate;
     this.#appliedWaiters = new AppliedWaiters(deps);
     this.#leaderWaiters = new LeaderWaiters(deps);
@@ -348,6 +348,7 @@ export class RequestGateway implements Gateway {
     return result;
   }
 
+  /** A user's command that passes has paid for its records. */
   #findRefusal(command: ClientCommand, user: string | undefined): KvorumError | undefined {
     if (
       (command.kind === 'atomic' || command.kind === 'writeBlob') &&

@@ -7,6 +7,7 @@
  */
 import { RateLimitedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { KvReads } from '../ports/gateway.ts';
 import { debtSecondsMax, UserDebts } from './user-debts.ts';
 
 const backendSeconds = 0.5;
@@ -141,6 +142,15 @@ export class RateLimit {
     this.#buckets.set(database, bucket);
     return bucket;
   }
+}
+
+/** The same rate for every database. A dropped one has none, so that its bucket is removed. */
+export function fixedRate(
+  clock: Clock,
+  state: Pick<KvReads, 'isLive'>,
+  perSecond: number,
+): RateLimit {
+  return new RateLimit(clock, 'per second', (database) => (state.isLive(database) ? perSecond : 0));
 }
 
 function msUntilToken(tokens: number, perSecond: number): number {

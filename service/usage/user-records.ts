@@ -7,24 +7,15 @@ import type { Clock } from '../../base/clock.ts';
 import type { ClientCommand } from '../../storage/index.ts';
 import { databaseOf, deletedRangesOf } from '../kv/write-costs.ts';
 import type { KvReads } from '../ports/gateway.ts';
-import { RateLimit } from './rate-limit.ts';
+import { fixedRate, type RateLimit } from './rate-limit.ts';
 
 const recordsPerSecond = 1000;
 
 export class UserRecords {
   readonly #rate: RateLimit;
 
-  constructor({
-    clock,
-    state,
-  }: {
-    readonly clock: Clock;
-    readonly state: Pick<KvReads, 'isLive'>;
-  }) {
-    // Without a limit, the bucket of a dropped database is removed.
-    this.#rate = new RateLimit(clock, 'records per second', (database) =>
-      state.isLive(database) ? recordsPerSecond : 0,
-    );
+  constructor(clock: Clock, state: Pick<KvReads, 'isLive'>) {
+    this.#rate = fixedRate(clock, state, recordsPerSecond);
   }
 
   /** Pays for the command, or returns its refusal. */

@@ -40,6 +40,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   service: [
     'api',
     'api/tagged-json',
+    'api/values',
     'storage',
     'raft',
     'base',

@@ -1,9 +1,12 @@
 /** The users of one database divide its rates (U-4). */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { asMonotonicMs } from '../../../base/brand.ts';
+import { UserValues } from '../../../service/kv/user-values.ts';
 import { ReadMeter } from '../../../service/usage/read-meter.ts';
 import { UserRecords } from '../../../service/usage/user-records.ts';
 import { WaitQueue } from '../../../service/watch/wait-queue.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { atomic, setOf } from '../../support/storage/kv-fixture.ts';
 
 const perSecond = 500;
 
@@ -90,9 +93,31 @@ test("a user's stream waits for that user's debt, but learns of a revocation at 
   expect([await calledWithin(2000), await calledWithin(1000)]).toEqual([[], ['ada']]);
 });
 
+test('a user pays for the time of a validation, even of a refused value', () => {
+  const clock = new ManualClock();
+  let now = 0;
+  vi.spyOn(clock, 'monotonic').mockImplementation(() => asMonotonicMs(now));
+  const values = new UserValues(clock, { isLive: () => true });
+  const slow = {
+    encoding: 'v8',
+    get bytes() {
+      now += 400;
+      return Uint8Array.of(1);
+    },
+  } as const;
+  const write = (user: string) => () => values.require(atomic({}), user);
+  expect(() => values.require(atomic({ mutations: [setOf([1], slow)] }), 'ada')).toThrow(
+    "V8's format",
+  );
+  expect(write('ada')).toThrow('time for validating');
+  expect(write('bob')).not.toThrow();
+  now += 2000;
+  expect(write('ada')).not.toThrow();
+});
+
 test('a user who opens sessions without end is slowed, and no other', async () => {
   const clock = new ManualClock();
-  const records = new UserRecords({ clock, state: { isLive: () => true } });
+  const records = new UserRecords(clock, { isLive: () => true });
   const opens = (user: string) =>
     !records.take({ kind: 'openSession', ttlMs: 1, database: 1 }, user);
   let count = 0;
