@@ -9,6 +9,7 @@ import { NodeStreams } from '../../node/streams.ts';
 import { KV as JsonKV } from '../../protos/gen/kv_json.ts';
 import type * as wire from '../../protos/gen/kv.ts';
 import { ClientServices, withJsonApi } from '../../rpc/index.ts';
+import { isResponse } from '../../rpc/http/http-port.ts';
 import { admitKvConnect } from '../../rpc/kvconnect/admission.ts';
 import { makeKvConnectHandler } from '../../rpc/kvconnect/handler.ts';
 import { RequestMeter } from '../../rpc/request-meter.ts';
@@ -153,7 +154,7 @@ async function setUp(version = 3) {
       identity: token === 'ada' ? identity : {},
     });
     const admitted = routes.admit(sent);
-    return typeof admitted === 'object' ? admitted : await run(routes.handler(sent));
+    return isResponse(admitted) ? admitted : await run(routes.handler(sent));
   };
   const http = async (...args: Parameters<typeof open>) => await run(collect(await open(...args)));
   return { clock, watches, call, open, http, write, settle };

@@ -128,7 +128,7 @@ test('unfinished requests fill the receive budget, then time out', async () => {
   const first = await Promise.race(responses);
   expect([first.status, decodeURIComponent(first.message), first.detail?.code]).toEqual([
     status.RESOURCE_EXHAUSTED,
-    'too many requests are arriving at this node: this database is at its share',
+    'too many requests are arriving at this node: this user or this database is at its share',
     'OVERLOADED',
   ]);
   await target.requireServing();

@@ -11,7 +11,7 @@ function setUp() {
       for (let count = 0; count < requestCount; count += 1) scheduler.onRequest();
     };
     if (scheduler.mayRead) resumeReading();
-    else scheduler.wait({ resumeReading }, owner);
+    else scheduler.wait({ resumeReading }, owner === undefined ? undefined : { database: owner });
   };
   /** Returns the readers served since the previous call. */
   const endTurn = (): readonly string[] => {

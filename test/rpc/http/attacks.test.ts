@@ -374,7 +374,7 @@ describe('a client that does not read', () => {
     peer.send(frame(frameType.windowUpdate, 0, 3, uint32(100)));
     await peer.find(({ type, streamId, flags }) => type === 0 && streamId === 3 && flags === 1);
     expect(peer.data(3).toString()).toBe(
-      'Too many responses on this node have not been read: this database is at its share.',
+      'Too many responses on this node have not been read: this user or this database is at its share.',
     );
     await othersAreServed(port);
     await clock.advance(32_000);

@@ -130,7 +130,7 @@ test('a response over quota becomes a short 503', async () => {
   exchange.hasCapacity = false;
   await serve(exchange, () => whole).done;
   expect(exchange.log).toEqual([
-    '503 Too many responses on this node have not been read: this database is at its share.',
+    '503 Too many responses on this node have not been read: this user or this database is at its share.',
   ]);
 });
 

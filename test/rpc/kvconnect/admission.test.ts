@@ -16,6 +16,7 @@ function admission(path: string, headers: Change = {}, method = 'POST'): string 
   const head: HttpHead = request(path, '', { method, headers });
   const admitted = admitKvConnect(head, access);
   if (typeof admitted !== 'object') return admitted;
+  if ('database' in admitted) return admitted.database;
   return `${admitted.status} ${Buffer.from(admitted.body).toString()}`;
 }
 
