@@ -37,7 +37,10 @@ export function rulesOf(need: RequiredAccess): PortRules {
 
 /** Returns the token of "Bearer TOKEN", or undefined for any other value. */
 export function bearerOf(authorization: string): string | undefined {
-  return /^bearer +(?<token>\S+)$/i.exec(authorization)?.groups?.['token'];
+  // A signed token is long, and a pattern scans it far more slowly than `includes`.
+  const [scheme] = /^bearer +/i.exec(authorization) ?? [authorization];
+  const token = authorization.slice(scheme.length);
+  return token === '' || token.includes(' ') ? undefined : token;
 }
 
 /** For the HTTP port. Throws `UnauthenticatedError`. */
