@@ -19,7 +19,7 @@ import { median, print, reportTargets, type Target } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
 import { clock, connectionsPerNode } from '../load/grpc-load.ts';
 import { drive } from '../load/http1-load.ts';
-import { elapsed, keepCalling, timeOf } from '../load/kv-load.ts';
+import { commitAll, elapsed, keepCalling, timeOf } from '../load/kv-load.ts';
 import { cpuUs, Processes, residentMiB } from '../processes.ts';
 
 type Options = { users: number; rounds: number; duration: number; basePort: number };
@@ -27,7 +27,8 @@ type Node = NodePlan & { readonly pid: number };
 /** Returns the gets per second. */
 type Load = (node: Node, token: string, ms: number) => Promise<number>;
 
-const key = ['products', 'tea'];
+const keyCount = 101;
+const keyOf = (count: number): string[] => ['products', `p${count % keyCount}`];
 const value = 'x'.repeat(100);
 const callers = 64;
 const usersPerSample = 1000;
@@ -35,8 +36,9 @@ const ratioMin = 0.9;
 /** Of the peak in the second half of the users, against that in the first. */
 const growthMax = 1.15;
 
-const requestWith = (token: string): string =>
-  `GET /v2/json/keys/${key.join('/')} HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer ${token}\r\n\r\n`;
+/** The keys vary, because a node remembers the last few heads of a connection with their grants. */
+const requestWith = (token: string, count: number): string =>
+  `GET /v2/json/keys/${keyOf(count).join('/')} HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer ${token}\r\n\r\n`;
 
 /** Returns the milliseconds until `next` has no more requests. */
 async function sendAll({ httpUrl }: Node, next: () => string | undefined): Promise<number> {
@@ -48,7 +50,7 @@ async function sendAll({ httpUrl }: Node, next: () => string | undefined): Promi
 const loads: Readonly<Record<string, Load>> = {
   client: async ({ grpcAddress }, token, ms) => {
     await using kv = await openKv({ endpoints: [grpcAddress], token });
-    return await keepCalling(callers, elapsed(ms), () => kv.get(key));
+    return await keepCalling(callers, elapsed(ms), (count) => kv.get(keyOf(count)));
   },
   gRPC: async ({ grpcAddress }, token, durationMs) => {
     using client = await LoadClient.open(
@@ -60,7 +62,7 @@ const loads: Readonly<Record<string, Load>> = {
       { clock },
     );
     const { path, request } = kvMethods.Get;
-    const message = request.encode({ keys: [encodeKey(key)] }).finish();
+    const message = request.encode({ keys: [encodeKey(keyOf(0))] }).finish();
     const get = { path, message, responseBytesMin: value.length, accepts: () => true };
     const load = { concurrency: callers, warmupMs: 0, durationMs };
     const { perSecond, errors } = await runLoad(() => get, load, { client, clock });
@@ -68,13 +70,9 @@ const loads: Readonly<Record<string, Load>> = {
     return perSecond;
   },
   JSON: async (node, token, ms) => {
-    const [request, isOver] = [requestWith(token), elapsed(ms)];
+    const isOver = elapsed(ms);
     let count = 0;
-    const tookMs = await sendAll(node, () => {
-      if (isOver()) return undefined;
-      count += 1;
-      return request;
-    });
+    const tookMs = await sendAll(node, () => (isOver() ? undefined : requestWith(token, count++)));
     return (1000 * count) / tookMs;
   },
 };
@@ -88,7 +86,7 @@ async function compareGets(
   for (const [name, load] of Object.entries(loads)) {
     const ratios = [];
     const costRatios = [];
-    for (const kind of kinds) await load(node, tokens[kind], 3 * ms);
+    for (const kind of kinds) await load(node, tokens[kind], 6 * ms);
     for (let round = 0; round < rounds; round += 1) {
       const rates = { signed: 0, stored: 0 };
       const costs = { ...rates };
@@ -154,7 +152,7 @@ async function main(options: Options): Promise<void> {
     return (await promisify(execFile)(process.execPath, args)).stdout.trim();
   };
   await using kv = await openKv({ endpoints: [plan.grpcAddress], timeoutMs: 60_000 });
-  await kv.set(key, value);
+  await commitAll(kv, { to: keyCount }, (commit, count) => commit.set(keyOf(count), value));
   const signingKey = await kvorum('signing-key create');
   const sign = async (user: number): Promise<string> => {
     const subject = `u${user}`;
