@@ -215,6 +215,16 @@ test.each<[string, number, unknown?, object?]>([
   },
 );
 
+test('a unique index does not show a writer who has the value', async () => {
+  await backend.createIndex('names', { on: ['profiles'], fields: ['name'], unique: true });
+  await backend.set(['profiles', 'hidden'], { name: 'taken' });
+  const caller = at('g1', sign({ write: [['profiles'], ['names']] }));
+  const response = await json(caller, 'PUT keys/profiles/ada', { name: 'taken' });
+  expect(response).toContain('UNIQUE_VIOLATION');
+  expect(response).not.toContain('hidden');
+  expect(await json(caller, 'GET keys/names/taken')).toMatch(/^403/);
+});
+
 const count = (caller: Caller) =>
   json(caller, 'POST increment/users/ada/visits', 1, { 'idempotency-key': 'visit' });
 

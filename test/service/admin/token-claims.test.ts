@@ -6,6 +6,11 @@ import { parseClaims } from '../../../service/admin/token-claims.ts';
 import { encodeToken } from '../../support/signing.ts';
 
 const good = { aud: 'shop', sub: 'ada', exp: 2e9 };
+/** The unit 'binary' takes seconds to set up. */
+const texts = fc.string({
+  unit: fc.constantFrom('a', '0', '"', '\\', '{', '\0', 'é', '\uFEFF', '😀'),
+  minLength: 1,
+});
 const runs = { seed: 1, numRuns: 300 };
 const parse = (claims: unknown, header: unknown = { alg: 'ES256' }) =>
   parseClaims(`${encodeToken(header, claims)}.AAAA`);
@@ -54,9 +59,8 @@ test('accepts what other libraries write', () => {
 });
 
 test('any keys and any subject arrive unchanged', () => {
-  const text = fc.string({ unit: 'binary', minLength: 1 });
   const part = fc.oneof(
-    text,
+    texts,
     fc.double({ noNaN: true }),
     fc.bigInt(),
     fc.boolean(),
@@ -64,7 +68,7 @@ test('any keys and any subject arrive unchanged', () => {
   );
   const keys = fc.array(fc.array(part, { maxLength: 3 }), { maxLength: 3 });
   fc.assert(
-    fc.property(text, keys, keys, (sub, read, write) => {
+    fc.property(texts, keys, keys, (sub, read, write) => {
       expect(
         parse({ ...good, sub, read: read.map(keyToJson), write: write.map(keyToJson) }),
       ).toMatchObject({ subject: sub, read: read.map(encodeKey), write: write.map(encodeKey) });
@@ -91,7 +95,7 @@ test('any JSON in a claim is accepted, or refused by the name of the claim', () 
     runs,
   );
   fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), (text) => {
+    fc.property(texts, (text) => {
       expect(parse(text)).toHaveProperty('problem');
     }),
     runs,
