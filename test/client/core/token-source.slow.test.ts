@@ -143,7 +143,8 @@ test('a list and a download outlast stored tokens', async () => {
   const keys = kv.listKeys({ prefix: [] });
   expect(await node.settle(keys.next(), 5000)).toMatchObject({ done: false });
   expect(node.refusals).toBeGreaterThan(0);
-  const download = async (bytes = '') => {
+  const download = async () => {
+    let bytes = '';
     for await (const { data } of client.blobs.read(Uint8Array.of(1))) bytes += data.join('');
     return bytes;
   };
