@@ -3,6 +3,7 @@ import { deserializeOrThrow, serialize, viewTypes } from '../../api/values/index
 import { asMonotonicMs, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
+import { toObject } from '../../base/realms.ts';
 import type { ValueCodec } from '../internal/values.ts';
 
 /** A longer timer would fire at once. */
@@ -15,7 +16,20 @@ export const clock: Clock = {
     const timer = setTimeout(callback, Math.min(Math.ceil(delayMs), delayMsMax));
     return { cancel: () => clearTimeout(timer) };
   },
-  soon: (callback) => void setTimeout(callback),
+  soon(callback) {
+    const { document }: { readonly document?: { readonly hidden?: boolean } } =
+      toObject(globalThis);
+    // A hidden tab delays timers by up to a minute, but not messages.
+    if (document?.hidden === true && 'MessageChannel' in globalThis) {
+      const { port1, port2 } = new MessageChannel();
+      port1.addEventListener('message', () => {
+        port1.close();
+        callback();
+      });
+      port1.start();
+      port2.postMessage(0, []);
+    } else setTimeout(callback);
+  },
 };
 
 export const random: Random = { next: () => Math.random() };

@@ -13,8 +13,6 @@ import { SharedRequest, type SharedLink } from './shared-request.ts';
 import { SharedStream } from './shared-stream.ts';
 import type { Messages, StreamCall, StreamEnd } from './shared-stream.ts';
 
-/** Streams that open within this time share their first request. */
-const coalesceMs = 5;
 /** A stream has settled this long after its first message. A reader that fell behind is likely to do so again. */
 const settleMs = { usual: 1000, afterFull: 60_000 };
 /** A settled stream waits this long for the streams that began with it. */
@@ -26,6 +24,8 @@ const staleMs = 2000;
  * partitioned node starts slowly, and the maximum lets its keepalives report the partition.
  */
 const kept = { factor: 10, msMin: 1000, msMax: watchKeepAliveMs + 1000 };
+/** A restart that exceeded a limit of the node would do so again, so the main request takes in no stream for this long. */
+const afterRefusalMs = 60_000;
 /** The other half of a request is for framing. */
 const groupBytesMax = requestBytesMax / 2;
 
@@ -98,7 +98,7 @@ class StreamGroup {
   /** The main request, and at times a second. */
   #requests: SharedRequest[] = [];
   #timer: Timer | undefined;
-  #planAt = Infinity;
+  #isPlanDue = false;
 
   constructor(link: SharedLink) {
     this.#link = link;
@@ -126,23 +126,18 @@ class StreamGroup {
     this.#onChange();
   }
 
+  /** Not a timer: in a hidden tab it would fire together with the timeout of the stream that waits for it. */
   readonly #onChange = (): void => {
-    if (this.isEmpty) this.#timer?.cancel();
-    else this.#planBy(this.#link.clock.monotonic() + coalesceMs);
+    if (!this.#isPlanDue) this.#link.clock.soon(() => this.#plan());
+    this.#isPlanDue = true;
   };
 
-  #planBy(at: number): void {
-    if (at >= this.#planAt) return;
-    const { clock } = this.#link;
-    this.#timer?.cancel();
-    this.#planAt = at;
-    this.#timer = clock.after(Math.max(coalesceMs, at - clock.monotonic()), () => this.#plan());
-  }
-
-  /** Runs only from a timer. By then every reader has moved its position past the messages that it took. */
+  /** Runs as a task of its own. By then every reader has moved its position past the messages that it took. */
   #plan(): void {
-    const now = this.#link.clock.monotonic();
-    this.#planAt = Infinity;
+    const { clock } = this.#link;
+    const now = clock.monotonic();
+    this.#isPlanDue = false;
+    this.#timer?.cancel();
     this.#dropEnded();
     if (this.#mergeAt() <= now) this.#merge(now);
     const second = this.#requests[1];
@@ -150,7 +145,8 @@ class StreamGroup {
     if (second && (hasWaiting ? second.startedAt : cleanAt(second)) <= now) second.close();
     this.#dropEnded();
     if (this.#requests.length < 2) this.#requests.push(...this.#send(this.#waiting()));
-    this.#planBy(Math.min(this.#mergeAt(), cleanAt(this.#requests[1])));
+    const nextAt = Math.min(this.#mergeAt(), cleanAt(this.#requests[1]));
+    if (nextAt < Infinity) this.#timer = clock.after(Math.max(1, nextAt - now), this.#onChange);
   }
 
   /** When the main request should be sent again, to take in settled streams or to drop closed streams. */
@@ -158,7 +154,10 @@ class StreamGroup {
     const [main, second] = this.#requests;
     if (!main) return Infinity;
     const keptMs = Math.max(kept.msMin, kept.factor * (main.startedAt - main.sentAt));
-    const dueAt = Math.min(cleanAt(main), offerAt(second));
+    const dueAt = Math.min(
+      cleanAt(main),
+      Math.max(offerAt(second), main.refusedAt + afterRefusalMs),
+    );
     return Math.max(dueAt, main.startedAt + Math.min(keptMs, kept.msMax));
   }
 

@@ -4,6 +4,7 @@ import { grpcCodes } from '../../../base/error-codes.ts';
 import { MultiplexRequest, MultiplexResponse, Web } from '../../../protos/gen/web.ts';
 import { idempotentAttemptMs } from '../attempt.ts';
 import { deadlineError, statusError } from '../call-failures.ts';
+import { KvorumCallError } from '../errors.ts';
 import { afterSilence, type LinkPace } from '../link-pace.ts';
 import { isUnknownMethod } from '../older-nodes.ts';
 import type { SharedStream, StreamCall, StreamEnd } from './shared-stream.ts';
@@ -22,7 +23,7 @@ export type SharedLink = {
   readonly pace: LinkPace;
   /** How long the last request waited for its first response. */
   responseMs: number;
-  /** Requests in a row that reached a node of an older release. */
+  /** Requests in a row for which `isUnserved` was true. */
   refusalCount: number;
   unsharedUntil: number;
 };
@@ -33,6 +34,8 @@ export class SharedRequest {
   startedAt = Infinity;
   /** Since when the node serves a stream that the client has left. */
   staleAt = Infinity;
+  /** When the node refused a stream that had run in an earlier request. */
+  refusedAt = -Infinity;
   readonly #link: SharedLink;
   readonly #onChange: () => void;
   readonly #abort = new AbortController();
@@ -100,7 +103,7 @@ export class SharedRequest {
         if (!signal.aborted) this.#receive(MultiplexResponse.decode(message));
       this.#end(this.streams, 'done');
     } catch (error) {
-      if (isUnknownMethod(error)) this.#onOlderNode();
+      if (isUnserved(error)) this.#onUnserved();
       else {
         // The fault may be the sender's token, so the streams of other callers get their own attempt.
         const failed = this.streams.filter(({ call }) => isSameCaller(call, sender));
@@ -121,6 +124,8 @@ export class SharedRequest {
     }
     const stream = this.#streams.get(position);
     if (!stream) return;
+    if (status && this.#unanswered.has(stream) && stream.firstMessageAt < Infinity)
+      this.refusedAt = now;
     this.#onAnswered(stream);
     if (response) stream.push(response, now);
     if (!status) return;
@@ -141,7 +146,7 @@ export class SharedRequest {
     this.#onChange();
   }
 
-  #onOlderNode(): void {
+  #onUnserved(): void {
     const link = this.#link;
     link.refusalCount = (link.refusalCount + 1) % refusalsMax;
     const isLast = link.refusalCount === 0;
@@ -154,6 +159,12 @@ export class SharedRequest {
     for (const stream of streams) stream.end(end);
     this.#onChange();
   }
+}
+
+/** True for a node of an older release, and for a proxy that passes only certain paths or small bodies. */
+function isUnserved(error: unknown): boolean {
+  const httpStatus = error instanceof KvorumCallError ? error.httpStatus : undefined;
+  return isUnknownMethod(error) || [403, 404, 413].includes(httpStatus ?? 0);
 }
 
 function isSameCaller({ caller }: StreamCall, { caller: other }: StreamCall): boolean {

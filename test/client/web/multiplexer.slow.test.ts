@@ -33,12 +33,14 @@ class Page {
   /** Lets each open call write. */
   readonly calls = new Set<(isKeepAlive?: boolean) => void>();
   /** Requests go to these in turn. */
-  nodes: ('current' | 'older' | 'frozen')[] = ['current'];
+  nodes: ('current' | 'older' | 'forbidden' | 'frozen')[] = ['current'];
   delayMs = 10;
   bytesPerMs = Infinity;
   connections = 0;
   connectionsPeak = 0;
   latest = 0;
+  /** How many more calls the node begins. */
+  allowance = Infinity;
   #requestCount = 0;
   readonly #url = `http://n${(pageCount += 1)}`;
   readonly deps: MultiplexDeps = {
@@ -105,7 +107,8 @@ class Page {
   #feed(call: ServerCall, request: Uint8Array): void {
     const { name, after, bytes } = JSON.parse(Buffer.from(request).toString()) as Asked;
     this.begun.push(name);
-    if (name === 'refused') return call.fail(failureOf(new OverloadedError('no room')));
+    if (name === 'refused' || (this.allowance -= 1) < 0)
+      return call.fail(failureOf(new OverloadedError('no room')));
     let sent = after;
     let isWriting = false;
     const write = (isKeepAlive = false): void => {
@@ -138,6 +141,7 @@ class Page {
     });
     const wait = (ms: number) => Promise.race([aborted, ms > 0 && pause(this.clock, ms)]);
     await wait(node === 'frozen' ? Infinity : this.delayMs);
+    if (node === 'forbidden' && url.endsWith(Web.Multiplex.path)) return { status: 403 };
     const authorization = new Map(headers).get('authorization');
     const call = new PulledCall({ authorization, database: undefined }, undefined, undefined);
     if (authorization === 'wrong') call.fail(failureOf(wrongToken));
@@ -238,17 +242,43 @@ test('streams that are restarted at a frozen node leave it within seconds', asyn
   expect([first.seen, page.startsOf('first')]).toEqual([upTo(5), 2]);
 });
 
-test('streams go alone at older nodes, and share again once a node is upgraded', async () => {
+test('a rate limit that refuses some restarted streams causes no endless restarts', async () => {
   const page = new Page();
-  page.nodes = ['older'];
-  const streams = upTo(4).map(() => page.open('any'));
-  await page.write(2, 1000);
-  expect([page.connections, streams[0]?.seen]).toEqual([4, [1, 2]]);
-  page.nodes = ['older', 'older', 'current'];
+  const streams = upTo(10).map(() => page.open('any'));
+  for (const _ of upTo(30)) {
+    page.allowance = 7;
+    await page.write(1, 1000);
+  }
+  expect(page.begun.length).toBeLessThan(60);
+  expect(streams.map(({ seen }) => seen)).toEqual(streams.map(() => upTo(30)));
+  page.allowance = Infinity;
   await page.write(10, 4000);
   expect(page.connections).toBe(1);
-  expect(streams.map(({ seen }) => seen)).toEqual(streams.map(() => upTo(12)));
 });
+
+test('a stream begins in a hidden tab, whose timers fire once a minute', async () => {
+  const page = Object.assign(new Page(), { delayMs: 0 });
+  const after = page.clock.after.bind(page.clock);
+  vi.spyOn(page.clock, 'after').mockImplementation((ms, callback) => after(ms && 60_000, callback));
+  const { seen } = page.open('any');
+  await page.write(1, 100);
+  expect(seen).toEqual([1]);
+});
+
+test.each(['older', 'forbidden'] as const)(
+  'streams go alone while sharing is refused: %s',
+  async (node) => {
+    const page = new Page();
+    page.nodes = [node];
+    const streams = upTo(4).map(() => page.open('any'));
+    await page.write(2, 1000);
+    expect([page.connections, streams[0]?.seen]).toEqual([4, [1, 2]]);
+    page.nodes = ['older', 'older', 'current'];
+    await page.write(10, 4000);
+    expect(page.connections).toBe(1);
+    expect(streams.map(({ seen }) => seen)).toEqual(streams.map(() => upTo(12)));
+  },
+);
 
 test('streams beyond the limit of a request take another connection', async () => {
   const page = new Page();
