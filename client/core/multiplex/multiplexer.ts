@@ -44,7 +44,7 @@ export class Multiplexer {
     return this.#link.pace;
   }
 
-  /** `alone` runs the stream in a request of its own, for a node of an older release. */
+  /** `alone` runs the stream in a request of its own, where a shared request is refused. */
   async *stream(call: StreamCall, alone: (signal: AbortSignal) => Messages): Messages {
     const { endpoint, clock } = this.#link;
     const isUnshared = (): boolean => clock.monotonic() < this.#link.unsharedUntil;

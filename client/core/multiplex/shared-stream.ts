@@ -17,7 +17,7 @@ export type StreamCall = StreamReadOptions & {
   readonly send: (path: string, request: Uint8Array, signal: AbortSignal) => Messages;
 };
 
-/** `full`: too much was unread. `unshared`: the node's release cannot share a request. */
+/** `full`: too much was unread. `unshared`: the node or its proxy cannot share a request. */
 export type StreamEnd = 'done' | 'full' | 'unshared' | { readonly error: unknown };
 
 export class SharedStream {

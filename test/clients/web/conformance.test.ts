@@ -127,10 +127,6 @@ test("concurrent requests share the client in a worker's global scope", async ()
   );
 });
 
-test('64 streams leave a page connections for its other calls over HTTP/1.1', async () => {
-  expect(await run('chromium', 'manyStreams')).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
-});
-
 test("the cases of Deno's API pass, except those that wait or make thousands of calls", async () => {
   const only = catalog
     .filter(

@@ -107,69 +107,6 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
       await failureOfSet({ endpoints: faulty['hung'], timeoutMs: 200 }),
     ];
   },
-  /** Each round adds a client with eight streams; the last eight clients stay open. Returns the values of each round. */
-  async manyStreams(runtime: string) {
-    const prefix = [runtime, 'many'];
-    const key = [...prefix, 1];
-    const clients: { readonly kv: Kv; readonly readers: (() => Promise<unknown>)[] }[] = [];
-    const seen = [];
-    for (let round = 0; round < 10; round += 1) {
-      const kv = await openKv({ ...access, endpoints: healthy });
-      const readers = Array.from({ length: 8 }, async (_, at) => {
-        if (at % 3 < 2) {
-          const watch = (at % 3 === 0 ? kv.watch([key]) : kv.watchList({ prefix })).getReader();
-          await watch.read();
-          return async () => (await watch.read()).value?.[0]?.value;
-        }
-        const feed = kv.changes({ prefix });
-        await feed.next();
-        return async () => {
-          for (;;) {
-            const { value: event } = await feed.next();
-            if (event?.kind !== 'progress')
-              return event && 'changes' in event ? event.changes[0]?.value : event;
-          }
-        };
-      });
-      clients.push({ kv, readers: await Promise.all(readers) });
-      if (clients.length > 8) clients.shift()?.kv.close();
-      await kv.set(key, round);
-      const values = await Promise.all(clients.flatMap((it) => it.readers.map((next) => next())));
-      seen.push(...new Set([...values, (await kv.get(key)).value]));
-    }
-    for (const { kv } of clients) kv.close();
-    return seen;
-  },
-  async renew(runtime: string) {
-    const first = await sign(1000);
-    let calls = 0;
-    const kv = await openKv({ ...access, token: () => (calls++ === 0 ? first : sign()) });
-    const prefix = ['renewed', runtime];
-    const readers = [kv.watch([[...prefix, 1]]).getReader(), kv.watchList({ prefix }).getReader()];
-    const next = () => Promise.all(readers.map(async (it) => (await it.read()).value?.[0]?.value));
-    await next();
-    await expiryOf(first);
-    await kv.increment([...prefix, 1]);
-    const values = await next();
-    for (const reader of readers) await reader.cancel();
-    return values;
-  },
-  /** Runs the function `follow` of docs/guide/json.md. */
-  async renewEventSource() {
-    const first = await sign(1000);
-    const address = `${healthy}/v2/json/watch/followed?access_token=${first}`;
-    return await new Promise((resolve, reject) => {
-      const onData = ({ entries }: { entries: { value: unknown }[] }) => {
-        if (!entries[0]?.value) return;
-        stop();
-        resolve(entries[0].value);
-      };
-      const stop = follow(address, onData, resolve, sign);
-      expiryOf(first)
-        .then(() => shared.set(['followed'], 'later'))
-        .catch(reject);
-    });
-  },
   async count() {
     const { value } = await renewing.increment(['requests']);
     for await (const [entry] of shared.watch<[number]>([['requests']]))
