@@ -175,7 +175,7 @@ describe('failures', () => {
         isLongLived: false,
         handler: { kind: 'single', handle: ignore },
       });
-    const caller = { database: 1, id: '' };
+    const caller = { party: { database: 1 }, id: '' };
     const { signal } = new AbortController();
     const request = {
       method: 'POST',
