@@ -1,7 +1,13 @@
 /** Databases, tokens and signing keys. Changing a limit changes the log format (N-6). */
 
-/** Each database can store `tokensReserved` tokens. Beyond those, all databases together can store `tokensMax`. */
-export const tokenLimits = { tokensReserved: 100, tokensMax: 100_000 } as const;
+export const tokenLimits = {
+  /** For each database. Before cluster version 4, for the cluster. */
+  tokensMax: 100_000,
+  /** A database can always store this many. */
+  tokensReserved: 100,
+  /** For all databases together, beyond their reserved tokens. */
+  tokensPooledMax: 200_000,
+} as const;
 
 /** For each database. */
 export const signingKeysMax = 10;

@@ -109,6 +109,7 @@ function sampleDatabases(parts: NodeParts): readonly DatabaseSample[] {
       name,
       usage: isLeader ? parts.usage.usageOf(number) : undefined,
       quota: usage.quotaOf(number),
+      tokens: catalog.countTokens(number),
       rateLimited: parts.refusedCount(number),
       streams: watches + changeFeeds + consumers,
     };

@@ -86,7 +86,7 @@ export class TokenKeeper {
         return;
       }
       logger.error({ err: error }, `failed to create the token from the ${name}`);
-      // The end of an upgrade makes room.
+      // From cluster version 4 on, the tokens of token files are counted apart.
       if (error.code === 'CATALOG_FULL')
         this.#timer = clock.after(fullPauseMs, () => void this.#attempt());
     }

@@ -40,6 +40,11 @@ export const databaseMetrics: readonly Definition[] = [
       usage?.size && quota.bytes > 0 ? usage.size.bytes / quota.bytes : undefined,
     ),
   ),
+  gauge(
+    'kvorum_database_tokens',
+    'Stored tokens, with the expired tokens that are not yet removed.',
+    highest(({ tokens }) => tokens),
+  ),
   counter(
     'kvorum_database_reads_total',
     'Keys looked up and entries listed, on all nodes. Leader only.',

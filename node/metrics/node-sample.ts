@@ -11,6 +11,7 @@ export type DatabaseSample = {
   /** Undefined unless the node leads, so that a sum over the nodes counts it once. */
   readonly usage: Usage | undefined;
   readonly quota: Quota;
+  readonly tokens: number;
   readonly rateLimited: number;
   readonly streams: number;
 };

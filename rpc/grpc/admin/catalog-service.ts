@@ -350,7 +350,9 @@ export class CatalogService {
         requireValid(stored.id !== id, "The token's expiry is in the past by the cluster's clock.");
         throw noDatabase(request.database ?? '');
       case 'limit':
-        if (hadShares) throw tooManyTokens(request);
+        // Only a group with shares returns the id. A full cluster that has just been upgraded is about to get them.
+        if (stored.id === id) throw tooManyTokens(request);
+        if (hadShares) throw tooManyTokensWithoutShares();
         await awaitClusterVersion(featureVersions.tokenShares, { deadline }, this.#deps).catch(
           (error: unknown) => {
             throw error instanceof UpgradeRequiredError ? tooManyTokensWithoutShares() : error;
@@ -463,15 +465,15 @@ function tooManyTokens({
     return new CatalogFullError(
       'the maximum number of admin tokens is reached; revoke some, or run "kvorum token reset-admin"',
     );
-  const { tokensReserved, tokensMax } = tokenLimits;
+  const { tokensMax, tokensPooledMax } = tokenLimits;
   return new CatalogFullError(
-    `the maximum number of tokens is reached for the database "${database}": its own ${tokensReserved} places and the ${tokensMax} that all databases share are taken; revoke some of its tokens, and give users signed tokens, which are not stored (see "kvorum signing-key")`,
+    `the maximum number of tokens is reached for the database "${database}": it may store ${tokensMax}, and all databases share ${tokensPooledMax}; revoke some of its tokens, and give users signed tokens, which are not stored (see "kvorum signing-key")`,
   );
 }
 
 function tooManyTokensWithoutShares(): CatalogFullError {
   return new CatalogFullError(
-    `the maximum number of tokens is reached; revoke some that have no expiry, or finish the upgrade to cluster version ${featureVersions.tokenShares}, which has room for admin tokens and for each database, and signed tokens`,
+    `the maximum number of tokens is reached; revoke some that have no expiry, or finish the upgrade to cluster version ${featureVersions.tokenShares}, which reserves tokens for admins and for each database`,
   );
 }
 

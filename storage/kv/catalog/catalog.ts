@@ -44,7 +44,7 @@ import { effectsOf, type Stored } from './catalog-effects.ts';
 import type { SigningKey } from './key-ring.ts';
 import { KeyRings } from './key-rings.ts';
 import type { TokenLimits } from './token-shares.ts';
-import { Tokens, type TokenCounts } from './tokens.ts';
+import { Tokens } from './tokens.ts';
 import { Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
 import { Directory, type DirectoryReads } from '../groups/directory.ts';
@@ -61,7 +61,6 @@ export interface CatalogReads {
   /** Increases with every change, except that a token with an expiry is added or has expired: neither takes access away. */
   readonly version: number;
   readonly hasAdminToken: boolean;
-  readonly tokenCounts: TokenCounts;
   readonly slots: Slots;
   readonly directory: DirectoryReads;
   readonly hasHadDatabases: boolean;
@@ -82,6 +81,8 @@ export interface CatalogReads {
   tokensAfter(id: string, countMax: number, now?: number): readonly Token[];
   /** `hash` is the SHA-256 in hex. The token may have expired. */
   findToken(hash: string): Token | undefined;
+  /** Counts the tokens in the database's share. An expired token counts until a creation removes it. */
+  countTokens(database: number): number;
   /** Oldest first. A dropped database has none. */
   signingKeysOf(database: number): readonly SigningKey[];
   /** See `KeyRing.secret`. Undefined until the database gets its first signing key. */
@@ -146,8 +147,8 @@ export class Catalog implements CatalogReads {
     return this.#tokens.hasAdmin;
   }
 
-  get tokenCounts(): TokenCounts {
-    return this.#tokens.counts;
+  countTokens(database: number): number {
+    return this.#tokens.countOf(database);
   }
 
   databasesAfter(name: string, countMax: number): readonly Database[] {

@@ -1,9 +1,8 @@
 /**
- * Decides whether there is room for another stored token. Each database has `tokensReserved` places of its own, and
- * takes further places from a pool of `tokensMax`.
+ * Decides whether another token can be stored; see `tokenLimits`.
  *
  * An operator must always get in. So admin tokens are counted apart, and so are the tokens of token files and
- * `reset-admin`. Each of the two may hold as many tokens as one database, which is more than a cluster below version 4 has.
+ * `reset-admin`. Each of the two may have more tokens than a whole cluster below version 4.
  */
 import type { tokenLimits } from '../../../api/model/index.ts';
 import { idOfSharedToken, type Token } from './catalog-record.ts';
@@ -22,22 +21,30 @@ export class TokenShares {
     this.#limits = limits;
   }
 
-  /** The places of the pool that are taken. */
-  get pooled(): number {
-    return this.#pooled;
+  countOf(holder: Holder): number {
+    return this.#counts.get(holder) ?? 0;
   }
 
   hasRoom(token: Counted): boolean {
-    const { tokensReserved, tokensMax } = this.#limits;
+    const { tokensReserved, tokensMax, tokensPooledMax } = this.#limits;
     const holder = holderOf(token);
-    const count = this.#counts.get(holder) ?? 0;
+    const count = this.countOf(holder);
     if (typeof holder === 'string') return count < tokensReserved + tokensMax;
-    return count < tokensReserved || this.#pooled < tokensMax;
+    return count < tokensMax && (count < tokensReserved || this.#pooled < tokensPooledMax);
+  }
+
+  /** Returns true if the full `database` can use the place of a token of `other`. */
+  canTakeFrom(database: number, other: number): boolean {
+    const { tokensReserved, tokensMax } = this.#limits;
+    return (
+      other === database ||
+      (this.countOf(database) < tokensMax && this.countOf(other) > tokensReserved)
+    );
   }
 
   count(token: Counted, change: 1 | -1): void {
     const holder = holderOf(token);
-    const before = this.#counts.get(holder) ?? 0;
+    const before = this.countOf(holder);
     const after = before + change;
     if (after === 0) this.#counts.delete(holder);
     else this.#counts.set(holder, after);

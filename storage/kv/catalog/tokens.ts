@@ -47,9 +47,6 @@ type Host = {
   isLive(database: number): boolean;
 };
 
-/** An expired token counts until a creation removes it. `pooled` tokens are beyond their database's share. */
-export type TokenCounts = Readonly<Record<'admin' | 'database' | 'revoked' | 'pooled', number>>;
-
 export class Tokens {
   /** By id. Apply must not depend on the iteration order, which differs after a restart. */
   readonly #tokens = new Map<string, Token>();
@@ -86,14 +83,8 @@ export class Tokens {
     return this.#adminCount > 0;
   }
 
-  get counts(): TokenCounts {
-    const [admin, revoked] = [this.#adminCount, this.#revoked.length];
-    return {
-      admin,
-      database: this.#tokens.size - admin - revoked,
-      revoked,
-      pooled: this.#shares.pooled,
-    };
+  countOf(database: number): number {
+    return this.#shares.countOf(database);
   }
 
   after(id: string, countMax: number, now: number): readonly Token[] {
@@ -146,21 +137,28 @@ export class Tokens {
   }
 
   create(command: Creation, at: ApplyPosition, stored: Stored): Effects {
-    const removed = this.#removeExpired(command.hash, at.now);
+    const removed = new Map<KeyText, undefined>();
+    const removeIfExpired = (token: Token | undefined): void => {
+      if (token === undefined || expiryOf(token) > at.now) return;
+      this.#forgetToken(token);
+      removed.set(tokenKey(token.id), undefined);
+    };
+    for (const token of this.#expiring.slice(0, expiredPerCreationMax)) removeIfExpired(token);
+    // Its secret may then be used again.
+    removeIfExpired(this.#tokenByHash.get(command.hash));
+    if (hasShares(stored) && !this.#shares.hasRoom(command))
+      removeIfExpired(this.#findReplaceable(command.database, at.now));
     const { result, writes } = this.#createToken(command, at, stored);
     return { result, writes: new Map([...removed, ...writes]) };
   }
 
-  /** Includes the token with this hash, whose secret may then be used again. */
-  #removeExpired(hash: string, now: number): Writes {
-    const writes = new Map<KeyText, undefined>();
-    const oldest = this.#expiring.slice(0, expiredPerCreationMax);
-    for (const token of new Set([...oldest, this.#tokenByHash.get(hash)])) {
-      if (token === undefined || expiryOf(token) > now) continue;
-      this.#forgetToken(token);
-      writes.set(tokenKey(token.id), undefined);
+  /** Returns an expired token whose place a full database can use. The oldest may all be revoked, or of other databases. */
+  #findReplaceable(database: number, now: number): Token | undefined {
+    for (const token of this.#expiring) {
+      if (expiryOf(token) > now) break;
+      if (!token.isRevoked && this.#shares.canTakeFrom(database, token.database)) return token;
     }
-    return writes;
+    return undefined;
   }
 
   #createToken(command: Creation, at: ApplyPosition, stored: Stored): Effects {
@@ -189,7 +187,7 @@ export class Tokens {
     )
       return effectsOf('exists', '');
     if (!this.#host.isLive(database)) return effectsOf('notFound', '');
-    if (!this.#hasRoom(command, stored)) return effectsOf('limit', '');
+    if (!this.#hasRoom(command, stored)) return effectsOf('limit', hasShares(stored) ? id : '');
     const token = {
       id,
       hash,

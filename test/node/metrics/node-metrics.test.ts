@@ -35,6 +35,7 @@ function databaseOf(number: number) {
     name: `db${number}`,
     usage: { reads: 1000 - number, writes: 2, messages: 3, size },
     quota: { bytes: number === 1 ? 40 : 0, readsPerSecond: 0, writesPerSecond: 0 },
+    tokens: number,
     rateLimited: 0,
     streams: 0,
   };
@@ -105,6 +106,7 @@ test('each metric of the databases names only the 100 with its highest values', 
   expect(namesOf('kvorum_database_quota_ratio')).toHaveLength(1);
   expect(series).toMatchObject({
     kvorum_databases: 300,
+    'kvorum_database_tokens{database="db300"}': 300,
     'kvorum_database_size_bytes{database="db300"}': 3000,
     'kvorum_database_reads_total{database="db1"}': 999,
     'kvorum_database_quota_ratio{database="db1"}': 0.25,

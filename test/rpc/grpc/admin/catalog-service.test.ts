@@ -26,7 +26,7 @@ import { seededRandom } from '../../../support/seeded-random.ts';
 import { FakeGateway } from '../fake-gateway.ts';
 import { overBytes } from '../../../support/rpc/over-bytes.ts';
 
-const deadline = asMonotonicMs(1000);
+const deadline = asMonotonicMs(new ManualClock().monotonic() + 1000);
 let fixture = new CatalogFixture();
 let gateway = new FakeGateway();
 let service: CatalogService;
@@ -121,8 +121,22 @@ test('a failed database call gives the reason', async () => {
   await expect(makeToken(1, { database: 'nope' })).rejects.toThrow(DatabaseNotFoundError);
   await expect(revoke(1)).rejects.toThrow(TokenNotFoundError);
   fixture.catalog = new Catalog({ databasesMax: 0, tokensMax: 0 });
+  fixture.clusterVersion = 4;
   await expect(create('b')).rejects.toThrow(CatalogFullError);
   await expect(makeToken(1)).rejects.toThrow(CatalogFullError);
+});
+
+test('a cluster that was full before its upgrade creates an admin token once it has shares', async () => {
+  fixture.catalog = new Catalog({ tokensMax: 1 });
+  fixture.createDatabases('shop');
+  fixture.createToken(1, 'login', 'full', 1);
+  Object.assign(gateway.state, { clusterVersion: 3 });
+  gateway.whenApplied = async () => {
+    for (const each of [fixture, gateway.state]) Object.assign(each, { clusterVersion: 4 });
+    return await Promise.resolve(true);
+  };
+  expect(await makeToken(2, { kind: 1 })).toBe(tokenIdOf(2));
+  await expect(makeToken(3, { database: 'shop' })).rejects.toThrow('for the database "shop"');
 });
 
 test('tokens are created, listed without their secrets, and revoked', async () => {
