@@ -4,6 +4,7 @@
  * checks the whole copy before the seal, while clients are still served.
  */
 import { GroupConflictError } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import {
   bytesOfText,
@@ -109,6 +110,7 @@ export class Sender {
     const context = this.#context;
     const { term, epoch, records, changed } = this.#attempt;
     const { database } = records;
+    this.#requireKeySupport();
     await this.#eachPage(async (page) => {
       for (const [key, record] of page.records)
         for (const chunk of chunkKeysOf(key, record)) changed.add(chunk);
@@ -120,6 +122,7 @@ export class Sender {
     await this.#comparisons.drain();
     await this.#catchUp();
     await this.#copies.drain();
+    this.#requireKeySupport();
     this.phase = 'switching';
     this.#advance();
     requireDone(await context.change(term, { step: { database, epoch, seal: true } }));
@@ -207,6 +210,20 @@ export class Sender {
     // A whole window of batches would otherwise be made in one turn of the event loop.
     await this.#context.pause(0);
     await this.#copies.makeRoom();
+  }
+
+  /** An older target would refuse every signed token. */
+  #requireKeySupport(): void {
+    const context = this.#context;
+    const { target, targetVersion, records } = this.#attempt;
+    const needed = featureVersions.signingKeys;
+    if (
+      targetVersion < needed &&
+      context.deps.machine.catalog.signingKeysOf(records.database).length > 0
+    )
+      throw new GroupConflictError(
+        `the signing keys of the database need cluster version ${needed} in group ${context.nameOfGroup(target)}; finish its upgrade`,
+      );
   }
 
   /** An older target would store a record that it does not understand. */

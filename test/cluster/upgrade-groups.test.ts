@@ -1,10 +1,14 @@
 /** Groups of release 0.3.0 are upgraded one after another, and then the first is put back from a copy. */
 import { cpSync, rmSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { SystemClock } from '../../base/system.ts';
+import { ClusterClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
 import { TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+
+const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
 
 test(
   'groups of two releases work together, and an old copy of the first loses no database',
@@ -30,11 +34,22 @@ test(
       await kv.set(['name'], name);
       await cluster.move(name, to);
     };
+    const keysOf = (database) => {
+      const options = { endpoints: [cluster.node('g2').endpoint], database, timeoutMs: 30_000 };
+      const client = new ClusterClient(options, { clock: new SystemClock() });
+      onTestFinished(() => client.close());
+      return client.signingKeys;
+    };
     await upgrade('g2');
     await create('early', 'g3', 'g2');
+    await expect(keysOf('default').list()).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' });
+    await expect(keysOf('early').add({ publicKey })).rejects.toMatchObject({
+      code: 'UPGRADE_REQUIRED',
+    });
     await cluster.kill('g1');
     cpSync(first.dataDirectory, `${first.dataDirectory}-copy`, { recursive: true });
     await upgrade('g1');
+    const key = await keysOf('early').add({ publicKey });
     await create('late', 'g2', 'g3');
 
     await cluster.kill('g1');
@@ -55,6 +70,7 @@ test(
     await doctor.exited;
     expect(doctor.output).toContain('GROUP_STALE');
     await cluster.client().groups.reconnect();
+    expect(await keysOf('early').list()).toMatchObject([key]);
     for (const name of ['early', 'late']) {
       await using kv = await open(name);
       expect((await kv.get(['name'])).value).toBe(name);
