@@ -13,6 +13,7 @@ import { queueRoutes } from './queues/routes.ts';
 import { scheduleRoutes } from './queues/schedule-routes.ts';
 import { requireSession, sessionRoutes } from './session/routes.ts';
 import { Sessions } from './session/sessions.ts';
+import { signingKeyRoutes } from './signing-keys/routes.ts';
 
 export type AppOptions = {
   readonly secret: string;
@@ -40,6 +41,7 @@ export function createApp(
     .route('/queues', queueRoutes(backend))
     .route('/schedules', scheduleRoutes(backend))
     .route('/catalog', catalogRoutes(backend))
+    .route('/signing-keys', signingKeyRoutes(backend))
     .route('/backups', backupRoutes(backend, closing.signal))
     .all('*', noSuchRoute);
   const app = new Hono()

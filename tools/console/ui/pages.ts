@@ -7,6 +7,7 @@ import type { IconName } from './components/index.ts';
 import { DataPage } from './data/data-page.tsx';
 import { IndexesPage } from './indexes/indexes-page.tsx';
 import { QueuesPage } from './queues/queues-page.tsx';
+import { SigningKeysPage } from './signing-keys/signing-keys-page.tsx';
 
 export type Page = {
   readonly path: string;
@@ -28,6 +29,13 @@ export const pages: readonly Page[] = [
     label: 'Databases',
     icon: 'database',
     component: CatalogPage,
+    needs: 'catalog',
+  },
+  {
+    path: '/signing-keys',
+    label: 'Signing keys',
+    icon: 'key',
+    component: SigningKeysPage,
     needs: 'catalog',
   },
   { path: '/backups', label: 'Backups', icon: 'backup', component: BackupsPage, needs: 'backups' },

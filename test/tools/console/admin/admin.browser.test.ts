@@ -1,4 +1,4 @@
-/** The Queues, Databases and Backups pages, on one real node. The last test locks it with an admin token. */
+/** The Queues, Databases, Signing keys and Backups pages, on one real node. The last test locks it with an admin token. */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { SystemClock } from '../../../../base/system.ts';
 import { openKv } from '../../../../client/index.ts';
+import { signToken } from '../../../../client/token.ts';
 import { connectToCluster } from '../../../../tools/console/index.ts';
 import { TestCluster, TestProcess, waitFor } from '../../../support/cluster/cluster-process.ts';
 import { openTestConsole } from '../server/test-console.ts';
@@ -85,6 +86,34 @@ test('sends a message, retries one that was given up, and deletes others', async
   await press('Purge');
   await press('Delete all messages');
   await page.getByText('No message is waiting').waitFor();
+});
+
+test('creates, adds and removes signing keys, and sends no private key', async () => {
+  const { page, press, fill } = await open('/signing-keys');
+  let sent = '';
+  page.on('request', (request) => void (sent += request.postData() ?? ''));
+  await press('New key');
+  await fill('Label', markup);
+  await press('Create');
+  const saved = await page.getByRole('dialog').locator('code').innerText();
+  const { d, ...publicKey } = JSON.parse(saved);
+  await press('Done');
+  await page.getByRole('row', { name: publicKey.kid }).getByText(markup).waitFor();
+  await expectAccessible(page);
+  await press(`Remove ${publicKey.kid}`);
+  await press('Remove key');
+  await page.getByText('This database has no signing keys').waitFor();
+  await press('Add public key');
+  await fill('Public key', saved);
+  await press('Add');
+  await page.getByText('so it was not sent').waitFor();
+  await fill('Public key', JSON.stringify(publicKey));
+  await press('Add');
+  await page.getByRole('row', { name: publicKey.kid }).waitFor();
+  expect([sent.includes(publicKey.x), sent.includes(d)]).toEqual([true, false]);
+  const claims = { database: 'default', subject: 'ada', expireIn: 60_000, read: [['a']] };
+  await using kv = await openKv({ endpoints, token: await signToken(saved, claims) });
+  expect((await kv.get(['a'])).value).toBeNull();
 });
 
 test('shows the state of each message, and whether a consumer is connected', async () => {

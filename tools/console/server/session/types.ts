@@ -29,7 +29,7 @@ export type Target =
 /** What the target offers. The token may permit less, which requests report as `PERMISSION_DENIED`. */
 export type Capabilities = {
   readonly cluster: boolean;
-  /** Databases and tokens. */
+  /** Databases, tokens and signing keys. */
   readonly catalog: boolean;
   readonly backups: boolean;
   /** The load and the faults of `kvorum up`. */
