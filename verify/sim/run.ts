@@ -27,6 +27,7 @@ import { chance, pick, streamOf } from './seeded-random.ts';
 import type { RunResult } from './result.ts';
 import type { Stage } from './stage.ts';
 import { hasLiveLists } from './workload/list-watcher.ts';
+import { hasSigningKeys } from './workload/key-admin.ts';
 import { hasOrdering } from './workload/queue-users.ts';
 import { Users } from './workload/users.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
@@ -57,6 +58,8 @@ export type RunOptions = RunChoice & {
   readonly bookings?: boolean;
   /** Overrides whether the run has live lists. */
   readonly liveLists?: boolean;
+  /** Overrides whether signing keys are added and removed. */
+  readonly signingKeys?: boolean;
   /** Overrides whether a run with groups has an operator's recoveries, as even seeds do, or constant moves. */
   readonly recoveries?: boolean;
   /** A run with groups takes only its script. */
@@ -111,6 +114,7 @@ class Run implements NodeProbe {
         bookings,
         ordering,
         liveLists: options.liveLists ?? hasLiveLists(seed),
+        signingKeys: options.signingKeys ?? hasSigningKeys(seed),
         selectiveIndexes: options.selectiveIndexes ?? hasSelectiveIndexes(seed),
       },
       {

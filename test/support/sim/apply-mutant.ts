@@ -27,6 +27,8 @@ export type SimMutant = {
   readonly recoveries?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
   readonly indexes?: true | 'selective';
+  /** Every run changes signing keys. Otherwise none does. */
+  readonly signingKeys?: true;
   /** Queue messages have ordering keys. Otherwise none has. */
   readonly ordering?: true;
   /** Every run has the booking workload. Otherwise none has. */
@@ -53,7 +55,7 @@ export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant):
 }
 
 export function runOf(
-  { indexes, bookings, groups, liveLists, ordering, recoveries, stage }: SimMutant,
+  { indexes, bookings, groups, liveLists, ordering, recoveries, signingKeys, stage }: SimMutant,
   choice: RunChoice,
 ): RunOptions {
   return {
@@ -65,6 +67,7 @@ export function runOf(
     ...(indexes
       ? { indexes: true, selectiveIndexes: indexes === 'selective', upgradeAtMs: 0 }
       : { indexes: false }),
+    ...(signingKeys ? { signingKeys, upgradeAtMs: 0 } : { signingKeys: false }),
     ...(ordering ? { ordering, upgradeAtMs: 0 } : { ordering: false }),
     ...(bookings ? { bookings, upgradeAtMs: 0 } : { bookings: false }),
   };

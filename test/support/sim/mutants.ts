@@ -15,6 +15,7 @@ import { indexMutants } from './index-mutants.ts';
 import { logRepairMutants } from './log-repair-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
+import { signingKeyMutants } from './signing-key-mutants.ts';
 import { pausedLeaders, snapshotDuringChange, underFaults } from './stages.ts';
 
 export const simMutants: readonly SimMutant[] = [
@@ -700,6 +701,7 @@ export const simMutants: readonly SimMutant[] = [
   ...transactionMutants,
   ...liveListMutants,
   ...usageMutants,
+  ...signingKeyMutants,
   ...groupMutants,
   ...indexMutants,
 ];

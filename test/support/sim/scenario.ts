@@ -52,6 +52,7 @@ export async function isReached(scenario: Scenario, seed: number): Promise<boole
     groups,
     indexes: false,
     ordering: false,
+    signingKeys: false,
     bookings: false,
     liveLists: false,
     faults: { ...noChoice, without: new Set(grayFailures.map(({ name }) => name)) },

@@ -41,6 +41,7 @@ test('a returning peer gets a snapshot instead of the log, and the log if the tr
       seconds: 15,
       ordering: false,
       faults: noChoice,
+      signingKeys: false,
       bookings: false,
       liveLists: false,
       onTraceLine,

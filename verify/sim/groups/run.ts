@@ -7,6 +7,7 @@ import type { RunResult } from '../result.ts';
 import { chance, pick, streamOf } from '../seeded-random.ts';
 import type { Stage } from '../stage.ts';
 import { hasLiveLists } from '../workload/list-watcher.ts';
+import { hasSigningKeys, KeyAdmin } from '../workload/key-admin.ts';
 import { hasOrdering } from '../workload/queue-users.ts';
 import type { Host } from '../world/host.ts';
 import { Ambush } from './ambush.ts';
@@ -28,6 +29,7 @@ const keySpaces = new Set(
 
 type Options = GroupRunOptions & {
   readonly stage?: Pick<Stage, 'script'> | undefined;
+  readonly signingKeys?: boolean;
   readonly ordering?: boolean;
   readonly bookings?: boolean;
   readonly liveLists?: boolean;
@@ -78,11 +80,14 @@ export class GroupRun {
     const booked = pick(streamOf(seed, 'booked database'), this.#ledger.models);
     if (bookings) this.#bookings = new BookingUsers(booked.number, booked.bookings, this.#world);
     this.#bookings?.start();
+    const keyAdmin = new KeyAdmin(booked.number, this.#world);
+    if (this.#options.signingKeys ?? hasSigningKeys(seed)) keyAdmin.start();
     this.#world.spawn(this.#operator.keepMoving(durationMs));
     this.#world.faults.start();
     await this.#world.runFor(durationMs);
     this.#ambush = undefined;
     this.#world.faults.end();
+    keyAdmin.stop();
     this.#operator.stop();
     this.#bookings?.stop();
     for (const tenant of this.#tenants) tenant.stop();

@@ -270,6 +270,15 @@ export class NodeProcess {
       new ScheduleService({ gateway, clock, queues: this.queues }),
       new IndexService({ gateway, clock, queues: this.queues }),
       new CatalogService({ gateway, clock, random, clusterId, catalog }),
+      new CatalogService({
+        gateway,
+        clock,
+        random,
+        clusterId,
+        catalog,
+        groups: parts.groups.catalog,
+        secretHex: (byteCount) => '00'.repeat(byteCount),
+      }).signingKeys,
     ]);
   }
 

@@ -200,6 +200,8 @@ export class ClientOracle {
     );
     if (command?.kind === 'revokeToken' && token?.startsWith('done') === true)
       this.access.onLost(entry.index);
+    if (command?.kind === 'removeSigningKey')
+      this.access.onLost(entry.index, this.catalog.slotOf(command.database));
     const dropped =
       command?.kind === 'dropDatabase' ? this.catalog.numberOf(command.id) : undefined;
     if (dropped !== undefined && this.catalog.isLive(dropped))

@@ -35,6 +35,8 @@ export class VersionGate {
     }
     if (command.kind === 'atomic' && this.version < 4 && command.checks.some(({ range }) => range))
       this.#findings.report('N-6', `entry ${index} has a range check before cluster version 4`);
+    if (command.kind.endsWith('SigningKey') && this.version < 4)
+      this.#findings.report('N-6', `entry ${index} has a signing key before cluster version 4`);
     if (command.kind === 'replaceDatabase' && this.version < 3)
       this.#findings.report('N-6', `entry ${index} replaces a database before cluster version 3`);
     if ((command.kind === 'createIndex' || command.kind === 'dropIndex') && this.version < 3)

@@ -18,6 +18,7 @@ import { CounterWriter } from './counters/counter-writer.ts';
 import { DatabaseOwner } from './database-owner.ts';
 import { ExpiryScript, expiryClients } from './expiry-script.ts';
 import { drawListWatchers, type ListWatcher } from './list-watcher.ts';
+import { KeyAdmin } from './key-admin.ts';
 import { MixedScript } from './mixed-script.ts';
 import type { OperationResult } from './operation.ts';
 import { QueueUsers } from './queue-users.ts';
@@ -71,6 +72,7 @@ export class Users {
     plan: Plan & {
       readonly indexes: boolean;
       readonly selectiveIndexes: boolean;
+      readonly signingKeys: boolean;
       readonly ordering: boolean;
       readonly bookings: boolean;
       readonly liveLists: boolean;
@@ -99,6 +101,7 @@ export class Users {
       ...(isFull && isWorkloadEnabled(seed, 'counters')
         ? [new CounterWriter(streamOf(seed, 'counter writer'), deps)]
         : []),
+      ...(plan.signingKeys ? [new KeyAdmin(0, { seed, cluster, findings })] : []),
       ...(isFull && usesQuotas(seed) ? [new QuotaUser(seed, deps)] : []),
       ...(plan.bookings ? [this.#bookingUsers()] : []),
       ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),

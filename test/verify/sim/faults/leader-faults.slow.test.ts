@@ -16,6 +16,7 @@ test('leaders are deposed in turn, others are elected, and nothing is lost', asy
       seed,
       ordering: false,
       seconds: 5,
+      signingKeys: false,
       bookings: false,
       liveLists: false,
       faults: { without, skip: new Set() },

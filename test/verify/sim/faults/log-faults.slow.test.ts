@@ -18,7 +18,8 @@ test('rotten logs are repaired within a few runs, and nothing is lost', async ()
   // In the first of these seeds, entries are copied, dropped, and left to a snapshot.
   for (let seed = 20; seed <= 40; seed += 1) {
     expect(
-      (await simulate({ ...run, seed, bookings: false, liveLists: false })).finding,
+      (await simulate({ ...run, seed, signingKeys: false, bookings: false, liveLists: false }))
+        .finding,
     ).toBeUndefined();
     if (repairs >= 3) break;
   }

@@ -17,6 +17,7 @@ test('a rotten record is repaired from a peer within a few runs, and nothing is 
       seconds: 8,
       faults,
       upgradeAtMs: 0,
+      signingKeys: false,
       bookings: false,
       liveLists: false,
       onTraceLine,

@@ -1,6 +1,7 @@
 /**
- * The entries that took access away: revoked tokens and dropped databases. A node authorizes a read by the catalog of
- * the state that it reads, so the state of a strong read must include each one that was committed before (G-7).
+ * The entries that took access away: revoked tokens, removed signing keys and dropped databases. A node authorizes a read
+ * by the catalog of the state that it reads, so the state of a strong read must include each one that was committed
+ * before (G-7).
  */
 
 /** A revocation has no database, because a caller of any database may hold the token. */
@@ -24,6 +25,6 @@ export class AccessModel {
         each.index > after && each.index <= upTo && (each.database ?? database) === database,
     );
     if (loss === undefined) return undefined;
-    return `entry ${loss.index} had ${loss.database === undefined ? 'revoked a token' : 'dropped the database'}`;
+    return `entry ${loss.index} had ${loss.database === undefined ? 'revoked a token' : 'dropped the database, or removed a signing key'}`;
   }
 }

@@ -1,0 +1,30 @@
+/** Mutants of signing keys (U-2). */
+import type { SimMutant } from './apply-mutant.ts';
+
+const mutants: readonly Omit<SimMutant, 'seedsMax'>[] = [
+  {
+    rule: 'U-2: a late retry brings back a removed signing key',
+    file: 'storage/kv/catalog/key-rings',
+    find: `if (isRetired(ring, requestId))`,
+    replace: `if (false)`,
+  },
+  {
+    rule: 'U-2: a restart or a snapshot loses the signing keys',
+    file: 'storage/kv/catalog/catalog',
+    find: `await catalog.#keyRings.putStored(engine);`,
+    replace: ``,
+  },
+  {
+    rule: "U-2: a change of signing keys is acknowledged before the database's group has it",
+    file: 'service/groups/database-admin',
+    find: `return holders.includes(number);`,
+    replace: `return false;`,
+    groups: true,
+  },
+];
+
+export const signingKeyMutants = mutants.map((mutant): SimMutant => ({
+  ...mutant,
+  signingKeys: true,
+  seedsMax: 200,
+}));

@@ -1,0 +1,103 @@
+/**
+ * Adds and removes a database's signing keys through any node, one change at a time, while earlier requests arrive again.
+ * Every list must show exactly the acknowledged changes (U-2).
+ */
+import { signingKeyMethods, type Method } from '../../../api/index.ts';
+import type { Random } from '../../../base/random.ts';
+import type { World } from '../groups/world.ts';
+import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
+import type { User } from './client.ts';
+import { callMethod, ignoreCallError } from './single-call.ts';
+
+const { AddSigningKey, ListSigningKeys, RemoveSigningKey } = signingKeyMethods;
+const ids = ['a', 'b', 'c'];
+/** Fewer than the requests that a database remembers. */
+const changesMax = 90;
+const restMsMax = 500;
+const retryMs = 50;
+
+type Deps = Pick<World, 'seed' | 'cluster' | 'findings'>;
+
+export function hasSigningKeys(seed: number): boolean {
+  return isWorkloadEnabled(seed, 'key admin');
+}
+
+export class KeyAdmin implements User {
+  isIdle = true;
+  readonly #database: number;
+  readonly #deps: Deps;
+  readonly #random: Random;
+  #isStopped = false;
+
+  constructor(database: number, deps: Deps) {
+    this.#database = database;
+    this.#deps = deps;
+    this.#random = streamOf(deps.seed, 'key admin');
+  }
+
+  start(): void {
+    this.isIdle = false;
+    void this.#run().then(() => (this.isIdle = true));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #run(): Promise<void> {
+    const { cluster, findings } = this.#deps;
+    const random = this.#random;
+    const expected = new Set<string>();
+    const changes: (() => Promise<object>)[] = [];
+    while (changes.length < changesMax) {
+      const id = pick(random, ids);
+      const request = { id, requestId: String(changes.length).padStart(16, '0') };
+      if (!expected.delete(id)) expected.add(id);
+      const change: () => Promise<object> = expected.has(id)
+        ? () => this.#call(AddSigningKey, { publicKey: publicKeyOf(id), ...request })
+        : () => this.#call(RemoveSigningKey, request);
+      await this.#insist(change);
+      changes.push(change);
+      const listed = await this.#insist(() => this.#call(ListSigningKeys, {}));
+      if (listed === undefined) return;
+      const [found, wanted] = [listed.keys.map((key) => key.id).join(), [...expected].join()];
+      findings.require(
+        found === wanted,
+        'U-2',
+        () => `the signing keys are "${found}", but "${wanted}" were acknowledged`,
+      );
+      if (chance(random, 0.5)) void pick(random, changes)().catch(ignoreCallError);
+      await cluster.scheduler.sleep(between(random, 0, restMsMax));
+    }
+  }
+
+  /** Returns undefined once stopped. */
+  async #insist<Response>(attempt: () => Promise<Response>): Promise<Response | undefined> {
+    while (!this.#isStopped) {
+      try {
+        return await attempt();
+      } catch (error) {
+        ignoreCallError(error);
+        await this.#deps.cluster.scheduler.sleep(retryMs);
+      }
+    }
+    return undefined;
+  }
+
+  async #call<Request, Response>(
+    method: Method<Request, Response>,
+    request: NoInfer<Request>,
+  ): Promise<Response> {
+    const { cluster } = this.#deps;
+    const host = pick(this.#random, cluster.hosts);
+    return await callMethod({ host, cluster, database: this.#database }, method, request);
+  }
+}
+
+function publicKeyOf(id: string): string {
+  return JSON.stringify({
+    kty: 'OKP',
+    crv: 'Ed25519',
+    x: Buffer.alloc(32, id).toString('base64url'),
+  });
+}
