@@ -48,7 +48,7 @@ export function readSigningKey(
   requireValid(trimmed !== '', 'The key is empty.');
   const { key, isPrivate, members } = /^["']?[{[]/.test(trimmed)
     ? parseJwk(trimmed, id)
-    : parsePem(trimmed);
+    : parsePem(withPemLines(trimmed));
   const algorithm = algorithmOf(key);
   requirePurpose(members, algorithm);
   const publicKey = JSON.stringify(key.export({ format: 'jwk' }), publicMembers);
@@ -118,6 +118,11 @@ function parseQuoted(text: string): unknown {
 
 function membersOf(json: unknown): Members {
   return typeof json === 'object' && json !== null ? Object.fromEntries(Object.entries(json)) : {};
+}
+
+/** Some identity providers show a public key without the first and last lines of its PEM. */
+function withPemLines(text: string): string {
+  return /^M[\s\w+/=]{59,}$/.test(text) ? `-----BEGIN PUBLIC KEY-----${text}-----END` : text;
 }
 
 /** Accepts text around the blocks, indentation, and line ends that became spaces or `\n`. */

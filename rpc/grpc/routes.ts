@@ -55,6 +55,8 @@ export type Stream<Response = object> = AsyncGenerator<Response, void, undefined
 export type Action<Result> = {
   /** Picks what may be logged, which is never a secret. `database` names the caller's. */
   describe(database: string | undefined): Readonly<Record<string, unknown>>;
+  /** Adds what only the response shows. */
+  describeResult?(response: Awaited<Result>): Readonly<Record<string, unknown>>;
   /** A poll or an intermediate step, whose success is not recorded. */
   readonly isRoutine?: boolean;
   /** For a call that clients repeat to poll: it is recorded again only if this changes. */

@@ -271,6 +271,7 @@ test('every route checks the token, its database and its right to write', async 
   const required = { key: 'a', id: '0'.repeat(24), numbers: '1', name: 'a' };
   const bodies: Fields = {
     createIndex: '{"on":"users","fields":["email"]}',
+    addSigningKey: '{"key":{}}',
     getManyByBody: '{"keys":["a"]}',
     extend: '{"deliveries":[]}',
     schedule: '{"cron":"0 0 * * *","value":1}',
@@ -289,7 +290,8 @@ test('every route checks the token, its database and its right to write', async 
       await response.body?.cancel();
     }
     const allowed = ['get', 'listIndexes', 'verifyIndex'].includes(name) ? 404 : 200;
-    const isRead = method === 'GET' || path === 'entries' || path === 'validate';
+    const isRead =
+      (method === 'GET' && path !== 'signing-keys') || path === 'entries' || path === 'validate';
     expect([name, ...statuses]).toEqual([name, 401, 401, 404, isRead ? allowed : 403]);
   }
   expect((await fetch(`${url}/v2/json/list?access_token=${token}`)).status).toBe(400);

@@ -44,7 +44,8 @@ export class CallAudit {
         early.kind === 'invalidToken'
           ? this.#actorOf({ head: caller.head, remoteAddress: early.address })
           : early;
-      const entry = { action: name, actor, arguments: args };
+      const result = response && action?.describeResult?.(response);
+      const entry = { action: name, actor, arguments: result ? { ...args, ...result } : args };
       if (action?.versionOf !== undefined && end.outcome !== 'refused') {
         const poll = JSON.stringify([entry, end, response && action.versionOf(response)]);
         if (poll === this.#lastPoll && end.outcome !== 'unknown') return;

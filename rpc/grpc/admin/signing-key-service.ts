@@ -38,12 +38,14 @@ export class SigningKeyService {
     const { label } = request;
     requireLabel(label);
     const requestId = this.#requestIdOf(request);
-    const key = readPublicKey(request.publicKey, request.id || undefined);
-    const { id, algorithm } = key;
     return {
-      describe: (database) => ({ database, id, algorithm, label }),
+      describe: (database) => ({ database, label }),
+      describeResult: ({ id, algorithm }) => ({ id, algorithm }),
       run: async (deadline, grant) => {
         const before = await this.#read(grant, deadline);
+        // Only an authorized caller reaches the parser of keys.
+        const key = readPublicKey(request.publicKey, request.id || undefined);
+        const { id, algorithm } = key;
         const { database } = grant;
         const secret = this.#deps.secretHex(16);
         const result = await this.#deps.write(

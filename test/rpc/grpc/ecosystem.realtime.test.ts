@@ -159,6 +159,7 @@ describe('reflection', () => {
           { name: 'kvorum.index.v1.Indexes' },
           { name: 'kvorum.admin.v1.Admin' },
           { name: 'kvorum.backup.v1.Backup' },
+          { name: 'kvorum.signing.v1.SigningKeys' },
           { name: 'grpc.health.v1.Health' },
           { name: 'kvorum.kv.json.v1.KV' },
           { name: 'kvorum.queue.json.v1.Queue' },

@@ -305,6 +305,7 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
               { name: 'kvorum.index.v1.Indexes' },
               { name: 'kvorum.admin.v1.Admin' },
               { name: 'kvorum.backup.v1.Backup' },
+              { name: 'kvorum.signing.v1.SigningKeys' },
               { name: 'grpc.health.v1.Health' },
               { name: 'kvorum.kv.json.v1.KV' },
               { name: 'kvorum.queue.json.v1.Queue' },

@@ -159,7 +159,7 @@ test.each([
   const { send, lines } = setUp();
   expect(await send(name, bytes(Buffer.of(0x0f)), 'read-secret')).toBe('the token is read-only');
   expect(lines).toMatchObject(
-    /DeadLetters|Cancel|Purge|Index/.test(name) ? [{ outcome: 'refused' }] : [],
+    /DeadLetters|Cancel|Purge|Index|SigningKey/.test(name) ? [{ outcome: 'refused' }] : [],
   );
 });
 
@@ -168,7 +168,7 @@ test('the manual lists every action', () => {
   expect(actions.filter(([, { action }]) => !page.includes(`\`${action}\``))).toEqual([]);
 });
 
-test.each(actions.filter(([name]) => !/DeadLetters|Cancel|Purge|Index/.test(name)))(
+test.each(actions.filter(([name]) => !/DeadLetters|Cancel|Purge|Index|SigningKey/.test(name)))(
   'a refused %s is logged with its caller',
   async (name, { action }) => {
     const { send, lines } = setUp();
@@ -187,6 +187,24 @@ test.each(actions.filter(([name]) => !/DeadLetters|Cancel|Purge|Index/.test(name
     expect(JSON.stringify(lines)).not.toContain('secret');
   },
 );
+
+test('a revoked token adds no signing key through a node that lags', async () => {
+  const { send, gateway, fixture, lines } = setUp();
+  const readBarrier = gateway.readBarrier.bind(gateway);
+  gateway.tryLeaseRead = () => undefined;
+  gateway.readBarrier = async (times) => {
+    fixture.revokeToken(2);
+    return await readBarrier(times);
+  };
+  const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
+  const request = () => signingKeyMethods.AddSigningKey.request.encode({ publicKey, id: 'first' });
+  for (const token of ['shop-secret', 'root-secret']) await send('AddSigningKey', request(), token);
+  expect(fixture.catalog.signingKeysOf(1)).toEqual([]);
+  expect(lines).toMatchObject([
+    { code: 'UNAUTHENTICATED' },
+    { outcome: 'done', arguments: { id: 'first', algorithm: 'EdDSA' } },
+  ]);
+});
 
 test('a dropped database and a token that revokes itself are still named', async () => {
   const { send, lines } = setUp();
