@@ -141,7 +141,7 @@ const requestErrors = {
   DATABASE_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** No token has that id. */
   TOKEN_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
-  /** The name, id or token is taken, or was revoked. */
+  /** The name, id, token or signing key is taken, or was revoked. */
   ALREADY_EXISTS: ['not-applied', 'final', 'otherError', 'ALREADY_EXISTS', 400, 400, 409],
   /** The database is changing groups, or no group owns it. Nodes retry this themselves; if it persists, see `kvorum group list`. */
   DATABASE_MOVING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
@@ -151,7 +151,7 @@ const requestErrors = {
   GROUP_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** The state of a group or a move rules this out. Follow the message. */
   GROUP_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 409],
-  /** Too many databases or tokens. Drop or revoke some. */
+  /** Too many databases, tokens or signing keys. Remove some. */
   CATALOG_FULL: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 400, 409],
 } as const satisfies Record<string, RequestRow>;
 
