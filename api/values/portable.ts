@@ -25,15 +25,9 @@ import { check, damaged, Unreadable } from './unreadable.ts';
 
 /** What references and holes may add for a program that walks the value, as `JSON.stringify` does. */
 const copiedBytesMax = 4 * 1024 * 1024;
-/** What a value may cost a reader in memory, beyond its bytes. */
-const expansionMax = 4 * 1024 * 1024;
-const expansionOf = {
-  hole: 32,
-  skippedIndex: 4,
-  error: 1024,
-  resizableBuffer: 128 * 1024,
-  reservedByte: 1 / 32,
-};
+/** What a value may cost a reader in memory. It depends on the size, because a list may hold thousands of values. */
+const [expansionMin, expansionPerByte] = [128 * 1024, 128];
+const expansionOf = { hole: 32, skippedIndex: 4, error: 1024 };
 /** Up to about here, V8 allocates a slot for each integer key that an object skips. */
 const [slotGapMax, slotsMax] = [1024, 8192];
 /** For the distinct regular expressions of one write, in the units of `Budget`. */
@@ -138,8 +132,8 @@ class Checker extends ScalarReader {
   #expand(bytes: number): void {
     this.#expansion += bytes;
     check(
-      this.#expansion <= expansionMax,
-      'its holes, errors or resizable buffers would take too much memory',
+      this.#expansion <= expansionMin + expansionPerByte * this.#bytes.length,
+      'its holes or errors would take too much memory',
     );
   }
 
@@ -229,8 +223,11 @@ class Checker extends ScalarReader {
       case tags.boxedString:
         return void this.#string();
       case tags.buffer:
+        seen.byteLength = this.readUint32();
+        return this.skip(seen.byteLength);
       case tags.resizableBuffer:
-        return this.#buffer(seen);
+        // Each takes memory mappings, of which a reader's process has about 65,000.
+        throw new Unreadable('it has a resizable buffer; store one of a fixed length');
       case tags.hostObject:
         return this.#hostObject(depth);
       default:
@@ -321,28 +318,15 @@ class Checker extends ScalarReader {
     this.#compile(source, flags);
   }
 
-  #buffer(seen: Seen): void {
-    seen.byteLength = this.readUint32();
-    if (seen.tag === tags.resizableBuffer) {
-      const reserved = this.readUint32();
-      check(seen.byteLength <= reserved);
-      this.#expand(expansionOf.resizableBuffer + expansionOf.reservedByte * reserved);
-    }
-    this.skip(seen.byteLength);
-  }
-
   /** A view follows its buffer, or a reference to it. */
-  #tryView({ tag, byteLength }: Seen): boolean {
+  #tryView({ byteLength }: Seen): boolean {
     if (byteLength === undefined || !this.#take(tags.view)) return false;
     const View = viewsByTag.get(this.#rawTag());
     check(View !== undefined && viewTypes.includes(View) && this.#version >= commonVersion);
-    const [offset, stated, flags] = [this.readUint32(), this.readUint32(), this.readUint32()];
-    const isResizable = tag === tags.resizableBuffer;
-    const tracksLength = (flags & viewFlags.tracksLength) !== 0;
-    check(((flags & viewFlags.resizable) !== 0) === isResizable && (isResizable || !tracksLength));
-    const length = tracksLength ? byteLength - offset : stated;
+    const [offset, length, flags] = [this.readUint32(), this.readUint32(), this.readUint32()];
+    check((flags & (viewFlags.resizable | viewFlags.tracksLength)) === 0);
     const width = View.BYTES_PER_ELEMENT ?? 1;
-    check(offset + stated <= byteLength && (offset | stated | length) % width === 0);
+    check(offset + length <= byteLength && (offset | length) % width === 0);
     this.#copy(this.#add(tags.view, length).size);
     return true;
   }

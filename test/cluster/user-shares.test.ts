@@ -1,4 +1,5 @@
 /** One user does not harm the others (U-4). The database is in g1, and g2 relays. */
+import { serialize } from 'node:v8';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { encodeKey } from '../../api/model/index.ts';
 import { openKv } from '../../client/index.ts';
@@ -55,16 +56,11 @@ describe.each(['g1', 'g2'])('through %s', (group) => {
     return `${response.status} ${await response.text()}`;
   }
 
-  const connectWrite = async (
-    token: string,
-    key: string,
-    data: Uint8Array,
-    mutationType: 1 | 9,
-  ) => {
+  const connectWrite = async (token: string, key: string, data: Uint8Array, kind: number) => {
     const mutation = {
       key: encodeKey(['k', key]),
-      mutationType,
-      value: { data, encoding: 1 as const },
+      kind,
+      value: { data, encoding: 1 },
     };
     return await send(
       token,
@@ -77,7 +73,9 @@ describe.each(['g1', 'g2'])('through %s', (group) => {
   test('every front end refuses an entry that others cannot read, except from the backend', async () => {
     const token = await newUser();
     const refusal = /^400 .*every client can read/;
-    expect(await send(token, 'PUT', 'json/keys/k/a', '{"$v8":"ff0f5a01"}')).toMatch(refusal);
+    const sparse = Object.assign([], { 130_000: 1 });
+    const $v8 = serialize(sparse).toString('hex');
+    expect(await send(token, 'PUT', 'json/keys/k/a', JSON.stringify({ $v8 }))).toMatch(refusal);
     for (const type of [1, 9] as const)
       expect(await connectWrite(token, 'a', Buffer.from('{}'), type)).toMatch(refusal);
     expect(await connectWrite(token, 'a'.repeat(2022), Buffer.of(0xff, 15, 0x30), 9)).toMatch(
@@ -86,9 +84,7 @@ describe.each(['g1', 'g2'])('through %s', (group) => {
     using main = await openKv({ endpoints: [endpoint], token });
     using web = await openWebKv({ endpoints: url, token });
     for (const kv of [main, web]) {
-      await expect(kv.set(['k', 'a'], Object.assign([], { 30_000_000: 1 }))).rejects.toThrow(
-        'every client can read',
-      );
+      await expect(kv.set(['k', 'a'], sparse)).rejects.toThrow('every client can read');
       await kv.set(['k', 'a'], {
         data: Buffer.of(1),
         error: new Error('late', { cause: new Map() }),
@@ -129,7 +125,7 @@ describe.each(['g1', 'g2'])('through %s', (group) => {
       const token = await newUser();
       using kv = await openKv({ endpoints: [endpoint], token });
       await use(kv);
-      expect(await send(token, method, 'json/keys/k/a'), String(use)).toMatch(/^429 .*this user/);
+      expect(await send(token, method, 'json/keys/k/a')).toMatch(/^429 .*this user/);
       for (const other of [await newUser(), backend])
         expect(await send(other, method, 'json/keys/k/a')).toMatch(/^200/);
     }

@@ -1,12 +1,19 @@
 /** Damages serialized values, and keeps those that a user may store. */
 import * as fc from 'fast-check';
 import { PortableValues, serialize, tags, Unreadable } from '../../../api/values/index.ts';
-import { values } from './samples.ts';
+import { observe, values } from './samples.ts';
 
-/** Without huge sparse arrays, and with too few containers for references to multiply. */
-export const modestValues = values.filter(
-  (parts) => parts.length < 10 && !parts.some((part) => Array.isArray(part) && part.length > 1000),
-);
+/** Without resizable buffers and huge sparse arrays, and with too few containers for references to multiply. */
+export const modestValues = values.filter((parts) => {
+  const seen = new Map<object, number>();
+  observe(parts, seen);
+  return (
+    parts.length < 10 &&
+    ![...seen.keys()].some((part) =>
+      Array.isArray(part) ? part.length > 1000 : Reflect.get(part, 'resizable') === true,
+    )
+  );
+});
 
 const byte = fc.oneof(
   fc.nat(4),

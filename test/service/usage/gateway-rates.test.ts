@@ -74,17 +74,18 @@ test("a user's debt holds up only that user's writes, local or forwarded", async
   expect(await run(gateway.write(sets(2), times))).toMatchObject({ kind: 'committed' });
 });
 
+const deletion = (...prefix: number[]) =>
+  atomic({
+    mutations: Array.from({ length: 100 }, (_, at) => ({
+      kind: 'deleteRange',
+      key: Uint8Array.of(...prefix, at, 0),
+      end: Uint8Array.of(...prefix, at, 1),
+    })),
+  });
+
 test("a user's flood of range deletions leaves room for the backend's", async () => {
   const { gateway, run, clock } = await startLimited();
   await run(gateway.write({ kind: 'setQuota', database: 0, quota: { writesPerSecond: 0 } }, times));
-  const deletion = (...prefix: number[]) =>
-    atomic({
-      mutations: Array.from({ length: 100 }, (_, at) => ({
-        kind: 'deleteRange',
-        key: Uint8Array.of(...prefix, at, 0),
-        end: Uint8Array.of(...prefix, at, 1),
-      })),
-    });
   for (let second = 0; second < 5; second += 1) {
     const flood = Array.from({ length: 30 }, (_, at) =>
       gateway.write(deletion(second, at), { ...times, user: 'ada' }),

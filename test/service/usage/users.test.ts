@@ -9,10 +9,10 @@ import { ManualClock } from '../../support/manual-clock.ts';
 import { atomic, setOf } from '../../support/storage/kv-fixture.ts';
 
 const perSecond = 500;
+const quotaOf = () => ({ bytes: 0, readsPerSecond: perSecond, writesPerSecond: 0 });
 
 function open() {
   const clock = new ManualClock();
-  const quotaOf = () => ({ bytes: 0, readsPerSecond: perSecond, writesPerSecond: 0 });
   return { clock, reads: new ReadMeter({ clock, state: { quotaOf } }) };
 }
 
