@@ -126,12 +126,10 @@ export class KeyPrefixes {
     }
   }
 
-  /** An upload names no key yet, but takes space. */
-  requireUpload(): void {
+  /** A session, an upload and a commit without mutations write no key, but take space. */
+  requireWriter(): void {
     if (this.#write.length === 0)
-      throw new PermissionDeniedError(
-        'the token has no "write" prefixes, so it cannot upload a blob',
-      );
+      throw new PermissionDeniedError('the token has no "write" prefixes, so it can only read');
   }
 
   /** Returns the key to store. It is shared by tokens with the same `digest`, so a retry may use a newer token. */

@@ -140,10 +140,10 @@ export class ClientData {
     times: RequestTimes,
   ): Promise<CommandResult> {
     if (isReadOnly || command.database !== database) denyUngranted();
-    if (command.kind === 'beginBlob' || command.kind === 'writeBlob') prefixes?.requireUpload();
     if (prefixes === undefined) return this.#gateway.write(command, times);
     if (command.kind === 'atomic') prefixes.requireCommit(command);
     else if (!keylessKinds.has(command.kind)) denyUngranted();
+    if (command.kind !== 'closeSession') prefixes.requireWriter();
     const checked =
       command.kind === 'atomic' ? this.#values.require(command, prefixes.user) : command;
     return this.#gateway.write(checked, { user: prefixes.user, ...times });

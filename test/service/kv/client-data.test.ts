@@ -62,6 +62,12 @@ test.each<[string, Grant, DataCommand]>([
   ['another database', defaultAccess, deletionOf(own, 1)],
   ['a read-only token', { ...defaultAccess, isReadOnly: true }, deletionOf(own)],
   ['a kind that is not listed', grantOf(), { kind: 'dropIndex', database: 0, name: 'ada' }],
+  ["a reader's session", grantOf([]), { kind: 'openSession', database: 0, ttlMs: 60_000 }],
+  [
+    "a reader's empty commit",
+    grantOf([]),
+    { kind: 'atomic', database: 0, checks: [], mutations: [] },
+  ],
   ['an upload that could be stored nowhere', grantOf([]), { kind: 'beginBlob', database: 0 }],
 ])('denies a write of %s', (_, grant, command) => {
   expect(() => data.write(grant, command, { deadline })).toThrow(PermissionDeniedError);
