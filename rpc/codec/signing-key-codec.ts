@@ -46,7 +46,7 @@ export function readSigningKey(
   );
   const trimmed = text.trim();
   requireValid(trimmed !== '', 'The key is empty.');
-  const { key, isPrivate, members } = /^["']?[{[]/.test(trimmed)
+  const { key, isPrivate, members } = /^["']?[{[]|"kty"/.test(trimmed)
     ? parseJwk(trimmed, id)
     : parsePem(withPemLines(trimmed));
   const algorithm = algorithmOf(key);
@@ -77,10 +77,7 @@ export function requireKeyId(id: unknown): string {
 }
 
 function parseJwk(text: string, id: string | undefined): Parsed {
-  const json = attempt(
-    () => parseQuoted(text),
-    'The key begins like a JWK, but is not valid JSON.',
-  );
+  const json = attempt(() => parseQuoted(text), 'The key looks like a JWK, but is not valid JSON.');
   const listed = membersOf(json)['keys'];
   const all = [listed ?? json].flat().map((each: unknown) => membersOf(each));
   const [members, ...others] =
@@ -110,9 +107,10 @@ function parseJwk(text: string, id: string | undefined): Parsed {
   return { key, isPrivate, members };
 }
 
-/** An environment file may have the JSON in quotes. */
+/** Accepts JSON in a JSON string, and text around an object, such as the name and quotes of an environment file. */
 function parseQuoted(text: string): unknown {
-  const json: unknown = JSON.parse(text.replace(/^'(?<json>.*)'$/s, '$<json>'));
+  const object = text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1);
+  const json: unknown = JSON.parse(/^["[{]/.test(text) ? text : object);
   return typeof json === 'string' ? JSON.parse(json) : json;
 }
 

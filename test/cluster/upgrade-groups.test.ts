@@ -34,15 +34,17 @@ test(
       await kv.set(['name'], name);
       await cluster.move(name, to);
     };
-    const keysOf = (database) => {
-      const options = { endpoints: [cluster.node('g2').endpoint], database, timeoutMs: 30_000 };
+    const keysOf = (database, group = 'g2') => {
+      const options = { endpoints: [cluster.node(group).endpoint], database, timeoutMs: 30_000 };
       const client = new ClusterClient(options, { clock: new SystemClock() });
       onTestFinished(() => client.close());
       return client.signingKeys;
     };
     await upgrade('g2');
     await create('early', 'g3', 'g2');
-    await expect(keysOf('default').list()).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' });
+    await expect(keysOf('default', 'g1').list()).rejects.toMatchObject({
+      code: 'UPGRADE_REQUIRED',
+    });
     await expect(keysOf('early').add({ publicKey })).rejects.toMatchObject({
       code: 'UPGRADE_REQUIRED',
     });

@@ -42,6 +42,8 @@ describe.each([
       json({ ...jwk, alg: algorithm, use: 'sig', key_ops: ['verify'], kid: null }, undefined, 2),
       json({ keys: [jwk] }),
       json(json(jwk)),
+      `# The shop\nKEY='${json(jwk)}'`,
+      ['```json', json(jwk), '```'].join('\n'),
       `'${json(jwk)}'`,
     ])
       expect(readPublicKey(text)).toEqual(key);

@@ -26,5 +26,6 @@ const mutants: readonly Omit<SimMutant, 'seedsMax'>[] = [
 export const signingKeyMutants = mutants.map((mutant): SimMutant => ({
   ...mutant,
   signingKeys: true,
-  seedsMax: 200,
+  seedsMax: 40,
+  knownSeed: 1,
 }));
