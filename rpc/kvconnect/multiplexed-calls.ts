@@ -26,6 +26,8 @@ type Response = Parameters<typeof Web.Multiplex.response.encode>[0];
 
 /** What a call holds of the quota until its first message is sent. Before that, no limit of watches may have counted it. */
 const openingBytes = limits.smallResponseBytesMax;
+/** Tokens of one request that are verified at once. All users of a database share the queue of verifications. */
+const admittingMax = 4;
 const notServed: CallFailure = {
   code: grpcCodes.UNIMPLEMENTED,
   message: 'only watches, live lists and change feeds can be multiplexed',
@@ -46,6 +48,9 @@ class MultiplexedCalls {
   readonly #deps: MultiplexDeps;
   /** Ends each call, and each wait for a write. */
   readonly #onCancelled = new Set<() => void>();
+  /** By token and database. */
+  readonly #admissions = new Map<string, Promise<Admitted>>();
+  readonly #lastAdmissions: Promise<Admitted>[] = [];
 
   constructor(outer: ServerCall, deps: MultiplexDeps) {
     this.#outer = outer;
@@ -71,13 +76,13 @@ class MultiplexedCalls {
 
   /** A refused call is returned too, with its failure. */
   async #open({ path, request, caller }: MultiplexedCall): Promise<HeldCall> {
-    const { handlers, admit, toFailure } = this.#deps;
+    const { handlers, toFailure } = this.#deps;
     const { timeoutMs, remoteAddress } = this.#outer;
     let { head } = this.#outer;
     let { held } = this.#deps;
     let refusal: CallFailure | undefined;
     try {
-      if (caller) ({ head, held } = await admit(caller));
+      if (caller) ({ head, held } = await this.#admit(caller));
     } catch (error) {
       refusal = toFailure(error);
     }
@@ -89,6 +94,21 @@ class MultiplexedCalls {
     else if (refusal !== undefined || handler?.kind !== 'single') call.fail(refusal ?? notServed);
     else handler.handle(call, Buffer.from(request.buffer, request.byteOffset, request.length));
     return call;
+  }
+
+  #admit(caller: MultiplexedCaller): Promise<Admitted> {
+    const key = JSON.stringify([caller.authorization, caller.database]);
+    const known = this.#admissions.get(key);
+    if (known) return known;
+    const { admit, held } = this.#deps;
+    // The call of a cancelled request reaches no handler.
+    const run = (): Admitted | Promise<Admitted> =>
+      this.#outer.isCancelled ? { head: this.#outer.head, held } : admit(caller);
+    const lane = this.#admissions.size % admittingMax;
+    const admission = Promise.resolve(this.#lastAdmissions[lane]).then(run, run);
+    this.#lastAdmissions[lane] = admission;
+    this.#admissions.set(key, admission);
+    return admission;
   }
 
   /** Sends the call's next message, or else its status. Returns false after the status. */

@@ -332,3 +332,19 @@ test("the messages of an unread response count against their user's share until 
   await page.clock.run();
   expect(page.held.total).toBe(0);
 });
+
+test('a request verifies each token once, four at a time, and none after its end', async () => {
+  const page = new Page();
+  const admit = vi.fn<MultiplexDeps['admit']>(async () => {
+    await pause(page.clock, 10);
+    throw wrongToken;
+  });
+  const call = new PulledCall({ authorization: 't', database: undefined }, undefined, undefined);
+  const calls = upTo(100).map((at) => ({ path, caller: { authorization: `${at >> 1}` } }));
+  multiplex(call, MultiplexRequest.encode({ calls }).finish(), { ...page.deps, admit });
+  await page.clock.advance(15);
+  call.close();
+  await page.clock.advance(1000);
+  expect(admit.mock.calls.map(([{ authorization }]) => authorization).join('')).toBe('01234567');
+  expect(page.held.total).toBe(0);
+});
