@@ -128,6 +128,9 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
       if (this.#exchanges.length > 0) return;
       this.#lingeringSinceMs ??= nowMs;
       if (nowMs - this.#lingeringSinceMs >= lingerMs) this.destroy();
+    } else if (this.#reader.isPaused) {
+      // The request waits for this node, not for its client.
+      this.#waitingSinceMs = nowMs;
     } else if (!this.#reader.isIdle) {
       const isLate = this.#isOverdue()
         ? waitingMs >= anonymousBounds.drainAfterMs

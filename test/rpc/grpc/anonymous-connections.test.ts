@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
-import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as wire from '../../../protos/gen/reflection.ts';
 import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
@@ -121,7 +121,7 @@ async function start(
       fixture.createToken(token.length, token, 'full');
     };
   };
-  return { clock, gateway, server, http, createElsewhere };
+  return { access, clock, gateway, server, http, createElsewhere };
 }
 
 function kvConnectHeaders(token: string) {
@@ -295,6 +295,18 @@ const metadata = (token: string) =>
   http1('POST', '/', '{"supportedVersions":[3]}', headerLines(token));
 
 describe('the HTTP port', () => {
+  test('does not count a slow verification against the client', async () => {
+    const { access, clock, http } = await start();
+    const verified = latch();
+    const prepare = vi.spyOn(access, 'prepare').mockReturnValueOnce(verified.opened);
+    using client = await TcpClient.open(http.port, metadata(tokenOf('ada')));
+    await waitFor('the request', () => prepare.mock.calls.length === 1);
+    await clock.advance(drainAfterMs + 2000);
+    verified.open();
+    await client.find(/\r\n\r\n/);
+    expect(client.text).toMatch(/^HTTP\/1.1 200/);
+  });
+
   test('serves the large first writes of new users in order, among expired ones', async () => {
     const { http } = await start();
     const path = '/v2/atomic_write';
