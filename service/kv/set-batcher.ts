@@ -5,11 +5,12 @@
  *   idle   the first set of an event loop turn is sent at once, so a lone set never waits; the rest go at the turn's end
  *   busy   while many sets are in flight, new ones wait a few milliseconds for them, as in Nagle's algorithm (RFC 896)
  *
- * A database's writes keep their order. The sets of a batch share one outcome, except for those that an index refuses.
+ * The writes of a backend or a user keep their order. The sets of a batch share one outcome, except for those that an
+ * index refuses.
  */
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { FairShare } from '../../base/fair-share.ts';
+import { partyKeyOf, type FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../storage/index.ts';
 import {
@@ -55,18 +56,19 @@ type SetBatcherDeps = {
   readonly inFlight: FairShare;
 };
 
-/** A batcher for each database, so that one's sets neither split nor hold back another's. */
+/** A batcher for each backend and each user, so that one's sets neither split nor hold back another's. */
 export class SetBatchers {
   readonly #deps: SetBatcherDeps;
-  readonly #batchers = new Map<number, SetBatcher>();
+  readonly #batchers = new Map<number | string, SetBatcher>();
   #pruneAtSize = idleBatchersMax;
 
   constructor(deps: SetBatcherDeps) {
     this.#deps = deps;
   }
 
-  of(database: number): SetBatcher {
-    const known = this.#batchers.get(database);
+  of(database: number, user: string | undefined): SetBatcher {
+    const party = partyKeyOf(database, user);
+    const known = this.#batchers.get(party);
     if (known !== undefined) return known;
     if (this.#batchers.size >= this.#pruneAtSize) {
       for (const [other, { waitingCount }] of this.#batchers) {
@@ -75,7 +77,7 @@ export class SetBatchers {
       this.#pruneAtSize = this.#batchers.size + idleBatchersMax;
     }
     const batcher = new SetBatcher(this.#deps);
-    this.#batchers.set(database, batcher);
+    this.#batchers.set(party, batcher);
     return batcher;
   }
 
@@ -176,7 +178,6 @@ export class SetBatcher {
       open?.database === database &&
       open.mutations.length < setsMax &&
       open.bytes + bytes <= bytesMax &&
-      open.times.user === times.user &&
       canShare(open.times, times) &&
       !open.keys.has(key);
     if (!fits) this.flush();

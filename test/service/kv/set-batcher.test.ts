@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import { FairShare } from '../../../base/fair-share.ts';
 import { NoLeaderError } from '../../../api/errors.ts';
-import { SetBatcher } from '../../../service/kv/set-batcher.ts';
+import { SetBatcher, SetBatchers } from '../../../service/kv/set-batcher.ts';
 import type { RequestTimes } from '../../../service/index.ts';
 import { writesInFlightMax } from '../../../api/limits.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../../storage/index.ts';
@@ -200,4 +200,23 @@ test('on shutdown, the sets of the open batch fail as not applied', async () => 
   expect(await Promise.allSettled(writes)).toMatchObject(
     ['unknown', 'not-applied', 'not-applied'].map((outcome) => ({ reason: { outcome } })),
   );
+});
+
+test("a user's sets neither join nor split the batch of the backend", async () => {
+  const clock = new ManualClock();
+  const entries: string[] = [];
+  const batchers = new SetBatchers({
+    inFlight: new FairShare(writesInFlightMax),
+    clock,
+    write: (command, { user = 'backend' }) => {
+      if (command.kind === 'atomic') entries.push(`${user} ${command.mutations.length}`);
+      return new Promise(() => {});
+    },
+  });
+  for (let key = 0; key < 8; key += 1) {
+    const user = key % 2 === 0 ? undefined : 'ada';
+    void batchers.of(0, user).write(set(key), { ...usual, user });
+  }
+  await clock.run();
+  expect(entries).toEqual(['backend 1', 'ada 1', 'backend 3', 'ada 3']);
 });
