@@ -120,8 +120,7 @@ export async function revokeToken(
     // The argument may be the token itself, so the error must not quote it.
     throw new UsageError('a token id is 16 hex digits; see kvorum token list');
   }
-  const tokens = await client.catalog.tokens();
-  const token = tokens.find((candidate) => candidate.id === id);
+  const token = await client.catalog.findToken(id);
   // A group may still lack an earlier revocation. The cluster says "not found" only once none does (Z-12).
   if (token === undefined && (dryRun || !(await hasGroups({ client, options })))) {
     throw new CommandError(`no token has the id ${id}; see kvorum token list`, {
@@ -130,7 +129,8 @@ export async function revokeToken(
     });
   }
   const isLast =
-    token?.kind === 'admin' && tokens.filter(({ kind }) => kind === 'admin').length === 1;
+    token?.kind === 'admin' &&
+    (await client.catalog.tokens()).filter(({ kind }) => kind === 'admin').length === 1;
   const preview = isLast
     ? `revoke the last admin token ${id}, giving full access to anyone who can reach the gRPC port`
     : `revoke token ${id}`;

@@ -313,6 +313,10 @@ export class FakeClient {
     return this.tokenList;
   }
 
+  async findToken(id: string) {
+    return (await this.tokens()).find((token) => token.id === id);
+  }
+
   /** Tests of backups replace it. */
   streamBackup: ClusterClient['streamBackup'] = () => {
     throw new Error('the test did not expect a backup');

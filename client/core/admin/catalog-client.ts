@@ -132,6 +132,14 @@ export class CatalogClient {
     });
     return await collect(pages);
   }
+
+  /** Reads only the page that begins with `id`. */
+  async findToken(id: string): Promise<TokenEntry | undefined> {
+    const number = BigInt(`0x${id}`);
+    const after = number === 0n ? '' : (number - 1n).toString(16).padStart(id.length, '0');
+    const [first] = (await call(this.#admin, adminMethods.ListTokens, { after })).tokens;
+    return first?.tokenId === id ? toToken(first) : undefined;
+  }
 }
 
 function toDatabase(listed: wire.Database): DatabaseEntry {

@@ -124,3 +124,13 @@ test.each<[string, (client: CatalogClient) => Promise<unknown>]>([
   const { client } = clientOf(lost, failure('DISK_FULL', 'not-applied'));
   await expect(send(client)).rejects.toBe(lost);
 });
+
+test.each([
+  [0, ''],
+  [10, '000000000000000f'],
+])('looking for token %i reads one page', async (n, after) => {
+  const page = { tokens: [{ tokenId: tokenIdOf(10), kind: 1 }], more: true };
+  const { client, calls } = clientOf(wire.ListTokensResponse.encode(page).finish());
+  expect((await client.findToken(tokenIdOf(n)))?.kind).toBe(n === 10 ? 'admin' : undefined);
+  expect(calls.map(({ request }) => wire.ListTokensRequest.decode(request))).toEqual([{ after }]);
+});
