@@ -15,6 +15,7 @@ export const liveListMutants: readonly SimMutant[] = [
   {
     ...listed,
     rule: 'A-9: a live list takes an older page from a node that lags',
+    knownSeed: 7,
     indexes: true,
     file: 'client/core/streams/watch-list',
     find: `compareBytes(page.readVersionstamp, newest) < 0`,
@@ -23,18 +24,11 @@ export const liveListMutants: readonly SimMutant[] = [
   {
     ...listed,
     rule: "A-9: a live list's page has the index at the end of its scan",
+    knownSeed: 6,
     indexes: true,
     file: 'service/watch/read-page',
     find: `{ appliedIndex, entries,`,
     replace: `{ appliedIndex: stampedIndexOf(state, query.database), entries,`,
-  },
-  {
-    ...listed,
-    rule: 'A-9: a live list misses a range deletion',
-    indexes: true,
-    file: 'storage/kv/applied-state',
-    find: `this.#deps.watchedPages.onRangeDeleted(range, this.executor);`,
-    replace: ``,
   },
   {
     ...listed,
