@@ -178,7 +178,7 @@ export const tokenWaitMsMax = 4000;
  */
 export const watchGapMs = 20;
 /** The longest pause between two reads of a live list that keeps changing. */
-export const liveListPauseMsMax = 3000;
+export const liveListPauseMsMax = 5000;
 /** A watch sends a keepalive after this much silence. */
 export const watchKeepAliveMs = 5000;
 /** A client leaves a stream that has missed three keepalives. */

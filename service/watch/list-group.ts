@@ -16,6 +16,7 @@ import type { Gateway } from '../ports/gateway.ts';
 import type { ListQuery, ListUpdate, LiveListParams } from '../ports/lists.ts';
 import type { Receiver } from '../ports/watch.ts';
 import { costOfMessage, costOfUpdate, type ListPace } from './list-pace.ts';
+import type { ListRounds } from './list-rounds.ts';
 import { bytesOfEntries, readPage } from './read-page.ts';
 import type { Waiter, WaitQueue } from './wait-queue.ts';
 import type { WatchHub } from './watch-hub.ts';
@@ -43,8 +44,10 @@ export type ListDeps = {
 export type ListGroupDeps = ListDeps & {
   readonly queue: WaitQueue;
   readonly pace: ListPace;
-  /** Has `runRound` called once, in a later turn. */
-  readonly requestRound: (group: ListGroup) => void;
+  /** For groups with a new list, whose client waits only briefly for the first page. */
+  readonly firstRounds: ListRounds;
+  /** One starts in each turn, so the busier the event loop is, the fewer updates it makes. */
+  readonly laterRounds: ListRounds;
 };
 
 export class ListGroup {
@@ -60,8 +63,9 @@ export class ListGroup {
   #digest: string | undefined = undefined;
   /** The page has changed, and the lists are not due yet. */
   #isChanged = false;
-  /** A round is requested or running. */
-  #hasRound = false;
+  /** Where the next round waits. */
+  #queuedIn: ListRounds | undefined = undefined;
+  #isRunning = false;
   /** Of the updates since the last pause began. */
   #cost = 0;
   #pause: Timer | undefined = undefined;
@@ -94,6 +98,7 @@ export class ListGroup {
     if (this.lists.size === 0) {
       this.#marks?.close();
       this.#pause?.cancel();
+      this.#queuedIn?.delete(this);
     }
     return true;
   }
@@ -103,6 +108,8 @@ export class ListGroup {
   }
 
   async runRound(): Promise<void> {
+    this.#queuedIn = undefined;
+    this.#isRunning = true;
     const lists = [...this.#ready].filter((list) => this.#passes(list, list.params.checkRange));
     this.#ready.clear();
     // Cleared in the turn that opens the view, so that any later write makes the lists due again.
@@ -116,25 +123,28 @@ export class ListGroup {
       // The failed read has replaced the marks on which the other lists depend.
       this.#isChanged = true;
     }
-    this.#hasRound = false;
+    this.#isRunning = false;
     if (this.lists.size === 0) return;
     this.#pauseIfNeeded();
     this.#wakeIfChanged();
-    this.#requestRound();
+    for (const list of this.#ready) this.#joinRound(list);
   }
 
   #onTurn(list: LiveList): void {
     if (!this.#hasAccess(list)) return;
-    if (list.waiter.isDue) this.#ready.add(list);
+    if (list.waiter.isDue) this.#joinRound(list);
     else this.pull(list);
-    this.#requestRound();
   }
 
-  #requestRound(): void {
-    if (this.#hasRound || this.#ready.size === 0) return;
-    this.#hasRound = true;
+  #joinRound(list: LiveList): void {
+    const { firstRounds, laterRounds } = this.#deps;
+    const rounds = list.digest === undefined ? firstRounds : laterRounds;
+    this.#ready.add(list);
+    if (this.#isRunning || this.#queuedIn === rounds || this.#queuedIn === firstRounds) return;
+    this.#queuedIn?.delete(this);
     this.user = userOf(this.lists);
-    this.#deps.requestRound(this);
+    this.#queuedIn = rounds;
+    rounds.add(this);
   }
 
   /** `isWhole`: every list is in the round. */
@@ -192,7 +202,8 @@ export class ListGroup {
   }
 
   #wakeIfChanged(): void {
-    if (!this.#isChanged || this.#pause !== undefined || this.#hasRound) return;
+    const hasRound = this.#isRunning || this.#queuedIn !== undefined;
+    if (!this.#isChanged || this.#pause !== undefined || hasRound) return;
     this.#isChanged = false;
     for (const { waiter } of this.lists) this.#deps.queue.makeDue(waiter);
   }

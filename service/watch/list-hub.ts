@@ -1,23 +1,17 @@
 /** Serves live lists from this node's state. Equal lists form a group, and groups take turns to read. */
 import { DivergedError } from '../../api/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
-import { Turns } from '../../base/turns.ts';
 import type { CatalogReads } from '../../storage/index.ts';
 import type { ListQuery, ListsPort, ListUpdate, LiveListParams } from '../ports/lists.ts';
 import type { Receiver, Source } from '../ports/watch.ts';
 import { ListGroup, type ListDeps, type ListGroupDeps, type LiveList } from './list-group.ts';
 import { ListPace } from './list-pace.ts';
+import { ListRounds } from './list-rounds.ts';
 import { WaitQueue } from './wait-queue.ts';
-
-/** Each running round holds a view and a page. */
-const roundsMax = 16;
 
 export class ListHub implements ListsPort {
   readonly #deps: ListGroupDeps;
   readonly #groups = new Map<string, ListGroup>();
-  readonly #waitingRounds = new Turns<ListGroup>();
-  #roundCount = 0;
-  #isTurnDue = false;
   /** Those under which the pages are marked. */
   #slots: CatalogReads['slots'];
 
@@ -28,10 +22,8 @@ export class ListHub implements ListsPort {
       ...deps,
       queue: new WaitQueue({ clock, catalog, reads: gateway.reads, onTurn: () => undefined }),
       pace: new ListPace(clock),
-      requestRound: (group) => {
-        this.#waitingRounds.add(group.query.database, group, group.user);
-        this.#startRoundsSoon();
-      },
+      firstRounds: new ListRounds(clock),
+      laterRounds: new ListRounds(clock, 1),
     };
   }
 
@@ -53,9 +45,7 @@ export class ListHub implements ListsPort {
       if (!group.remove(list)) return;
       release();
       queue.leave(waiter);
-      if (group.lists.size > 0) return;
-      this.#groups.delete(name);
-      this.#waitingRounds.delete(database, group, group.user);
+      if (group.lists.size === 0) this.#groups.delete(name);
     };
     const list: LiveList = { params, waiter, receiver, close, digest: undefined };
     group.lists.add(list);
@@ -83,25 +73,6 @@ export class ListHub implements ListsPort {
     this.#deps.queue.stop();
     for (const group of this.#groups.values()) group.endAll();
   }
-
-  #startRoundsSoon(): void {
-    if (this.#isTurnDue || this.#waitingRounds.isEmpty) return;
-    this.#isTurnDue = true;
-    this.#deps.clock.soon(() => {
-      this.#isTurnDue = false;
-      const free = roundsMax - this.#roundCount;
-      if (free > 0) this.#waitingRounds.run(free, this.#startRound);
-    });
-  }
-
-  readonly #startRound = (group: ListGroup): number => {
-    this.#roundCount += 1;
-    void group.runRound().finally(() => {
-      this.#roundCount -= 1;
-      this.#startRoundsSoon();
-    });
-    return 1;
-  };
 }
 
 function nameOf({ database, start, end, reverse, limit }: ListQuery): string {

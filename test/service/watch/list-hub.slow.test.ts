@@ -157,6 +157,31 @@ test("a user's many busy lists are paced, and hardly slow another user's", async
   for (const { pages } of many) expect(pages.at(-1)).toEqual(one.pages.at(-1));
 });
 
+test("an expiry that a new list's read finds reaches the equal lists too", async () => {
+  users.fill(1, 100);
+  const old = open('users');
+  await settle();
+  users.pass(100);
+  open('users');
+  await settle();
+  expect(old.events).toEqual([[0], []]);
+});
+
+test('a first page overtakes the updates that wait', async () => {
+  for (let limit = 1; limit <= 50; limit += 1) open('users', { limit });
+  await settle();
+  let readsBefore = Infinity;
+  const checkRange = (): void => void (readsBefore = views.mock.calls.length);
+  const views = duringScans(() => {
+    if (hub.listCount === 50)
+      for (const limit of [25, 51]) open('users', { limit }, { checkRange });
+  });
+  users.fill(1);
+  await settle();
+  expect(views).toHaveBeenCalledTimes(51);
+  expect(readsBefore).toBeLessThan(8);
+});
+
 test('a user over the rate of reads waits alone, and then gets the latest page', async () => {
   const [ada, bob] = [open('users', {}, { user: 'ada' }), open('users', {}, { user: 'bob' })];
   await settle();
