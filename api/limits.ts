@@ -177,7 +177,7 @@ export const tokenWaitMsMax = 4000;
  * state in order, so a slow program would otherwise fall minutes behind. Change streams batch for at most this long.
  */
 export const watchGapMs = 20;
-/** The longest pause between two reads of a live list that keeps changing. */
+/** The longest pause between two reads of a live list that keeps changing, unless its user's own lists cost more. */
 export const liveListPauseMsMax = 5000;
 /** A watch sends a keepalive after this much silence. */
 export const watchKeepAliveMs = 5000;

@@ -1,5 +1,5 @@
 /**
- * All live lists with the same query.
+ * Live lists with the same query.
  *
  *   the page changes                  its lists become due, once the group's pause is over (list-pace.ts)
  *   a due list has a ready reader     it waits for its turn (wait-queue.ts), and joins the next round
@@ -15,7 +15,7 @@ import { requireServed } from '../kv/served-state.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import type { ListQuery, ListUpdate, LiveListParams } from '../ports/lists.ts';
 import type { Receiver } from '../ports/watch.ts';
-import { costOfMessage, costOfUpdate, type ListPace } from './list-pace.ts';
+import { costOfMessage, costOfUpdate, severalUsers, type ListPace } from './list-pace.ts';
 import type { ListRounds } from './list-rounds.ts';
 import { bytesOfEntries, readPage } from './read-page.ts';
 import type { Waiter, WaitQueue } from './wait-queue.ts';
@@ -53,7 +53,9 @@ export type ListGroupDeps = ListDeps & {
 export class ListGroup {
   readonly query: ListQuery;
   readonly lists = new Set<LiveList>();
-  /** Whose turn and pace the current round uses (U-4). */
+  /** The number of lists of each user, or of the backend. Has no zeros. */
+  readonly users = new Map<string | undefined, number>();
+  /** Whose turn the current round uses (U-4). */
   user: string | undefined = undefined;
   readonly #deps: ListGroupDeps;
   /** The lists of the next round. */
@@ -91,10 +93,23 @@ export class ListGroup {
     });
   }
 
+  add(list: LiveList): void {
+    const { user } = list.params;
+    const isSecondUser = this.users.size === 1 && !this.users.has(user);
+    this.lists.add(list);
+    this.#count(user, 1);
+    if (!isSecondUser) return;
+    // The first user's other lists may have made the pause long.
+    this.#pause?.cancel();
+    this.#pause = undefined;
+    this.#wakeIfChanged();
+  }
+
   /** Returns false if the list has already left. */
   remove(list: LiveList): boolean {
     if (!this.lists.delete(list)) return false;
     this.#ready.delete(list);
+    this.#count(list.params.user, -1);
     if (this.lists.size === 0) {
       this.#marks?.close();
       this.#pause?.cancel();
@@ -130,6 +145,17 @@ export class ListGroup {
     for (const list of this.#ready) this.#joinRound(list);
   }
 
+  #count(user: string | undefined, sign: 1 | -1): void {
+    const count = (this.users.get(user) ?? 0) + sign;
+    if (count === 0) this.users.delete(user);
+    else this.users.set(user, count);
+  }
+
+  #findPayer(): string | undefined {
+    const [first] = this.users.keys();
+    return this.users.size > 1 ? severalUsers : first;
+  }
+
   #onTurn(list: LiveList): void {
     if (!this.#hasAccess(list)) return;
     if (list.waiter.isDue) this.#joinRound(list);
@@ -142,7 +168,7 @@ export class ListGroup {
     this.#ready.add(list);
     if (this.#isRunning || this.#queuedIn === rounds || this.#queuedIn === firstRounds) return;
     this.#queuedIn?.delete(this);
-    this.user = userOf(this.lists);
+    this.user = this.#findPayer();
     this.#queuedIn = rounds;
     rounds.add(this);
   }
@@ -193,7 +219,7 @@ export class ListGroup {
 
   #pauseIfNeeded(): void {
     if (this.#cost === 0 || this.#pause !== undefined) return;
-    this.#pause = this.#deps.pace.pause(this.query.database, this.user, this.#cost, () => {
+    this.#pause = this.#deps.pace.pause(this.query.database, this.#findPayer(), this.#cost, () => {
       this.#pause = undefined;
       if (!this.#isChanged) this.#cost = 0;
       this.#wakeIfChanged();
@@ -233,14 +259,4 @@ export class ListGroup {
     list.close();
     list.receiver.onEnd(error);
   }
-}
-
-/** Groups of several users count as one more user, so that nobody can slow a list by opening an equal one. */
-function userOf(lists: ReadonlySet<LiveList>): string | undefined {
-  let sole: string | undefined;
-  for (const { params } of lists) {
-    if (params.user === undefined) return undefined;
-    sole = params.user === (sole ?? params.user) ? params.user : '';
-  }
-  return sole;
 }

@@ -37,7 +37,7 @@ export class ListHub implements ListsPort {
     const { database } = query;
     params.checkRange?.();
     const release = watches.reserve(database, [query.start, query.end], user);
-    const name = nameOf(query);
+    const name = this.#groupNameOf(params);
     const group = this.#groups.get(name) ?? new ListGroup(query, this.#deps);
     this.#groups.set(name, group);
     const waiter = queue.join(database, 0, user);
@@ -48,7 +48,7 @@ export class ListHub implements ListsPort {
       if (group.lists.size === 0) this.#groups.delete(name);
     };
     const list: LiveList = { params, waiter, receiver, close, digest: undefined };
-    group.lists.add(list);
+    group.add(list);
     return { pull: () => group.pull(list), close };
   }
 
@@ -72,6 +72,13 @@ export class ListHub implements ListsPort {
   stop(): void {
     this.#deps.queue.stop();
     for (const group of this.#groups.values()) group.endAll();
+  }
+
+  /** A group's pause grows with its lists. So the backend has its own group, and so have a user's further copies (U-4). */
+  #groupNameOf({ query, user }: LiveListParams): string {
+    if (user === undefined) return nameOf(query);
+    const shared = `${nameOf(query)} users`;
+    return this.#groups.get(shared)?.users.has(user) === true ? `${shared} ${user}` : shared;
   }
 }
 

@@ -13,6 +13,9 @@ import { laneKeyOf } from '../../base/turns.ts';
 const pauseMs = { message: 0.5, entry: 0.1, byte: 1 / 16_384 };
 const messagesPerRead = 2;
 
+/** The groups of several users together count as this user. */
+export const severalUsers = '';
+
 export type PageSize = { readonly entries: number; readonly bytes: number };
 
 /** Returns the pause for one message with such a page. */
@@ -39,14 +42,17 @@ export class ListPace {
     const users = this.#lanes.get(key) ?? new Map<string | undefined, Set<Timer>>();
     const pauses = users.get(user) ?? new Set();
     this.#lanes.set(key, users.set(user, pauses));
-    const delayMs = Math.ceil(cost * (pauses.size + 1) * users.size);
+    const ownMs = cost * (pauses.size + 1);
+    // A user always waits for the user's own lists, however many there are.
+    const leastMs = user === undefined || user === severalUsers ? 0 : ownMs;
+    const delayMs = Math.max(leastMs, Math.min(ownMs * users.size, limits.liveListPauseMsMax));
     const cancel = (): void => {
       timer.cancel();
       if (!pauses.delete(timer) || pauses.size > 0) return;
       users.delete(user);
       if (users.size === 0) this.#lanes.delete(key);
     };
-    const timer = this.#clock.after(Math.min(delayMs, limits.liveListPauseMsMax), () => {
+    const timer = this.#clock.after(Math.ceil(delayMs), () => {
       cancel();
       onEnd();
     });

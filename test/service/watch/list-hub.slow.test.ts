@@ -129,7 +129,7 @@ test.each([1, 2, 3])('every list reaches the right page after any write: seed %i
 
 test('equal lists share a read, each reader pays, and writes beyond the page cost nothing', async () => {
   users.fill(5);
-  for (const user of ['ada', 'bob', undefined]) open('email', { limit: 2 }, { user });
+  for (const user of ['ada', 'bob']) open('email', { limit: 2 }, { user });
   await settle();
   const views = vi.spyOn(users.gateway.state, 'view');
   const charges = vi.spyOn(users.gateway.reads, 'add');
@@ -139,7 +139,7 @@ test('equal lists share a read, each reader pays, and writes beyond the page cos
   users.commit(setUser(1, { email: 1, age: 1 }));
   await settle(0);
   expect(views).toHaveBeenCalledOnce();
-  expect(charges.mock.calls.map(String).toSorted()).toEqual(['0,2,', '0,2,ada', '0,2,bob']);
+  expect(charges.mock.calls.map(String).toSorted()).toEqual(['0,2,ada', '0,2,bob']);
 });
 
 test("a user's many busy lists are paced, and hardly slow another user's", async () => {
@@ -165,6 +165,34 @@ test("an expiry that a new list's read finds reaches the equal lists too", async
   open('users');
   await settle();
   expect(old.events).toEqual([[0], []]);
+});
+
+test("a user's copies of a list slow neither the backend nor another user", async () => {
+  for (let count = 0; count < 200; count += 1) open('users', {}, { user: 'ada' });
+  const others = [open('users'), open('users', {}, { user: 'bob' })];
+  for (let step = 0; step < 10; step += 1) {
+    users.fill(1);
+    await settle(10);
+  }
+  for (const { pages } of others) expect(pages).toHaveLength(10);
+});
+
+test("a user waits for the whole cost of the user's lists, and passes the wait to nobody", async () => {
+  const lists = Array.from({ length: 150 }, (_, at) =>
+    open('users', { limit: 200 + at }, { user: 'ada' }),
+  );
+  await settle();
+  users.fill(200);
+  await settle(0);
+  users.commit(deleteUsers(0, 200));
+  await settle(limits.liveListPauseMsMax + 1);
+  const last = lists.at(-1);
+  expect(last?.pages).toHaveLength(2);
+  const bob = open('users', last?.query, { user: 'bob' });
+  await settle(10);
+  users.fill(1);
+  await settle(10);
+  expect(bob.events).toEqual([[], [0]]);
 });
 
 test('a first page overtakes the updates that wait', async () => {
