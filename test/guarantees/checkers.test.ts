@@ -12,15 +12,15 @@ function observe(operation: Operation, step: number, value: Observation['value']
 
 const intact: History = {
   observations: [
-    ...(['sum', 'get', 'watch', 'feed'] as const).flatMap((operation) =>
-      steps.map((step) => observe(operation, step, step)),
+    ...(['sum', 'get', 'watch', 'feed', 'user sum', 'user watch', 'page'] as const).flatMap(
+      (operation) => steps.map((step) => observe(operation, step, step)),
     ),
     observe('duplicate', 0, true),
     ...steps.map((step) => observe('ticket', step, step + 1)),
     observe('receive', 0, 1),
     observe('enqueue', 0, 2),
-    ...(['peek', 'settle', 'upload', 'download', 'large watch'] as const).map((operation) =>
-      observe(operation, 0, true),
+    ...(['peek', 'settle', 'upload', 'download', 'large watch', 'rights'] as const).map(
+      (operation) => observe(operation, 0, true),
     ),
   ],
   register: steps.map((step) => ({ fromMs: step * 100 + 10, toMs: step * 100 + 20 })),
@@ -29,6 +29,7 @@ const intact: History = {
   outage: { fromMs: 100, toMs: 200 },
   recoveredMs: 200,
   applied: new Map(steps.map((step) => [step, 1])),
+  appliedOfUser: new Map(steps.map((step) => [step, 1])),
   tickets: steps.map((step) => ({ number: step + 1, call: step })),
   redeliveries: [],
   batches: [[0], [1]],
@@ -104,6 +105,19 @@ test.each<[Guarantee, Breach['kind'], Partial<History>]>([
   ['transfer', 'is lost', { isUploadIntact: false }],
   ['transfer', 'is wrong', edit('download', 0, { value: false })],
   ['transfer', 'hangs', edit('large watch', 0)],
+  ['signed token', 'is wrong', edit('rights', 0, { value: false })],
+  ['signed token', 'fails', edit('rights', 0, failure)],
+  ['renewal', 'may be applied twice', { appliedOfUser: applied(2).applied }],
+  ['renewal', 'is lost', { appliedOfUser: applied(0).applied }],
+  ['renewal', 'fails', edit('user sum', 0, failure)],
+  ['renewal', 'is out of order', edit('user watch', 1, {}, {})],
+  ['renewal', 'hangs', edit('user watch', 2)],
+  ['live list', 'is wrong', edit('page', 1, {}, { value: false })],
+  ['live list', 'is out of order', edit('page', 1, {}, {})],
+  ['live list', 'is out of order', edit('page', 1, {}, { value: 0 })],
+  ['live list', 'fails', edit('page', 2, {}, failure)],
+  ['live list', 'waits for the node', edit('page', 1)],
+  ['live list', 'hangs', edit('page', 2)],
 ])('the checker finds that a %s %s (%#)', (guarantee, kind, change) => {
   expect(check(change)).toEqual([[guarantee, kind]]);
 });

@@ -41,6 +41,7 @@ export type History = {
   readonly recoveredMs: number;
   /** How often each sum was applied, by its number. */
   readonly applied: ReadonlyMap<number, number>;
+  readonly appliedOfUser: ReadonlyMap<number, number>;
   /** What the transactions stored, by number. */
   readonly tickets: readonly { readonly number: number; readonly call: number }[];
   /** The attempts of the job that a second consumer got. */
@@ -53,13 +54,7 @@ export type History = {
 export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>> = {
   /** A write is applied once, and does not fail. */
   *write(history) {
-    yield* keepsGoing(history, 'sum');
-    for (const [number, { error }] of select(history, 'sum').entries()) {
-      const count = history.applied.get(number) ?? 0;
-      const detail = `sum ${number} was applied ${count} times`;
-      if (count > 1) yield { kind: 'may be applied twice', detail };
-      if (count === 0 && error === undefined) yield { kind: 'is lost', detail };
-    }
+    yield* appliesOnce(history, 'sum', history.applied);
   },
 
   /** A unique index refuses a duplicate by name, and only among the entries that it covers. */
@@ -107,21 +102,8 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
 
   /** A stream resumes, or says why not. */
   *stream(history) {
-    yield* keepsGoing(history, 'watch');
-    if (history.hasFeed) yield* keepsGoing(history, 'feed');
-    for (const operation of ['watch', 'feed'] as const) {
-      let last: Observation['value'];
-      for (const { value } of select(history, operation)) {
-        const detail = `${operation}: ${value} after ${last}`;
-        if (value === 'resync') yield { kind: 'may get a resync', detail };
-        if (typeof value === 'number' && typeof last === 'number') {
-          const least = operation === 'watch' && history.repeatsStates ? last : last + 1;
-          if (value < least) yield { kind: 'is out of order', detail };
-          if (operation === 'feed' && value > least) yield { kind: 'has a gap', detail };
-        }
-        last = value;
-      }
-    }
+    yield* resumes(history, 'watch');
+    if (history.hasFeed) yield* resumes(history, 'feed');
   },
 
   /** A transfer that progresses finishes. */
@@ -131,6 +113,22 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
     yield* finishes(history, 'large watch');
     if (select(history, 'upload').some(({ error }) => !error) && !history.isUploadIntact)
       yield { kind: 'is lost', detail: 'upload: the stored content differs' };
+  },
+
+  /** A signed token opens its prefixes, and nothing else. */
+  *'signed token'(history) {
+    yield* finishes(history, 'rights');
+  },
+
+  /** Writes and watches outlast their tokens. */
+  *renewal(history) {
+    yield* appliesOnce(history, 'user sum', history.appliedOfUser);
+    yield* resumes(history, 'user watch');
+  },
+
+  /** Each page of a live list is one snapshot, newer than the page before. */
+  *'live list'(history) {
+    yield* resumes(history, 'page');
   },
 };
 
@@ -154,7 +152,7 @@ export function hasEnded(history: Pick<History, 'observations'>, operation: Oper
 }
 
 function isStream(operation: Operation): boolean {
-  return operation === 'watch' || operation === 'feed';
+  return ['watch', 'feed', 'user watch', 'page'].includes(operation);
 }
 
 function select({ observations }: Pick<History, 'observations'>, wanted: Operation): Observation[] {
@@ -179,6 +177,36 @@ function* keepsGoing(history: History, operation: Operation): Iterable<Breach> {
     yield { kind: 'hangs', detail: `${operation}: no progress after the event` };
   else if (history.outage && !advances(history, operation, history.outage))
     yield { kind: 'waits for the node', detail: `${operation}: no progress during the outage` };
+}
+
+function* appliesOnce(
+  history: History,
+  operation: Operation,
+  applied: History['applied'],
+): Iterable<Breach> {
+  yield* keepsGoing(history, operation);
+  for (const [number, { error }] of select(history, operation).entries()) {
+    const count = applied.get(number) ?? 0;
+    const detail = `${operation} ${number} was applied ${count} times`;
+    if (count > 1) yield { kind: 'may be applied twice', detail };
+    if (count === 0 && error === undefined) yield { kind: 'is lost', detail };
+  }
+}
+
+function* resumes(history: History, operation: Operation): Iterable<Breach> {
+  yield* keepsGoing(history, operation);
+  let last: Observation['value'];
+  for (const { value } of select(history, operation)) {
+    const detail = `${operation}: ${value} after ${last}`;
+    if (value === 'resync') yield { kind: 'may get a resync', detail };
+    if (value === false) yield { kind: 'is wrong', detail };
+    if (typeof value === 'number' && typeof last === 'number') {
+      const least = operation !== 'feed' && history.repeatsStates ? last : last + 1;
+      if (value < least) yield { kind: 'is out of order', detail };
+      if (operation === 'feed' && value > least) yield { kind: 'has a gap', detail };
+    }
+    last = value;
+  }
 }
 
 function* finishes(history: History, operation: Operation): Iterable<Breach> {

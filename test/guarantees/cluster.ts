@@ -1,7 +1,9 @@
 /** The cluster that all rounds share: the owner g2 with three voters and a replica, and the relays g1 and g3. */
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { planJoiningNode } from '../../tools/launcher/index.ts';
 import { root } from '../clients/client-process.ts';
 import { TestNode, waitFor } from '../support/cluster/cluster-process.ts';
@@ -9,6 +11,7 @@ import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { tlsFiles } from '../support/cluster/kv-cluster.ts';
 import { freePorts } from '../support/free-ports.ts';
 import type { Role } from './matrix.ts';
+import type { Credentials } from './program/protocol.ts';
 
 /** The built checkout whose server, clients and nginx configuration are tested. */
 // oxlint-disable-next-line node/no-process-env -- see docs/internals/testing.md
@@ -56,6 +59,19 @@ export class MatrixCluster {
     }
     for (const node of nodes)
       await waitFor(`${node.name} to be ready`, () => isReady(node), startMsMax, 200);
+  }
+
+  /** The database's own token adds the signing key, through a relay. */
+  async createDatabase(database: string): Promise<Credentials> {
+    const { token } = await this.groups.createDatabase(database, owner);
+    const env = {
+      KVORUM_ENDPOINT: `https://${this.groups.node('g1').endpoint}`,
+      KVORUM_TLS_CA: tlsFiles.certificate,
+      DENO_KV_ACCESS_TOKEN: token,
+    };
+    const args = [program, 'signing-key', 'create', '--timeout=30s'];
+    const { stdout } = await promisify(execFile)(process.execPath, args, { env });
+    return { database, token, signingKey: stdout };
   }
 
   async findRoles(): Promise<Nodes> {

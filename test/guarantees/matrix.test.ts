@@ -8,7 +8,7 @@ const situations = rounds.flatMap((round) =>
   cells.map((cell) => ({ ...cell, round, hasNewLeader: round.victims.includes('leader') })),
 );
 
-test('the rounds cover every pair of guarantee, client, route and event, except transactions and jobs in Deno', () => {
+test('the rounds cover every pair of guarantee, client, route and event, except what Deno lacks', () => {
   const runs = situations.flatMap((it) =>
     guaranteesOf(it).map((guarantee): string[] => [guarantee, it.client, it.route, it.round.event]),
   );
@@ -21,11 +21,13 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
         .map((other) => [one, other]),
     ),
   );
-  expect(pairs).toHaveLength(162);
+  expect(pairs).toHaveLength(204);
   const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
   expect(missing).toEqual([
     ['transaction', 'Deno'],
     ['job', 'Deno'],
+    ['renewal', 'Deno'],
+    ['live list', 'Deno'],
   ]);
 });
 

@@ -8,6 +8,9 @@ export const guarantees = [
   'job',
   'stream',
   'transfer',
+  'signed token',
+  'renewal',
+  'live list',
 ] as const;
 export const clients = ['main', 'web', 'JSON', 'Deno'] as const;
 export const routes = ['leader', 'follower', 'replica', 'relay', 'nginx', 'slow link'] as const;
@@ -51,4 +54,9 @@ export const rounds = events.flatMap((event): Round[] =>
 
 export function isHit(route: Route, { victims }: Round): boolean {
   return nodesOf[route].some((role) => victims.includes(role));
+}
+
+/** In a page, the web client's streams share a connection. Each route and each event runs with and without that. */
+export function isInPage(route: Route, { event }: Round): boolean {
+  return (routes.indexOf(route) + events.indexOf(event)) % 2 === 0;
 }

@@ -6,8 +6,9 @@ import { startClient } from '../clients/client-process.ts';
 import { certificateFile } from '../support/cluster/kv-cluster.ts';
 import { build } from './cluster.ts';
 import { guaranteesOf, type Situation } from './exceptions.ts';
+import { isInPage } from './matrix.ts';
 import type { Network } from './network.ts';
-import type { Cue, Observation, Plan } from './program/protocol.ts';
+import type { Credentials, Cue, Observation, Plan } from './program/protocol.ts';
 
 const errorCharactersKept = 4000;
 
@@ -18,12 +19,17 @@ export class Programs implements AsyncDisposable {
   #doneCount = 0;
   #crash: string | undefined;
 
-  /** Cells with the same client and firewall share a process. */
-  async start(situations: readonly Situation[], network: Network, token: string): Promise<void> {
+  /** Cells with the same client, runtime and firewall share a process. */
+  async start(
+    situations: readonly Situation[],
+    network: Network,
+    credentials: Credentials,
+  ): Promise<void> {
     const shared = new Map<string, Plan['cells']>();
     for (const situation of situations) {
-      const { name, client, route } = situation;
-      const key = JSON.stringify({ client, firewall: network.firewallOf(situation) });
+      const { name, client, route, round } = situation;
+      const isPage = client === 'web' && isInPage(route, round);
+      const key = JSON.stringify({ client, isPage, firewall: network.firewallOf(situation) });
       const endpoints = await network.endpointsOf(situation);
       const cell = {
         name,
@@ -34,7 +40,8 @@ export class Programs implements AsyncDisposable {
       shared.set(key, [...(shared.get(key) ?? []), cell]);
       this.#observations.set(name, []);
     }
-    for (const [key, cells] of shared) this.#spawn({ ...JSON.parse(key), build, token, cells });
+    for (const [key, cells] of shared)
+      this.#spawn({ ...JSON.parse(key), ...credentials, build, cells });
   }
 
   get areDone(): boolean {

@@ -6,7 +6,7 @@ import { owner, type MatrixCluster, type Nodes } from './cluster.ts';
 import { guaranteesOf, isExcused, type Situation } from './exceptions.ts';
 import { cells, type Guarantee, type Round } from './matrix.ts';
 import { Network } from './network.ts';
-import { leaseMs, operationsOf, type Operation } from './program/protocol.ts';
+import { leaseMs, operationsOf, tokenMs, type Operation } from './program/protocol.ts';
 import { Programs } from './programs.ts';
 import { Witness } from './witness.ts';
 
@@ -31,14 +31,14 @@ export type Finding = Breach & {
 export async function runRound(cluster: MatrixCluster, round: Round): Promise<readonly Finding[]> {
   await cluster.recover();
   const database = round.name.replaceAll(' ', '-');
-  const { token } = await cluster.groups.createDatabase(database, owner);
+  const credentials = await cluster.createDatabase(database);
   const nodes = await cluster.findRoles();
   const { term } = await nodes.leader.status();
   const situations = cells.map((cell) => ({ ...cell, round, hasNewLeader: false }));
   const workers = situations.filter((each) => guaranteesOf(each).includes('job'));
 
   await using network = await Network.open(nodes);
-  await using witness = await Witness.open(nodes['spare follower'], token);
+  await using witness = await Witness.open(nodes['spare follower'], credentials.token);
   await using programs = new Programs();
   const seenBy = ({ name, client }: Situation) => ({
     observations: programs.observationsOf(name),
@@ -50,7 +50,7 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
     const period = { fromMs: Date.now(), toMs: Infinity };
     const hasAdvanced = (situation: Situation): boolean => {
       const seen = seenBy(situation);
-      return (['write', 'read', 'transaction', 'stream'] as const)
+      return (['write', 'read', 'transaction', 'stream', 'renewal', 'live list'] as const)
         .filter((each) => guaranteesOf(situation).includes(each))
         .filter((each) => !(isOutage && isExcused(situation, each, 'waits for the node')))
         .flatMap<Operation>((each) => operationsOf[each])
@@ -61,8 +61,10 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
   };
 
   await witness.prepare();
-  await programs.start(situations, network, token);
+  await programs.start(situations, network, credentials);
   await awaitProgress();
+  // A token's expiry is rounded to seconds.
+  const firstTokensExpired = sleep(tokenMs + 1000);
   await Promise.all(workers.map(({ name }) => witness.enqueue(name)));
   await until(() =>
     workers.every((each) =>
@@ -91,6 +93,7 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
     outage = { fromMs, toMs: Date.now() };
     await cluster.recover();
   }
+  await firstTokensExpired;
   const recoveredMs = Date.now();
   await Promise.all([awaitProgress(), claimsDecided]);
   programs.cue('end');

@@ -13,6 +13,7 @@ import {
   orderedTopic,
   partKeys,
   partsOf,
+  ranking,
   registerKey,
   sizesOf,
   timeoutMs,
@@ -49,6 +50,7 @@ export class Witness implements AsyncDisposable {
       unique: true,
     });
     await Promise.all([
+      this.#kv.createIndex(ranking.index, { on: ranking.on, fields: ['.'] }),
       ...[true, false].map(sizesOf).map(async ({ entries, blob }) => {
         await driver.setMany(partKeys(library, entries), partsOf(entries));
         await driver.uploadBlob?.(library, blob, Promise.resolve());
@@ -75,13 +77,13 @@ export class Witness implements AsyncDisposable {
     name: cell,
     route,
   }: Cell): Promise<
-    Pick<History, 'applied' | 'tickets' | 'redeliveries' | 'batches' | 'isUploadIntact'>
+    Pick<
+      History,
+      'applied' | 'appliedOfUser' | 'tickets' | 'redeliveries' | 'batches' | 'isUploadIntact'
+    >
   > {
     if (this.#failure !== undefined)
       throw new Error('the witness failed', { cause: this.#failure });
-    const applied = new Map<number, number>();
-    for await (const { key, value } of this.#kv.list({ prefix: [cell, 'sums'] }))
-      applied.set(Number(key[2]), Number(value));
     const tickets = [];
     for await (const { key } of this.#kv.list({ prefix: [cell, 'tickets'] }))
       tickets.push({ number: Number(key[2]), call: Number(key[3]) });
@@ -89,7 +91,8 @@ export class Witness implements AsyncDisposable {
     const { value: blob } = await this.#kv.getBlob(blobKey(cell, sizes.blob));
     const entries = await kvorumDriver(this.#kv).getMany(partKeys(cell, sizes.entries));
     return {
-      applied,
+      applied: await this.#readSums([cell, 'sums']),
+      appliedOfUser: await this.#readSums([cell, 'user sums']),
       tickets,
       redeliveries: this.#redeliveries
         .filter(({ topic }) => topic === cell)
@@ -106,6 +109,13 @@ export class Witness implements AsyncDisposable {
     await Promise.all(this.#tasks);
   }
 
+  async #readSums(prefix: readonly string[]): Promise<Map<number, number>> {
+    const sums = new Map<number, number>();
+    for await (const { key, value } of this.#kv.list({ prefix }))
+      sums.set(Number(key[2]), Number(value));
+    return sums;
+  }
+
   async #drain(topic: string): Promise<unknown[][]> {
     const queue = this.#kv.queue(topic);
     const batches: unknown[][] = [];
@@ -120,7 +130,9 @@ export class Witness implements AsyncDisposable {
 
   async #count(): Promise<void> {
     const write = { fromMs: Date.now(), toMs: Infinity };
-    await this.#kv.set(registerKey, this.register.push(write) - 1);
+    const count = this.register.push(write) - 1;
+    const scoreKey = [...ranking.on, count % ranking.players];
+    await this.#kv.atomic().set(registerKey, count).set(scoreKey, count).commit();
     write.toMs = Date.now();
   }
 

@@ -3,37 +3,56 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { leaseMs, timeoutMs } from './protocol.ts';
-import type { Driver, Key } from './workload.ts';
+import type { Driver, Key, Token } from './workload.ts';
 
 const retryMs = 500;
 const attemptMs = { small: 8000, large: timeoutMs };
-const retriedStatuses = new Set([502, 503, 504]);
+const retriedStatuses = new Set([408, 502, 503, 504]);
 
 const query = (name: string, keys: readonly Key[]): string =>
   keys.map((key) => `${name}=${encodeURIComponent(JSON.stringify(key))}`).join('&');
 const valuesOf = (entries: { value: unknown }[]): unknown[] => entries.map(({ value }) => value);
+const hasExpired = (message: string): boolean => message.includes('expired');
 
-export function jsonDriver(urls: readonly string[], token: string): Driver {
+export function jsonDriver(urls: readonly string[], token: Token): Driver {
+  const newToken = async () => (typeof token === 'string' ? token : await token());
   let failures = 0;
   async function call(path: string, body?: object, limitMs = attemptMs.small) {
-    const headers = { authorization: `Bearer ${token}`, 'idempotency-key': randomUUID() };
-    const request = { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) };
+    const id = randomUUID();
+    const request = body && { method: 'POST', body: JSON.stringify(body) };
     for (const deadline = Date.now() + timeoutMs; ; await sleep(retryMs)) {
       const turn = failures;
       const url = `${urls[turn % urls.length]}/v2/json/${path}`;
       const { status, text } = await fetch(url, {
         ...request,
+        headers: { authorization: `Bearer ${await newToken()}`, 'idempotency-key': id },
         signal: AbortSignal.timeout(limitMs),
       })
         .then(async (response) => ({ status: response.status, text: await response.text() }))
         .catch((error: unknown) => ({ status: 504, text: String(error) }));
       if (status === 200) return JSON.parse(text);
-      if (!retriedStatuses.has(status) || Date.now() > deadline)
+      if (
+        !(retriedStatuses.has(status) || (status === 401 && hasExpired(text))) ||
+        Date.now() > deadline
+      )
         throw new Error(`${status} ${text}`);
       failures = turn + 1;
     }
   }
-  const listen = (path: string) => eventSource(`${urls[0]}/v2/json/${path}&access_token=${token}`);
+  /** An EventSource cannot change its token, so an expiry takes a new EventSource, which may begin with an older state. */
+  async function* listen(path: string) {
+    for (let position = ''; ;) {
+      const openedAt = position;
+      for await (const item of eventSource(
+        `${urls[0]}/v2/json/${path}&access_token=${await newToken()}`,
+      )) {
+        if (item.event === 'failure' && hasExpired(item.data.error.message)) break;
+        if (item.id < openedAt) continue;
+        position = item.id;
+        yield item;
+      }
+    }
+  }
 
   return {
     indexOf: (error) => /"index":"(\w+)"/.exec(String(error))?.[1],
@@ -65,6 +84,11 @@ export function jsonDriver(urls: readonly string[], token: string): Driver {
     },
     async *watch(keys) {
       for await (const { event, data } of listen(`watch?${query('key', keys)}`))
+        if (event === 'message') yield valuesOf(data.entries);
+    },
+    async *watchList(prefix, limit) {
+      const path = `watch-list?${query('prefix', [prefix])}&reverse=true&limit=${limit}`;
+      for await (const { event, data } of listen(path))
         if (event === 'message') yield valuesOf(data.entries);
     },
     async *feed(prefix) {
@@ -108,8 +132,8 @@ async function* eventSource(url: string) {
     if (response === undefined) continue;
     if (response.status !== 200 || response.body === null) {
       const text = await response.text();
-      // A stopping node's last response, to a request that it has not read. The guide's page opens the stream again.
-      if (response.status === 503 && text === '') continue;
+      // A node's last response as it stops or closes an idle connection. The guide's page opens the stream again.
+      if ([408, 503].includes(response.status) && text === '') continue;
       throw new Error(`the EventSource closed: ${response.status} ${text}`);
     }
     const events = response.body
@@ -118,7 +142,7 @@ async function* eventSource(url: string) {
     try {
       for await (const { id, event = 'message', data } of events) {
         lastId = id ?? lastId;
-        yield { event, data: JSON.parse(data) };
+        yield { id: lastId, event, data: JSON.parse(data) };
       }
     } catch (error) {
       // `fetch` reports a broken connection as a TypeError.

@@ -35,6 +35,10 @@ export function kvorumDriver(kv: Kv): Driver {
         return number;
       });
     },
+    async *watchList(prefix, limit) {
+      for await (const entries of kv.watchList({ prefix }, { reverse: true, limit }))
+        yield entries.map(({ value }) => value);
+    },
     async *feed(prefix) {
       for await (const event of kv.changes({ prefix })) {
         if (event.kind === 'resync') yield 'resync';

@@ -7,10 +7,11 @@ import { timeoutMs } from './protocol.ts';
 import { runWorkload } from './workload.ts';
 
 const plan = JSON.parse(process.argv[2] ?? '');
-const { build, client, firewall, token } = plan;
+const { build, client, isPage, firewall } = plan;
+if (isPage) Object.assign(globalThis, { location: new URL('https://localhost') });
 redirectConnections((port) => firewall[port]);
 
-await runWorkload(plan, async (endpoints) => {
+await runWorkload(plan, async (endpoints, token) => {
   if (client === 'JSON') return jsonDriver(endpoints, token);
   const folder = client === 'web' ? 'web' : 'client';
   const { openKv } = await import(join(build, 'dist', folder, 'index.js'));

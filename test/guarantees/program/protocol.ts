@@ -1,9 +1,17 @@
 /** What the suite and the clients' programs share. Deno runs this folder too. */
 import type { Guarantee } from '../matrix.ts';
 
-/** A program's argument. */
-export type Plan = {
+/** What an application's backend holds. */
+export type Credentials = {
+  readonly database: string;
   readonly token: string;
+  readonly signingKey: string;
+};
+
+/** A program's argument. */
+export type Plan = Credentials & {
+  /** The built checkout under test. */
+  readonly build: string;
   readonly cells: readonly {
     readonly name: string;
     readonly endpoints: readonly string[];
@@ -24,6 +32,9 @@ export const operationsOf = {
   job: ['receive', 'peek', 'settle', 'enqueue'],
   stream: ['watch', 'feed'],
   transfer: ['upload', 'download', 'large watch'],
+  'signed token': ['rights'],
+  renewal: ['user sum', 'user watch'],
+  'live list': ['page'],
 } as const;
 
 export type Operation = (typeof operationsOf)[Guarantee][number];
@@ -40,6 +51,10 @@ export type Observation = {
 
 /** The suite keeps counting this key up. */
 export const registerKey = ['register', 'count'];
+/** Each count also gives its number to the lowest of `players` scores, which this index orders. */
+export const ranking = { index: 'ranking', on: ['scores'], players: 3, limit: 2 };
+/** The lifetime of a token that is renewed. Every round takes longer. */
+export const tokenMs = 20_000;
 /** It covers the keys `['claims', any]` with the value `taken`, and the suite has stored such an entry. */
 export const uniqueIndex = 'taken_claims';
 /** The queue of a cell's ordered jobs. */

@@ -9,13 +9,17 @@ import {
   orderedTopic,
   partKeys,
   partsOf,
+  ranking,
   registerKey,
   sizesOf,
+  tokenMs,
   uniqueIndex,
 } from './protocol.ts';
 import type { Cue, Observation, Operation, Plan } from './protocol.ts';
 
 export type Key = readonly (string | number)[];
+
+export type Token = string | (() => Promise<string>);
 
 type Job = {
   readonly attempt: number;
@@ -31,6 +35,8 @@ export type Driver = {
   /** Reads the field `index` of an error. */
   indexOf?(error: unknown): unknown;
   watch(keys: readonly Key[]): AsyncIterable<unknown[]>;
+  /** Yields the values of the last `limit` entries, in reverse. */
+  watchList?(prefix: Key, limit: number): AsyncIterable<unknown[]>;
   /** Reads the last key `[...prefix, number, call]`, adds one with the next number, and returns that number. */
   drawTicket?(prefix: Key, call: number): Promise<number>;
   feed?(prefix: Key): AsyncIterable<number | 'resync'>;
@@ -47,18 +53,30 @@ export const restMs = 1500;
 /** Prints `done` after the last call, and exits when the input closes. */
 export async function runWorkload(
   plan: Plan,
-  open: (endpoints: readonly string[]) => Promise<Driver> | Driver,
+  open: (endpoints: readonly string[], token: Token) => Promise<Driver> | Driver,
 ): Promise<void> {
   const input = createInterface({ input: process.stdin }).on('close', () => process.exit(0));
   const cue = (name: Cue) =>
     new Promise<void>((resolve) => input.on('line', (line) => line === name && resolve()));
   const cues = { transfer: cue('transfer'), event: cue('event'), end: cue('end') };
+  const { signToken } = await import(`${plan.build}/dist/web/token.js`);
   await Promise.all(
     plan.cells.map(async (cell) => {
-      const driver = await open(cell.endpoints);
+      const driver = await open(cell.endpoints, plan.token);
       // One call warms the process up, because on a busy machine many first calls would time out and be repeated.
       if (!cell.isSlow) await driver.getMany([registerKey]);
-      const workload = new Workload(cell, driver, cues);
+      const sign = (expireIn: number): Promise<string> =>
+        signToken(plan.signingKey, {
+          database: plan.database,
+          subject: cell.name,
+          expireIn,
+          read: [registerKey, ranking.on, [cell.name]],
+          write: [[cell.name]],
+        });
+      const token = cell.guarantees.includes('renewal')
+        ? () => sign(tokenMs)
+        : await sign(3_600_000);
+      const workload = new Workload(cell, driver, await open(cell.endpoints, token), cues);
       await Promise.all(cell.guarantees.map(async (guarantee) => await workload[guarantee]()));
     }),
   );
@@ -68,11 +86,19 @@ export async function runWorkload(
 class Workload implements Record<Guarantee, () => Promise<void> | void> {
   readonly #cell: Plan['cells'][number];
   readonly #driver: Driver;
+  /** The same client, with a signed token. */
+  readonly #user: Driver;
   readonly #cues: Record<Cue, Promise<void>>;
 
-  constructor(cell: Plan['cells'][number], driver: Driver, cues: Record<Cue, Promise<void>>) {
+  constructor(
+    cell: Plan['cells'][number],
+    driver: Driver,
+    user: Driver,
+    cues: Record<Cue, Promise<void>>,
+  ) {
     this.#cell = cell;
     this.#driver = driver;
+    this.#user = user;
     this.#cues = cues;
   }
 
@@ -83,10 +109,9 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
   }
 
   async duplicate(): Promise<void> {
-    const { name, isSlow } = this.#cell;
+    const { name } = this.#cell;
     const driver = this.#driver;
-    // Deno's writes have exceptions during the event, and transfers fill the slow link.
-    await (driver.indexOf && !isSlow ? this.#cues.event : this.#cues.end);
+    await this.#cueOfRefusals();
     await this.#observe('duplicate', async () => {
       const key = ['claims', name];
       try {
@@ -188,11 +213,42 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
     ]);
   }
 
-  async #repeat(operation: Operation, call: () => Promise<unknown>): Promise<void> {
+  async 'signed token'(): Promise<void> {
+    const user = this.#user;
+    const key = [this.#cell.name, 'own'];
+    await this.#cueOfRefusals();
+    await this.#observe('rights', async () => {
+      const results = await Promise.all([
+        isDenied(user.getMany([['claims', 'witness']])),
+        isDenied(user.setMany([[...registerKey, 'forged']], ['mine'])),
+        user.setMany([key], ['mine']).then(async () => (await user.getMany([key]))[0] === 'mine'),
+      ]);
+      return results.every(Boolean);
+    });
+  }
+
+  async renewal(): Promise<void> {
+    void this.#follow('user watch', this.#user.watch([registerKey]));
+    let number = 0;
+    const sum = () => this.#user.sum([this.#cell.name, 'user sums', number++]);
+    await this.#repeat('user sum', sum, 2 * restMs);
+  }
+
+  'live list'(): void {
+    const pages = this.#user.watchList?.([ranking.index], ranking.limit);
+    if (pages !== undefined) void this.#follow('page', countsOf(pages));
+  }
+
+  /** Deno's writes have exceptions during the event, and transfers fill the slow link. */
+  #cueOfRefusals(): Promise<void> {
+    return this.#driver.indexOf && !this.#cell.isSlow ? this.#cues.event : this.#cues.end;
+  }
+
+  async #repeat(operation: Operation, call: () => Promise<unknown>, ms = restMs): Promise<void> {
     // A cue ends the rest, so a call is in flight at the event.
     for (const cue of [this.#cues.event, this.#cues.end]) {
       do await this.#observe(operation, call);
-      while (await Promise.race([cue, sleep(restMs, true)]));
+      while (await Promise.race([cue, sleep(ms, true)]));
     }
   }
 
@@ -217,6 +273,28 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
     const cell = this.#cell.name;
     const line: Observation = { cell, operation, beginMs, endMs: Date.now(), ...result };
     process.stdout.write(`${JSON.stringify(line)}\n`);
+  }
+}
+
+/** Yields the count at which the ranking had each page, or false if the ranking never had that page. */
+async function* countsOf(pages: AsyncIterable<unknown[]>): AsyncIterable<number | false> {
+  for await (const page of pages) {
+    const count = Number(page[0]);
+    const isFull = page.length === Math.min(ranking.limit, count + 1);
+    yield isFull && page.every((score, at) => score === count - at) && count;
+  }
+}
+
+async function isDenied(call: Promise<unknown>): Promise<boolean> {
+  try {
+    await call;
+    return false;
+  } catch (error) {
+    // After an attempt without a response, the denial is the cause of an unknown outcome.
+    const { code, cause } = error as { code?: string; cause?: { code?: string } };
+    if ([code, cause?.code].includes('PERMISSION_DENIED') || /\b403\b/.test(textOf(error)))
+      return true;
+    throw error;
   }
 }
 
