@@ -8,16 +8,18 @@ const keyOf = (session) => ['sessions', createHash('sha256').update(session).dig
 
 /** Returns a new session, or null for a wrong password. The first use of a name creates its account. */
 export async function signIn(kv, name, password) {
+  const account = await kv.get(['accounts', name]);
+  const salt = account.value?.salt ?? randomBytes(16);
+  const hash = await hashOf(password, salt);
+  if (account.value === null) {
+    const { ok } = await kv.atomic().check(account).set(account.key, { salt, hash }).commit();
+    // Another request has just taken the name.
+    if (!ok) return await signIn(kv, name, password);
+  } else if (!timingSafeEqual(hash, account.value.hash)) return null;
+
   const session = randomBytes(32).toString('hex');
-  return await kv.transaction(async (tx) => {
-    const { key, value: account } = await tx.get(['accounts', name]);
-    const salt = account?.salt ?? randomBytes(16);
-    const hash = await hashOf(password, salt);
-    if (account === null) tx.set(key, { salt, hash });
-    else if (!timingSafeEqual(hash, account.hash)) return null;
-    tx.set(keyOf(session), name, { expireIn: day });
-    return session;
-  });
+  await kv.set(keyOf(session), name, { expireIn: day });
+  return session;
 }
 
 /** Returns null if the session has ended. */

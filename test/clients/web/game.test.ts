@@ -222,6 +222,10 @@ test('`npm run game` names a busy port, keeps its data for the next start, and l
     expect(await statusOf('sign-in', body)).toBe(400);
   expect(await statusOf('sign-in', { name: 'ada', password })).toBe(200);
   expect(await statusOf('sign-in', { name: 'ada', password: 'another one' })).toBe(403);
+  const rivals = [password, 'another one'].map((each) =>
+    statusOf('sign-in', { name: 'bob', password: each }),
+  );
+  expect(new Set(await Promise.all(rivals))).toEqual(new Set([200, 403]));
   expect(await statusOf('guess', { number: 'any' })).toBe(400);
   expect(await statusOf('guess', { number: 50 }, 'text/plain')).toBe(400);
   await win(async (number) => (await post('guess', { number })).verdict);
