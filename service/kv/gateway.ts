@@ -169,7 +169,7 @@ export class RequestGateway implements Gateway {
     const needed = clusterVersionOf(command);
     if (needed <= this.state.clusterVersion)
       return this.#sets
-        .of(this.#deps.isolatesDatabases === true ? database : 0)
+        .of(this.#deps.isolatesDatabases === true ? database : 0, times.user)
         .write(command, times);
     return awaitClusterVersion(needed, times, { gateway: this, clock: this.#deps.clock }).then(() =>
       this.write(command, times),
