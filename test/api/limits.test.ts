@@ -57,7 +57,11 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Results that the JSON API has yet to convert': mib(limits.callBytesInFlightMax),
     'Bytes of unread responses': mib(limits.callBytesInFlightMax),
     'Open lists': count(limits.listStreamsMax),
-    Watches: count(limits.watchesMax),
+    'Watches and live lists': count(limits.watchesMax),
+    'Page of a live list': `${count(limits.livePageEntriesMax)} entries, ${mib(limits.livePageBytesMax)}`,
+    'Streams in one request of [a page](../guide/web.md#connections)': count(
+      limits.multiplexedCallsMax,
+    ),
     'Keys of all watches': `${count(limits.watchedKeysMax)} keys, ${mib(limits.watchedKeyBytesMax)}`,
     'Change feeds': count(limits.changeReadersMax),
     'Calls that a node serves for other groups': `${count(limits.callsInFlightMax)} calls, ${mib(limits.arrivingBytesMax)} of requests, ${mib(limits.callBytesInFlightMax)} of unsent responses`,
