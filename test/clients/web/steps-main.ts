@@ -25,11 +25,6 @@ const sign = (expireIn = 1e6) =>
 /** Its function does I/O, which in a worker belongs to one request. */
 const renewing = await openKv({ ...access, token: () => shared.get(['a']).then(() => sign()) });
 
-/** Resolves once a node refuses the token. */
-async function expiryOf(token: string) {
-  await failureOf((await openKv({ ...access, token })).watch([['a']]).pipeTo(new WritableStream()));
-}
-
 async function failureOfSet(options: object) {
   return await failureOf((await openKv({ ...access, ...options })).set(['a'], 1));
 }

@@ -304,12 +304,12 @@ const read = (...ranges: readonly object[]) =>
     request('/v2/snapshot_read', encodeRead({ ranges })),
   );
 
-describe('over KV Connect', () => {
-  const firstBytes = async (response: ReturnType<typeof read>) =>
-    decodeReadOutput((await collect(response)).body).ranges.map(({ values }) =>
-      values.map(({ value }) => value[0]),
-    );
+const firstBytes = async (response: ReturnType<typeof read>) =>
+  decodeReadOutput((await collect(response)).body).ranges.map(({ values }) =>
+    values.map(({ value }) => value[0]),
+  );
 
+describe('over KV Connect', () => {
   test('gets are synchronous, and lists ignore writes beyond their limit', async () => {
     const index = holder.propose(set('c', 2));
     const fromKey = (name: string) => ({ start: key(name), end: Buffer.of(0xff), limit: 1 });

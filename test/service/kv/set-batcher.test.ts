@@ -213,9 +213,9 @@ test("a user's sets neither join nor split the batch of the backend", async () =
       return new Promise(() => {});
     },
   });
-  for (let key = 0; key < 8; key += 1) {
-    const user = key % 2 === 0 ? undefined : 'ada';
-    void batchers.of(0, user).write(set(key), { ...usual, user });
+  for (let row = 0; row < 8; row += 1) {
+    const user = row % 2 === 0 ? undefined : 'ada';
+    void batchers.of(0, user).write(set(row), { ...usual, user });
   }
   await clock.run();
   expect(entries).toEqual(['backend 1', 'ada 1', 'backend 3', 'ada 3']);
