@@ -44,9 +44,9 @@ const validName = /^[!-9;-@[-~]+$/;
 const invalidValue = /[\0\r\n]|^[ \t]|[ \t]$/;
 const validLength = /^\d{1,15}$/;
 
-/** Cache limits per connection. */
+/** Cache limits per connection. The bytes are those of all blocks, and fit a block with the largest signed token. */
 const cachedHeadsMax = 8;
-const cachedBlockBytesMax = 512;
+const cachedBytesMax = 5120;
 
 const noFields: ReadonlyMap<string, string> = new Map();
 
@@ -75,8 +75,9 @@ export class RequestHeadDecoder {
       this.#cacheChanges = this.#decoder.changes;
       // This block changed the table, so the same bytes may decode differently next time.
       this.#cache = [];
-    } else if (block.length <= cachedBlockBytesMax) {
-      if (this.#cache.length >= cachedHeadsMax) this.#cache = [];
+    } else if (block.length <= cachedBytesMax) {
+      const bytes = this.#cache.reduce((sum, cached) => sum + cached.block.length, block.length);
+      if (this.#cache.length >= cachedHeadsMax || bytes > cachedBytesMax) this.#cache = [];
       this.#cache.push({ block: Buffer.from(block), head });
     }
     return head;

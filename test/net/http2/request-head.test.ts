@@ -89,3 +89,13 @@ test.each(['-1', '1.5', 'x', '', '9'.repeat(16)])(
     ).toBe('content-length is invalid');
   },
 );
+
+test('a block with a signed token is cached too, within a bound on bytes', () => {
+  const decoder = new RequestHeadDecoder(none);
+  const decode = (letter: string) =>
+    decoder.decode(blockOf({ authorization: letter.repeat(4096) }));
+  const first = decode('a');
+  expect(decode('a')).toBe(first);
+  decode('b');
+  expect(decode('a')).not.toBe(first);
+});
