@@ -25,6 +25,11 @@ const sign = (expireIn = 1e6) =>
 /** Its function does I/O, which in a worker belongs to one request. */
 const renewing = await openKv({ ...access, token: () => shared.get(['a']).then(() => sign()) });
 
+/** Resolves once a node refuses the token. */
+async function expiryOf(token: string) {
+  await failureOf((await openKv({ ...access, token })).watch([['a']]).pipeTo(new WritableStream()));
+}
+
 async function failureOfSet(options: object) {
   return await failureOf((await openKv({ ...access, ...options })).set(['a'], 1));
 }
@@ -101,6 +106,36 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
       await failureOfSet({ endpoints: faulty['notFound'] }),
       await failureOfSet({ endpoints: faulty['hung'], timeoutMs: 200 }),
     ];
+  },
+  async renew(runtime: string) {
+    const first = await sign(1000);
+    let calls = 0;
+    const kv = await openKv({ ...access, token: () => (calls++ === 0 ? first : sign()) });
+    const prefix = ['renewed', runtime];
+    const readers = [kv.watch([[...prefix, 1]]).getReader(), kv.watchList({ prefix }).getReader()];
+    const next = () => Promise.all(readers.map(async (it) => (await it.read()).value?.[0]?.value));
+    await next();
+    await expiryOf(first);
+    await kv.increment([...prefix, 1]);
+    const values = await next();
+    for (const reader of readers) await reader.cancel();
+    return values;
+  },
+  /** Runs the function `follow` of docs/guide/json.md. */
+  async renewEventSource() {
+    const first = await sign(1000);
+    const address = `${healthy}/v2/json/watch/followed?access_token=${first}`;
+    return await new Promise((resolve, reject) => {
+      const onData = ({ entries }: { entries: { value: unknown }[] }) => {
+        if (!entries[0]?.value) return;
+        stop();
+        resolve(entries[0].value);
+      };
+      const stop = follow(address, onData, resolve, sign);
+      expiryOf(first)
+        .then(() => shared.set(['followed'], 'later'))
+        .catch(reject);
+    });
   },
   async count() {
     const { value } = await renewing.increment(['requests']);
