@@ -19,7 +19,7 @@ class EarlyFirst extends BaseSequencer {
 
 const suffixed = (suffix: string): string => `test/**/*.${suffix}.test.ts`;
 const processes = [
-  'test/{cluster,clients,deploy,interop}/**/*.test.ts',
+  'test/{cluster,clients,deploy,frameworks,interop}/**/*.test.ts',
   suffixed('{browser,realtime}'),
 ];
 const otherTiers = suffixed('{slow,alone,long}');

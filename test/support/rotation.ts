@@ -64,8 +64,16 @@ export const suites = {
     ],
   },
   frameworks: {
-    tests: ['test/clients/web/next.test.ts'],
-    inputs: [...build, 'client', 'api/values', 'base/realms.ts', 'test/clients/web'],
+    tests: ['test/frameworks/*.test.ts', 'test/clients/web/next.test.ts'],
+    inputs: [
+      ...build,
+      'client',
+      'api/values',
+      'base/realms.ts',
+      'docs/guide',
+      'test/clients/web',
+      'test/frameworks',
+    ],
   },
 };
 
