@@ -1,0 +1,234 @@
+/**
+ * The adapters' items: values of any size under a prefix. An item is one entry. A string or byte array that does not fit is
+ * a streamed blob, whose chunks go with that entry, so any overwrite, expiry or deletion is atomic and leaves nothing behind.
+ */
+import { encodeKey, uploadedBlob } from '../../api/model/index.ts';
+import { isBytes, isError } from '../../base/realms.ts';
+import type { Kv } from '../kv.ts';
+import type { KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
+
+export type StorageOptions = {
+  /**
+   * An open database of either client, or a promise of one. A function is called at the first use, and again after it
+   * has failed. The adapter never closes the database.
+   */
+  readonly kv: Kv | PromiseLike<Kv> | (() => Kv | PromiseLike<Kv>);
+  /** The first parts of every key. Keep nothing else under it: clearing deletes the whole range. */
+  readonly prefix?: KvKey | undefined;
+};
+
+/** The parts of an item's key after the prefix. */
+export type Path = readonly string[];
+
+/** The limit for a blob. It applies to all items, so that a key does not begin to fail when its value grows. */
+const keyBytesMax = 2026;
+const entryBytesMax = 65_536;
+/** About 30,000 years. A longer life is stored as no expiry. */
+const lifeMsMax = 1e15;
+/** A blob may be replaced between the read of its entry and the read of its chunks. */
+const readsMax = 100;
+/** The first byte of a blob. UTF-8 cannot hold a lone surrogate, but JSON can. */
+const formats = { bytes: 0, text: 1, json: 2 } as const;
+const loneSurrogate = /\p{Surrogate}/u;
+
+/** In all methods, `lifeMs` is rounded up. Undefined and Infinity mean no expiry, and 0 or less has already passed. */
+export class Storage {
+  readonly prefix: KvKey;
+  readonly #open: () => Kv | PromiseLike<Kv>;
+  readonly #prefixBytes: number;
+  #opened: Promise<Kv> | undefined;
+
+  constructor(options: StorageOptions | undefined, defaultPrefix: KvKey) {
+    const { kv, prefix = defaultPrefix } = options ?? {};
+    if (!kv || (typeof kv !== 'function' && !('then' in Object(kv)) && !isKv(kv))) throw notKv();
+    // An empty prefix would let `clear` delete the whole database.
+    if (!Array.isArray(prefix) || prefix.length === 0 || !prefix.every(isPart)) {
+      throw new TypeError("the option prefix must be a key of at least one part, such as ['app']");
+    }
+    this.prefix = [...prefix];
+    this.#prefixBytes = encodeKey(prefix).length;
+    this.#open = typeof kv === 'function' ? kv : () => kv;
+    // Each call reports a failure to open, so it must not also be an unhandled rejection.
+    if (typeof kv !== 'function') this.kv().catch(() => undefined);
+  }
+
+  async kv(): Promise<Kv> {
+    try {
+      const kv = await (this.#opened ??= Promise.resolve(this.#open()));
+      if (!isKv(kv)) throw notKv();
+      return kv;
+    } catch (error) {
+      this.#opened = undefined;
+      throw error;
+    }
+  }
+
+  /** Returns undefined if the key is too long. Such an item is absent, and only `set` fails. */
+  keyOf(path: Path): KvKey | undefined {
+    const parts = path.map(toPart);
+    const fits = this.#prefixBytes + encodeKey(parts).length <= keyBytesMax;
+    return fits ? [...this.prefix, ...parts] : undefined;
+  }
+
+  pathOf(key: KvKey): Path {
+    return key.slice(this.prefix.length).map(fromPart);
+  }
+
+  /** Returns undefined if the item is absent. */
+  async get(path: Path): Promise<unknown> {
+    const key = this.keyOf(path);
+    const kv = await this.kv();
+    return key && (await valueOf(kv, await kv.get(key)));
+  }
+
+  /** Returns undefined if the item is absent. Reads no blob. */
+  async stat(path: Path): Promise<{ expireAt: number | null; versionstamp: string } | undefined> {
+    const key = this.keyOf(path);
+    const entry = key && (await (await this.kv()).get(key, { withExpiry: true }));
+    if (entry === undefined || entry.versionstamp === null) return undefined;
+    return { expireAt: entry.expireAt ?? null, versionstamp: entry.versionstamp };
+  }
+
+  /** Only a string or a `Uint8Array` may exceed 64 KiB. */
+  async set(path: Path, value: unknown, lifeMs?: number): Promise<void> {
+    const key = this.keyOf(path);
+    if (!key) {
+      throw new TypeError(
+        `Key too large (max ${keyBytesMax} bytes with the prefix); use a hash of it`,
+      );
+    }
+    if (isBlobHead(value))
+      throw new TypeError('this object would be read as a blob; store it as JSON');
+    const expiry = expiryOf(lifeMs);
+    const kv = await this.kv();
+    if (expiry?.expireIn === 0) return await kv.delete(key);
+    const mayBeBlob = typeof value === 'string' || isBytes(value);
+    if (!mayBeBlob || value.length <= entryBytesMax) {
+      try {
+        await kv.set(key, value, expiry);
+        return;
+      } catch (error) {
+        // Only the serializer knows whether a character takes one byte or two. Nothing was sent.
+        if (!mayBeBlob || !isError(error) || !error.message.startsWith('Value too large'))
+          throw error;
+      }
+    }
+    await kv.setBlob(key, toBlob(value), expiry);
+  }
+
+  /** Changes only the expiry. Returns false, and writes nothing, if the item is absent or expired. */
+  async touch(path: Path, lifeMs: number | undefined): Promise<boolean> {
+    const key = this.keyOf(path);
+    const expiry = expiryOf(lifeMs);
+    if (expiry?.expireIn === 0) return await this.delete(path);
+    return key !== undefined && (await (await this.kv()).setExpiry(key, expiry ?? null)).ok;
+  }
+
+  /** Returns false if the item was absent. */
+  async delete(path: Path): Promise<boolean> {
+    const key = this.keyOf(path);
+    const kv = await this.kv();
+    // `setExpiry` makes the commit fail for an absent key.
+    return key !== undefined && (await kv.atomic().setExpiry(key, null).delete(key).commit()).ok;
+  }
+
+  /** Deletes the items under `base` in one commit. */
+  async clear(base: Path = []): Promise<void> {
+    const prefix = this.keyOf(base);
+    if (prefix) await (await this.kv()).deleteRange({ prefix });
+  }
+
+  async *paths(base: Path = []): AsyncGenerator<Path, void> {
+    const prefix = this.keyOf(base);
+    if (!prefix) return;
+    for await (const { key } of (await this.kv()).listKeys({ prefix }, { batchSize: 500 }))
+      yield this.pathOf(key);
+  }
+
+  async *entries(base: Path = []): AsyncGenerator<[Path, unknown], void> {
+    const prefix = this.keyOf(base);
+    if (!prefix) return;
+    const kv = await this.kv();
+    for await (const entry of kv.list({ prefix })) {
+      const value = await valueOf(kv, entry);
+      if (value !== undefined) yield [this.pathOf(entry.key), value];
+    }
+  }
+}
+
+function isKv(kv: unknown): boolean {
+  return 'setBlob' in Object(kv);
+}
+
+function notKv(): TypeError {
+  return new TypeError(
+    "the option kv must be a database from Kvorum's openKv, as in { kv: openKv(url) }",
+  );
+}
+
+function isPart(part: unknown): part is Exclude<KvKeyPart, symbol> {
+  return isBytes(part) || ['string', 'number', 'bigint', 'boolean'].includes(typeof part);
+}
+
+/** In a string part, every lone surrogate would become U+FFFD, and distinct keys would share an entry. */
+function toPart(name: string): string | Uint8Array {
+  if (typeof name !== 'string') throw new TypeError(`a key must be a string, not ${typeof name}`);
+  return loneSurrogate.test(name) ? new TextEncoder().encode(JSON.stringify(name)) : name;
+}
+
+function fromPart(part: KvKeyPart): string {
+  return String(isBytes(part) ? JSON.parse(textOf(part)) : part);
+}
+
+function expiryOf(lifeMs: number = Infinity): { expireIn: number } | undefined {
+  if (typeof lifeMs !== 'number' || Number.isNaN(lifeMs))
+    throw new TypeError('a ttl must be a number');
+  return lifeMs > lifeMsMax ? undefined : { expireIn: Math.max(0, Math.ceil(lifeMs)) };
+}
+
+function isBlobHead(value: unknown): boolean {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'blob' in value &&
+    value.blob === uploadedBlob.layout
+  );
+}
+
+async function valueOf(kv: Kv, first: KvEntryMaybe<unknown>): Promise<unknown> {
+  let entry = first;
+  for (let reads = 1; isBlobHead(entry.value); reads += 1) {
+    try {
+      const { value } = await kv.getBlob(entry.key);
+      return value === null ? undefined : fromBlob(value);
+    } catch (error) {
+      const mayBeReplaced =
+        isError(error) &&
+        (error.name === 'TypeError' || ('code' in error && error.code === 'BLOB_GONE'));
+      if (!mayBeReplaced || reads === readsMax) throw error;
+      const { versionstamp } = entry;
+      entry = await kv.get(entry.key);
+      if (entry.versionstamp === versionstamp) throw error;
+    }
+  }
+  return entry.versionstamp === null ? undefined : entry.value;
+}
+
+/** A stream, because `setBlob` would store a `Uint8Array` as several entries, which a later `set` leaves behind. */
+async function* toBlob(value: string | Uint8Array): AsyncGenerator<Uint8Array> {
+  if (isBytes(value)) return yield* [Uint8Array.of(formats.bytes), value];
+  const isJson = loneSurrogate.test(value);
+  yield Uint8Array.of(isJson ? formats.json : formats.text);
+  yield new TextEncoder().encode(isJson ? JSON.stringify(value) : value);
+}
+
+function fromBlob(blob: Uint8Array): unknown {
+  // A copy, for callers that use the array's whole buffer.
+  if (blob[0] === formats.bytes) return blob.slice(1);
+  const text = textOf(blob.subarray(1));
+  return blob[0] === formats.json ? JSON.parse(text) : text;
+}
+
+function textOf(bytes: Uint8Array): string {
+  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+}
