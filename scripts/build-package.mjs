@@ -2,6 +2,7 @@
 // The other modules and declarations serve only a checkout.
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { entryPoints, manifest, webEntryPoints } from './lib/entry-points.mjs';
 
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
@@ -9,12 +10,7 @@ const dist = join(root, 'dist');
 /** Shipped whole. */
 const folders = ['bundle', 'protos', 'tools/console/public'];
 const entries = [
-  // The exports.
-  ...['index', 'deno', 'preload'].flatMap((name) => [`client/${name}.js`, `client/${name}.d.ts`]),
-  'client/web.d.ts',
-  'web/index.js',
-  'client/token.d.ts',
-  'web/token.js',
+  ...entryPoints.flatMap(({ esm, esmTypes }) => [esm, esmTypes]),
   // Scripts and the Helm chart use these by their paths.
   'base/system.js',
   'cmd/init/chart-secrets-main.js',
@@ -55,28 +51,36 @@ function withImports(paths) {
 }
 
 // dist/web is also a package of its own.
-for (const path of withImports(['client/web.d.ts', 'client/token.d.ts']))
+const webTypes = withImports(webEntryPoints.map(({ esmTypes }) => esmTypes));
+for (const path of [...webTypes, ...webEntryPoints.map(({ cjsTypes }) => cjsTypes)])
   cpSync(join(dist, path), join(dist, 'web/types', path));
 cpSync(join(root, 'LICENSE'), join(dist, 'web/LICENSE'));
 cpSync(join(root, 'docs/guide/web.md'), join(dist, 'web/README.md'));
-const { version, license } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-const types = './types/client/web.d.ts';
-const manifest = {
+const { version, license, exports, typesVersions, peerDependenciesMeta } = manifest;
+const { '@types/node': _, ...peerDependencies } = manifest.peerDependencies;
+const webManifest = {
   name: 'kvorum-web',
   version,
   description: 'The client of Kvorum for any runtime that has fetch',
   license,
   type: 'module',
-  types,
+  types: exports['./web'].types,
+  typesVersions,
   exports: {
-    '.': { types, default: './index.js' },
-    './token': { types: './types/client/token.d.ts', default: './token.js' },
+    ...Object.fromEntries(
+      webEntryPoints.map(({ name }) => [name === './web' ? '.' : name, exports[name]]),
+    ),
+    './package.json': './package.json',
   },
-  files: ['index.js', 'index.js.map', 'token.js', 'licenses.txt', 'types'],
+  files: ['*.js', '*.cjs', 'index.js.map', 'licenses.txt', 'types'],
+  peerDependencies,
+  peerDependenciesMeta,
 };
-write('web/package.json', JSON.stringify(manifest, undefined, 2));
+const webText = JSON.stringify(webManifest, undefined, 2);
+write('web/package.json', webText.replaceAll('dist/web/', '').replaceAll('dist/', 'types/'));
 
 const shipped = withImports(entries).add('web/index.js.map').add('web/licenses.txt');
+for (const { cjs, cjsTypes } of entryPoints) shipped.add(cjs).add(cjsTypes);
 
 // One list for each folder, because npm matches every file against every line above it.
 const outside = [...shipped].filter((path) => !folders.some((name) => path.startsWith(`${name}/`)));

@@ -1,8 +1,9 @@
-// Bundles client/web.ts into dist/web/index.js, with a source map that contains the sources, and client/token.ts
-// into dist/web/token.js.
+// Bundles client/web.ts into dist/web/index.js, with a source map that contains the sources, and each other entry
+// point of kvorum-web into a file beside it.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
+import { manifest, webEntryPoints } from './lib/entry-points.mjs';
 import { writeLicenses } from './lib/licenses.mjs';
 
 const root = join(import.meta.dirname, '..');
@@ -27,16 +28,18 @@ const { outputFiles } = await build({
 mkdirSync(folder, { recursive: true });
 for (const { path, contents } of outputFiles) writeFileSync(join(folder, basename(path)), contents);
 
-// A file of its own, which no page loads. It includes jose, so that kvorum-web needs no other package.
+// token.js includes jose, so that kvorum-web needs no other package.
 const { metafile } = await build({
   absWorkingDir: root,
-  entryPoints: ['client/token.ts'],
+  entryPoints: webEntryPoints.filter(({ name }) => name !== './web').map(({ source }) => source),
+  entryNames: '[name]',
+  external: Object.keys(manifest.peerDependenciesMeta),
   bundle: true,
   format: 'esm',
   target: 'es2022',
   preserveSymlinks: true,
-  banner: { js: '/*! Includes third-party software: see licenses.txt. */' },
-  outfile: join(folder, 'token.js'),
+  banner: { js: '/*! For any third-party software in this file, see licenses.txt. */' },
+  outdir: folder,
   metafile: true,
 });
 writeLicenses(metafile, { workingDirectory: root, outdir: folder });

@@ -493,7 +493,8 @@ const bannedInCore: readonly (readonly [RegExp, string])[] = [
 
 export function bannedText(tree: Tree): readonly string[] {
   return [...tree].flatMap(([path, text]) => {
-    if (path === 'package-lock.json') return [];
+    // The script writes a suppression into the declarations for CommonJS.
+    if (path === 'package-lock.json' || path === 'scripts/build-commonjs.mjs') return [];
     const core = path.startsWith('raft/core/') && path.endsWith('.ts');
     const found = bannedEverywhere.filter(([pattern]) => pattern.test(text));
     const inCore = core

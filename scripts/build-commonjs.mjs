@@ -1,0 +1,37 @@
+// Writes each entry point as CommonJS, for loaders that cannot require an ES module, such as Jest's. Runtimes and
+// bundlers match `module-sync` or `module` first, so a program that mixes require and import has one copy of each class.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { build } from 'esbuild';
+import { entryPoints } from './lib/entry-points.mjs';
+
+const dist = join(import.meta.dirname, '../dist');
+const needsDeno = new Set(['./deno', './preload']);
+
+for (const { name, esm, esmTypes, cjs, cjsTypes } of entryPoints) {
+  const isWeb = name === './web';
+  if (needsDeno.has(name)) {
+    const message = `kvorum${name.slice(1)} needs Deno with --unstable-kv; in Node.js, import kvorum instead`;
+    writeFileSync(join(dist, cjs), `throw new Error('${message}');\n`);
+  } else {
+    await build({
+      absWorkingDir: dist,
+      entryPoints: [esm],
+      outfile: cjs,
+      bundle: true,
+      packages: 'external',
+      format: 'cjs',
+      platform: 'node',
+      // Jest has no import() by default.
+      supported: { 'dynamic-import': false },
+      logOverride: { 'empty-import-meta': 'error' },
+      // The web client is minified, and restores its names itself.
+      ...(isWeb ? { minifyWhitespace: true, lineLimit: 500 } : { keepNames: true }),
+    });
+  }
+  // A second copy of the declarations would not do: classes with private fields are compatible only with themselves.
+  const reexport = (what) =>
+    `// @ts-ignore With "module": "node16", TypeScript reports this import, but resolves it.\nexport ${what} from './${basename(esmTypes, '.d.ts')}.js';\n`;
+  const hasDefault = /^export default |\bas default\b/m.test(readFileSync(join(dist, esm), 'utf8'));
+  writeFileSync(join(dist, cjsTypes), reexport('*') + (hasDefault ? reexport('{ default }') : ''));
+}
