@@ -6,7 +6,7 @@ import { claimMsMax, claimMsMin } from '../api/queue-limits.ts';
 import { grpcCodes } from '../base/error-codes.ts';
 import { ProcessHold, SystemClock, SystemRandom } from '../base/system.ts';
 import { Calls } from './internal/calls.ts';
-import { Kv } from './kv.ts';
+import type { Kv } from './kv.ts';
 import { headerValue } from './core/header-value.ts';
 import { splitEndpoints } from './internal/settings.ts';
 import { memoryPath, parseEndpoint, resolveCluster, resolveTarget, urlsOf } from './target.ts';
@@ -22,6 +22,8 @@ import { notApplied, KvorumCallError } from './core/errors.ts';
 import { TokenSource } from './core/token-source.ts';
 import { TokenUse } from './core/token-use.ts';
 import { nativeRuntime, requireSockets, requireSupportedRuntime } from './native/runtime.ts';
+import { Spans } from './tracing/spans.ts';
+import { tracedKv } from './tracing/traced-kv.ts';
 import { Channel } from './transport/channel.ts';
 import { ClusterPin } from './transport/cluster-pin.ts';
 import { findRoute } from './transport/url-route.ts';
@@ -288,5 +290,6 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   opening.isOver = true;
   const isEmbedded = deps.closeNode !== undefined;
   if (!isEmbedded) client.useNearestNodes();
-  return new Kv(new Calls(options, { client, clock, ...nativeRuntime, ...deps }));
+  const spans = new Spans(isEmbedded ? undefined : endpoints[0], target.database);
+  return tracedKv(new Calls(options, { client, clock, ...nativeRuntime, ...deps }), spans);
 }
