@@ -2,6 +2,7 @@
 // The other modules and declarations serve only a checkout.
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { build } from 'esbuild';
 import { entryPoints, manifest, webEntryPoints } from './lib/entry-points.mjs';
 
 const root = join(import.meta.dirname, '..');
@@ -42,6 +43,20 @@ cpSync(join(root, 'protos'), protos, { recursive: true, filter: (path) => !path.
 write('rpc/client/index.js', "export * from '../../client/core/index.js';");
 write('cmd/kvorum.js', '#!/usr/bin/env node', "import '../bundle/kvorum.js';");
 chmodSync(join(dist, 'cmd/kvorum.js'), 0o755);
+
+// The `main` of jsonc-parser hides its imports, and so fails in a user's bundle. Its only importer gets a copy of it.
+const parser = 'api/tagged-json/json-node.js';
+await build({
+  absWorkingDir: dist,
+  entryPoints: [parser],
+  outfile: parser,
+  allowOverwrite: true,
+  external: importsOf(parser).map((path) => `./${path}`),
+  banner: { js: '/*! Includes third-party software: see bundle/licenses.txt. */' },
+  bundle: true,
+  format: 'esm',
+  preserveSymlinks: true,
+});
 
 function withImports(paths) {
   const all = new Set(paths);

@@ -9,8 +9,7 @@
  *
  * No LevelDB snapshot may be registered when a write starts; see `level-snapshot.ts`.
  */
-import { ClassicLevel } from 'classic-level';
-import type { ChainedBatch } from 'classic-level';
+import type { ChainedBatch, ClassicLevel as Level } from 'classic-level';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -28,6 +27,7 @@ import {
   removeStandby,
   standbyPath,
 } from './level-directory.ts';
+import { loadLevel } from './load-level.ts';
 import { PutOfBytes } from './put-of-bytes.ts';
 import { isMangled, rawMarker, ReadMode } from './raw-values.ts';
 import { scratchedBytesMax, Utf8Scratch } from './utf8-scratch.ts';
@@ -46,7 +46,6 @@ export type LevelEngineOptions = {
 };
 
 type Deps = { readonly clock: Clock; readonly disk?: Disk };
-type Level = ClassicLevel;
 type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
 
 const cacheBytesDefault = 32 * 1024 * 1024;
@@ -347,6 +346,7 @@ export class LevelEngine implements Engine {
 }
 
 async function openLevel(options: LevelEngineOptions): Promise<Level> {
+  const ClassicLevel = await loadLevel();
   const level: Level = new ClassicLevel(options.path, {
     keyEncoding: 'utf8',
     valueEncoding: 'utf8',

@@ -3,17 +3,19 @@
  * lock on the file LOCK. The process loses the latter when it closes any descriptor of that file, which LevelDB does
  * when the set rejects a path.
  */
-import { ClassicLevel } from 'classic-level';
+import type { ClassicLevel as Level } from 'classic-level';
 import { codeOf } from '../../base/errors.ts';
 import { isError } from '../../base/realms.ts';
 import type { Disk } from '../disk/disk.ts';
 import { IoError, LockedError } from '../errors.ts';
+import { loadLevel } from './load-level.ts';
 
 /**
  * Holds an empty LevelDB open in `path`, which must be canonical. A Worker rejected here never touches the state's
  * LOCK, which therefore stays locked. Returns the unlock function. Rejects with `LockedError`.
  */
 export async function lockByLevel(path: string, disk: Disk): Promise<() => Promise<void>> {
+  const ClassicLevel = await loadLevel();
   await disk.makeDirectory(path);
   const level = new ClassicLevel(path);
   let failure = await tryOpen(level);
@@ -30,6 +32,7 @@ export async function lockByLevel(path: string, disk: Disk): Promise<() => Promi
 
 /** Rejects with `LockedError` if the LevelDB in `path` is open elsewhere. Does not touch its data. */
 export async function requireLevelClosed(path: string): Promise<void> {
+  const ClassicLevel = await loadLevel();
   // LevelDB takes its lock first, then fails on one of these options.
   const failure = await tryOpen(
     new ClassicLevel(path, { createIfMissing: false, errorIfExists: true }),
@@ -37,7 +40,7 @@ export async function requireLevelClosed(path: string): Promise<void> {
   if (failure !== undefined && isLocked(failure)) throw lockFailure(path, failure);
 }
 
-async function tryOpen(level: ClassicLevel): Promise<Error | undefined> {
+async function tryOpen(level: Level): Promise<Error | undefined> {
   try {
     await level.open();
     return undefined;

@@ -1,0 +1,21 @@
+/** Loads LevelDB on first use, so that a database in memory works without its binary, as in a user's bundle. */
+import type { ClassicLevel } from 'classic-level';
+import { reasonOf } from '../../base/errors.ts';
+
+let loaded: Promise<typeof ClassicLevel> | undefined;
+
+/** Keeps a failure too, because a bundle does not run a failed module again. */
+export function loadLevel(): Promise<typeof ClassicLevel> {
+  return (loaded ??= importLevel());
+}
+
+async function importLevel(): Promise<typeof ClassicLevel> {
+  try {
+    return (await import('./level-library.ts')).ClassicLevel;
+  } catch (cause) {
+    throw new Error(
+      `cannot load LevelDB, which a data directory needs; if this program is a bundle, mark the package kvorum as external: ${reasonOf(cause)}`,
+      { cause },
+    );
+  }
+}
