@@ -13,7 +13,7 @@ export type KvIndexOptions = {
   /** Paths such as `email`, `address.city` or `tags[]`; `.` is the whole value. */
   readonly fields: readonly string[];
   /** Refuses a commit that would give two entries the same values, with the code `UNIQUE_VIOLATION`. */
-  readonly unique?: boolean;
+  readonly unique?: boolean | undefined;
   /** Covers only keys with exactly this many parts after `on`. Default: keys of any length. */
   readonly depth?: number | undefined;
   /** Covers only entries whose fields equal these values, by path. `null` also matches an absent field. */
@@ -21,11 +21,12 @@ export type KvIndexOptions = {
     | Readonly<Record<string, WhereValue | Date | ArrayBuffer | ArrayBufferView>>
     | undefined;
   /** Waits until the index is ready. Default: true. */
-  readonly wait?: boolean;
+  readonly wait?: boolean | undefined;
 };
 
-export type KvIndex = Required<Omit<KvIndexOptions, 'wait' | 'depth' | 'where'>> & {
+export type KvIndex = Pick<KvIndexOptions, 'on' | 'fields'> & {
   readonly name: string;
+  readonly unique: boolean;
   readonly depth?: number;
   /** A Date is listed as its milliseconds. */
   readonly where?: Readonly<Record<string, WhereValue>>;

@@ -44,7 +44,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
   readonly #calls: Calls;
   readonly #begin: BeginCommit;
   readonly #scope: Scope;
-  readonly #subscription: { topic: string; inFlightMax: number; leaseMs?: number };
+  readonly #subscription: { topic: string; inFlightMax: number; leaseMs?: number | undefined };
   #isClosed = false;
   readonly #signal: AbortSignal | undefined;
   #link: AbortController | undefined;

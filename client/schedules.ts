@@ -8,16 +8,18 @@ import type { KvCallOptions } from './types.ts';
 
 export type KvScheduleOptions = {
   /** An IANA name, such as `Europe/Berlin`. Default: `UTC`. */
-  readonly timeZone?: string;
+  readonly timeZone?: string | undefined;
   /** The queue that gets the messages. Default: the unnamed one. */
-  readonly topic?: string;
+  readonly topic?: string | undefined;
   /** As in `enqueue`. */
-  readonly backoffSchedule?: number[];
+  readonly backoffSchedule?: number[] | undefined;
   /** Skips a tick while an earlier message of the schedule is waiting or being handled. */
-  readonly skipIfQueued?: boolean;
+  readonly skipIfQueued?: boolean | undefined;
 };
 
-export type KvSchedule = Required<KvScheduleOptions> & {
+export type KvSchedule = {
+  [Name in keyof KvScheduleOptions]-?: NonNullable<KvScheduleOptions[Name]>;
+} & {
   readonly name: string;
   readonly cron: string;
   readonly value: unknown;

@@ -21,9 +21,9 @@ const grpcForm = /^(https?:\/\/)?([^/:[\]]+|\[[^\]]+\]):(\d+)\/?$/;
 /** How to connect to a cluster, apart from its address. */
 export type ConnectOptions = AccessOptions & {
   /** The CA to trust for `https://` endpoints, of which there must be at least one. Default: the runtime's CAs. */
-  readonly tls?: TlsTrust;
+  readonly tls?: TlsTrust | undefined;
   /** The default `leaseMs` of `listenQueue` and `receive`. */
-  readonly leaseMs?: number;
+  readonly leaseMs?: number | undefined;
 };
 
 /** Options for connecting to a cluster. */
@@ -43,11 +43,13 @@ export type OpenPathOptions = CommonOptions & {
    */
   readonly path: string;
   /** Receives the node's log lines and must not throw. Default: no logging. */
-  readonly log?: (
-    level: 'error' | 'warn' | 'info',
-    message: string,
-    fields: Readonly<Record<string, unknown>>,
-  ) => void;
+  readonly log?:
+    | ((
+        level: 'error' | 'warn' | 'info',
+        message: string,
+        fields: Readonly<Record<string, unknown>>,
+      ) => void)
+    | undefined;
 };
 
 /** A node address (`'host:4513'`) or URL, a list of them, a directory (`'./data'`), `':memory:'`, or options. */

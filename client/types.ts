@@ -21,7 +21,9 @@ export type KvEntry<T> = {
   primaryKey?: KvKey;
 };
 /** An entry, or `null` as value and versionstamp if the key is absent. */
-export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionstamp: null };
+export type KvEntryMaybe<T> =
+  | KvEntry<T>
+  | { key: KvKey; value: null; versionstamp: null; expireAt?: never; primaryKey?: never };
 export type KvEntriesMaybe<T extends readonly unknown[]> = { [K in keyof T]: KvEntryMaybe<T[K]> };
 /** A tuple with one key per value type in `T`. */
 export type KvKeys<T extends readonly unknown[]> = readonly [...{ [K in keyof T]: KvKey }];
@@ -39,39 +41,39 @@ export type KvCallOptions = {
    * The time limit in milliseconds, retries included. Default: the `timeoutMs` given to `openKv`, or 10,000; the default
    * does not expire while a transfer advances.
    */
-  timeoutMs?: number;
+  timeoutMs?: number | undefined;
   /**
    * Cancels the call, which rejects with the signal's reason, or with `OutcomeUnknownError` for a write already sent.
    */
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
 };
 
 export type KvReadOptions = KvCallOptions & {
   /** `strong` (the default) sees every write acknowledged before the read began. `eventual` may be stale. */
-  consistency?: KvConsistencyLevel;
+  consistency?: KvConsistencyLevel | undefined;
   /** For eventual reads: sees at least every write acknowledged more than this many milliseconds ago. */
-  maxStalenessMs?: number;
+  maxStalenessMs?: number | undefined;
   /** For eventual reads: sees at least the commit with this versionstamp and all earlier ones. */
-  atLeastVersionstamp?: string;
+  atLeastVersionstamp?: string | undefined;
   /**
    * For eventual reads: sees at least what this `Kv` has written or seen, or fails with `TOO_STALE`. Default: the
    * `monotonic` given to `openKv`, or true.
    */
-  monotonic?: boolean;
+  monotonic?: boolean | undefined;
   /** Adds `expireAt` to each entry that exists. */
-  withExpiry?: boolean;
+  withExpiry?: boolean | undefined;
   /** Adds `primaryKey` to each entry of an index. */
-  withPrimaryKey?: boolean;
+  withPrimaryKey?: boolean | undefined;
 };
 
 export type KvListOptions = KvReadOptions & {
   /** The maximum number of entries to return. Default: all. */
-  limit?: number;
+  limit?: number | undefined;
   /** Resumes an earlier list with the same selector; see `KvListIterator.cursor`. */
-  cursor?: string;
-  reverse?: boolean;
+  cursor?: string | undefined;
+  reverse?: boolean | undefined;
   /** Entries per request, up to 1000. Each batch has its own snapshot. Default: `limit` (up to 500), or 100. */
-  batchSize?: number;
+  batchSize?: number | undefined;
 };
 
 /** A transaction's reads are always strong, and have the transaction's time limit and signal. */
@@ -81,7 +83,7 @@ export type KvTransactionListOptions = KvTransactionReadOptions &
 
 export type KvCountOptions = KvReadOptions & {
   /** Stops counting at this number. */
-  limit?: number;
+  limit?: number | undefined;
 };
 
 /** An entry without its value, as `Kv.listKeys` returns it. */
@@ -97,27 +99,34 @@ export type KvBlobSource =
 /** A blob as a stream, which yields exactly `size` bytes or fails. Read it to the end, or cancel it. */
 export type KvBlobStreamEntry =
   | (KvEntry<ReadableStream<Uint8Array>> & { size: number })
-  | { key: KvKey; value: null; versionstamp: null; size?: never; expireAt?: never };
+  | {
+      key: KvKey;
+      value: null;
+      versionstamp: null;
+      size?: never;
+      expireAt?: never;
+      primaryKey?: never;
+    };
 
 export type KvWatchOptions = {
   /** Accepted for compatibility with Deno and ignored: the watch never emits an unchanged state. */
-  raw?: boolean;
+  raw?: boolean | undefined;
   /** As in a read. */
-  withPrimaryKey?: boolean;
+  withPrimaryKey?: boolean | undefined;
   /** Ends the watch. */
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   /** Fails the watch if no node serves it for this many milliseconds. Default: no limit. */
-  timeoutMs?: number;
+  timeoutMs?: number | undefined;
 };
 
 export type KvWatchListOptions = Omit<KvWatchOptions, 'raw'> & {
   /** The entries in a page, up to 1000. Default: all, and the stream fails if there are more than 1000. */
-  limit?: number;
-  reverse?: boolean;
+  limit?: number | undefined;
+  reverse?: boolean | undefined;
   /** The page begins after this cursor of a list with the same selector. */
   cursor?: string | undefined;
   /** As in a read. */
-  withExpiry?: boolean;
+  withExpiry?: boolean | undefined;
 };
 
 /** The entries of a live list in one snapshot. */
@@ -128,13 +137,13 @@ export type KvListPage<T> = KvEntry<T>[] & {
 
 export type KvChangesOptions = {
   /** Starts after this versionstamp, taken from a commit, an entry or an event. Default: the current state. */
-  since?: string;
+  since?: string | undefined;
   /** Reports range deletions in `deletedRanges`. Without it, each one causes a `resync`. */
-  rangeDeletes?: boolean;
+  rangeDeletes?: boolean | undefined;
   /** Ends the feed. */
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   /** Fails the feed if no node serves it for this many milliseconds. Default: no limit. */
-  timeoutMs?: number;
+  timeoutMs?: number | undefined;
 };
 
 /** The effect of a commit on one key. `sum`, `min` and `max` appear as `set`, with the resulting value. */
@@ -173,7 +182,7 @@ export type KvChangesEvent<T> = { versionstamp: string } & (
 
 export type KvSetOptions = {
   /** The time to live in whole milliseconds. The entry disappears within a second of its expiry. */
-  expireIn?: number;
+  expireIn?: number | undefined;
 };
 
 /** A time to live in whole milliseconds, a time (a number counts milliseconds since 1970), or `null` for never. */
@@ -181,47 +190,47 @@ export type KvExpiry = { expireIn: number } | { expireAt: Date | number } | null
 
 export type KvEnqueueOptions = {
   /** Milliseconds until the first delivery, up to 30 days. Default: 0. */
-  delay?: number;
+  delay?: number | undefined;
   /** The keys at which the message is stored if every delivery fails. */
-  keysIfUndelivered?: KvKey[];
+  keysIfUndelivered?: KvKey[] | undefined;
   /** Milliseconds before each retry: up to 5 intervals of up to an hour. Default: 100, 1000, 5000, 30,000, 60,000. */
-  backoffSchedule?: number[];
+  backoffSchedule?: number[] | undefined;
   /** The queue's name: up to 128 ASCII letters, digits and `._:/-`. Default: the unnamed queue, which Deno uses. */
-  topic?: string;
+  topic?: string | undefined;
   /**
    * Drops this message if one with the same key is still in the queue or was enqueued in the last 5 minutes. Up to 128
    * bytes of UTF-8. The result reports a drop.
    */
-  deduplicationKey?: string;
+  deduplicationKey?: string | undefined;
   /**
    * The queue's messages with this key are delivered one at a time, in the order of their enqueues. 1 to 128 bytes of
    * UTF-8. Needs cluster version 4.
    */
-  orderingKey?: string;
+  orderingKey?: string | undefined;
 };
 
 export type KvListenOptions = {
   /** The queue's name. Default: the unnamed queue. */
-  topic?: string;
+  topic?: string | undefined;
   /** The maximum number of messages being handled or unsettled at a time, 1 to 1000. Default: 100. */
-  concurrency?: number;
+  concurrency?: number | undefined;
   /** How long a consumer that was cut off keeps its messages, 1,000 to 3,600,000 ms. Default: 30,000. */
-  leaseMs?: number;
+  leaseMs?: number | undefined;
   /** Stops the consumer. */
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
 };
 
 export type KvReceiveOptions = KvCallOptions & {
   /** The most messages to return, 1 to 1000. Default: 1. */
-  limit?: number;
+  limit?: number | undefined;
   /** How long the caller keeps them. Default: the queue's `leaseMs`, or 30,000. */
-  leaseMs?: number;
+  leaseMs?: number | undefined;
   /** How long to wait for the first message; at least 100 are used. Default: 1000. */
-  waitMs?: number;
+  waitMs?: number | undefined;
 };
 
 /** `limit` is 100 by default, and may be `Infinity`. */
-export type KvPageOptions = KvCallOptions & { limit?: number };
+export type KvPageOptions = KvCallOptions & { limit?: number | undefined };
 
 /** Passes if the key has this versionstamp, or is absent for `null`. An entry from `get` can serve as one. */
 export type AtomicCheck = { key: KvKey; versionstamp: string | null };
@@ -229,7 +238,7 @@ export type AtomicCheck = { key: KvKey; versionstamp: string | null };
 type Operand = { readonly value: bigint };
 
 export type KvMutation = { key: KvKey } & (
-  | { type: 'set'; value: unknown; expireIn?: number }
+  | { type: 'set'; value: unknown; expireIn?: number | undefined }
   | { type: 'delete' }
   /** A number or bigint operand adds to a stored value of the same type. */
   | { type: 'sum'; value: Operand | number | bigint }
@@ -278,9 +287,13 @@ export type KvCommitError = {
   readonly missingEntries?: readonly number[];
   /** True if the message to acknowledge was already settled or redelivered. Not enumerable. */
   readonly isMessageOver?: boolean;
+  readonly messageIds?: never;
+  readonly values?: never;
+  readonly counters?: never;
+  readonly duplicates?: never;
 };
 
 export type KvCommitOptions = KvCallOptions & {
   /** Returns the result of each `sum`, `min` and `max` in `values`. */
-  returnValues?: boolean;
+  returnValues?: boolean | undefined;
 };

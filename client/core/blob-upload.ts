@@ -19,7 +19,10 @@ export type BlobChunk = {
 };
 export type UploadedBlob = { readonly blob: number; readonly bytes: number };
 
-type Options = { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined };
+type Options = {
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
 
 type UploadDeps = {
   readonly calls: {

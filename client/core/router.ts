@@ -26,7 +26,7 @@ import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './tran
 const restartsMax = 3;
 
 export type CallOptions = {
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** The timeout does not expire while a transfer advances; see `LinkPace`. */
   readonly excludesTransferTime?: boolean | undefined;
   /** Cancels the call with gRPC's CANCELLED. A write that was already sent may have been applied. */

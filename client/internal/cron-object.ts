@@ -1,11 +1,15 @@
 /** Writes a schedule object of `Deno.cron` as an expression. The node checks the values. */
 import { badArgument } from './keys.ts';
 
-type Steps = { readonly start?: number; readonly end?: number; readonly every?: number };
-type Field = number | (Steps & { readonly exact?: number | readonly number[] });
+type Steps = {
+  readonly start?: number | undefined;
+  readonly end?: number | undefined;
+  readonly every?: number | undefined;
+};
+type Field = number | (Steps & { readonly exact?: number | readonly number[] | undefined });
 
 /** As in `Deno.cron`, so `dayOfWeek` counts from 1 for Sunday. */
-export type KvCronSchedule = { readonly [Name in (typeof names)[number]]?: Field };
+export type KvCronSchedule = { readonly [Name in (typeof names)[number]]?: Field | undefined };
 
 const names = ['minute', 'hour', 'dayOfMonth', 'month', 'dayOfWeek'] as const;
 const weekdays = ['SUN', 'MON', 'TUE', 'WED', 'THU', 'FRI', 'SAT'];

@@ -9,24 +9,25 @@ import { headerValue } from '../core/header-value.ts';
 
 export type CommonOptions = {
   /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
-  readonly monotonic?: boolean;
+  readonly monotonic?: boolean | undefined;
   /** Makes `openKv`, and the methods that Deno lacks, refuse an unused argument instead of warning. Default: false. */
-  readonly strict?: boolean;
+  readonly strict?: boolean | undefined;
 };
 
 export type AccessOptions = CommonOptions & {
   /** An access token, or a function that the client calls whenever it needs a new token. Surrounding whitespace is ignored. */
-  readonly token?: string | KvTokenFunction;
+  readonly token?: string | KvTokenFunction | undefined;
   /** The name that `@deno/kv` has for `token`. */
   readonly accessToken?: string | undefined;
   /** The database name. Default: the one in the URL, or the token's, or else the default database. */
-  readonly database?: string;
+  readonly database?: string | undefined;
 };
 
 export type Location =
-  | { readonly endpoints: string | readonly string[] }
+  /** `undefined` compiles, so that a variable of the environment can be passed; `openKv` then rejects. */
+  | { readonly endpoints: string | readonly string[] | undefined }
   /** The variables that `kvorum up` or `kvorum init` wrote, which give the endpoints and their token. */
   | { readonly env: object };
 
@@ -48,7 +49,7 @@ export const accessShape: ShapeOf<AccessOptions & { endpoints: unknown; env: obj
 type Given = AccessOptions & {
   readonly endpoints?: unknown;
   readonly env?: unknown;
-  readonly tls?: { readonly ca?: string | Uint8Array };
+  readonly tls?: { readonly ca?: string | Uint8Array | undefined } | undefined;
 };
 
 type Settings = Omit<Given, 'endpoints' | 'env' | 'accessToken'> & {

@@ -98,7 +98,7 @@ export class KvTransaction {
   }
 
   /** Counts the entries that `listKeys` returns, and stops at `limit`. */
-  count(selector: KvListSelector, options?: { limit?: number }): Promise<number> {
+  count(selector: KvListSelector, options?: { limit?: number | undefined }): Promise<number> {
     return this.#read('tx.count', arguments, async () => {
       const limit = options?.limit ?? Number.MAX_SAFE_INTEGER;
       const keys = this.#list(selector, { limit }, true, (entry) => entry);

@@ -7,7 +7,7 @@ import { failIfMoved } from './moved-host.ts';
 
 export type TlsTrust = {
   /** CA certificates in PEM. They replace the default CAs of Node.js. */
-  readonly ca?: string | Uint8Array;
+  readonly ca?: string | Uint8Array | undefined;
 };
 
 /** The socket emits 'secureConnect' once the certificate is verified for `host`, and fails otherwise. */

@@ -41,7 +41,7 @@ export type ListenOptions = {
   readonly topic: string;
   readonly inFlightMax: number;
   /** How long a silent client keeps a message. Default: chosen by the node. */
-  readonly leaseMs?: number;
+  readonly leaseMs?: number | undefined;
   /** Stops the consumer after its running handlers. */
   readonly signal: AbortSignal;
   /** Default: the node pushes a new message for each one settled. */
