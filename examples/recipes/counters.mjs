@@ -5,5 +5,5 @@ export async function countView(kv, page, date = new Date()) {
     .increment(['views', page])
     .increment(['views', page, date.toISOString().slice(0, 10)])
     .commit();
-  return counters[0].value;
+  return counters?.[0]?.value;
 }

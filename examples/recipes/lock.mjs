@@ -5,13 +5,14 @@ export async function tryLock(kv, name, leaseMs) {
   // A renewal changes the versionstamp of `key`, so a second key identifies the holder.
   const holder = [...key, 'holder'];
   const lease = { expireIn: leaseMs };
-  const { ok, versionstamp } = await kv
+  const result = await kv
     .atomic()
     .check({ key, versionstamp: null })
     .set(key, true, lease)
     .set(holder, true)
     .commit();
-  if (!ok) return null;
+  if (!result.ok) return null;
+  const { versionstamp } = result;
   const atomic = () => kv.atomic().check({ key: holder, versionstamp }).setExpiry(key, lease);
   const renew = () => atomic().commit();
   const release = () => atomic().delete(key).delete(holder).commit();

@@ -16,6 +16,7 @@ import {
   startKvCluster,
 } from '../support/cluster/kv-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+import { stripTypes } from '../support/strip-types.ts';
 import { isDue } from '../support/rotation.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { denoPath, root } from './client-process.ts';
@@ -328,8 +329,8 @@ test('the command line, JSON and gRPC agree on a selection, which no older clien
 
 test("the guide's loop updates each entry once, although that moves it in the index", async () => {
   const guide = readFileSync(join(root, 'docs/guide/indexes.md'), 'utf8');
-  const [, example] = /## Update while listing.*?```js\n(.*?)```/s.exec(guide) ?? [];
-  const source = encodeURIComponent(`export default async (kv) => {${example}}`);
+  const [, example] = /## Update while listing.*?```ts\n(.*?)```/s.exec(guide) ?? [];
+  const source = encodeURIComponent(stripTypes(`export default async (kv) => {${example}}`));
   const { default: raise } = await import(`data:text/javascript,${source}`);
   await using kv = await openKv(':memory:');
   await kv.createIndex('by_price', { on: ['products'], depth: 1, fields: ['price'] });

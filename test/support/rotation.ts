@@ -70,6 +70,7 @@ export const suites = {
       'client',
       'api/values',
       'base/realms.ts',
+      'README.md',
       'docs/guide',
       'test/clients/web',
       'test/frameworks',

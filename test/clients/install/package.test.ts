@@ -94,6 +94,7 @@ test('the package has the command only as a bundle, and no types of the server',
     'verify/chaos/cluster/harness.js',
     'web/index.js.map',
   ];
+  expect(existsSync(join(installed, 'examples/recipes/lock.mjs'))).toBe(true);
   expect(needed.filter((path) => !files.includes(path))).toEqual([]);
   const unbundled = /^(?:cmd\/(?:main|serve)|verify\/sim|tools\/console\/server|scripts|test)\b/;
   expect(files.filter((path) => unbundled.test(path))).toEqual([]);
@@ -257,8 +258,8 @@ test('the programs in docs/guide/client.md run', async () => {
   expect(blocks.length).toBeGreaterThan(8);
   expect(output.split('\n').slice(1, 6)).toEqual([
     'true',
-    'ada true',
-    'true 2n',
+    "ada { name: 'Ada', admin: true }",
+    '2n',
     '[ { value: -2, expireAt: null }, { value: 2, expireAt: null } ]',
     '1',
   ]);

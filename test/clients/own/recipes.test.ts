@@ -22,6 +22,7 @@ import { indexPosts, tagged } from '../../../examples/recipes/tags.mjs';
 import { findUser, indexUsers, saveUser } from '../../../examples/recipes/users.mjs';
 import { waitFor, type TestCluster } from '../../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
+import { stripTypes } from '../../support/strip-types.ts';
 import { root } from '../client-process.ts';
 
 const callers = Array.from({ length: 12 }, (_, caller) => caller);
@@ -42,12 +43,12 @@ beforeAll(async () => {
 });
 afterAll(async () => await cluster.close());
 
-test('the guide shows every recipe as it is', () => {
+test('the guide shows every recipe, with types', () => {
   const folder = join(root, 'examples/recipes');
   const page = readFileSync(join(root, 'docs/guide/recipes.md'), 'utf8');
-  const shown = [...page.matchAll(/```js\n([^]*?)```/g)].map(([, code]) => code);
+  const shown = [...page.matchAll(/```[jt]s\n([^]*?)```/g)].map(([, code = '']) => code);
   const files = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
-  expect(new Set(shown)).toEqual(new Set(files));
+  expect(new Set(shown.map(stripTypes))).toEqual(new Set(files.map(stripTypes)));
 });
 
 describe.each([
