@@ -1,0 +1,157 @@
+/** `kvorum/express-session`: a session is one item of JSON, which expires with its cookie. */
+import expressSession from 'express-session';
+import type { Session, SessionData, Store } from 'express-session';
+import { badArgument } from '../internal/keys.ts';
+import type { KvKey } from '../types.ts';
+import { Storage, type StorageOptions } from './storage.ts';
+
+export type SessionStoreOptions = StorageOptions & {
+  /** How long an unused session lasts if its cookie has no expiry, in milliseconds. Default: one day. */
+  readonly ttlMs?: number | undefined;
+};
+
+type Callback<T = void> = (error: unknown, result?: T) => void;
+type Version = { readonly key: KvKey; readonly versionstamp: string };
+
+const dayMs = 86_400_000;
+/** About 300 years. */
+const lifeMsMax = 1e13;
+/** A cookie's date has whole seconds. */
+const cookieResolutionMs = 1000;
+
+/** A store of express-session. Each method takes a callback, or returns a promise without one. */
+export class SessionStore extends expressSession.Store {
+  readonly #storage: Storage;
+  readonly #ttlMs: number;
+  /** The entry from which each request's session was read. */
+  readonly #versions = new WeakMap<SessionData, Version>();
+
+  constructor(options: SessionStoreOptions) {
+    super();
+    this.#storage = new Storage(options, ['express-session']);
+    const { ttlMs = dayMs } = options;
+    if (typeof ttlMs !== 'number' || !(ttlMs > 0))
+      throw badArgument('ttlMs must be a positive number', ttlMs);
+    if ('ttl' in options) throw new TypeError('there is no option ttl; use ttlMs, in milliseconds');
+    this.#ttlMs = ttlMs;
+  }
+
+  get(id: string): Promise<SessionData | null>;
+  get(id: string, callback: Callback<SessionData | null>): void;
+  get(id: string, callback?: Callback<SessionData | null>): unknown {
+    return respond(callback, () => this.#read(id));
+  }
+
+  set(id: string, session: SessionData): Promise<void>;
+  set(id: string, session: SessionData, callback?: Callback): void;
+  set(id: string, session: SessionData, callback?: Callback): unknown {
+    return respond(callback, async () => {
+      await this.#storage.set([id], JSON.stringify(session), this.#lifeOf(session));
+    });
+  }
+
+  /** Changes only the expiry, so it neither restores a destroyed session nor undoes a change. */
+  override touch(id: string, session: SessionData): Promise<void>;
+  override touch(id: string, session: SessionData, callback?: Callback): void;
+  override touch(id: string, session: SessionData, callback?: Callback): unknown {
+    return respond(callback, async () => {
+      if (await this.#renew(id, session, this.#lifeOf(session))) return;
+      // Another request came between, and may have changed the lifetime. If that happens again, it has renewed the session.
+      const newer = await this.#read(id);
+      if (newer) await this.#renew(id, newer, this.#lifeOf(newer, true));
+    });
+  }
+
+  destroy(id: string): Promise<void>;
+  destroy(id: string, callback?: Callback): void;
+  destroy(id: string, callback?: Callback): unknown {
+    return respond(callback, async () => void (await this.#storage.delete([id])));
+  }
+
+  /** Reads every session into memory, as an object with their ids as keys. */
+  override all(): Promise<Record<string, SessionData>>;
+  override all(callback: Callback<Record<string, SessionData>>): void;
+  override all(callback?: Callback<Record<string, SessionData>>): unknown {
+    return respond(callback, async () => {
+      const sessions: [string, SessionData][] = [];
+      for await (const [[id = ''], text] of this.#storage.entries())
+        sessions.push([id, parse(text)]);
+      return Object.fromEntries(sessions);
+    });
+  }
+
+  override length(): Promise<number>;
+  override length(callback: Callback<number>): void;
+  override length(callback?: Callback<number>): unknown {
+    const { prefix } = this.#storage;
+    return respond(callback, async () => await (await this.#storage.kv()).count({ prefix }));
+  }
+
+  override clear(): Promise<void>;
+  override clear(callback?: Callback): void;
+  override clear(callback?: Callback): unknown {
+    return respond(callback, () => this.#storage.clear());
+  }
+
+  override createSession(
+    request: Parameters<Store['createSession']>[0],
+    data: SessionData,
+  ): Session & SessionData {
+    const session = super.createSession(request, data);
+    const version = this.#versions.get(data);
+    if (version) this.#versions.set(session, version);
+    return session;
+  }
+
+  async #read(id: string): Promise<SessionData | null> {
+    const key = this.#storage.keyOf([id]);
+    const entry = key && (await (await this.#storage.kv()).get(key, { withExpiry: true }));
+    if (entry === undefined || entry.versionstamp === null) return null;
+    const text = typeof entry.value === 'string' ? entry.value : await this.#storage.get([id]);
+    if (text === undefined) return null;
+    const session = parse(text);
+    // `touch` does not rewrite the stored cookie.
+    const expires = new Date(entry.expireAt ?? NaN);
+    if (Math.abs(expires.getTime() - expiresOf(session)) > cookieResolutionMs)
+      Object.assign(session.cookie, { expires: expires.toISOString() });
+    this.#versions.set(session, { key: entry.key, versionstamp: entry.versionstamp });
+    return session;
+  }
+
+  /** Returns false if the entry is absent, or has changed since `session` was read. */
+  async #renew(id: string, session: SessionData, lifeMs: number): Promise<boolean> {
+    const version = this.#versions.get(session);
+    if (version === undefined) return await this.#storage.touch([id], lifeMs);
+    const expireIn = Math.ceil(Math.min(Math.max(0, lifeMs), lifeMsMax));
+    const kv = await this.#storage.kv();
+    return (await kv.atomic().check(version).setExpiry(version.key, { expireIn }).commit()).ok;
+  }
+
+  /** A request's session, which has methods, is in use: its lifetime starts anew, whichever clock its date came from. */
+  #lifeOf(session: SessionData, isInUse: boolean = 'resetMaxAge' in session): number {
+    const { originalMaxAge, maxAge = originalMaxAge } = session.cookie ?? {};
+    if (isInUse && typeof originalMaxAge === 'number') return originalMaxAge;
+    const lives = [expiresOf(session) - Date.now(), maxAge];
+    return lives.find((ms) => Number.isFinite(ms)) ?? this.#ttlMs;
+  }
+}
+
+/** Returns NaN for a cookie that lasts until the browser closes, whose `expires` is null or false. */
+function expiresOf({ cookie }: SessionData): number {
+  return cookie?.expires ? new Date(cookie.expires).getTime() : NaN;
+}
+
+function parse(text: unknown): SessionData {
+  if (typeof text === 'string' && text.startsWith('{')) return JSON.parse(text);
+  throw new TypeError("an entry under the store's prefix is not a session; choose another prefix");
+}
+
+function respond<T>(reply: Callback<T> | undefined, act: () => Promise<T>): unknown {
+  const result = act();
+  // A failure is handled even without a callback, because `req.session.destroy()` drops the promise.
+  void result.then(
+    (value) => reply?.(null, value),
+    (error: unknown) => reply?.(error),
+  );
+  return reply ? undefined : result;
+}

@@ -1,0 +1,69 @@
+/** What the algorithms of a rate limit share. They use only the cluster's clock, so servers' clocks need not agree. */
+import { invariant } from '../../../base/invariant.ts';
+import { isError } from '../../../base/realms.ts';
+import type { AtomicOperation } from '../../atomic-operation.ts';
+import type { Kv } from '../../kv.ts';
+import type { KvCallOptions, KvCounter, KvKey } from '../../types.ts';
+
+/** One identifier under one limit. Its entries are at or under `key`. */
+export type Subject = {
+  readonly kv: Kv;
+  readonly key: KvKey;
+  readonly limit: number;
+  readonly windowMs: number;
+  readonly call: KvCallOptions;
+};
+
+export type Usage = { readonly used: number; readonly resetIn: number };
+
+export type Window = {
+  /** `used` includes this request, so the request is refused if `used` exceeds the limit. */
+  take(subject: Subject): Promise<Usage>;
+  peek(subject: Subject): Promise<Usage>;
+  /** Takes back the latest counted request, if there is one. */
+  refund(subject: Subject): Promise<void>;
+  reset(subject: Subject): Promise<unknown>;
+};
+
+export type BoundedChange = Readonly<{ key: KvKey; delta: bigint; min: bigint; max?: bigint }>;
+
+export const unused: Usage = { used: 0, resetIn: 0 };
+const counterMax = 2n ** 127n - 1n;
+
+/** Commits `operation`, and returns its counters and the cluster's time, which the deadline of a new counter reveals. */
+export async function commitWithTime(
+  { kv, key, call }: Subject,
+  operation: AtomicOperation = kv.atomic(),
+): Promise<{ now: number; counters: readonly KvCounter[] }> {
+  const clock = [...key, 'clock'];
+  const result = await operation.increment(clock, 0, { expireIn: 1 }).delete(clock).commit(call);
+  invariant(result.ok && result.counters !== undefined, 'an increment returns its counter');
+  return { now: Number(result.counters.at(-1)?.expireAt) - 1, counters: result.counters };
+}
+
+/**
+ * Commits `operation` and adds `delta` to a counter, if the sum is within bounds. Returns the sum, or undefined if nothing
+ * was written. Unlike a check of the versionstamp, this does not fail because another caller came first.
+ */
+export async function commitWithin(
+  { kv, call }: Subject,
+  change: BoundedChange,
+  operation: AtomicOperation = kv.atomic(),
+): Promise<bigint | undefined> {
+  const { key, delta, min, max = counterMax } = change;
+  try {
+    // An overflow fails the commit. So shift `max` to the top of the range, then `min` to the bottom, then shift back.
+    const result = await operation
+      .increment(key, delta + counterMax - max)
+      .increment(key, max - min - 2n * counterMax)
+      .increment(key, min + counterMax)
+      .commit(call);
+    if (!result.ok) return undefined;
+    const sum = result.counters?.at(-1)?.value;
+    invariant(typeof sum === 'bigint', 'an increment returns its counter');
+    return sum;
+  } catch (error) {
+    if (isError(error) && error.message.includes('a bigint must stay between')) return undefined;
+    throw error;
+  }
+}
