@@ -20,9 +20,19 @@ export type StorageOptions = {
 /** The parts of an item's key after the prefix. */
 export type Path = readonly string[];
 
+type Item = { readonly path: Path; readonly value: unknown; readonly lifeMs?: number | undefined };
+type Write = {
+  readonly key: KvKey;
+  readonly value: unknown;
+  readonly expiry: { expireIn: number } | undefined;
+};
+
 /** The limit for a blob. It applies to all items, so that a key does not begin to fail when its value grows. */
 const keyBytesMax = 2026;
 const entryBytesMax = 65_536;
+const stringHeaderBytesMax = 16;
+/** Below the limits of a commit. */
+const commitMax = { writes: 500, keyBytes: 80_000, bytes: 800_000 } as const;
 /** About 30,000 years. A longer life is stored as no expiry. */
 const lifeMsMax = 1e15;
 /** A blob may be replaced between the read of its entry and the read of its chunks. */
@@ -89,31 +99,50 @@ export class Storage {
     return { expireAt: entry.expireAt ?? null, versionstamp: entry.versionstamp };
   }
 
+  async getMany(paths: readonly Path[]): Promise<unknown[]> {
+    const kv = await this.kv();
+    const values = [];
+    for (const entry of await this.#read(paths)) values.push(entry && (await valueOf(kv, entry)));
+    return values;
+  }
+
+  /** Reads no blob. */
+  async hasMany(paths: readonly Path[]): Promise<boolean[]> {
+    return (await this.#read(paths)).map((entry) => Boolean(entry?.versionstamp));
+  }
+
   /** Only a string or a `Uint8Array` may exceed 64 KiB. */
   async set(path: Path, value: unknown, lifeMs?: number): Promise<void> {
-    const key = this.keyOf(path);
-    if (!key) {
-      throw new TypeError(
-        `Key too large (max ${keyBytesMax} bytes with the prefix); use a hash of it`,
-      );
-    }
-    if (isBlobHead(value))
-      throw new TypeError('this object would be read as a blob; store it as JSON');
-    const expiry = expiryOf(lifeMs);
+    for (const write of this.#plan({ path, value, lifeMs }))
+      await writeAlone(await this.kv(), write);
+  }
+
+  /** Writes in order, in as many commits as the limits require. Checks all keys and lives first. */
+  async setMany(items: readonly Item[]): Promise<void> {
+    const writes = items.flatMap((item) => this.#plan(item));
     const kv = await this.kv();
-    if (expiry?.expireIn === 0) return await kv.delete(key);
-    const mayBeBlob = typeof value === 'string' || isBytes(value);
-    if (!mayBeBlob || value.length <= entryBytesMax) {
-      try {
-        await kv.set(key, value, expiry);
-        return;
-      } catch (error) {
-        // Only the serializer knows whether a character takes one byte or two. Nothing was sent.
-        if (!mayBeBlob || !isError(error) || !error.message.startsWith('Value too large'))
-          throw error;
+    let batch = kv.atomic();
+    let used = 0;
+    for (const write of writes) {
+      const share = shareOfCommit(write);
+      if (used > 0 && used + share > 1) {
+        await batch.commit();
+        [batch, used] = [kv.atomic(), 0];
       }
+      if (share > 1) {
+        await writeAlone(kv, write);
+        continue;
+      }
+      if (write.expiry?.expireIn === 0) batch.delete(write.key);
+      else batch.set(write.key, write.value, write.expiry);
+      used += share;
     }
-    await kv.setBlob(key, toBlob(value), expiry);
+    if (used > 0) await batch.commit();
+  }
+
+  /** Unlike `delete`, this needs no right to read. */
+  async deleteMany(paths: readonly Path[]): Promise<void> {
+    await this.setMany(paths.map((path) => ({ path, value: '', lifeMs: 0 })));
   }
 
   /** Changes only the expiry. Returns false, and writes nothing, if the item is absent or expired. */
@@ -154,6 +183,53 @@ export class Storage {
       if (value !== undefined) yield [this.pathOf(entry.key), value];
     }
   }
+
+  async #read(paths: readonly Path[]): Promise<(KvEntryMaybe<unknown> | undefined)[]> {
+    const keys = paths.map((path) => this.keyOf(path));
+    const entries = await (await this.kv()).getMany(keys.filter((key) => key !== undefined));
+    let next = 0;
+    return keys.map((key) => key && entries[next++]);
+  }
+
+  #plan({ path, value, lifeMs }: Item): Write[] {
+    const key = this.keyOf(path);
+    const expiry = expiryOf(lifeMs);
+    if (isBlobHead(value))
+      throw new TypeError('this object would be read as a blob; store it as JSON');
+    if (key) return [{ key, value, expiry }];
+    if (expiry?.expireIn === 0) return [];
+    throw new TypeError(
+      `Key too large (max ${keyBytesMax} bytes with the prefix); use a hash of it`,
+    );
+  }
+}
+
+/** An upper bound on the part of a commit's limits that a write uses. Infinity if it may not fit an entry. */
+function shareOfCommit({ key, value }: Write): number {
+  const valueBytes = typeof value === 'string' ? 2 * value.length + stringHeaderBytesMax : Infinity;
+  if (valueBytes > entryBytesMax) return Infinity;
+  const keyBytes = encodeKey(key.filter(isPart)).length;
+  return Math.max(
+    1 / commitMax.writes,
+    keyBytes / commitMax.keyBytes,
+    (keyBytes + valueBytes) / commitMax.bytes,
+  );
+}
+
+async function writeAlone(kv: Kv, { key, value, expiry }: Write): Promise<void> {
+  if (expiry?.expireIn === 0) return await kv.delete(key);
+  const mayBeBlob = typeof value === 'string' || isBytes(value);
+  if (!mayBeBlob || value.length <= entryBytesMax) {
+    try {
+      await kv.set(key, value, expiry);
+      return;
+    } catch (error) {
+      // Only the serializer knows whether a character takes one byte or two. Nothing was sent.
+      if (!mayBeBlob || !isError(error) || !error.message.startsWith('Value too large'))
+        throw error;
+    }
+  }
+  await kv.setBlob(key, toBlob(value), expiry);
 }
 
 function isKv(kv: unknown): boolean {
@@ -190,6 +266,7 @@ function isBlobHead(value: unknown): boolean {
   return (
     typeof value === 'object' &&
     value !== null &&
+    'bytes' in value &&
     'blob' in value &&
     value.blob === uploadedBlob.layout
   );
