@@ -1,4 +1,5 @@
 /** What both preloads do: replace `Deno.openKv`, here and in every Worker. */
+import { isError } from '../../base/realms.ts';
 import { deno } from '../internal/deno-runtime.ts';
 import type { DenoKvApi, DenoRuntime } from '../internal/deno-runtime.ts';
 import { denoUrlOf } from '../internal/environment.ts';
@@ -26,6 +27,18 @@ function hasKv(runtime: DenoRuntime): runtime is DenoRuntime & DenoKvApi {
   return runtime.openKv !== undefined;
 }
 
+/** Rethrows Deno's error, which names an untrusted certificate but no remedy. */
+function adviseOnCertificate(error: unknown): never {
+  if (
+    isError(error) &&
+    /peer certificate: .*(?:UnknownIssuer|BadSignature|CaUsedAsEndEntity)/.test(error.message)
+  ) {
+    const message = `${error.message}; set DENO_CERT to the PEM file of the server's CA`;
+    Object.assign(error, { stack: error.stack?.replace(error.message, () => message), message });
+  }
+  throw error;
+}
+
 export function install(
   runtime: DenoRuntime & DenoKvApi,
   { entry, adapt, takesOptions, ...options }: Preload,
@@ -48,7 +61,7 @@ export function install(
       given: takesOptions ? more[0] : undefined,
       ...options,
     });
-    return kv === undefined ? await openWithDeno(path) : adapt(kv);
+    return kv === undefined ? await openWithDeno(path).catch(adviseOnCertificate) : adapt(kv);
   }
 
   // `Deno.openKv` is a getter without a setter.

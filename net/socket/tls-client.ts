@@ -50,6 +50,8 @@ const outdated = 'is not valid now: renew it, and check the clocks on both sides
 const certificateProblems: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: outdated,
   CERT_NOT_YET_VALID: outdated,
+  // Another CA of the same name signed it.
+  CERT_SIGNATURE_FAILURE: untrusted,
   DEPTH_ZERO_SELF_SIGNED_CERT: untrusted,
   SELF_SIGNED_CERT_IN_CHAIN: untrusted,
   UNABLE_TO_GET_ISSUER_CERT: untrusted,

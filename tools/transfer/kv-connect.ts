@@ -125,7 +125,12 @@ async function post(
       if (status < 500 && status !== 429) throw invalidSource(reason);
     } catch (error) {
       if (error instanceof TransferError) throw error;
-      reason = briefReasonOf(fieldsOf(error)['cause'] ?? error);
+      const cause = fieldsOf(error)['cause'] ?? error;
+      reason = briefReasonOf(cause);
+      if (/^UNABLE_TO_|SELF_SIGNED_CERT|^CERT_SIGNATURE/.test(String(fieldsOf(cause)['code']))) {
+        const advice = "set NODE_EXTRA_CA_CERTS to the PEM file of the source's CA";
+        throw new TransferError('SOURCE_UNREACHABLE', `${reason}; ${advice}`);
+      }
     }
     if (attempt === attemptsMax) throw new TransferError('SOURCE_UNREACHABLE', reason);
     await pause(clock, firstBackoffMs * 2 ** (attempt - 1));
