@@ -12,6 +12,7 @@ import { isBytes } from '../base/realms.ts';
 import { inlineBlob, uploadedBlob } from '../api/model/index.ts';
 import { planSet } from './atomic-operation.ts';
 import type { PlannedMutation } from './internal/commit.ts';
+import { checkKey } from './internal/keys.ts';
 import type { KvEntryMaybe, KvKey, KvSetOptions } from './types.ts';
 import type { ValueCodec } from './internal/values.ts';
 
@@ -21,6 +22,7 @@ const bytesMax = chunksMax * chunkBytes;
 type EntryMutation = Extract<PlannedMutation, { readonly key: KvKey }>;
 
 export function chunkKeys(key: KvKey): readonly KvKey[] {
+  checkKey(key);
   return Array.from({ length: chunksMax }, (_, number) => [...key, chunkPart, number]);
 }
 

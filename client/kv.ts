@@ -22,7 +22,7 @@ import {
   toKeyEntry,
 } from './internal/entries.ts';
 import { planExpiry } from './internal/expiry.ts';
-import { badArgument, commitVersionstampPart, encodeReadKey, checkArray } from './internal/keys.ts';
+import { badArgument, commitVersionstampPart, encodeReadKey, checkKeys } from './internal/keys.ts';
 import { checkArguments } from './internal/signatures.ts';
 import type { Scope } from './internal/arguments.ts';
 import { checkPositive, KvListIterator, rangeOf } from './list-iterator.ts';
@@ -114,7 +114,7 @@ export class Kv {
     options?: KvReadOptions,
   ): Promise<KvEntriesMaybe<T>> {
     checkArguments('kv.getMany', arguments, this.#scope);
-    checkArray(keys);
+    checkKeys(keys);
     const requested: readonly KvKey[] = [...keys];
     const encoded = requested.map(encodeReadKey);
     const entries = await this.#calls.get(encoded, options ?? {});
@@ -281,7 +281,7 @@ export class Kv {
     options: KvWatchOptions = {},
   ): ReadableStream<KvEntriesMaybe<T>> {
     checkArguments('kv.watch', arguments, this.#scope);
-    checkArray(keys);
+    checkKeys(keys);
     this.#calls.checkOpen();
     const requested: readonly KvKey[] = [...keys];
     const encoded = requested.map(encodeReadKey);

@@ -1,8 +1,16 @@
 import { encodeCursor, resolveSelector } from '../api/model/index.ts';
+import { toObject } from '../base/realms.ts';
 import type { Calls, RangeRead } from './internal/calls.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { toListed, toReadVersionstamp } from './internal/entries.ts';
-import { checkBoundary, describe, encodeParts, wrongType, partsOf } from './internal/keys.ts';
+import {
+  checkBoundary,
+  checkKey,
+  describe,
+  encodeParts,
+  wrongType,
+  partsOf,
+} from './internal/keys.ts';
 import type { KvKey, KvListOptions, KvListSelector } from './types.ts';
 import type { ClientEntry } from './core/codec/kv-codec.ts';
 
@@ -154,9 +162,15 @@ function copySelector(selector: KvListSelector): CopiedSelector {
     );
   }
   if (prefix === undefined && (start === undefined || end === undefined)) {
-    throw new TypeError("Selector must specify either 'prefix' or both 'start' and 'end' key");
+    throw new TypeError(
+      `Selector must specify either 'prefix' or both 'start' and 'end' key; pass an object, such as { prefix: ["users"] }`,
+    );
   }
-  return mapBounds(selector, (key) => [...key]);
+  return mapBounds(selector, (key) => {
+    // Deno takes any iterable, even a string. `checkArguments` reports that.
+    if (!(Symbol.iterator in toObject(key))) checkKey(key);
+    return [...key];
+  });
 }
 
 function mapBounds<T>(

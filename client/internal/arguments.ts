@@ -4,6 +4,7 @@
  */
 import { classOf, toObject } from '../../base/realms.ts';
 import { suggest } from '../../base/suggest.ts';
+import { keyAdvice } from './keys.ts';
 
 /** Different warnings that a process prints. */
 const warningsMax = 1000;
@@ -59,7 +60,7 @@ export function checkSignature(
 ): void {
   const { parameters, isFromDeno, harm } = signature;
   const isSilent = isFromDeno && scope.strict !== true;
-  if (isSilent && harm === undefined) return;
+  if (isSilent && harm === undefined && !isSelector(parameters[0])) return;
   for (let at = 0; at < args.length; at += 1) {
     const shape = parameters[at];
     if (shape === null || isAbsent(args[at])) continue;
@@ -68,7 +69,9 @@ export function checkSignature(
       const effect = harm?.(unused, scope);
       const advice = (): string => adviceFor(unused, shape);
       if (effect !== undefined) throw new TypeError(`${problem}, so ${effect}${advice()}`);
-      if (!isSilent) report(problem, isFromDeno ? {} : scope, advice);
+      // Deno reads a string as a key of characters, and the list is empty without a sign of why.
+      if (isBound(unused, shape)) report(problem, scope, advice);
+      else if (!isSilent) report(problem, isFromDeno ? {} : scope, advice);
     }
   }
 }
@@ -120,7 +123,17 @@ function kindOf(value: unknown): string {
   return Array.isArray(value) ? 'array' : typeof value;
 }
 
-function adviceFor({ name }: Unused, shape: Shape = {}): string {
+function isSelector(shape: Shape | null | undefined): boolean {
+  return shape?.['prefix'] === 'array';
+}
+
+function isBound({ name = '' }: Unused, shape: Shape = {}): boolean {
+  return isSelector(shape) && Object.hasOwn(shape, name);
+}
+
+function adviceFor(unused: Unused, shape: Shape = {}): string {
+  if (isBound(unused, shape)) return keyAdvice;
+  const { name } = unused;
   const names = Object.keys(shape);
   if (names.length === 0 || names.includes(name ?? '')) return '';
   return (name && suggest(name, names)) || `; the options are ${names.join(', ')}`;

@@ -2,10 +2,12 @@
 import { atomicBytesMax, checksMax, mutationsMax, rangeDeletesMax } from '../../api/limits.ts';
 import { allocate } from '../../base/byte-arrays.ts';
 import type { Expiry, KeyPart, Mutation, Value } from '../../api/model/index.ts';
+import { isAbsent } from './arguments.ts';
 import {
   checkWrittenKey,
   commitVersionstampPart,
   encodeParts,
+  keyAdvice,
   wrongType,
   partsOf,
   versionstampOf,
@@ -104,6 +106,8 @@ const noTarget: Target = { parts: [], isVersionstamped: false };
 function targetOf(mutation: PlannedMutation): Target {
   if (mutation.type === 'deleteRange') return noTarget;
   const { type, key } = mutation;
+  if (type === 'set' && isAbsent(key))
+    throw new TypeError(`Cannot read properties of ${String(key)} (reading 'length')${keyAdvice}`);
   const isVersionstamped = type === 'set' && key[key.length - 1] === commitVersionstampPart;
   return { parts: partsOf(isVersionstamped ? key.slice(0, -1) : key), isVersionstamped };
 }

@@ -4,7 +4,15 @@ import { isOrderingKey, orderingKeyRule } from '../../api/ordering-key.ts';
 import { encodeUtf8, isWellFormed } from '../../base/byte-arrays.ts';
 import { isA, isBytes } from '../../base/realms.ts';
 import type { KeyPart } from '../../api/model/index.ts';
-import { badArgument, encodeParts, wrongType, checkArray, partsOf, tooLarge } from './keys.ts';
+import {
+  badArgument,
+  encodeParts,
+  wrongType,
+  checkArray,
+  checkKeys,
+  partsOf,
+  tooLarge,
+} from './keys.ts';
 import type { KvEnqueueOptions } from '../types.ts';
 import type { ValueCodec } from './values.ts';
 import type { EnqueueRequest } from '../core/codec/kv-codec.ts';
@@ -59,7 +67,7 @@ export function undeliveredParts({ options }: PlannedEnqueue): readonly (readonl
     throw wrongType('integer', delay);
   }
   const keys: unknown = options.keysIfUndelivered ?? [];
-  checkArray(keys);
+  checkKeys(keys);
   checkArray(options.backoffSchedule ?? []);
   return keys.map(partsOf);
 }
@@ -97,7 +105,11 @@ function encodeDeduplicationKey(key: unknown): Uint8Array {
 
 export function checkPayloadSize(payload: Uint8Array): void {
   if (payload.length > valueBytesMax) {
-    throw tooLarge('enqueue payload too large', valueBytesMax);
+    throw tooLarge(
+      'enqueue payload too large',
+      valueBytesMax,
+      "; store it as a blob with Kvorum's setBlob, and enqueue the key",
+    );
   }
 }
 

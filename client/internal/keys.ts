@@ -8,6 +8,9 @@ import type { KvKey } from '../types.ts';
 const writtenKeyBytesMax = 2048;
 const readBoundaryBytesMax = 2049;
 
+/** Advice comes after Deno's message, on which programs may match. */
+export const keyAdvice = '; a key is an array, such as ["users", 1]';
+
 /** A placeholder for the last key part, which the commit replaces with its versionstamp. */
 export const commitVersionstampPart = Symbol('KvCommitVersionstamp');
 
@@ -16,7 +19,7 @@ export const commitVersionstampPart = Symbol('KvCommitVersionstamp');
  * lose the sign of a NaN, which distinguishes two keys.
  */
 export function partsOf(key: unknown): readonly KeyPart[] {
-  checkArray(key);
+  checkKey(key);
   return areParts(key) ? key : Array.from(key, toPart);
 }
 
@@ -38,18 +41,26 @@ function isPart(part: unknown): part is KeyPart {
   );
 }
 
-export function wrongType(expected: string, value: unknown): TypeError {
+export function wrongType(expected: string, value: unknown, advice = ''): TypeError {
   return new TypeError(
-    `serde_v8 error: invalid type; expected: ${expected}, got: ${kindOf(value)}`,
+    `serde_v8 error: invalid type; expected: ${expected}, got: ${kindOf(value)}${advice}`,
   );
 }
 
-export function tooLarge(message: string, bytesMax: number): TypeError {
-  return new TypeError(`${message} (max ${bytesMax} bytes)`);
+export function tooLarge(message: string, bytesMax: number, advice = ''): TypeError {
+  return new TypeError(`${message} (max ${bytesMax} bytes)${advice}`);
 }
 
-export function checkArray(value: unknown): asserts value is readonly unknown[] {
-  if (!Array.isArray(value)) throw wrongType('array', value);
+export function checkArray(value: unknown, advice?: string): asserts value is readonly unknown[] {
+  if (!Array.isArray(value)) throw wrongType('array', value, advice);
+}
+
+export function checkKey(key: unknown): asserts key is readonly unknown[] {
+  checkArray(key, keyAdvice);
+}
+
+export function checkKeys(keys: unknown): asserts keys is readonly unknown[] {
+  checkArray(keys, '; pass an array of keys, such as [["users", 1]]');
 }
 
 /** `names` describes the arguments. */

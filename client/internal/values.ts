@@ -27,7 +27,11 @@ export function serializeValue(codec: ValueCodec, value: unknown): Value {
 
 export function checkValueSize({ bytes }: Value): void {
   if (bytes.length > valueBytesMax) {
-    throw tooLarge('Value too large', valueBytesMax);
+    throw tooLarge(
+      'Value too large',
+      valueBytesMax,
+      "; split it, or store its bytes as a blob with Kvorum's setBlob",
+    );
   }
 }
 

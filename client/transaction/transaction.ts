@@ -12,7 +12,7 @@ import type { PlannedMutation } from '../internal/commit.ts';
 import { encodeEnqueue, planEnqueue, undeliveredParts } from '../internal/enqueue.ts';
 import { toEntriesMaybe, toEntry, toEntryMaybe, toKeyEntry } from '../internal/entries.ts';
 import { planExpiry } from '../internal/expiry.ts';
-import { badArgument, checkArray, encodeReadKey } from '../internal/keys.ts';
+import { badArgument, checkKeys, encodeReadKey } from '../internal/keys.ts';
 import { checkArguments } from '../internal/signatures.ts';
 import { KvU64 } from '../kv-u64.ts';
 import { KvListIterator } from '../list-iterator.ts';
@@ -69,7 +69,7 @@ export class KvTransaction {
     options?: KvTransactionReadOptions,
   ): Promise<KvEntriesMaybe<T>> {
     return this.#read('tx.getMany', arguments, async () => {
-      checkArray(keys);
+      checkKeys(keys);
       const requested: readonly KvKey[] = [...keys];
       const entries = await this.#attempt.get(requested.map(encodeReadKey), options);
       return toEntriesMaybe<T>(this.#calls.codec, entries, requested);

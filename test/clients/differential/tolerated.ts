@@ -8,7 +8,15 @@ import type { DifferentialTarget } from './target.ts';
  */
 export function textOfError(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
-  return message.replace(/^KV Connect failed to call '[^']*' \(status=\d+ [^)]*\): /, '');
+  return withoutAdvice(message).replace(
+    /^KV Connect failed to call '[^']*' \(status=\d+ [^)]*\): /,
+    '',
+  );
+}
+
+/** Kvorum's client adds advice to some of Deno's messages. */
+export function withoutAdvice(message: string): string {
+  return message.replace(/; (?:a key is|pass an|split it|store it).*$/, '');
 }
 
 /**
