@@ -15,11 +15,13 @@ const flagKey = (name: string): Deno.KvKey => ['flag', name];
 
 /** Applies `change` to the current flag, and retries on a conflict. */
 async function changeFlag(kv: Deno.Kv, name: string, change: (flag: Flag) => Flag): Promise<void> {
-  for (;;) {
+  for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 1000)) {
     const entry = await kv.get<Flag>(flagKey(name));
     const flag = change(entry.value ?? off);
     const { ok } = await kv.atomic().check(entry).set(flagKey(name), flag).commit();
     if (ok) return;
+    // A random pause, so that concurrent callers do not conflict again.
+    await new Promise((resolve) => setTimeout(resolve, Math.random() * pauseMs));
   }
 }
 

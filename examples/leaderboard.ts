@@ -9,7 +9,7 @@ const placeKey = ({ score, player }: Place): Deno.KvKey => ['place', score, play
 
 /** Stores the score and returns true if it is the player's best. */
 async function submit(kv: Deno.Kv, player: string, score: number): Promise<boolean> {
-  for (;;) {
+  for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 1000)) {
     const entry = await kv.get<number>(playerKey(player));
     if (entry.value !== null && entry.value >= score) return false;
     const commit = kv
@@ -19,6 +19,8 @@ async function submit(kv: Deno.Kv, player: string, score: number): Promise<boole
       .set(placeKey({ player, score }), null);
     if (entry.value !== null) commit.delete(placeKey({ player, score: entry.value }));
     if ((await commit.commit()).ok) return true;
+    // A random pause, so that concurrent callers do not conflict again.
+    await new Promise((resolve) => setTimeout(resolve, Math.random() * pauseMs));
   }
 }
 

@@ -26,7 +26,7 @@ async function findByEmail(kv: Deno.Kv, email: string): Promise<User | null> {
 
 /** Returns false if the user does not exist or the new address is taken. */
 async function changeEmail(kv: Deno.Kv, id: string, email: string): Promise<boolean> {
-  for (;;) {
+  for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 1000)) {
     const [user, taken] = await kv.getMany<[User, string]>([userKey(id), emailKey(email)]);
     if (user.value === null || taken.value !== null) return false;
     const { ok } = await kv
@@ -37,6 +37,8 @@ async function changeEmail(kv: Deno.Kv, id: string, email: string): Promise<bool
       .set(emailKey(email), id)
       .commit();
     if (ok) return true;
+    // A random pause, so that concurrent callers do not conflict again.
+    await new Promise((resolve) => setTimeout(resolve, Math.random() * pauseMs));
   }
 }
 
