@@ -1,5 +1,11 @@
 /** The notes and examples that follow the options in each command's help. */
 
+export const firstSteps = `Examples:
+  kvorum up                                 # leave it running
+  kvorum kv set users/ada '{"name":"Ada"}'  # in another terminal
+  kvorum kv list users/
+  kvorum help kv set                        # a command's options and examples`;
+
 export const exitCodeHelp = `
 Exit codes: 0 success, 1 other error, 2 invalid usage or configuration, 3 not found, 4 check failed,
 5 not authorized, 6 unavailable (nothing was written), 7 outcome unknown (the write may have happened),

@@ -2,7 +2,7 @@
  * Defines the `kvorum` command line with commander; the actions live in other files. Nothing here exits the process:
  * `runProgram` prints any failure and returns the exit code.
  */
-import { Command, CommanderError, Option } from 'commander';
+import { Command, CommanderError, Help, Option } from 'commander';
 import type { Clock } from '../base/clock.ts';
 import type { RandomBytes } from './access-token.ts';
 import { declareBench } from './bench/bench-options.ts';
@@ -47,7 +47,7 @@ import { listCandidates } from './completion/candidates.ts';
 import type { NodeConfig } from './config/config.ts';
 import { consoleCommand } from './console/command.ts';
 import { exitCodes } from './exit-codes.ts';
-import { benchHelp, exitCodeHelp, chaosHelp, simHelp, upHelp } from './help.ts';
+import { benchHelp, exitCodeHelp, chaosHelp, firstSteps, simHelp, upHelp } from './help.ts';
 import { setupCommands } from './init/commands.ts';
 import { hasGarbledArgument } from './input/arguments.ts';
 import { expandHome } from './input/path.ts';
@@ -156,34 +156,38 @@ class ProgramRun {
     const startNode = startCommand(async (given) => {
       this.exitCode = await start(given, this.#deps);
     });
-    for (const command of [
-      this.#upCommand(),
-      ...setupCommands(this.#deps),
-      startNode,
-      statusCommand(this.#run),
-      doctorCommand(this.#run),
-      consoleCommand(this.#deps),
-      inOneGroup(membersCommand, this.#run),
-      inOneGroup(clusterCommand, this.#run).addCommand(recoverCommand(this.#offlineContext)),
-      inOneGroup(compactCommand, this.#run),
-      inOneGroup(scrubCommand, this.#run),
-      groupCommand(this.#run),
-      databaseCommand(this.#run),
-      tokenCommand(this.#run).addCommand(resetAdminCommand(this.#offlineContext)),
-      signingKeyCommand(this.#run),
-      kvCommand(this.#run, this.#deps),
-      indexCommand(this.#run),
-      queueCommand(this.#run),
-      ...transferCommands(this.#deps),
-      this.#backupCommand(),
-      this.#benchCommand(),
-      this.#simCommand(),
-      this.#chaosCommand(),
-      completionCommand(this.#deps.io),
-      this.#helpCommand(program),
-    ]) {
-      program.addCommand(inherit(command, program));
-    }
+    const groups = {
+      'Get started:': [this.#upCommand(), consoleCommand(this.#deps)],
+      'Work with data:': [
+        kvCommand(this.#run, this.#deps),
+        indexCommand(this.#run),
+        queueCommand(this.#run),
+        ...transferCommands(this.#deps),
+      ],
+      'Manage databases and access:': [
+        databaseCommand(this.#run),
+        tokenCommand(this.#run).addCommand(resetAdminCommand(this.#offlineContext)),
+        signingKeyCommand(this.#run),
+      ],
+      'Deploy a cluster:': [...setupCommands(this.#deps), startNode],
+      'Operate a cluster:': [
+        statusCommand(this.#run),
+        doctorCommand(this.#run),
+        this.#backupCommand(),
+        inOneGroup(membersCommand, this.#run),
+        inOneGroup(clusterCommand, this.#run).addCommand(recoverCommand(this.#offlineContext)),
+        groupCommand(this.#run),
+        inOneGroup(compactCommand, this.#run),
+        inOneGroup(scrubCommand, this.#run),
+      ],
+      'Measure and test:': [this.#benchCommand(), this.#simCommand(), this.#chaosCommand()],
+      'Get help:': [this.#helpCommand(program), completionCommand(this.#deps.io)],
+    };
+    for (const [heading, commands] of Object.entries(groups))
+      for (const command of commands)
+        program.addCommand(inherit(command, program).helpGroup(heading));
+    // This follows `inherit`, so that it applies only to the top level.
+    program.configureHelp({ formatHelp: formatOverview });
     // `start` reports unknown arguments together with its other errors. This must follow `inherit`, which resets it.
     startNode.allowExcessArguments();
     return program;
@@ -357,6 +361,13 @@ class ProgramRun {
       }
     }
   };
+}
+
+/** Commander puts the options first, but a new user looks for an example and the commands. */
+function formatOverview(program: Command, helper: Help): string {
+  const text = Help.prototype.formatHelp.call(helper, program, helper);
+  const [usage, description, options, ...groups] = text.trimEnd().split('\n\n');
+  return `${[usage, description, firstSteps, ...groups, options].join('\n\n')}\n`;
 }
 
 /** Copies the program's error handling and output settings to `command` and its subcommands. */

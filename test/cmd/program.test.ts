@@ -94,6 +94,15 @@ test('a missing command prints the help to stderr and exits with 2', async () =>
   }
 });
 
+test('the help has an example, then the commands in groups, then the options', async () => {
+  const run = new Run();
+  await run.program('--help');
+  expect(run.io.stdout).toMatch(
+    /\nExamples:\n {2}kvorum up .*\nGet started:\n {2}up .*\nWork with data:\n {2}kv .*\nOptions:\n/s,
+  );
+  expect(run.io.stdout).not.toContain('Commands:');
+});
+
 test('help for a subcommand includes its examples and the global options', async () => {
   const direct = new Run();
   expect(await direct.program('help', 'kv', 'set')).toBe(exitCodes.done);
