@@ -2,12 +2,21 @@
  * The directory of a local cluster. cluster.json records its shape, and up.json the running supervisor, so that two
  * supervisors never start the same nodes. The nodes also lock their own directories.
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { reasonOf } from '../../base/errors.ts';
 import { planGroups } from '../../tools/launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../tools/launcher/index.ts';
 import { UsageError } from '../common/errors.ts';
+import { ignoreInGit } from '../common/git-ignore.ts';
 import { valueOf } from '../input/parsed.ts';
 import { decodeLeniently } from '../input/text.ts';
 import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';
@@ -15,6 +24,11 @@ import { rotateLog } from './node-logs.ts';
 import { describeUsedPorts } from './used-ports.ts';
 
 const consoleUrlFile = 'console-url';
+/** Each is written under its second name first. */
+const ownFiles = ['token', consoleUrlFile, 'cluster.json', 'up.json'].flatMap((name) => [
+  name,
+  `${name}.new`,
+]);
 
 export class ClusterDirectory {
   readonly #path: string;
@@ -50,6 +64,16 @@ export class ClusterDirectory {
     );
   }
 
+  /** For a directory without a cluster, whose files are the user's. A token that is there is used, unless `token` differs. */
+  requireNoOverwrite(token: string | undefined): void {
+    const keepsToken = token === undefined || token === this.#readToken();
+    const taken = [consoleUrlFile, 'up.json', ...(keepsToken ? [] : ['token'])]
+      .map((name) => join(this.#path, name))
+      .find((path) => existsSync(path));
+    if (taken !== undefined)
+      throw new Error(`up would overwrite ${taken}; move that file, or choose another directory`);
+  }
+
   /** Returns the reasons why a cluster cannot start here now. */
   async findProblems(plans: readonly NodePlan[]): Promise<readonly string[]> {
     const supervisor = this.#findRunningSupervisor();
@@ -62,12 +86,13 @@ export class ClusterDirectory {
     return used === undefined ? [] : [used];
   }
 
-  /** Creates the directories, rotates the logs, and records the shape and this process. */
+  /** Creates the directories, hides them from git, rotates the logs, and records the shape and this process. */
   claim(shape: ClusterShape, plans: readonly NodePlan[]): void {
     for (const plan of plans) {
       makeDirectory(plan.directory);
       rotateLog(plan.logPath);
     }
+    this.#ignoreInGit([...ownFiles, ...plans.map(({ name }) => name)]);
     this.#write('cluster.json', encodeShape(shape));
     this.#write('up.json', `${JSON.stringify({ pid: process.pid })}\n`);
   }
@@ -78,9 +103,7 @@ export class ClusterDirectory {
    */
   loadOrCreateToken(requested: string | undefined, draw: () => string): string {
     const path = tokenPathIn(this.#path);
-    const kept = existsSync(path)
-      ? valueOf(path, decodeLeniently(readFileSync(path))).trim()
-      : undefined;
+    const kept = this.#readToken();
     const token = requested ?? kept ?? draw();
     if (token === kept) return token;
     makeDirectory(this.#path);
@@ -98,6 +121,19 @@ export class ClusterDirectory {
   /** Removes the record of this process, but not the data. */
   release(): void {
     for (const name of [consoleUrlFile, 'up.json']) rmSync(join(this.#path, name), { force: true });
+  }
+
+  #readToken(): string | undefined {
+    const path = tokenPathIn(this.#path);
+    return existsSync(path) ? valueOf(path, decodeLeniently(readFileSync(path))).trim() : undefined;
+  }
+
+  /** In the user's project, .gitignore itself is for the user to commit. */
+  #ignoreInGit(names: readonly string[]): void {
+    const isProject =
+      resolve(this.#path) === process.cwd() ||
+      readdirSync(this.#path).some((name) => !names.includes(name));
+    ignoreInGit(this.#path, isProject ? names : [...names, '.gitignore']);
   }
 
   #findRunningSupervisor(): number | undefined {

@@ -7,6 +7,7 @@ import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { parseOrigins } from '../input/origin.ts';
 import { valueOf } from '../input/parsed.ts';
+import { findGitWarning } from '../common/git-ignore.ts';
 import { ClusterDirectory, explainDirectoryError } from './cluster-directory.ts';
 import { LocalCluster } from './local-cluster.ts';
 import type { CommonOptions, RunDeps } from './local-cluster.ts';
@@ -73,9 +74,12 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
     });
   }
   const token = explainDirectoryError(() => {
+    if (recorded.shape === undefined) directory.requireNoOverwrite(options.token);
     directory.claim(decided.shape, plans);
     return directory.loadOrCreateToken(options.token, () => generateToken(deps.randomBytes));
   });
+  const warning = findGitWarning(tokenPath);
+  if (warning !== undefined) deps.io.writeError(warning);
   try {
     return await new LocalCluster({ ...options, token, placement, consoleOptions }, plans, {
       ...deps,

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
@@ -202,4 +203,14 @@ test('verify exits with 9 for damage, and with 3 if there is nothing', async () 
   expect(await backup('verify', file)).toMatchObject({ code: 9, error: containing('is damaged') });
   expect((await backup('verify', `${file}.absent`)).code).toBe(3);
   expect((await backup('verify', directory)).code).toBe(3);
+});
+
+test('keygen hides its key from git, and nothing else', async () => {
+  const git = (...args: string[]) =>
+    execFileSync('git', args, { cwd: directory, encoding: 'utf8' });
+  git('init', '--quiet');
+  writeFileSync(join(directory, 'a.key'), '');
+  for (const name of ['*.key', '[a].key '])
+    expect((await backup('keygen', join(directory, name))).error).toContain('added its name');
+  expect(git('ls-files', '--others', '--exclude-standard')).toBe('.gitignore\na.key\n');
 });
