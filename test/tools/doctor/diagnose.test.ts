@@ -404,3 +404,15 @@ test('a word in a command reaches the program unchanged', () => {
   const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${words.map(shellWord).join(' ')}`]);
   expect(printed.toString().split('\0').slice(0, -1)).toEqual(words);
 });
+
+test.each([
+  [cluster(3), 'n1', true],
+  [cluster(3), 'all', false],
+  [cluster(1), 'n1', false],
+])(
+  'a slow leader is advised to transfer only if another voter is faster (%#)',
+  async (sample, slow, isAdvised) => {
+    const { findings } = await examine(sample.set(slow, { fsyncP99Us: 500_000 }));
+    expect(findings.some(({ command }) => command.includes('transfer-leader'))).toBe(isAdvised);
+  },
+);

@@ -104,23 +104,30 @@ const checkClock: NodeCheck = ({ name, status: { clock } }) => {
   };
 };
 
+function isDiskSlow(member: Responding, view: ClusterView): boolean {
+  return hasSlowDisk(member, view) || Math.round(member.status.fsyncP99Us / 1000) > fsyncP99MsMax;
+}
+
 const checkDiskSpeed: NodeCheck = (member, view) => {
   const { name, status } = member;
   const ms = Math.round(status.fsyncP99Us / 1000);
-  const isSlowNow = hasSlowDisk(member, view);
-  if (!isSlowNow && ms <= fsyncP99MsMax) return undefined;
-  const detail = isSlowNow
+  if (!isDiskSlow(member, view)) return undefined;
+  const detail = hasSlowDisk(member, view)
     ? `a sync takes ${Math.round(status.health?.disk.syncMs ?? 0)} ms`
     : `the 99th percentile of fsync is ${ms} ms`;
-  const isLeader = status.role === 'leader';
+  const canTransfer =
+    status.role === 'leader' &&
+    responding(view).some(
+      (other) => isVoter(other) && other.impairment === undefined && !isDiskSlow(other, view),
+    );
   return {
     code: 'SLOW_DISK',
     severity: 'warning',
     problem: `the disk of ${name} is slow: ${detail}`,
-    remedy: isLeader
+    remedy: canTransfer
       ? 'Give it a faster disk, or one of its own. Meanwhile, let another node lead.'
       : 'Give it a faster disk, or one of its own. On its host, see what else uses the disk.',
-    command: isLeader ? 'kvorum cluster transfer-leader' : 'pidstat -d 1',
+    command: canTransfer ? 'kvorum cluster transfer-leader' : 'pidstat -d 1',
     runbook: 'the-disk-is-slow',
   };
 };
