@@ -37,6 +37,9 @@ export type Repository = { readonly clusters: readonly ClusterBackups[] };
 
 export type ClusterBackups = {
   readonly clusterId: string;
+  /** These two are absent in a cluster of one group. `rootId` is the same in all groups of a cluster. */
+  readonly group?: string;
+  readonly rootId?: string;
   readonly fulls: readonly FullBackup[];
   readonly restorable: readonly Span[];
   readonly gaps: readonly Span[];
@@ -48,7 +51,7 @@ export type FullBackup = {
   readonly savedAt: string;
   readonly versionstamp: string;
   readonly encrypted: boolean;
-  /** Null if it holds every database. */
+  /** Null if it holds every database of its group. */
   readonly database: string | null;
 };
 

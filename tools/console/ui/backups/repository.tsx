@@ -39,7 +39,7 @@ export function RepositoryCards({ source, lastFullMs, isBusy }: Props): ReactNod
               <ClusterCards
                 key={cluster.clusterId}
                 cluster={cluster}
-                suffix={clusters.length > 1 ? ` of cluster ${cluster.clusterId}` : ''}
+                suffix={suffixOf(cluster, clusters)}
                 onRestore={isBusy ? undefined : setStart}
               />
             ))
@@ -49,6 +49,19 @@ export function RepositoryCards({ source, lastFullMs, isBusy }: Props): ReactNod
       {start && <RestoreDialog start={start} onClose={() => setStart(undefined)} />}
     </>
   );
+}
+
+/** Shows an id only where a name is not enough: the store may hold other clusters, or a group that was replaced. */
+function suffixOf(
+  { clusterId, group, rootId }: ClusterBackups,
+  all: Repository['clusters'],
+): string {
+  const others = all.filter((other) => other.clusterId !== clusterId);
+  if (group === undefined) return others.length > 0 ? ` of cluster ${clusterId}` : '';
+  const isAmbiguous = others.some(
+    (other) => other.group === group || (other.rootId ?? other.clusterId) !== rootId,
+  );
+  return ` of group ${group}${isAmbiguous ? ` (${clusterId})` : ''}`;
 }
 
 type ClusterProps = {
@@ -62,7 +75,7 @@ function timeOf(time: string): string {
 }
 
 function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
-  const { clusterId, fulls, restorable, gaps } = cluster;
+  const { clusterId, group, fulls, restorable, gaps } = cluster;
   const spans = [...restorable, ...gaps].toSorted((a, b) => b.from.time.localeCompare(a.from.time));
   const spanColumns: Column<Span>[] = [
     { header: 'From', render: ({ from }) => timeOf(from.time) },
@@ -79,7 +92,11 @@ function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
   ];
   const fullColumns: Column<FullBackup>[] = [
     { header: 'Saved', render: ({ savedAt }) => timeOf(savedAt) },
-    { header: 'Databases', render: ({ database }) => database ?? 'all' },
+    {
+      header: 'Databases',
+      render: ({ database }) =>
+        database ?? (group === undefined ? 'all' : `those in ${group} at that time`),
+    },
     { header: 'Encrypted', render: ({ encrypted }) => (encrypted ? 'yes' : 'no') },
     { header: 'Size', numeric: true, render: ({ bytes }) => formatBytes(bytes) },
     {
@@ -92,7 +109,7 @@ function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
           variant="ghost"
           icon="backup"
           disabled={!onRestore}
-          onClick={() => onRestore?.({ clusterId, full })}
+          onClick={() => onRestore?.({ clusterId, group, full })}
         >
           Restore
         </Button>
@@ -105,7 +122,7 @@ function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
       variant="primary"
       icon="backup"
       disabled={!onRestore}
-      onClick={() => onRestore?.({ clusterId })}
+      onClick={() => onRestore?.({ clusterId, group })}
     >
       Restore a moment
     </Button>

@@ -8,15 +8,23 @@ import { useCatalog } from '../catalog/use-catalog.ts';
 import { formatDateTime, FormDialog, TextField } from '../components/index.ts';
 
 /** Without `full`, the user chooses the moment. */
-export type RestoreStart = { readonly clusterId: string; readonly full?: FullBackup };
+export type RestoreStart = {
+  readonly clusterId: string;
+  readonly group: string | undefined;
+  readonly full?: FullBackup;
+};
 
 type Props = { start: RestoreStart; onClose: () => void };
 
-export function RestoreDialog({ start: { clusterId, full }, onClose }: Props): ReactNode {
+export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Props): ReactNode {
   const client = useQueryClient();
   const namesId = useId();
-  const names = useCatalog().data?.databases.map(({ name }) => name) ?? [];
-  const [database, setDatabase] = useState(full?.database ?? 'default');
+  const names = (useCatalog().data?.databases ?? [])
+    .filter((each) => group === undefined || each.group === group)
+    .map(({ name }) => name);
+  const [typed, setTyped] = useState<string>();
+  const database =
+    typed ?? full?.database ?? (names.includes('default') ? undefined : names[0]) ?? 'default';
   const [name, setName] = useState('');
   const [moment, setMoment] = useState('');
   const restore = useMutation({
@@ -45,11 +53,15 @@ export function RestoreDialog({ start: { clusterId, full }, onClose }: Props): R
       )}
       <TextField
         label="Database in the backup"
-        hint="It may have been dropped since."
+        hint={
+          group === undefined
+            ? 'It may have been dropped since.'
+            : `It must have been in ${group} then, and may have moved or been dropped since.`
+        }
         list={namesId}
         required
         value={database}
-        onChange={setDatabase}
+        onChange={setTyped}
       />
       <datalist id={namesId}>
         {names.map((each) => (
