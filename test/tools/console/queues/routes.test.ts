@@ -44,3 +44,30 @@ test.each([
   expect([400, 413]).toContain(response.status);
   expect(await get('/api/queues')).toMatchObject({ queues: [] });
 });
+
+test('counts due, delayed and held messages apart, and says where it stopped counting', async () => {
+  const { get, send } = await open();
+  const later = { delayMs: 600_000 };
+  for (const message of [
+    {},
+    { orderingKey: 'a' },
+    { orderingKey: 'a' },
+    later,
+    { ...later, topic: 'later' },
+  ])
+    await send(message);
+  expect(await get('/api/queues')).toMatchObject({
+    queues: [
+      { due: 2, delayed: 1, held: 1, isExact: true },
+      { due: 0, delayed: 1, isExact: true },
+    ],
+  });
+  await Promise.all(
+    Array.from({ length: 40 }, async (_, at) => await send({ topic: `q${at % 20}` })),
+  );
+  const { queues } = (await get('/api/queues')) as { queues: unknown[] };
+  expect(queues.slice(-2)).toMatchObject([
+    { due: 2, delayed: 0, isExact: true },
+    { due: 1, delayed: 1, isExact: false },
+  ]);
+});

@@ -10,9 +10,9 @@ import type { ValueNode } from '../data/types.ts';
 import { describeValue } from '../data/value-tree.ts';
 import { invalidRequest } from '../errors.ts';
 import { readBody, readQuery } from '../input.ts';
-import type { Changed, Messages, Queues } from './types.ts';
+import { listQueues } from './counts.ts';
+import type { Changed, Messages } from './types.ts';
 
-const queuesMax = 500;
 const messagesMax = 50;
 const valueBounds = { characters: 10_000, depth: 20 };
 
@@ -45,7 +45,7 @@ const changeBody = v.object({
 export function queueRoutes(backend: Backend): Hono {
   const queuesOf = (c: Context): QueueCalls => backend.database(c.req.query('db')).queues;
   return new Hono()
-    .get('/', async (c) => c.json(await listQueues(queuesOf(c))))
+    .get('/', async (c) => c.json(await listQueues(queuesOf(c), backend.clock)))
     .get('/messages', async (c) =>
       c.json(await listMessages(queuesOf(c), readQuery(c, topicQuery).topic)),
     )
@@ -68,16 +68,6 @@ export function queueRoutes(backend: Backend): Hono {
       const count = await queuesOf(c).changeDeadLetters(body.change, body.topic, body.numbers);
       return c.json<Changed>({ count });
     });
-}
-
-async function listQueues(client: QueueCalls): Promise<Queues> {
-  const all = await client.stats(queuesMax + 1);
-  const queues = all
-    .slice(0, queuesMax)
-    .map(({ firstDueMs = null, hasConsumer = null, ...counts }) =>
-      Object.assign(counts, { firstDueMs, hasConsumer }),
-    );
-  return { queues, hasMore: all.length > queuesMax };
 }
 
 async function listMessages(client: QueueCalls, name: string): Promise<Messages> {

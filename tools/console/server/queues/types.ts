@@ -18,6 +18,11 @@ export type Queues = { readonly queues: readonly Queue[]; readonly hasMore: bool
 export type Queue = {
   readonly topic: string;
   readonly messages: number;
+  /** Includes those that are running. */
+  readonly due: number;
+  readonly delayed: number;
+  /** False if the count ended early, so that some of `delayed` may be due. */
+  readonly isExact: boolean;
   readonly held: number;
   readonly deadLetters: number;
   readonly firstDueMs: number | null;

@@ -83,6 +83,16 @@ function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactN
     },
     { header: 'Status', render: ({ hasConsumer }) => <ConsumerBadge hasConsumer={hasConsumer} /> },
     { header: 'Messages', numeric: true, render: ({ messages }) => formatCount(messages) },
+    {
+      header: 'Due',
+      numeric: true,
+      render: ({ due, isExact }) => `${isExact ? '' : '≥ '}${formatCount(due)}`,
+    },
+    {
+      header: 'Delayed',
+      numeric: true,
+      render: ({ delayed, isExact }) => `${isExact ? '' : '≤ '}${formatCount(delayed)}`,
+    },
     { header: 'Held', numeric: true, render: ({ held }) => formatCount(held) },
     { header: 'Oldest', numeric: true, render: ({ firstDueMs }) => describeAge(firstDueMs, nowMs) },
     {
