@@ -268,3 +268,20 @@ test('an index is verified, browsed and dropped, and a failed build links to its
   await page.getByRole('link', { name: '"a" / 1' }).click();
   await page.getByRole('heading', { name: '["users", 1]' }).waitFor();
 });
+
+test('formats JSON in a string, and an edit stores the same string', async () => {
+  const text = '{"id":9007199254740993, "id":"<b>x</b>","inner":"[1.10]"} ';
+  const { store, page, button, dialog } = await open('/data?key=cached', (seeded) =>
+    seeded.set(['cached'], v8(text)),
+  );
+  const value = page.getByRole('region', { name: 'Value' });
+  for (const line of ['id: 9007199254740993', 'id: "<b>x</b>"', '0: 1.10'])
+    await value.getByText(line).waitFor();
+  await expectAccessible(page);
+  await value.getByText('Show as stored').first().click();
+  await value.getByText(text).waitFor();
+  await button('Edit').click();
+  await button('Save').click();
+  await dialog.waitFor({ state: 'detached' });
+  expect(await store.get(['cached'])).toEqual(v8(text));
+});

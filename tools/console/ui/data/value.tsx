@@ -1,8 +1,9 @@
 /** A value on one line, and as a tree that renders only what is open. */
-import { Fragment, useState } from 'react';
+import { Fragment, useMemo, useState } from 'react';
 import type { ReactNode } from 'react';
 import type { ValueChild, ValueNode } from '../../server/data/types.ts';
-import { Button, formatCount, Icon } from '../components/index.ts';
+import { Badge, Button, formatCount, Icon } from '../components/index.ts';
+import { jsonTree } from './json-tree.ts';
 import { Quoted, Visible } from './text.tsx';
 
 const inline = { characters: 80, children: 8, bytes: 12, depth: 2 };
@@ -112,11 +113,12 @@ function TreeNode({ node, label, depth }: TreeNodeProps): ReactNode {
   const [choice, setChoice] = useState<boolean>();
   const isSmall = hex === '' && children.length <= openChildrenMax;
   const isOpen = choice ?? (depth === 0 || (depth === 1 && isSmall));
+  if (type === 'string') return <StringNode node={node} label={label} />;
   if (hex === '' && children.length === 0) {
     return (
       <div className="tree-leaf">
         {label}
-        {type === 'string' ? <LongText text={text} isCut={isCut} /> : <InlineValue node={node} />}
+        <InlineValue node={node} />
       </div>
     );
   }
@@ -139,6 +141,36 @@ function TreeNode({ node, label, depth }: TreeNodeProps): ReactNode {
   );
 }
 
+function StringNode({ node, label }: Omit<TreeNodeProps, 'depth'>): ReactNode {
+  const { text, isCut = false } = node;
+  const json = useMemo(() => (isCut ? undefined : jsonTree(text)), [text, isCut]);
+  const [isRaw, setIsRaw] = useState(false);
+  const raw = <LongText text={text} isCut={isCut} />;
+  if (json === undefined)
+    return (
+      <div className="tree-leaf">
+        {label}
+        {raw}
+      </div>
+    );
+  return (
+    <>
+      <div className="tree-leaf">
+        {label}
+        <span className="json-switch">
+          <Badge>JSON in a string</Badge>
+          <Button small variant="ghost" onClick={() => setIsRaw(!isRaw)}>
+            {isRaw ? 'Show formatted' : 'Show as stored'}
+          </Button>
+        </span>
+      </div>
+      <div className="tree-children">
+        {isRaw ? <div className="tree-leaf">{raw}</div> : <TreeNode node={json} depth={0} />}
+      </div>
+    </>
+  );
+}
+
 /** Returns how many of `total` units to show, and the button that shows more. */
 function useMore(total: number, unit: keyof typeof step): readonly [number, ReactNode] {
   const [count, setCount] = useState(step[unit]);
@@ -156,9 +188,10 @@ function Children({ list, depth }: { list: readonly ValueChild[]; depth: number 
   const [count, more] = useMore(list.length, 'children');
   return (
     <>
-      {list.slice(0, count).map((child) => (
+      {list.slice(0, count).map((child, at) => (
         <TreeNode
-          key={child.name}
+          // JSON may repeat a name.
+          key={`${at} ${child.name}`}
           node={child.value}
           label={<Label child={child} />}
           depth={depth}
