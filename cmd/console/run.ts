@@ -1,6 +1,6 @@
 /** `kvorum console`: opens the cluster or the directory, and serves the console until a signal stops it. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve as resolvePath } from 'node:path';
 import type { Command } from 'commander';
 import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { SystemRandom } from '../../base/system.ts';
@@ -88,8 +88,10 @@ async function openCluster(
     await readIdentities(identityFiles, io);
   }
   const backups = { source, identityFiles, caFile, environment: io.environment };
+  const trusted = caFile ?? io.environment['NODE_EXTRA_CA_CERTS'] ?? '';
+  const files = { backups, caFile: trusted === '' ? undefined : resolvePath(expandHome(trusted)) };
   return {
-    backend: connectToCluster({ endpoints, timeoutMs, database, token, tls, backups }, clock),
+    backend: connectToCluster({ endpoints, timeoutMs, database, token, tls, ...files }, clock),
   };
 }
 

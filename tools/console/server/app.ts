@@ -4,6 +4,7 @@ import type { Backend } from './backend.ts';
 import { backupRoutes } from './backups/routes.ts';
 import { catalogRoutes } from './catalog/routes.ts';
 import { clusterRoutes } from './cluster/routes.ts';
+import { connectRoutes } from './connect/routes.ts';
 import { dataRoutes } from './data/routes.ts';
 import { ApiError, describeFailure } from './errors.ts';
 import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
@@ -36,6 +37,7 @@ export function createApp(
     .route('/session', sessionRoutes(backend, { ...options, sessions }))
     .use(requireSession(sessions))
     .route('/cluster', clusterRoutes(backend, closing.signal))
+    .route('/connect', connectRoutes(backend))
     .route('/data', dataRoutes(backend))
     .route('/indexes', indexRoutes(backend))
     .route('/queues', queueRoutes(backend))

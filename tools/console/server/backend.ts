@@ -1,5 +1,5 @@
 /** How routes reach the cluster or the embedded node. Every call carries the console's one token, which no route sees. */
-import type { NodeStatus } from '../../../api/index.ts';
+import { kvMethods, type NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import {
   Channel,
@@ -34,6 +34,9 @@ export type Cluster = {
   readonly listGroups: ClusterClient['listGroupsAt'];
   /** Asks the one node at `endpoint`, which need not be among `endpoints`. */
   status(endpoint: string, timeoutMs: number): Promise<NodeStatus>;
+  httpPort(endpoint: string, timeoutMs: number): Promise<number>;
+  /** The absolute path of a private CA's certificate. */
+  readonly caFile: string | undefined;
   readonly backups: { readonly source: string | undefined; readonly run: BackupCommand };
 };
 
@@ -57,7 +60,10 @@ export type Backend = {
   close(): void;
 };
 
-type ClusterOptions = KvorumClientOptions & { readonly backups?: BackupSettings };
+type ClusterOptions = KvorumClientOptions & {
+  readonly backups?: BackupSettings;
+  readonly caFile?: string | undefined;
+};
 
 /** Connects to nothing until a route needs it, so the console starts while the cluster is unreachable. */
 export function connectToCluster(options: ClusterOptions, clock: Clock): Backend {
@@ -72,6 +78,10 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
   };
   const status: Cluster['status'] = (endpoint, timeoutMs) =>
     cluster.statusNow(endpoint, { timeoutMs, details: true });
+  const httpPort: Cluster['httpPort'] = async (endpoint, timeoutMs) => {
+    const node = new KvorumClient({ ...options, endpoints: [endpoint], timeoutMs }, deps);
+    return (await node.call(kvMethods.Identify, {}).finally(() => node.close())).httpPort;
+  };
   const backups = {
     source: options.backups?.source,
     run: backupCommand(options, options.backups ?? {}),
@@ -98,6 +108,8 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
       groups: cluster.groups,
       listGroups: async (group) => await cluster.listGroupsAt(group),
       status,
+      httpPort,
+      caFile: options.caFile,
       backups,
     }),
     close: () => {

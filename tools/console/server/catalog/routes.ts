@@ -6,7 +6,7 @@ import type { CatalogClient, TokenEntry } from '../../../../client/core/index.ts
 import { bestInformed, explainPlan } from '../../../doctor/index.ts';
 import { viewAllGroups } from '../all-groups.ts';
 import type { Backend } from '../backend.ts';
-import { pathOf, readPrefix } from '../data/keys.ts';
+import { describePart, partsOf, pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
 import { refuseReadOnly } from '../read-only.ts';
@@ -102,7 +102,7 @@ async function createToken(
     label,
     scope: isScoped ? { prefixes: prefixes.map(readPrefix), expiresMs } : undefined,
   });
-  return { id, token };
+  return { id, token, prefix: partsOf(readPrefix(prefixes[0] ?? '')).map(describePart) };
 }
 
 async function revokeToken(catalog: CatalogClient, id: string): Promise<void> {

@@ -10,6 +10,7 @@
  */
 import type { GroupsOverview } from '../../../../api/index.ts';
 import type { Quota, Usage } from '../../../../api/model/index.ts';
+import type { Part } from '../data/types.ts';
 
 export type Catalog = {
   readonly databases: readonly DatabaseInfo[];
@@ -54,4 +55,9 @@ export type TokenRequest = Pick<TokenInfo, 'kind' | 'database' | 'label'> & {
 };
 
 /** The cluster stores only a hash, so this is the one time that `token` is known. */
-export type CreatedToken = { readonly id: string; readonly token: string };
+export type CreatedToken = {
+  readonly id: string;
+  readonly token: string;
+  /** The first of its prefixes; empty for the whole database. */
+  readonly prefix: readonly Part[];
+};

@@ -1,4 +1,5 @@
 /** The databases of the cluster, and its tokens. */
+import './catalog.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
@@ -7,6 +8,8 @@ import { withQuery } from '../api/index.ts';
 import { Badge, Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
 import { formatBytes, formatCount, Notice, PageHeader, Table } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
+import { urlsOf, useAddresses } from '../connect/addresses.ts';
+import { ConnectDialog } from '../connect/connect.tsx';
 import { Visible } from '../data/text.tsx';
 import { DropDatabaseDialog, NewDatabaseDialog } from './database-dialogs.tsx';
 import { GroupCards, MoveDialog } from './groups.tsx';
@@ -16,9 +19,9 @@ import { useCatalog } from './use-catalog.ts';
 
 type Task =
   | { readonly kind: 'new database' }
-  | { readonly kind: 'new token'; readonly catalog: Catalog }
+  | { readonly kind: 'new token'; readonly catalog: Catalog; readonly initialDatabase?: string }
   | { readonly kind: 'drop'; readonly database: DatabaseInfo; readonly tokenCount: number }
-  | { readonly kind: 'quota' | 'move'; readonly database: DatabaseInfo }
+  | { readonly kind: 'connect' | 'quota' | 'move'; readonly database: DatabaseInfo }
   | { readonly kind: 'revoke'; readonly token: TokenInfo };
 
 type Props = { catalog: Catalog; onTask: (task: Task) => void };
@@ -50,6 +53,15 @@ export function CatalogPage(): ReactNode {
       </Loaded>
       {task?.kind === 'new database' && (
         <NewDatabaseDialog hasGroups={hasGroups} onClose={onClose} />
+      )}
+      {task?.kind === 'connect' && query.data && (
+        <ConnectDialog
+          {...task}
+          onNewToken={() =>
+            setTask({ kind: 'new token', catalog: query.data, initialDatabase: task.database.name })
+          }
+          onClose={onClose}
+        />
       )}
       {task?.kind === 'move' && <MoveDialog {...task} onClose={onClose} />}
       {task?.kind === 'drop' && <DropDatabaseDialog {...task} onClose={onClose} />}
@@ -101,16 +113,79 @@ function Size({ database: { usage, quota } }: { database: DatabaseInfo }): React
   );
 }
 
+function Name({
+  database: { name, id },
+  url,
+}: {
+  database: DatabaseInfo;
+  url: string | undefined;
+}): ReactNode {
+  return (
+    <>
+      <Link href={withQuery('/data', { db: name })} title={`Id ${id}`}>
+        {name}
+      </Link>
+      <div className="database-url truncate" title={url}>
+        {url ?? '…'}
+      </div>
+    </>
+  );
+}
+
+type ActionProps = Pick<Props, 'onTask'> & { database: DatabaseInfo; tokenCount: number };
+
+function Actions({ database, tokenCount, onTask }: ActionProps): ReactNode {
+  const { name, quota } = database;
+  const style = { small: true, variant: 'ghost' } as const;
+  return (
+    <div className="database-actions">
+      <Button
+        small
+        icon="link"
+        aria-label={`Connect to ${name}`}
+        onClick={() => onTask({ kind: 'connect', database })}
+      >
+        Connect
+      </Button>
+      {isInGroup(database) && (
+        <Button
+          {...style}
+          aria-label={`Move ${name}`}
+          onClick={() => onTask({ kind: 'move', database })}
+        >
+          Move
+        </Button>
+      )}
+      <Button
+        {...style}
+        disabled={!quota}
+        aria-label={`Limits of ${name}`}
+        onClick={() => onTask({ kind: 'quota', database })}
+      >
+        Limits
+      </Button>
+      <Button
+        {...style}
+        icon="trash"
+        disabled={name === 'default'}
+        aria-label={`Drop ${name}`}
+        onClick={() => onTask({ kind: 'drop', database, tokenCount })}
+      >
+        Drop
+      </Button>
+    </div>
+  );
+}
+
 function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode {
+  const addresses = useAddresses().data;
   const tokenCountOf = ({ name }: DatabaseInfo): number =>
     tokens.filter(({ database }) => database === name).length;
   const columns: Column<DatabaseInfo>[] = [
     {
       header: 'Name',
-      render: ({ name, id }) => (
-        <Link href={withQuery('/data', { db: name })} title={`Id ${id}`}>
-          {name}
-        </Link>
+      render: (database) => (
+        <Name database={database} url={addresses && urlsOf(database, addresses)[0]} />
       ),
     },
     ...(databases.some(isInGroup) ? [groupColumn] : []),
@@ -126,39 +201,7 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
       hideHeader: true,
       numeric: true,
       render: (database) => (
-        <>
-          {isInGroup(database) && (
-            <Button
-              small
-              variant="ghost"
-              aria-label={`Move ${database.name}`}
-              onClick={() => onTask({ kind: 'move', database })}
-            >
-              Move
-            </Button>
-          )}
-          {database.quota && (
-            <Button
-              small
-              variant="ghost"
-              aria-label={`Limits of ${database.name}`}
-              onClick={() => onTask({ kind: 'quota', database })}
-            >
-              Limits
-            </Button>
-          )}
-          {database.name !== 'default' && (
-            <Button
-              small
-              variant="ghost"
-              icon="trash"
-              aria-label={`Drop ${database.name}`}
-              onClick={() => onTask({ kind: 'drop', database, tokenCount: tokenCountOf(database) })}
-            >
-              Drop
-            </Button>
-          )}
-        </>
+        <Actions database={database} tokenCount={tokenCountOf(database)} onTask={onTask} />
       ),
     },
   ];
@@ -169,7 +212,9 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
   );
   return (
     <Card title="Databases" flush actions={create}>
-      <Table label="Databases" columns={columns} rows={databases} rowKey={({ id }) => id} />
+      <div className="database-list">
+        <Table label="Databases" columns={columns} rows={databases} rowKey={({ id }) => id} />
+      </div>
     </Card>
   );
 }

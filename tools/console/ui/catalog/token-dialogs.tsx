@@ -5,32 +5,46 @@ import type { Catalog, CreatedToken, TokenInfo, TokenKind } from '../../server/c
 import { api } from '../api/index.ts';
 import { Button, ConfirmDialog, Copyable, Dialog, Field, FormDialog } from '../components/index.ts';
 import { Notice, TextField, toast } from '../components/index.ts';
+import type { Destination } from '../connect/addresses.ts';
+import { Instructions } from '../connect/connect.tsx';
 import { useCatalogRefresh } from './use-catalog.ts';
 
 export const accessNames = { full: 'Read and write', readOnly: 'Read only', admin: 'Admin' };
 const kinds: readonly TokenKind[] = ['full', 'readOnly', 'admin'];
 
-type NewProps = { catalog: Catalog; onClose: () => void };
+type Created = CreatedToken & { kind: TokenKind; database: Destination };
+type NewProps = { catalog: Catalog; initialDatabase?: string; onClose: () => void };
 
-export function NewTokenDialog({ catalog, onClose }: NewProps): ReactNode {
+export function NewTokenDialog({
+  catalog,
+  initialDatabase = 'default',
+  onClose,
+}: NewProps): ReactNode {
   const [label, setLabel] = useState('');
   const [kind, setKind] = useState<TokenKind>('full');
-  const [database, setDatabase] = useState('default');
+  const [database, setDatabase] = useState(initialDatabase);
   const [prefixes, setPrefixes] = useState('');
   const [hours, setHours] = useState('');
   const create = useMutation({
-    mutationFn: async () =>
-      await api.post<CreatedToken>('/catalog/tokens', {
+    mutationFn: async (): Promise<Created> => {
+      const created = await api.post<CreatedToken>('/catalog/tokens', {
         kind,
         database,
         label,
         prefixes: prefixes.split('\n').filter((line) => line.trim() !== ''),
         expireInMs: Math.round(Number(hours) * 3_600_000),
-      }),
+      });
+      const name = kind === 'admin' ? 'default' : database;
+      return {
+        ...created,
+        kind,
+        database: catalog.databases.find((each) => each.name === name) ?? { name },
+      };
+    },
     onSettled: useCatalogRefresh(),
     gcTime: 0,
   });
-  if (create.data) return <CreatedDialog token={create.data.token} onClose={onClose} />;
+  if (create.data) return <CreatedDialog {...create.data} onClose={onClose} />;
   const isFirstAdmin = kind === 'admin' && !catalog.tokens.some((token) => token.kind === 'admin');
   return (
     <FormDialog title="New token" action="Create" submit={create} onClose={onClose}>
@@ -109,16 +123,32 @@ export function NewTokenDialog({ catalog, onClose }: NewProps): ReactNode {
   );
 }
 
-function CreatedDialog({ token, onClose }: { token: string; onClose: () => void }): ReactNode {
+function CreatedDialog({
+  token,
+  prefix,
+  kind,
+  database,
+  onClose,
+}: Created & { onClose: () => void }): ReactNode {
   return (
     <Dialog
       title="Token created"
+      wide
       guarded
       onClose={onClose}
       footer={<Button onClick={onClose}>Done</Button>}
     >
       <p>Copy it now. The cluster keeps only its hash, so it cannot be shown again.</p>
       <Copyable text={token} label="Copy token" />
+      {kind === 'admin' && (
+        <Notice tone="warning">
+          This token controls the whole cluster. Give an application a token of its own database.
+        </Notice>
+      )}
+      <Instructions
+        database={database}
+        access={{ token, prefix, isReadOnly: kind === 'readOnly' }}
+      />
     </Dialog>
   );
 }

@@ -7,7 +7,9 @@ import { useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
 import type { Part } from '../../server/data/types.ts';
+import { useSession } from '../api/index.ts';
 import { Badge, Button, EmptyState, Icon, Loaded, PageHeader } from '../components/index.ts';
+import { ConnectDialog } from '../connect/connect.tsx';
 import { CreateIndexDialog } from '../indexes/create-dialog.tsx';
 import { useIndexes } from '../indexes/use-indexes.ts';
 import { DatabaseSelect } from './database-select.tsx';
@@ -40,13 +42,14 @@ type Task =
       readonly prefix: string;
       readonly fields: readonly string[];
     }
-  | { readonly kind: 'import'; readonly db: Db }
+  | { readonly kind: 'connect' | 'import'; readonly db: Db }
   | { readonly kind: 'export' | 'delete'; readonly db: Db; readonly parts: readonly Part[] };
 
 export function DataPage(): ReactNode {
   const view = useView();
   const { db, prefix } = view;
   const isReadOnly = useIsReadOnly(db);
+  const session = useSession();
   const [task, setTask] = useState<Task>();
   const onClose = (): void => setTask(undefined);
   const create = (): void =>
@@ -66,6 +69,14 @@ export function DataPage(): ReactNode {
     <div className="data stack">
       <PageHeader title="Data" badge={badges}>
         <GoTo db={db} />
+        {session.target.kind === 'cluster' && (
+          <Button
+            icon="link"
+            onClick={() => setTask({ kind: 'connect', db: db ?? session.database ?? undefined })}
+          >
+            Connect
+          </Button>
+        )}
         <Button icon="upload" disabled={isReadOnly} onClick={() => setTask({ kind: 'import', db })}>
           Import
         </Button>
@@ -74,6 +85,9 @@ export function DataPage(): ReactNode {
         </Button>
       </PageHeader>
       <Browser key={db} view={view} isReadOnly={isReadOnly} onTask={setTask} />
+      {task?.kind === 'connect' && (
+        <ConnectDialog database={{ name: task.db }} isReadOnly={isReadOnly} onClose={onClose} />
+      )}
       {task?.kind === 'edit' && <Editor start={task} onClose={onClose} />}
       {task?.kind === 'index' && <CreateIndexDialog {...task} onClose={onClose} />}
       {task?.kind === 'import' && <ImportDialog db={task.db} onClose={onClose} />}

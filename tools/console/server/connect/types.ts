@@ -1,0 +1,13 @@
+/**
+ *   GET /api/connect   -> Addresses
+ */
+
+/** The HTTP ports of the nodes that respond, as origins such as `https://kv1.example:4512`. */
+export type Addresses = {
+  /** At least one. Each serves every database. */
+  readonly origins: readonly string[];
+  /** A group's own nodes serve its databases without a relay. */
+  readonly groups: readonly { readonly name: string; readonly origins: readonly string[] }[];
+  /** The file of the CA that the console was told to trust, if the nodes use TLS. */
+  readonly caFile: string | null;
+};

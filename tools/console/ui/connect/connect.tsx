@@ -1,0 +1,122 @@
+/** A database's URL, and how to open it from a program. */
+import './connect.css';
+import { useState } from 'react';
+import type { ReactNode } from 'react';
+import { useSession } from '../api/index.ts';
+import { Button, CopyButton, Dialog, Loaded, Notice } from '../components/index.ts';
+import { isNamedInUrl, urlsOf, useAddresses } from './addresses.ts';
+import type { Destination } from './addresses.ts';
+import { snippetsOf } from './snippets.ts';
+import type { Access, Snippet } from './snippets.ts';
+
+const placeholder = 'YOUR_TOKEN';
+
+type DialogProps = {
+  database: Destination;
+  isReadOnly?: boolean;
+  onNewToken?: () => void;
+  onClose: () => void;
+};
+
+export function ConnectDialog({
+  database,
+  isReadOnly = false,
+  onNewToken,
+  onClose,
+}: DialogProps): ReactNode {
+  const footer = (
+    <>
+      {onNewToken && (
+        <Button icon="plus" onClick={onNewToken}>
+          New token
+        </Button>
+      )}
+      <Button onClick={onClose}>Done</Button>
+    </>
+  );
+  return (
+    <Dialog
+      title={database.name === undefined ? 'Connect' : `Connect to ${database.name}`}
+      wide
+      onClose={onClose}
+      footer={footer}
+    >
+      <p>
+        Replace <code>{placeholder}</code> with a token of this database.
+        {!isNamedInUrl(database) &&
+          ' This URL opens the token’s own database, or the default one for an admin token.'}
+      </p>
+      <Instructions database={database} access={{ token: placeholder, isReadOnly, prefix: [] }} />
+    </Dialog>
+  );
+}
+
+export function Instructions({
+  database,
+  access,
+}: {
+  database: Destination;
+  access: Access;
+}): ReactNode {
+  const { version } = useSession();
+  return (
+    <Loaded query={useAddresses()}>
+      {(addresses) => {
+        const { caFile } = addresses;
+        const urls = urlsOf(database, addresses);
+        return (
+          <>
+            <Block title="URL" text={urls[0] ?? ''} />
+            <p className="muted">
+              If your program reaches the nodes through a proxy or a mapped port, use that host and
+              port.
+            </p>
+            {caFile !== null && (
+              <Notice title="Private CA.">
+                A program on another machine needs a copy of {caFile}.
+              </Notice>
+            )}
+            <Snippets snippets={snippetsOf({ ...access, urls, caFile, version })} />
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function Snippets({ snippets }: { snippets: readonly Snippet[] }): ReactNode {
+  const [chosen, setChosen] = useState(0);
+  const { blocks = {}, note } = snippets[chosen] ?? {};
+  return (
+    <>
+      <fieldset className="runtimes" aria-label="Runtime">
+        {snippets.map(({ runtime }, at) => (
+          <Button
+            key={runtime}
+            variant="ghost"
+            aria-pressed={at === chosen}
+            onClick={() => setChosen(at)}
+          >
+            {runtime}
+          </Button>
+        ))}
+      </fieldset>
+      {Object.entries(blocks).map(([title, lines]) => (
+        <Block key={title} title={title} text={lines.join('\n')} />
+      ))}
+      <p className="muted">{note}</p>
+    </>
+  );
+}
+
+function Block({ title, text }: { title: string; text: string }): ReactNode {
+  return (
+    <figure className="snippet" aria-label={title}>
+      <figcaption>
+        {title}
+        <CopyButton text={text} label={`Copy ${title}`} />
+      </figcaption>
+      <pre className="mono">{text}</pre>
+    </figure>
+  );
+}

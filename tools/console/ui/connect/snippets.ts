@@ -1,0 +1,141 @@
+/** A first program for each runtime. It does only what its token may do, and the token stays out of its source. */
+import type { Part } from '../../server/data/types.ts';
+import { keyLiteral } from '../data/text.tsx';
+import { pathOf } from '../data/view.ts';
+
+export type Access = {
+  readonly token: string;
+  readonly isReadOnly: boolean;
+  readonly prefix: readonly Part[];
+};
+type Settings = Access & {
+  readonly urls: readonly string[];
+  readonly caFile: string | null;
+  readonly version: string;
+};
+
+export type Snippet = {
+  readonly runtime: string;
+  /** The lines of each file or command, by its title. */
+  readonly blocks: Readonly<Record<string, readonly string[]>>;
+  readonly note: string;
+};
+
+const tokenVariable = 'DENO_KV_ACCESS_TOKEN';
+/** A name that no application uses, so that the example overwrites nothing. */
+const samplePart: Part = { type: 'string', text: 'kvorum-example', segment: 'kvorum-example' };
+
+export function snippetsOf(settings: Settings): readonly Snippet[] {
+  return [deno, node, worker, curl].map((write) => write(settings));
+}
+
+function deno(settings: Settings): Snippet {
+  return {
+    runtime: 'Deno',
+    blocks: {
+      'main.ts': [
+        `const kv = await Deno.openKv("${settings.urls[0]}");`,
+        ...calls(settings, 'console.log'),
+        'kv.close();',
+      ],
+      Shell: [
+        ...variables(settings, 'DENO_CERT'),
+        'deno run --allow-net --allow-env --unstable-kv main.ts',
+      ],
+    },
+    note: 'This needs no package. For queues, failover and exactly-once writes, add Kvorum’s preload (docs/guide/deno.md).',
+  };
+}
+
+function node(settings: Settings): Snippet {
+  return {
+    runtime: 'Node.js',
+    blocks: {
+      'main.mjs': [
+        'import { openKv } from "kvorum";',
+        '',
+        ...open(settings, 'process.env'),
+        ...calls(settings, 'console.log'),
+        'kv.close();',
+      ],
+      Shell: [...variables(settings, 'NODE_EXTRA_CA_CERTS'), 'node main.mjs'],
+    },
+    note: `The package is not on the npm registry. Install kvorum-${settings.version}.tgz, which “npm pack” writes in a checkout.`,
+  };
+}
+
+function worker(settings: Settings): Snippet {
+  const body = [...open(settings, 'env'), ...calls(settings, 'return Response.json')];
+  return {
+    runtime: 'Worker',
+    blocks: {
+      'worker.mjs': [
+        'import { openKv } from "kvorum-web";',
+        '',
+        'export default {',
+        '  async fetch(request, env) {',
+        ...body.map((line) => `    ${line}`),
+        '  },',
+        '};',
+      ],
+      '.dev.vars': [`${tokenVariable}=${settings.token}`],
+    },
+    note:
+      `The package is not on the npm registry. Install kvorum-web-${settings.version}.tgz, which “npm run pack:web” writes in a checkout. ` +
+      'A hosted worker needs the token as a secret, and a public address with a public certificate.',
+  };
+}
+
+function curl({ urls, caFile, token, isReadOnly, prefix }: Settings): Snippet {
+  const path = pathOf([...prefix, samplePart]);
+  // Other characters mean something in a URL's path, or to the shell.
+  const key = /^[\w/-]+$/.test(path) ? `/${path}` : `?key=${encodeURIComponent(path)}`;
+  const list = prefix.length === 0 ? '' : `prefix=${encodeURIComponent(pathOf(prefix))}&`;
+  const command = `curl${caFile === null ? '' : ` --cacert ${quote(caFile)}`} -H "$AUTH"`;
+  const requests = isReadOnly
+    ? [`${command} "$KV/list?${list}limit=10"`]
+    : [`${command} -X PUT "$KV/keys${key}" -d '"hello"'`, `${command} "$KV/keys${key}"`];
+  return {
+    runtime: 'curl',
+    blocks: {
+      Shell: [
+        `KV=${quote(`${urls[0]}/v2/json`)}`,
+        `AUTH=${quote(`Authorization: Bearer ${token}`)}`,
+        ...requests,
+      ],
+    },
+    note: '$KV/openapi.json describes every route.',
+  };
+}
+
+function open({ urls }: Settings, environment: string): readonly string[] {
+  const endpoints =
+    urls.length === 1
+      ? [`  endpoints: ["${urls[0]}"],`]
+      : ['  endpoints: [', ...urls.map((url) => `    "${url}",`), '  ],'];
+  return [
+    'const kv = await openKv({',
+    ...endpoints,
+    `  token: ${environment}.${tokenVariable},`,
+    '});',
+  ];
+}
+
+function calls({ isReadOnly, prefix }: Access, show: string): readonly string[] {
+  return [
+    `const key = ${keyLiteral([...prefix, samplePart])};`,
+    ...(isReadOnly ? [] : ['await kv.set(key, "hello");']),
+    `${show}((await kv.get(key)).value);`,
+  ];
+}
+
+function variables({ token, caFile }: Settings, caVariable: string): readonly string[] {
+  return [
+    `export ${tokenVariable}=${token}`,
+    ...(caFile === null ? [] : [`export ${caVariable}=${quote(caFile)}`]),
+  ];
+}
+
+function quote(word: string): string {
+  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
