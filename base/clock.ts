@@ -22,6 +22,25 @@ export interface Clock {
   soon(callback: () => void, isUrgent?: boolean): void;
 }
 
+/** The time of a database in memory, as its client sees it. */
+export interface TestTime {
+  now(): WallMs;
+  /** Implements `Kv.advanceTime`. `timeoutMs` limits the deliveries at each due time. */
+  advance(ms: number, timeoutMs: number): Promise<void>;
+  /** Reports that a consumer got a message. `handled` resolves when its handler ends, and must not reject. */
+  onDelivery(handled?: Promise<unknown>): void;
+}
+
+/** Returns `clock` with another wall time. */
+export function withWall(clock: Clock, wall: () => WallMs): Clock {
+  return {
+    monotonic: () => clock.monotonic(),
+    wall,
+    after: (delayMs, callback) => clock.after(delayMs, callback),
+    soon: (callback, isUrgent) => clock.soon(callback, isUrgent),
+  };
+}
+
 /** Resolves after at least `delayMs`. Cannot be cancelled. */
 export async function pause(clock: Clock, delayMs: number): Promise<void> {
   await new Promise<void>((resolve) => {

@@ -1,14 +1,42 @@
-/** The only code that uses the real clock and real randomness (T-1). */
+/** With real-time.ts, the only code that uses the real clock and real randomness (T-1). */
 import { performance } from 'node:perf_hooks';
-import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers';
+import * as timers from 'node:timers';
 import { asMonotonicMs, asWallMs } from './brand.ts';
 import type { MonotonicMs, WallMs } from './brand.ts';
 import type { Clock, Timer } from './clock.ts';
 import type { Random } from './random.ts';
+import {
+  afterMessage,
+  isFakeTimer,
+  microtask,
+  realMonotonic,
+  realTimers,
+  realWall,
+} from './real-time.ts';
 
 /** The longest delay that setTimeout accepts; a longer one fires at once. */
 const delayMsMax = 2 ** 31 - 1;
-const settled = Promise.resolve();
+const { clearTimeout, setTimeout } = realTimers(timers);
+const setImmediate: (callback: () => void) => unknown = isFakeTimer(timers.setImmediate)
+  ? substituteImmediate()
+  : timers.setImmediate;
+const monotonic = realMonotonic(performance);
+const wall = realWall();
+
+/** Replaces `process.nextTick`, which Jest fakes. */
+export const nextTick: (task: () => void) => void =
+  process.nextTick.name === 'nextTick' && !isFakeTimer(process.nextTick)
+    ? process.nextTick.bind(process)
+    : microtask;
+
+/** The callbacks of a turn share one message, which keeps their order. */
+function substituteImmediate(): (callback: () => void) => void {
+  const waiting: (() => void)[] = [];
+  return (callback) => {
+    if (waiting.push(callback) === 1)
+      afterMessage(() => waiting.splice(0).forEach((due) => microtask(due)));
+  };
+}
 
 export class SystemClock implements Clock {
   readonly #isBackground: boolean;
@@ -38,16 +66,36 @@ export class SystemClock implements Clock {
   }
 
   soon(callback: () => void, isUrgent = false): void {
-    // oxlint-disable-next-line promise/no-callback-in-promise -- `queueMicrotask` makes an async resource for each.
-    if (isUrgent) void settled.then(callback);
+    if (isUrgent) microtask(callback);
     else setImmediate(callback);
   }
+}
+
+/** The background clock of `openKv`. It ignores a fake `Date` or `performance`, whose jumps would fail calls in flight. */
+export class ClientClock extends SystemClock {
+  constructor() {
+    super({ isBackground: true });
+  }
+
+  override monotonic(): MonotonicMs {
+    return asMonotonicMs(monotonic());
+  }
+
+  override wall(): WallMs {
+    return asWallMs(wall());
+  }
+
+  /** The wall time that the program sees, which may be fake. A fake can return anything. */
+  readonly date = (): WallMs => asWallMs(Math.max(0, Math.floor(Date.now()) || 0));
 }
 
 /** Keeps the process alive while it awaits work whose timers and sockets are all unref'd. */
 export class ProcessHold {
   #awaitedCount = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: unknown;
+  readonly #renew = (): void => {
+    this.#timer = setTimeout(this.#renew, delayMsMax);
+  };
 
   async until<T>(work: Promise<T>): Promise<T> {
     this.take();
@@ -60,13 +108,13 @@ export class ProcessHold {
 
   /** Each `take` must be paired with one `release`. */
   take(): void {
-    if (this.#awaitedCount === 0) this.#timer = setInterval(() => undefined, delayMsMax);
+    if (this.#awaitedCount === 0) this.#renew();
     this.#awaitedCount += 1;
   }
 
   release(): void {
     this.#awaitedCount -= 1;
-    if (this.#awaitedCount === 0) clearInterval(this.#timer);
+    if (this.#awaitedCount === 0) clearTimeout(this.#timer);
   }
 }
 

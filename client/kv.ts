@@ -21,8 +21,8 @@ import {
   toEntryMaybe,
   toKeyEntry,
 } from './internal/entries.ts';
-import { planExpiry } from './internal/expiry.ts';
 import { badArgument, commitVersionstampPart, encodeReadKey, checkKeys } from './internal/keys.ts';
+import { checkCount, planExpiry } from './internal/expiry.ts';
 import { checkArguments } from './internal/signatures.ts';
 import type { Scope } from './internal/arguments.ts';
 import { checkPositive, KvListIterator, rangeOf } from './list-iterator.ts';
@@ -447,6 +447,21 @@ export class Kv {
   seenVersionstamp(): string {
     checkArguments('kv.seenVersionstamp', arguments, this.#scope);
     return formatVersionstamp(this.#calls.client.seenVersionstamp);
+  }
+
+  /**
+   * For tests: moves the time of a `:memory:` database forward, but not `Date`. When it resolves, entries have expired,
+   * and listeners have handled the messages, retries and ticks that fell due. With 0, it only waits for what is due.
+   *
+   * @throws TypeError for any other database.
+   */
+  async advanceTime(ms: number): Promise<void> {
+    checkArguments('kv.advanceTime', arguments, this.#scope);
+    checkCount('The milliseconds of advanceTime', ms);
+    const { time } = this.#calls;
+    if (time === undefined)
+      throw new TypeError("advanceTime needs a database from openKv(':memory:') of 'kvorum'");
+    await this.#calls.run(() => time.advance(ms, this.#calls.timeoutOf({})), undefined);
   }
 
   /** Closes the database: pending calls reject and watches end. Throws `BadResource` if it is already closed. */

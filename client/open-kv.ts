@@ -3,8 +3,9 @@
  * the process running only while a call is pending.
  */
 import { claimMsMax, claimMsMin } from '../api/queue-limits.ts';
+import { withWall, type TestTime } from '../base/clock.ts';
 import { grpcCodes } from '../base/error-codes.ts';
-import { ProcessHold, SystemClock, SystemRandom } from '../base/system.ts';
+import { ClientClock, ProcessHold, SystemRandom } from '../base/system.ts';
 import { Calls } from './internal/calls.ts';
 import type { Kv } from './kv.ts';
 import { headerValue } from './core/header-value.ts';
@@ -41,7 +42,8 @@ type ConnectDeps = {
   readonly pin?: ClusterPin;
   /** The time limit for reaching a node. Default: that of a call. */
   readonly openMs?: number;
-  /** These two are for an embedded node. */
+  /** These three are for an embedded node. */
+  readonly time?: TestTime | undefined;
   readonly openChannel?: (endpoint: string) => Channel;
   readonly closeNode?: (last: Promise<void>) => Promise<void>;
 };
@@ -192,14 +194,14 @@ function tokenSourceOf({
   timeoutMs = timeoutMsDefault,
 }: ConnectOptions): TokenSource | undefined {
   if (typeof token !== 'function') return undefined;
-  return new TokenSource(token, { clock: new SystemClock({ isBackground: true }), timeoutMs });
+  return new TokenSource(token, { clock: new ClientClock(), timeoutMs });
 }
 
 async function findRouteWith(
   token: TokenSource | string | undefined,
   options: RouteOptions,
 ): Promise<Route | NoRoute> {
-  const clock = new SystemClock({ isBackground: true });
+  const clock = new ClientClock();
   if (typeof token !== 'object') return await findRoute({ ...options, token }, clock);
   const use = new TokenUse(token);
   for (;;) {
@@ -236,8 +238,8 @@ async function openDirectory(
 ): Promise<Kv> {
   // Imported lazily, so that a client of a cluster loads no server code.
   const { isDataDirectory, openEmbeddedNode, openMemoryNode } = await import('../node/index.ts');
-  const clock = new SystemClock({ isBackground: true });
-  const deps = { clock, random: new SystemRandom(), log };
+  const clock = new ClientClock();
+  const deps = { clock: withWall(clock, clock.date), random: new SystemRandom(), log };
   // In version 0.1.0, `{ path: ':memory:' }` created a directory, whose data must stay reachable.
   const inMemory = given === memoryPath || (path === memoryPath && !isDataDirectory(path));
   const node = await (inMemory ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
@@ -250,6 +252,7 @@ async function openDirectory(
         hold,
         openChannel: (endpoint) => new Channel(endpoint, {}, { clock, dial }),
         closeNode: node.close,
+        time: node.time,
       },
     );
   } catch (error) {
@@ -269,7 +272,7 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   const { endpoints, timeoutMs = timeoutMsDefault, monotonic = true } = target;
   const token = fixedToken(target.token);
   const options = { ...target, token, timeoutMs, monotonic, isBackground: true };
-  const clock = new SystemClock({ isBackground: true });
+  const clock = new ClientClock();
   // Through a proxy that buffers requests, the check below would only time out.
   const opening = { isOver: false, isWebServer: false };
   const onWebServer = (): void => {

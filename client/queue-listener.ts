@@ -72,7 +72,7 @@ export function within(name: string, value: number, min: number, max: number): n
 
 /** Resolves once `signal` has aborted and all handlers have finished or outlasted `graceMs`. */
 export async function listenToQueue<T>(
-  { client, clock, codec }: Calls,
+  { client, clock, codec, time }: Calls,
   params: {
     readonly handler: KvQueueHandler<T>;
     readonly options: ListenerOptions;
@@ -100,7 +100,9 @@ export async function listenToQueue<T>(
       handle: (message, delivery) =>
         new Promise((settle) => {
           running.add(settle);
-          void runHandler(codec, handler, message, (on) => begin(delivery, on)).then((outcome) => {
+          const handled = runHandler(codec, handler, message, (on) => begin(delivery, on));
+          time?.onDelivery(handled);
+          void handled.then((outcome) => {
             running.delete(settle);
             settle(outcome);
           });

@@ -178,6 +178,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
   }
 
   #onArrived(arrived: Arrived): void {
+    this.#calls.time?.onDelivery();
     this.#held.add(arrived);
     const [first] = this.#waiting;
     if (first !== undefined) {

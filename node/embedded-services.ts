@@ -2,6 +2,7 @@
  * A single-node cluster without listeners, whose services a client in the same process calls directly. A fatal error
  * stops the node, never the process.
  */
+import type { TestTime } from '../base/clock.ts';
 import { reasonOf } from '../base/errors.ts';
 import type { WriteOutcome } from '../base/errors.ts';
 import type { LogFields, Logger } from '../base/logger.ts';
@@ -11,8 +12,8 @@ import { NodeEndedError } from '../api/index.ts';
 import type { ClientConnection } from '../net/index.ts';
 import { isStateDamage } from '../storage/index.ts';
 import { latestClusterVersion } from '../api/model/index.ts';
-import { startNode } from './node.ts';
-import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
+import { startNode, type NodeParts } from './node.ts';
+import type { NodePorts, NodeSettings } from './ports.ts';
 
 /**
  * The defaults of `kvorum start --name n1`, so that a server can use the directory later. Nothing listens on these
@@ -47,6 +48,8 @@ export type EmbeddedLog = (
 ) => void;
 
 export type EmbeddedNode = {
+  /** Only a node in memory has one. */
+  readonly time?: TestTime;
   /** Connects to the node's services. After a fatal error every call fails with NODE_ENDED. */
   readonly connect: () => ClientConnection;
   /**
@@ -62,11 +65,13 @@ type ServicesDeps = Pick<
 > & {
   /** Called once after a fatal error. It must close `opened`. */
   readonly end: (cause: unknown) => void;
+  /** See `InProcessServerDeps`. */
+  readonly whenReady?: () => Promise<void> | undefined;
 };
 
 type Services = {
   readonly server: InProcessServer;
-  readonly parts: CoreParts;
+  readonly parts: NodeParts;
   /** Throws `NodeEndedError` after a fatal error. */
   readonly requireRunning: () => void;
   readonly onFatal: (cause: unknown) => void;
@@ -106,7 +111,7 @@ export async function startServices(
     clock,
     onBug: onFatal,
   });
-  server = new InProcessServer({ clock, handlers: services.handlers });
+  server = new InProcessServer({ clock, handlers: services.handlers, whenReady: deps.whenReady });
   const requireRunning = (): void => {
     if (failure !== undefined) throw failure('not-applied');
   };

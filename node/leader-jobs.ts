@@ -25,6 +25,8 @@ export type LeaderJobs = Required<Job> & {
   readonly backup: ContinuousBackup;
   /** Call last, so that the sweeps are closed first: an embedded node finishes them, which takes all its parts. */
   readonly startSweeps: () => void;
+  /** See `Sweepers`. */
+  readonly sweepDue: () => Promise<void>;
 };
 
 export function startLeaderJobs(
@@ -85,6 +87,7 @@ export function startLeaderJobs(
     backup,
     onEvent: (event) => jobs.forEach((job) => job.onEvent(event)),
     close: async () => void (await Promise.all(jobs.map(async (job) => await job.close?.()))),
+    sweepDue: async () => await sweepers?.sweepDue(),
     startSweeps: () => {
       sweepers = startSweepers(stores.stateMachine, {
         ...deps,

@@ -4,16 +4,11 @@
  * requests.
  */
 import type { WallMs } from '../base/brand.ts';
-import type { Clock } from '../base/clock.ts';
+import { withWall, type Clock } from '../base/clock.ts';
 
 export function logClock(clock: Clock, state: { readonly now: WallMs }): Clock {
-  return {
-    monotonic: () => clock.monotonic(),
-    wall: () => {
-      const own = clock.wall();
-      return own > state.now ? own : state.now;
-    },
-    after: (delayMs, callback) => clock.after(delayMs, callback),
-    soon: (callback, isUrgent) => clock.soon(callback, isUrgent),
-  };
+  return withWall(clock, () => {
+    const own = clock.wall();
+    return own > state.now ? own : state.now;
+  });
 }

@@ -1,11 +1,14 @@
 /** An embedded node whose log and state are in memory. It is the same node as any other, so it has the whole API. */
+import { latestClusterVersion } from '../api/model/index.ts';
+import { pause } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
 import { MemoryDisk, MemoryEngine } from '../storage/index.ts';
 import { DataDirectory } from './data-directory.ts';
 import { systemStats } from './disk-usage.ts';
 import type { EmbeddedDeps } from './embedded.ts';
 import { loggerOf, self, startServices } from './embedded-services.ts';
-import type { EmbeddedNode } from './embedded-services.ts';
+import type { EmbeddedLog, EmbeddedNode } from './embedded-services.ts';
+import { MemoryTime } from './memory-time.ts';
 import { OpenResources } from './open-resources.ts';
 import type { NodeSettings } from './ports.ts';
 
@@ -19,12 +22,20 @@ const settings: Partial<NodeSettings> = {
   },
 };
 
+/** This node's clock is meant to jump, so that deserves no warning. */
+function withoutJumps(log: EmbeddedLog): EmbeddedLog {
+  return (level, message, fields) => {
+    if (!('jumpMs' in fields)) log(level, message, fields);
+  };
+}
+
 /** Opens a new, empty node that nothing else can reach. */
 export async function openMemoryNode(deps: Omit<EmbeddedDeps, 'disk'>): Promise<EmbeddedNode> {
-  const { clock, random, log } = deps;
-  const logger = log === undefined ? silentLogger : loggerOf(log);
+  const { random, log } = deps;
+  const time = new MemoryTime(deps.clock);
+  const logger = log === undefined ? silentLogger : loggerOf(withoutJumps(log));
   const opened = new OpenResources();
-  const shared = { clock, random, logger, opened, disk: new MemoryDisk() };
+  const shared = { clock: time.clock, random, logger, opened, disk: new MemoryDisk() };
   let closed: Promise<void> | undefined;
   const stop = async (last: Promise<void> | undefined): Promise<void> => {
     await last;
@@ -39,8 +50,17 @@ export async function openMemoryNode(deps: Omit<EmbeddedDeps, 'disk'>): Promise<
     );
     const stats = { ...systemStats, directoryBytes: () => Promise.resolve(0) };
     const end = (): void => void close();
-    const { server } = await startServices(settings, { ...shared, dataDir, stats, end });
-    return { connect: () => server.connect(), close };
+    const whenReady = (): Promise<void> | undefined => time.follow();
+    const ports = { ...shared, dataDir, stats, end, whenReady };
+    const { server, parts, onFatal, requireRunning } = await startServices(settings, ports);
+    // The node's own first entries must not set log time.
+    while (parts.clusterVersion() < latestClusterVersion) {
+      await pause(deps.clock, 0);
+      requireRunning();
+    }
+    opened.add(() => time.stop());
+    time.start(parts, onFatal);
+    return { connect: () => server.connect(), close, time };
   } catch (error) {
     await close();
     throw error;

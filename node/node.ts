@@ -71,6 +71,7 @@ export type NodeParts = CoreParts & {
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
   readonly scrub: ScrubPort;
+  readonly sweepDue: LeaderJobs['sweepDue'];
   /** The reads that this node has served and not yet added to the cluster's total. */
   readonly unreportedReads: (database: number) => number;
   /** The requests that this node has refused for a limit on rate. */
@@ -371,6 +372,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     backup,
     compaction: diskCare.compaction,
     scrub,
+    sweepDue: jobs.sweepDue,
     isSalvaged: dataDir.isSalvaged,
     unreportedReads: (database) => gateway.reads.unreported.get(database) ?? 0,
     refusedCount: (database) => gateway.refusedCount(database),

@@ -1,5 +1,5 @@
 /** Runs the reads and commits of a `Kv`: applies timeouts and signals, and maps failures to Deno KV's errors. */
-import type { Clock } from '../../base/clock.ts';
+import { withWall, type Clock, type TestTime } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import type { Random } from '../../base/random.ts';
 import { isError } from '../../base/realms.ts';
@@ -34,6 +34,8 @@ export type CallsDeps = {
   readonly shareSignal?: (signal: AbortSignal) => void;
   /** Keeps the process alive while calls are pending. */
   readonly hold?: { until<T>(work: Promise<T>): Promise<T>; take(): void; release(): void };
+  /** Only a database in memory has one. */
+  readonly time?: TestTime | undefined;
   /** Stops the embedded node after `last` resolves. Neither promise may reject. */
   readonly closeNode?: (last: Promise<void>) => Promise<void>;
 };
@@ -68,6 +70,7 @@ export class Calls {
   readonly codec: ValueCodec;
   readonly clock: Clock;
   readonly random: Random;
+  readonly time: TestTime | undefined;
   readonly #timeoutMs: number;
   readonly sender: Sender;
   readonly scope: Scope;
@@ -88,7 +91,10 @@ export class Calls {
     this.scope = { strict: options.strict, database: options.database };
     this.codec = deps.codec;
     this.client = deps.client;
-    this.clock = deps.clock;
+    const { clock, time } = deps;
+    this.time = time;
+    // Sessions, and the entries that a transaction has set, expire in the database's time.
+    this.clock = time === undefined ? clock : withWall(clock, () => time.now());
     this.random = deps.random;
     this.sender = deps.sender(this);
   }

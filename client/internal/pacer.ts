@@ -4,6 +4,7 @@
  * that a call that has started completes within about a second.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
+import { microtask } from '../../base/real-time.ts';
 import { notApplied, type KvorumCallError } from '../core/errors.ts';
 
 /** The maximum is what a node reads ahead on one stream. */
@@ -52,7 +53,7 @@ export class Pacer {
     if (this.#queue.size >= waitingMax) return Promise.reject(tooMany());
     if (this.#queue.size === 0) {
       // The timeout starts at the end of this tick: starting very many calls can take longer than the timeout.
-      queueMicrotask(() => {
+      microtask(() => {
         this.#progressAt = this.#clock.monotonic();
       });
     }

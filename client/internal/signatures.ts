@@ -187,6 +187,7 @@ const signatures = {
   'kv.verifyIndex': own([null, call]),
   'kv.dropIndex': own([null, call], lostCondition),
   'kv.transaction': own([null, call]),
+  'kv.advanceTime': own([null]),
   'kv.seenVersionstamp': own([]),
 
   'atomic.sum': fromDeno(null, null),

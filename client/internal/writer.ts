@@ -3,6 +3,7 @@
  * few, so a busy program opens many. Idle sessions are left to expire.
  */
 import { pause } from '../../base/clock.ts';
+import { microtask } from '../../base/real-time.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { isError } from '../../base/realms.ts';
 import { BadResource } from '../errors.ts';
@@ -151,7 +152,7 @@ export class Writer {
     if (this.#queue.size >= waitingMax) throw tooMany();
     if (this.#queue.size === 0) {
       // The timeout starts at the end of this tick: starting very many commits can take longer than the timeout.
-      queueMicrotask(() => {
+      microtask(() => {
         this.#progressAt = this.#clock.monotonic();
       });
     }

@@ -1,7 +1,7 @@
 /** What a `Kv` takes from Node.js, Deno or Bun. */
 import { setMaxListeners } from 'node:events';
 import { deserializeOrThrow, serialize } from '../../api/values/index.ts';
-import { SystemRandom } from '../../base/system.ts';
+import { nextTick, SystemRandom } from '../../base/system.ts';
 import { awaitingConsumers } from '../consumer-thread/client.ts';
 import type { CallsDeps } from '../internal/calls.ts';
 import { deno } from '../internal/deno-runtime.ts';
@@ -38,6 +38,6 @@ export const nativeRuntime: Required<
       ? { serialize, deserialize: (bytes) => deserializeOrThrow(bytes, toBuffer) }
       : { serialize: serializeV8, deserialize: deserializeV8 },
   random: new SystemRandom(),
-  sender: (calls) => awaitingConsumers(sessionSender(calls, (task) => process.nextTick(task))),
+  sender: (calls) => awaitingConsumers(sessionSender(calls, nextTick)),
   shareSignal: (signal) => setMaxListeners(0, signal),
 };

@@ -1,4 +1,5 @@
 import type { KvListenOptions } from '../types.ts';
+import { microtask } from '../../base/real-time.ts';
 
 /** Topics remembered, of each kind. */
 const topicsMax = 1000;
@@ -24,7 +25,7 @@ export class TopicWarning {
     if (this.#listened.size < topicsMax) this.#listened.add(topic);
     this.#unheard.delete(topic);
     // Deferred, because the listeners for the topics may follow at once.
-    queueMicrotask(() => this.#check());
+    microtask(() => this.#check());
   }
 
   onEnqueue(topic = ''): void {

@@ -4,6 +4,7 @@
  * requests wait here, and fail as not applied if they time out.
  */
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
+import { nextTick } from '../../base/system.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import type { CallEnd, ClientConnection, Field, RequestStream } from '../../net/index.ts';
@@ -163,7 +164,7 @@ export class Pipeline {
       else if (!this.#isFlushDue) {
         this.#isFlushDue = true;
         // Flush after all the requests of this tick.
-        process.nextTick(this.#flushNow);
+        nextTick(this.#flushNow);
       }
     });
   }

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { sliceOf } from '../../base/bytes.ts';
+import { microtask } from '../../base/real-time.ts';
 import type { Call } from './call.ts';
 import {
   errorCode,
@@ -240,7 +241,7 @@ export class ClientOutput {
   #scheduleFlush(): void {
     if (this.#flushIsDue) return;
     this.#flushIsDue = true;
-    queueMicrotask(() => {
+    microtask(() => {
       this.#flushIsDue = false;
       this.flush();
     });

@@ -6,6 +6,7 @@
 import { lookup } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
+import { nextTick } from '../../base/system.ts';
 import { startTimeout } from '../../base/timeouts.ts';
 
 type Callback = Parameters<LookupFunction>[2];
@@ -33,7 +34,8 @@ export class NameLookups {
       const last = this.#last.get(key);
       if (last?.isLate === true) {
         last.isLate = false;
-        process.nextTick(callback, ...last.result);
+        const { result } = last;
+        nextTick(() => callback(...result));
         return;
       }
       const others = this.#waiters.get(key);

@@ -24,6 +24,8 @@ const unreadBytesMax = 1024 * 1024;
 export type InProcessServerDeps = {
   readonly clock: Clock;
   readonly handlers: ReadonlyMap<string, MethodHandler>;
+  /** Called for each message of a request, which waits for the promise if there is one. It must not reject. */
+  readonly whenReady?: (() => Promise<void> | undefined) | undefined;
 };
 
 export class InProcessServer {
@@ -80,11 +82,15 @@ export class InProcessServer {
     client: CallHandler,
     options: { readonly timeoutMs: number | undefined; readonly onClosed: () => void },
   ): InProcessCall {
-    const { clock, handlers } = this.#deps;
+    const { clock, handlers, whenReady } = this.#deps;
     const failure = this.#failure && toCallFailure(this.#failure('not-applied'));
     const handler = failure === undefined ? handlers.get(path) : refusing(failure);
     const unknown = { code: grpcCodes.UNIMPLEMENTED, message: `there is no method ${path}` };
-    return new InProcessCall(handler ?? refusing(unknown), client, { ...options, clock });
+    return new InProcessCall(handler ?? refusing(unknown), client, {
+      ...options,
+      clock,
+      whenReady,
+    });
   }
 }
 
@@ -130,6 +136,7 @@ class InProcessCall implements ServerCall {
     client: CallHandler,
     options: {
       readonly clock: Clock;
+      readonly whenReady: InProcessServerDeps['whenReady'];
       readonly timeoutMs: number | undefined;
       readonly onClosed: () => void;
     },
@@ -139,7 +146,7 @@ class InProcessCall implements ServerCall {
     this.timeoutMs = options.timeoutMs;
     this.#onClosed = options.onClosed;
     const sink = handler.kind === 'stream' ? handler.open(this) : this.#single(handler);
-    this.request = this.#requestTo(sink);
+    this.request = this.#requestTo(sink, options.whenReady);
   }
 
   get isCancelled(): boolean {
@@ -215,7 +222,7 @@ class InProcessCall implements ServerCall {
   }
 
   /** Delivers messages to the sink in order, each after it has finished with the previous one. */
-  #requestTo(sink: RequestSink): RequestStream {
+  #requestTo(sink: RequestSink, whenReady: InProcessServerDeps['whenReady']): RequestStream {
     const unread: (() => Promise<void> | undefined)[] = [];
     let isBusy = false;
     const drain = (): void => {
@@ -231,6 +238,8 @@ class InProcessCall implements ServerCall {
       }
     };
     const pass = (act: () => Promise<void> | undefined): void => {
+      const ready = whenReady?.();
+      if (ready !== undefined) unread.push(() => ready);
       unread.push(act);
       drain();
     };

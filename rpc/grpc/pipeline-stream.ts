@@ -6,6 +6,7 @@
  * further request, and the client's data waits in the HTTP/2 window, so its cost is bounded whatever the client does.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
+import { nextTick } from '../../base/system.ts';
 import type { FairShare, Party } from '../../base/fair-share.ts';
 import { isPromise } from '../../base/realms.ts';
 import {
@@ -267,7 +268,7 @@ export class PipelineStream implements RequestSink {
     }
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
-    process.nextTick(() => {
+    nextTick(() => {
       this.#isFlushDue = false;
       this.#flush();
       this.#startRequests();

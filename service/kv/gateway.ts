@@ -3,6 +3,7 @@
  * get a ticket from the leader lease, a read lease or ReadIndex.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
+import { microtask } from '../../base/real-time.ts';
 import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
@@ -289,7 +290,7 @@ export class RequestGateway implements Gateway {
       this.#leaderWaiters.wake();
     }
     // The next leader decides on the waiting writes, and later writes must not overtake them on the way there.
-    if (kind === 'roleChanged' && !this.#leads) queueMicrotask(() => this.#flush());
+    if (kind === 'roleChanged' && !this.#leads) microtask(() => this.#flush());
   }
 
   /** Fails every pending request: as not applied where that is proven, otherwise as unknown. Idempotent. */

@@ -73,6 +73,8 @@ type Claim = Delivery & {
   consumer: Consumer | undefined;
   /** The expiry, in `#leaseTime`. */
   until: number;
+  /** The expiry in wall time, for `onTimeJump`. */
+  untilWallMs: number;
   /** What the dead letter says if the claim is forfeited. */
   error: string;
   /** The message has reached the client, so only the lease or the consumer ends the claim. */
@@ -245,6 +247,25 @@ export class Dispatcher {
       queue.feed.onChanged(change);
       this.#serveSoon(queue);
     }
+  }
+
+  /** Call when a test has moved wall time. Connected consumers keep their claims, since they would have renewed them. */
+  onTimeJump(): void {
+    const now = this.#deps.clock.wall();
+    this.#forfeit(this.#orphanedClaims().filter(({ untilWallMs }) => untilWallMs <= now));
+    for (const { feed } of this.#queues.values()) feed.wake();
+  }
+
+  /** Returns the first wall time after `afterMs` at which `onTimeJump` would have an effect, or Infinity. */
+  nextDueMs(afterMs: number): number {
+    return [
+      ...[...this.#queues.values()].map(({ feed }) => feed.nextDueMs),
+      ...this.#orphanedClaims().map(({ untilWallMs }) => untilWallMs),
+    ].reduce((first, ms) => (ms > afterMs ? Math.min(first, ms) : first), Infinity);
+  }
+
+  #orphanedClaims(): Claim[] {
+    return [...this.#orphans].flatMap(({ claims }) => Array.from(claims));
   }
 
   /** Drops all sessions and claims for good: peers can still connect while the state machine closes. */
@@ -479,6 +500,7 @@ export class Dispatcher {
     claim.consumer?.claims.delete(claim);
     claim.consumer = consumer;
     claim.until = now + consumer.claimMs;
+    claim.untilWallMs = this.#wallExpiryOf(consumer);
     claim.error = leaseExpired;
     claim.isConfirmed = true;
     claim.isGivenBack = false;
@@ -494,6 +516,7 @@ export class Dispatcher {
       database,
       consumer,
       until,
+      untilWallMs: this.#wallExpiryOf(consumer),
       error: leaseExpired,
       isConfirmed,
       successors: undefined,
@@ -575,6 +598,11 @@ export class Dispatcher {
   /** An embedded node shares its thread with its consumers, so time in which that was blocked does not count. */
   #leaseTime(): number {
     return this.#deps.isEmbedded === true ? this.#tickCount * tickMs : this.#deps.clock.monotonic();
+  }
+
+  /** Only an embedded node's time jumps, so a server saves reading the clock. */
+  #wallExpiryOf({ claimMs }: Consumer): number {
+    return this.#deps.isEmbedded === true ? this.#deps.clock.wall() + claimMs : 0;
   }
 
   #tickLater(): void {

@@ -85,6 +85,19 @@ export class QueueFeed {
     else this.#changed.push(change);
   }
 
+  /** The deadline of the first message that is known to be delayed. */
+  get nextDueMs(): number {
+    return this.#firstLater === afterAll ? Infinity : decodeQueueKey(this.#firstLater).deadlineMs;
+  }
+
+  /** Looks for due messages again. */
+  wake(): void {
+    this.#timer?.cancel();
+    this.#wakeAt = Infinity;
+    this.#isDrained = false;
+    this.#deps.onReady();
+  }
+
   /** Skips a message that a consumer already holds. */
   withhold(key: string): void {
     this.#ready.delete(key);
@@ -172,16 +185,12 @@ export class QueueFeed {
   /** Sets the timer for the earliest deadline. Later messages are found when it fires. */
   #scheduleWake(key: string, waitMs: number): void {
     if (key < this.#firstLater) this.#firstLater = key;
-    const { clock, onReady } = this.#deps;
+    const { clock } = this.#deps;
     const wakeAt = clock.monotonic() + Math.min(waitMs, waitMsMax);
     if (wakeAt >= this.#wakeAt) return;
     this.#timer?.cancel();
     this.#wakeAt = wakeAt;
     // At least 1 ms: a fraction may be too small to advance the clock.
-    this.#timer = clock.after(Math.max(1, wakeAt - clock.monotonic()), () => {
-      this.#wakeAt = Infinity;
-      this.#isDrained = false;
-      onReady();
-    });
+    this.#timer = clock.after(Math.max(1, wakeAt - clock.monotonic()), () => this.wake());
   }
 }

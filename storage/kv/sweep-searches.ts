@@ -141,6 +141,17 @@ export class SweepSearches {
     });
   }
 
+  /** Finds the first time after `afterMs`, up to `untilMs`, at which a schedule is due. */
+  async findNextTick(afterMs: number, untilMs: number): Promise<number | undefined> {
+    return await this.#search(async (view) => {
+      for await (const due of findDueTimers(untilMs, view)) {
+        for (const { time, key } of due.map((timer) => decodeTimerKey(timer)))
+          if (time > afterMs && isScheduleKey(key)) return time;
+      }
+      return undefined;
+    });
+  }
+
   #warnOfSchedule(problem: string, now: number): void {
     if (now < this.#warnedAt + warningIntervalMs) return;
     this.#warnedAt = now;

@@ -81,6 +81,9 @@ export class Sweeper {
   readonly #backoff = new Backoff(repeatPauseMs);
   #backoffMs = 0;
   #isFinishing = false;
+  /** The scheduler's latest step. It takes none during `sweepDue`. */
+  #scheduled: Promise<Step> | undefined;
+  #isSweepingDue = false;
 
   constructor(sweep: Sweep, deps: SweeperDeps) {
     this.#sweep = sweep;
@@ -89,12 +92,28 @@ export class Sweeper {
       name: sweep.name,
       allowedPerSecond: sweep.allowedPerSecond,
       backlog: () => this.#backlog,
-      step: async () => await this.#step(),
+      step: async () =>
+        this.#isSweepingDue
+          ? { done: 0, idleMs: sweep.intervalMs }
+          : await (this.#scheduled = this.#step()),
     });
+  }
+
+  get name(): TaskName {
+    return this.#sweep.name;
   }
 
   wake(): void {
     this.#task.wake();
+  }
+
+  /** Works without rest until all that is due has been applied. */
+  async sweepDue(): Promise<void> {
+    this.#isSweepingDue = true;
+    await this.#scheduled;
+    do await this.#waitUntilBelow(1);
+    while ((await this.#step()).done > 0);
+    this.#isSweepingDue = false;
   }
 
   /** Leaves the scheduler, and works without rest until it has caught up or is stopped. */

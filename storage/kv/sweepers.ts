@@ -12,12 +12,16 @@ const unhurried = { intervalMs: 1000, lateMsMax: 30_000 };
 const rangesMax = 1024;
 /** The longest that `finish` delays a close. */
 const finishMsMax = 2000;
+/** The sweeps by which a client sees time pass. */
+const timedSweeps = new Set<Sweep['name']>(['expiry', 'queue_timers']);
 
 type DiskDeps = { readonly budget: () => DiskBudget; readonly isDiskFull?: () => boolean };
 
 export type Sweepers = {
   /** Call when the node becomes the leader. */
   readonly wake: () => void;
+  /** Expires entries and enqueues ticks now, after a jump of the clock. Must not overlap with itself or `finish`. */
+  readonly sweepDue: () => Promise<void>;
   /** Does what is due, then stops: a process that is always short-lived has no other time for it. */
   readonly finish: () => Promise<void>;
   readonly stop: () => Promise<void>;
@@ -54,6 +58,10 @@ export function startSweepers(
   return {
     wake: () => {
       for (const sweeper of sweepers) sweeper.wake();
+    },
+    sweepDue: async () => {
+      for (const sweeper of sweepers)
+        if (sweeper instanceof Sweeper && timedSweeps.has(sweeper.name)) await sweeper.sweepDue();
     },
     finish: async () => {
       mayKeepQuotas = false;

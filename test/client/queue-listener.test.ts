@@ -163,7 +163,7 @@ test('a message whose handler closes the database is done', async () => {
 test('a database that has just been opened delivers without waiting for earlier consumers', async () => {
   await using kv = await openKv(':memory:');
   // With the clock stopped, a grace period would never end.
-  vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  vi.spyOn(Object.getPrototypeOf(performance), 'now').mockReturnValue(performance.now());
   await kv.enqueue('at once');
   await using queue = kv.queue();
   expect((await queue.receive()).value).toBe('at once');
@@ -182,7 +182,7 @@ test('an embedded node does not count the time in which its thread was blocked',
   await kv.enqueue('long');
   const message = await queue.receive();
   const now = performance.now.bind(performance);
-  vi.spyOn(performance, 'now').mockImplementation(() => now() + 40_000);
+  vi.spyOn(Object.getPrototypeOf(performance), 'now').mockImplementation(() => now() + 40_000);
   await kv.enqueue('later', { delay: 300 });
   expect((await queue.receive()).value).toBe('later');
   expect(await message.accept()).toBe(true);
