@@ -1,7 +1,12 @@
 /** Runs examples/recipes from several clients at once, against a real node. */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { json } from 'node:stream/consumers';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { openKv, type Kv } from '../../../client/index.ts';
 import { openKv as openWebKv } from '../../../client/web/open-kv.ts';
 import { book } from '../../../examples/recipes/bookings.mjs';
@@ -20,7 +25,8 @@ import {
 import { resume, signIn, signOut, signOutEverywhere } from '../../../examples/recipes/sessions.mjs';
 import { indexPosts, tagged } from '../../../examples/recipes/tags.mjs';
 import { findUser, indexUsers, saveUser } from '../../../examples/recipes/users.mjs';
-import { waitFor, type TestCluster } from '../../support/cluster/cluster-process.ts';
+import { deliver, notify } from '../../../examples/recipes/webhook.mjs';
+import { program, waitFor, type TestCluster } from '../../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
 import { stripTypes } from '../../support/strip-types.ts';
 import { root } from '../client-process.ts';
@@ -233,6 +239,33 @@ describe.each([
     expect((await tagged(kv, 'all')).posts).toHaveLength(11);
   });
 
+  test('an event is posted again, with the same key, until the endpoint accepts it', async () => {
+    using errors = vi.spyOn(console, 'error').mockReturnValue();
+    const posts: unknown[] = [];
+    await using server = createServer((request, response) => {
+      void json(request).then((event) => {
+        posts.push([
+          request.url,
+          request.headers.authorization,
+          request.headers['idempotency-key'],
+          event,
+        ]);
+        response.writeHead(posts.length === 1 ? 307 : 204, { location: '/sign-in' }).end();
+      });
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`;
+    const { id } = await notify(kv, { paid: 7 });
+    const stop = new AbortController();
+    const delivering = deliver(kv, url, 'secret', stop.signal);
+    await expect.poll(() => kv.queue('webhooks').length()).toBe(0);
+    stop.abort();
+    await delivering;
+    const post = ['/hook', 'Bearer secret', id, { paid: 7 }];
+    expect(posts).toEqual([post, post]);
+    expect(String(errors.mock.calls)).toContain('responded with 307');
+  });
+
   test('an index replaces keys kept by hand while the old program writes', async () => {
     const runOld = (start: string) =>
       all((client, id) =>
@@ -254,4 +287,35 @@ describe.each([
       callers.map((id) => ({ id, login: `b${id}` })),
     );
   });
+});
+
+test("a preview's token opens a separate copy, until that is dropped", async () => {
+  const page = readFileSync(join(root, 'docs/guide/recipes.md'), 'utf8');
+  const [copy, drop] = [...page.matchAll(/```sh\n([^]*?)```/g)].map(([, block]) => block);
+  const { endpoint } = cluster.node('n1');
+  const run = (block = '') =>
+    execFileSync(
+      '/bin/sh',
+      ['-ec', `kvorum() { '${process.execPath}' '${program}' "$@"; }\n${block}`],
+      {
+        env: { KVORUM_ENDPOINT: endpoint },
+        encoding: 'utf8',
+        stdio: 'pipe',
+      },
+    );
+  run('kvorum db create shop');
+  await using shop = await openKv(endpoint, { database: 'shop' });
+  await indexUsers(shop);
+  await saveUser(shop, { id: 1, email: 'ada@example.com' });
+  await notify(shop, 'paid');
+
+  await using preview = await openKv(endpoint, {
+    token: run(copy).trim().split('\n').at(-1) ?? '',
+  });
+  expect(await findUser(preview, 'ada@example.com')).toMatchObject({ id: 1 });
+  expect(await preview.queue('webhooks').purge()).toBe(1);
+  await preview.delete(['users', 1]);
+  run(drop);
+  await expect(preview.get(['users', 1])).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
+  expect(await findUser(shop, 'ada@example.com')).toMatchObject({ id: 1 });
 });
