@@ -1,4 +1,5 @@
 /** `kvorum/express-session`: a session is one item of JSON, which expires with its cookie. */
+// oxlint-disable typescript/no-misused-promises -- `respond` handles the promises that the middleware drops.
 import expressSession from 'express-session';
 import type { Session, SessionData, Store } from 'express-session';
 import { badArgument } from '../internal/keys.ts';
@@ -128,7 +129,7 @@ export class SessionStore extends expressSession.Store {
   }
 
   /** A request's session, which has methods, is in use: its lifetime starts anew, whichever clock its date came from. */
-  #lifeOf(session: SessionData, isInUse: boolean = 'resetMaxAge' in session): number {
+  #lifeOf(session: Partial<SessionData>, isInUse: boolean = 'resetMaxAge' in session): number {
     const { originalMaxAge, maxAge = originalMaxAge } = session.cookie ?? {};
     if (isInUse && typeof originalMaxAge === 'number') return originalMaxAge;
     const lives = [expiresOf(session) - Date.now(), maxAge];
@@ -137,11 +138,12 @@ export class SessionStore extends expressSession.Store {
 }
 
 /** Returns NaN for a cookie that lasts until the browser closes, whose `expires` is null or false. */
-function expiresOf({ cookie }: SessionData): number {
+function expiresOf({ cookie }: Partial<SessionData>): number {
   return cookie?.expires ? new Date(cookie.expires).getTime() : NaN;
 }
 
 function parse(text: unknown): SessionData {
+  // oxlint-disable-next-line typescript/no-unsafe-return -- The application defines a session's fields.
   if (typeof text === 'string' && text.startsWith('{')) return JSON.parse(text);
   throw new TypeError("an entry under the store's prefix is not a session; choose another prefix");
 }

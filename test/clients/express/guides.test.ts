@@ -48,11 +48,12 @@ async function startExpress(example = ''): Promise<string> {
   return `http://127.0.0.1:${await waitFor('the server', () => /port (\d+)/.exec(server.output)?.[1])}`;
 }
 
-async function expectLimit(url: string): Promise<void> {
+/** Makes 103 requests, and returns the statuses of those that did not pass. */
+async function refusals(url: string): Promise<number[]> {
   const responses = await times(103, () => new Visitor().get(url));
   const refused = responses.filter(({ status }) => status !== 200);
-  expect(refused.map(({ status }) => status)).toEqual([429, 429, 429]);
   expect(refused[0]?.headers.get('retry-after')).toMatch(/^[1-9]\d?$/);
+  return refused.map(({ status }) => status);
 }
 
 test('sessions count views', async () => {
@@ -63,7 +64,8 @@ test('sessions count views', async () => {
 });
 
 test('Express passes 100 requests', async () => {
-  await expectLimit(await startExpress(examplesOf('rate-limits.md')[1]));
+  const url = await startExpress(examplesOf('rate-limits.md')[1]);
+  expect(await refusals(url)).toEqual([429, 429, 429]);
 });
 
 test('a worker passes 100 requests', async () => {
@@ -84,5 +86,5 @@ test('a worker passes 100 requests', async () => {
   onTestFinished(() => void workerd.kill('SIGKILL'));
   const headers = { 'CF-Connecting-IP': 'long enough to be hashed'.repeat(10) };
   await waitFor('workerd', async () => (await fetch(`http://${address}`, { headers })).ok);
-  await expectLimit(`http://${address}`);
+  expect(await refusals(`http://${address}`)).toEqual([429, 429, 429]);
 });
