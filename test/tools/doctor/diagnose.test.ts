@@ -413,6 +413,8 @@ test.each([
   'a slow leader is advised to transfer only if another voter is faster (%#)',
   async (sample, slow, isAdvised) => {
     const { findings } = await examine(sample.set(slow, { fsyncP99Us: 500_000 }));
-    expect(findings.some(({ command }) => command.includes('transfer-leader'))).toBe(isAdvised);
+    expect(findings.some(({ command }) => command?.includes('transfer-leader') === true)).toBe(
+      isAdvised,
+    );
   },
 );

@@ -3,7 +3,6 @@ import { execFile, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { env as inherited } from 'node:process';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
@@ -32,7 +31,7 @@ export async function runSnippet(
   symlinkSync(root, join(cwd, 'node_modules/kvorum'));
   if (runtime === 'Worker') return await callWorker(cwd, variable, ca);
   const env = {
-    PATH: [dirname(denoPath), dirname(process.execPath), inherited['PATH']].join(delimiter),
+    PATH: [dirname(denoPath), dirname(process.execPath), process.env['PATH']].join(delimiter),
     DENO_DIR: cwd,
     DENO_NO_UPDATE_CHECK: '1',
     NO_COLOR: '1',
