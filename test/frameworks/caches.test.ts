@@ -1,0 +1,214 @@
+/** The packed adapters in Keyv's test suite, Keyv 6, cache-manager and a built Nitro server, with the guide's examples. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { openKv, type Kv } from '../../client/index.ts';
+import { root } from '../clients/client-process.ts';
+import { isMissing } from '../interop/tools.ts';
+import type { TestCluster } from '../support/cluster/cluster-process.ts';
+import { clusterToken as token, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { Project, setUpMsMax } from './project.ts';
+
+const newNode =
+  String(execFileSync('which', ['-a', 'node']))
+    .trim()
+    .split('\n')
+    .find((node) => Number.parseInt(String(execFileSync(node, ['--version'])).slice(1)) >= 22) ??
+  'false';
+
+/** Each example begins with the name of its file. */
+const examples = Object.fromEntries(
+  [
+    ...readFileSync(join(root, 'docs/guide/caches.md'), 'utf8').matchAll(
+      /```js\n\/\/ (\S+)\n([^]*?)```/g,
+    ),
+  ].map(([, name = '', code = '']) => [name, code]),
+);
+
+const clients = `
+  import { openKv } from 'kvorum';
+  import { openKv as openWebKv } from 'kvorum-web';
+  import MainStore from 'kvorum/keyv';
+  import WebStore from 'kvorum-web/keyv';
+  const { env } = process;
+  export const clients = [
+    ['main', MainStore, await openKv({ env })],
+    ['small', WebStore, await openWebKv({ endpoints: env.HTTP_URL, token: env.DENO_KV_ACCESS_TOKEN })],
+  ];`;
+
+const project = new Project();
+let cluster: TestCluster;
+let kv: Kv;
+let env: Record<string, string>;
+
+beforeAll(async () => {
+  await project.install(
+    'kvorum',
+    'kvorum-web',
+    'keyv@5.6.0',
+    'keyv6@npm:keyv@6.2.0',
+    '@keyv/test-suite@2.1.2',
+    'vitest@4.1.12',
+    'cache-manager@7.2.9',
+    'unstorage@1.17.6',
+    'nitropack@2.14.0',
+    '@auth/core@0.41.2',
+    '@auth/unstorage-adapter@2.11.2',
+  );
+  project.write({ ...examples, 'clients.mjs': clients });
+  cluster = await startKvCluster({ count: 1 });
+  const { endpoint, httpUrl } = await cluster.waitForLeader();
+  env = { KVORUM_ENDPOINT: endpoint, HTTP_URL: httpUrl, DENO_KV_ACCESS_TOKEN: token };
+  kv = await openKv({ env });
+}, setUpMsMax);
+afterAll(async () => {
+  project.remove();
+  await kv[Symbol.asyncDispose]();
+  await cluster.close();
+});
+
+function runScript(code: string, node = 'node'): Promise<string> {
+  return project.run(node, ['--input-type=module', '--eval', code], env);
+}
+
+/** Starts the built Nitro server in a new process, and runs `steps` there. */
+const visit = (steps: string): Promise<string> =>
+  runScript(`
+      import { once } from 'node:events';
+      import { createServer } from 'node:http';
+      import { listener } from './.output/server/index.mjs';
+      const server = createServer(listener).listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      const call = (path, init) => fetch(new URL(path, 'http://127.0.0.1:' + server.address().port), { redirect: 'manual', ...init });
+      try {
+        const page = (await (await call('/page')).text()).slice(-36);
+        ${steps}
+      } finally {
+        server.close().closeAllConnections();
+      }`);
+
+test("the guide's programs run", async () => {
+  expect(await project.run('node', ['keyv.mjs'], env)).toBe("{ title: 'About us' }\n");
+  expect(await project.run('node', ['unstorage.mjs'], env)).toBe("[ 'pages:about' ]\n");
+  expect(await kv.count({ prefix: ['site'] })).toBe(1);
+});
+
+test('@keyv/test-suite passes with both clients', async () => {
+  project.write({
+    'suite.test.mjs': `
+      import * as vitest from 'vitest';
+      import Keyv from 'keyv';
+      import suite, { keyvIteratorTests } from '@keyv/test-suite';
+      import { clients } from './clients.mjs';
+      // Some tests leave a write in flight, which must not reach the next one.
+      let number = 0;
+      vitest.beforeEach(() => void (number += 1));
+      vitest.describe.each(clients)('%s', (_, Store, kv) => {
+        for (const add of [suite, keyvIteratorTests]) add(vitest, Keyv, () => new Store({ kv, prefix: ['suite', number] }));
+      });`,
+  });
+  const output = await project.run('vitest', ['run', '--testTimeout=60000'], env);
+  expect(output).toMatch(/Tests +(\d\d) passed \(\1\)/);
+});
+
+test.skipIf(isMissing('Node.js 22 or later on PATH', newNode, ['--version']))(
+  'Keyv 6',
+  async () => {
+    const script = `
+    import { deepStrictEqual as same, ok, rejects } from 'node:assert';
+    import Keyv from 'keyv6';
+    import { clients } from './clients.mjs';
+    for (const [name, Store, kv] of clients) {
+      const open = (options) => new Keyv(new Store({ kv, prefix: [name] }), options);
+      const [keyv, other] = [open({ namespace: 'n' }), open({ serialization: false, checkExpired: false })];
+      const large = 'я'.repeat(100_000);
+      await other.set('a', new Date(0));
+      await keyv.set('a', large, 1e6);
+      same(await keyv.setMany([{ key: 'b', value: 2n, ttl: 1e6 }, { key: 'c', value: 3, ttl: -1 }]), [true, true]);
+      const expiryOf = async (key) => (await kv.get([name, 'n', key], { withExpiry: true })).expireAt;
+      for (const key of 'ab') ok(Math.abs((await expiryOf(key)) - Date.now() - 1e6) < 1e5);
+      same(await expiryOf('c'), null);
+      same(await Array.fromAsync(keyv.iterator()), [['a', large], ['b', 2n], ['c', 3]]);
+      same(await keyv.deleteMany(['a', 'absent']), [true, false]);
+      same(await keyv.getMany(['a', 'b']), [undefined, 2n]);
+      await rejects(keyv.set('k'.repeat(3000), 1), /Key too large/);
+      await keyv.clear();
+      await keyv.disconnect();
+      same([await keyv.has('b'), await other.has('a'), await other.get('a')], [false, true, new Date(0)]);
+    }
+    ${examples['keyv.mjs']?.replace(/import .*'keyv';/, '')}`;
+    expect(await runScript(script, newNode)).toBe("{ title: 'About us' }\n");
+  },
+);
+
+test('each constructor of Keyv 6 takes the store in TypeScript', async () => {
+  project.write({
+    'types.mts': `
+      import Keyv from 'keyv6';
+      import { openKv } from 'kvorum-web';
+      import { KeyvKvorum } from 'kvorum-web/keyv';
+      const store = new KeyvKvorum({ kv: openKv({ endpoints: '' }) });
+      new Keyv(store);
+      new Keyv(store, { namespace: 'a' });
+      new Keyv({ store, namespace: 'a' });`,
+  });
+  const flags = '--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext types.mts';
+  expect(await project.run(join(root, 'node_modules/.bin/tsc'), flags.split(' '))).toBe('');
+});
+
+test('two instances of cache-manager share a result', async () => {
+  const script = `
+    import { createCache } from 'cache-manager';
+    import Keyv from 'keyv';
+    import { clients } from './clients.mjs';
+    const [one, two] = clients.map(([, Store, kv]) => createCache({ stores: [new Keyv(new Store({ kv }))], ttl: 1e6 }));
+    await one.wrap('a', () => 'x'.repeat(100_000));
+    await one.mset([{ key: 'b', value: 1 }, { key: 'c', value: 2 }]);
+    await one.mdel(['c']);
+    console.log((await two.wrap('a', () => '')).length, await two.mget(['b', 'c']));`;
+  expect(await runScript(script)).toBe('100000 [ 1, undefined ]\n');
+});
+
+test(
+  'two built Nitro servers share a cached route, a file and a session of Auth.js',
+  async () => {
+    project.write({
+      'routes/page.ts': `export default defineCachedEventHandler(() => crypto.randomUUID().repeat(5000), { maxAge: 3600 });`,
+      'plugins/files.ts': `
+      import { openKv } from 'kvorum-web';
+      import driver from 'kvorum-web/unstorage';
+      export default defineNitroPlugin(() => {
+        const kv = openKv({ endpoints: process.env.HTTP_URL, token: process.env.DENO_KV_ACCESS_TOKEN });
+        useStorage().mount('files', driver({ kv, prefix: ['files'] }));
+      });`,
+      'routes/file.put.ts': `export default eventHandler(async (event) => useStorage('files').setItemRaw('a', await readRawBody(event, false)));`,
+      'routes/file.get.ts': `export default eventHandler(() => useStorage('files').getItemRaw('a'));`,
+      'routes/auth/[...].ts': `
+      import { Auth, skipCSRFCheck } from '@auth/core';
+      import { UnstorageAdapter } from '@auth/unstorage-adapter';
+      export default eventHandler((event) => Auth(toWebRequest(event), {
+        adapter: UnstorageAdapter(useStorage('auth')),
+        providers: [{ id: 'mail', type: 'email', sendVerificationRequest: ({ url }) => void (globalThis.link = url) }],
+        secret: 'test', trustHost: true, skipCSRFCheck,
+      }));`,
+    });
+    await project.run('nitropack', ['build', '--preset=node-listener']);
+    const first = await visit(`
+    await call('/file', { method: 'PUT', body: new Uint8Array(200_000) });
+    await call('/auth/signin/mail', { method: 'POST', body: new URLSearchParams({ email: 'ada@example.com' }) });
+    console.log(page, /authjs.session-token=[^;]+/.exec((await call(link)).headers.get('set-cookie'))[0]);`);
+    expect(first).toMatch(/^\S+ authjs\S+\n$/);
+    const [page, cookie] = first.trim().split(' ');
+    const second = await visit(`
+    const headers = { cookie: '${cookie}' };
+    const user = async () => (await (await call('/auth/session', { headers })).json())?.user.email;
+    const before = await user();
+    await call('/auth/signout', { method: 'POST', headers, body: new URLSearchParams() });
+    console.log(page, (await (await call('/file')).blob()).size, before, await user());`);
+    expect(second).toBe(`${page} 200000 ada@example.com undefined\n`);
+    const cached = await kv.list({ prefix: ['cache'] }, { withExpiry: true }).next();
+    expect(cached.value?.expireAt).toBeGreaterThan(Date.now());
+  },
+  setUpMsMax,
+);
