@@ -25,6 +25,7 @@ import {
 } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
 import { deadlineError } from './call-failures.ts';
+import { isControlFlow } from './control-flow.ts';
 import { explainingOrdering, explainUnknownMethod } from './older-nodes.ts';
 import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
 import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './router.ts';
@@ -316,6 +317,10 @@ export class CoreClient {
         return channel.unary(path, bytes, attemptTiming(timing, dueAt, mayBeSlow));
       })
       .then(onResponse, (error: unknown) => {
+        if (attempts.mayBeApplied && isControlFlow(error))
+          throw notApplied('UNREACHABLE', 'the framework stopped a retry', '', error).withOutcome(
+            'unknown',
+          );
         throw error instanceof KvorumCallError ? attempts.conclude(error) : error;
       });
   }

@@ -6,6 +6,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { isError } from '../../base/realms.ts';
 import { headerValue } from './header-value.ts';
 import { cancelledError } from './call-failures.ts';
+import { isControlFlow } from './control-flow.ts';
 import { notApplied, type KvorumCallError } from './errors.ts';
 import { lifetimeOf } from './token-claims.ts';
 
@@ -100,15 +101,19 @@ export class TokenSource {
     const startedAt = this.clock.monotonic();
     const earlierFailure = this.#failure;
     let hungMs = this.#isolatesRequests ? foreignMsMax : this.#hungMs;
+    let ownCause: unknown;
+    const onFailure = ({ cause }: Error): void => void (ownCause = cause);
     for (let waitedMs = 0; ;) {
       if (this.#isClosed || signal?.aborted) throw cancelledError('', false);
       let own: Promise<void> | undefined;
       if (this.#mayRenew(hungMs)) {
-        own = this.#renew();
+        own = this.#renew(onFailure);
         hungMs = this.#hungMs;
       }
       const sleepMs = Math.min(pollMs.first + waitedMs / 20, pollMs.max, timeoutMs - waitedMs);
       await this.#sleep(sleepMs, own, signal);
+      // It belongs to the render that called the function, and to no other caller.
+      if (isControlFlow(ownCause)) throw ownCause;
       waitedMs = this.clock.monotonic() - startedAt;
       const mustTry = waitedMs >= timeoutMs / 2 && !this.#held?.refusal;
       const held = mustTry ? this.#held : this.take();
@@ -168,11 +173,12 @@ export class TokenSource {
   }
 
   /** Never rejects. */
-  async #renew(): Promise<void> {
+  async #renew(onFailure?: (failure: Error) => void): Promise<void> {
     const renewal = ++this.#renewals;
     this.#askedAt = this.clock.monotonic();
     const result = await askForToken(this.#ask);
     if (typeof result === 'string') this.#hold(result, renewal);
+    else onFailure?.(result);
     if (renewal === this.#renewals) {
       this.#failure = typeof result === 'string' ? undefined : result;
       this.#askedAt = undefined;

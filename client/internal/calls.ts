@@ -9,6 +9,7 @@ import type { Sender } from './sender.ts';
 import { badArgument, wrongType, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from '../types.ts';
 import { retry } from '../core/attempt.ts';
+import { isControlFlow } from '../core/control-flow.ts';
 import { transferDeadline } from '../core/link-pace.ts';
 import { isTokenRefusal } from '../core/token-use.ts';
 import type { ValueCodec } from './values.ts';
@@ -293,7 +294,7 @@ export class Calls {
     return this.run(
       () => this.sender.commit(write, { timeoutMs, excludesQueueTime, signal }, onSent),
       signal,
-      (error) => explainCommitFailure(error, isSent),
+      (error) => explainCommitFailure(error, isSent, signal),
     );
   }
 
@@ -313,7 +314,7 @@ export class Calls {
     return await this.run(
       () => work({ call }),
       options.signal,
-      (error) => (isWrite ? explainCommitFailure(error, true) : error),
+      (error) => (isWrite ? explainCommitFailure(error, true, options.signal) : error),
     );
   }
 
@@ -377,11 +378,11 @@ export class Calls {
 }
 
 /** Maps the failure of a commit to the error that the program sees. */
-function explainCommitFailure(error: unknown, isSent: boolean): unknown {
+function explainCommitFailure(error: unknown, isSent: boolean, signal?: AbortSignal): unknown {
   if (error instanceof KvorumCallError) {
     if (error.code === 'MUTATION_REJECTED') return new TypeError(error.message, { cause: error });
     if (error.outcome === 'not-applied') return error;
-  } else if (!isSent) return error;
+  } else if (!isSent || (isControlFlow(error) && !signal?.aborted)) return error;
   const reason = error instanceof KvorumCallError ? ` (${error.message})` : '';
   return new OutcomeUnknownError(
     `The outcome of the write is unknown; read its keys before you retry${reason}`,

@@ -5,15 +5,27 @@
 import { multiplexedPaths, queueMethods } from '../../api/methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { toObject } from '../../base/realms.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
+import { isControlFlow } from '../core/control-flow.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
 import { afterSilence, LinkPace, queuedMsMax } from '../core/link-pace.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
+import { cacheOptions, mayBeCached, requestId, type CacheMode } from './fetch-cache.ts';
 import { diagnose } from './fetch-failure.ts';
 import { frameOf, readFrames } from './frames.ts';
+import { isBrowser } from './runtime.ts';
 import { Multiplexer } from '../core/multiplex/multiplexer.ts';
 import type { Messages, StreamCall } from '../core/multiplex/shared-stream.ts';
+
+export type FetchOptions = {
+  /** Sends each request, once. It must pass on all of `init`. Default: the global `fetch` at the time of the request. */
+  readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+  /**
+   * Passed to `fetch`. In Next.js, `no-store` makes a page dynamic, and `force-cache` caches gets, even strong ones.
+   * Default: every call reaches the cluster, and a static page stays static.
+   */
+  readonly cache?: CacheMode | undefined;
+};
 
 const contentType = 'application/grpc-web';
 /** `grpc-timeout` has at most eight digits. */
@@ -30,11 +42,9 @@ const heldPaths: readonly string[] = [queueMethods.Poll.path, queueMethods.Recei
 const multiplexers = new Map<string, Multiplexer>();
 const multiplexersMax = 256;
 
-/** Returns undefined outside a browser. Its pages and its workers of every kind have a `location`. */
-function multiplexerOf(endpoint: string, clock: Clock): Multiplexer | undefined {
-  const { location }: { readonly location?: object } = toObject(globalThis);
-  // Libraries define a `location` in workerd too.
-  if (!location || 'WebSocketPair' in globalThis) return undefined;
+function multiplexerOf(endpoint: string, clock: Clock, options: FetchOptions): Multiplexer {
+  // A client's own `fetch` must carry all of its streams, and no others.
+  if (options.fetch) return new Multiplexer(endpoint, clock);
   const multiplexer = multiplexers.get(endpoint) ?? new Multiplexer(endpoint, clock);
   if (multiplexers.size >= multiplexersMax) multiplexers.clear();
   multiplexers.set(endpoint, multiplexer);
@@ -47,8 +57,11 @@ export function fetchChannel(
   fields: readonly [string, string][],
   hasOthers: boolean,
   clock: Clock,
+  options: FetchOptions = {},
 ): ClientChannel {
-  const multiplexer = multiplexerOf(endpoint, clock);
+  const isInBrowser = isBrowser();
+  const multiplexer = isInBrowser ? multiplexerOf(endpoint, clock, options) : undefined;
+  let mayBeUntrusted = /^https:/i.test(endpoint);
   const pace = multiplexer?.pace ?? new LinkPace(clock);
   let lastRoundTripMs = Infinity;
   /** A single slow response may be the node's fault. */
@@ -78,20 +91,25 @@ export function fetchChannel(
     path: string,
     request: Uint8Array,
     { deadline, signal, graceMsMax = 0, mayBeSlow, token }: CallTiming,
+    isCached = false,
   ): Messages {
     const timeoutMs = Math.ceil(deadline - clock.wall());
     if (signal?.aborted) throw cancelledError(endpoint, false);
     if (timeoutMs <= 0) throw deadlineError(endpoint, false);
     const end = new AbortController();
     const cancel = (): void => end.abort(cancelledError(endpoint, true));
-    const headers: [string, string][] = [...fields, ['content-type', contentType]];
-    if (token) headers.push(['authorization', `Bearer ${token}`]);
+    const headers = Object.fromEntries(fields);
+    headers['content-type'] = contentType;
+    if (token) headers['authorization'] = `Bearer ${token}`;
+    // A browser caches no POST, and a proxy's CORS rules may not allow the header.
+    if (!isInBrowser) headers['kvorum-request'] = requestId(request, isCached);
     let timer, status;
     let hasResponse = false;
     const sentAt = clock.monotonic();
     const endUpload = mayBeSlow ? pace.assumeUpload(request.length) : undefined;
     if (timeoutMs < timeoutMsMax) {
-      headers.push(['grpc-timeout', `${timeoutMs}m`]);
+      // The time left varies, and would change the cache's key.
+      if (!isCached) headers['grpc-timeout'] = `${timeoutMs}m`;
       const expire = (): void => end.abort(deadlineError(endpoint, true, silenceHint()));
       timer = afterSilence({ clock, pace }, timeoutMs, expire, () =>
         hasResponse || mayBeSlow ? graceMsMax : Math.min(graceMsMax, queuedMsMax),
@@ -99,15 +117,17 @@ export function fetchChannel(
     }
     signal?.addEventListener('abort', cancel);
     try {
-      const response = await fetch(`${endpoint}/v2${path}`, {
+      const response = await (options.fetch ?? fetch)(`${endpoint}/v2${path}`, {
         method: 'POST',
         headers,
         body: frameOf(request),
         // The token and the data go to no other URL.
         redirect: 'manual',
         signal: end.signal,
+        ...cacheOptions(isCached, options.cache),
       });
       hasResponse = true;
+      mayBeUntrusted = false;
       if (deadline === Infinity) streamCount += 1;
       const { status: httpStatus, body } = response;
       if (httpStatus === 401)
@@ -122,13 +142,13 @@ export function fetchChannel(
         onRoundTrip(clock.monotonic() - sentAt);
       status = yield* readFrames(body, pace.track());
     } catch (error) {
-      if (error instanceof KvorumCallError) throw error;
+      if (error instanceof KvorumCallError || isControlFlow(error)) throw error;
       if (end.signal.aborted) throw end.signal.reason;
-      const { reason, isUnsent, isUntrusted } = diagnose(error);
+      const { reason, isUnsent, isFinal } = diagnose(error, mayBeUntrusted);
       if (hasResponse || !isUnsent) throw failure(`did not respond: ${reason}`, undefined, error);
       throw new KvorumCallError(`no connection to ${endpoint}: ${reason}`, {
         code: 'GRPC',
-        retryable: hasOthers || !isUntrusted,
+        retryable: hasOthers || !isFinal,
         outcome: 'not-applied',
         grpcCode: grpcCodes.UNAVAILABLE,
         endpoint,
@@ -143,6 +163,13 @@ export function fetchChannel(
       if (!status) end.abort();
     }
     if (status.code !== grpcCodes.OK) throw statusError(status, endpoint);
+  }
+
+  async function unary(...request: Parameters<typeof call>): Promise<Uint8Array> {
+    let response;
+    for await (const message of call(...request)) response = message;
+    if (!response) throw failure('sent no response');
+    return response;
   }
 
   const stream: ClientChannel['stream'] = (path, request, timing) => {
@@ -168,11 +195,13 @@ export function fetchChannel(
     isConnected: true,
     hidesConnections: true,
     connect: () => Promise.resolve(true),
-    async unary(...request) {
-      let response;
-      for await (const message of call(...request)) response = message;
-      if (!response) throw failure('sent no response');
-      return response;
+    unary(path, request, timing) {
+      if (!mayBeCached(path, request, options.cache)) return unary(path, request, timing);
+      return unary(path, request, timing, true).catch((error: unknown) => {
+        if (isControlFlow(error)) throw error;
+        // A node's error has the HTTP status 200, so it may come from the cache.
+        return unary(path, request, timing);
+      });
     },
     stream,
     // Calls end by their own deadlines and signals.

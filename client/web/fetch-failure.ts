@@ -1,20 +1,24 @@
 import { isError } from '../../base/realms.ts';
+import { isBrowser, isolatesRequests } from './runtime.ts';
 
 type Diagnosis = {
   readonly reason: string;
   /** No connection was established. Browsers and workers never reveal that. */
   readonly isUnsent: boolean;
-  /** The server's certificate was refused, so a retry would fail too. */
-  readonly isUntrusted: boolean;
+  /** The runtime refused the server's certificate or the request, so a retry would fail too. */
+  readonly isFinal: boolean;
 };
 
 const certificateCodes = /^(?:CERT_|UNABLE_TO_|ERR_TLS_CERT_)|SELF_SIGNED_CERT/;
 /** Only as the code of a cause, as in Node.js. Other runtimes may have sent the request on an earlier connection. */
 const connectCodes = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$/;
 const denoConnectError = 'client error (Connect)';
+const workerdCacheError = /The 'cache' field .* is not implemented|Unsupported cache mode/;
+/** All that workerd, Chromium, Firefox and Safari say of a certificate, and of other failures too. */
+const opaqueErrors = /internal error|Failed to fetch|NetworkError|Load failed/;
 
-/** Explains a rejection of `fetch`. */
-export function diagnose(error: unknown): Diagnosis {
+/** Explains a rejection of `fetch`. `mayBeUntrusted` means that the URL has TLS, and has never responded. */
+export function diagnose(error: unknown, mayBeUntrusted = false): Diagnosis {
   // Node.js says only "fetch failed", and has the reason in the cause.
   const cause = isError(error) && isError(error.cause) ? error.cause : error;
   const code = isError(cause) && 'code' in cause ? String(cause.code) : '';
@@ -23,5 +27,33 @@ export function diagnose(error: unknown): Diagnosis {
     (cause !== error && connectCodes.test(code)) || reason.includes(denoConnectError);
   const isUntrusted =
     certificateCodes.test(code) || (isUnconnected && reason.includes('peer certificate'));
-  return { reason, isUnsent: isUnconnected || isUntrusted, isUntrusted };
+  const refused = (advice: string): Diagnosis => ({
+    reason: `${reason}; ${advice}`,
+    isUnsent: true,
+    isFinal: true,
+  });
+  if (isUntrusted) return refused(certificateAdvice(`${code} ${reason}`));
+  if (workerdCacheError.test(reason))
+    return refused('omit the option cache: reads are fresh without it');
+  const mayHideCertificate = mayBeUntrusted && opaqueErrors.test(reason);
+  const hint = mayHideCertificate
+    ? `; if the server's certificate is from a private CA, ${trustAdvice()}`
+    : '';
+  return { reason: reason + hint, isUnsent: isUnconnected, isFinal: false };
+}
+
+function certificateAdvice(problem: string): string {
+  if (/ALTNAME|not ?valid ?for ?name/i.test(problem))
+    return 'use a host name that the certificate lists, or issue a certificate for this one';
+  if (/expired|NOT_YET_VALID|not ?valid ?yet/i.test(problem))
+    return "renew the server's certificate, or correct this machine's clock";
+  return `to trust the certificate's CA, ${trustAdvice()}`;
+}
+
+function trustAdvice(): string {
+  if ('Deno' in globalThis) return 'start Deno with DENO_CERT=ca.pem';
+  if (isolatesRequests)
+    return "add ca.pem to workerd's tlsOptions.trustedCertificates, or use a public certificate";
+  if (isBrowser()) return 'import ca.pem into the browser, or use a public certificate';
+  return 'start the process with NODE_EXTRA_CA_CERTS=ca.pem';
 }

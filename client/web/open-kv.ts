@@ -2,20 +2,24 @@ import { toObject } from '../../base/realms.ts';
 import { CoreClient } from '../core/client.ts';
 import { TokenSource, type KvTokenFunction } from '../core/token-source.ts';
 import { Calls } from '../internal/calls.ts';
-import { report } from '../internal/arguments.ts';
+import { isAbsent, report, type ShapeOf } from '../internal/arguments.ts';
 import { accessShape, readSettings } from '../internal/settings.ts';
 import type { AccessOptions, Location } from '../internal/settings.ts';
 import { Kv } from '../kv.ts';
-import { fetchChannel } from './fetch-channel.ts';
+import { cacheModes } from './fetch-cache.ts';
+import { fetchChannel, type FetchOptions } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
 import { clock, codec, isolatesRequests, random, shareSignal } from './runtime.ts';
 
-export type OpenKvOptions = AccessOptions & {
-  /** URLs of one database, tried in order: a node's HTTP port (`http://host:4512`) or a proxy (`https://host/kv/shop`, or `/kv` in a page). */
-  readonly endpoints: string | readonly string[];
-  /** An access token, or a function that the client calls whenever it needs a new token. Surrounding whitespace is ignored. */
-  readonly token: string | KvTokenFunction;
-};
+export type OpenKvOptions = AccessOptions &
+  FetchOptions & {
+    /** URLs of one database, tried in order: a node's HTTP port (`http://host:4512`) or a proxy (`https://host/kv/shop`, or `/kv` in a page). */
+    readonly endpoints: string | readonly string[];
+    /** An access token, or a function that the client calls whenever it needs a new token. Surrounding whitespace is ignored. */
+    readonly token: string | KvTokenFunction;
+  };
+
+const fetchShape: ShapeOf<FetchOptions> = { fetch: 'parsed', cache: 'parsed' };
 
 /**
  * Opens a database. It sends no request, so a wrong URL or token fails the first call.
@@ -26,14 +30,14 @@ export type OpenKvOptions = AccessOptions & {
  * @throws TypeError if a URL or the token is missing or malformed.
  */
 export function openKv(
-  target: string | readonly string[] | URL | (AccessOptions & Location),
-  options?: AccessOptions,
+  target: string | readonly string[] | URL | (AccessOptions & FetchOptions & Location),
+  options?: AccessOptions & FetchOptions,
 ): Promise<Kv>;
 /** The form for a callback, as in `all.map(openKv)`. */
 export function openKv(options: OpenKvOptions): Promise<Kv>;
 export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   const settings = readSettings(args, {
-    shape: { ...accessShape, tls: 'parsed' },
+    shape: { ...accessShape, ...fetchShape, tls: 'parsed' },
     resolve: (url) => url && parseUrl(resolveInPage(url)),
   });
   const { token, database, timeoutMs = 10_000, monotonic = true } = settings;
@@ -45,6 +49,7 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
       settings,
     );
   }
+  const fetching = readFetchOptions(settings);
   const fields: [string, string][] = [];
   let tokens: TokenSource | undefined;
   if (typeof token === 'string') fields.push(['authorization', `Bearer ${token}`]);
@@ -52,7 +57,11 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   if (database) fields.push(['kvorum-database', database]);
   const client = new CoreClient(
     { endpoints, timeoutMs, monotonic },
-    { clock, tokens, openChannel: (url) => fetchChannel(url, fields, endpoints.length > 1, clock) },
+    {
+      clock,
+      tokens,
+      openChannel: (url) => fetchChannel(url, fields, endpoints.length > 1, clock, fetching),
+    },
   );
   return new Kv(
     new Calls(
@@ -60,6 +69,17 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
       { client, clock, codec, random, shareSignal, sender: keyedSender },
     ),
   );
+}
+
+function readFetchOptions(settings: object): FetchOptions {
+  const { fetch, cache }: FetchOptions = settings;
+  // Requests must not go around a `fetch` that was meant to carry them.
+  if (!isAbsent(fetch) && typeof fetch !== 'function')
+    throw new TypeError(
+      'openKv: fetch must be a function, as in (url, init) => service.fetch(url, init)',
+    );
+  if (isAbsent(cache) || cacheModes.includes(cache)) return { fetch, cache };
+  throw new TypeError(`openKv: cache must be one of ${cacheModes.join(', ')}`);
 }
 
 type Page = {

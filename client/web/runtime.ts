@@ -50,6 +50,13 @@ export const codec: ValueCodec = {
   deserialize: deserializeOrThrow,
 };
 
+/** A browser's pages and its workers of every kind have a `location`. */
+export function isBrowser(): boolean {
+  const { location }: { readonly location?: object } = toObject(globalThis);
+  // Libraries define a `location` in workerd too.
+  return Boolean(location) && !isolatesRequests;
+}
+
 /** Node.js 20 warns of a leak from the eleventh listener on. */
 export function shareSignal(signal: AbortSignal): void {
   try {

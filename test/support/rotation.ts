@@ -64,7 +64,7 @@ export const suites = {
     ],
   },
   frameworks: {
-    tests: ['test/frameworks/*.test.ts', 'test/clients/web/next.test.ts'],
+    tests: ['test/frameworks/*.test.ts'],
     inputs: [
       ...build,
       'client',

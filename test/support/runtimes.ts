@@ -16,6 +16,6 @@ export function findBun(): string {
   return existsSync(unpacked) ? unpacked : join(folder, 'bin/bun.exe');
 }
 
-export function findWorkerd(): string {
-  return (require('workerd') as { readonly default: string }).default;
+export function findWorkerd(from = import.meta.dirname): string {
+  return (createRequire(join(from, '/'))('workerd') as { readonly default: string }).default;
 }

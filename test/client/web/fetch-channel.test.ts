@@ -127,6 +127,16 @@ test('a write to an untrusted server names the certificate, and is not applied',
   });
 });
 
+test.each([
+  [failed(coded('CERT_HAS_EXPIRED')), true, /renew/],
+  [failed(coded('ERR_TLS_CERT_ALTNAME_INVALID')), true, /use a host name/],
+  [new TypeError('Failed to fetch'), true, /private CA/],
+  [new TypeError('Failed to fetch'), false, /fetch$/],
+  [failed(coded('ECONNREFUSED')), true, /REFUSED$/],
+])('failure %# gets the advice that fits it', (error, mayBeUntrusted, advice) => {
+  expect(diagnose(error, mayBeUntrusted).reason).toMatch(advice);
+});
+
 test('opening creates no object that a worker binds to a request', async () => {
   vi.stubGlobal('AbortController', undefined);
   const kv = await openKv({ endpoints: 'https://n1', token: 't' });

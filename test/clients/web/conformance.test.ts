@@ -1,5 +1,6 @@
 /** Runs the shipped file of `kvorum/web` against a real cluster, in every runtime that it supports. */
 import { execFile } from 'node:child_process';
+import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -10,6 +11,7 @@ import { program, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestCluster } from '../../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
 import { freePorts } from '../../support/free-ports.ts';
+import { identity } from '../../support/tls/identities.ts';
 import type { CaseResult } from '../case-runner.ts';
 import { catalog } from '../cases/catalog.ts';
 import { root } from '../client-process.ts';
@@ -36,6 +38,10 @@ const inEach = async (step: Parameters<Run>[1]) =>
   );
 const forEach = (names: readonly string[], value: unknown) =>
   Object.fromEntries(names.map((name) => [name, value]));
+const advises = (advice: string, outcome: string) => ({
+  message: expect.stringContaining(advice) as unknown,
+  outcome,
+});
 
 beforeAll(async () => {
   proxy = await startFaultyProxy(() => url);
@@ -57,8 +63,11 @@ beforeAll(async () => {
   admin = (await kvorum('token', 'create', '--admin')).stdout.trim();
   const faulty = Object.fromEntries(faults.map((fault) => [fault, `${proxy.url}/${fault}`]));
   faulty['dead'] = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const [tlsPort] = await freePorts(1);
+  const tlsServer = createServer(identity).listen(tlsPort, '127.0.0.1');
+  closers.push(() => tlsServer.close());
   run = await startRuntimes(
-    { endpoints, token, timeoutMs, faulty, signingKeys },
+    { endpoints, token, timeoutMs, faulty, signingKeys, untrusted: `https://127.0.0.1:${tlsPort}` },
     proxy.url,
     (close) => closers.push(close),
   );
@@ -104,6 +113,16 @@ describe('in every runtime', () => {
   test('streams and writes continue after a signed token expires', async () => {
     const results = await Promise.all([inEach('renew'), run('chromium', 'renewEventSource')]);
     expect(results).toEqual([forEach(runtimeNames, [1, 1]), 'later']);
+  });
+
+  test('the error for an untrusted certificate says how this runtime trusts a CA', async () => {
+    expect(await inEach('untrusted')).toMatchObject({
+      node: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
+      bun: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
+      deno: advises('DENO_CERT', 'not-applied'),
+      workerd: advises('trustedCertificates', 'unknown'),
+      chromium: advises('into the browser', 'unknown'),
+    });
   });
 
   test('a failure names its cause and its outcome', async () => {

@@ -28,7 +28,7 @@ const config :Workerd.Config = (
   services = [
     (name = "main", worker = (compatibilityDate = "2025-01-01", modules = [
       (name = "worker.mjs", esModule = embed "worker.mjs"), (name = "steps.mjs", esModule = embed "steps.mjs")])),
-    (name = "internet", network = (allow = ["127.0.0.1/32"]))],
+    (name = "internet", network = (allow = ["127.0.0.1/32"], tlsOptions = (trustBrowserCas = true)))],
   sockets = [(name = "http", address = "${address}", http = (), service = "main")]);`;
 
 /** `pageUrl` is a page whose origin the cluster allows. */

@@ -8,6 +8,7 @@ import { refusedValues, sampleValues, show } from './values.ts';
 export type Settings = OpenKvOptions & {
   readonly token: string;
   readonly faulty: Readonly<Record<string, string>>;
+  readonly untrusted: string;
   readonly signingKeys: readonly string[];
 };
 declare const settings: Settings;
@@ -15,7 +16,7 @@ declare function follow(...args: unknown[]): () => void;
 declare const Deno: { openKv(url: string): Promise<Kv>; KvU64: typeof KvU64 };
 
 // In the global scope, and never closed: the program must still end.
-const { faulty, signingKeys, ...access } = settings;
+const { faulty, untrusted, signingKeys, ...access } = settings;
 const shared = await openKv(access);
 const [healthy = ''] = settings.endpoints;
 
@@ -107,6 +108,7 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
       await failureOfSet({ endpoints: faulty['hung'], timeoutMs: 200 }),
     ];
   },
+  untrusted: () => failureOfSet({ endpoints: untrusted, timeoutMs: 5000 }),
   async renew(runtime: string) {
     const first = await sign(1000);
     let calls = 0;

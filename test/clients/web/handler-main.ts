@@ -1,20 +1,11 @@
-/** The middleware of next.test.ts, which puts the installed package in place of client/web.ts. */
-import { KvU64, openKv } from '../../../client/web.ts';
+/** A request handler for the tests of frameworks, which put the installed package in place of client/web.ts. */
+import { KvU64 } from '../../../client/web.ts';
 import type { Kv } from '../../../client/web.ts';
 import { runScenarios } from './scenarios.ts';
 import { refusedValues, sampleValues, show } from './values.ts';
 
-declare const EdgeRuntime: string;
-
 const routes: Record<string, (kv: Kv, request: Request) => Promise<unknown>> = {
-  async '/order'(kv, request) {
-    const order = (await request.json()) as { id: number };
-    return [
-      await kv.set(['orders', order.id], order),
-      await kv.enqueue(order, { topic: 'orders' }),
-    ];
-  },
-  '/scenarios': (kv) => runScenarios(kv, 'middleware'),
+  '/scenarios': (kv) => runScenarios(kv, 'handler'),
   async '/values'(kv) {
     const shown: Record<string, string> = {};
     for (const [name, value] of Object.entries(sampleValues((count) => new KvU64(count)))) {
@@ -37,10 +28,7 @@ const routes: Record<string, (kv: Kv, request: Request) => Promise<unknown>> = {
   },
 };
 
-export async function middleware(request: Request): Promise<Response> {
-  const { KV_URL: endpoints = '', KV_TOKEN: token = '' } = process.env; // oxlint-disable-line node/no-process-env -- as a user's program does
-  const kv = await openKv({ endpoints, token, timeoutMs: 60_000 });
-  const route = routes[new URL(request.url).pathname];
-  const result = await route?.(kv, request).catch((error: Error) => error.stack);
-  return Response.json(result, { headers: { runtime: EdgeRuntime } });
+export async function handle(kv: Kv, request: Request): Promise<Response> {
+  const route = routes[request.url.slice(request.url.lastIndexOf('/'))];
+  return Response.json(await route?.(kv, request).catch((error: Error) => error.stack));
 }
