@@ -6,8 +6,16 @@
 /** The call must be without `new`: where `Object` is a proxy, `new` ignores the argument and returns `{}`. */
 export const toObject: (value: unknown) => object = Object;
 
+/** As in workerd with a compatibility date before 2024-09-26. */
+export const lacksWebTags = 'WebSocketPair' in globalThis && !(Symbol.toStringTag in URL.prototype);
+
 export function classOf(value: unknown): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (!lacksWebTags || tag !== 'Object') return tag;
+  const Type: unknown = toObject(value).constructor;
+  return typeof Type === 'function' && Reflect.get(globalThis, Type.name) === Type
+    ? Type.name
+    : tag;
 }
 
 export function isBytes(value: unknown): value is Uint8Array {

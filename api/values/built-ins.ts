@@ -1,5 +1,5 @@
 /** Finds out from outside what V8 knows from an object's internal slots, for objects of other realms too. */
-import { classOf, isGlobalInstance } from '../../base/realms.ts';
+import { classOf, isError, isGlobalInstance, lacksWebTags } from '../../base/realms.ts';
 import { isResizable, viewFlags } from './format.ts';
 
 /** A program can assign anything to these fields. */
@@ -13,7 +13,8 @@ export function isStoredAsError(value: object): value is AnyError {
 
 /** Whether it is an object of the runtime, such as a `Promise` or a `URL`, that would be written as `{}`. */
 export function hidesContents(value: object): boolean {
-  if (!(Symbol.toStringTag in value) || Object.keys(value).length > 0) return false;
+  const isUntagged = lacksWebTags && classOf(value) !== 'Object' && !isError(value);
+  if (!(isUntagged || Symbol.toStringTag in value) || Object.keys(value).length > 0) return false;
   const name = classOf(value);
   if (isGlobalInstance(value, name)) return true;
   return /^(?:Intl|Temporal|WebAssembly)\.|^(?:Async)?Generator$|\bIterator\b/.test(name);

@@ -3,7 +3,7 @@ import { isBrowser, isolatesRequests } from './runtime.ts';
 
 type Diagnosis = {
   readonly reason: string;
-  /** No connection was established. Browsers and workers never reveal that. */
+  /** No connection was established. Browsers never reveal that. */
   readonly isUnsent: boolean;
   /** The runtime refused the server's certificate or the request, so a retry would fail too. */
   readonly isFinal: boolean;
@@ -12,9 +12,10 @@ type Diagnosis = {
 const certificateCodes = /^(?:CERT_|UNABLE_TO_|ERR_TLS_CERT_)|SELF_SIGNED_CERT/;
 /** Only as the code of a cause, as in Node.js. Other runtimes may have sent the request on an earlier connection. */
 const connectCodes = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$/;
-const denoConnectError = 'client error (Connect)';
+/** In the words of Deno and of workerd. */
+const connectErrors = /client error \(Connect\)|TLS handshake failed/;
 const workerdCacheError = /The 'cache' field .* is not implemented|Unsupported cache mode/;
-/** All that workerd, Chromium, Firefox and Safari say of a certificate, and of other failures too. */
+/** All that older workerd, Chromium, Firefox and Safari say of a certificate, and of other failures too. */
 const opaqueErrors = /internal error|Failed to fetch|NetworkError|Load failed/;
 
 /** Explains a rejection of `fetch`. `mayBeUntrusted` means that the URL has TLS, and has never responded. */
@@ -23,8 +24,7 @@ export function diagnose(error: unknown, mayBeUntrusted = false): Diagnosis {
   const cause = isError(error) && isError(error.cause) ? error.cause : error;
   const code = isError(cause) && 'code' in cause ? String(cause.code) : '';
   const reason = isError(cause) && cause.message === '' ? code : String(cause);
-  const isUnconnected =
-    (cause !== error && connectCodes.test(code)) || reason.includes(denoConnectError);
+  const isUnconnected = (cause !== error && connectCodes.test(code)) || connectErrors.test(reason);
   const isUntrusted =
     certificateCodes.test(code) || (isUnconnected && reason.includes('peer certificate'));
   const refused = (advice: string): Diagnosis => ({

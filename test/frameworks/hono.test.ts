@@ -1,4 +1,5 @@
 /** Runs the guide's Hono program with the packed `kvorum-web`, in the oldest and the newest workerd that the guide names. */
+import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -6,6 +7,8 @@ import type { Kv } from '../../client/index.ts';
 import { root } from '../clients/client-process.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { findWorkerd } from '../support/runtimes.ts';
+import { Authority } from '../support/tls/authority.ts';
+import { identity } from '../support/tls/identities.ts';
 import { Project, setUpMsMax } from './project.ts';
 import {
   expectConformance,
@@ -23,15 +26,15 @@ const [, oldestRelease, oldestDate = ''] =
 
 /** Follows the guide's program, and shares its `app` and `kv`. */
 const moreRoutes = `import { handle } from './handler.js';
-async function write(c, options) {
-  const own = await openKv({ endpoints: c.env.KV_URL, token: c.env.KV_TOKEN, ...options });
+async function write(c, options, url = new URL(c.env.KV_URL)) {
+  const own = await openKv(url, { token: c.env.KV_TOKEN, ...options });
   return c.json(await own.set(['a'], 1).catch(({ outcome, message }) => ({ outcome, message })));
 }
 app.post('/handler/*', (c) => handle(kv, c.req.raw));
-app.post('/options', async (c) => write(c, await c.req.json()));
+app.post('/options', async (c) => write(c, await c.req.json(), c.req.query('url')));
 app.post('/global', (c) => write(c, { fetch }));
 app.post('/binding', (c) =>
-  write(c, { endpoints: new URL(c.req.url).origin, fetch: (url, init) => c.env.KVORUM.fetch(url, init) }));`;
+  write(c, { fetch: (url, init) => c.env.KVORUM.fetch(url, init) }, new URL('/', c.req.url)));`;
 
 const config = (
   date: string,
@@ -45,14 +48,17 @@ const config :Workerd.Config = (
       bindings = [(name = "KV_URL", fromEnvironment = "KV_URL"), (name = "KV_TOKEN", fromEnvironment = "KV_TOKEN"),
         (name = "KVORUM", service = "node")])),
     (name = "node", external = (address = "${new URL(nodeUrl).host}", http = ())),
-    (name = "internet", network = (allow = ["127.0.0.1/32"]))],
+    (name = "internet", network = (allow = ["127.0.0.1/32"], tlsOptions = (trustedCertificates = [embed "ca.pem"])))],
   sockets = [(name = "http", address = "${new URL(url).host}", http = (), service = "main")]);`;
 
 const project = new Project();
 
 beforeAll(async () => {
   await project.install('kvorum-web', `workerd@${oldestRelease}`);
-  project.write({ 'worker.js': `${guideFiles()['worker.js']}${moreRoutes}` });
+  project.write({
+    'ca.pem': String(identity.cert),
+    'worker.js': `${guideFiles()['worker.js']}${moreRoutes}`,
+  });
   await writeHandler(project);
   await build({
     entryPoints: [project.file('worker.js')],
@@ -97,6 +103,23 @@ describe.each([
 
   test.each(['global', 'binding'])('the option fetch takes a %s', async (path) => {
     expect(await post(`${url}/${path}`)).toMatchObject({ ok: true });
+  });
+
+  test('the error for an untrusted certificate names a setting that works', async () => {
+    const untrusted = await (await Authority.create('other')).issue();
+    for (const [certificate, text] of [
+      [untrusted, 'trustedCertificates'],
+      [identity, 'HTTP status 404'],
+    ] as const) {
+      const [port] = await freePorts(1);
+      const server = createServer(certificate, (_, response) => response.writeHead(404).end());
+      server.listen(port, '127.0.0.1');
+      closers.push(() => server.close());
+      const failure = await post(`${url}/options?url=https://127.0.0.1:${port}`, {
+        timeoutMs: 3000,
+      });
+      expect(failure).toHaveProperty('message', expect.stringContaining(text));
+    }
   });
 
   test('a cache mode that the runtime lacks fails at once, and says what to do', async () => {

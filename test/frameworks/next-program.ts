@@ -2,27 +2,26 @@
 import { guideFiles } from './web-program.ts';
 
 const clients = `import { openKv } from 'kvorum/web';
-export { getKv } from './main-kv';
 export const open = (options) =>
   openKv({ endpoints: process.env.KV_URL, token: process.env.KV_TOKEN, timeoutMs: 60000, ...options });`;
 
-const imports = `import { headers } from 'next/headers';
+const imports = (client: string) => `import { headers } from 'next/headers';
 import { redirect } from 'next/navigation';
-import { getKv, open } from '../../lib/clients';`;
+import ${client === 'getKv()' ? "{ getKv } from '../../lib/main-kv'" : "{ open } from '../../lib/clients'"};`;
 
 /** Shows `result` between brackets. */
 const page = (
   client: string,
   config = '',
   result = "(await kv.get(['price'])).value",
-) => `${imports}
+) => `${imports(client)}
 ${config && `export const ${config};`}
 export default async function Page() {
   const kv = await ${client};
   return <p>{'[[' + ${result} + ']]'}</p>;
 }`;
 
-const route = (client: string, config: string) => `${imports}
+const route = (client: string, config: string) => `${imports(client)}
 export const ${config};
 export async function GET() {
   const kv = await ${client};

@@ -120,7 +120,7 @@ describe('in every runtime', () => {
       node: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
       bun: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
       deno: advises('DENO_CERT', 'not-applied'),
-      workerd: advises('trustedCertificates', 'unknown'),
+      workerd: advises('trustedCertificates', 'not-applied'),
       chromium: advises('into the browser', 'unknown'),
     });
   });
