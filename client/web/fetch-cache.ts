@@ -21,7 +21,7 @@ export function mayBeCached(path: string, request: Uint8Array, cache?: CacheMode
 
 /**
  * Returns a header's value, which becomes part of a cache's key. A cached request repeats its body there, because
- * Next.js 14 reads a body as UTF-8, and so confuses the keys of different numbers.
+ * a cache that reads a body as UTF-8 would confuse different keys.
  */
 export function requestId(request: Uint8Array, isCached: boolean): string {
   return hexOf(isCached ? request : crypto.getRandomValues(new Uint8Array(12)));

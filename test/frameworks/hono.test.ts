@@ -11,7 +11,8 @@ import { Authority } from '../support/tls/authority.ts';
 import { identity } from '../support/tls/identities.ts';
 import { Project, setUpMsMax } from './project.ts';
 import {
-  expectConformance,
+  handlerResults,
+  socketResults,
   guide,
   guideFiles,
   post,
@@ -98,7 +99,7 @@ describe.each([
   });
 
   test('each method and value is as with sockets', async () => {
-    await expectConformance(`${url}/handler`, kv);
+    expect(await handlerResults(`${url}/handler`)).toEqual(await socketResults(kv));
   });
 
   test.each(['global', 'binding'])('the option fetch takes a %s', async (path) => {
@@ -122,12 +123,13 @@ describe.each([
     }
   });
 
+  const write = (cache: string) => post(`${url}/options`, { cache, timeoutMs: setUpMsMax });
+
   test('a cache mode that the runtime lacks fails at once, and says what to do', async () => {
     const refusal = {
       outcome: 'not-applied',
       message: expect.stringContaining('omit the option cache') as unknown,
     };
-    const write = (cache: string) => post(`${url}/options`, { cache, timeoutMs: setUpMsMax });
     expect(await write('no-store')).toMatchObject(hasCache ? { ok: true } : refusal);
     expect(await write('force-cache')).toMatchObject(refusal);
   });

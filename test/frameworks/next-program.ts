@@ -5,9 +5,8 @@ const clients = `import { openKv } from 'kvorum/web';
 export const open = (options) =>
   openKv({ endpoints: process.env.KV_URL, token: process.env.KV_TOKEN, timeoutMs: 60000, ...options });`;
 
-const imports = (client: string) => `import { headers } from 'next/headers';
-import { redirect } from 'next/navigation';
-import ${client === 'getKv()' ? "{ getKv } from '../../lib/main-kv'" : "{ open } from '../../lib/clients'"};`;
+const imports = (client: string) =>
+  `import { headers } from 'next/headers'; import { redirect } from 'next/navigation'; import ${client === 'getKv()' ? "{ getKv } from '../../lib/main-kv'" : "{ open } from '../../lib/clients'"};`;
 
 /** Shows `result` between brackets. */
 const page = (
@@ -69,9 +68,7 @@ const otherRoutes = {
   ),
 };
 
-const middleware = `import { middleware as ofGuide } from './guide-middleware';
-import { handle } from './handler';
-import { kv } from './lib/kv';
+const middleware = `import { middleware as ofGuide } from './guide-middleware'; import { handle } from './handler'; import { kv } from './lib/kv';
 export const config = { matcher: ['/likes', '/middleware/:path*'] };
 export function middleware(request) {
   if (EdgeRuntime !== 'edge-runtime') throw new Error('not in the sandbox');

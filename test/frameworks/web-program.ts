@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, transformSync } from 'esbuild';
-import { expect } from 'vitest';
 import { KvU64, openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { root } from '../clients/client-process.ts';
@@ -66,24 +65,34 @@ export async function startServer(
   const server = spawn(command, args, {
     cwd: project.path,
     env: { ...project.env, ...env },
-    stdio: ['ignore', 'ignore', 'inherit'],
+    stdio: ['ignore', 'ignore', 'pipe'],
   });
+  let log = '';
+  server.stderr.on('data', (chunk) => (log += String(chunk)));
   const exited = once(server, 'exit');
   closers.push(() => server.kill('SIGKILL') && exited);
-  await waitFor(command, () => fetch(url, { method: 'HEAD' }).catch(() => undefined));
+  await waitFor(command, () => {
+    if (server.exitCode !== null) throw new Error(log);
+    return fetch(url, { method: 'HEAD' }).catch(() => undefined);
+  });
 }
 
 export async function post(url: string, body = {}): Promise<unknown> {
   return await (await fetch(url, { method: 'POST', body: JSON.stringify(body) })).json();
 }
 
-/** Compares the methods and values of the handler under `url` with those of `kv`, a client with sockets. */
-export async function expectConformance(url: string, kv: Kv): Promise<void> {
-  const expected = await runScenarios(kv, 'sockets');
-  expect(await post(`${url}/scenarios`)).toEqual(expected);
+/** Runs each method, and writes each kind of value, in the handler under `url`. */
+export async function handlerResults(url: string): Promise<unknown[]> {
+  return [
+    await post(`${url}/scenarios`),
+    await post(`${url}/values`),
+    await post(`${url}/refused`),
+  ];
+}
+
+/** What `handlerResults` should be, according to `kv`, a client with sockets. */
+export async function socketResults(kv: Kv): Promise<unknown[]> {
   const values = Object.entries(sampleValues((count) => new KvU64(count)));
-  expect(await post(`${url}/values`)).toEqual(
-    Object.fromEntries(values.map(([name, value]) => [name, show(value)])),
-  );
-  expect(await post(`${url}/refused`)).toEqual([]);
+  const shown = Object.fromEntries(values.map(([name, value]) => [name, show(value)]));
+  return [await runScenarios(kv, 'sockets'), shown, []];
 }
