@@ -64,16 +64,6 @@ export class ClusterDirectory {
     );
   }
 
-  /** For a directory without a cluster, whose files are the user's. A token that is there is used, unless `token` differs. */
-  requireNoOverwrite(token: string | undefined): void {
-    const keepsToken = token === undefined || token === this.#readToken();
-    const taken = [consoleUrlFile, 'up.json', ...(keepsToken ? [] : ['token'])]
-      .map((name) => join(this.#path, name))
-      .find((path) => existsSync(path));
-    if (taken !== undefined)
-      throw new Error(`up would overwrite ${taken}; move that file, or choose another directory`);
-  }
-
   /** Returns the reasons why a cluster cannot start here now. */
   async findProblems(plans: readonly NodePlan[]): Promise<readonly string[]> {
     const supervisor = this.#findRunningSupervisor();

@@ -74,7 +74,6 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
     });
   }
   const token = explainDirectoryError(() => {
-    if (recorded.shape === undefined) directory.requireNoOverwrite(options.token);
     directory.claim(decided.shape, plans);
     return directory.loadOrCreateToken(options.token, () => generateToken(deps.randomBytes));
   });

@@ -57,8 +57,3 @@ test('a token that is tracked already gets a warning', () => {
   git('add', '--force', path);
   expect(findGitWarning(path)).toContain('git rm --cached');
 });
-
-test.each(['token', 'up.json', 'console-url'])("the user's file %s is not overwritten", (name) => {
-  writeFileSync(join(project, name), 'mine');
-  expect(() => new ClusterDirectory(project).requireNoOverwrite('other')).toThrow(name);
-});
