@@ -26,6 +26,7 @@ export const messageTypes = ['json', 'text', 'bigint'] as const;
 export type MessageType = (typeof messageTypes)[number];
 
 const valueBytesMax = 65_536;
+const blobAdvice = '; store large data with kvorum kv blob put';
 /** The JSON of a value can be a hundred times its stored size, with tags and indentation. */
 export const inputBytesMax = 16 * 1024 * 1024;
 
@@ -38,10 +39,12 @@ export interface ValueInput {
 /** Encodes `text` as `type`. `-` reads standard input; the type `file` treats `text` as a path. */
 export async function readValue(text: string, type: ValueType, input: ValueInput): Promise<Value> {
   if (type === 'file') {
-    const bytes =
-      text === '-'
-        ? await input.readStdin(valueBytesMax)
-        : await input.readFile(text, valueBytesMax);
+    const reading =
+      text === '-' ? input.readStdin(valueBytesMax) : input.readFile(text, valueBytesMax);
+    const bytes = await reading.catch((error: unknown) => {
+      if (error instanceof CommandError && error.code === 'TOO_LARGE') error.message += blobAdvice;
+      throw error;
+    });
     return checkSize({ encoding: 'bytes', bytes });
   }
   return encodeValue(await readText(text, type, input), type);
@@ -155,7 +158,7 @@ function parseBytes(text: string): Uint8Array {
 function checkSize(value: Value): Value {
   if (value.bytes.length <= valueBytesMax) return value;
   throw new CommandError(
-    `the value is ${value.bytes.length} bytes, over the limit of ${valueBytesMax}; store large data with kvorum kv blob put`,
+    `the value is ${value.bytes.length} bytes, over the limit of ${valueBytesMax}${blobAdvice}`,
     { exitCode: exitCodes.limit, code: 'TOO_LARGE' },
   );
 }

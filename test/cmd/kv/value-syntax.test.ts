@@ -7,6 +7,7 @@ import {
   readValue,
 } from '../../../cmd/kv/value-syntax.ts';
 import type { ValueType } from '../../../cmd/kv/value-syntax.ts';
+import { reloadInput } from '../../../cmd/process-io.ts';
 import type { Value } from '../../../api/model/index.ts';
 import { FakeIo } from '../fake-io.ts';
 
@@ -52,6 +53,11 @@ describe('values from files and standard input', () => {
     const value = await read('f', 'file', io);
     expect(value).toEqual({ encoding: 'bytes', bytes: Buffer.from('content\n') });
     await expect(read('g', 'file', io)).rejects.toThrow("g can't be read");
+  });
+
+  test('a file that is too large points to blobs', async () => {
+    const io = Object.assign(new FakeIo(), reloadInput);
+    await expect(read(process.execPath, 'file', io)).rejects.toThrow('kvorum kv blob put');
   });
 
   test('standard input is decoded exactly, or refused', async () => {
