@@ -26,9 +26,8 @@ const fail = () => {
 };
 
 function register(hooks = {}): void {
-  const onStart = (span: ReadableSpan) => void spans.push(span);
   const processor = {
-    onStart,
+    onStart: (span: ReadableSpan) => void spans.push(span),
     onEnd: () => undefined,
     forceFlush: nothing,
     shutdown: nothing,
