@@ -1,5 +1,5 @@
 // The entry points of both packages, as `exports` in package.json declares them.
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const manifest = JSON.parse(
@@ -18,8 +18,7 @@ export const entryPoints = Object.entries(manifest.exports)
     esmTypes: inDist(types),
     cjs: inDist(require.default),
     cjsTypes: inDist(require.types),
-  }))
-  .filter(({ source }) => existsSync(join(import.meta.dirname, '../..', source)));
+  }));
 
 /** These are in `kvorum-web` too. */
 export const webEntryPoints = entryPoints.filter(({ esm }) => esm.startsWith('web/'));

@@ -1,0 +1,50 @@
+/**
+ * The examples of the README and the guides, as files for the compiler. A `js` block must be valid TypeScript too, unless
+ * it has JSDoc types or is CommonJS: then it is checked as JavaScript, just as strictly.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../clients/client-process.ts';
+
+/** What examples take from the text around them. */
+const context = `
+declare const kv: import('kvorum').Kv, mail: import('kvorum').KvQueue;
+declare const { openKv, KvU64, OutcomeUnknownError }: typeof import('kvorum');
+declare const key: string, token: string, show: string, user: string;
+declare const cleanUp: () => void, render: () => void;
+declare const Deno: { openKv: typeof openKv; test(name: string, options: object, run: () => unknown): void };
+declare const { test, expect, vi: jest }: typeof import('vitest');
+declare module 'cloudflare:workers' {
+  export const env: { KV_URL: string; KV_TOKEN: string };
+}
+`;
+
+/** Maps file names to texts. Each example keeps its line numbers, so that an error points into the page. */
+export function examplesOf(page: string, text: string): Record<string, string> {
+  const blocks = text.matchAll(
+    /^ *```([cm]?[jt]sx?|javascript|typescript)\b[^\n]*\n(.*?)^ *```/gms,
+  );
+  return Object.fromEntries(
+    [...blocks].map(({ 1: language = '', 2: code = '', index }) => {
+      const line = text.slice(0, index).split('\n').length;
+      // Other examples of the page may import one that begins with its file name.
+      const name = /^\/\/ (\S+)\.[cm]?[jt]sx?\n/.exec(code)?.[1] ?? line;
+      return [`${page}/${name}.${extensionOf(language, code)}`, '\n'.repeat(line) + code];
+    }),
+  );
+}
+
+function extensionOf(language: string, code: string): string {
+  if (language.endsWith('x')) return 'tsx';
+  if (/\brequire\(/.test(code)) return 'cjs';
+  return /@(?:param|type) \{/.test(code) ? 'js' : 'ts';
+}
+
+export function allExamples(): Record<string, string> {
+  const guides = readdirSync(join(root, 'docs/guide')).map((name) => `docs/guide/${name}`);
+  const pages = ['README.md', ...guides].filter((page) => page.endsWith('.md'));
+  return Object.assign(
+    { 'context.d.ts': context },
+    ...pages.map((page) => examplesOf(page, readFileSync(join(root, page), 'utf8'))),
+  );
+}

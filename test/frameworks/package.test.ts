@@ -1,0 +1,179 @@
+/** Both packed packages, as a user's compiler, loader and bundler see them. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { denoPath, root } from '../clients/client-process.ts';
+import { packBuild } from '../clients/install/tarball.ts';
+import { allExamples, examplesOf } from './examples.ts';
+import { Project, setUpMsMax } from './project.ts';
+
+const project = new Project();
+const modules = join(root, 'node_modules');
+
+const entryPoints = ['.', 'dist/web'].flatMap((folder) => {
+  const { name, exports } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+  return Object.keys(exports)
+    .filter((path) => exports[path].types)
+    .map((path) => join(name, path));
+});
+const needsDeno = ['kvorum/deno', 'kvorum/preload'];
+const portable = JSON.stringify(entryPoints.filter((name) => !needsDeno.includes(name)));
+
+beforeAll(async () => {
+  // The checkout's compiler no longer has the resolution node10.
+  await project.install('kvorum-web', 'typescript@5.9.3');
+  const installed = project.file('node_modules/kvorum');
+  mkdirSync(installed);
+  const archive = await packBuild(project.path);
+  await project.run('tar', ['-xzf', archive, '-C', installed, '--strip-components=1']);
+  // The links stand in for the dependencies and the peers.
+  for (const name of readdirSync(modules)) {
+    const link = project.file(`node_modules/${name}`);
+    if (!existsSync(link)) symlinkSync(join(modules, name), link);
+  }
+}, setUpMsMax);
+afterAll(() => project.remove());
+
+/** Returns the errors. */
+async function compile(
+  files: Record<string, string>,
+  options = {},
+  tsc = join(modules, '.bin/tsc'),
+): Promise<string[]> {
+  const compilerOptions = {
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noEmit: true,
+    skipLibCheck: true,
+    module: 'nodenext',
+    moduleDetection: 'force',
+    target: 'es2022',
+    types: ['node'],
+    ...options,
+  };
+  project.write({
+    ...files,
+    'tsconfig.json': JSON.stringify({ compilerOptions, files: Object.keys(files) }),
+  });
+  return await project.run(tsc).then(
+    () => [],
+    ({ message }: Error) => message.match(/^.*error TS.*(?:\n .*)*/gm) ?? [message],
+  );
+}
+
+describe('types', () => {
+  test('the examples of the README and the guides compile', async () => {
+    const wrong = examplesOf('wrong.md', "# Wrong\n```js\n(await kv.get(['a'])).value.name;\n```");
+    const files = { ...allExamples(), ...wrong };
+    expect(Object.keys(files).length).toBeGreaterThan(50);
+    expect(await compile(files, { module: 'preserve', checkJs: true, jsx: 'react-jsx' })).toEqual([
+      expect.stringMatching(/^wrong\.md\/2\.ts\(3,.*'unknown'/),
+    ]);
+  });
+
+  test('every option may be undefined, and an optional result needs no narrowing', async () => {
+    const program = `import type * as k from 'kvorum';
+      type Refusing<T> = T extends ArrayLike<unknown> ? never : T extends object ? { [K in keyof T]-?: {} extends Pick<T, K> ? Record<K, undefined> extends Pick<T, K> ? never : K : never }[keyof T] : never;
+      type InMethods<T> = { [K in keyof T]-?: T[K] extends (...args: infer A) => unknown ? { [I in keyof A]-?: Refusing<A[I]> }[number] : never }[keyof T];
+      declare const refusing: InMethods<k.Kv> | InMethods<k.KvQueue<1>> | InMethods<k.AtomicOperation> | InMethods<Omit<k.KvTransaction, 'accept'>>
+        | Refusing<k.OpenKvOptions | k.OpenKvOptions['tls'] | k.OpenPathOptions | import('kvorum/web').OpenKvOptions>;
+      refusing satisfies never;
+      'a' satisfies InMethods<{ method(value: unknown, options?: { a?: 1 }): void }>;
+      declare const kv: k.Kv;
+      const { expireAt, primaryKey } = await kv.get(['a']);
+      const { counters, values, messageIds, duplicates } = await kv.atomic().commit();
+      (await kv.schedules())[0].topic.length;`;
+    expect(await compile({ 'options.ts': program })).toEqual([]);
+  });
+
+  const commonJs = `${entryPoints.map((name, at) => `export * as entry${at} from '${name}';`).join('\n')}
+    export const opened: Promise<Kv> = openKv(':memory:'); import { openKv, Kv } from 'kvorum';
+    driver({ kv: opened }); import driver from 'kvorum-web/unstorage';
+    opened.then((kv) => kv.get(1));`;
+  const onlyMistake = [expect.stringMatching(/'number' is not assignable to .* 'KvKey'/)];
+
+  test('CommonJS compiles with node16, and shares its classes with ES modules', async () => {
+    const esm = `import { opened } from './required.cjs'; import type { Kv } from 'kvorum'; opened satisfies Promise<Kv>;`;
+    const files = { 'required.cts': commonJs, 'imported.mts': esm };
+    const errors = await compile(files, { module: 'node16', skipLibCheck: false });
+    // The declarations of unstorage import the packages of all its drivers.
+    expect(errors.filter((error) => !error.includes('/unstorage/drivers/'))).toEqual(onlyMistake);
+  });
+
+  test('CommonJS compiles with node10', async () => {
+    const options = { module: 'commonjs', moduleResolution: 'node10', esModuleInterop: true };
+    expect(await compile({ 'old.ts': commonJs }, options, 'tsc')).toEqual(onlyMistake);
+  });
+});
+
+describe('require', () => {
+  test.each([
+    ['Node.js', 'node', []],
+    ['Deno', denoPath, ['run', '-A']],
+    ['Bun', join(modules, '.bin/bun'), ['--no-install']],
+  ])('gives the same classes as import in %s', async (_, command, flags) => {
+    project.write({
+      'same.cjs': `(async () => {
+        for (const name of ${portable}) {
+          const required = require(name);
+          for (const [key, value] of Object.entries(await import(name)))
+            if (required[key] !== value) console.log(name, key);
+        }
+        console.log(require('kvorum/package.json').name, require('kvorum-web/package.json').name);
+      })();`,
+    });
+    expect(await project.run(command, [...flags, 'same.cjs'], { DENO_NO_UPDATE_CHECK: '1' })).toBe(
+      'kvorum kvorum-web\n',
+    );
+  });
+
+  test('works in a loader that cannot require ES modules', async () => {
+    project.write({
+      'old.cjs': `const assert = require('node:assert');
+      const namesIn = (exports) => Object.entries(exports).map(([key, { name }]) => [key, name]).sort();
+      (async () => {
+        for (const name of ${portable}) assert.deepEqual(namesIn(require(name)), namesIn(await import(name)));
+        for (const name of ${JSON.stringify(needsDeno)}) assert.throws(() => require(name), /needs Deno/);
+        for (const path of [':memory:', './data']) {
+          const kv = await require('kvorum').openKv(path);
+          console.log((await kv.increment(['a'])).value);
+          kv.close();
+        }
+      })();`,
+    });
+    expect(await project.run('node', ['--no-experimental-require-module', 'old.cjs'])).toBe(
+      '1\n1\n',
+    );
+  });
+});
+
+test.each([
+  ['esm', 'app.mjs'],
+  ['cjs', 'app.cjs'],
+] as const)(
+  'a bundle as %s opens :memory:, and says what a directory needs',
+  async (format, name) => {
+    const host = new Project();
+    onTestFinished(() => host.remove());
+    const contents = `import { openKv, Kv } from 'kvorum';
+    openKv(':memory:').then(async (kv) => {
+      await kv.schedule('daily', '0 0 * * *', 1);
+      console.log((await kv.increment(['a'])).value, Kv === require('kvorum').Kv);
+      for (const path of ['./a', './b']) await openKv(path).catch(({ message }) => console.log(message));
+    });`;
+    const outfile = host.file(name);
+    await build({
+      stdin: { contents, resolveDir: project.path },
+      bundle: true,
+      minify: true,
+      platform: 'node',
+      format,
+      outfile,
+    });
+    const output = await host.run('node', [name]);
+    expect(output).toMatch(/^1 true\n/);
+    expect(output.match(/mark the package kvorum as external/g)).toHaveLength(2);
+    expect(statSync(outfile).size).toBeLessThan(2.5e6);
+  },
+);
