@@ -7,12 +7,15 @@ import { isBytes, isError } from '../../base/realms.ts';
 import type { Kv } from '../kv.ts';
 import type { KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
 
+/** Each package has its own class `Kv`, which the compiler does not accept for the other's. */
+type AnyKv = Pick<Kv, 'get' | 'setBlob' | 'deleteRange'>;
+
 export type StorageOptions = {
   /**
    * An open database of either client, or a promise of one. A function is called at the first use, and again after it
    * has failed. The adapter never closes the database.
    */
-  readonly kv: Kv | PromiseLike<Kv> | (() => Kv | PromiseLike<Kv>);
+  readonly kv: AnyKv | PromiseLike<AnyKv> | (() => AnyKv | PromiseLike<AnyKv>);
   /** The first parts of every key. Keep nothing else under it: clearing deletes the whole range. */
   readonly prefix?: KvKey | undefined;
 };
@@ -44,9 +47,9 @@ const loneSurrogate = /\p{Surrogate}/u;
 /** In all methods, `lifeMs` is rounded up. Undefined and Infinity mean no expiry, and 0 or less has already passed. */
 export class Storage {
   readonly prefix: KvKey;
-  readonly #open: () => Kv | PromiseLike<Kv>;
+  readonly #open: () => AnyKv | PromiseLike<AnyKv>;
   readonly #prefixBytes: number;
-  #opened: Promise<Kv> | undefined;
+  #opened: Promise<AnyKv> | undefined;
 
   constructor(options: StorageOptions | undefined, defaultPrefix: KvKey) {
     const { kv, prefix = defaultPrefix } = options ?? {};
@@ -232,7 +235,7 @@ async function writeAlone(kv: Kv, { key, value, expiry }: Write): Promise<void> 
   await kv.setBlob(key, toBlob(value), expiry);
 }
 
-function isKv(kv: unknown): boolean {
+function isKv(kv: unknown): kv is Kv {
   return 'setBlob' in Object(kv);
 }
 
