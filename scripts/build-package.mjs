@@ -71,8 +71,9 @@ for (const path of [...webTypes, ...webEntryPoints.map(({ cjsTypes }) => cjsType
   cpSync(join(dist, path), join(dist, 'web/types', path));
 cpSync(join(root, 'LICENSE'), join(dist, 'web/LICENSE'));
 cpSync(join(root, 'docs/guide/web.md'), join(dist, 'web/README.md'));
-const { version, license, exports, typesVersions, peerDependenciesMeta } = manifest;
+const { version, license, exports, peerDependenciesMeta } = manifest;
 const { '@types/node': _, ...peerDependencies } = manifest.peerDependencies;
+const subpaths = webEntryPoints.map(({ name }) => name).filter((name) => name !== './web');
 const webManifest = {
   name: 'kvorum-web',
   version,
@@ -80,11 +81,12 @@ const webManifest = {
   license,
   type: 'module',
   types: exports['./web'].types,
-  typesVersions,
+  typesVersions: {
+    '*': Object.fromEntries(subpaths.map((name) => [name.slice(2), [exports[name].types]])),
+  },
   exports: {
-    ...Object.fromEntries(
-      webEntryPoints.map(({ name }) => [name === './web' ? '.' : name, exports[name]]),
-    ),
+    '.': exports['./web'],
+    ...Object.fromEntries(subpaths.map((name) => [name, exports[name]])),
     './package.json': './package.json',
   },
   files: ['*.js', '*.cjs', 'index.js.map', 'licenses.txt', 'types'],
