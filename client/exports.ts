@@ -30,6 +30,7 @@ export type {
   KvCounterValue,
   KvCountOptions,
   KvDeletedRange,
+  KvDetailedEntry,
   KvEntry,
   KvEntryMaybe,
   KvEnqueueOptions,

@@ -46,6 +46,7 @@ import type {
   KvCounter,
   KvCounterValue,
   KvCountOptions,
+  KvDetailedEntry,
   KvEnqueueOptions,
   KvEnqueueResult,
   KvEntriesMaybe,
@@ -91,7 +92,14 @@ export class Kv {
     this.#scope = calls.scope;
   }
 
+  /** Reads one entry, with `expireAt` or `primaryKey`. */
+  get<T = unknown>(
+    key: KvKey,
+    options: KvReadOptions & ({ withExpiry: boolean } | { withPrimaryKey: boolean }),
+  ): Promise<KvDetailedEntry<T>>;
+  // Without this signature, `Kv` would not be assignable to `Deno.Kv`.
   /** Reads one entry. If the key is absent, `value` and `versionstamp` are `null`. */
+  get<T = unknown>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>>;
   async get<T = unknown>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
     checkArguments('kv.get', arguments, this.#scope);
     const encoded = encodeReadKey(key);
@@ -224,7 +232,7 @@ export class Kv {
   }
 
   /** Reads one version of a blob into memory. Rejects with `TypeError` if `setBlob` did not write the entry. */
-  async getBlob(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<Uint8Array>> {
+  async getBlob(key: KvKey, options?: KvReadOptions): Promise<KvDetailedEntry<Uint8Array>> {
     checkArguments('kv.getBlob', arguments, this.#scope);
     return await getBlob(this.#calls, key, options ?? {});
   }

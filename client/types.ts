@@ -21,10 +21,14 @@ export type KvEntry<T> = {
   primaryKey?: KvKey;
 };
 /** An entry, or `null` as value and versionstamp if the key is absent. */
-export type KvEntryMaybe<T> =
+export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionstamp: null };
+/** A `KvEntryMaybe` whose `expireAt` and `primaryKey` can be read without first checking that it exists. */
+export type KvDetailedEntry<T> =
   | KvEntry<T>
   | { key: KvKey; value: null; versionstamp: null; expireAt?: never; primaryKey?: never };
-export type KvEntriesMaybe<T extends readonly unknown[]> = { [K in keyof T]: KvEntryMaybe<T[K]> };
+export type KvEntriesMaybe<T extends readonly unknown[]> = {
+  [K in keyof T]: KvDetailedEntry<T[K]>;
+};
 /** A tuple with one key per value type in `T`. */
 export type KvKeys<T extends readonly unknown[]> = readonly [...{ [K in keyof T]: KvKey }];
 

@@ -23,7 +23,7 @@ import type {
   KvEnqueueOptions,
   KvEntriesMaybe,
   KvEntry,
-  KvEntryMaybe,
+  KvDetailedEntry,
   KvExpiry,
   KvKey,
   KvKeyEntry,
@@ -56,7 +56,7 @@ export class KvTransaction {
   }
 
   /** Reads one entry. An entry that this transaction has set has the versionstamp `ffffffffffffffffffff`. */
-  get<T = unknown>(key: KvKey, options?: KvTransactionReadOptions): Promise<KvEntryMaybe<T>> {
+  get<T = unknown>(key: KvKey, options?: KvTransactionReadOptions): Promise<KvDetailedEntry<T>> {
     return this.#read('tx.get', arguments, async () => {
       const [entry] = await this.#attempt.get([encodeReadKey(key)], options);
       return toEntryMaybe<T>(this.#calls.codec, entry, key);

@@ -81,7 +81,11 @@ describe('types', () => {
       refusing satisfies never;
       'a' satisfies InMethods<{ method(value: unknown, options?: { a?: 1 }): void }>;
       declare const kv: k.Kv;
-      const { expireAt, primaryKey } = await kv.get(['a']);
+      const options = { withExpiry: true };
+      const { expireAt, primaryKey } = await kv.get(['a'], options);
+      (await kv.getMany([['a']], options))[0].expireAt;
+      (await kv.getBlob(['a'], options)).expireAt;
+      (await kv.transaction((tx) => tx.get(['a'], options))).expireAt;
       const { counters, values, messageIds, duplicates } = await kv.atomic().commit();
       (await kv.schedules())[0].topic.length;`;
     expect(await compile({ 'options.ts': program })).toEqual([]);
