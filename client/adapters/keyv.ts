@@ -18,12 +18,13 @@ type KeyvEntry = {
 
 /** Give each `Keyv` a store of its own, because Keyv keeps its namespace in the store. */
 export class KeyvKvorum {
-  /** Keyv sets it. Keyv 6 leaves namespaces to the store only if the property exists. */
-  namespace: string | undefined = undefined;
   /** Keyv 5 offers `iterator` only for a fixed list of dialects, and uses the name for nothing else. */
   readonly opts = { dialect: 'etcd' };
   readonly #storage: Storage;
   #isKeyv6 = false;
+  #namespace: string | undefined;
+  /** Each new `Keyv` calls `on`, and then sets the namespace. */
+  #hasNewOwner = false;
 
   constructor(options: KeyvKvorumOptions) {
     this.#storage = new Storage(options, ['keyv']);
@@ -36,6 +37,19 @@ export class KeyvKvorum {
         return { expires: false };
       },
     });
+  }
+
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(namespace: string | undefined) {
+    const isShared = this.#hasNewOwner && this.#namespace !== undefined;
+    this.#hasNewOwner = false;
+    // The first `Keyv` would read and clear the items of the second.
+    if (isShared && namespace !== this.#namespace)
+      throw new TypeError('this store has another namespace; give each Keyv a new KeyvKvorum');
+    this.#namespace = namespace;
   }
 
   async get(key: string): Promise<KeyvResult> {
@@ -96,6 +110,7 @@ export class KeyvKvorum {
 
   /** The store emits nothing: a call that fails rejects. */
   on(_event: string, _listener: unknown): this {
+    this.#hasNewOwner = true;
     return this;
   }
 

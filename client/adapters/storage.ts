@@ -109,9 +109,14 @@ export class Storage {
     return values;
   }
 
-  /** Reads no blob. */
+  /** Reads no blob. Like Keyv's `get`, it goes by this process's clock, without waiting for the node to remove an item. */
   async hasMany(paths: readonly Path[]): Promise<boolean[]> {
-    return (await this.#read(paths)).map((entry) => Boolean(entry?.versionstamp));
+    return (await this.#read(paths)).map(
+      (entry) =>
+        entry !== undefined &&
+        entry.versionstamp !== null &&
+        (entry.expireAt ?? Infinity) > Date.now(),
+    );
   }
 
   /** Only a string or a `Uint8Array` may exceed 64 KiB. */
@@ -189,7 +194,12 @@ export class Storage {
 
   async #read(paths: readonly Path[]): Promise<(KvEntryMaybe<unknown> | undefined)[]> {
     const keys = paths.map((path) => this.keyOf(path));
-    const entries = await (await this.kv()).getMany(keys.filter((key) => key !== undefined));
+    const entries = await (
+      await this.kv()
+    ).getMany(
+      keys.filter((key) => key !== undefined),
+      { withExpiry: true },
+    );
     let next = 0;
     return keys.map((key) => key && entries[next++]);
   }

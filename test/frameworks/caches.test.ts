@@ -32,7 +32,7 @@ const clients = `
   import MainStore from 'kvorum/keyv';
   import WebStore from 'kvorum-web/keyv';
   const { env } = process;
-  export const clients = [
+  const clients = [
     ['main', MainStore, await openKv({ env })],
     ['small', WebStore, await openWebKv({ endpoints: env.HTTP_URL, token: env.DENO_KV_ACCESS_TOKEN })],
   ];`;
@@ -56,7 +56,7 @@ beforeAll(async () => {
     '@auth/core@0.41.2',
     '@auth/unstorage-adapter@2.11.2',
   );
-  project.write({ ...examples, 'clients.mjs': clients });
+  project.write(examples);
   cluster = await startKvCluster({ count: 1 });
   const { endpoint, httpUrl } = await cluster.waitForLeader();
   env = { KVORUM_ENDPOINT: endpoint, HTTP_URL: httpUrl, DENO_KV_ACCESS_TOKEN: token };
@@ -77,7 +77,7 @@ const visit = (steps: string): Promise<string> =>
   runScript(`
       import { once } from 'node:events';
       import { createServer } from 'node:http';
-      import { listener } from './.output/server/index.mjs';
+      const { listener } = await import(process.cwd() + '/.output/server/index.mjs');
       const server = createServer(listener).listen(0, '127.0.0.1');
       await once(server, 'listening');
       const call = (path, init) => fetch(new URL(path, 'http://127.0.0.1:' + server.address().port), { redirect: 'manual', ...init });
@@ -100,7 +100,7 @@ test('@keyv/test-suite passes with both clients', async () => {
       import * as vitest from 'vitest';
       import Keyv from 'keyv';
       import suite, { keyvIteratorTests } from '@keyv/test-suite';
-      import { clients } from './clients.mjs';
+      ${clients}
       // Some tests leave a write in flight, which must not reach the next one.
       let number = 0;
       vitest.beforeEach(() => void (number += 1));
@@ -118,7 +118,7 @@ test.skipIf(isMissing('Node.js 22 or later on PATH', newNode, ['--version']))(
     const script = `
     import { deepStrictEqual as same, ok, rejects } from 'node:assert';
     import Keyv from 'keyv6';
-    import { clients } from './clients.mjs';
+    ${clients}
     for (const [name, Store, kv] of clients) {
       const open = (options) => new Keyv(new Store({ kv, prefix: [name] }), options);
       const [keyv, other] = [open({ namespace: 'n' }), open({ serialization: false, checkExpired: false })];
@@ -137,7 +137,7 @@ test.skipIf(isMissing('Node.js 22 or later on PATH', newNode, ['--version']))(
       await keyv.disconnect();
       same([await keyv.has('b'), await other.has('a'), await other.get('a')], [false, true, new Date(0)]);
     }
-    ${examples['keyv.mjs']?.replace(/import .*'keyv';/, '')}`;
+    ${examples['keyv.mjs']?.replaceAll(/import .*'(?:keyv|kvorum)';/g, '')}`;
     expect(await runScript(script, newNode)).toBe("{ title: 'About us' }\n");
   },
 );
@@ -161,7 +161,7 @@ test('two instances of cache-manager share a result', async () => {
   const script = `
     import { createCache } from 'cache-manager';
     import Keyv from 'keyv';
-    import { clients } from './clients.mjs';
+    ${clients}
     const [one, two] = clients.map(([, Store, kv]) => createCache({ stores: [new Keyv(new Store({ kv }))], ttl: 1e6 }));
     await one.wrap('a', () => 'x'.repeat(100_000));
     await one.mset([{ key: 'b', value: 1 }, { key: 'c', value: 2 }]);

@@ -32,9 +32,9 @@ beforeAll(async () => {
 afterAll(async () => await cluster.close());
 
 describe.each([
-  ['main', openKv, 'endpoint'],
-  ['small', openWebKv, 'httpUrl'],
-] as const)('with the %s client', (_, open, address) => {
+  ['main', 'endpoint'],
+  ['small', 'httpUrl'],
+] as const)('with the %s client', (_, address) => {
   let kv: Kv;
   const newStorage = (options = {}) =>
     createStorage({ driver: kvorumDriver({ kv, prefix, ...options }) });
@@ -45,7 +45,8 @@ describe.each([
     });
   beforeAll(async () => {
     const endpoints = cluster.nodes.map((node) => node[address]);
-    kv = await open({ endpoints, token, strict: true, timeoutMs: 60_000 });
+    const options = { endpoints, token, strict: true, timeoutMs: 60_000 };
+    kv = await (address === 'endpoint' ? openKv(options) : openWebKv(options));
   });
   beforeEach(async () => {
     vi.restoreAllMocks();
@@ -184,6 +185,21 @@ describe.each([
       await keyv.clear();
     }
     expect(await kv.count({ prefix })).toBe(0);
+  });
+
+  test('a store can change its namespace, but cannot serve two', () => {
+    const keyv = newKeyv();
+    keyv.namespace = 'a';
+    expect(() => new Keyv(keyv.store, { namespace: 'b' })).toThrow('each Keyv');
+    expect(keyv.store.namespace).toBe('a');
+  });
+
+  test('an expired item is absent before the node removes it', async () => {
+    const keyv = newKeyv();
+    await keyv.set('a', 1, 100_000);
+    expect(await keyv.has('a')).toBe(true);
+    vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 101_000);
+    expect(await keyv.has('a')).toBe(false);
   });
 
   test('bases, depths and metadata', async () => {
