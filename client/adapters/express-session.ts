@@ -4,6 +4,7 @@ import expressSession from 'express-session';
 import type { Session, SessionData, Store } from 'express-session';
 import { badArgument } from '../internal/keys.ts';
 import type { KvKey } from '../types.ts';
+import { checkKnownOptions } from './known-options.ts';
 import { Storage, type StorageOptions } from './storage.ts';
 
 export type SessionStoreOptions = StorageOptions & {
@@ -15,6 +16,8 @@ type Callback<T = void> = (error: unknown, result?: T) => void;
 type Version = { readonly key: KvKey; readonly versionstamp: string };
 
 const dayMs = 86_400_000;
+/** A text of this length fits an entry even with two bytes for each character. */
+const entryLengthMax = 32_000;
 /** About 300 years. */
 const lifeMsMax = 1e13;
 /** A cookie's date has whole seconds. */
@@ -33,7 +36,7 @@ export class SessionStore extends expressSession.Store {
     const { ttlMs = dayMs } = options;
     if (typeof ttlMs !== 'number' || !(ttlMs > 0))
       throw badArgument('ttlMs must be a positive number', ttlMs);
-    if ('ttl' in options) throw new TypeError('there is no option ttl; use ttlMs, in milliseconds');
+    checkKnownOptions(options, ['ttlMs']);
     this.#ttlMs = ttlMs;
   }
 
@@ -47,7 +50,17 @@ export class SessionStore extends expressSession.Store {
   set(id: string, session: SessionData, callback?: Callback): void;
   set(id: string, session: SessionData, callback?: Callback): unknown {
     return respond(callback, async () => {
-      await this.#storage.set([id], JSON.stringify(session), this.#lifeOf(session));
+      const [text, lifeMs] = [JSON.stringify(session), this.#lifeOf(session)];
+      const version = 'id' in session && session.id === id && this.#versions.get(session);
+      if (!version) return await this.#storage.set([id], text, lifeMs);
+      // A request saves the session that it has read only if that still exists, or it would undo a sign-out.
+      if (text.length <= entryLengthMax) {
+        const ifPresent = (await this.#storage.kv()).atomic().setExpiry(version.key, null);
+        await ifPresent.set(version.key, text, expiryOf(lifeMs)).commit();
+      } else if (await this.#storage.stat([id])) {
+        // A blob cannot be written under a condition.
+        await this.#storage.set([id], text, lifeMs);
+      }
     });
   }
 
@@ -123,9 +136,8 @@ export class SessionStore extends expressSession.Store {
   async #renew(id: string, session: SessionData, lifeMs: number): Promise<boolean> {
     const version = this.#versions.get(session);
     if (version === undefined) return await this.#storage.touch([id], lifeMs);
-    const expireIn = Math.ceil(Math.min(Math.max(0, lifeMs), lifeMsMax));
     const kv = await this.#storage.kv();
-    return (await kv.atomic().check(version).setExpiry(version.key, { expireIn }).commit()).ok;
+    return (await kv.atomic().check(version).setExpiry(version.key, expiryOf(lifeMs)).commit()).ok;
   }
 
   /** A request's session, which has methods, is in use: its lifetime starts anew, whichever clock its date came from. */
@@ -135,6 +147,10 @@ export class SessionStore extends expressSession.Store {
     const lives = [expiresOf(session) - Date.now(), maxAge];
     return lives.find((ms) => Number.isFinite(ms)) ?? this.#ttlMs;
   }
+}
+
+function expiryOf(lifeMs: number): { expireIn: number } {
+  return { expireIn: Math.ceil(Math.min(Math.max(0, lifeMs), lifeMsMax)) };
 }
 
 /** Returns NaN for a cookie that lasts until the browser closes, whose `expires` is null or false. */

@@ -1,5 +1,6 @@
 /** `kvorum/rate-limit`: limits that any number of servers share, alone or through express-rate-limit. */
 import { RecentCache } from '../../base/recent-cache.ts';
+import { checkKnownOptions } from './known-options.ts';
 import { Storage } from './storage.ts';
 import { Limit, type RateLimiterOptions, type RateLimitStoreOptions } from './windows/limit.ts';
 import { sliding } from './windows/sliding.ts';
@@ -24,10 +25,13 @@ export class RateLimiter {
 
   constructor(options: RateLimiterOptions) {
     this.#limit = new Limit(new Storage(options, defaultPrefix), options);
+    checkKnownOptions(options, ['limit', 'windowMs', 'algorithm', 'timeoutMs']);
   }
 
   /** Counts a request of `id`, and decides whether it may pass. Rejects if the database fails. */
   async limit(id: string | number): Promise<RateLimitResult> {
+    if (arguments.length > 1)
+      throw new TypeError('limit takes only an identifier, and counts one request');
     const usage = await this.#limit.window.take(await this.#limit.subjectOf(id));
     return this.#resultOf(usage, usage.used <= this.#limit.limit);
   }
@@ -56,7 +60,7 @@ export class RateLimiter {
 
 /** The options of express-rate-limit that the store uses. */
 type MiddlewareOptions = {
-  readonly windowMs: number;
+  readonly windowMs: number | string;
   readonly limit?: unknown;
   readonly skipFailedRequests?: boolean;
   readonly skipSuccessfulRequests?: boolean;
@@ -87,6 +91,7 @@ export class RateLimitStore {
     this.#storage = new Storage(options, defaultPrefix);
     if ('limit' in options || 'windowMs' in options)
       throw new TypeError('pass limit and windowMs to rateLimit(), not to its store');
+    checkKnownOptions(options, ['algorithm', 'timeoutMs']);
     this.#options = { ...options };
   }
 
@@ -100,7 +105,7 @@ export class RateLimitStore {
       }
       // The middleware also accepts a fraction, or the text of an environment variable.
       const limit = isConstant ? Math.floor(Number(options.limit)) : Infinity;
-      const { windowMs } = options;
+      const windowMs = Number(options.windowMs);
       this.#initialized = new Limit(this.#storage, { ...this.#options, limit, windowMs });
     } catch (error) {
       this.#failure = error;

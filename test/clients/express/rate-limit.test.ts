@@ -262,6 +262,14 @@ test('bad input is refused by name', async () => {
       expect(() => new RateLimiter({ ...options, [name]: value })).toThrow(`${name} must be`);
   for (const id of [NaN, ...JSON.parse('[null, {}, ["a"]]')])
     await expect(new RateLimiter(options).limit(id)).rejects.toThrow('a string or a number');
+  const misspelled = { ...options, algo: 'sliding' };
+  expect(() => new RateLimiter(misspelled)).toThrow('no option algo');
+  await expect(Object(new RateLimiter(options)).limit('ada', { cost: 5 })).rejects.toThrow(
+    'only an identifier',
+  );
+  expect(() =>
+    new RateLimitStore({ kv: options.kv }).init({ limit: '1', windowMs: '1000' }),
+  ).not.toThrow();
   expect(() => new RateLimitStore(options)).toThrow('not to its store');
   await expect(new RateLimitStore({ kv: options.kv }).get('ada')).rejects.toThrow(
     'pass this store',

@@ -65,9 +65,16 @@ describe.each(clients)('with the %s client', (client) => {
 
     test('is not restored by a request that began before its end', async () => {
       const { visit } = await start(await open(client));
-      await visit(signIn(user));
-      expect(await visit(() => visit(call('destroy')))).toBe(user);
-      expect(await visit()).toBe('nobody');
+      for (const change of [{}, { cart: 1 }]) {
+        await visit(signIn(user));
+        expect(
+          await visit(
+            () => visit(call('destroy')),
+            (request) => Object.assign(request.session, change),
+          ),
+        ).toBe(user);
+        expect(await visit()).toBe('nobody');
+      }
     });
 
     test('keeps its data and lifetime when an older request ends', async () => {
