@@ -54,6 +54,7 @@ function add(stored: Value | undefined, operand: Value): Value | string {
       ? { bytes: writeU64(sum), encoding: 'le64' }
       : 'a KvU64 must stay between 0 and 2^64 - 1';
   }
+  // Deployed clients of `kvorum/rate-limit` rely on this range and on the words of this message.
   return sum >= -bigintMax && sum <= bigintMax
     ? { bytes: writeNumeric(sum), encoding: 'v8' }
     : 'a bigint must stay between -(2^127 - 1) and 2^127 - 1';
