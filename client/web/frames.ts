@@ -43,7 +43,11 @@ export async function* readFrames(
       throw new Error('the response is not gRPC-Web');
     const payload = await take(length);
     if (rest.length === 0) onBytes?.(false);
-    if (flag) return statusOf(decodeUtf8(payload));
+    if (flag) {
+      // Deno holds a resource until the end of the body is read, and its tests report that as a leak.
+      reader.read().catch(() => undefined);
+      return statusOf(decodeUtf8(payload));
+    }
     yield payload;
   }
 }
