@@ -25,6 +25,7 @@ const wall = realWall();
 
 /** Replaces `process.nextTick`, which Jest fakes. */
 export const nextTick: (task: () => void) => void =
+  // oxlint-disable-next-line typescript/unbound-method -- only inspected
   process.nextTick.name === 'nextTick' && !isFakeTimer(process.nextTick)
     ? process.nextTick.bind(process)
     : microtask;

@@ -6,7 +6,7 @@ import { asWallMs } from '../base/brand.ts';
 import type { WallMs } from '../base/brand.ts';
 import { pause, withWall } from '../base/clock.ts';
 import type { Clock, TestTime, Timer } from '../base/clock.ts';
-import { isDateFake } from '../base/real-time.ts';
+import { isDateFake, realWall } from '../base/real-time.ts';
 import type { NodeParts } from './node.ts';
 
 /** A jump stops at this many due times. The rest of it counts as an outage, since a year may have millions of ticks. */
@@ -19,6 +19,9 @@ const handlerMsMax = 1000;
 const turnsMax = 100;
 /** A later time may have no ticks. */
 const timeMsMax = 32_503_680_000_000;
+/** A fake date this near to the real one is the present. */
+const presentMs = 60_000;
+const realDate = realWall();
 
 type Parts = Pick<NodeParts, 'stores' | 'streams' | 'sweepDue'>;
 
@@ -37,6 +40,7 @@ export class MemoryTime implements TestTime {
   #rewoundMs = 0;
   /** The real date stands still during an advance, so that the result does not depend on the machine's speed. */
   #heldDateMs: number | undefined;
+  #lastDateMs = 0;
   #isFake = false;
   #hasJumped = false;
   /** Neither rejects. */
@@ -79,8 +83,11 @@ export class MemoryTime implements TestTime {
     if (this.#parts === undefined) return asWallMs(this.#wantedMs);
     const isFake = isDateFake();
     const dateMs = (isFake ? undefined : this.#heldDateMs) ?? this.#system.wall();
-    // The return from a fake past to the present is no step forward.
-    if (this.#isFake && !isFake) this.#rewoundMs = 0;
+    // The return from a fake past to the present is no step forward, even if the next test has faked that already.
+    const hasReturned =
+      dateMs - this.#lastDateMs > presentMs && Math.abs(dateMs - realDate()) < presentMs;
+    if (this.#isFake && (!isFake || hasReturned)) this.#rewoundMs = 0;
+    this.#lastDateMs = dateMs;
     const logMs = this.#parts.stores.stateMachine.now;
     const earliestMs = logMs === 0 ? 0 : Math.max(logMs, this.#wantedMs);
     this.#rewoundMs = Math.max(this.#rewoundMs, earliestMs - dateMs - this.#advancedMs);

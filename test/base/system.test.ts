@@ -31,10 +31,13 @@ test('an urgent callback runs right after the current one, ahead of other callba
   expect(fired).toEqual(['returned', 'urgent', 'soon']);
 });
 
-test('a fractional delay is rounded up', () => {
+test('a fractional delay is rounded up', async () => {
   const set = vi.spyOn(timers, 'setTimeout');
   syncBuiltinESMExports();
-  new SystemClock().after(1.01, () => undefined).cancel();
+  // The module keeps the timers that it finds when it loads.
+  vi.resetModules();
+  const system = await import('../../base/system.ts');
+  new system.SystemClock().after(1.01, () => undefined).cancel();
   expect(set).toHaveBeenCalledWith(expect.any(Function), 2);
   set.mockRestore();
   syncBuiltinESMExports();

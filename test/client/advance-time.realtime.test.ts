@@ -141,12 +141,13 @@ test('when Date goes back, time stays, and later steps count', async () => {
   expect(await read('b')).toBeNull();
 });
 
-test('a visit to a fake past expires nothing', async () => {
+test.each(['real', 'fake'])('a return to the %s present expires nothing', async (present) => {
   vi.useRealTimers();
   await kv.set(['a'], 1, { expireIn: hour });
   vi.useFakeTimers({ now: 0 });
   await read('a');
   vi.useRealTimers();
+  if (present === 'fake') vi.useFakeTimers();
   expect(await read('a')).toBe(1);
 });
 
