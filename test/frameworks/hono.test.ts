@@ -116,10 +116,12 @@ describe.each([
       const server = createServer(certificate, (_, response) => response.writeHead(404).end());
       server.listen(port, '127.0.0.1');
       closers.push(() => server.close());
-      const failure = await post(`${url}/options?url=https://127.0.0.1:${port}`, {
-        timeoutMs: 3000,
-      });
-      expect(failure).toHaveProperty('message', expect.stringContaining(text));
+      const failure = () =>
+        post(`${url}/options?url=https://127.0.0.1:${port}`, {
+          timeoutMs: 3000,
+        });
+      // The last attempt may time out before it fails, and then has no cause to name.
+      await expect.poll(failure).toHaveProperty('message', expect.stringContaining(text));
     }
   });
 

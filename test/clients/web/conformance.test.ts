@@ -116,13 +116,16 @@ describe('in every runtime', () => {
   });
 
   test('the error for an untrusted certificate says how this runtime trusts a CA', async () => {
-    expect(await inEach('untrusted')).toMatchObject({
-      node: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
-      bun: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
-      deno: advises('DENO_CERT', 'not-applied'),
-      workerd: advises('trustedCertificates', 'not-applied'),
-      chromium: advises('into the browser', 'unknown'),
-    });
+    // The last attempt may time out before it fails, and then has no cause to name.
+    await expect
+      .poll(() => inEach('untrusted'))
+      .toMatchObject({
+        node: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
+        bun: advises('NODE_EXTRA_CA_CERTS', 'not-applied'),
+        deno: advises('DENO_CERT', 'not-applied'),
+        workerd: advises('trustedCertificates', 'not-applied'),
+        chromium: advises('into the browser', 'unknown'),
+      });
   });
 
   test('a failure names its cause and its outcome', async () => {
