@@ -17,7 +17,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 
-type Fetched = { body: Uint8Array; signal: AbortSignal; headers: [string, string][] };
+type Fetched = { body: Uint8Array; signal: AbortSignal; headers: Record<string, string> };
 type Asked = { readonly name: string; readonly after: number; readonly bytes: number };
 
 const { path } = kvMethods.Changes;
@@ -142,7 +142,7 @@ class Page {
     const wait = (ms: number) => Promise.race([aborted, ms > 0 && pause(this.clock, ms)]);
     await wait(node === 'frozen' ? Infinity : this.delayMs);
     if (node === 'forbidden' && url.endsWith(Web.Multiplex.path)) return { status: 403 };
-    const authorization = new Map(headers).get('authorization');
+    const authorization = headers['authorization'];
     const call = new PulledCall({ authorization, database: undefined }, undefined, undefined);
     if (authorization === 'wrong') call.fail(failureOf(wrongToken));
     else if (!url.endsWith(Web.Multiplex.path)) this.#feed(call, sent.subarray(5));
