@@ -1,51 +1,12 @@
-/** Runs the compiled CLI on a terminal, provided by util-linux's `script`: keys, colours and Ctrl-C. */
-import { spawn } from 'node:child_process';
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+/** Runs the compiled CLI on a terminal: keys, colours and Ctrl-C. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { program, waitFor } from '../support/cluster/cluster-process.ts';
+import { TerminalProcess } from '../support/cluster/terminal-process.ts';
 import { freeBasePort } from '../support/free-ports.ts';
 
 const bold = '\u001B[1m';
-
-/** A command whose three standard streams are one terminal. */
-class TerminalProcess {
-  readonly #child: ChildProcessWithoutNullStreams;
-  readonly exitCode: Promise<number | null>;
-  output = '';
-  #pressedAt = 0;
-
-  constructor(args: readonly string[], environment: Readonly<Record<string, string>> = {}) {
-    const command = [process.execPath, program, ...args].map((word) => `'${word}'`).join(' ');
-    this.#child = spawn('script', ['-q', '-f', '-e', '-c', command, '/dev/null'], {
-      env: { ...environment, PATH: '/usr/bin:/bin', TERM: 'xterm' },
-    });
-    for (const stream of [this.#child.stdout, this.#child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text: string) => {
-        this.output += text.replaceAll('\r', '');
-      });
-    }
-    this.exitCode = new Promise((resolve, reject) => {
-      this.#child.once('error', reject);
-      this.#child.once('close', resolve);
-    });
-  }
-
-  press(keys: string): void {
-    this.#pressedAt = this.output.length;
-    this.#child.stdin.write(keys);
-  }
-
-  /** Waits for `text` in the output since the last key press. */
-  async sees(text: string | RegExp): Promise<void> {
-    await waitFor(`${String(text)} in\n${this.output}`, () => {
-      const shown = this.output.slice(this.#pressedAt);
-      return (typeof text === 'string' ? shown.includes(text) : text.test(shown)) || undefined;
-    });
-  }
-}
 
 let directory = '';
 let endpoint = '';
