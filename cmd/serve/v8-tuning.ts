@@ -28,7 +28,7 @@ export function tuneV8(version: string, setFlags = setFlagsFromString): void {
     setFlags('--no-turbo-loop-peeling');
   }
   const major = Number.parseInt(version, 10);
-  if (major <= 13) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
+  if (major <= 14) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
   // In a quiet moment, the memory reducer frees the hidden classes of requests, and with them the optimized code of the
   // hot paths. Node.js 20 lacks this flag: see bin/kvorum.js.
   if (major >= 12 && major <= 14) setFlags('--memory-reducer-gc-count=0');

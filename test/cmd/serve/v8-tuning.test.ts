@@ -12,7 +12,7 @@ test('a flag is set only on V8 versions known to have it', () => {
   const noReducer = '--memory-reducer-gc-count=0';
   expect(flagsFor('11.3.244.8-node.33')).toHaveLength(4);
   expect(flagsFor('13.6.233.10-node.28')).toEqual(['--heap-growing-percent=200', noReducer]);
-  expect(flagsFor('14.6.202.33-node.19')).toEqual([noReducer]);
+  expect(flagsFor('14.6.202.33-node.19')).toEqual(['--heap-growing-percent=200', noReducer]);
   expect(flagsFor('15.0.1')).toEqual([]);
 });
 
