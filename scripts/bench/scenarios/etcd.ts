@@ -32,7 +32,8 @@ import type { ClusterName } from '../cluster.ts';
  * Warm-up before each run, the same for both databases. Three nodes on two cores need 15 s or more to compile a workload's code, and compile
  * some of it again later. `first-second` and the `cold` cases measure nodes that have just started.
  * Writes warm up for about a checkpoint interval, so that they pay their share of checkpoints. The first reads of a freshly filled queue
- * trigger seconds of LevelDB compaction, so dequeues always get the longest warm-up.
+ * trigger seconds of LevelDB compaction, so dequeues always get the longest warm-up. So does `list`, which measures
+ * the list cache: the writes of each round empty that cache, and each node needs about 2,000 misses to fill it again.
  */
 const warmupMs = { first: 15_000, later: 2000, laterOfManyReaders: 500, laterSlice: 300 };
 
@@ -163,7 +164,7 @@ function sidesOf({ only, baseline }: Options): readonly Side[] {
 function warmupMsOf({ one, round, slice }: Step): number {
   if (slice > 0) return warmupMs.laterSlice;
   if (isCold(one.workload)) return warmupMs.later;
-  if (round === 0 || one.workload === 'dequeue') return warmupMs.first;
+  if (round === 0 || one.workload === 'dequeue' || one.workload === 'list') return warmupMs.first;
   const areManyReaders = one.concurrency > 1 && isReadOnly(one.workload);
   return areManyReaders ? warmupMs.laterOfManyReaders : warmupMs.later;
 }
