@@ -46,9 +46,13 @@ export class KeyvKvorum {
   set namespace(namespace: string | undefined) {
     const isShared = this.#hasNewOwner && this.#namespace !== undefined;
     this.#hasNewOwner = false;
-    // The first `Keyv` would read and clear the items of the second.
-    if (isShared && namespace !== this.#namespace)
-      throw new TypeError('this store has another namespace; give each Keyv a new KeyvKvorum');
+    // Not an error, because Keyv's own test suite passes a store on to a second `Keyv`.
+    if (isShared && namespace !== this.#namespace) {
+      // oxlint-disable-next-line no-console -- there is no logger in a user's program
+      console.warn(
+        'kvorum: two Keyv share a store, so the first now uses the namespace of the second; give each Keyv a new KeyvKvorum',
+      );
+    }
     this.#namespace = namespace;
   }
 
