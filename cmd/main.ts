@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** Entry point of the `kvorum` command: runs the CLI with its real dependencies and exits with its exit code. */
 import { randomBytes } from 'node:crypto';
+import { totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { OpenClient } from './common/context.ts';
 import type { NodeConfig } from './config/config.ts';
@@ -70,12 +71,25 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   const { createLogger } = await import('./serve/logging.ts');
   const { pinGlobals, tuneV8 } = await import('./serve/v8-tuning.ts');
   const { startWatchdog } = await import('./serve/watchdog.ts');
+  const { chooseBudget } = await import('./serve/choose-budget.ts');
+  const { sizeHeap } = await import('./serve/heap-sizing.ts');
   tuneV8(process.versions.v8);
   pinGlobals(globalThis);
   const logger = createLogger({ level: config.logLevel });
+  const memoryBudgetBytes = chooseBudget(
+    {
+      settingBytes: config.memoryBudgetBytes,
+      limitBytes: process.constrainedMemory(),
+      machineBytes: totalmem(),
+    },
+    logger.child({ node: config.name }),
+  );
+  if (memoryBudgetBytes !== undefined)
+    sizeHeap(memoryBudgetBytes, [...process.execArgv, io.environment['NODE_OPTIONS']].join(' '));
+  const sized = Object.freeze({ ...config, memoryBudgetBytes });
   const liveness = { isLive: (): boolean => true };
   startWatchdog(config, { clock, logger, isLive: () => liveness.isLive() });
-  return await serve(config, {
+  return await serve(sized, {
     environment: io.environment,
     clock,
     random: new SystemRandom(),

@@ -34,6 +34,7 @@ import {
   stateDirectory,
 } from '../storage/index.ts';
 import { systemStats } from './disk-usage.ts';
+import { memorySizes } from '../base/memory-budget.ts';
 import type { OpenResources } from './open-resources.ts';
 import { isSeeded } from './seed.ts';
 
@@ -137,6 +138,7 @@ export class DataDirectory {
     where: Location & {
       /** Not for an embedded database, which programs often leave open. */
       readonly countsCrashes?: boolean;
+      readonly memoryBudgetBytes?: number | undefined;
     },
     deps: DataDirectoryDeps,
   ): Promise<DataDirectory> {
@@ -176,8 +178,11 @@ export class DataDirectory {
       isSuspect = false;
       // Engines that are opened later hold a snapshot, which is verified as it is received.
       tableBytesMax = 0;
+      const memory = memorySizes(where.memoryBudgetBytes);
+      const writeBufferBytes = Math.min(memory.writeBufferBytes, room.budget.writeBufferBytes);
+      const options = { path, isSalvaged, cacheBytes: memory.blockCacheBytes, writeBufferBytes };
       // Its writes must fail on a full disk, not wait: the state machine and the snapshot sink decide what follows.
-      const open = async (): Promise<Engine> => await openDiskEngine({ path, isSalvaged }, deps);
+      const open = async (): Promise<Engine> => await openDiskEngine(options, deps);
       const engine = await room.retry(open, { isUrgent: false });
       // The scrub and upgrade steps verify the tables that an engine lists, and would stop at the damage.
       return isSalvaged ? Object.defineProperty(engine, 'tables', { value: undefined }) : engine;

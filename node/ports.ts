@@ -78,6 +78,8 @@ export type NodeSettings = {
   readonly replaceDeadAfterMs?: number | undefined;
   /** The log is compacted after this many entries, and keeps a fifth of them. */
   readonly compactAfterEntries: number;
+  /** See base/memory-budget.ts. */
+  readonly memoryBudgetBytes?: number | undefined;
   /** Size and age limits of the change log; 0 disables it. */
   readonly changeLogBytesMax: number;
   readonly changeLogAgeMsMax: number;

@@ -1,8 +1,9 @@
-/** The part of `startNode` that opens the log and the state machine, with sizes that fit the volume. */
+/** The part of `startNode` that opens the log and the state machine, with sizes that fit the volume and the memory. */
 import type { ClusterId } from '../base/brand.ts';
 import { logDirectory, openStores, stateMachineDefaults } from '../storage/index.ts';
 import type { OpenStores } from '../storage/index.ts';
 import type { LogRepair } from './log-repair.ts';
+import { memorySizes } from '../base/memory-budget.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 
 export async function openNodeStores(
@@ -19,6 +20,7 @@ export async function openNodeStores(
   },
 ): Promise<OpenStores> {
   const { limits } = settings;
+  const memory = memorySizes(settings.memoryBudgetBytes);
   const { room } = dataDir;
   const { nodeId, incarnation } = dataDir.identity;
   return await openStores(
@@ -30,7 +32,10 @@ export async function openNodeStores(
       replaysLog: isRebuilding,
       stateMachine: {
         ...stateMachineDefaults,
-        checkpointBytesMax: room.budget.checkpointBytes,
+        checkpointBytesMax: Math.min(room.budget.checkpointBytes, memory.checkpointBytes),
+        cacheBytesMax: memory.cacheBytes,
+        pinnedBytesMax: memory.pinnedBytes,
+        waitingBytesMax: memory.waitingBytes,
         changeLogBytesMax: Math.min(
           settings.changeLogBytesMax,
           settings.isChangeLogSizeFixed ? Infinity : room.budget.historyBytes,

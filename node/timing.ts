@@ -3,13 +3,14 @@ import { leaseMsOf } from '../base/election-timeout.ts';
 import { defaultCoreConfig } from '../raft/index.ts';
 import type { CoreConfig } from '../raft/index.ts';
 import { readStoredTimeout, storeTimeout } from '../storage/index.ts';
+import { memorySizes } from '../base/memory-budget.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 
 export type Timing = Pick<NodeSettings, 'electionTimeoutMs' | 'heartbeatMs'>;
 
 export function coreConfigOf(
   { electionTimeoutMs, heartbeatMs }: Timing,
-  { clockSkewMsMax, limits }: NodeSettings,
+  { clockSkewMsMax, memoryBudgetBytes, limits }: NodeSettings,
 ): CoreConfig {
   return {
     ...defaultCoreConfig,
@@ -19,6 +20,7 @@ export function coreConfigOf(
     pauseSuspectMs: Math.max(electionTimeoutMs / 2, 2 * heartbeatMs),
     stallStepDownMs: electionTimeoutMs,
     clockSkewMsMax,
+    windowBytesMax: memorySizes(memoryBudgetBytes).logWindowBytes,
     ...limits?.core,
   };
 }

@@ -16,6 +16,10 @@ await runScenario('bench', {
     () => import('./bench/scenarios/embedded.ts'),
   ],
   scale: ['cost of ten times the keys', () => import('./bench/scenarios/scale.ts')],
+  memory: [
+    'peak memory of nodes under load, against their budget',
+    () => import('./bench/scenarios/memory.ts'),
+  ],
   failover: [
     'write outage after the leader is killed, compared with etcd',
     () => import('./bench/scenarios/failover.ts'),

@@ -9,6 +9,7 @@ import { resolve } from 'node:path';
 import type { TlsIdentity } from '../../net/index.ts';
 import type { GrpcServerKind, PeerCredentials } from '../../rpc/index.ts';
 import { latestClusterVersion } from '../../api/model/index.ts';
+import { memoryBudgetBytesMin } from '../../base/memory-budget.ts';
 import { isWildcardHost, parseAddress } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 import { parseBoolean, parseChoice } from '../input/choice.ts';
@@ -72,6 +73,8 @@ export type NodeConfig = {
   readonly bootstrapMarker?: string | undefined;
   /** Applied entries in the Raft log that trigger compaction. */
   readonly compactAfterEntries: number;
+  /** The setting, until `chooseBudget` has also looked at the container's limit. */
+  readonly memoryBudgetBytes?: number | undefined;
   /** Size and age limits of the change log. 0 in either disables it. */
   readonly changeLogBytesMax: number;
   readonly isChangeLogSizeFixed?: true | undefined;
@@ -164,6 +167,9 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const { electionTimeoutMs, heartbeatMs } = readTimes(reader);
   const clockSkewMsMax = readNumber(reader, 'max-clock-skew');
   const compactAfterEntries = readNumber(reader, 'compact-after');
+  const memoryBudgetBytes = reader.read('memory-budget', (text) =>
+    parseSize(text, { min: memoryBudgetBytesMin, max: 2 ** 44 }),
+  );
   const changeLogBytesMax = readNumber(reader, 'change-log-size');
   const changeLogAgeMsMax = readNumber(reader, 'change-log-age');
   const maxClusterVersion = readNumber(reader, 'max-cluster-version');
@@ -223,6 +229,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     mayBootstrap,
     bootstrapMarker: bootstrapMarker === undefined ? undefined : resolve(bootstrapMarker),
     compactAfterEntries,
+    memoryBudgetBytes,
     changeLogBytesMax,
     isChangeLogSizeFixed: reader.has('change-log-size') || undefined,
     changeLogAgeMsMax,

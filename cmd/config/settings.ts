@@ -187,6 +187,12 @@ export const nodeSettings: readonly {
       'compact the Raft log at this many applied entries, keeping a fifth of them (default: 100000)',
   },
   {
+    name: 'memory-budget',
+    argument: '<size>',
+    description:
+      "memory that sizes the heap, caches and buffers; at least 256MiB (default: the container's limit, if any)",
+  },
+  {
     name: 'change-log-size',
     argument: '<size>',
     description:

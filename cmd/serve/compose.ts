@@ -8,6 +8,7 @@ import { InvalidRequestError } from '../../api/index.ts';
 import { openFullBackup } from '../../storage/backup/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { memorySizes } from '../../base/memory-budget.ts';
 import type { Random } from '../../base/random.ts';
 import { loadPrometheusFormat } from '../../node/metrics/index.ts';
 import { DataDirectory, OpenResources, startNode, systemStats } from '../../node/index.ts';
@@ -96,9 +97,10 @@ async function compose(
   opened: OpenResources,
 ): Promise<RunningNode> {
   const { clock, random, logger, onFatal } = deps;
+  const { memoryBudgetBytes } = config;
   const startedAt = clock.monotonic();
   const dataDir = await DataDirectory.open(
-    { directory: config.dataDirectory, name: config.name, countsCrashes: true },
+    { directory: config.dataDirectory, name: config.name, countsCrashes: true, memoryBudgetBytes },
     { disk: deps.disk ?? new NodeDisk(), clock, random, logger, opened },
   );
 
@@ -212,6 +214,7 @@ async function openClientPorts(
     if (!isUnderRepair(error)) deps.onFatal(error);
   };
   const metrics = startMonitoring(config, deps);
+  const bounds = { requestBytesMax: memorySizes(config.memoryBudgetBytes).requestBytes };
   const server = await KvorumServer.open(
     {
       address: formatAddress(config.grpc),
@@ -219,6 +222,7 @@ async function openClientPorts(
       tls: config.tls,
       drainMs,
       grpcServer: config.grpcServer,
+      bounds,
       gate,
     },
     {
@@ -287,7 +291,7 @@ async function openClientPorts(
     { clock, access, requests, services: server.services },
   );
   httpServer = await HttpServer.open(
-    { address: formatAddress(config.http), tls: config.tls },
+    { address: formatAddress(config.http), tls: config.tls, bounds },
     {
       gate,
       prepare: (head) => prepareRequest(head, access),

@@ -79,6 +79,7 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         eventLoopDelay: eventLoop.delay,
         startedAtMs: performance.timeOrigin,
         heapBytes: process.memoryUsage().heapUsed,
+        memoryBudgetBytes: config.memoryBudgetBytes,
         droppedLogLines: droppedLogLines(),
       });
       return await format(metrics);

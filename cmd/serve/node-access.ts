@@ -2,6 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import { memorySizes } from '../../base/memory-budget.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
 import { CatalogAccess } from '../../service/index.ts';
 import { CallAudit, CatalogService, makeDroppedBodyHandler } from '../../rpc/index.ts';
@@ -94,6 +95,7 @@ export function startAccess(
       gateway.leaderAddress !== undefined || clock.monotonic() < leaderExpectedUntil,
     // After a repair there is no hash if the file has become unusable.
     isAlwaysClosed: config.adminTokenFile !== undefined || config.adminTokenHash !== undefined,
+    tokenCacheBytes: memorySizes(config.memoryBudgetBytes).tokenCacheBytes,
     isCreating: (hash) => fileTokens.isCreating(hash),
     gateway,
     clock,

@@ -13,7 +13,7 @@ const interruptBudget = 12_000;
  * picks a low limit, but counts transient buffers against it. Under load that causes a useless full collection every
  * second.
  */
-const heapGrowingPercent = 200;
+export const heapGrowingPercent = 200;
 
 /**
  * Call this after the modules are loaded, because Node.js uses its code cache only with the flags that it was built

@@ -193,6 +193,11 @@ const processMetrics: readonly Definition[] = [
     seconds(status.cpuUs / 1000),
   ),
   gauge('process_resident_memory_bytes', 'Resident memory.', ({ status }) => status.memoryBytes),
+  gauge(
+    'kvorum_memory_budget_bytes',
+    'The memory budget; 0 if there is none.',
+    ({ memoryBudgetBytes }) => memoryBudgetBytes ?? 0,
+  ),
   gauge('process_start_time_seconds', 'When the process started.', ({ startedAtMs }) =>
     seconds(startedAtMs),
   ),

@@ -46,6 +46,7 @@ export type NodeSample = {
   /** Of the process, in Unix ms. */
   readonly startedAtMs: number;
   readonly heapBytes: number;
+  readonly memoryBudgetBytes?: number | undefined;
   readonly droppedLogLines: number;
 };
 

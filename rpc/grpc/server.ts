@@ -31,6 +31,8 @@ export type KvorumServerOptions = {
   readonly grpcServer?: GrpcServerKind;
   /** If present, `anonymousBounds` applies to unauthenticated connections. */
   readonly gate?: ConnectionGate;
+  /** Overrides of `grpcBounds` for authenticated calls. */
+  readonly bounds?: Partial<ServerBounds>;
 };
 
 type KvorumServerDeps = ClientServicesDeps & {
@@ -84,7 +86,7 @@ export class KvorumServer {
         ? (await import('./library-server.ts')).LibraryServer
         : GrpcServer;
     server.#server = await Transport.open(
-      { address: options.address, tls: options.tls, bounds: grpcBounds },
+      { address: options.address, tls: options.tls, bounds: { ...grpcBounds, ...options.bounds } },
       {
         handlers: server.#makeHandlers(),
         clock: deps.clock,

@@ -75,6 +75,8 @@ export type CatalogAccessDeps = Pick<
   readonly isAlwaysClosed?: boolean;
   /** Returns true for the SHA-256 of a token from this node's token files that is still being created. */
   readonly isCreating?: (hash: string) => boolean;
+  /** Size of the cache of verified signed tokens. */
+  readonly tokenCacheBytes?: number;
 };
 
 /** Long enough that a request's admission and its handler share one verification, and short because of `nbf`. */

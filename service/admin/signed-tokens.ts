@@ -39,9 +39,10 @@ type Deps = {
   readonly state: () => IndexLookup & { readonly now: number };
   /** Replaces Web Crypto, whose threads no simulation controls. */
   readonly isSignedBy?: typeof isSignedBy | undefined;
+  readonly tokenCacheBytes?: number;
 };
 
-const cacheBytesMax = 32 * 1024 * 1024;
+const cacheBytesDefault = 32 * 1024 * 1024;
 const entryOverheadBytes = 640;
 const prefixOverheadBytes = 32;
 /** Verifications share the thread pool with the log's writes, which must not queue behind many. */
@@ -62,9 +63,7 @@ const noSigner: TokenRefusal = {
 
 export class SignedTokens {
   readonly #deps: Deps;
-  readonly #cache = new RecentCache<{ key: string; bytes: number; access: SignedAccess }>(
-    cacheBytesMax,
-  );
+  readonly #cache: RecentCache<{ key: string; bytes: number; access: SignedAccess }>;
   readonly #pending = new Map<string, Promise<Verdict>>();
   readonly #share = new FairShare(pendingMax);
   readonly #waiting = new Turns<() => void>();
@@ -72,6 +71,7 @@ export class SignedTokens {
 
   constructor(deps: Deps) {
     this.#deps = deps;
+    this.#cache = new RecentCache(deps.tokenCacheBytes ?? cacheBytesDefault);
   }
 
   /** Returns the access of a token that was verified recently and is still valid. */

@@ -58,6 +58,8 @@ export type KvStateMachineOptions = AppliedStateOptions &
   CheckpointBounds & {
     /** Limit on the memory that open views pin, enforced after each checkpoint. */
     readonly pinnedBytesMax: number;
+    /** Limit on the memtable while a checkpoint waits for disk space. Strong reads need apply to go on. */
+    readonly waitingBytesMax: number;
     /** Limit on the records that one command reclaims from deleted ranges. */
     readonly reclaimKeysMax: number;
   };
@@ -80,6 +82,7 @@ export const stateMachineDefaults: KvStateMachineOptions = {
   checkpointBytesMax: 16 * 1024 * 1024,
   checkpointIntervalMs: 1000,
   pinnedBytesMax: pinnedBytesMaxDefault,
+  waitingBytesMax: 256 * 1024 * 1024,
   reclaimKeysMax: reclaimKeysMaxDefault,
   cacheBytesMax: 32 * 1024 * 1024,
   changeLogBytesMax: 256 * 1024 * 1024,
@@ -88,9 +91,6 @@ export const stateMachineDefaults: KvStateMachineOptions = {
 
 /** How long a snapshot staged before a crash is kept. The sender keeps its side for 30 s (S-5). */
 const leftoversMs = 60_000;
-
-/** Limit on the memtable while a checkpoint waits for disk space. Strong reads need apply to go on. */
-const waitingBytesMax = 256 * 1024 * 1024;
 
 /** Pause between migration steps, which leaves disk bandwidth for the log. */
 const migrationPauseMs = 10;
@@ -194,7 +194,10 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   get isFull(): boolean {
     if (this.#installing !== undefined) return true;
     if (this.#writing === undefined || !this.#timing.isFull) return false;
-    return this.#deps.room?.isWaiting !== true || this.state.active.bytes >= waitingBytesMax;
+    return (
+      this.#deps.room?.isWaiting !== true ||
+      this.state.active.bytes >= this.#options.waitingBytesMax
+    );
   }
 
   async whenDrained(): Promise<void> {
