@@ -214,7 +214,7 @@ function encodeDetails({ totals, backupSavedAtMs = 0, ...same }: api.NodeDetails
 
 function decodeDetails({ reads, writes, ...details }: wire.Details): api.NodeDetails {
   return {
-    ...details,
+    ...withoutDefaults(details, ['runtimeVersion']),
     totals: reads && writes && { reads: decodeTotals(reads), writes: decodeTotals(writes) },
     events: details.events.map((event) => withoutDefaults(event, ['actor'])),
     backupSavedAtMs: details.backupSavedAtMs || undefined,

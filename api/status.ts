@@ -137,6 +137,7 @@ export type NodeDetails = With<
     totals: { readonly reads: RequestTotals; readonly writes: RequestTotals } | undefined;
     events: readonly NodeEvent[];
     backupSavedAtMs: number | undefined;
+    runtimeVersion?: string;
   },
   'reads' | 'writes'
 >;

@@ -249,6 +249,7 @@ async function openClientPorts(
         wallTimeMs: Math.floor(clock.wall()),
         events: parts.events.list({ isAdmin: access.mayAdminister(head) }),
         backupSavedAtMs: parts.audit.backupSavedAtMs,
+        runtimeVersion: process.versions.node,
       }),
       audit,
       admin,

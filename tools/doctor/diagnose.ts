@@ -1,7 +1,13 @@
 /** Turns a view of a cluster into findings. It reads no clock: each node's times are judged by its own. */
 import { checkBacklogs } from './checks/backlogs.ts';
 import { checkBackup } from './checks/backup.ts';
-import { checkNodes, checkTimeouts, checkVersions, responding } from './checks/nodes.ts';
+import {
+  checkNodes,
+  checkRuntimes,
+  checkTimeouts,
+  checkVersions,
+  responding,
+} from './checks/nodes.ts';
 import {
   checkChanges,
   checkElections,
@@ -37,6 +43,7 @@ const checks = [
   checkTimeouts,
   checkEndpoints,
   checkChanges,
+  checkRuntimes,
 ];
 
 /** `servesReads` is the result of a strong read, which is all that a caller without an admin token can try. */

@@ -152,6 +152,13 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     cluster().setDetails('n2', elections(5, 60_000)),
     'warning FREQUENT_ELECTIONS',
   ],
+  [
+    'an old Node.js',
+    cluster()
+      .setDetails('n1', { runtimeVersion: '24.0.0' })
+      .setDetails('n2', { runtimeVersion: '20.20.2' }),
+    'note SLOW_RUNTIME n2',
+  ],
   ['a rolling restart', cluster().setDetails('n2', elections(4, 60_000))],
   ['old elections', cluster().setDetails('n2', elections(9, hourMs))],
   [

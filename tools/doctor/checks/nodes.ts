@@ -9,6 +9,8 @@ import { describeUpgrade, hasDiverged, hasSlowDisk, lagOf } from '../health.ts';
 
 /** A fifth of the default election timeout. */
 const fsyncP99MsMax = 100;
+/** From this version on, Node.js enables Maglev, the compiler that optimizes code soon after a start. */
+const fastRuntimeMin = 24;
 
 type Responding = MemberView & { readonly status: NodeStatus };
 type NodeCheck = (member: Responding, view: ClusterView) => Omit<Finding, 'nodes'> | undefined;
@@ -218,6 +220,26 @@ export function checkVersions(view: ClusterView): readonly Finding[] {
     remedy: 'Upgrade them or remove their max-cluster-version, and restart them one at a time.',
     command: 'systemctl restart kvorum',
   }));
+}
+
+/** Only a note, because these runtimes are supported, and scripts act on the exit code of a warning. */
+export function checkRuntimes(view: ClusterView): readonly Finding[] {
+  const slow = responding(view).filter(
+    ({ status }) => Number(status.details?.runtimeVersion?.split('.')[0]) < fastRuntimeMin,
+  );
+  if (slow.length === 0) return [];
+  const versions = new Set(slow.map(({ status }) => status.details?.runtimeVersion));
+  return [
+    {
+      code: 'SLOW_RUNTIME',
+      severity: 'note',
+      nodes: slow.map(({ name }) => name),
+      problem: `Node.js ${[...versions].join(' or ')} on ${namesOf(slow)} is slow in the first seconds after a start`,
+      remedy: `Install Kvorum's archive, which includes a current Node.js, or use Node.js ${fastRuntimeMin} or later.`,
+      command: null,
+      runbook: 'a-slow-runtime',
+    },
+  ];
 }
 
 /** A release follows its pre-releases, such as 1.0.0-rc.1. */
