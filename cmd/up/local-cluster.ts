@@ -5,6 +5,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { ClusterClient, KvorumClientOptions } from '../../client/core/index.ts';
 import { viewCluster } from '../../tools/doctor/index.ts';
 import type { ClusterView } from '../../tools/doctor/index.ts';
+import { findArchiveLauncher } from '../../tools/launcher/index.ts';
 import type { NodePlan } from '../../tools/launcher/index.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import type { OpenClient } from '../common/context.ts';
@@ -219,6 +220,7 @@ export class LocalCluster {
     const consoleLine = await this.#announceConsole();
     this.#printer.print(
       welcome({
+        launcher: findArchiveLauncher(),
         plans: this.#groups.flat(),
         upCount: views.reduce((count, each) => count + this.#countResponding(each), 0),
         leader: view.leader?.name ?? '',

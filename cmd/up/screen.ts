@@ -39,6 +39,8 @@ function tryGroupCommands({ region }: NodePlan): readonly string[] {
 
 /** Formats the banner for a cluster that has a leader. */
 export function welcome(cluster: {
+  /** The path of the archive's command, if this is the archive. It replaces `npx kvorum`. */
+  readonly launcher?: string | undefined;
   readonly plans: readonly NodePlan[];
   /** How many nodes respond. */
   readonly upCount: number;
@@ -57,6 +59,8 @@ export function welcome(cluster: {
   /** From `describeConsole`. */
   readonly consoleLine?: string | undefined;
 }): string {
+  const command = cluster.launcher === undefined ? 'npx kvorum' : shellWord(cluster.launcher);
+  const suggest = (line: string): string => `    ${line.replace(/^npx kvorum/, () => command)}`;
   const { plans, upCount, leader, directory, token } = cluster;
   const second = plans.find(({ group }) => group === 'g2');
   const endpoints = plans
@@ -78,8 +82,8 @@ export function welcome(cluster: {
     `    export DENO_KV_DEFAULT_PATH=${tried?.httpUrl}`,
     `    export DENO_KV_ACCESS_TOKEN=${token ?? `$(cat ${quoteForShell(tokenPathIn(directory))})`}`,
     ...(endpoints === defaultEndpoints ? [] : [`    export KVORUM_ENDPOINT=${endpoints}`]),
-    ...(regions.length === 0 ? tryCommands : tryRegionCommands).map((line) => `    ${line}`),
-    ...(second === undefined ? [] : tryGroupCommands(second)).map((line) => `    ${line}`),
+    ...(regions.length === 0 ? tryCommands : tryRegionCommands).map(suggest),
+    ...(second === undefined ? [] : tryGroupCommands(second)).map(suggest),
     ...(cluster.consoleLine === undefined ? [] : [cluster.consoleLine]),
     cluster.hasKeys
       ? `  keys: ${keys.faults}  ${cluster.hasLinks ? '[c]ut leader off  ' : ''}${keys.others}`

@@ -5,13 +5,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
+import { unpackArchive } from '../clients/install/archive.ts';
 import { judgeHashes } from '../../verify/chaos/checks/hashes.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { AdminClient } from '../../client/core/admin/admin-client.ts';
 import { latestClusterVersion } from '../../api/model/index.ts';
 import {
-  program as current,
+  program as checkout,
   TestCluster,
   TestProcess,
   waitFor,
@@ -186,6 +187,9 @@ test.concurrent.for(releases)(
     const nodes = [n1, n2, n3];
     const endpoints = nodes.map(({ endpoint }) => endpoint);
     const released = release.program;
+    // The last release is upgraded to the archive, and so to another Node.js as well.
+    const current =
+      version === '0.3.0' ? join(await unpackArchive(cluster.directory), 'bin/kvorum') : checkout;
     for (const node of nodes) node.start([], { program: released });
     await cluster.waitForLeader(stepMs);
     for (const node of nodes) await cluster.waitForCatchUp(node);

@@ -11,7 +11,11 @@ const build = ['package.json', 'package-lock.json', 'tsconfig*.json', 'bin', 'sc
 /** `tests` are globs, and `inputs` are pathspecs of git. A suite's tests are inputs too. */
 export const suites = {
   install: {
-    tests: ['test/clients/install/install.test.ts', 'test/clients/install/deploy.test.ts'],
+    tests: [
+      'test/clients/install/install.test.ts',
+      'test/clients/install/deploy.test.ts',
+      'test/clients/install/archive.test.ts',
+    ],
     inputs: [
       ...build,
       'test/clients/install',
@@ -37,6 +41,7 @@ export const suites = {
     tests: ['test/cluster/upgrade.test.ts', 'test/cluster/upgrade-groups.test.ts'],
     inputs: [
       'test/support/cluster',
+      'scripts/archive.mjs',
       // These have cases that need a release.
       'test/clients/indexes.test.ts',
       'test/cluster/groups-client.test.ts',

@@ -11,7 +11,13 @@ export { planCluster, planJoiningNode, planNodes, portsOf } from './plan.ts';
 export type { ClusterShape, NodeLaunch, NodePlan } from './plan.ts';
 export { poll, waitFor } from './poll.ts';
 export { findUsedPorts, tryListen } from './ports.ts';
-export { buildRoot, kvorumProgram, LocalProcess, nodeCommand } from './process.ts';
+export {
+  buildRoot,
+  findArchiveLauncher,
+  kvorumProgram,
+  LocalProcess,
+  nodeCommand,
+} from './process.ts';
 export type { ProcessExit } from './process.ts';
 export { dialDirectly, redirectConnections } from './redirects.ts';
 export { RegionLinks } from './region-links.ts';

@@ -1,7 +1,7 @@
 /** Spawns, signals and stops one process of a local cluster. */
 import { spawn } from 'node:child_process';
 import type { ChildProcess, Serializable } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The compiled tree: the one that holds this file, or dist/ when tests run this file from source. */
@@ -11,6 +11,12 @@ export const buildRoot = join(
   import.meta.url.endsWith('.ts') ? 'dist' : '',
 );
 export const kvorumProgram = join(buildRoot, 'bundle', 'kvorum.js');
+
+/** Returns the command of the unpacked archive, if this build is in one. */
+export function findArchiveLauncher(): string | undefined {
+  const path = join(buildRoot, '..', 'bin', 'kvorum');
+  return existsSync(path) ? path : undefined;
+}
 
 /** Supervisors talk to their nodes in clear text, even where the environment names a certificate for other nodes. */
 const withoutTls = { KVORUM_TLS_CERT: undefined, KVORUM_TLS_KEY: undefined };

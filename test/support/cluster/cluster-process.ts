@@ -58,7 +58,10 @@ export class TestProcess {
   /** Runs the compiled program with `args`. */
   constructor(args: readonly string[], options: ProcessOptions = {}) {
     const path = resolve(buildRoot, options.program ?? program);
-    const command = nodeCommand(args, { program: path, nodeArgs: options.nodeArgs });
+    // The archive's launcher has its own Node.js.
+    const command = path.endsWith('/bin/kvorum')
+      ? [path, ...args]
+      : nodeCommand(args, { program: path, nodeArgs: options.nodeArgs });
     // Ignores SIGXFSZ, so that the write fails instead of killing the process.
     const limit = `trap '' XFSZ && ulimit -f ${options.fileKibMax} && exec "$@"`;
     const limited =

@@ -9,7 +9,7 @@ const ticks = 60;
 
 /** Adds the flag when the node sets its own, because with an earlier flag Node.js would discard its code cache. */
 const preload = `
-if (process.argv[2] === 'start') {
+if (process.argv[2] === 'start' && process.version.startsWith('v20.')) {
   const v8 = process.getBuiltinModule('node:v8');
   const set = v8.setFlagsFromString;
   v8.setFlagsFromString = (flag) => {
