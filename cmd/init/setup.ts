@@ -10,13 +10,14 @@ import { createCa, issueCertificate } from './certificates.ts';
 import type { KeyPair } from './certificates.ts';
 import { inGroup, membersOf, parseExtraNames, parseNodeHosts } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
+import { installScript } from './install-script.ts';
 import { inventoryFiles, SetupDirectory } from './setup-directory.ts';
 import type { Files } from './setup-directory.ts';
 import {
   copyCertificateCommands,
+  nextSteps,
   nodeConfig,
   operatorEnvironment,
-  startCommands,
   systemdUnit,
 } from './templates.ts';
 
@@ -62,6 +63,7 @@ export async function initCluster(request: SetupRequest): Promise<string> {
     'ca.pem': ca.cert,
     ...secrets,
     'env.sh': operatorEnvironment(resolve(dir), nodes),
+    'install.sh': installScript(nodes),
     'kvorum.service': systemdUnit,
   };
   for (const node of nodes) {
@@ -76,9 +78,7 @@ export async function initCluster(request: SetupRequest): Promise<string> {
 ${groups === 1 ? 'This cluster' : 'Each group'} ${tolerated === 0 ? 'cannot survive the loss of a host; that requires three hosts' : `survives the loss of ${tolerated} of its ${size} hosts`}.
 Keep the directory private, and back it up: it holds the cluster secret, the admin token and the CA's key.
 
-Install Kvorum on each host, then:
-
-${startCommands(dir, nodes)}
+${nextSteps(dir)}
 Clients need ${join(dir, 'ca.pem')}, and a token from kvorum token create.
 The certificates expire on ${await firstExpiry(directory, nodes)}; run kvorum cert renew before then.
 `;
@@ -118,6 +118,7 @@ export async function addHosts(request: SetupRequest): Promise<string> {
     directory.replace({
       ...inventoryFiles({ nodes, extraNames }),
       'env.sh': operatorEnvironment(resolve(dir), nodes),
+      'install.sh': installScript(nodes),
     });
   }
   const next = isNewGroup
@@ -125,9 +126,7 @@ export async function addHosts(request: SetupRequest): Promise<string> {
     : 'A node joins the cluster when it first starts.\nIf it replaces a dead node, first add "replace: NAME" to its kvorum.yaml.';
   return `Wrote ${join(dir, 'nodes')} for ${listNodes(added)}. ${next}
 
-Install Kvorum on each new host, then:
-
-${startCommands(dir, added)}`;
+${nextSteps(dir, added)}`;
 }
 
 export async function renewCertificates(request: SetupRequest): Promise<string> {

@@ -5,11 +5,12 @@ import { stringify } from 'yaml';
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports } from '../config/settings.ts';
 import { formatAddress } from '../input/address.ts';
+import { readVersion } from '../version.ts';
 import { membersOf } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 
 /** Where a node's directory is installed on its host. */
-const configDirectory = '/etc/kvorum';
+export const configDirectory = '/etc/kvorum';
 
 const peerOf = ({ host }: NodeHost): string => formatAddress({ host, port: ports.peer });
 
@@ -65,6 +66,8 @@ ExecStart=/usr/bin/env kvorum start --config ${configDirectory}/kvorum.yaml
 Environment=KVORUM_WATCHDOG_TIMEOUT=1m
 # Outside the data volume, so that a member whose volume is missing begins no second cluster.
 Environment=KVORUM_BOOTSTRAP_MARKER=/var/lib/kvorum-marker/bootstrapped
+# Each further arena of glibc keeps freed memory of its own.
+Environment=MALLOC_ARENA_MAX=2
 # Optional; for the AWS_* settings of continuous backup.
 EnvironmentFile=-${configDirectory}/environment
 User=kvorum
@@ -105,15 +108,22 @@ export KVORUM_TOKEN_FILE=${shellWord(join(directory, 'admin-token'))}
 `;
 }
 
-/** Returns shell commands that start `nodes` on hosts where Kvorum is installed, then show the status. */
-export function startCommands(directory: string, nodes: readonly NodeHost[]): string {
-  const lines = nodes.flatMap(({ name, host }) => [
-    `scp -r ${local(directory, 'nodes', name)} ${remote(host, configDirectory)}`,
-    `scp ${local(directory, 'kvorum.service')} ${remote(host, '/etc/systemd/system/')}`,
-    `ssh root@${host} 'useradd --system --user-group kvorum && chgrp -R kvorum ${configDirectory} && chmod -R g+rX ${configDirectory}'`,
-    `ssh root@${host} systemctl enable --now kvorum`,
-  ]);
-  return indent([...lines, `. ${local(directory, 'env.sh')}`, 'kvorum status']);
+/** Names the ports to open, and the commands that start the `added` nodes, or else a new cluster. */
+export function nextSteps(directory: string, added: readonly NodeHost[] = []): string {
+  const archive = `kvorum-${readVersion()}-linux-${process.platform === 'linux' ? process.arch : 'x64'}.tar.gz`;
+  const install = ['sh', local(directory, 'install.sh'), archive, ...added.map(({ name }) => name)];
+  const backup = added.length === 0 ? ['kvorum backup start s3://BUCKET/PREFIX'] : [];
+  return `Open these TCP ports on each host:
+
+  ${ports.http}  to Deno programs, HTTP clients and load balancers
+  ${ports.grpc}  to Kvorum's client, and to this machine
+  ${ports.peer}  to the other hosts only
+
+For backups to S3, write the AWS_* variables to ${join(directory, 'environment')}. Then install the archive over SSH:
+
+${indent([install.join(' '), `. ${local(directory, 'env.sh')}`, ...backup, 'kvorum status'])}
+To install the npm package instead, see docs/operations/deploy.md#install-by-hand.
+`;
 }
 
 export function copyCertificateCommands(directory: string, nodes: readonly NodeHost[]): string {

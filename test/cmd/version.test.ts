@@ -17,6 +17,7 @@ test.each([
   ['CHANGELOG.md', /(?<=^## )\d.+/m],
   ['README.md', artifact],
   ['docs/operations/deploy.md', artifact],
+  ['docs/operations/upgrade.md', artifact],
   ['docs/operations/kubernetes.md', artifact],
 ])('%s names the same version', (path, pattern) => {
   expect(new Set(read(path).match(pattern))).toEqual(new Set([readVersion()]));

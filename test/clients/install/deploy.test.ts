@@ -1,17 +1,18 @@
 /**
- * Follows docs/operations/deploy.md: its `sh hosts` blocks run unchanged, from the packed tarball, on machines built
- * from namespaces. Only ssh, scp and systemctl are stubs (machines.ts), and npm, which copies one real installation
- * to each machine. Needs haproxy, tcpdump and curl. The tests depend on each other and run in order.
+ * Follows docs/operations/deploy.md: its `sh hosts` blocks run unchanged, from the archive, on machines built from
+ * namespaces. Only ssh, scp and systemctl are stubs (machines.ts). Needs haproxy, tcpdump, rclone and curl. The tests
+ * depend on each other and run in order.
  */
 // Runs early: it takes minutes, and other files run alongside.
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { denoPath, root } from '../client-process.ts';
+import { buildArchive } from './archive.ts';
 import { Machines } from './machines.ts';
-import { npm, packBuild } from './tarball.ts';
 
 const hosts = [1, 2, 3, 4].map((n) => `node${n}.example`);
 const page = readFileSync(join(root, 'docs/operations/deploy.md'), 'utf8');
@@ -35,6 +36,8 @@ const entries = await Array.fromAsync(kv.list({ prefix: ['${key}'] }));
 console.log(entries.filter((entry) => entry.value === '${value}').length);
 kv.close();
 `;
+/** On the operator's machine. */
+const s3Address = '10.77.0.100:9000';
 let appRuns = 0;
 let machines: Machines;
 
@@ -42,19 +45,18 @@ beforeAll(async () => {
   machines = new Machines(hosts, {
     DENO_NO_UPDATE_CHECK: '1',
     NO_COLOR: '1',
+    AWS_ENDPOINT_URL: `http://${s3Address}`,
+    AWS_EC2_METADATA_DISABLED: 'true',
   });
   await machines.start();
   symlinkSync(denoPath, join(machines.bin, 'deno'));
   writeFileSync(join(machines.home, 'app.ts'), app);
-  const tarball = await packBuild(machines.home);
-  const prefix = join(machines.home, 'installed');
-  await npm(machines.home, 'install', '--global', '--prefix', prefix, tarball);
-  const stub = `#!/bin/sh -e
-[ "$# $1 $2" = '3 install -g' ]
-cmp "$3" '${tarball}'
-cp -a '${prefix}/bin' '${prefix}/lib' /usr/local
-`;
-  writeFileSync(join(machines.bin, 'npm'), stub, { mode: 0o755 });
+  // No machine has a Node.js of its own.
+  for (const name of ['node', 'npm']) symlinkSync('/bin/false', join(machines.bin, name));
+  const rclone = execFileSync('sh', ['-c', 'command -v rclone'], { encoding: 'utf8' }).trim();
+  machines.spawn(`mkdir -p s3/backups
+    exec '${rclone}' serve s3 s3 --addr ${s3Address} --auth-key YOUR-KEY-ID,YOUR-SECRET --config '' 2> s3.log`);
+  await buildArchive(machines.home);
 }, stepMs);
 afterAll(async () => {
   await machines.run('kill $(cat haproxy.pid)');
@@ -129,9 +131,31 @@ async function capture(
   return { hasTraffic, key: has(key), value: has(value) };
 }
 
+/** A here-document belongs to its command. Each part of a list or pipeline counts, and a loop cannot be counted. */
+function countCommands(script: string): number {
+  if (/\bdone\b/.test(script)) return Infinity;
+  return script
+    .replaceAll(/<<END\n.*?^END$/gms, '')
+    .split(/[\n;&|]+/)
+    .filter((part) => part.trim() !== '').length;
+}
+
+const firstSteps = blocks.filter(({ heading }) => heading === 'Three hosts');
+
+test('three hosts take nine commands, backup included', () => {
+  expect(
+    ['a && b\nc | d', 'for n in 1 2; do a; done'].map((script) => countCommands(script)),
+  ).toEqual([4, Infinity]);
+  expect(countCommands(firstSteps.map(({ script }) => script).join(''))).toBe(9);
+});
+
 test('three hosts form a cluster whose nodes run as their own user and lack the CA key', async () => {
-  await follow('Three hosts', 0);
-  await follow('Three hosts', 1);
+  let output = '';
+  for (const position of firstSteps.keys()) output += await follow('Three hosts', position);
+  const samples = Array.from(page.matchAll(/^```text\n(.*?)^```$/gms), ([, text = '']) => text);
+  expect(samples).toHaveLength(2);
+  for (const sample of samples) expect(output).toContain(sample);
+  await waitUntil('a backup', 'find s3/backups -name "*.kvbackup" | grep -q .');
   await waitForHealth('healthy');
   await follow('Health');
   expect(
@@ -139,9 +163,26 @@ test('three hosts form a cluster whose nodes run as their own user and lack the 
       'ssh node1.example stat -c %a:%U:%G:%n /var/lib/kvorum /etc/kvorum "/etc/kvorum/*"',
     ),
   ).toBe(
-    `700:kvorum:kvorum:/var/lib/kvorum\n750:root:kvorum:/etc/kvorum\n${['admin-token', 'cert.pem', 'cluster-secret', 'key.pem', 'kvorum.yaml', 'metrics-token'].map((name) => `640:root:kvorum:/etc/kvorum/${name}\n`).join('')}`,
+    `700:kvorum:kvorum:/var/lib/kvorum\n750:root:kvorum:/etc/kvorum\n${['admin-token', 'cert.pem', 'cluster-secret', 'environment', 'key.pem', 'kvorum.yaml', 'metrics-token'].map((name) => `${name === 'environment' ? '600:root:root' : '640:root:kvorum'}:/etc/kvorum/${name}\n`).join('')}`,
   );
   expect(await machines.must('kvorum status')).not.toMatch(/warning/i);
+});
+
+test('install.sh refuses bad arguments, and keeps the settings of a host when it runs again', async () => {
+  const install = 'sh kvorum-cluster/install.sh';
+  for (const [args, message] of [
+    ['', 'usage:'],
+    ['missing', 'there is no file missing'],
+    ['app.ts', 'not an archive of Kvorum'],
+    ['*.tar.gz n1 n9', 'there is no node n9'],
+  ]) {
+    const { code, output } = await machines.run(`${install} ${args}`);
+    expect(output).toMatch(new RegExp(`^error: .*${message}`));
+    expect(code).toBe(1);
+  }
+  await machines.must(`ssh node1.example 'echo "# edited" >> /etc/kvorum/kvorum.yaml'
+    ${install} *.tar.gz n1
+    ssh node1.example grep edited /etc/kvorum/kvorum.yaml`);
 });
 
 test('a client needs a token, TLS and the CA', async () => {
@@ -220,6 +261,13 @@ test("running and new programs survive the loss of the leader's host", async () 
 });
 
 test('a fourth host joins', async () => {
+  // A broken transfer leaves nothing that a second run would take for an installation.
+  await machines.must(
+    'head -c 1000000 *.tar.gz > broken; sed s/node1/node4/ kvorum-cluster/install.sh > kvorum-cluster/other.sh',
+  );
+  expect((await machines.run('sh kvorum-cluster/other.sh broken n1')).output).toContain(
+    'n1 was not started',
+  );
   await follow('Add a host');
   expect(await machines.must('kvorum members')).toMatch(/n4.*voter/);
 });

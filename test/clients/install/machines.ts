@@ -1,10 +1,10 @@
 /**
  * Linux machines built from namespaces: an operator's machine with a bridge, and hosts attached to it. None has an
- * outside route. Each has its own /etc, /usr/local and /var/lib, so it can install packages and add users. Needs root,
+ * outside route. Each has its own /etc, /opt, /usr/local and /var/lib, so it can install packages and add users. Needs root,
  * iproute2 and util-linux.
  *
  * Three programs are stubs: `ssh` enters a host's namespaces, `scp` copies into them, and `systemctl enable --now`
- * starts a unit's ExecStart as its User, with its StateDirectory.
+ * starts a unit's ExecStart as its User, with its StateDirectory and EnvironmentFile, unless it runs already.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
@@ -26,6 +26,9 @@ exec cp "\${@:1:$#-1}" "/proc/$(cat "$machine/pid")/root\${path:-$machine/home}"
 [ "$1 $2" = 'enable --now' ]
 field() { sed -n "s/^$1=//p" "/etc/systemd/system/$unit.service"; }
 unit=$3; user=$(field User)
+if [ -f "$HOME/service.pid" ]; then exit; fi
+variables=$(field EnvironmentFile | cut -c 2-)
+if [ -f "$variables" ]; then set -a; . "$variables"; set +a; fi
 (cd /var/lib && install -d -o "$user" -g "$user" -m "$(field StateDirectoryMode)" $(field StateDirectory))
 cd /
 setsid setpriv --reuid "$user" --regid "$user" --init-groups --no-new-privs $(field ExecStart) \\
@@ -37,7 +40,7 @@ echo $! > "$HOME/service.pid"`,
 const boot = `
 set -e
 mount -t tmpfs tmpfs "$0/layers"
-for directory in /etc /usr/local; do
+for directory in /etc /opt /usr/local; do
   layer="$0/layers$directory"
   mkdir -p "$layer/upper" "$layer/work"
   mount -t overlay overlay -o "lowerdir=$directory,upperdir=$layer/upper,workdir=$layer/work" $directory
@@ -153,7 +156,7 @@ export class Machines {
   /** Simulates a power loss: the link goes down before the service is killed, so that no peer or client is notified. */
   async cutPower(host: string): Promise<void> {
     await this.must(
-      `ip link set port${this.#hosts.indexOf(host)} down; ssh ${host} 'kill -9 $(cat service.pid)'`,
+      `ip link set port${this.#hosts.indexOf(host)} down; ssh ${host} 'kill -9 $(cat service.pid) && rm service.pid'`,
     );
   }
 
