@@ -1,5 +1,5 @@
 // Packs the existing build, its locked dependencies and a Node.js into kvorum-VERSION-linux-ARCH.tar.gz, and writes
-// its checksum. Needs GNU tar, and no network. The same inputs give the same bytes.
+// its checksum. Needs GNU tar, and no network.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
