@@ -44,7 +44,7 @@ export class AtomicOperation {
   readonly #acknowledge: readonly Uint8Array[];
   readonly #scope: Scope;
 
-  /** Use `Kv.atomic()` to create one. The commit also acknowledges the queue deliveries in `acknowledge`. */
+  /** Use `Kv.atomic()` to create one. The commit also acknowledges the queue deliveries in `acknowledge`. @internal */
   constructor(
     codec: ValueCodec,
     commit: Commit,

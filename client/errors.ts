@@ -8,18 +8,24 @@ import { deno } from './internal/deno-runtime.ts';
  * `cause` is the underlying failure.
  */
 export class OutcomeUnknownError extends KvorumError {
+  /** The name of the error's class. */
   override readonly name = 'OutcomeUnknownError';
+  /** The stable code of this error. */
   override readonly code = 'OUTCOME_UNKNOWN';
+  /** Repeating the call could apply the write twice. */
   override readonly retryable = false;
+  /** The write may have been applied. */
   override readonly outcome = 'unknown';
 }
 
 /** Thrown by `Kv.changes` when a commit holds a value that this runtime cannot deserialize. `cause` says why. */
 export class UnreadableChangeError extends TypeError {
+  /** The name of the error's class. */
   override readonly name = 'UnreadableChangeError';
   /** The commit's versionstamp. Pass it as `since` to resume after that commit. */
   readonly versionstamp: string;
 
+  /** @internal */
   constructor(versionstamp: string, cause: unknown) {
     super(`Commit ${versionstamp} holds a value that this runtime cannot read`, { cause });
     this.versionstamp = versionstamp;
@@ -30,8 +36,10 @@ const BadResourceBase: ErrorConstructor = deno?.errors.BadResource ?? Error;
 
 /** The database or queue is closed. Under Deno it is a `Deno.errors.BadResource`. */
 export class BadResource extends BadResourceBase {
+  /** The name of the error's class. */
   override readonly name = 'BadResource';
 
+  /** @internal */
   constructor() {
     super('Bad resource ID');
   }

@@ -5,12 +5,14 @@ import type { Calls } from './internal/calls.ts';
 import { checkArray, checkStrings, decodeStoredKey, encodeReadKey } from './internal/keys.ts';
 import type { KvCallOptions, KvKey, KvKeyPart } from './types.ts';
 
+/** A value to which `where` compares a field. */
 type WhereValue = Exclude<KvKeyPart, symbol> | null;
 
+/** The definition of an index, for `createIndex`. */
 export type KvIndexOptions = {
   /** The prefix of the entries to index, such as `['users']`. */
   readonly on: KvKey;
-  /** Paths such as `email`, `address.city` or `tags[]`; `.` is the whole value. */
+  /** The fields to index, as paths such as `email`, `address.city` or `tags[]`. The path `.` is the whole value. */
   readonly fields: readonly string[];
   /** Refuses a commit that would give two entries the same values, with the code `UNIQUE_VIOLATION`. */
   readonly unique?: boolean | undefined;
@@ -24,11 +26,15 @@ export type KvIndexOptions = {
   readonly wait?: boolean | undefined;
 };
 
+/** An index as `indexes` lists it. */
 export type KvIndex = Pick<KvIndexOptions, 'on' | 'fields'> & {
+  /** The index's name, which is also the first part of its keys. */
   readonly name: string;
+  /** Whether the index refuses two entries with the same values. */
   readonly unique: boolean;
+  /** The `depth` with which the index was created, if any. */
   readonly depth?: number;
-  /** A Date is listed as its milliseconds. */
+  /** The `where` with which the index was created, if any. A Date is listed as its milliseconds. */
   readonly where?: Readonly<Record<string, WhereValue>>;
   /** `building`, `ready` or `failed`. */
   readonly state: string;
@@ -38,7 +44,7 @@ export type KvIndex = Pick<KvIndexOptions, 'on' | 'fields'> & {
   readonly failure: string;
   /** Entries that made the build fail. */
   readonly failedKeys: KvKey[];
-  /** Only if it leaves out entries whose field is an `ArrayBuffer`, because it is older than cluster version 4. */
+  /** True for an index from before cluster version 4, which omits entries whose field is an `ArrayBuffer`. */
   readonly skipsArrayBuffers?: boolean;
 };
 

@@ -5,6 +5,7 @@ const inspection = Symbol.for('nodejs.util.inspect.custom');
 
 /** An unsigned 64-bit integer, the value type of `sum`, `min` and `max`. Equivalent to `Deno.KvU64`. */
 export class KvU64 {
+  /** The integer, from 0 to 2^64 - 1. */
   readonly value: bigint;
 
   /** Throws `TypeError` unless `value` is a bigint, and `RangeError` unless it is 0 to 2^64 - 1. */
@@ -27,10 +28,12 @@ export class KvU64 {
     return Object.prototype.toString.call(value) === `[object ${tag}]`;
   }
 
+  /** Returns `value`. */
   valueOf(): bigint {
     return this.value;
   }
 
+  /** Returns `value` in decimal digits. */
   toString(): string {
     return this.value.toString();
   }

@@ -85,14 +85,14 @@ export class Kv {
   /** Lets a transaction find the delivery of a message, through `KvMessage.atomic`. */
   readonly #deliveries = new WeakMap<object, Delivery>();
 
-  /** Use `openKv` to create one. */
+  /** Use `openKv` to create one. @internal */
   constructor(calls: Calls) {
     this.#calls = calls;
     this.#codec = calls.codec;
     this.#scope = calls.scope;
   }
 
-  /** Reads one entry, with `expireAt` or `primaryKey`. */
+  /** With `withExpiry` or `withPrimaryKey`, reads one entry together with its `expireAt` or `primaryKey`. */
   get<T = unknown>(
     key: KvKey,
     options: KvReadOptions & ({ withExpiry: boolean } | { withPrimaryKey: boolean }),
@@ -147,8 +147,8 @@ export class Kv {
   }
 
   /**
-   * Adds `delta` (default 1; it may be negative) to a counter, and returns the result. An absent or expired key gets
-   * `delta` and `expireIn`. Any other keeps its type and its expiry.
+   * Adds `delta` (default 1; it may be negative) to a counter, and returns the result. An absent or expired key is set
+   * to `delta`, with `expireIn`. An existing counter keeps its type and its expiry.
    *
    * @throws TypeError if the entry is not a number, bigint or `KvU64`, or would overflow. Nothing was written.
    */
@@ -479,6 +479,7 @@ export class Kv {
     void this.#calls.close();
   }
 
+  /** Closes the database at the end of a `using` block. */
   [Symbol.dispose](): void {
     if (!this.#calls.isClosed) this.close();
   }

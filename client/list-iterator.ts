@@ -53,6 +53,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   #lastKey: Uint8Array | undefined = undefined;
   #commonPrefix: Uint8Array = new Uint8Array();
 
+  /** @internal */
   constructor(
     calls: Calls,
     selector: KvListSelector,
@@ -83,8 +84,8 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   }
 
   /**
-   * The entries returned so far reflect every commit up to this versionstamp, so a change feed that starts there misses
-   * nothing. It is that of the oldest batch. Throws before the first iteration, and in a transaction.
+   * The versionstamp of the oldest batch. The entries returned so far reflect every commit up to it, so a change feed
+   * that starts there misses nothing. Throws before the first iteration, and in a transaction.
    */
   get readVersionstamp(): string {
     if (this.#readVersionstamp !== undefined) return this.#readVersionstamp;
@@ -92,6 +93,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     throw new Error(`Cannot get readVersionstamp ${when}`);
   }
 
+  /** Returns the next entry, and fetches another batch if necessary. */
   async next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#options.limit !== undefined && this.#count >= this.#options.limit) return done;
     if (this.#scan) this.#scanNext ??= this.#scan(this.#nextRange(), this.#options);
@@ -108,6 +110,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     return { done: false, value: toListed(entry, this.#toItem) };
   }
 
+  /** Lets you read the entries with `for await`. */
   [Symbol.asyncIterator](): this {
     return this;
   }

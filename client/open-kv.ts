@@ -86,7 +86,7 @@ export function openKv(
   target: AnyTarget,
   options?: ConnectOptions & Omit<OpenPathOptions, 'path'>,
 ): Promise<Kv>;
-/** The form for a callback, as in `urls.map(openKv)`. */
+/** The overload with one argument lets you pass `openKv` as a callback, as in `urls.map(openKv)`. */
 export function openKv(target: KvTarget): Promise<Kv>;
 export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   requireSupportedRuntime();

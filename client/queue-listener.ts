@@ -17,11 +17,11 @@ export const concurrencyMax = 1000;
 export type KvMessage = {
   /** Identifies the message. It is the same on every redelivery. */
   readonly id: string;
-  /** 1 for the first delivery. */
+  /** The number of this delivery, starting at 1. */
   readonly attempt: number;
   /** The time of the tick, if a schedule enqueued the message. */
   readonly tick?: Date;
-  /** Absent unless the message was enqueued with one. */
+  /** The `orderingKey` with which the message was enqueued, if any. */
   readonly orderingKey?: string;
   /**
    * Starts an atomic operation that also acknowledges the message, so that its writes take effect once however often
@@ -31,6 +31,7 @@ export type KvMessage = {
   readonly atomic: () => AtomicOperation;
 };
 
+/** The callback of `listenQueue`. Returning acknowledges the message, and throwing rejects it. */
 export type KvQueueHandler<T = unknown> = (value: T, message: KvMessage) => Promise<void> | void;
 
 /**

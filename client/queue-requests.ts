@@ -15,39 +15,49 @@ import { tickOf } from './schedules.ts';
 
 /** A message from `peek`. */
 export type KvQueuedMessage<T> = {
+  /** Identifies the message. */
   readonly id: string;
-  /** Undefined if this runtime cannot decode it. */
+  /** The value that was enqueued, or undefined if this runtime cannot decode it. */
   readonly value: T | undefined;
-  /** The current or next delivery, from 1. */
+  /** The number of the current or next delivery, starting at 1. */
   readonly attempt: number;
+  /** The time from which the message may be delivered. */
   readonly dueAt: Date;
   /**
    * A `due` message waits for a consumer, a `delayed` message for `dueAt`, and a `held` message for an earlier message
    * with its `orderingKey`. A consumer has a lease on a `running` message. `unknown`: the leader could not say.
    */
   readonly state: MessageState;
-  /** As `queue.hasConsumer()`. */
+  /** Whether the queue has a consumer; see `KvQueue.hasConsumer`. */
   readonly hasConsumer: boolean | null;
   /** The time of the tick, if a schedule enqueued the message. */
   readonly tick?: Date;
+  /** The `orderingKey` with which the message was enqueued, if any. */
   readonly orderingKey?: string;
 };
 
 /** A message whose attempts all failed. */
 export type KvDeadLetter<T> = Pick<KvQueuedMessage<T>, 'id' | 'value' | 'tick' | 'orderingKey'> & {
-  /** Names it for `retryDeadLetters` and `purgeDeadLetters`. */
+  /** Identifies the dead letter for `retryDeadLetters` and `purgeDeadLetters`. */
   readonly number: number;
+  /** How many deliveries failed. */
   readonly attempts: number;
   /** Why the last attempt failed, with the error's causes; empty if its consumer gave no reason. */
   readonly error: string;
+  /** When the message became a dead letter. */
   readonly diedAt: Date;
 };
 
-/** A message from `receiveMany`. Its methods return false if it was settled, cancelled, or its lease has ended. */
+/**
+ * A message from `receiveMany`. `accept`, `reject` and `extend` return false if the message was already settled or
+ * cancelled, or if its lease has ended.
+ */
 export type KvLeasedMessage<T> = KvMessage & {
+  /** The value that was enqueued. */
   readonly value: T;
+  /** Acknowledges the message, which removes it from the queue. */
   readonly accept: (options?: KvCallOptions) => Promise<boolean>;
-  /** Fails this attempt. After the last one, the dead letter keeps the text of `error`. */
+  /** Fails this delivery. If no retry remains, the message becomes a dead letter with the text of `error`. */
   readonly reject: (error?: unknown, options?: KvCallOptions) => Promise<boolean>;
   /** Restarts the lease. */
   readonly extend: (options?: KvCallOptions) => Promise<boolean>;
@@ -69,6 +79,7 @@ export class QueueRequests<T> {
   readonly #scope: Scope;
   readonly #lease: Pick<KvListenOptions, 'leaseMs'>;
 
+  /** @internal */
   constructor(options: KvListenOptions, { calls, begin }: QueueDeps) {
     const { topic = '' } = options;
     // Anything else would select the unnamed queue, and `purge` would empty that.
@@ -161,8 +172,9 @@ export class QueueRequests<T> {
   }
 
   /**
-   * Leases the messages that are due, or returns none after `waitMs`. It suits short functions: the process may freeze
-   * or exit, and keeps them for `leaseMs` all the same. A message that is not settled by then counts as rejected.
+   * Leases the messages that are due, or returns an empty array after `waitMs`. This suits serverless functions,
+   * because the lease lasts for `leaseMs` even if the process freezes or exits. A message that is not settled by then
+   * counts as rejected.
    */
   async receiveMany(options: KvReceiveOptions = {}): Promise<KvLeasedMessage<T>[]> {
     checkArguments('queue.receiveMany', arguments, this.#scope);

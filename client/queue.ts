@@ -18,6 +18,7 @@ const bufferMsMax = 5000;
 
 /** A message from `KvQueue.receive`. Settle it with `accept`, `reject` or a commit of `atomic`. */
 export type KvReceivedMessage<T> = KvMessage & {
+  /** The value that was enqueued. */
   readonly value: T;
   /** Acknowledges the message. Returns false if it was already settled, or redelivered because its lease expired. */
   readonly accept: (options?: KvCallOptions) => Promise<boolean>;
@@ -56,6 +57,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
   #request: (count: number) => void = () => undefined;
   #listening: Promise<void> | undefined;
 
+  /** @internal */
   constructor(options: KvListenOptions, deps: QueueDeps) {
     super(options, deps);
     const { topic = '', signal } = options;
@@ -116,6 +118,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
     if (this.#listening !== undefined) await this.#calls.holdProcess(this.#listening);
   }
 
+  /** Closes the queue at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }

@@ -6,23 +6,29 @@ import { planEnqueue } from './internal/enqueue.ts';
 import { checkStrings } from './internal/keys.ts';
 import type { KvCallOptions } from './types.ts';
 
+/** The options of `schedule`. */
 export type KvScheduleOptions = {
-  /** An IANA name, such as `Europe/Berlin`. Default: `UTC`. */
+  /** The time zone of the cron expression, as an IANA name such as `Europe/Berlin`. Default: `UTC`. */
   readonly timeZone?: string | undefined;
   /** The queue that gets the messages. Default: the unnamed one. */
   readonly topic?: string | undefined;
-  /** As in `enqueue`. */
+  /** Milliseconds before each retry of a message, as in `enqueue`. */
   readonly backoffSchedule?: number[] | undefined;
   /** Skips a tick while an earlier message of the schedule is waiting or being handled. */
   readonly skipIfQueued?: boolean | undefined;
 };
 
+/** A schedule as `schedules` lists it, with the value of each of its options. */
 export type KvSchedule = {
   [Name in keyof KvScheduleOptions]-?: NonNullable<KvScheduleOptions[Name]>;
 } & {
+  /** The schedule's name. */
   readonly name: string;
+  /** The cron expression. */
   readonly cron: string;
+  /** The value that each tick enqueues. */
   readonly value: unknown;
+  /** When the next message will be enqueued. */
   readonly nextTick: Date;
 };
 

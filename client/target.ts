@@ -62,7 +62,7 @@ export type ClusterTarget = OpenKvOptions & {
   readonly named?: readonly string[];
 };
 
-/** `KvTarget` stays as it was released, because programs narrow it. */
+/** Everything that `openKv` can open. This is wider than `KvTarget`, which cannot grow because programs narrow it. */
 export type AnyTarget = KvTarget | URL | (ConnectOptions & Location);
 
 const clusterShape: ShapeOf<OpenKvOptions> = {

@@ -13,14 +13,15 @@ import { checkSignature, isAbsent, type ShapeOf } from './internal/arguments.ts'
 import { decodeStoredKey, encodeParts, partsOf } from './internal/keys.ts';
 import type { KvKey } from './types.ts';
 
+/** Whom a token is for, and what it allows. */
 export type SignTokenOptions = {
   /** The name of the database that has the signing key. */
   database: string;
   /** Identifies the user, in 1 to 256 characters. Shares, sessions and idempotency keys belong to the subject. */
   subject: string;
-  /** In milliseconds, up to 10 years. The expiry is rounded up to a whole second. */
+  /** The token's lifetime in milliseconds, up to 10 years. The expiry is rounded up to a whole second. */
   expireIn: number;
-  /** The key prefixes that the user may read. Absent: none. `[[]]`: the whole database. */
+  /** The key prefixes that the user may read. `[[]]` is the whole database. Default: the user may read nothing. */
   read?: readonly KvKey[] | undefined;
   /** The key prefixes that the user may write. Writing does not imply reading. */
   write?: readonly KvKey[] | undefined;

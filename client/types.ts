@@ -8,12 +8,16 @@ export type KvKeyPart = Uint8Array | string | number | bigint | boolean | symbol
 /** A key such as `['users', 'ada']`, up to 2048 bytes when encoded. Keys sort part by part. */
 export type KvKey = readonly KvKeyPart[];
 
+/** A `strong` read sees every write that was acknowledged before it began. An `eventual` read may be stale. */
 export type KvConsistencyLevel = 'strong' | 'eventual';
 
-/** A stored entry. `versionstamp` identifies the commit that last wrote it, and grows with each commit. */
+/** A stored entry. */
 export type KvEntry<T> = {
+  /** The entry's key. */
   key: KvKey;
+  /** The entry's value. */
   value: T;
+  /** Identifies the commit that last wrote the entry. A later commit has a greater versionstamp. */
   versionstamp: string;
   /** Only with `withExpiry`: when the entry expires, in milliseconds since 1970, or `null` for never. */
   expireAt?: number | null;
@@ -26,6 +30,7 @@ export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionsta
 export type KvDetailedEntry<T> =
   | KvEntry<T>
   | { key: KvKey; value: null; versionstamp: null; expireAt?: never; primaryKey?: never };
+/** A tuple with one entry, present or absent, per value type in `T`. */
 export type KvEntriesMaybe<T extends readonly unknown[]> = {
   [K in keyof T]: KvDetailedEntry<T[K]>;
 };
@@ -52,6 +57,7 @@ export type KvCallOptions = {
   signal?: AbortSignal | undefined;
 };
 
+/** The options of `get`, `getMany` and the other reads. */
 export type KvReadOptions = KvCallOptions & {
   /** `strong` (the default) sees every write acknowledged before the read began. `eventual` may be stale. */
   consistency?: KvConsistencyLevel | undefined;
@@ -70,11 +76,13 @@ export type KvReadOptions = KvCallOptions & {
   withPrimaryKey?: boolean | undefined;
 };
 
+/** The options of `list` and `listKeys`. */
 export type KvListOptions = KvReadOptions & {
   /** The maximum number of entries to return. Default: all. */
   limit?: number | undefined;
   /** Resumes an earlier list with the same selector; see `KvListIterator.cursor`. */
   cursor?: string | undefined;
+  /** Returns the entries in descending key order. Default: false. */
   reverse?: boolean | undefined;
   /** Entries per request, up to 1000. Each batch has its own snapshot. Default: `limit` (up to 500), or 100. */
   batchSize?: number | undefined;
@@ -82,9 +90,11 @@ export type KvListOptions = KvReadOptions & {
 
 /** A transaction's reads are always strong, and have the transaction's time limit and signal. */
 export type KvTransactionReadOptions = Pick<KvReadOptions, 'withExpiry' | 'withPrimaryKey'>;
+/** The options of `list` and `listKeys` in a transaction. */
 export type KvTransactionListOptions = KvTransactionReadOptions &
   Omit<KvListOptions, keyof KvReadOptions>;
 
+/** The options of `count`. */
 export type KvCountOptions = KvReadOptions & {
   /** Stops counting at this number. */
   limit?: number | undefined;
@@ -112,10 +122,11 @@ export type KvBlobStreamEntry =
       primaryKey?: never;
     };
 
+/** The options of `watch`. */
 export type KvWatchOptions = {
   /** Accepted for compatibility with Deno and ignored: the watch never emits an unchanged state. */
   raw?: boolean | undefined;
-  /** As in a read. */
+  /** Adds `primaryKey` to each entry of an index. */
   withPrimaryKey?: boolean | undefined;
   /** Ends the watch. */
   signal?: AbortSignal | undefined;
@@ -123,13 +134,15 @@ export type KvWatchOptions = {
   timeoutMs?: number | undefined;
 };
 
+/** The options of `watchList`. */
 export type KvWatchListOptions = Omit<KvWatchOptions, 'raw'> & {
   /** The entries in a page, up to 1000. Default: all, and the stream fails if there are more than 1000. */
   limit?: number | undefined;
+  /** Returns the entries in descending key order. Default: false. */
   reverse?: boolean | undefined;
   /** The page begins after this cursor of a list with the same selector. */
   cursor?: string | undefined;
-  /** As in a read. */
+  /** Adds `expireAt` to each entry. */
   withExpiry?: boolean | undefined;
 };
 
@@ -139,10 +152,11 @@ export type KvListPage<T> = KvEntry<T>[] & {
   readonly readVersionstamp: string;
 };
 
+/** The options of `changes`. */
 export type KvChangesOptions = {
   /** Starts after this versionstamp, taken from a commit, an entry or an event. Default: the current state. */
   since?: string | undefined;
-  /** Reports range deletions in `deletedRanges`. Without it, each one causes a `resync`. */
+  /** Reports range deletions in `deletedRanges`. Without this option, each range deletion causes a `resync` event. */
   rangeDeletes?: boolean | undefined;
   /** Ends the feed. */
   signal?: AbortSignal | undefined;
@@ -157,6 +171,7 @@ export type KvChange<T> =
 
 /** The part of a feed's range that a commit deleted. */
 export type KvDeletedRange = {
+  /** The deleted range, in the form that `list` takes. */
   selector: KvListSelector;
   /** Returns true if `selector` selects the key. */
   includes: (key: KvKey) => boolean;
@@ -165,25 +180,30 @@ export type KvDeletedRange = {
 /** An event of `Kv.changes`. Pass its `versionstamp` as `since` to resume after it. */
 export type KvChangesEvent<T> = { versionstamp: string } & (
   | {
+      /** A commit changed the range. */
       kind: 'commit';
+      /** What the commit did to each key. */
       changes: readonly KvChange<T>[];
       /** Only with `rangeDeletes`, and if there are any. Apply them before `changes`. */
       deletedRanges?: readonly KvDeletedRange[];
     }
-  /** There are no further changes up to `versionstamp`. Sent every few seconds while the range is idle. */
-  | { kind: 'progress' }
-  /**
-   * Changes up to `versionstamp` may be missing: no node retains them (`windowPassed`), the cluster never reached
-   * `since` (`neverReached`), a diverged node sent wrong ones (`diverged`), a range was deleted (`rangeDeleted`), or
-   * the database's data was replaced, or moved to another group (`replaced`).
-   * Read the range again, then continue with the following events.
-   */
   | {
+      /** There are no further changes up to `versionstamp`. Sent every few seconds while the range is idle. */
+      kind: 'progress';
+    }
+  | {
+      /** Changes up to `versionstamp` may be missing. Read the range again, then continue with the following events. */
       kind: 'resync';
+      /**
+       * No node retains the changes (`windowPassed`), the cluster never reached `since` (`neverReached`), a diverged
+       * node sent wrong changes (`diverged`), a range was deleted (`rangeDeleted`), or the database's data was replaced
+       * or moved to another group (`replaced`).
+       */
       reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted' | 'replaced';
     }
 );
 
+/** The options of `set`, `setBlob` and `increment`. */
 export type KvSetOptions = {
   /** The time to live in whole milliseconds. The entry disappears within a second of its expiry. */
   expireIn?: number | undefined;
@@ -192,6 +212,7 @@ export type KvSetOptions = {
 /** A time to live in whole milliseconds, a time (a number counts milliseconds since 1970), or `null` for never. */
 export type KvExpiry = { expireIn: number } | { expireAt: Date | number } | null;
 
+/** The options of `enqueue`. */
 export type KvEnqueueOptions = {
   /** Milliseconds until the first delivery, up to 30 days. Default: 0. */
   delay?: number | undefined;
@@ -213,6 +234,7 @@ export type KvEnqueueOptions = {
   orderingKey?: string | undefined;
 };
 
+/** The options of `listenQueue` and `queue`. */
 export type KvListenOptions = {
   /** The queue's name. Default: the unnamed queue. */
   topic?: string | undefined;
@@ -224,43 +246,64 @@ export type KvListenOptions = {
   signal?: AbortSignal | undefined;
 };
 
+/** The options of `KvQueue.receiveMany`. */
 export type KvReceiveOptions = KvCallOptions & {
   /** The most messages to return, 1 to 1000. Default: 1. */
   limit?: number | undefined;
-  /** How long the caller keeps them. Default: the queue's `leaseMs`, or 30,000. */
+  /** How many milliseconds the caller has to settle the messages. Default: the queue's `leaseMs`, or 30,000. */
   leaseMs?: number | undefined;
-  /** How long to wait for the first message; at least 100 are used. Default: 1000. */
+  /** How many milliseconds to wait for the first message. A value below 100 counts as 100. Default: 1000. */
   waitMs?: number | undefined;
 };
 
-/** `limit` is 100 by default, and may be `Infinity`. */
-export type KvPageOptions = KvCallOptions & { limit?: number | undefined };
+/** The options of `KvQueue.peek` and `KvQueue.deadLetters`. */
+export type KvPageOptions = KvCallOptions & {
+  /** The most messages to return, or `Infinity` for all. Default: 100. */
+  limit?: number | undefined;
+};
 
-/** Passes if the key has this versionstamp, or is absent for `null`. An entry from `get` can serve as one. */
-export type AtomicCheck = { key: KvKey; versionstamp: string | null };
+/** A condition of a commit. You can pass an entry from `get` as a check. */
+export type AtomicCheck = {
+  /** The key to check. */
+  key: KvKey;
+  /** The versionstamp that the entry must have, or `null` if the key must be absent. */
+  versionstamp: string | null;
+};
 
-type Operand = { readonly value: bigint };
+/** A `KvU64` of Kvorum or of Deno. */
+type Operand = {
+  /** The integer, from 0 to 2^64 - 1. */
+  readonly value: bigint;
+};
 
+/** A write as an object, for `mutate`. Each `type` acts like the method of `AtomicOperation` with that name. */
 export type KvMutation = { key: KvKey } & (
   | { type: 'set'; value: unknown; expireIn?: number | undefined }
   | { type: 'delete' }
-  /** A number or bigint operand adds to a stored value of the same type. */
-  | { type: 'sum'; value: Operand | number | bigint }
+  | {
+      type: 'sum';
+      /** In a `sum`, a number or bigint adds to a stored value of the same type. */
+      value: Operand | number | bigint;
+    }
   | { type: 'max' | 'min'; value: Operand }
 );
 
+/** What `increment` can add: a number, a bigint or a `KvU64`. */
 export type KvCounterValue = number | bigint | Operand;
 
 /** A counter after an increment. `T` is the type of the amount, which a stored counter is assumed to have too. */
 export type KvCounter<T extends KvCounterValue = KvCounterValue> = {
+  /** The counter's new value. */
   value: T extends number ? number : T extends bigint ? bigint : T;
-  /** In milliseconds since 1970, or `null` for never. */
+  /** When the counter expires, in milliseconds since 1970, or `null` for never. */
   expireAt: number | null;
 };
 
 /** A successful commit, durable on a majority of the voting nodes. */
 export type KvCommitResult = {
+  /** The commit was applied. */
   ok: true;
+  /** The commit's versionstamp, which every entry that it wrote now has. */
   versionstamp: string;
   /** The id of each message that the commit enqueued, in order. Not enumerable. */
   readonly messageIds?: readonly string[];
@@ -271,10 +314,13 @@ export type KvCommitResult = {
   readonly values?: readonly (Operand | number | bigint | undefined)[];
   /** The result of each `increment`, in order. Absent if there is none. */
   readonly counters?: readonly KvCounter[];
-  /** The index, among the commit's messages, of each that was dropped for its `deduplicationKey`. Absent if there is none. */
+  /**
+   * The positions of the commit's messages that were dropped for their `deduplicationKey`. Absent if none was dropped.
+   */
   readonly duplicates?: readonly number[];
 };
 
+/** The result of `Kv.enqueue`. */
 export type KvEnqueueResult = KvCommitResult & {
   /** Names the message for `cancel`. Not enumerable, so the result still equals Deno's. */
   readonly id: string;
@@ -284,6 +330,7 @@ export type KvEnqueueResult = KvCommitResult & {
 
 /** A commit that wrote nothing, because a check, a `setExpiry` or a message acknowledgement failed. */
 export type KvCommitError = {
+  /** The commit was not applied. */
   ok: false;
   /** The indexes of the failed checks. Not enumerable, so the result still equals `{ ok: false }`. */
   readonly failedChecks?: readonly number[];
@@ -297,6 +344,7 @@ export type KvCommitError = {
   readonly duplicates?: never;
 };
 
+/** The options of `AtomicOperation.commit`. */
 export type KvCommitOptions = KvCallOptions & {
   /** Returns the result of each `sum`, `min` and `max` in `values`. */
   returnValues?: boolean | undefined;

@@ -7,11 +7,13 @@ import type { KvKey } from '../types.ts';
 import { checkKnownOptions } from './known-options.ts';
 import { Storage, type StorageOptions } from './storage.ts';
 
+/** The options of `SessionStore`. The default `prefix` is `['express-session']`. */
 export type SessionStoreOptions = StorageOptions & {
   /** How long an unused session lasts if its cookie has no expiry, in milliseconds. Default: one day. */
   readonly ttlMs?: number | undefined;
 };
 
+/** Receives an error, or `null` and the result. */
 type Callback<T = void> = (error: unknown, result?: T) => void;
 type Version = { readonly key: KvKey; readonly versionstamp: string };
 
@@ -30,6 +32,7 @@ export class SessionStore extends expressSession.Store {
   /** The entry from which each request's session was read. */
   readonly #versions = new WeakMap<SessionData, Version>();
 
+  /** Creates a store to pass to the middleware as `store`. */
   constructor(options: SessionStoreOptions) {
     super();
     this.#storage = new Storage(options, ['express-session']);
@@ -40,12 +43,14 @@ export class SessionStore extends expressSession.Store {
     this.#ttlMs = ttlMs;
   }
 
+  /** Reads a session. The result is `null` if the session is absent. */
   get(id: string): Promise<SessionData | null>;
   get(id: string, callback: Callback<SessionData | null>): void;
   get(id: string, callback?: Callback<SessionData | null>): unknown {
     return respond(callback, () => this.#read(id));
   }
 
+  /** Saves a session, which expires with its cookie. */
   set(id: string, session: SessionData): Promise<void>;
   set(id: string, session: SessionData, callback?: Callback): void;
   set(id: string, session: SessionData, callback?: Callback): unknown {
@@ -76,6 +81,7 @@ export class SessionStore extends expressSession.Store {
     });
   }
 
+  /** Deletes a session. */
   destroy(id: string): Promise<void>;
   destroy(id: string, callback?: Callback): void;
   destroy(id: string, callback?: Callback): unknown {
@@ -94,6 +100,7 @@ export class SessionStore extends expressSession.Store {
     });
   }
 
+  /** Counts the sessions. */
   override length(): Promise<number>;
   override length(callback: Callback<number>): void;
   override length(callback?: Callback<number>): unknown {
@@ -101,12 +108,14 @@ export class SessionStore extends expressSession.Store {
     return respond(callback, async () => await (await this.#storage.kv()).count({ prefix }));
   }
 
+  /** Deletes all sessions in one commit. */
   override clear(): Promise<void>;
   override clear(callback?: Callback): void;
   override clear(callback?: Callback): unknown {
     return respond(callback, () => this.#storage.clear());
   }
 
+  /** The middleware calls this to turn stored data into `request.session`. */
   override createSession(
     request: Parameters<Store['createSession']>[0],
     data: SessionData,

@@ -5,18 +5,23 @@
 import { Storage } from './storage.ts';
 import type { Path, StorageOptions } from './storage.ts';
 
-/** The default `prefix` is `['keyv']`. */
+/** The options of `KeyvKvorum`. The default `prefix` is `['keyv']`. */
 export type KeyvKvorumOptions = StorageOptions;
 
+/** A result whose type depends on the version of Keyv. */
 // oxlint-disable-next-line typescript/no-explicit-any -- Keyv 5 and 6 declare incompatible results
 type KeyvResult = any;
+/** An item for `setMany`. */
 type KeyvEntry = {
+  /** The item's key. */
   readonly key: string;
+  /** The item's value. */
   readonly value: unknown;
+  /** The time to live in milliseconds; 0 means no expiry. */
   readonly ttl?: number | undefined;
 };
 
-/** Give each `Keyv` a store of its own, because Keyv keeps its namespace in the store. */
+/** A store for Keyv. Give each `Keyv` a store of its own, because Keyv keeps its namespace in the store. */
 export class KeyvKvorum {
   /** Keyv 5 offers `iterator` only for a fixed list of dialects, and uses the name for nothing else. */
   readonly opts = { dialect: 'etcd' };
@@ -26,6 +31,7 @@ export class KeyvKvorum {
   /** Each new `Keyv` calls `on`, and then sets the namespace. */
   #hasNewOwner = false;
 
+  /** Creates a store to pass to `Keyv`. */
   constructor(options: KeyvKvorumOptions) {
     this.#storage = new Storage(options, ['keyv']);
     if ('namespace' in options || 'ttl' in options)
@@ -39,6 +45,7 @@ export class KeyvKvorum {
     });
   }
 
+  /** The namespace of the items, which Keyv sets. */
   get namespace(): string | undefined {
     return this.#namespace;
   }
@@ -56,28 +63,33 @@ export class KeyvKvorum {
     this.#namespace = namespace;
   }
 
+  /** Reads an item. Returns undefined if the item is absent. */
   async get(key: string): Promise<KeyvResult> {
     return await this.#storage.get(this.#pathOf(key));
   }
 
+  /** Reads one item per key, in the order of `keys`. */
   async getMany(keys: readonly string[]): Promise<KeyvResult[]> {
     return await this.#storage.getMany(keys.map((key) => this.#pathOf(key)));
   }
 
+  /** Reports whether an item exists. */
   async has(key: string): Promise<boolean> {
     return (await this.hasMany([key])).includes(true);
   }
 
+  /** Reports for each key whether its item exists. */
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
     return await this.#storage.hasMany(keys.map((key) => this.#pathOf(key)));
   }
 
-  /** `ttl` is in milliseconds; 0 means no expiry. */
+  /** Writes an item. `ttl` is its time to live in milliseconds; 0 means no expiry. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     await this.#storage.set(this.#pathOf(key), value, lifeOf(ttl));
     return true;
   }
 
+  /** Writes the items in order, in as many commits as the limits require. */
   async setMany(entries: readonly KeyvEntry[]): Promise<KeyvResult> {
     await this.#storage.setMany(
       entries.map(({ key, value, ttl }) => ({
@@ -89,11 +101,12 @@ export class KeyvKvorum {
     return entries.map(() => true);
   }
 
+  /** Deletes an item. Returns false if the item was absent. */
   async delete(key: string): Promise<boolean> {
     return await this.#storage.delete(this.#pathOf(key));
   }
 
-  /** Reports whether the keys existed just before: for each key in Keyv 6, and for all together in Keyv 5. */
+  /** Deletes items, and reports whether they existed: for each key in Keyv 6, and for all together in Keyv 5. */
   async deleteMany(keys: readonly string[]): Promise<KeyvResult> {
     const paths = keys.map((key) => this.#pathOf(key));
     const existed = await this.#storage.hasMany(paths);
@@ -101,10 +114,12 @@ export class KeyvKvorum {
     return this.#isKeyv6 ? existed : existed.every(Boolean);
   }
 
+  /** Deletes the items of the store's namespace in one commit. */
   async clear(): Promise<void> {
     await this.#storage.clear([this.namespace ?? '']);
   }
 
+  /** Yields the key and value of each item of a namespace. */
   async *iterator(
     namespace: string | undefined = this.namespace,
   ): AsyncGenerator<KeyvResult[], void> {

@@ -8,8 +8,11 @@ import type { Usage } from './windows/window.ts';
 
 export type { RateLimiterOptions, RateLimitStoreOptions };
 
+/** A limiter's decision about one request. */
 export type RateLimitResult = {
+  /** Whether the request may pass. */
   allowed: boolean;
+  /** The number of requests that a window allows. */
   limit: number;
   /** How many more requests would be allowed now. */
   remaining: number;
@@ -19,10 +22,14 @@ export type RateLimitResult = {
 
 const defaultPrefix = ['rate-limit'];
 
-/** Limiters with the same database, prefix, algorithm, limit and window share their counts. */
+/**
+ * Limits the requests of each identifier, such as a user or an address. Limiters with the same database, prefix,
+ * algorithm, limit and window share their counts.
+ */
 export class RateLimiter {
   readonly #limit: Limit;
 
+  /** Creates a limiter. Throws `TypeError` for an invalid or unknown option. */
   constructor(options: RateLimiterOptions) {
     this.#limit = new Limit(new Storage(options, defaultPrefix), options);
     checkKnownOptions(options, ['limit', 'windowMs', 'algorithm', 'timeoutMs']);
@@ -60,12 +67,22 @@ export class RateLimiter {
 
 /** The options of express-rate-limit that the store uses. */
 type MiddlewareOptions = {
+  /** The length of the window in milliseconds. */
   readonly windowMs: number | string;
+  /** The number of requests that a window allows. Only a fixed window accepts a function. */
   readonly limit?: unknown;
+  /** Whether the middleware takes back the count of a failed request. */
   readonly skipFailedRequests?: boolean;
+  /** Whether the middleware takes back the count of a successful request. */
   readonly skipSuccessfulRequests?: boolean;
 };
-type Hits = { totalHits: number; resetTime: Date };
+/** The count of one key. */
+type Hits = {
+  /** The number of requests in the window. */
+  totalHits: number;
+  /** When the limit resets, by this process's clock. */
+  resetTime: Date;
+};
 type Refusals = { readonly key: string; readonly bytes: number; count: number; until: number };
 
 const refusalsBytesMax = 8 * 2 ** 20;
@@ -73,8 +90,9 @@ const refusalsEntryBytes = 128;
 
 /** A store of express-rate-limit, which supplies the limit and the window. Create one for each middleware. */
 export class RateLimitStore {
+  /** Shows the middleware that other processes share the counts. */
   readonly localKeys = false;
-  /** The middleware compares these to detect a request that is counted twice. */
+  /** The middleware compares the prefixes of its stores to detect a request that is counted twice. */
   prefix = '';
   readonly #options: RateLimitStoreOptions;
   readonly #storage: Storage;
@@ -87,6 +105,7 @@ export class RateLimitStore {
    */
   #refusals: RecentCache<Refusals> | undefined;
 
+  /** Creates a store to pass to `rateLimit` as `store`. */
   constructor(options: RateLimitStoreOptions) {
     this.#storage = new Storage(options, defaultPrefix);
     if ('limit' in options || 'windowMs' in options)
@@ -95,6 +114,7 @@ export class RateLimitStore {
     this.#options = { ...options };
   }
 
+  /** The middleware calls this with its limit and window. */
   init(options: MiddlewareOptions): void {
     try {
       const isConstant = options.limit !== undefined && typeof options.limit !== 'function';
@@ -117,29 +137,34 @@ export class RateLimitStore {
       this.#refusals = new RecentCache(refusalsBytesMax);
   }
 
+  /** Counts a request of `key`. */
   async increment(key: string): Promise<Hits> {
     const hits = hitsOf(await this.#limit.window.take(await this.#limit.subjectOf(key)));
     if (hits.totalHits > this.#limit.limit) this.#noteRefusal(key, hits.resetTime.getTime());
     return hits;
   }
 
+  /** Takes back one request of `key`. */
   async decrement(key: string): Promise<void> {
     const refusals = this.#refusalsOf(key);
     if (refusals && refusals.count > 0) refusals.count -= 1;
     else await this.#limit.window.refund(await this.#limit.subjectOf(key));
   }
 
+  /** Returns the count of `key`, or undefined if it has no requests in the window. */
   async get(key: string): Promise<Hits | undefined> {
     const usage = await this.#limit.window.peek(await this.#limit.subjectOf(key));
     return usage.resetIn === 0 ? undefined : hitsOf(usage);
   }
 
+  /** Forgets the requests of `key`. */
   async resetKey(key: string): Promise<void> {
     await this.#limit.window.reset(await this.#limit.subjectOf(key));
     const refusals = this.#refusalsOf(key);
     if (refusals) refusals.count = 0;
   }
 
+  /** Forgets the requests of every key of this limit. */
   async resetAll(): Promise<void> {
     await this.#limit.clear();
     this.#refusals &&= new RecentCache(refusalsBytesMax);

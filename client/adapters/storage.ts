@@ -7,9 +7,10 @@ import { isBytes, isError } from '../../base/realms.ts';
 import type { Kv } from '../kv.ts';
 import type { KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
 
-/** Each package has its own class `Kv`, which the compiler does not accept for the other's. */
+/** A `Kv` of either client. Each has its own class, and the compiler does not accept one class for the other. */
 type AnyKv = Pick<Kv, 'get' | 'setBlob' | 'deleteRange'>;
 
+/** The options that every adapter has. */
 export type StorageOptions = {
   /**
    * An open database of either client, or a promise of one. A function is called at the first use, and again after it

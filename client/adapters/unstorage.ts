@@ -10,9 +10,10 @@ type Ttl = {
   readonly ttl?: number | undefined;
 };
 
-/** The default `prefix` is `['unstorage']`. */
+/** The options of `kvorumDriver`. The default `prefix` is `['unstorage']`. */
 export type KvorumDriverOptions = StorageOptions & Ttl;
 
+/** Returns a driver to pass to unstorage's `createStorage`. */
 export function kvorumDriver(
   options: KvorumDriverOptions,
 ): Driver<KvorumDriverOptions, Promise<Kv>> {

@@ -8,9 +8,13 @@ import { KvorumError, type WriteOutcome } from '../../base/errors.ts';
  * be reached in time, and `GRPC` that the error came from the transport or a proxy.
  */
 export class KvorumCallError extends KvorumError {
+  /** The name of the error's class. */
   override readonly name = 'KvorumCallError';
+  /** A stable name for the cause, such as `NO_LEADER`. Test this instead of the message. */
   override readonly code: string;
+  /** True if the same call may succeed later. */
   override readonly retryable: boolean;
+  /** Whether a write may have been applied. */
   override readonly outcome: WriteOutcome;
   /** The gRPC status code. */
   readonly grpcCode: number;
@@ -23,6 +27,7 @@ export class KvorumCallError extends KvorumError {
   /** With `UNIQUE_VIOLATION`, `INDEX_CONFLICT` or `INDEX_NOT_READY`: the name of the index. */
   readonly index: string | undefined;
 
+  /** @internal */
   constructor(
     message: string,
     fields: {

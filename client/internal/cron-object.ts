@@ -1,14 +1,22 @@
 /** Writes a schedule object of `Deno.cron` as an expression. The node checks the values. */
 import { badArgument } from './keys.ts';
 
+/** A range of values of one unit. `{ start: 9, end: 17, every: 2 }` is `9-17/2` in a cron expression. */
 type Steps = {
+  /** The first value. */
   readonly start?: number | undefined;
+  /** The last value. It needs `start`. */
   readonly end?: number | undefined;
+  /** The distance between values. Default: 1. */
   readonly every?: number | undefined;
 };
+/** The values of one unit of a schedule: a number, a list in `exact`, or a range. */
 type Field = number | (Steps & { readonly exact?: number | readonly number[] | undefined });
 
-/** As in `Deno.cron`, so `dayOfWeek` counts from 1 for Sunday. */
+/**
+ * A schedule as an object, such as `{ hour: 6, minute: 30 }`. The units are `minute`, `hour`, `dayOfMonth`, `month`
+ * and `dayOfWeek`. As in `Deno.cron`, `dayOfWeek` counts from 1 for Sunday.
+ */
 export type KvCronSchedule = { readonly [Name in (typeof names)[number]]?: Field | undefined };
 
 const names = ['minute', 'hour', 'dayOfMonth', 'month', 'dayOfWeek'] as const;

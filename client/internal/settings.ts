@@ -7,6 +7,7 @@ import type { Shape, ShapeOf, Unused } from './arguments.ts';
 import { readEnvironment, variablesOf } from './environment.ts';
 import { headerValue } from '../core/header-value.ts';
 
+/** The options of `openKv` for any database. */
 export type CommonOptions = {
   /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
@@ -16,17 +17,19 @@ export type CommonOptions = {
   readonly strict?: boolean | undefined;
 };
 
+/** The options of `openKv` that both clients have for a cluster. */
 export type AccessOptions = CommonOptions & {
   /** An access token, or a function that the client calls whenever it needs a new token. Surrounding whitespace is ignored. */
   readonly token?: string | KvTokenFunction | undefined;
   /** The name that `@deno/kv` has for `token`. */
   readonly accessToken?: string | undefined;
-  /** The database name. Default: the one in the URL, or the token's, or else the default database. */
+  /** The database's name. Default: the database in the URL, or else the token's database, or else `default`. */
   readonly database?: string | undefined;
 };
 
+/** Where the cluster is. */
 export type Location =
-  /** `undefined` compiles, so that a variable of the environment can be passed; `openKv` then rejects. */
+  /** The addresses or URLs. The type allows an unset environment variable, for which `openKv` rejects. */
   | { readonly endpoints: string | readonly string[] | undefined }
   /** The variables that `kvorum up` or `kvorum init` wrote, which give the endpoints and their token. */
   | { readonly env: object };

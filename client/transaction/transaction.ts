@@ -48,7 +48,7 @@ export class KvTransaction {
   /** The delivery that each operation from `KvMessage.atomic` acknowledges. */
   readonly #deliveries: WeakMap<object, Delivery>;
 
-  /** Use `Kv.transaction` to create one. */
+  /** Use `Kv.transaction` to create one. @internal */
   constructor(calls: Calls, attempt: Attempt, deliveries: WeakMap<object, Delivery>) {
     this.#calls = calls;
     this.#attempt = attempt;
@@ -128,48 +128,58 @@ export class KvTransaction {
     return this;
   }
 
+  /** Sets `key` to `value`, replacing any existing entry. */
   set(key: KvKey, value: unknown, options?: KvSetOptions): this {
     this.#begin('tx.set', arguments);
     return this.#add(planSet(this.#calls.codec, key, value, options));
   }
 
+  /** Deletes `key` if it exists. */
   delete(key: KvKey): this {
     this.#begin('tx.delete', arguments);
     return this.#add({ type: 'delete', key });
   }
 
+  /** Deletes all entries that `list` would return for `selector`. */
   deleteRange(selector: KvListSelector): this {
     this.#begin('tx.deleteRange', arguments);
     return this.#add(planDeleteRange(selector));
   }
 
-  /** Adds to a counter without depending on it. After this, `sum`, `min` or `max`, reading the key throws. */
+  /**
+   * Adds `delta` to a counter without reading it, so concurrent increments cause no conflict. Reading the key later in
+   * the transaction throws, as it does after `sum`, `min` or `max`.
+   */
   increment(key: KvKey, delta?: KvCounterValue, options?: KvSetOptions): this {
     this.#begin('tx.increment', arguments);
     return this.#add(planIncrement(this.#calls.codec, key, delta, options));
   }
 
+  /** Adds `n` to the `KvU64` at `key`, like `AtomicOperation.sum`. */
   sum(key: KvKey, n: bigint): this {
     this.#begin('tx.sum', arguments);
     return this.mutate({ type: 'sum', key, value: new KvU64(n) });
   }
 
+  /** Sets the `KvU64` at `key` to the smaller of its value and `n`, like `AtomicOperation.min`. */
   min(key: KvKey, n: bigint): this {
     this.#begin('tx.min', arguments);
     return this.mutate({ type: 'min', key, value: new KvU64(n) });
   }
 
+  /** Sets the `KvU64` at `key` to the larger of its value and `n`, like `AtomicOperation.max`. */
   max(key: KvKey, n: bigint): this {
     this.#begin('tx.max', arguments);
     return this.mutate({ type: 'max', key, value: new KvU64(n) });
   }
 
-  /** If the key is absent, the transaction fails with `CHECK_FAILED`. */
+  /** Changes or clears the expiry of `key`. If the key is absent, the transaction fails with `CHECK_FAILED`. */
   setExpiry(key: KvKey, expiry: KvExpiry): this {
     this.#begin('tx.setExpiry', arguments);
     return this.#add({ type: 'setExpiry', key, expiry: planExpiry(expiry) });
   }
 
+  /** Enqueues a message if the transaction commits. */
   enqueue(value: unknown, options?: KvEnqueueOptions): this {
     this.#begin('tx.enqueue', arguments);
     const planned = planEnqueue(this.#calls.codec, value, options);

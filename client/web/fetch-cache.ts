@@ -6,6 +6,7 @@ import { kvMethods } from '../../api/methods.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 
 export const cacheModes = ['default', 'no-store', 'no-cache', 'reload', 'force-cache'] as const;
+/** A cache mode of `fetch`: `default`, `no-store`, `no-cache`, `reload` or `force-cache`. */
 export type CacheMode = (typeof cacheModes)[number];
 
 /** The id of a cached request has twice its size, and must fit in a header. */

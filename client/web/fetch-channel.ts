@@ -17,6 +17,7 @@ import { isBrowser } from './runtime.ts';
 import { Multiplexer } from '../core/multiplex/multiplexer.ts';
 import type { Messages, StreamCall } from '../core/multiplex/shared-stream.ts';
 
+/** How the web client sends its requests. */
 export type FetchOptions = {
   /** Sends each request, once. It must pass on all of `init`. Default: the global `fetch` at the time of the request. */
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;

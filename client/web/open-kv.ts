@@ -11,6 +11,7 @@ import { fetchChannel, type FetchOptions } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
 import { clock, codec, isolatesRequests, random, shareSignal } from './runtime.ts';
 
+/** The options of the web client's `openKv`. */
 export type OpenKvOptions = AccessOptions &
   FetchOptions & {
     /** URLs of one database, tried in order: a node's HTTP port (`http://host:4512`) or a proxy (`https://host/kv/shop`, or `/kv` in a page). */
@@ -33,7 +34,7 @@ export function openKv(
   target: string | readonly string[] | URL | (AccessOptions & FetchOptions & Location),
   options?: AccessOptions & FetchOptions,
 ): Promise<Kv>;
-/** The form for a callback, as in `all.map(openKv)`. */
+/** The overload with one argument lets you pass `openKv` as a callback, as in `all.map(openKv)`. */
 export function openKv(options: OpenKvOptions): Promise<Kv>;
 export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   const settings = readSettings(args, {

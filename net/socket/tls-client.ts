@@ -5,6 +5,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { reasonOf } from '../../base/errors.ts';
 import { failIfMoved } from './moved-host.ts';
 
+/** The certificate authorities that a client trusts. */
 export type TlsTrust = {
   /** CA certificates in PEM. They replace the default CAs of Node.js. */
   readonly ca?: string | Uint8Array | undefined;

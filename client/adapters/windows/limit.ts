@@ -6,6 +6,7 @@ import { fixed } from './fixed.ts';
 import { sliding } from './sliding.ts';
 import type { Subject, Window } from './window.ts';
 
+/** The options of `RateLimitStore`. The default `prefix` is `['rate-limit']`. */
 export type RateLimitStoreOptions = StorageOptions & {
   /** `fixed`, the default, counts from an identifier's first request. `sliding` holds the limit in every span of time. */
   readonly algorithm?: 'fixed' | 'sliding' | undefined;
@@ -13,9 +14,11 @@ export type RateLimitStoreOptions = StorageOptions & {
   readonly timeoutMs?: number | undefined;
 };
 
+/** The options of `RateLimiter`. The default `prefix` is `['rate-limit']`. */
 export type RateLimiterOptions = RateLimitStoreOptions & {
   /** The number of requests that one identifier may make in a window. */
   readonly limit: number;
+  /** The length of the window in milliseconds. */
   readonly windowMs: number;
 };
 
