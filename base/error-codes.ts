@@ -57,7 +57,7 @@ type RequestRow = readonly [
 const requestErrors = {
   /** The request is malformed. */
   INVALID_REQUEST: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 400, 400],
-  /** It exceeds a limit. */
+  /** The request exceeds a limit, which the message names. */
   LIMIT_EXCEEDED: ['not-applied', 'final', 'limit', 'INVALID_ARGUMENT', 413, 400, 413],
   /** A mutation does not fit the stored value or an index, or the database was just dropped. */
   MUTATION_REJECTED: ['not-applied', 'final', 'otherError', 'INVALID_ARGUMENT', 400, 400, 400],
@@ -69,13 +69,13 @@ const requestErrors = {
   INDEX_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
   /** The index cannot be created or built, because of other indexes or of entries. Follow the message. */
   INDEX_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 400, 409],
-  /** No leader responded in time, also to verify an unknown token. Try any node; if it persists, see the runbook. */
+  /** No leader responded in time to serve the call or verify its token. Try any node, then see the runbook. */
   NO_LEADER: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
-  /** The node is stopping or was removed. Use another. */
+  /** The node is stopping or was removed. Use another node. */
   STOPPING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
-  /** A list lost its view to a snapshot install or the memory limit. Resume from the cursor. */
+  /** The node ended a list to install a snapshot or to free memory. Resume from the cursor. */
   VIEW_ENDED: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
-  /** The node is behind the read's bound, or is waiting for a snapshot. Use another, or relax the bound. */
+  /** The node is behind the read's bound, or is waiting for a snapshot. Use another node, or relax the bound. */
   TOO_STALE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The node is at a capacity limit, or its background work is behind. Back off. */
   OVERLOADED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 503, 503, 503],
@@ -89,11 +89,11 @@ const requestErrors = {
   ANSWER_TOO_LARGE: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 400, 502],
   /** A stream was read too slowly. Resume it. */
   SLOW_READER: ['not-applied', 'retry', 'unavailable', 'RESOURCE_EXHAUSTED', 503, 503, 503],
-  /** The node's state differs from the quorum's. Use another. */
+  /** The node's state differs from the quorum's. Use another node. */
   DIVERGED: ['not-applied', 'final', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 502],
   /** An embedded node failed. Fix the cause and reopen it. */
   NODE_ENDED: ['either', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 409, 502],
-  /** The node has no change log. Use another. */
+  /** The node has no change log. Use another node. */
   CHANGES_OFF: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 502],
   /** A node cannot write to the target of continuous backup. The message has the cause. */
   BACKUP_TARGET: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 400, 502],
@@ -119,7 +119,7 @@ const requestErrors = {
   NOT_LEADER: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 503],
   /** The endpoint leads to another cluster. Fix the endpoints, or reopen if the cluster was replaced. */
   WRONG_CLUSTER: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 503],
-  /** Another change is running, or the leader is new. */
+  /** Another membership change is running, or the leader is new. */
   MEMBERSHIP_BUSY: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** `based_on` is outdated. Review the members. */
   MEMBERSHIP_CHANGED: ['not-applied', 'final', 'otherError', 'ABORTED', 400, 400, 502],
@@ -131,7 +131,7 @@ const requestErrors = {
   LEARNER_BEHIND: ['not-applied', 'retry', 'unavailable', 'FAILED_PRECONDITION', 503, 503, 503],
   /** Start the new node with `--join`. */
   NODE_UNREACHABLE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
-  /** The target did not take over. Check who leads. */
+  /** The target did not become the leader. See `kvorum status`. */
   TRANSFER_FAILED: ['either', 'final', 'otherError', 'ABORTED', 409, 409, 502],
   /** The token is missing, wrong, expired or revoked. */
   UNAUTHENTICATED: ['not-applied', 'final', 'notAllowed', 'UNAUTHENTICATED', 401, 401, 403],
@@ -177,13 +177,13 @@ const clientErrors = {
 } as const satisfies Record<string, ClientRow>;
 
 const fatalErrors = {
-  /** Damage on disk that the node cannot repair. Leave it stopped. */
+  /** Damage on disk that the node cannot repair. Leave the node stopped. */
   CORRUPTION: ['unknown', 'final', 'corruption'],
-  /** The leader's log contradicts a committed entry. Leave it stopped. */
+  /** The leader's log contradicts a committed entry. Leave the node stopped. */
   LOG_CONTRADICTED: ['unknown', 'final', 'corruption'],
   /** The cluster version is too new for this build. Upgrade the node. */
   NEWER_VERSION: ['unknown', 'final', 'corruption'],
-  /** The logged membership is damaged or too new. Leave it stopped. */
+  /** The logged membership is damaged or too new. Leave the node stopped. */
   MEMBERSHIP_UNDECODABLE: ['not-applied', 'final', 'corruption'],
   /** A file operation failed. Fix the disk. */
   IO: ['unknown', 'final', 'otherError'],

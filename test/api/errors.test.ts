@@ -69,8 +69,8 @@ test('the page gives the status, outcome, retry flag and exit code of every erro
   await expectGenerated(page, {
     requestErrors: tableOf('requestErrors', {
       'gRPC status': grpcStatusOf,
-      'JSON status': (error) => Failure.of(failureOf(error)).status,
-      'KV Connect status': (error) => toErrorResponse(error)?.response.status,
+      'HTTP status (JSON)': (error) => Failure.of(failureOf(error)).status,
+      'HTTP status (KV Connect)': (error) => toErrorResponse(error)?.response.status,
       Outcome: (error) => received(error).outcome,
       Retry: (error) => (received(error).retryable ? 'yes' : 'no'),
       Exit: (error) => exitOf(received(error)),
