@@ -98,6 +98,11 @@ export async function runProgram(args: readonly string[], deps: ProgramDeps): Pr
   }
 }
 
+/** Returns the tree of commands without running one, for the manual's reference. */
+export function declareProgram(deps: ProgramDeps): Command {
+  return new ProgramRun(deps).program();
+}
+
 /** One invocation of the CLI. Holds the result of the selected action. */
 class ProgramRun {
   readonly #deps: ProgramDeps;

@@ -44,7 +44,7 @@ export function databaseCommand(run: Run): Command {
   database.addCommand(
     new Command('quota')
       .description('show or change the limits of a database')
-      .argument('<name>')
+      .argument('<name>', 'name of the database')
       .option('--size <size>', 'most that it may store, such as 10GiB, or none')
       .option('--reads <rate>', 'most reads per second on each node, or none')
       .option('--writes <rate>', 'most writes per second, or none')
@@ -57,7 +57,7 @@ export function databaseCommand(run: Run): Command {
   database.addCommand(
     new Command('replace')
       .description('give a database the data of a copy, and keep its old data')
-      .argument('<name>')
+      .argument('<name>', 'name of the database')
       .requiredOption('--with <copy>', 'the database whose data takes its place')
       .option('--keep-as <name>', 'the new database for the old data (default: NAME-old)')
       .option('--dry-run', 'show what would happen without doing it')
@@ -70,7 +70,7 @@ export function databaseCommand(run: Run): Command {
   database.addCommand(
     new Command('drop')
       .description('permanently delete a database with its data and tokens')
-      .argument('<name>')
+      .argument('<name>', 'name of the database')
       .option('--dry-run', 'show what would happen without doing it')
       .option('--yes', 'skip the confirmation prompt')
       .addHelpText('after', dropHelp)

@@ -81,7 +81,7 @@ export function groupCommand(run: Run): Command {
   group.addCommand(
     withMoveOptions(new Command('remove'), 'give up a group that is lost for good, with its data')
       .description('move all databases off a group, and remove it')
-      .argument('<name>')
+      .argument('<name>', 'name of the group, such as g2')
       .addOption(new Option('--cancel', 'stop removing it').conflicts('force'))
       .addHelpText('after', removeHelp)
       .action((name: string, raw: RemoveOptions, command: Command) =>
@@ -103,7 +103,7 @@ export function groupCommand(run: Run): Command {
   group.addCommand(
     new Command('balancer')
       .description('switch the moves that even out the load on or off')
-      .argument('<on|off>')
+      .argument('<on|off>', 'whether the balancer moves databases')
       .action(async (state: string, _: unknown, command: Command) => {
         const parsed = parseBoolean(state);
         if ('problem' in parsed) throw new UsageError(`"${state}" is not on or off`);
@@ -125,7 +125,7 @@ export function moveCommand(run: Run): Command {
       ),
     )
     .description('move a database to another group')
-    .argument('<name>')
+    .argument('<name>', 'name of the database')
     .addHelpText('after', moveHelp)
     .action(async (name: string, raw: MoveOptions & { readonly to: string }, command: Command) => {
       const to = valueOf('--to', parseGroup(raw.to));

@@ -38,7 +38,7 @@ export function indexCommand(run: Run): Command {
     );
   const drop = new Command('drop')
     .description('drop an index; the indexed entries stay')
-    .argument('<name>')
+    .argument('<name>', 'name of the index')
     .option('--dry-run', 'show what would happen without doing it')
     .option('--yes', 'skip the confirmation prompt')
     .action((name: string, options: DropOptions, command: Command) =>

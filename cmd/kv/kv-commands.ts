@@ -21,7 +21,7 @@ function readCommands(run: Run): readonly Command[] {
   const get = withReadOptions(new Command('get'))
     .description('read entries; exits with 3 if a key does not exist')
     .addHelpText('after', getHelp)
-    .argument('<key...>')
+    .argument('<key...>', 'keys, such as users/ada')
     .option('--with-expiry', 'show when each entry expires')
     .option('--with-primary-key', 'in an index, show the key under which each entry is stored')
     .action(async (keys: string[], options: RawReadOptions, command: Command) => {
@@ -48,7 +48,7 @@ function readCommands(run: Run): readonly Command[] {
   const watch = new Command('watch')
     .description('watch keys, or stream every change in a range')
     .addHelpText('after', watchHelp)
-    .argument('[key...]')
+    .argument('[key...]', 'keys, such as users/ada')
     .option('--prefix <prefix>', 'stream the changes under this prefix; "" for all keys')
     .option('--start <key>', 'first key of the range')
     .option('--end <key>', 'end of the range (exclusive)')

@@ -72,8 +72,8 @@ function setCommand(run: Run, { clock }: KvDeps): Command {
   return withExpiryOptions(new Command('set').addOption(typeOption(valueTypes)))
     .description('write an entry; use - to read the value from standard input')
     .addHelpText('after', setHelp)
-    .argument('<key>')
-    .argument('<value>')
+    .argument('<key>', 'key, such as users/ada')
+    .argument('<value>', 'the value, as JSON unless --type says otherwise')
     .action(async (key: string, value: string, raw: RawExpiry & TypeOption, command: Command) => {
       const type = parseValueType(raw.type);
       const expiry = parseExpiry(raw, '--', clock.wall());
@@ -86,7 +86,7 @@ function deleteCommand(run: Run): Command {
   return new Command('delete')
     .description('delete keys or a range in one commit; missing keys are ignored')
     .addHelpText('after', deleteHelp)
-    .argument('[key...]')
+    .argument('[key...]', 'keys, such as users/ada')
     .option('--prefix <prefix>', 'delete the entries under this prefix')
     .option('--start <key>', 'first key of the range')
     .option('--end <key>', 'end of the range (exclusive)')
@@ -114,7 +114,7 @@ function sumCommand(run: Run): Command {
   return new Command('sum')
     .description('add N to a number; a missing entry is set to N')
     .addHelpText('after', sumHelp)
-    .argument('<key>')
+    .argument('<key>', 'key of the counter, such as visits')
     .argument('<n>', 'amount to add, such as 1 or -5')
     .addOption(typeOption(operandTypes))
     .action(async (key: string, operand: string, raw: TypeOption, command: Command) => {
@@ -129,7 +129,7 @@ function incrementCommand(run: Run, { clock }: KvDeps): Command {
   )
     .description('add N to a counter and print the result; only a new key gets the expiry')
     .addHelpText('after', incrementHelp)
-    .argument('<key>')
+    .argument('<key>', 'key of the counter, such as visits')
     .argument('[n]', 'amount to add, such as 10 or -5', '1')
     .action(async (key: string, operand: string, raw: RawExpiry & TypeOption, command: Command) => {
       const type = parseOperandType(raw.type);
@@ -142,7 +142,7 @@ function expiryCommand(run: Run, { clock }: KvDeps): Command {
   return withExpiryOptions(new Command('expiry'))
     .description('show or change when an entry expires; exits with 3 if the key does not exist')
     .addHelpText('after', expiryHelp)
-    .argument('<key>')
+    .argument('<key>', 'key, such as users/ada')
     .addOption(new Option('--clear', 'never expire').conflicts(['expireIn', 'expireAt']))
     .action(async (key: string, raw: RawExpiry & { readonly clear?: true }, command: Command) => {
       const expiry = parseExpiry(raw, '--', clock.wall());
@@ -189,7 +189,7 @@ function atomicCommand(run: Run, { io, clock }: KvDeps): Command {
 function blobCommand(run: Run, { clock }: KvDeps): Command {
   const put = withExpiryOptions(new Command('put'))
     .description('store a file as a blob, whole or not at all')
-    .argument('<key>')
+    .argument('<key>', 'key of the blob, such as files/logo')
     .argument('<file>', 'file to read; - for standard input')
     .action(async (key: string, file: string, raw: RawExpiry, command: Command) => {
       const expiry = parseExpiry(raw, '--', clock.wall());
@@ -197,7 +197,7 @@ function blobCommand(run: Run, { clock }: KvDeps): Command {
     });
   const get = withReadOptions(new Command('get'))
     .description('read a blob; exits with 3 if the key does not exist')
-    .argument('<key>')
+    .argument('<key>', 'key of the blob, such as files/logo')
     .argument('[file]', 'file to write, or - for standard output', '-')
     .action(async (key: string, file: string, raw: RawReadOptions, command: Command) => {
       const request = { key, file, ...parseReadOptions(raw) };
@@ -205,7 +205,7 @@ function blobCommand(run: Run, { clock }: KvDeps): Command {
     });
   const remove = new Command('delete')
     .description('delete a blob; a missing key is ignored')
-    .argument('<key>')
+    .argument('<key>', 'key of the blob, such as files/logo')
     .action((key: string, _: unknown, command: Command) =>
       run(command, (context) => blobDelete(context, key)),
     );

@@ -70,7 +70,7 @@ export function queueCommand(run: Run): Command {
 
 function sendCommand(run: Run): Command {
   return topicCommand('send', 'enqueue a message; use - to read the value from standard input')
-    .argument('<value>')
+    .argument('<value>', 'the message, as JSON unless --type says otherwise')
     .addOption(choiceOption('--type <type>', 'type of the value', messageTypes).default('json'))
     .option('--delay <duration>', 'delay delivery by this duration, such as 30s or 2h', '0')
     .option(

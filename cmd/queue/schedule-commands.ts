@@ -30,7 +30,7 @@ export function scheduleCommand(run: Run): Command {
     .action((_: unknown, command: Command) => run(command, listSchedules));
   const remove = new Command('delete')
     .description('delete a schedule; the messages that it has enqueued stay')
-    .argument('<name>')
+    .argument('<name>', 'name of the schedule')
     .action((name: string, _: unknown, command: Command) =>
       run(command, (context) => deleteSchedule(context, name)),
     );
@@ -45,7 +45,9 @@ export function scheduleCommand(run: Run): Command {
 function setCommand(run: Run): Command {
   const command = new Command('set')
     .description('create or replace a schedule; use - to read the value from standard input')
-    .arguments('<name> <cron> <value>')
+    .argument('<name>', 'name of the schedule')
+    .argument('<cron>', 'cron expression, such as "30 6 * * MON-FRI"')
+    .argument('<value>', 'the message, as JSON unless --type says otherwise')
     .addOption(choiceOption('--type <type>', 'type of the value', messageTypes).default('json'))
     .option('--topic <name>', 'queue name; omit it for the Deno KV queue', '')
     .option('--time-zone <name>', 'IANA time zone, such as Europe/Berlin', 'UTC')
