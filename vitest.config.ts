@@ -24,6 +24,7 @@ const processes = [
 ];
 const otherTiers = suffixed('{slow,alone,long}');
 const smoke = 'test/cluster/smoke.test.ts';
+const image = 'test/image/*.test.ts';
 const omitted = omittedSuites();
 if (omitted.length > 0) process.stdout.write(`Unchanged, and not in turn: ${omitted.join(', ')}\n`);
 
@@ -77,7 +78,7 @@ const projects = [
     ...inProcess,
     name: 'unit',
     include: ['test/**/*.test.ts'],
-    exclude: [...processes, otherTiers],
+    exclude: [...processes, otherTiers, image],
   },
   { ...withProcesses, name: 'smoke', include: [smoke] },
   { ...lowPriority, name: 'slow', include: [suffixed('slow')] },
@@ -89,6 +90,8 @@ const projects = [
   },
   { ...oneAtATime, name: 'alone', include: [suffixed('alone')] },
   { ...oneAtATime, name: 'long', include: [suffixed('long')] },
+  // The Dockerfile compiles Kvorum itself.
+  { ...oneAtATime, name: 'image', include: [image], globalSetup: [] },
 ];
 
 export default defineConfig({

@@ -1,6 +1,6 @@
 # From the root of a checkout:  docker build -f deploy/Dockerfile -t kvorum .
 # The manual is docs/operations/docker.md.
-ARG NODE_IMAGE=node:22-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /src
@@ -24,6 +24,8 @@ RUN ln -s /opt/kvorum/bin/kvorum.js /usr/local/bin/kvorum \
 USER 1000:1000
 # Fails the build, instead of the first start, where LevelDB has no prebuilt binary: Alpine on arm64.
 RUN node -e "require('/opt/kvorum/node_modules/classic-level')"
+# By default glibc keeps freed memory in an arena for each thread, which counts against the memory limit.
+ENV MALLOC_ARENA_MAX=2
 VOLUME /var/lib/kvorum
 EXPOSE 4512 4513 4514
 # Not /readyz: Swarm replaces an unhealthy container, and without a quorum no node is ready.

@@ -22,3 +22,11 @@ test.each([
 ])('%s names the same version', (path, pattern) => {
   expect(new Set(read(path).match(pattern))).toEqual(new Set([readVersion()]));
 });
+
+test.each(['deploy/Dockerfile', 'docs/operations/docker.md'])(
+  '%s names the shipped Node.js, which CI tests',
+  (path) => {
+    const shipped = /(?<=other_version=)\d+/.exec(read('.ci/run'))?.[0];
+    expect(new Set(read(path).match(/(?<=\bnode:)\d+/g))).toEqual(new Set([shipped]));
+  },
+);

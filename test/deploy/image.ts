@@ -48,7 +48,7 @@ export async function buildImage(directory: string): Promise<Image> {
       else if (keyword === 'ENTRYPOINT') image.entrypoint = list();
       else if (keyword === 'CMD') image.command = list();
       else if (keyword === 'HEALTHCHECK') image.healthCheck = list();
-      else if (keyword !== 'EXPOSE' && keyword !== 'VOLUME')
+      else if (!['ENV', 'EXPOSE', 'VOLUME'].includes(keyword ?? ''))
         throw new Error(`cannot replay: ${step}`);
     }
   }
