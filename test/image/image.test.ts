@@ -3,7 +3,7 @@
  * The tests share the cluster and one writer, and run in order.
  */
 import { randomUUID } from 'node:crypto';
-import { chownSync, mkdtempSync, rmSync } from 'node:fs';
+import { chownSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
@@ -16,6 +16,7 @@ const containerOf = (name: string): string => `${id}-${name}`;
 const names = ['n1', 'n2', 'n3'];
 const nodes = names.map(containerOf);
 const writer = containerOf('writer');
+const memoryBytes = 512 * 1024 * 1024;
 const restricted = [
   '--pull=never',
   '--init',
@@ -97,7 +98,7 @@ async function createNodes(): Promise<void> {
       'run',
       ...flagsOf(node, name),
       `--ip=${addresses[index]}`,
-      '--memory=512m',
+      `--memory=${memoryBytes}`,
       `--volume=${node}:/var/lib/kvorum`,
       `--volume=${node}-marker:/var/lib/kvorum-marker`,
       '--env=KVORUM_BOOTSTRAP_MARKER=/var/lib/kvorum-marker/bootstrapped',
@@ -207,4 +208,13 @@ test('the check notices a write that is gone', async () => {
   const remove = `${connect} await kv.delete(['writes', '${write.split(' ')[0]}']); kv.close();`;
   await podman('exec', writer, 'node', '--eval', remove);
   expect(await findLostWrites()).toEqual([write]);
+});
+
+test("a node takes its memory budget from the container's limit", async () => {
+  const path = await podman(
+    'inspect',
+    '--format={{.HostConfig.LogConfig.Path}}',
+    containerOf('n1'),
+  );
+  expect(readFileSync(path, 'utf8')).toContain(`"budgetBytes":${memoryBytes},`);
 });
