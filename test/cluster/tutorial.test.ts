@@ -10,6 +10,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { denoPath, root } from '../clients/client-process.ts';
 import { program, waitFor } from '../support/cluster/cluster-process.ts';
+import { lateOptimizer } from '../support/cluster/late-optimizer.ts';
 import { TerminalProcess } from '../support/cluster/terminal-process.ts';
 import { freeBasePort } from '../support/free-ports.ts';
 
@@ -40,6 +41,7 @@ function mask(output: string): string {
     .replaceAll(/(?<=^n\d .*:)\d+$/gm, '<port>')
     .replaceAll(/\bn[123]\b/g, '<node>')
     .replaceAll('disk slow', 'ok')
+    .replaceAll(/^(?:building|read|sent): .*\n/gm, '') // progress, on a slow machine
     .replaceAll(/ +/g, ' ')
     .replaceAll(/(?:^<node> .*\n)+/gm, (rows) => rows.split(/^/m).toSorted().join(''));
 }
@@ -59,7 +61,7 @@ beforeAll(async () => {
   writeFileSync(join(directory, 'variables'), '');
   for (const [, name = '', source = ''] of page.matchAll(/^```js\n\/\/ (\S+)\n(.*?)^```$/gms))
     writeFileSync(join(directory, name), withOurPorts(source));
-  up = new TerminalProcess(['up', '--base-port', String(basePort)], {}, directory);
+  up = new TerminalProcess(['up', '--base-port', String(basePort)], lateOptimizer(), directory);
 });
 afterAll(async () => {
   if (!up.output.includes('stopping')) up.press('q');
