@@ -116,7 +116,9 @@ beforeAll(async () => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('the package contains the build, and no tests, scripts or source maps but that of the web client', () => {
-  const files = filesIn(installed);
+  expect(filesIn(installed)).toContain('examples/counters.ts');
+  // The examples for Deno are TypeScript.
+  const files = filesIn(installed).filter((path) => !/^examples\/[^/]+\.ts$/.test(path));
   expect(files).toContain('dist/cmd/kvorum.js');
   expect(
     files.filter((path) => /(?:^|\/)(?:test|scripts)\/|\.map$|(?<!\.d)\.ts$/.test(path)),
