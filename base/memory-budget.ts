@@ -38,6 +38,7 @@ export function memorySizes(budgetBytes: number | undefined): Readonly<Record<Pa
     checkpointBytes: part(64, 16),
     // The memtable while a checkpoint waits for disk space.
     waitingBytes: part(8, 256),
+    // Four full memtables.
     pinnedBytes: part(16, 64),
     blockCacheBytes: part(64, 32),
     // LevelDB compacts four such tables at once, which must fit into the disk's reserve.
@@ -47,3 +48,5 @@ export function memorySizes(budgetBytes: number | undefined): Readonly<Record<Pa
     requestBytes: part(16, 64),
   };
 }
+
+export const sizesWithoutBudget: Readonly<Record<Part, number>> = memorySizes(undefined);

@@ -5,6 +5,7 @@
 import { OverloadedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
+import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { RecentCache } from '../../base/recent-cache.ts';
 import { Turns } from '../../base/turns.ts';
 import { defaultDatabaseName, type CatalogReads, type SigningKey } from '../../storage/index.ts';
@@ -42,7 +43,6 @@ type Deps = {
   readonly tokenCacheBytes?: number;
 };
 
-const cacheBytesDefault = 32 * 1024 * 1024;
 const entryOverheadBytes = 640;
 const prefixOverheadBytes = 32;
 /** Verifications share the thread pool with the log's writes, which must not queue behind many. */
@@ -71,7 +71,7 @@ export class SignedTokens {
 
   constructor(deps: Deps) {
     this.#deps = deps;
-    this.#cache = new RecentCache(deps.tokenCacheBytes ?? cacheBytesDefault);
+    this.#cache = new RecentCache(deps.tokenCacheBytes ?? sizesWithoutBudget.tokenCacheBytes);
   }
 
   /** Returns the access of a token that was verified recently and is still valid. */

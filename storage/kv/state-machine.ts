@@ -12,6 +12,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
+import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import type { Random } from '../../base/random.ts';
 import type {
   Entry,
@@ -37,7 +38,6 @@ import type { IndexSet } from './indexes/index-set.ts';
 import { reclaimKeysMaxDefault } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { repairLookupsIfNeeded } from './lookup-marker.ts';
-import { pinnedBytesMaxDefault } from './memtable/pinned-memtables.ts';
 import { QueueChanges } from './queue/queue-changes.ts';
 import type { ReadView } from './read/reader.ts';
 import { FileSnapshotSink } from './snapshot/files/file-sink.ts';
@@ -77,14 +77,14 @@ export type KvStateMachineDeps = {
   readonly onFatal: (error: unknown) => void;
 };
 
-/** 16 MiB is two or three seconds of writes at full speed. Size and interval bound the replay after a restart. */
+/** A checkpoint holds two or three seconds of writes at full speed. Its size and interval bound the replay after a restart. */
 export const stateMachineDefaults: KvStateMachineOptions = {
-  checkpointBytesMax: 16 * 1024 * 1024,
+  checkpointBytesMax: sizesWithoutBudget.checkpointBytes,
   checkpointIntervalMs: 1000,
-  pinnedBytesMax: pinnedBytesMaxDefault,
-  waitingBytesMax: 256 * 1024 * 1024,
+  pinnedBytesMax: sizesWithoutBudget.pinnedBytes,
+  waitingBytesMax: sizesWithoutBudget.waitingBytes,
   reclaimKeysMax: reclaimKeysMaxDefault,
-  cacheBytesMax: 32 * 1024 * 1024,
+  cacheBytesMax: sizesWithoutBudget.cacheBytes,
   changeLogBytesMax: 256 * 1024 * 1024,
   changeLogAgeMsMax: 24 * 60 * 60 * 1000,
 };

@@ -4,16 +4,11 @@ import { limits } from '../../api/index.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { memoryBudgetBytesMin, memorySizes } from '../../base/memory-budget.ts';
 import { defaultCoreConfig } from '../../raft/index.ts';
-import { stateMachineDefaults } from '../../storage/index.ts';
 
 const mib = 1024 * 1024;
 
 test('without a budget, the parts keep their defaults', () => {
   expect(memorySizes(undefined)).toMatchObject({
-    cacheBytes: stateMachineDefaults.cacheBytesMax,
-    checkpointBytes: stateMachineDefaults.checkpointBytesMax,
-    waitingBytes: stateMachineDefaults.waitingBytesMax,
-    pinnedBytes: stateMachineDefaults.pinnedBytesMax,
     logWindowBytes: defaultCoreConfig.windowBytesMax,
     requestBytes: limits.arrivingBytesMax,
   });

@@ -5,9 +5,6 @@
  */
 import type { Memtable } from './memtable.ts';
 
-/** Four full memtables. Enforced at the end of each checkpoint. */
-export const pinnedBytesMaxDefault = 64 * 1024 * 1024;
-
 type Pinning = { readonly memtables: readonly Memtable[] };
 
 /**
