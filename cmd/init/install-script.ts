@@ -73,14 +73,20 @@ for node in $nodes; do
     fail "$node was not started; correct the error above, and run this script again"
 done
 
-# Only some of a new cluster's nodes cannot become healthy.
+# If nodes were named, the cluster may still lack others, so there is nothing to wait for.
 [ $# = 0 ] || exit 0
 . "$here/env.sh"
+is_healthy() {
+  report=$(kvorum status 2> /dev/null) || return 1
+  printf '%s\\n' "$report" | grep '^cluster' | tail -n 1 | grep -qw healthy || return 1
+  # The first group is healthy by itself, before the other groups have joined.
+  for node in $nodes; do printf '%s\\n' "$report" | grep -q "^$node " || return 1; done
+}
 deadline=$(($(date +%s) + ${waitSecondsMax}))
-until kvorum status 2> /dev/null | grep '^cluster' | tail -n 1 | grep -qw healthy; do
+until is_healthy; do
   if [ "$(date +%s)" -gt $deadline ]; then
     kvorum status || true
-    fail "the cluster is not healthy; check that ports ${defaultPorts.grpc} and ${defaultPorts.peer} are open, and run journalctl -u kvorum on the hosts"
+    fail "the cluster is not healthy, or a node has not joined; check that ports ${defaultPorts.grpc} and ${defaultPorts.peer} are open, and run journalctl -u kvorum on the hosts"
   fi
   sleep 1
 done

@@ -252,6 +252,25 @@ test.each(['utf8', 'utf16le'] as const)(
   },
 );
 
+test('install.sh waits for a group that joins after the first group is healthy', async () => {
+  await kvorum('init', 'a.invalid,b.invalid', '--groups=2');
+  const stubs = {
+    ssh: 'cat > /dev/null',
+    sleep: 'echo waiting; echo "n2    leader" >> status',
+    kvorum: 'cat status',
+  };
+  for (const [name, script] of Object.entries(stubs))
+    writeFileSync(join(parent, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  writeFileSync(join(parent, 'status'), 'cluster 1234  healthy\nn1    leader\n');
+  const script = 'mkdir kvorum-1; tar -czf archive kvorum-1; sh "$0/install.sh" archive';
+  const output = execFileSync('sh', ['-ec', script, dir], {
+    cwd: parent,
+    env: { PATH: `${parent}:/usr/bin:/bin` },
+    encoding: 'utf8',
+  });
+  expect(output).toContain('b.invalid\nwaiting\nThe cluster is healthy.\n');
+});
+
 test('groups share the secret and the CA, and each bootstraps or joins its own members', async () => {
   expect((await kvorum('init', 'a,b,c', '--groups=2')).output).toContain('of equal size');
   expect((await kvorum('init', 'a,b,c,d', '--groups=2')).code).toBe(0);
