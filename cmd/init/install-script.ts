@@ -10,7 +10,7 @@ export function installScript(nodes: readonly NodeHost[]): string {
   const cases = nodes.map(({ name, host }) => `    (${name}) echo ${shellWord(`root@${host}`)} ;;`);
   return `#!/bin/sh
 # Installs Kvorum on the hosts of the given nodes, or of all nodes, and starts it there. You can run this again:
-# a host keeps its data, settings and unit, and no node is restarted. \`kvorum init --add\` rewrites this file.
+# a host keeps its release, data, settings and unit, and no node is restarted. \`kvorum init --add\` rewrites this file.
 set -eu
 fail() { echo "error: $*" >&2; exit 1; }
 login_of() {
@@ -39,6 +39,11 @@ if [ -f "$here/environment" ]; then environment=environment; fi
 
 # These two run on a host. They unpack into a temporary folder, so that a broken connection installs nothing.
 install_program='set -eu
+  # Another release would take effect at the next restart, which may be a crash.
+  if [ -f ${config}/kvorum.yaml ] && command -v kvorum > /dev/null; then
+    echo "$node: keeping the installed release; to change it, see docs/operations/upgrade.md"
+    exit
+  fi
   mkdir -p /opt /usr/local/bin
   if [ ! -d /opt/$release ]; then
     new=$(mktemp -d /opt/.kvorum.XXXXXX)
@@ -68,7 +73,7 @@ start_node='set -eu
 for node in $nodes; do
   login=$(login_of "$node")
   echo "$node: installing $release on \${login#*@}"
-  ssh "$login" "release=$release; $install_program" < "$archive" &&
+  ssh "$login" "node=$node; release=$release; $install_program" < "$archive" &&
     tar -chf - -C "$here" kvorum.service $environment "nodes/$node" | ssh "$login" "node=$node; $start_node" ||
     fail "$node was not started; correct the error above, and run this script again"
 done

@@ -185,6 +185,16 @@ test('install.sh refuses bad arguments, and keeps the settings of a host when it
     ssh node1.example grep edited /etc/kvorum/kvorum.yaml`);
 });
 
+test('install.sh keeps the release of an installed host', async () => {
+  const readLink = 'ssh node1.example readlink /usr/local/bin/kvorum';
+  const before = await machines.must(readLink);
+  const output = await machines.must(`install -D /bin/true kvorum-other/bin/kvorum
+    tar -czf other-release kvorum-other
+    sh kvorum-cluster/install.sh other-release n1`);
+  expect(await machines.must(readLink)).toBe(before);
+  expect(output).toContain('n1: keeping the installed release');
+});
+
 test('a client needs a token, TLS and the CA', async () => {
   expect(await machines.run('KVORUM_TOKEN_FILE= kvorum kv get a')).toMatchObject({ code: 5 });
   expect(await machines.run('KVORUM_TLS_CA= kvorum kv get a --timeout 1s')).not.toMatchObject({
