@@ -69,11 +69,15 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   // catch a stop request that arrives meanwhile.
   const { serve } = await import('./serve/serve.ts');
   const { createLogger } = await import('./serve/logging.ts');
-  const { pinGlobals, tuneV8 } = await import('./serve/v8-tuning.ts');
+  const { optimizeUnderLoad, pinGlobals, tuneV8 } = await import('./serve/v8-tuning.ts');
   const { startWatchdog } = await import('./serve/watchdog.ts');
   const { chooseBudget } = await import('./serve/choose-budget.ts');
   const { sizeHeap } = await import('./serve/heap-sizing.ts');
   tuneV8(process.versions.v8);
+  optimizeUnderLoad(process.versions.v8, {
+    clock: new SystemClock({ isBackground: true }),
+    activeMs: () => performance.eventLoopUtilization().active,
+  });
   pinGlobals(globalThis);
   const logger = createLogger({ level: config.logLevel });
   const memoryBudgetBytes = chooseBudget(

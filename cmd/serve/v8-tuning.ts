@@ -1,5 +1,6 @@
 /** V8 and Node.js settings whose defaults do not suit a node. */
 import { setFlagsFromString } from 'node:v8';
+import type { Clock } from '../../base/clock.ts';
 
 /**
  * Bytes of bytecode that a function executes between V8's tier-up checks; V8 11 defaults to 67 584. Most code runs once
@@ -27,11 +28,42 @@ export function tuneV8(version: string, setFlags = setFlagsFromString): void {
     // Peeling compiles the body of each loop twice.
     setFlags('--no-turbo-loop-peeling');
   }
+  // Otherwise buffers have a low limit of their own, and large values or lists cause one full collection after another.
+  if (version.startsWith('14.6.')) setFlags('--external-memory-accounted-in-global-limit');
   const major = Number.parseInt(version, 10);
   if (major <= 14) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
   // In a quiet moment, the memory reducer frees the hidden classes of requests, and with them the optimized code of the
   // hot paths. Node.js 20 lacks this flag: see bin/kvorum.js.
   if (major >= 12 && major <= 14) setFlags('--memory-reducer-gc-count=0');
+}
+
+/** After this many seconds of load, Maglev, V8's quick compiler, has compiled the hot paths. */
+const loadedSecondsMin = 5;
+/** A second counts as loaded from this much work in the event loop. */
+const loadedMsMin = 200;
+
+/**
+ * Lowers the thresholds of TurboFan, V8's best compiler, for the reason given at `interruptBudget`. That waits for some
+ * seconds of load: without spare cores, both compilers at once would halve the node's first rate.
+ * `activeMs` returns the total time that the event loop has worked.
+ */
+export function optimizeUnderLoad(
+  version: string,
+  deps: { readonly clock: Pick<Clock, 'after'>; readonly activeMs: () => number },
+  setFlags = setFlagsFromString,
+): void {
+  if (!/^1[34]\./.test(version)) return;
+  let loadedSeconds = 0;
+  const watchSecond = (): void => {
+    const before = deps.activeMs();
+    deps.clock.after(1000, () => {
+      if (deps.activeMs() - before >= loadedMsMin) loadedSeconds += 1;
+      if (loadedSeconds < loadedSecondsMin) watchSecond();
+      else
+        setFlags('--invocation-count-for-turbofan=400 --minimum-invocations-after-ic-update=200');
+    });
+  };
+  watchSecond();
 }
 
 /** Replaces these globals' getters with plain values. V8 calls a getter on every use and cannot constant-fold it. */

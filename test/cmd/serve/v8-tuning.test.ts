@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { pinGlobals, tuneV8 } from '../../../cmd/serve/v8-tuning.ts';
+import { optimizeUnderLoad, pinGlobals, tuneV8 } from '../../../cmd/serve/v8-tuning.ts';
 
 function flagsFor(version: string): readonly string[] {
   const flags: string[] = [];
@@ -12,7 +12,11 @@ test('a flag is set only on V8 versions known to have it', () => {
   const noReducer = '--memory-reducer-gc-count=0';
   expect(flagsFor('11.3.244.8-node.33')).toHaveLength(4);
   expect(flagsFor('13.6.233.10-node.28')).toEqual(['--heap-growing-percent=200', noReducer]);
-  expect(flagsFor('14.6.202.33-node.19')).toEqual(['--heap-growing-percent=200', noReducer]);
+  expect(flagsFor('14.6.202.33-node.19')).toEqual([
+    '--external-memory-accounted-in-global-limit',
+    '--heap-growing-percent=200',
+    noReducer,
+  ]);
   expect(flagsFor('15.0.1')).toEqual([]);
 });
 
@@ -20,6 +24,33 @@ test('the running V8 accepts its flags', () => {
   const ran = spawnSync(process.execPath, [...flagsFor(process.versions.v8), '--eval', '']);
   expect([ran.status, ran.stderr.toString()]).toEqual([0, '']);
 });
+
+test.each([
+  ['11.3.244.8', undefined],
+  ['13.6.233.10', 105],
+  ['14.6.202.33', 105],
+  ['15.0.1', undefined],
+])(
+  'after 100 idle seconds and then load, V8 %s optimizes sooner from second %s',
+  (version, due) => {
+    const timers: (() => void)[] = [];
+    const after = (_: number, callback: () => void) => {
+      timers.push(callback);
+      return { cancel: () => {} };
+    };
+    let second = 0;
+    let activeMs = 0;
+    let setAt;
+    optimizeUnderLoad(version, { clock: { after }, activeMs: () => activeMs }, () => {
+      setAt = second;
+    });
+    for (second = 1; second < 200; second += 1) {
+      activeMs += second <= 100 ? 50 : 600;
+      timers.shift()?.();
+    }
+    expect([setAt, timers]).toEqual([due, []]);
+  },
+);
 
 test('globals behind getters become plain properties with the same values', () => {
   const scope = {
