@@ -13,6 +13,7 @@ import type { ChainedBatch, ClassicLevel as Level } from 'classic-level';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
+import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import type { Disk } from '../disk/disk.ts';
 import { IoError } from '../errors.ts';
 import type { Engine, EngineFile, EngineLinks, EngineSnapshot, EngineWrite } from './engine.ts';
@@ -48,9 +49,9 @@ export type LevelEngineOptions = {
 type Deps = { readonly clock: Clock; readonly disk?: Disk };
 type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
 
-const cacheBytesDefault = 32 * 1024 * 1024;
+const cacheBytesDefault = sizesWithoutBudget.blockCacheBytes;
 /** Size of LevelDB's memtable; two may exist at a time. */
-const writeBufferBytes = 8 * 1024 * 1024;
+const { writeBufferBytes } = sizesWithoutBudget;
 /** Larger tables need fewer file descriptors. */
 const tableBytesMax = 8 * 1024 * 1024;
 /** LevelDB makes one system call per block; at the default 4 KiB these are about a quarter of a compaction's cost. */
