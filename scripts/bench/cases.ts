@@ -6,7 +6,8 @@ import type { CallWorkload } from './load/workloads.ts';
 /**
  * The watches count events, and the others calls. `restart` is the time until a restarted follower serves a strong get,
  * and `first-second` the rate of `mixed` at that follower right afterwards. A `catch-up` is a restart of a follower that
- * missed all keys. The `cold` workloads follow a restart of all nodes and a short warm-up.
+ * missed all keys. The `cold` workloads follow a restart of all nodes and a short warm-up. `first-put` is the first 3 s
+ * of a new cluster, and `cas` is compare-and-set.
  */
 export type Case = {
   readonly workload:
@@ -19,6 +20,8 @@ export type Case = {
     | 'first-second'
     | 'catch-up'
     | 'catch-up-default'
+    | 'cas'
+    | 'first-put'
     | 'cold-put'
     | 'cold-cas';
   /** Callers, watches or consumers. */
@@ -28,7 +31,7 @@ export type Case = {
 /**
  * The target of a run: either database over gRPC from the load generator, or Kvorum over KV Connect (HTTP/2) or through
  * its client library. `follower` is `kvorum` at one follower, which forwards writes and uses ReadIndex. `baseline` is
- * `kvorum` of another build.
+ * `kvorum` of another build, or on another runtime.
  */
 export type Subject = 'etcd' | 'baseline' | 'kvorum' | 'follower' | 'connect' | 'client';
 
@@ -40,12 +43,15 @@ export type DataSet = {
   readonly isGrowing?: boolean;
   /** Its one case writes the keys, while a follower is down. So it has one round. */
   readonly isMissed?: boolean;
+  /** Each round gets new clusters, which are not filled. */
+  readonly isNew?: boolean;
   /** The entries after which both databases compact their logs, instead of 100,000. */
   readonly logEntriesMax?: number;
 };
 
 /** Each gets clusters of its own. */
 export const dataSets = {
+  empty: { keys: 100_000, isNew: true },
   /** The follower needs a snapshot, as after a million commits, although the fill has 100 keys in each. */
   compacted: { keys: 1_000_000, isMissed: true, logEntriesMax: 1000 },
   /** The logs still have the whole fill. */
@@ -82,6 +88,7 @@ function on(data: keyof typeof dataSets, listed: readonly ListedCase[]): readonl
  * drift.
  */
 export const cases: readonly ListedCase[] = [
+  { workload: 'first-put', concurrency: 64, subjects: both, data: 'empty' },
   { workload: 'catch-up', concurrency: 1, subjects: both, data: 'compacted' },
   { workload: 'catch-up-default', concurrency: 1, subjects: both, data: 'logged' },
   { workload: 'get-uncached', concurrency: 64, subjects: both },
@@ -99,6 +106,7 @@ export const cases: readonly ListedCase[] = [
     { workload: 'put', concurrency: 64, subjects: [...both, 'follower', 'connect'] },
     { workload: 'put', concurrency: 256, subjects: [...both, 'client'] },
     { workload: 'put', concurrency: 1000, subjects: both },
+    { workload: 'cas', concurrency: 64, subjects: both },
     { workload: 'get', concurrency: 1, subjects: both },
     { workload: 'get', concurrency: 64, subjects: [...both, 'follower', 'connect'] },
     { workload: 'get', concurrency: 256, subjects: [...both, 'client'] },
@@ -126,8 +134,7 @@ export const cases: readonly ListedCase[] = [
 
 /** What `headline` stands for in a list of cases. */
 const headline =
-  'catch-up:1,list-uncached:64,put:256,get:64,prefix-watch:100,first-second:64,' +
-  'put-4k:64,put-60k:16,cold-put:64,cold-cas:64';
+  'first-put:64,catch-up:1,list-uncached:64,put-4k:64,put-60k:16,put:1,put:64,cas:64,get:64';
 
 /** Parses a list of cases, each named as `workload:callers`. */
 export function chooseCases(names: string): typeof cases {

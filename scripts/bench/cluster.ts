@@ -45,7 +45,8 @@ export type BenchClusterOptions = {
   readonly basePort?: number | undefined;
   /** The entries after which a node compacts its log. */
   readonly logEntriesMax?: number;
-  /** For Kvorum: options of Node.js, flags of `kvorum start`, and the program of another build. */
+  /** For Kvorum: another Node.js, its options, flags of `kvorum start`, and the program of another build. */
+  readonly runtime?: string | undefined;
   readonly nodeArgs?: readonly string[];
   readonly flags?: readonly string[];
   readonly program?: string | undefined;

@@ -46,6 +46,8 @@ const ratios: readonly Ratio[] = [
     ['put', 64, 'perSecond', 2.2],
     ['put', 256, 'perSecond', 2.5],
     ['put', 1000, 'perSecond', 3],
+    ['cas', 64, 'perSecond', 2],
+    ['first-put', 64, 'perSecond', 0.8],
     ['cold-put', 64, 'perSecond', 2],
     ['cold-cas', 64, 'perSecond', 2],
     ['put-4k', 64, 'perSecond', 1.5],

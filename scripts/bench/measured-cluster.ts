@@ -71,7 +71,8 @@ export class MeasuredCluster extends BenchCluster {
   /** Starts a cluster and preloads `keys` keys, which the workloads read and write. */
   static async start(name: ClusterName, options: Options): Promise<MeasuredCluster> {
     const cluster = new MeasuredCluster(name, options);
-    await cluster.fill(options.isMissed === true ? 1 : options.keys, options.hasMixedSizes);
+    const isEmpty = options.isMissed === true || options.isNew === true;
+    await cluster.fill(isEmpty ? 1 : options.keys, options.hasMixedSizes);
     return cluster;
   }
 
@@ -111,7 +112,7 @@ export class MeasuredCluster extends BenchCluster {
   ): Promise<Run> {
     if (isCold(one.workload)) {
       await this.restartAll();
-    } else {
+    } else if (this.#options.isNew !== true) {
       if (time.isContinuation !== true) await this.#resetEtcd(one);
       await this.settle();
     }
@@ -189,7 +190,14 @@ export class MeasuredCluster extends BenchCluster {
     const { workload } = load;
     if (workload === 'restart' || workload === 'catch-up' || workload === 'catch-up-default')
       return await this.#restart(load, route);
-    if (isCold(workload)) return await loadAt(route.nodes, this.#coldCalls(workload), load);
+    if (workload === 'cas' || workload === 'cold-cas')
+      return await loadAt(route.nodes, this.#compareAndSet(), load);
+    if (workload === 'cold-put')
+      return await this.#loadOverGrpc({ ...load, workload: 'put' }, route);
+    if (workload === 'first-put') {
+      const puts = { ...load, workload: 'put', warmupMs: 0, durationMs: 3000 } as const;
+      return await this.#loadOverGrpc(puts, route);
+    }
     if (workload === 'first-second') {
       await this.#restart(load, route);
       const mixed = { ...load, workload: 'mixed', warmupMs: 0, durationMs: 1000 } as const;
@@ -208,10 +216,9 @@ export class MeasuredCluster extends BenchCluster {
     return await loadAt(route.nodes, next, load);
   }
 
-  #coldCalls(workload: 'cold-put' | 'cold-cas'): NextOperation {
-    const { dialect, dialectFor } = this;
+  #compareAndSet(): NextOperation {
+    const { dialect } = this;
     const { keys } = this.#options;
-    if (workload === 'cold-put') return startCalls('put', keys, { dialectFor, random });
     const setIfUnchanged = this.name === 'etcd' ? etcdSetIfUnchanged : kvorumSetIfUnchanged;
     return startCompareAndSet(keys, { dialect, setIfUnchanged, random });
   }

@@ -30,6 +30,8 @@ const workloads = {
   'first-second': "a follower's first second",
   'catch-up': 'catch-up from a snapshot',
   'catch-up-default': 'catch-up, log not compacted',
+  cas: 'compare-and-set',
+  'first-put': "put in a cluster's first 3 s",
   'cold-put': 'put on cold nodes',
   'cold-cas': 'compare-and-set on cold nodes',
   enqueue: 'enqueue',
@@ -47,26 +49,23 @@ const metrics = {
 export type PlotRow = {
   readonly label: string;
   readonly seen: number;
-  readonly target?: number | undefined;
 };
 
 /** Inverts the ratios of latency and memory. */
 export function rowsOf(verdicts: readonly Verdict[]): readonly PlotRow[] {
-  return verdicts.map(({ ratio: { workload, concurrency, of, metric, target }, seen }) => {
-    const advantage = (value: number): number => (metric === 'perSecond' ? value : 1 / value);
+  return verdicts.map(({ ratio: { workload, concurrency, of, metric }, seen }) => {
     const isOneEvent = /^(?:restart|catch-up)/.test(workload);
     return {
       label:
         workloads[workload] + (isOneEvent ? '' : `, ${concurrency}${ways[of]}${metrics[metric]}`),
-      seen: advantage(seen),
-      target: target === undefined ? undefined : advantage(target),
+      seen: metric === 'perSecond' ? seen : 1 / seen,
     };
   });
 }
 
 /** The axis is logarithmic: twice as good is as far from the line as half as good. */
 export function plotRatios(rows: readonly PlotRow[]): string {
-  const marks = rows.flatMap(({ seen, target }) => [seen, target ?? 1]).filter(Number.isFinite);
+  const marks = rows.map(({ seen }) => seen).filter(Number.isFinite);
   const first = Math.min(-1, Math.floor(Math.log2(Math.min(1, ...marks))));
   const last = Math.max(2, Math.ceil(Math.log2(Math.max(1, ...marks))));
   const xOf = (value: number): number =>
@@ -76,7 +75,7 @@ export function plotRatios(rows: readonly PlotRow[]): string {
     (value) => drawTick(xOf(value).toFixed(1), `${value}×`, { top, bottom }),
   );
   const equal = xOf(1).toFixed(1);
-  const bars = rows.flatMap(({ label, seen, target }, row) => {
+  const bars = rows.flatMap(({ label, seen }, row) => {
     const middle = top + row * rowHeight + rowHeight / 2;
     const text = `<text x="10" y="${middle + 4}">${label}</text>`;
     // No operation completed.
@@ -87,17 +86,10 @@ export function plotRatios(rows: readonly PlotRow[]): string {
       text,
       `<rect x="${start.toFixed(1)}" y="${middle - barHeight / 2}" width="${(end - start).toFixed(1)}" height="${barHeight}" fill="${colour}"/>`,
       `<text x="${width - 10}" y="${middle + 4}" text-anchor="end">${seen.toFixed(seen < 2 ? 2 : 1)}</text>`,
-      ...(target === undefined ? [] : [drawTarget(xOf(target), middle)]),
     ];
   });
   const line = `<line x1="${equal}" y1="${top - 6}" x2="${equal}" y2="${bottom}" stroke="black" stroke-width="1.5"/>`;
   const title = 'Kvorum beside etcd: how many times as good';
-  const note =
-    'the black line is etcd, a red mark the target; the number is that of callers or watches';
+  const note = 'the black line is etcd; the number is that of callers or watches';
   return drawPicture({ width, height: bottom + 30, title, note }, [...grid, ...bars, line]);
-}
-
-function drawTarget(x: number, middle: number): string {
-  const at = x.toFixed(1);
-  return `<line class="target" x1="${at}" y1="${middle - 8}" x2="${at}" y2="${middle + 8}" stroke="#d62728" stroke-width="2.5"/>`;
 }

@@ -55,12 +55,13 @@ type ProcessOptions = (
 export function nodeCommand(
   args: readonly string[],
   options: {
+    readonly runtime?: string | undefined;
     readonly program?: string | undefined;
     readonly nodeArgs?: readonly string[] | undefined;
   } = {},
 ): readonly string[] {
-  const { program = kvorumProgram, nodeArgs = [] } = options;
-  return [process.execPath, ...nodeArgs, program, ...args];
+  const { runtime = process.execPath, program = kvorumProgram, nodeArgs = [] } = options;
+  return [runtime, ...nodeArgs, program, ...args];
 }
 
 export class LocalProcess {

@@ -13,7 +13,7 @@ import { command as scale, measureScale } from './scale.ts';
 const cases = chooseCases(
   'get-uncached:64,list-uncached:64,ycsb-a:64,ycsb-b:64,ycsb-e:64,ycsb-f:64,put-4k:64,put-60k:16,' +
     'put:1,put:64,put:256,get:64,mixed:64,atomic:64,prefix-watch:100,restart:1,first-second:64,' +
-    'catch-up:1,catch-up-default:1,cold-put:64,cold-cas:64',
+    'first-put:64,cas:64,catch-up:1,catch-up-default:1,cold-put:64,cold-cas:64',
 );
 
 async function main({ plot }: { readonly plot: string }): Promise<void> {

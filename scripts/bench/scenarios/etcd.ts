@@ -51,6 +51,7 @@ type Options = {
   grpcOnly?: true;
   program?: string;
   baseline?: string;
+  baselineNode?: string;
   basePort: number;
   only?: ClusterName;
   cases?: readonly ListedCase[];
@@ -68,7 +69,9 @@ export async function compareWithEtcd(options: Options): Promise<readonly PlotRo
   for (const { data, cases } of byDataSet(options.cases ?? allCases, options.keys)) {
     const first = runs.length;
     try {
-      await measureOn(data, cases, { options, runs });
+      const starts = data.isNew === true ? options.rounds : 1;
+      for (let start = 0; start < starts; start += 1)
+        await measureOn(data, cases, { options, runs });
     } finally {
       if (runs.length > first) {
         print(`\n${formatComparison(runs.slice(first))}`);
@@ -112,7 +115,11 @@ async function measureOn(
     const clusters = new Map<Side, MeasuredCluster>();
     for (const side of sidesOf(options)) {
       progress(`starting and filling ${describe(side)} with ${data.keys} keys`);
-      const other = { program: options.baseline, basePort: basePort + baselinePortOffset };
+      const other = {
+        program: options.baseline,
+        runtime: options.baselineNode,
+        basePort: basePort + baselinePortOffset,
+      };
       const cluster = await (side === 'baseline'
         ? MeasuredCluster.start('kvorum', { ...launch, ...other })
         : MeasuredCluster.start(side, launch));
@@ -122,7 +129,8 @@ async function measureOn(
     // These have no long warm-up, in which the other clusters would come to rest.
     if (chosen.some(({ workload }) => isCold(workload)))
       await Promise.all([...clusters.values()].map((cluster) => cluster.quiesce()));
-    const plan = inRounds(chosen, data.isMissed === true ? 1 : rounds).flatMap((step) =>
+    const hasOneRound = data.isMissed === true || data.isNew === true;
+    const plan = inRounds(chosen, hasOneRound ? 1 : rounds).flatMap((step) =>
       step.one.subjects.flatMap((subject) => {
         const cluster = clusters.get(sideOf(subject));
         const isSkipped = options.grpcOnly === true && subject !== sideOf(subject);
@@ -155,9 +163,9 @@ async function measureOn(
   }
 }
 
-function sidesOf({ only, baseline }: Options): readonly Side[] {
+function sidesOf({ only, baseline, baselineNode }: Options): readonly Side[] {
   return (['etcd', 'baseline', 'kvorum'] as const).filter((side) =>
-    side === 'baseline' ? baseline !== undefined : side === (only ?? side),
+    side === 'baseline' ? (baseline ?? baselineNode) !== undefined : side === (only ?? side),
   );
 }
 
@@ -194,6 +202,7 @@ export const command = new Command()
   .option('--grpc-only', 'leave out the runs over KV Connect, the client library and one follower')
   .option('--program <file>', 'measure another build: its bin/kvorum.js')
   .option('--baseline <file>', 'also measure another build, in turn: its bin/kvorum.js')
+  .option('--baseline-node <file>', 'run the baseline, by default this build, on another Node.js')
   .option('--peer-tls', 'compare Kvorum with and without a cluster secret instead (put:64)')
   .option('--scrape', 'scrape the metrics of each Kvorum node every second')
   .option('--plot <file>', 'draw the ratios to etcd as SVG')

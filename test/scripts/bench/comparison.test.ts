@@ -57,7 +57,7 @@ test('a ratio needs both sides', () => {
 
 test('a full run checks every ratio and lists every case', () => {
   const runs = cases.flatMap((one) => one.subjects.map((subject) => makeRun(subject, one, {})));
-  expect(checkRatios(runs)).toHaveLength(45);
+  expect(checkRatios(runs)).toHaveLength(47);
   const rows = formatComparison(runs)
     .split('\n')
     .filter((line) => /^\| (?:etcd|baseline|kvorum|follower|connect|client) /.test(line));

@@ -36,7 +36,7 @@ test('better than etcd extends right, and worse extends equally far left', () =>
   expect(lengths[0]).toBeCloseTo(lengths[1] ?? 0, 0);
 });
 
-test('all bars are within the picture, and only targets have marks', () => {
+test('all bars are within the picture', () => {
   const picture = plot(
     checkRatios([
       makeRun('etcd', put64, { perSecond: 10 }),
@@ -49,7 +49,6 @@ test('all bars are within the picture, and only targets have marks', () => {
   expect(bars).toHaveLength(2);
   expect(Math.min(...bars.map(({ start }) => start))).toBeGreaterThanOrEqual(230);
   expect(Math.max(...bars.map(({ end }) => end))).toBeLessThan(720);
-  expect(picture.match(/class="target"/g)).toHaveLength(1);
 });
 
 test('a run without operations has no bar', () => {
