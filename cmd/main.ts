@@ -73,11 +73,6 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   const { startWatchdog } = await import('./serve/watchdog.ts');
   const { chooseBudget } = await import('./serve/choose-budget.ts');
   const { sizeHeap } = await import('./serve/heap-sizing.ts');
-  tuneV8(process.versions.v8);
-  optimizeUnderLoad(process.versions.v8, {
-    clock: new SystemClock({ isBackground: true }),
-    activeMs: () => performance.eventLoopUtilization().active,
-  });
   pinGlobals(globalThis);
   const logger = createLogger({ level: config.logLevel });
   const memoryBudgetBytes = chooseBudget(
@@ -88,6 +83,11 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
     },
     logger.child({ node: config.name }),
   );
+  tuneV8(process.versions.v8, memoryBudgetBytes);
+  optimizeUnderLoad(process.versions.v8, {
+    clock: new SystemClock({ isBackground: true }),
+    activeMs: () => performance.eventLoopUtilization().active,
+  });
   if (memoryBudgetBytes !== undefined)
     sizeHeap(memoryBudgetBytes, [...process.execArgv, io.environment['NODE_OPTIONS']].join(' '));
   const sized = Object.freeze({ ...config, memoryBudgetBytes });

@@ -16,11 +16,18 @@ const interruptBudget = 12_000;
  */
 export const heapGrowingPercent = 200;
 
+/** A smaller memory budget has no room for the dead buffers that wait for a rare full collection. */
+const roomyBudgetBytesMin = 512 * 1024 * 1024;
+
 /**
  * Call this after the modules are loaded, because Node.js uses its code cache only with the flags that it was built
  * with. Each flag is set only on V8 versions known to have it; others would print an error.
  */
-export function tuneV8(version: string, setFlags = setFlagsFromString): void {
+export function tuneV8(
+  version: string,
+  budgetBytes = Infinity,
+  setFlags = setFlagsFromString,
+): void {
   if (version.startsWith('11.3.')) {
     setFlags(`--interrupt-budget=${interruptBudget}`);
     // Most small functions are soon inlined into their callers, so compiling them early is wasted.
@@ -29,7 +36,8 @@ export function tuneV8(version: string, setFlags = setFlagsFromString): void {
     setFlags('--no-turbo-loop-peeling');
   }
   // Otherwise buffers have a low limit of their own, and large values or lists cause one full collection after another.
-  if (version.startsWith('14.6.')) setFlags('--external-memory-accounted-in-global-limit');
+  if (version.startsWith('14.6.') && budgetBytes >= roomyBudgetBytesMin)
+    setFlags('--external-memory-accounted-in-global-limit');
   const major = Number.parseInt(version, 10);
   if (major <= 14) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
   // In a quiet moment, the memory reducer frees the hidden classes of requests, and with them the optimized code of the

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { optimizeUnderLoad, pinGlobals, tuneV8 } from '../../../cmd/serve/v8-tuning.ts';
 
-function flagsFor(version: string): readonly string[] {
+function flagsFor(version: string, budgetBytes?: number): readonly string[] {
   const flags: string[] = [];
-  tuneV8(version, (flag) => flags.push(flag));
+  tuneV8(version, budgetBytes, (flag) => flags.push(flag));
   return flags;
 }
 
@@ -18,6 +18,11 @@ test('a flag is set only on V8 versions known to have it', () => {
     noReducer,
   ]);
   expect(flagsFor('15.0.1')).toEqual([]);
+});
+
+test('with a small memory budget, buffers keep their own limit', () => {
+  expect(flagsFor('14.6.202.33', 256 * 2 ** 20).join(' ')).not.toContain('external-memory');
+  expect(flagsFor('14.6.202.33', 512 * 2 ** 20).join(' ')).toContain('external-memory');
 });
 
 test('the running V8 accepts its flags', () => {
