@@ -45,10 +45,12 @@ import type { RenewedCredentials } from './node-credentials.ts';
 import { refuseSecondCluster, SecondClusterWatch } from './second-cluster.ts';
 import { readVersion } from '../version.ts';
 
-/** How long calls in flight may take to finish at shutdown. */
-const finishMs = 2000;
+/** Calls in flight may finish until this long after a shutdown began. The other half of its timeout is for the stores. */
+const finishMsMax = 5000;
+/** Calls get this long even after a slow leadership transfer. */
+const finishMsMin = 2000;
 /** Connections are closed a moment later, so that the error responses to unfinished calls can still be sent. */
-const drainMs = finishMs + 100;
+const lastResponsesMs = 300;
 
 export type ComposeDeps = {
   readonly clock: Clock;
@@ -181,6 +183,7 @@ async function compose(
   const nodeAccess = startAccess(config, { ...deps, parts, opened, otherClusters });
   recovery.start(parts, nodeAccess.catalog);
   await deps.releasePorts?.();
+  let finishAt = 0;
   listening = await openClientPorts(config, {
     ...deps,
     ...nodeAccess,
@@ -188,6 +191,7 @@ async function compose(
     opened,
     onRenewed,
     certificates: () => certificates,
+    finishAt: () => finishAt,
   });
   const startMs = Math.round(clock.monotonic() - startedAt);
   logger.info({ name: config.name, nodeId, clusterId, startMs }, 'node started');
@@ -198,14 +202,17 @@ async function compose(
       gateway.stopForDamage();
       streams.stop();
     },
-    close: parts.close,
+    close: async () => {
+      finishAt = clock.monotonic() + finishMsMax;
+      await parts.close();
+    },
   };
 }
 
 /** Opens the gRPC and the HTTP port. Returns the gRPC server. */
 async function openClientPorts(
   config: NodeConfig,
-  deps: MonitoringDeps & NodeAccess,
+  deps: MonitoringDeps & NodeAccess & { readonly finishAt: () => number },
 ): Promise<KvorumServer> {
   const { parts, access, catalog, warnings, audit, gate, onBodyDropped, clock, opened } = deps;
   const { clusterId, gateway, requests, streams, admin, relay } = parts;
@@ -220,7 +227,7 @@ async function openClientPorts(
       address: formatAddress(config.grpc),
       httpPort: config.http.port,
       tls: config.tls,
-      drainMs,
+      drainMs: finishMsMin,
       grpcServer: config.grpcServer,
       bounds,
       gate,
@@ -266,13 +273,15 @@ async function openClientPorts(
   );
   let httpServer: HttpServer | undefined;
   opened.add(async () => {
+    const finishMs = Math.max(deps.finishAt() - clock.monotonic(), finishMsMin);
+    const drainMs = finishMs + lastResponsesMs;
     // Fail the remaining calls with a response instead of just closing their connections: Deno would retry a write that
     // may be committed, and a watch of `@deno/kv` would crash its process.
     const finishTimer = clock.after(finishMs, () => {
       gateway.stop();
       relay.close();
     });
-    await Promise.all([server.stop(), httpServer?.stop(drainMs), relay.drain(drainMs)]);
+    await Promise.all([server.stop(drainMs), httpServer?.stop(drainMs), relay.drain(drainMs)]);
     finishTimer.cancel();
   });
   const kvConnect: HttpRoutes = {

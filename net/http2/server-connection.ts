@@ -55,7 +55,7 @@ const backlogBytesMax = 1_048_576;
 const lateMsMax = 600_000;
 /** An anonymous connection drains later by its round trip, up to this. A client needs two to send its token. */
 const roundTripMsMax = 3000;
-/** How long the client has to read the final GOAWAY. */
+/** How long the client has to read the final GOAWAY, after an error or without a token. */
 const lingerMs = 1000;
 /** As the last stream id of a GOAWAY, it announces a graceful shutdown (RFC 9113 §6.8). */
 const streamIdMax = 2 ** 31 - 1;
@@ -114,7 +114,7 @@ export class ServerConnection implements OutputOwner {
   #pingedMs: number | undefined = undefined;
   /** When a sweep last found an open stream. */
   #busyMs: number;
-  #failedMs = 0;
+  #lingerEndMs = 0;
   /** Requests started by the current read. */
   #startedCount = 0;
   readonly #stopsBefore = (type: number): boolean =>
@@ -263,7 +263,7 @@ export class ServerConnection implements OutputOwner {
     const silentMs = nowMs - this.#receivedMs;
     if (silentMs >= quietMs) this.#output.releaseBuffer();
     if (this.#state === 'failed') {
-      if (nowMs - this.#failedMs >= lingerMs) this.destroy();
+      if (nowMs >= this.#lingerEndMs) this.destroy();
     } else if (waitingMs >= bounds.unreadMsMax && !this.#output.isReading) this.#drop();
     else if (!this.#hasSettings && nowMs - this.#sinceMs >= bounds.arrivalMsMax) {
       throw violation('the client sends no preface');
@@ -682,7 +682,7 @@ export class ServerConnection implements OutputOwner {
   #fail(error: PeerProtocolError): void {
     if (this.#state === 'failed' || this.#state === 'closed') return;
     this.#state = 'failed';
-    this.#failedMs = this.#owner.nowMs;
+    this.#lingerEndMs = this.#owner.nowMs + lingerMs;
     // The last stream id must not increase (RFC 9113 §6.8): the client may have retried on another node.
     const lastStreamId = Math.min(this.#lastStreamId, this.#lastStreamIdMax);
     this.#output.goAway(lastStreamId, error.http2Code);
@@ -706,7 +706,9 @@ export class ServerConnection implements OutputOwner {
     // `onWritten` calls this again.
     if (this.#output.waitingBytes > 0) return;
     this.#state = 'failed';
-    this.#failedMs = this.#owner.nowMs;
+    // On a slow link, responses are still in the kernel's buffer. A frame to a closed socket would discard them.
+    this.#lingerEndMs =
+      this.nowMs + (this.#isAnonymous ? lingerMs : this.#owner.bounds.unreadMsMax);
     this.#socket.end();
   }
 

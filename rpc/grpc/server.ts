@@ -135,8 +135,8 @@ export class KvorumServer {
    * Stops accepting connections and sends GOAWAY. Calls in flight or in transit get `drainMs` to finish, and are then
    * aborted. Resolves when every connection is closed. Idempotent.
    */
-  async stop(): Promise<void> {
-    this.#stopped ??= this.#drain();
+  async stop(drainMs = this.#options.drainMs): Promise<void> {
+    this.#stopped ??= this.#drain(drainMs);
     await this.#stopped;
   }
 
@@ -155,11 +155,11 @@ export class KvorumServer {
     return name === eventualName ? health?.servesEventual !== false : health?.unready === undefined;
   }
 
-  async #drain(): Promise<void> {
+  async #drain(drainMs: number): Promise<void> {
     this.#isStopping = true;
     this.reportHealth();
     this.services.pipelines.stop();
-    await this.#server?.stop(this.#options.drainMs);
+    await this.#server?.stop(drainMs);
   }
 
   #makeHandlers(): ReadonlyMap<string, MethodHandler> {

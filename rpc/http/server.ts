@@ -69,6 +69,9 @@ const stopping: ProbedHealth = {
 };
 /** Time for HTTP/1.1 clients to read the final 503. A request to a closed socket causes a reset that can destroy it. */
 const finalCloseDelayMs = 250;
+/** An idle HTTP/1.1 connection never closes by itself. It delays a stop only this long, for a request in transit. */
+const idleGraceMs = 2000;
+const idleCheckMs = 100;
 /** The owner of authenticated requests that belong to no database. */
 const noDatabase = { database: -1 };
 const tooManyConnections = textResponse(
@@ -220,14 +223,21 @@ export class HttpServer {
     this.#http1.setDraining(true);
     this.#http2.drain();
     const { clock } = this.#deps;
-    let timer = clock.after(graceMs, () => {
+    const deadline = clock.monotonic() + graceMs;
+    const endGrace = (): void => {
+      const leftMs = deadline - clock.monotonic();
+      if (leftMs > 0 && (this.load.calls > 0 || this.#http2.connectionCount > 0)) {
+        timer = clock.after(Math.min(leftMs, idleCheckMs), endGrace);
+        return;
+      }
       this.#isGraceOver = true;
       this.#http1.dismiss();
       this.#http2.destroy();
       timer = clock.after(finalCloseDelayMs, () => {
         for (const socket of this.#sockets) socket.destroy();
       });
-    });
+    };
+    let timer = clock.after(Math.min(graceMs, idleGraceMs), endGrace);
     await closed;
     timer.cancel();
   }

@@ -229,6 +229,29 @@ test.concurrent('a stopping node responds to every request that is waiting for t
   }
 });
 
+test.concurrent('a stopping node waits for a commit that takes three seconds', async () => {
+  await using cluster = await startKvCluster({ nodeOptions: ['--election-timeout', '8s'] });
+  const node = await cluster.waitForFollower();
+  const leader = await cluster.waitForLeader();
+  const headers = await dataHeadersOf(node.httpUrl, token);
+  const write = (key: string) => post(`${node.httpUrl}/v2/atomic_write`, setOf(key), headers);
+  expect((await write('a')).status).toBe(200);
+  leader.process.signal('SIGSTOP');
+  const reply = write('b');
+  // The watch gets its headers after a second, by which time the write has arrived.
+  const watch = await fetch(`${node.httpUrl}/v2/watch`, {
+    method: 'POST',
+    headers,
+    body: watchOne,
+  });
+  await watch.body?.cancel();
+  node.process.signal('SIGTERM');
+  const thaw = setTimeout(() => leader.process.signal('SIGCONT'), 2300);
+  const { status } = await reply.finally(() => clearTimeout(thaw));
+  expect(status).toBe(200);
+  expect(await node.process.exited).toEqual({ code: 0, signal: null });
+});
+
 test.concurrent('a deposed leader that cannot reach its peers serves no stale read', async (context) => {
   const { cluster, headers } = await startCluster(context);
   await using _ = cluster;

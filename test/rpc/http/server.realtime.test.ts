@@ -347,6 +347,39 @@ describe('a stopping server', () => {
     expect(port.held).toEqual([]);
   });
 
+  test('waits longer for an open exchange than for an idle connection', async () => {
+    const clock = new ManualClock();
+    const port = await start({ clock });
+    using client = await RawClient.open(port.port, http1('POST', '/hold'));
+    using idle = await RawClient.open(port.port, http1('GET', '/livez'));
+    await idle.find(/ok\n/);
+    await expect.poll(() => port.held.length).toBe(1);
+    const stopped = port.server.stop(60_000);
+    await expect.poll(() => port.server.port).toBe(0);
+    await clock.advance(3000);
+    port.held[0]?.respond({ status: 200, body: Buffer.from('late') });
+    await client.closed();
+    expect(client.text).toMatch(/200 OK[^]*late$/);
+    await expect.poll(() => port.server.load).toEqual(nothing);
+    await clock.advance(350);
+    await Promise.all([idle.closed(), stopped]);
+    expect(idle.text).toContain(' 503 ');
+  });
+
+  test('keeps a drained HTTP/2 connection until the client has read to its end', async () => {
+    const clock = new ManualClock();
+    const port = await start({ clock });
+    const socket = connectTcp({ port: port.port, host: '127.0.0.1', allowHalfOpen: true });
+    socket.write(Buffer.concat([hello, frame(frameType.goAway, 0, 0, Buffer.alloc(8))]));
+    await once(socket.resume(), 'end');
+    const stopped = port.server.stop(60_000);
+    await expect.poll(() => port.server.port).toBe(0);
+    await clock.advance(4000);
+    expect(port.server.connectionCount).toBe(1);
+    socket.end();
+    await stopped;
+  });
+
   test('waits only briefly for a client that stays after the grace period', async () => {
     const clock = new ManualClock();
     const port = await start({ clock });
