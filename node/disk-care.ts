@@ -21,7 +21,11 @@ export function startDiskCare(
   settings: NodeSettings,
   ports: NodePorts,
   parts: CoreParts,
-): { readonly status: () => DiskStatus; readonly compaction: CompactionPort } {
+): {
+  readonly status: () => DiskStatus;
+  readonly isCrowded: () => boolean;
+  readonly compaction: CompactionPort;
+} {
   const { dataDir, clock, logger, stats, opened, onFatal } = ports;
   const { node, stores, scheduler } = parts;
   const { directory, disk, room } = dataDir;
@@ -33,11 +37,13 @@ export function startDiskCare(
   const logs = { ...stores, room, node };
   for (const taskOf of [logTask, historyTask]) opened.add(scheduler.start(taskOf(logs)).stop);
   room.endStart();
+  const isHeld = (): boolean => stateMachine.isBeingCopied;
   const monitor = DiskMonitor.start(directory, {
     disk,
     room,
     clock,
     logger,
+    isHeld,
     onChange: (isLow) => node.onDiskSpace(isLow),
     onMeasured: (sizes) => {
       room.budget = budgetForData(sizes.budget, liveBytes);
@@ -45,7 +51,7 @@ export function startDiskCare(
     },
   });
   const heldFiles = heldFilesTask({
-    isHeld: () => stateMachine.isBeingCopied,
+    isHeld,
     freeBytes: () => monitor.status.freeBytes,
     budget: () => room.budget,
   });
@@ -88,5 +94,9 @@ export function startDiskCare(
       followsData ? shrinkAtClose(ports, parts, compactor) : compactor.close(),
     ]);
   });
-  return { status: () => monitor.status, compaction: compactor };
+  return {
+    status: () => monitor.status,
+    isCrowded: () => monitor.isCrowded,
+    compaction: compactor,
+  };
 }

@@ -181,8 +181,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
         await forwardClient.send(leader, command, database),
       isolatesDatabases: settings.limits?.isolatesDatabases ?? true,
       holdsWrites: (database): boolean => groups.holdsWrites(database),
-      crowdsDisk: (database): boolean =>
-        room.budget.pressure === 'tight' && usage.isLargestOfSeveral(database),
+      crowdsDisk: (database): boolean => diskCare.isCrowded() && usage.isLargestOfSeveral(database),
       state: readsOf(stateMachine, (view, user) => scanScheduler.wrap(view, user)),
       status,
       grpcAddressOf: (id) => roster.latest.members.get(id)?.grpcAddress,

@@ -13,12 +13,21 @@ const intervalMs = 1000;
 const clearFactor = 1.25;
 /** The budget is tight below the first multiple of the reserve, until the second is free again. */
 const tightFactors = [1.4, 1.8] as const;
+/**
+ * Held files free their space by themselves, and writes are slowed meanwhile (node/held-files.ts). So during a hold,
+ * the disk is crowded only below this multiple of the reserve.
+ */
+const heldFactor = 1.05;
+/** The time that the space of a hold takes to come back. */
+const releaseMs = 30_000;
 
 type Deps = {
   readonly disk: Pick<Disk, 'space'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly room?: Pick<DiskRoom, 'isWaiting' | 'onShortage'>;
+  /** Returns true while a backup or a snapshot keeps old files on disk. */
+  readonly isHeld?: () => boolean;
   /** Called after each poll with the free space beyond what clears the alarm, which may be negative. */
   readonly onMeasured?: (sizes: {
     readonly totalBytes: number;
@@ -36,6 +45,10 @@ export class DiskMonitor {
   #timer: Timer | undefined;
   #isClosed = false;
   #isTight = false;
+  /** Like `#isTight`, but a hold does not raise it. */
+  #isTightByData = false;
+  #isCrowded = false;
+  #heldUntil = -Infinity;
   /** Since the last poll, or at it. */
   #wasBelowReserve = false;
 
@@ -55,6 +68,11 @@ export class DiskMonitor {
   /** The result of the last poll. */
   get status(): DiskStatus {
     return this.#status;
+  }
+
+  /** True if the largest database must leave the remaining space to the others. */
+  get isCrowded(): boolean {
+    return this.#isCrowded && !this.#status.isLow;
   }
 
   /** Idempotent. */
@@ -96,12 +114,21 @@ export class DiskMonitor {
     this.#status = { ...this.#status, freeBytes };
     this.#setAlarm(isLow || this.#isWaiting, { freeBytes, reserveBytes });
     this.#isTight = freeBytes < reserveBytes * tightFactors[this.#isTight ? 1 : 0];
+    this.#updateCrowding(freeBytes / reserveBytes);
     const pressure = this.#isTight ? 'tight' : 'none';
     this.#deps.onMeasured?.({
       totalBytes,
       spareBytes: freeBytes - reserveBytes * clearFactor,
       budget: diskBudget(totalBytes, this.#status.isLow ? 'full' : pressure),
     });
+  }
+
+  #updateCrowding(freeReserves: number): void {
+    const now = this.#deps.clock.monotonic();
+    if (this.#deps.isHeld?.() === true) this.#heldUntil = now + releaseMs;
+    if (!this.#isTight) this.#isTightByData = false;
+    else if (now >= this.#heldUntil && freeReserves < tightFactors[0]) this.#isTightByData = true;
+    this.#isCrowded = this.#isTightByData || freeReserves < heldFactor;
   }
 
   #setAlarm(isLow: boolean, fields: LogFields): void {

@@ -10,7 +10,7 @@ const mib = 1024 * 1024;
 const gib = 1024 * mib;
 
 /** Monitors a fake disk whose free space the test sets. With undefined, `space` fails. */
-async function monitorDisk(totalBytes: number, freeBytes: number) {
+async function monitorDisk(totalBytes: number, freeBytes: number, isHeld = () => false) {
   const clock = new ManualClock();
   const fake: { freeBytes: number | undefined; polls: number } = { freeBytes, polls: 0 };
   const changes: boolean[] = [];
@@ -31,7 +31,7 @@ async function monitorDisk(totalBytes: number, freeBytes: number) {
   const onChange = (isLow: boolean): void => {
     changes.push(isLow);
   };
-  const monitor = DiskMonitor.start('/data', { disk, clock, logger, onChange });
+  const monitor = DiskMonitor.start('/data', { disk, clock, logger, onChange, isHeld });
   await clock.run();
   const pollWith = async (free: number | undefined): Promise<boolean> => {
     fake.freeBytes = free;
@@ -61,6 +61,50 @@ test('raises the alarm below the reserve and clears it only well above', async (
 test('raises the alarm immediately if the disk is low at startup', async () => {
   const { monitor, changes } = await monitorDisk(100 * gib, 0);
   expect([monitor.status.isLow, changes]).toEqual([true, [true]]);
+});
+
+// Each step is [free MiB, held, seconds, crowded]. The reserve is 100 MiB.
+test.each([
+  [
+    'data crowds the disk until much is free',
+    [
+      [140, false, 1, false],
+      [139, false, 1, true],
+      [179, true, 1, true],
+      [180, false, 1, false],
+    ],
+  ],
+  [
+    'a backup does not crowd the disk',
+    [
+      [110, true, 100, false],
+      [110, false, 20, false],
+      [150, false, 100, false],
+    ],
+  ],
+  [
+    'a backup crowds the disk only while near the reserve',
+    [
+      [104, true, 1, true],
+      [150, false, 1, false],
+    ],
+  ],
+  [
+    'space that stays used after a backup crowds the disk',
+    [
+      [110, true, 1, false],
+      [110, false, 30, true],
+    ],
+  ],
+] as const)('%s', async (_, steps) => {
+  let isHeld = false;
+  const { monitor, fake, clock } = await monitorDisk(400 * mib, 200 * mib, () => isHeld);
+  for (const [freeMiB, held, seconds, isCrowded] of steps) {
+    fake.freeBytes = freeMiB * mib;
+    isHeld = held;
+    await clock.advance(seconds * 1000);
+    expect([freeMiB, monitor.isCrowded]).toEqual([freeMiB, isCrowded]);
+  }
 });
 
 test('reserves a quarter of a small disk', async () => {
