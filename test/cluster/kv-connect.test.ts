@@ -234,7 +234,7 @@ test.concurrent('a stopping node waits for a commit that takes three seconds', a
   const node = await cluster.waitForFollower();
   const leader = await cluster.waitForLeader();
   const headers = await dataHeadersOf(node.httpUrl, token);
-  const write = (key: string) => post(`${node.httpUrl}/v2/atomic_write`, setOf(key), headers);
+  const write = (text: string) => post(`${node.httpUrl}/v2/atomic_write`, setOf(text), headers);
   expect((await write('a')).status).toBe(200);
   leader.process.signal('SIGSTOP');
   const reply = write('b');
