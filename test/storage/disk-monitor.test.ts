@@ -66,7 +66,7 @@ test('raises the alarm immediately if the disk is low at startup', async () => {
 // Each step is [free MiB, held, seconds, crowded]. The reserve is 100 MiB.
 test.each([
   [
-    'data crowds the disk until much is free',
+    'the largest database is refused until much space is free',
     [
       [140, false, 1, false],
       [139, false, 1, true],
@@ -75,7 +75,7 @@ test.each([
     ],
   ],
   [
-    'a backup does not crowd the disk',
+    'a backup causes no refusal',
     [
       [110, true, 100, false],
       [110, false, 20, false],
@@ -83,14 +83,14 @@ test.each([
     ],
   ],
   [
-    'a backup crowds the disk only while near the reserve',
+    'a backup causes refusals only near the reserve',
     [
       [104, true, 1, true],
       [150, false, 1, false],
     ],
   ],
   [
-    'space that stays used after a backup crowds the disk',
+    'space that stays used after a backup causes refusals',
     [
       [110, true, 1, false],
       [110, false, 30, true],
