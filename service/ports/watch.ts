@@ -40,8 +40,9 @@ export interface Receiver<Item> {
 
 export interface WatchPort {
   /**
-   * Delivers the current state, then a new one whenever a watched key was written, with increasing indexes. A slow
-   * reader gets only the latest state, so it uses constant memory. Watches of the same keys may share a state object.
+   * Delivers the current state, then a new one whenever a watched key was written or has expired, with increasing
+   * indexes. A slow reader gets only the latest state, so it uses constant memory. Watches of the same keys may share a
+   * state object.
    *
    * Throws `OverloadedError` if the database is at its share of watches. Ends with `DivergedError` if this node has diverged, with
    * `DatabaseMovingError` if its group does not own the database, or with the error that `checkAccess` throws.

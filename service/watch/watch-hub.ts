@@ -1,9 +1,10 @@
 /**
  * Serves key watches from the entries that this node applies.
  *
- *   a watched key is written          its watches become due
- *   a due watch has a ready reader    it waits for its turn (wait-queue.ts)
- *   its turn comes                    it reads all its keys from one state, and is no longer due
+ *   a watched key is written            its watches become due
+ *   log time reaches an entry's expiry  likewise, because the leader's deletion comes later (N-3)
+ *   a due watch has a ready reader      it waits for its turn (wait-queue.ts)
+ *   its turn comes                      it reads all its keys from one state, and is no longer due
  *
  * A watch is a flag, not a queue of changes, which would need a bound and a rule for what to drop. A slow reader gets
  * the latest state, and never misses the final one, because a watch stays due until it has read after the write. Apply
@@ -26,6 +27,7 @@ import type { Gateway } from '../ports/gateway.ts';
 import type { Receiver, Source, WatchedState, WatchParams, WatchPort } from '../ports/watch.ts';
 import { readKeys } from '../kv/read-keys.ts';
 import { requireServed } from '../kv/served-state.ts';
+import { Deadlines } from './deadlines.ts';
 import type { Callee, Waiter } from './wait-queue.ts';
 import { WaitQueue } from './wait-queue.ts';
 
@@ -80,6 +82,8 @@ export class WatchHub implements WatchPort {
   readonly #queue: WaitQueue;
   readonly #shared: Shared;
   readonly #groups = new Map<string, WatchGroup>();
+  /** The earliest expiry among the entries that each group has last read. */
+  readonly #expiries = new Deadlines<WatchGroup>();
   /** Those under which the groups' keys are marked. */
   #slots: CatalogReads['slots'];
   readonly #watches = new FairShare(limits.watchesMax);
@@ -144,6 +148,8 @@ export class WatchHub implements WatchPort {
   /** Call after each apply. If the catalog has changed, watches recheck their access, and follow replaced data. */
   onApplied(): void {
     this.#queue.onApplied();
+    for (const group of this.#expiries.takeDue(this.#deps.gateway.state.now))
+      this.#wake(group.waiters);
     const before = this.#slots;
     this.#slots = this.#deps.catalog().slots;
     if (this.#slots === before) return;
@@ -171,6 +177,7 @@ export class WatchHub implements WatchPort {
     if (this.#lastRead?.group === group) return this.#lastRead;
     const state = readKeys(gateway.state, database, keys);
     const linkCount = this.#markLinks(group);
+    this.#expiries.set(group, earliestExpiryOf(state));
     const bytes = state.entries.reduce((sum, entry) => sum + (entry?.value.bytes.length ?? 0), 0);
     const workToSend = workOfMessage + Math.floor(bytes / bytesPerWork);
     this.#lastRead = {
@@ -220,6 +227,7 @@ export class WatchHub implements WatchPort {
     if (group.waiters.size === 0) {
       group.marks.close();
       group.linkMarks?.close();
+      this.#expiries.set(group, Infinity);
       this.#groups.delete(group.name);
     }
     this.#queue.leave(waiter);
@@ -331,6 +339,10 @@ class Watch implements Source, Callee {
     this.close();
     this.#receiver.onEnd(error);
   }
+}
+
+function earliestExpiryOf({ entries }: WatchedState): number {
+  return entries.reduce((min, entry) => Math.min(min, entry?.expiresAt ?? Infinity), Infinity);
 }
 
 /**

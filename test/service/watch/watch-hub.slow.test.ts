@@ -96,6 +96,54 @@ test('a watch gets the current state immediately, even if empty, and again after
   expect(indexes(await settled(next))).toEqual([2, 2, 2]);
 });
 
+describe('an entry with a deadline', () => {
+  // The entry at index N has the log time 1000 + N.
+  const expiring = (name: string, at: number) => ({
+    ...setOf([name], one),
+    expiry: { kind: 'at', ms: at },
+  });
+
+  async function setUpExpiry() {
+    const { hub, write, ...rest } = await setUp();
+    const apply = (...mutations: Mutation[]) => {
+      write(mutations);
+      hub.onApplied();
+    };
+    return { ...rest, apply, tick: () => apply(setOf(['other'], one)) };
+  }
+
+  test('leaves each watch when log time reaches the deadline, before the leader deletes the entry', async () => {
+    const { apply, tick, open, settled } = await setUpExpiry();
+    const [b, c] = [encodeKey(['b']), encodeKey(['c'])];
+    apply(expiring('a', 1004), expiring('b', 1003), expiring('c', 1005));
+    const [first, second] = [open([a, b]).states, open([c]).states];
+    expect(indexes(await settled(first.next()))).toEqual([1, 1, 1]);
+    expect(indexes(await settled(second.next()))).toEqual([1, 1]);
+    const [next, last] = [first.next(), second.next()];
+    tick();
+    expect(await settled(next)).toBe('nothing');
+    tick();
+    expect(indexes(await settled(next))).toEqual([3, 1, undefined]);
+    tick();
+    expect(indexes(await settled(first.next()))).toEqual([4, undefined, undefined]);
+    expect(await settled(last)).toBe('nothing');
+    tick();
+    expect(indexes(await settled(last))).toEqual([5, undefined]);
+    expect(await settled(first.next())).toBe('nothing');
+  });
+
+  test('does not wake a watch at a deadline that a write has cleared', async () => {
+    const { apply, tick, open, settled } = await setUpExpiry();
+    apply(expiring('a', 1003));
+    const { states } = open([a]);
+    await settled(states.next());
+    apply(setOf(['a'], one));
+    expect(indexes(await settled(states.next()))).toEqual([2, 2]);
+    tick();
+    expect(await settled(states.next())).toBe('nothing');
+  });
+});
+
 test('a slow reader gets only the latest state', async () => {
   const { write, open, settled } = await setUp();
   const { states } = open([a, a]);
