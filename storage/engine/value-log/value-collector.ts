@@ -30,8 +30,13 @@ const turnMs = 2;
 const unpaidBytesMax = mib;
 /** Bytes of files per written byte. The estimate then lags by at most a sixteenth of the log. */
 const surveyFactor = 16;
-/** Over the limit some file is at least a fifth garbage, so this frees more than the write adds. */
-const collectFactor = 6;
+/**
+ * Bytes that a write frees per byte that it adds. Apply may be waiting for the write, so a backlog, as after a full
+ * backup, is left to the background work.
+ */
+const freeFactor = 1.2;
+/** The most that a write passes per byte. Over the limit some file is at least a fifth garbage, so this frees enough. */
+const passFactor = 6;
 /** A file that could not be read is left alone for this long. A repair may replace its damaged value meanwhile. */
 const damageRestMs = 60_000;
 
@@ -75,6 +80,7 @@ export class ValueCollector {
   #unpaidBytes = 0;
   /** The size of all values that steps have moved or dropped. */
   #passedBytes = 0;
+  #droppedBytes = 0;
   #lastSurveyed = 0;
   #turnEndsAt = 0;
 
@@ -130,7 +136,7 @@ export class ValueCollector {
     this.#job = undefined;
   }
 
-  /** Does the part of a write that has appended `bytes`. */
+  /** Does the part of a write that has appended `bytes`. On a full disk, space comes before latency. */
   async keepUp(bytes: number): Promise<void> {
     this.#unpaidBytes += bytes;
     const dueBytes = this.#unpaidBytes;
@@ -138,8 +144,10 @@ export class ValueCollector {
     this.#unpaidBytes = 0;
     await this.removeObsolete();
     await this.survey(this.#nextToSurvey(surveyFactor * dueBytes));
-    const goal = this.#passedBytes + collectFactor * dueBytes;
-    while (this.#passedBytes < goal) {
+    const isFull = this.#deps.space.pressure === 'full';
+    const droppedGoal = isFull ? Infinity : this.#droppedBytes + freeFactor * dueBytes;
+    const passedMax = this.#passedBytes + passFactor * dueBytes;
+    while (this.#droppedBytes < droppedGoal && this.#passedBytes < passedMax) {
       const { garbage } = this;
       const [file] = garbage.files;
       if (file === undefined || garbage.bytes <= garbage.limitBytes) return;
@@ -223,7 +231,10 @@ export class ValueCollector {
       await this.#breathe();
       const isCurrent = isLive(host, value);
       const alias = isAliased(host, value) ? value.alias : undefined;
-      if (!isCurrent && alias === undefined) continue;
+      if (!isCurrent && alias === undefined) {
+        this.#droppedBytes += value.length;
+        continue;
+      }
       const headCheck = findHeadCheck(host, value) ?? '';
       const put: ValuePut = {
         kind: 'put',

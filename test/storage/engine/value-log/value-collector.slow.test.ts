@@ -89,7 +89,16 @@ async function setUp(options: { readonly fileBytesMax?: number } = {}) {
   const wrongKeys = () =>
     [...model.keys()].filter((key) => world.engine.get(key) !== model.get(key));
   await write(Array.from({ length: keyCount }, (_, number) => number));
-  return { ...deps, firstFile: `${path}/000001.values`, world, model, churn, restart, wrongKeys };
+  return {
+    ...deps,
+    firstFile: `${path}/000001.values`,
+    world,
+    model,
+    write,
+    churn,
+    restart,
+    wrongKeys,
+  };
 }
 
 test('the files stay within twice their live values across restarts, and shrink under pressure', async () => {
@@ -115,6 +124,30 @@ test('a held snapshot keeps only the files that it can read', async () => {
   await iterator.close();
   snapshot.close();
   expect(await churn(1)).toBeLessThan(boundBytes);
+});
+
+test('a write collects about what it adds, and not the garbage that a held snapshot releases', async () => {
+  const { world, clock, write, wrongKeys } = await setUp();
+  const all = Array.from({ length: 6 * keyCount }, (_, number) => number);
+  await write(all);
+  const snapshot = world.engine.snapshot();
+  clock.jump(60_000);
+  // Each held file keeps a third of its values.
+  for (let first = 0; first < all.length; first += 300)
+    await write(all.slice(first, first + 300).filter((number) => number % 3 > 0));
+  snapshot.close();
+  world.log.setPressure('tight');
+  await world.log.survey([...world.log.fileLengths.keys()]);
+  const { bytes, limitBytes } = world.log.garbage;
+  expect(bytes).toBeGreaterThan(1.5 * limitBytes);
+
+  const sizeBefore = world.log.valueBytes;
+  await write(all.slice(0, 100));
+  // Files go as a whole, and each has 1 MiB.
+  const shrunkBytes = sizeBefore - world.log.valueBytes;
+  expect(shrunkBytes).toBeGreaterThan(0);
+  expect(shrunkBytes).toBeLessThan(2 * 1024 * 1024);
+  expect(wrongKeys()).toEqual([]);
 });
 
 test.each([
