@@ -17,6 +17,7 @@ const pattern = [
 ] as const;
 /** A run too short for the whole pattern takes its first steps. */
 const stepMsMin = 25_000;
+const leaderCheckMs = 5000;
 
 type Context = { readonly run: Run; readonly cluster: Cluster; readonly expiries: Expiries };
 
@@ -27,14 +28,20 @@ export async function restartNodes(context: Context): Promise<void> {
   for (const [at, { position, isLeader, signal }] of run.quarters.flatMap(() => steps).entries()) {
     const [node, spared] = [cluster.nodes[position], cluster.nodes[2]];
     if (node === undefined || spared === undefined) throw new Error('the soak needs three nodes');
-    // Twice, because the cluster may elect another leader in between.
-    for (const share of [0, 0.5]) {
-      await run.sleepUntil((at + share) * stepMs);
-      if (run.isOver()) return;
-      await makeLeader(context, isLeader ? node : spared);
-    }
+    await keepLeader(context, isLeader ? node : spared, (at + 0.5) * stepMs);
+    if (run.isOver()) return;
     await restart(context, node, signal);
-    await makeLeader(context, spared);
+    await keepLeader(context, spared, (at + 1) * stepMs);
+  }
+}
+
+/** A leader whose disk stalls gives up leadership, and with it the backups, which would make the quarters unequal. */
+async function keepLeader(context: Context, node: NodePlan, untilMs: number): Promise<void> {
+  const { run } = context;
+  await makeLeader(context, node);
+  while (run.elapsedMs < untilMs && !run.isOver()) {
+    await run.sleepUntil(Math.min(untilMs, run.elapsedMs + leaderCheckMs));
+    await makeLeader(context, node);
   }
 }
 
