@@ -96,22 +96,22 @@ test('a watch gets the current state immediately, even if empty, and again after
   expect(indexes(await settled(next))).toEqual([2, 2, 2]);
 });
 
+// The entry at index N has the log time 1000 + N.
+const expiring = (name: string, at: number) => ({
+  ...setOf([name], one),
+  expiry: { kind: 'at', ms: at },
+});
+
+async function setUpExpiry() {
+  const { hub, write, ...rest } = await setUp();
+  const apply = (...mutations: Mutation[]) => {
+    write(mutations);
+    hub.onApplied();
+  };
+  return { ...rest, apply, tick: () => apply(setOf(['other'], one)) };
+}
+
 describe('an entry with a deadline', () => {
-  // The entry at index N has the log time 1000 + N.
-  const expiring = (name: string, at: number) => ({
-    ...setOf([name], one),
-    expiry: { kind: 'at', ms: at },
-  });
-
-  async function setUpExpiry() {
-    const { hub, write, ...rest } = await setUp();
-    const apply = (...mutations: Mutation[]) => {
-      write(mutations);
-      hub.onApplied();
-    };
-    return { ...rest, apply, tick: () => apply(setOf(['other'], one)) };
-  }
-
   test('leaves each watch when log time reaches the deadline, before the leader deletes the entry', async () => {
     const { apply, tick, open, settled } = await setUpExpiry();
     const [b, c] = [encodeKey(['b']), encodeKey(['c'])];
