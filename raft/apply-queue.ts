@@ -13,6 +13,11 @@ const budgetMsMin = 2;
 /** The budget grows with the age of a backlog, or a busy event loop would leave too little time to catch up. */
 const budgetMsMax = 20;
 const budgetPerAge = 0.1;
+/**
+ * If other work between two turns takes longer than `budgetMsMax`, a backlog gets as much time, up to this limit. A new
+ * leader, whose code is not optimized yet, would otherwise apply in only a sixth of its time.
+ */
+const matchedMsMax = 50;
 const sliceEntries = 64;
 const sliceBytes = 64 * 1024;
 
@@ -34,6 +39,7 @@ export class ApplyQueue {
   #hasSkipped = false;
   /** The first turn since the queue was last empty. */
   #busySince: number | undefined;
+  #lastTurnEndedAt = 0;
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -69,18 +75,18 @@ export class ApplyQueue {
     if (this.#entries.length === 0) return;
     const { stateMachine, clock, apply } = this.#deps;
     const now = clock.monotonic();
+    const until = now + this.#budgetMs(now);
     this.#busySince ??= now;
-    const budgetMs = Math.min(budgetPerAge * (now - this.#busySince), budgetMsMax);
-    const until = now + Math.max(budgetMsMin, budgetMs);
     const mayContinue = (): boolean => clock.monotonic() <= until;
     while (this.#next < this.#entries.length) {
       if (stateMachine.isFull) {
         this.#awaitDrain();
-        return;
+        break;
       }
       this.#next += apply(this.#nextSlice(), mayContinue);
       if (!mayContinue()) break;
     }
+    this.#lastTurnEndedAt = clock.monotonic();
     this.#release();
   }
 
@@ -88,6 +94,13 @@ export class ApplyQueue {
   clear(): void {
     this.#entries = [];
     this.#next = 0;
+  }
+
+  #budgetMs(now: number): number {
+    if (this.#busySince === undefined) return budgetMsMin;
+    const otherMs = now - this.#lastTurnEndedAt;
+    if (otherMs > budgetMsMax) return Math.min(otherMs, matchedMsMax);
+    return Math.max(budgetMsMin, Math.min(budgetPerAge * (now - this.#busySince), budgetMsMax));
   }
 
   #nextSlice(): readonly Entry[] {

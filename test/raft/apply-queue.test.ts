@@ -49,6 +49,12 @@ function make(sliceMs = 0, entriesMax = Infinity) {
     slices,
     stateMachine,
     failures,
+    /** Returns the number of slices in a turn that begins after `ms`. */
+    runAfter: (ms: number) => {
+      clock.jump(ms);
+      queue.run();
+      return slices.splice(0).length;
+    },
     drains: () => drains,
     drain: (error?: Error) => waiting.shift()?.(error),
   };
@@ -163,14 +169,20 @@ it('drops entries that a snapshot superseded', () => {
 });
 
 it('applies for longer in each turn while a backlog lasts, up to a limit', () => {
-  const { queue, slices, clock } = make(1, 1);
-  const runAfter = (ms: number) => {
-    clock.jump(ms);
-    queue.run();
-    return slices.splice(0).length;
-  };
-  queue.add(entriesOf(1, 35));
-  expect([0, 100, 10_000].map(runAfter)).toEqual([3, 11, 21]);
-  queue.add(entriesOf(36, 10));
+  const { queue, runAfter } = make(1, 1);
+  queue.add(entriesOf(1, 139));
+  const counts = Array.from({ length: 10 }, () => runAfter(20));
+  expect(counts).toEqual([3, 3, 5, 8, 10, 13, 17, 20, 21, 21]);
+  runAfter(0);
+  queue.add(entriesOf(140, 10));
   expect(runAfter(0)).toBe(3);
+});
+
+it('gives a backlog as much time as slow other work took, up to a limit', () => {
+  const { queue, runAfter } = make(1, 1);
+  queue.add(entriesOf(1, 95));
+  expect([1000, 40, 1000].map(runAfter)).toEqual([3, 41, 51]);
+  // Without a backlog, the event loop may have been idle.
+  queue.add(entriesOf(96, 10));
+  expect(runAfter(1000)).toBe(3);
 });
