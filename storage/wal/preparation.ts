@@ -70,7 +70,15 @@ export async function publish(
 ): Promise<DiskFile> {
   const path = `${target.directory}/${target.name}`;
   await disk.rename(file.path, path);
-  await disk.syncDirectory(target.directory);
-  await file.close();
-  return await disk.open(path, { create: false });
+  // Together, because appends may be waiting, and each call takes a turn of the event loop.
+  const opening = disk.open(path, { create: false });
+  const calls = [disk.syncDirectory(target.directory), file.close()];
+  const [opened] = await Promise.allSettled([opening, ...calls]);
+  try {
+    await Promise.all(calls);
+  } catch (error) {
+    if (opened.status === 'fulfilled') await opened.value.close().catch(() => undefined);
+    throw error;
+  }
+  return await opening;
 }

@@ -349,8 +349,6 @@ export class SegmentChain {
     const old = this.#active;
     const end = new Uint8Array(SEGMENT_END_BYTES);
     const prevChain = encodeSegmentEnd(end, 0, this.#nextPlace(old.chain, old.salt));
-    await this.#writeDurable(old.file, end, old.position);
-    this.#noteDurable();
 
     invariant(hardState !== undefined, 'the log has no hard state');
     const number = old.number + 1;
@@ -369,9 +367,17 @@ export class SegmentChain {
       incarnation,
     };
     bytes.set(encodeSegmentHeader(header));
-    const place = this.#nextPlace(prevChain, salt);
+    // The end frame is durable by the time that recovery can find this frame.
+    const place = { ...this.#nextPlace(prevChain, salt), durableFrame: firstFrame - 1 };
     const chain = encodeBatchFrame(bytes, SEGMENT_HEADER_BYTES, place, batch);
-    await this.#writeDurable(next.file, bytes, 0);
+    // Recovery ignores the temporary file, so these writes need no order.
+    const writes = [
+      this.#writeDurable(old.file, end, old.position),
+      this.#writeDurable(next.file, bytes, 0),
+    ];
+    // After a failure the files are closed, which must not overlap a write.
+    await Promise.allSettled(writes);
+    await Promise.all(writes);
     const name = segmentName(number, nextIndex);
     const file = await publish(disk, next.file, { directory, name });
     this.syncedAt = this.#deps.clock.monotonic();

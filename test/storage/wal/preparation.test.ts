@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createTemporary, fillWithZeros, publish } from '../../../storage/wal/preparation.ts';
 import { SimDisk } from '../../../verify/sim/disk/sim-disk.ts';
 
@@ -67,4 +67,17 @@ test('a published file durably has only its final name', async () => {
   disk.crash('power loss', 1);
   expect(disk.paths()).toEqual([`/wal/${NAME}`]);
   expect(disk.contents(`/wal/${NAME}`)).toEqual(Uint8Array.of(1, 2));
+});
+
+test('a failed sync of the directory fails the publication, and leaves no file open', async () => {
+  const disk = await newDisk();
+  const temporary = await createTemporary(disk, '/wal', NAME);
+  const close = vi.spyOn(temporary, 'close');
+  vi.spyOn(disk, 'open').mockResolvedValue(temporary);
+  vi.spyOn(disk, 'syncDirectory').mockRejectedValue(new Error('injected'));
+  await expect(publish(disk, temporary, { directory: '/wal', name: NAME })).rejects.toThrow(
+    'injected',
+  );
+  // Once under each name.
+  expect(close).toHaveBeenCalledTimes(2);
 });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { InvariantError } from '../../../base/invariant.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import type { Disk } from '../../../storage/disk/disk.ts';
 import { openHint, readHint } from '../../../storage/wal/durable-hint.ts';
 import { batchFrameLength, encodeBatchFrame, paddedLength } from '../../../storage/wal/frame.ts';
 import type { Batch } from '../../../storage/wal/frame.ts';
@@ -9,6 +10,7 @@ import { rewriteSegment } from '../../../storage/wal/rewrite.ts';
 import { GROUP_BYTES_MAX, SegmentChain } from '../../../storage/wal/segment-chain.ts';
 import type { PlannedFrame } from '../../../storage/wal/segment-chain.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
+import { RoundsDisk } from '../../support/wal/faulty-disks.ts';
 import {
   CLUSTER_ID,
   NODE_ID,
@@ -25,7 +27,7 @@ const owner = { clusterId: CLUSTER_ID, nodeId: NODE_ID };
 const hardState = makeHardState(1, 1);
 
 /** Opens the chain of a log with entry 1, as `Wal.open` does. */
-async function openChain(disk: SimDisk, throwIfFailed: () => void = () => undefined) {
+async function openChain(disk: Disk, throwIfFailed: () => void = () => undefined) {
   const first = { hardState, entries: [makeFirstEntry()] };
   await Wal.create({ ...LOG_OPTIONS, first }, { disk });
   const clock = new FrozenClock();
@@ -94,6 +96,18 @@ test('a full segment is sealed, and the next begins with the carried state (W-4)
   await chain.stop();
   await chain.close(true);
   expect(await lastIndexOn(disk)).toBe(20);
+});
+
+test('a switch of segments adds three rounds of disk calls to a write', async () => {
+  const disk = new RoundsDisk(new SimDisk(1));
+  const chain = await openChain(disk);
+  const rounds = new Set();
+  for (let index = 2; index <= 20; index += 1) {
+    disk.rounds = 0;
+    await chain.write([frameOf(index)], { hardState, nextIndex: index });
+    rounds.add(disk.rounds);
+  }
+  expect(rounds).toEqual(new Set([1, 4]));
 });
 
 test('a group does not fit if it exceeds the rest of the segment or the group limit', async () => {

@@ -1,4 +1,5 @@
 /** Mutant disks, which show that durability tests can fail. */
+import { setImmediate } from 'node:timers/promises';
 import type { Disk, DiskFile, DiskSpace } from '../../../storage/disk/disk.ts';
 import { IoError } from '../../../storage/errors.ts';
 
@@ -99,6 +100,40 @@ export class BreakingDisk extends PassThroughDisk {
       size: async () => await file.size(),
       close: async () => await file.close(),
     };
+  }
+}
+
+/** Counts the rounds that a caller waits for. Calls that overlap take one round together. */
+export class RoundsDisk extends PassThroughDisk {
+  rounds = 0;
+  #round: Promise<void> | undefined;
+
+  override async open(path: string, options: { readonly create: boolean }): Promise<DiskFile> {
+    const file = await this.#inRound(() => super.open(path, options));
+    return Object.assign({}, file, {
+      writeDurable: (bytes: Uint8Array, position: number) =>
+        this.#inRound(() => file.writeDurable(bytes, position)),
+      close: () => this.#inRound(() => file.close()),
+    });
+  }
+
+  override async rename(source: string, target: string): Promise<void> {
+    await this.#inRound(() => super.rename(source, target));
+  }
+
+  override async syncDirectory(path: string): Promise<void> {
+    await this.#inRound(() => super.syncDirectory(path));
+  }
+
+  async #inRound<T>(call: () => Promise<T>): Promise<T> {
+    await (this.#round ??= this.#nextRound());
+    return await call();
+  }
+
+  async #nextRound(): Promise<void> {
+    await setImmediate();
+    this.rounds += 1;
+    this.#round = undefined;
   }
 }
 
