@@ -1,4 +1,4 @@
-/** Applies mutants to copies of the build, and runs `kvorum chaos` from each copy until a check fails. Fails if a mutant survives. */
+/** Applies mutants to copies of the build, and runs `kvorum chaos` from each copy until it finds a breach of safety. Fails if a mutant survives. */
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +6,7 @@ import { Command } from 'commander';
 import { simMutants } from '../support/sim/mutants.ts';
 import { applyMutant } from '../support/sim/apply-mutant.ts';
 import { fail, failedExitCode, print } from '../../scripts/lib/report.ts';
+import { showsBreach } from './safety.ts';
 
 const build = join(import.meta.dirname, '../..');
 /** Inside the checkout, so that the copies find node_modules. */
@@ -43,7 +44,7 @@ async function findFailedChecks(folder: string, options: readonly string[]): Pro
   return output.split('\n').filter((line) => line.includes('✘'));
 }
 
-/** Returns the options of the first failing run and its failed checks; undefined if all runs passed. */
+/** Returns the options of the first run with a breach of safety, and its failed checks; undefined if no run had a breach. */
 async function search({ rule, faults }: (typeof mutants)[number]): Promise<string | undefined> {
   const mutant = simMutants.find((each) => each.rule === rule);
   if (mutant === undefined) throw new Error(`there is no mutant "${rule}"`);
@@ -59,7 +60,9 @@ async function search({ rule, faults }: (typeof mutants)[number]): Promise<strin
       const options = `--seed ${seed} --minutes ${minutes} --faults ${faults}`;
       const directory = join(folder, `run-${seed}`);
       const failed = await findFailedChecks(copy, [...options.split(' '), '--dir', directory]);
-      if (failed.length > 0) return [`\`${options}\``, ...failed].join('\n');
+      const report = [`\`${options}\``, ...failed].join('\n');
+      if (showsBreach(report)) return report;
+      if (failed.length > 0) print(`${rule}: failed checks, but no breach of safety: ${report}`);
     }
     return undefined;
   } finally {
