@@ -389,7 +389,7 @@ export class RaftCore {
   #noteInput(now: MonotonicMs): void {
     const gapMs = now - this.#lastInputAt;
     if (gapMs > 0) this.#lastInputAt = now;
-    if (gapMs > this.#shared.config.pauseSuspectMs) this.#election.onPause(gapMs, now);
+    if (gapMs > this.#shared.config.pauseSuspectMs) this.#election.onPause(now);
   }
 
   /** Passes a message of the current term to the role that it is meant for; other roles drop it. */

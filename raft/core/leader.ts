@@ -51,6 +51,8 @@ export class Leader {
   #quorumSince: MonotonicMs;
   /** When CheckQuorum fails, unless a quorum acknowledges another round. */
   #quorumDeadline: number;
+  /** The latest tick, or the start of the wait for a quorum if that is later. */
+  #waitedUntil: MonotonicMs;
   #resumedAt = -Infinity;
   /** The election timeout in the message that is being handled. */
   #senderTimeoutMs: number | undefined;
@@ -71,6 +73,7 @@ export class Leader {
     this.#peers = peers;
     this.#rounds = rounds;
     this.#quorumSince = now;
+    this.#waitedUntil = now;
     this.#quorumDeadline =
       now +
       Math.max(
@@ -150,10 +153,8 @@ export class Leader {
     return this.speeds.areOthersFaster(disk.stalledMs, now);
   }
 
-  /** A pause counts as a fifth of an election timeout, so a starved leader that is cut off still steps down (T-6). */
-  onPause(gapMs: number, now: MonotonicMs): void {
+  onPause(now: MonotonicMs): void {
     const { config, disk } = this.#shared;
-    this.#quorumDeadline += gapMs - config.electionTimeoutMs / 5;
     if (disk.stalledMs < config.stallStepDownMs) this.#resumedAt = now;
   }
 
@@ -229,6 +230,7 @@ export class Leader {
 
   onTick(now: MonotonicMs): void {
     this.#now = now;
+    this.#excuseLateTick(now);
     this.#pacing.onTick(now);
     if (this.grantor.expire(now)) this.#onReadLeaseEnded();
     this.#transfer.expire(now);
@@ -410,6 +412,17 @@ export class Leader {
 
   #awaitQuorum(): void {
     this.#quorumDeadline = this.#now + this.#shared.config.electionTimeoutMs;
+    this.#waitedUntil = this.#now;
+  }
+
+  /**
+   * Followers cannot acknowledge heartbeats that a slow leader has not sent. A late tick still counts as a fifth of an
+   * election timeout, so a starved leader that is cut off steps down (T-6).
+   */
+  #excuseLateTick(now: MonotonicMs): void {
+    const gapMs = now - this.#waitedUntil;
+    this.#quorumDeadline += Math.max(0, gapMs - this.#shared.config.electionTimeoutMs / 5);
+    this.#waitedUntil = now;
   }
 
   #queueRead(reader: Reader, now: MonotonicMs): void {

@@ -285,6 +285,19 @@ describe('a stalled leader', () => {
     expect(node.leadership().role).toBe('follower');
   });
 
+  it('steps down when it is cut off, even if every turn is late (T-6)', async () => {
+    const { cluster, leader, node } = await startCluster({ voters: 3 });
+    cluster.isolate(leader);
+    const roles = [];
+    for (let turn = 0; turn < 6; turn += 1) {
+      cluster.clock.jump(240);
+      await cluster.clock.advance(1);
+      roles.push(node.leadership().role);
+    }
+    expect(roles.slice(0, 4)).toEqual(['leader', 'leader', 'leader', 'leader']);
+    expect(roles.at(-1)).toBe('follower');
+  });
+
   it('keeps leading after a stall, once a quorum has responded', async () => {
     const started = await startCluster({ voters: 3 });
     const { cluster, node } = started;

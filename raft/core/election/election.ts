@@ -83,8 +83,8 @@ export class Election {
   }
 
   /** A node must not mistake its own pause for the silence of others (T-6). */
-  onPause(gapMs: number, now: MonotonicMs): void {
-    if (this.#role.kind === 'leader') this.#role.onPause(gapMs, now);
+  onPause(now: MonotonicMs): void {
+    if (this.#role.kind === 'leader') this.#role.onPause(now);
     else this.#timer.onPause(now);
   }
 

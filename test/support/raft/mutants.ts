@@ -274,6 +274,13 @@ export const scriptMutants: readonly ScriptMutant[] = [
     script: 'stalled-loop-does-not-depose',
   },
   {
+    rule: 'T-6: a slow leader takes its own delay for the silence of its followers',
+    file: 'leader.ts',
+    find: `this.#excuseLateTick(now);`,
+    replace: ``,
+    script: 'slow-leader-keeps-leading',
+  },
+  {
     rule: 'lease: it is measured from the response',
     file: 'reads/rounds.ts',
     find: `this.#quorumSentAt = this.#sentAt[round % rememberedMax];`,
