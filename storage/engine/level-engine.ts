@@ -14,6 +14,7 @@ import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { sizesWithoutBudget } from '../../base/memory-budget.ts';
+import { TimeSlice } from '../../base/time-slice.ts';
 import type { Disk } from '../disk/disk.ts';
 import { IoError } from '../errors.ts';
 import type { Engine, EngineFile, EngineLinks, EngineSnapshot, EngineWrite } from './engine.ts';
@@ -56,9 +57,8 @@ const { writeBufferBytes } = sizesWithoutBudget;
 const tableBytesMax = 8 * 1024 * 1024;
 /** LevelDB makes one system call per block; at the default 4 KiB these are about a quarter of a compaction's cost. */
 const blockBytes = 16 * 1024;
-/** Records added to a batch between clock checks (about 0.3 ms), and at most per event loop turn (about 3 ms). */
+/** Records added to a batch between clock checks (about 0.3 ms). */
 const recordsPerStep = 64;
-const recordsPerTurn = 512;
 /** With shorter turns the cost of yielding would matter. */
 const turnMsMin = 0.25;
 /** A value counts as one extra record per this many characters. */
@@ -282,10 +282,8 @@ export class LevelEngine implements Engine {
     batch: ChainedBatch<Level, string, string>,
     writes: Iterable<EngineWrite>,
   ): Promise<void> {
-    const clock = this.#clock;
+    const slice = new TimeSlice(this.#clock, turnMsMin);
     let count = 0;
-    let stepEnd = recordsPerStep;
-    let turnEndsAt = clock.monotonic() + turnMsMin;
     for (const write of writes) {
       count += 1;
       this.writeSample.add(write);
@@ -295,17 +293,9 @@ export class LevelEngine implements Engine {
         count += this.#put(batch, write) / charactersPerRecord;
       else if (write.isRaw === true) batch.put(write.key, this.#encodeRaw(write), asBuffer);
       else batch.put(write.key, write.value);
-      if (count < stepEnd) continue;
-      const now = clock.monotonic();
-      if (now >= turnEndsAt || count >= recordsPerTurn) {
-        await new Promise<void>((resolve) => clock.soon(resolve));
-        // A client's write spans several turns, so keep them short. To finish on a busy node too, take half as long as
-        // the other work did.
-        const next = clock.monotonic();
-        turnEndsAt = next + Math.max(turnMsMin, (next - now) / 2);
-        count = 0;
-      }
-      stepEnd = count + recordsPerStep;
+      if (count < recordsPerStep) continue;
+      count = 0;
+      await slice.yieldIfOver();
     }
   }
 

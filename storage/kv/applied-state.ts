@@ -11,6 +11,7 @@ import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
+import { TimeSlice } from '../../base/time-slice.ts';
 import type { Entry } from '../../raft/index.ts';
 import type { DiskRoom } from '../disk-room.ts';
 import type { EngineDirectory } from '../engine/engine-directory.ts';
@@ -459,7 +460,8 @@ export class AppliedState {
     const isHurried = (): boolean => this.active.bytes > checkpoint.frozen.bytes / 8;
     const changes = await this.changeLog.write(isHurried);
     const mayBeStored = this.#writesAllDeletions ? undefined : this.#mayBeStored;
-    const newest = await checkpoint.frozen.newest(this.#pause, mayBeStored);
+    const { yieldIfOver } = new TimeSlice(this.#deps.clock);
+    const newest = await checkpoint.frozen.newest(yieldIfOver, mayBeStored);
     const metadata = [...changes, ...journal, ...this.#formatMarkers(checkpoint)];
     await this.engine.write({
       [Symbol.iterator]: () => checkpointWrites(newest, checkpoint.target, metadata),

@@ -10,6 +10,7 @@
  * Asynchronous calls must overlap neither each other nor a write, so that no step moves a value that was replaced.
  */
 import type { Clock } from '../../../base/clock.ts';
+import { TimeSlice } from '../../../base/time-slice.ts';
 import { CorruptionError, IoError } from '../../errors.ts';
 import type { Engine, EngineWrite } from '../engine.ts';
 import { AliasPut } from './alias-put.ts';
@@ -75,6 +76,7 @@ type Job = { readonly file: number; readonly values: readonly PlacedValue[]; nex
 export class ValueCollector {
   readonly #deps: Deps;
   readonly #survey: ValueSurvey;
+  readonly #slice: TimeSlice;
   readonly #restsUntil = new Map<number, number>();
   #job: Job | undefined;
   #unpaidBytes = 0;
@@ -82,11 +84,11 @@ export class ValueCollector {
   #passedBytes = 0;
   #droppedBytes = 0;
   #lastSurveyed = 0;
-  #turnEndsAt = 0;
 
   constructor(deps: Deps) {
     this.#deps = deps;
     this.#survey = new ValueSurvey(deps.host);
+    this.#slice = new TimeSlice(deps.clock, turnMs);
   }
 
   get garbage(): ValueGarbage {
@@ -161,7 +163,7 @@ export class ValueCollector {
     for (const file of numbers) {
       const sizeBytes = this.#deps.files.lengths.get(file);
       if (sizeBytes === undefined) continue;
-      await this.#breathe();
+      await this.#slice.yieldIfOver();
       await this.#unlessDamaged(file, this.#survey.update(file, sizeBytes));
     }
   }
@@ -228,7 +230,7 @@ export class ValueCollector {
       if (bytes >= stepBytesMax) break;
       job.next += 1;
       this.#passedBytes += value.length;
-      await this.#breathe();
+      await this.#slice.yieldIfOver();
       const isCurrent = isLive(host, value);
       const alias = isAliased(host, value) ? value.alias : undefined;
       if (!isCurrent && alias === undefined) {
@@ -262,12 +264,5 @@ export class ValueCollector {
       this.#restsUntil.set(file, this.#deps.clock.monotonic() + damageRestMs);
       return undefined;
     }
-  }
-
-  async #breathe(): Promise<void> {
-    const { clock } = this.#deps;
-    if (clock.monotonic() < this.#turnEndsAt) return;
-    await new Promise<void>((resolve) => clock.soon(resolve));
-    this.#turnEndsAt = clock.monotonic() + turnMs;
   }
 }

@@ -57,28 +57,11 @@ test.each(['d', 'dd', 'ddd'])(
   },
 );
 
-test('a long batch lets other work run while it is built', async () => {
-  const directory = makeDirectory();
-  let turns = 0;
-  const clock = {
-    ...immediateClock,
-    soon: (callback: () => void): void => {
-      turns += 1;
-      setImmediate(callback);
-    },
-  };
-  const engine = await LevelEngine.open({ path: directory.path }, { clock });
-  await engine.write(manyWrites(5000));
-  expect(turns).toBeGreaterThanOrEqual(5);
-  expect(engine.get(String.fromCharCode(4999 >> 8, 4999 & 0xff))).toBeDefined();
-  await engine.close();
-  directory.dispose();
-});
-
 test.each([
   { othersMs: 0, recordsMax: 64 },
   { othersMs: 2, recordsMax: 256 },
-  { othersMs: 100, recordsMax: 512 },
+  { othersMs: 20, recordsMax: 10 * 256 },
+  { othersMs: 100, recordsMax: 20 * 256 },
 ])(
   'a batch adds $recordsMax records per turn when other work takes $othersMs ms',
   async ({ othersMs, recordsMax }) => {
@@ -95,7 +78,7 @@ test.each([
       },
     };
     function* timedWrites(): Generator<EngineWrite> {
-      for (const write of manyWrites(2000)) {
+      for (const write of manyWrites(6000)) {
         nowMs += 1 / 256;
         counts.push((counts.pop() ?? 0) + 1);
         yield write;
