@@ -7,10 +7,11 @@ import { basename, join } from 'node:path';
 
 /** What a node logs for each repair. */
 const messages = {
-  log: '"the log is damaged"',
-  state: '"set the damaged state aside"',
-  identity: '"node.setAside"',
-  divergence: '"node.rebuild"',
+  log: ['"the log is damaged"'],
+  state: ['"set the damaged state aside"'],
+  // If a majority has lost data, the nodes wait for each other, and none completes its repair.
+  identity: ['"node.setAside"', '"keeping the unusable directory until the others have a quorum"'],
+  divergence: ['"node.rebuild"'],
 } as const;
 
 export type Repair = keyof typeof messages;
@@ -32,8 +33,8 @@ function hasUnexpectedRepair(log: string): boolean {
   let permitted: readonly string[] = [];
   for (const line of log.split('\n')) {
     permitted = /"chaosPermits":"([^"]*)"/.exec(line)?.[1]?.split(' ') ?? permitted;
-    for (const [repair, message] of Object.entries(messages))
-      if (line.includes(message) && !permitted.includes(repair)) return true;
+    for (const [repair, texts] of Object.entries(messages))
+      if (texts.some((text) => line.includes(text)) && !permitted.includes(repair)) return true;
   }
   return false;
 }

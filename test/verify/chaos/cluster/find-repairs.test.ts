@@ -4,11 +4,16 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { findRepairedNodes, permitLine } from '../../../../verify/chaos/cluster/find-repairs.ts';
 
-test('a node that has repaired its state is found by the line that it logs', () => {
-  const message = 'set the damaged state aside';
-  expect(
-    readFileSync(join(import.meta.dirname, '../../../../storage/repair.ts'), 'utf8'),
-  ).toContain(`'${message}'`);
+test.each([
+  ['set the damaged state aside', 'storage/repair.ts'],
+  [
+    'keeping the unusable directory until the others have a quorum',
+    'node/heal/give-up-directory.ts',
+  ],
+])('a node that logs "%s" is found', (message, source) => {
+  expect(readFileSync(join(import.meta.dirname, '../../../..', source), 'utf8')).toContain(
+    `'${message}'`,
+  );
   const directory = mkdtempSync(join(tmpdir(), 'kvorum-repairs-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   mkdirSync(join(directory, 'n1'));
