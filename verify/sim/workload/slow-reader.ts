@@ -4,7 +4,7 @@
  * log.
  */
 import type { Random } from '../../../base/random.ts';
-import { decodeRecord, ViewEndedError } from '../../../storage/index.ts';
+import { decodeRecord, isUnderRepair, ViewEndedError } from '../../../storage/index.ts';
 import type { ListedEntry } from '../../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { NodeProcess } from '../node/node-process.ts';
@@ -109,6 +109,8 @@ export class SlowReader {
       const slot = this.#deps.catalog.slotOf(database, appliedIndex);
       this.#check(host, appliedIndex, slot, found);
     } catch (error) {
+      // A scan fails at a damaged record until a peer sends a copy (S-14).
+      if (isUnderRepair(error)) return;
       if (!(error instanceof ViewEndedError) && !process.isClosing) throw error;
     } finally {
       view.close();
