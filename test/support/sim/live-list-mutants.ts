@@ -24,7 +24,7 @@ export const liveListMutants: readonly SimMutant[] = [
   {
     ...listed,
     rule: "A-9: a live list's page has the index at the end of its scan",
-    knownSeed: 6,
+    knownSeed: 46,
     indexes: true,
     file: 'service/watch/read-page',
     find: `{ appliedIndex, entries,`,
