@@ -3,13 +3,16 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { DamagedRecordError } from '../../../../storage/errors.ts';
 import { SlowReader } from '../../../../verify/sim/workload/slow-reader.ts';
 
-/** Returns the unhandled rejections of two scans that fail with `error`. Any such rejection fails a seed. */
-async function rejectionsOf(error) {
+/** Returns the unhandled rejections of two scans that fail with `failure`. Any such rejection fails a seed. */
+async function rejectionsOf(failure) {
   const rejections = [];
   const collect = (reason) => rejections.push(reason);
   process.on('unhandledRejection', collect);
   onTestFinished(() => process.off('unhandledRejection', collect));
-  const view = { scan: () => ({ next: () => Promise.reject(error) }), close: vi.fn() };
+  const view = {
+    scan: () => ({ next: () => Promise.reject(failure) }),
+    close: vi.fn<() => void>(),
+  };
   const stateMachine = { checkpoint: () => Promise.resolve(), openView: () => view };
   const cluster = { processOn: () => ({ stateMachine }) };
   const reader = new SlowReader(1, { cluster, catalog: { numbers: [0] } });
