@@ -9,8 +9,8 @@
  *   admin/   access control, membership changes, the cluster version, and the audit log
  *   backup/  continuous backup
  */
-export { CatalogAccess, defaultAccess, openGuard } from './admin/access.ts';
-export { bearerOf, deniedDatabase, requireBearer } from './admin/port-rules.ts';
+export { CatalogAccess, defaultAccess, openGuard } from './access/access.ts';
+export { bearerOf, deniedDatabase, requireBearer } from './access/port-rules.ts';
 export { unlessFailed } from './admin/admin-node.ts';
 export { AuditLog, endOfError, endOfFailure } from './admin/audit-log.ts';
 export type { ActionEnd, Actor } from './admin/audit-log.ts';
@@ -64,7 +64,7 @@ export { ClientData } from './kv/client-data.ts';
 export type { DataCommand, HandlerGateway } from './kv/client-data.ts';
 export { grantedChanges, grantedLists, grantedWatches } from './watch/granted-streams.ts';
 export type { GrantedChanges, GrantedLists, GrantedWatches } from './watch/granted-streams.ts';
-export type { KeyPrefixes } from './admin/key-prefixes.ts';
+export type { KeyPrefixes } from './access/key-prefixes.ts';
 export { ReadReporter, readReportMs } from './usage/read-reporter.ts';
 export type { ClusterCatalog } from './groups/cluster-catalog.ts';
 export { compareGroups, groupDefaults } from './groups/context.ts';

@@ -9,7 +9,7 @@ import type {
   StoredBlob,
   StoredEntry,
 } from '../../storage/index.ts';
-import type { KeyPrefixes } from '../admin/key-prefixes.ts';
+import type { KeyPrefixes } from '../access/key-prefixes.ts';
 import type { KeyReads, PlannedList } from '../ports/gateway.ts';
 
 export function denyUngranted(): never {

@@ -1,7 +1,7 @@
 /** Authorization against this node's copy of the replicated catalog, which may lag slightly (U-3). */
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Party } from '../../base/fair-share.ts';
-import type { KeyPrefixes } from '../admin/key-prefixes.ts';
+import type { KeyPrefixes } from '../access/key-prefixes.ts';
 
 /** The headers that determine a call's access. An empty value means that the header was repeated. */
 export type Credentials = {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../api/model/index.ts';
 import { signToken, type SignTokenOptions } from '../../client/token.ts';
-import { parseClaims } from '../../service/admin/token-claims.ts';
+import { parseClaims } from '../../service/access/token-claims.ts';
 import { makeKey } from '../support/signing.ts';
 
 const { privateKey } = makeKey('k1');

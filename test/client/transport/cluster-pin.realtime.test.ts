@@ -4,7 +4,7 @@ import { asClusterId } from '../../../base/brand.ts';
 import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import * as wire from '../../../protos/gen/admin.ts';
-import { openGuard } from '../../../service/admin/access.ts';
+import { openGuard } from '../../../service/access/access.ts';
 import { ClusterPin } from '../../../client/transport/cluster-pin.ts';
 import { NotLeaderError } from '../../../api/errors.ts';
 import { LoadClient } from '../../../net/grpc/load-client.ts';

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as wire from '../../../protos/gen/reflection.ts';
 import { defaultDatabaseId } from '../../../api/model/index.ts';
-import { CatalogAccess } from '../../../service/admin/access.ts';
+import { CatalogAccess } from '../../../service/access/access.ts';
 import { anonymousBounds } from '../../../net/socket/anonymous-limits.ts';
 import { admitKvConnect, makeDroppedBodyHandler } from '../../../rpc/kvconnect/admission.ts';
 import { ConnectionGate } from '../../../net/socket/connection-gate.ts';

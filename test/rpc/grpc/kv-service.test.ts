@@ -19,7 +19,7 @@ import {
   OutcomeUnknownError,
   OverloadedError,
 } from '../../../api/errors.ts';
-import { defaultAccess } from '../../../service/admin/access.ts';
+import { defaultAccess } from '../../../service/access/access.ts';
 import { KvService } from '../../../rpc/grpc/kv-service.ts';
 import { bytesOfMessage } from '../../../rpc/grpc/stream-writer.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
-import { defaultAccess } from '../../../service/admin/access.ts';
+import { defaultAccess } from '../../../service/access/access.ts';
 import { PermissionDeniedError } from '../../../api/errors.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 import { overBytes } from '../../support/rpc/over-bytes.ts';

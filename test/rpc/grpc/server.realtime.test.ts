@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AtomicRequest, GetRequest, GetResponse, ListRequest } from '../../../protos/gen/kv.ts';
 import { NoLeaderError, StoppingError } from '../../../api/errors.ts';
 import { frameFlag, frameType } from '../../../net/http2/frames.ts';
-import { CatalogAccess } from '../../../service/admin/access.ts';
+import { CatalogAccess } from '../../../service/access/access.ts';
 import { CatalogService } from '../../../rpc/grpc/admin/catalog-service.ts';
 import { callsInFlightMax } from '../../../api/limits.ts';
 import { KvorumServer, type GrpcServerKind } from '../../../rpc/grpc/server.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, test } from 'vitest';
 import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
-import { CatalogAccess } from '../../../service/admin/access.ts';
+import { CatalogAccess } from '../../../service/access/access.ts';
 import type { CallGuard } from '../../../service/ports/access.ts';
 import { KvorumServer } from '../../../rpc/grpc/server.ts';
 import { WatchHub } from '../../../service/watch/watch-hub.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { PermissionDeniedError } from '../../../api/index.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { KeyPrefixes } from '../../../service/admin/key-prefixes.ts';
+import { KeyPrefixes } from '../../../service/access/key-prefixes.ts';
 import { ClientData, defaultAccess } from '../../../service/index.ts';
 import type { DataCommand, Grant, KeyReads } from '../../../service/index.ts';
 import { FakeGateway } from '../../rpc/grpc/fake-gateway.ts';

@@ -1,7 +1,7 @@
 /** A cached list has the same bytes as one read from a view, in both protocols. */
 import { expect, test, vi } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { defaultAccess } from '../../../service/admin/access.ts';
+import { defaultAccess } from '../../../service/access/access.ts';
 import { encodeListRequest, type ListSelector } from '../../../client/core/codec/kv-codec.ts';
 import { KvService } from '../../../rpc/grpc/kv-service.ts';
 import { SnapshotReads } from '../../../rpc/kvconnect/snapshot-reads.ts';

@@ -3,7 +3,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { queueMethods } from '../../../api/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { invoke, routesOf, type Caller } from '../../../rpc/grpc/routes.ts';
-import { defaultAccess } from '../../../service/admin/access.ts';
+import { defaultAccess } from '../../../service/access/access.ts';
 import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
-import { defaultAccess } from '../../../service/admin/access.ts';
+import { defaultAccess } from '../../../service/access/access.ts';
 import { NoLeaderError, OutcomeUnknownError } from '../../../api/errors.ts';
 import { atomicBytesMax, valueBytesMax } from '../../../api/limits.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';

@@ -7,7 +7,7 @@ import { asMonotonicMs } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import { AtomicRequest } from '../../../protos/gen/kv.ts';
 import { decodeMembership } from '../../../raft/index.ts';
-import { defaultAccess } from '../../../service/admin/access.ts';
+import { defaultAccess } from '../../../service/access/access.ts';
 import { decodeAtomicResponse, encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
 import { Cluster } from '../../../verify/sim/cluster.ts';
 import { FaultSchedule } from '../../../verify/sim/faults/schedule.ts';

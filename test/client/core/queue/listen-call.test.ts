@@ -9,7 +9,7 @@ import type {
 import { asMonotonicMs } from '../../../../base/brand.ts';
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import { ListDeadLettersResponse, ListenResponse } from '../../../../protos/gen/queue.ts';
-import { defaultAccess } from '../../../../service/admin/access.ts';
+import { defaultAccess } from '../../../../service/access/access.ts';
 import { openChannel, QueueNode } from '../../../support/rpc/queue-node.ts';
 import { overBytes } from '../../../support/rpc/over-bytes.ts';
 

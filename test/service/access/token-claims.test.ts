@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
 import { keyToJson } from '../../../api/tagged-json/index.ts';
-import { parseClaims } from '../../../service/admin/token-claims.ts';
+import { parseClaims } from '../../../service/access/token-claims.ts';
 import { encodeToken } from '../../support/signing.ts';
 
 const good = { aud: 'shop', sub: 'ada', exp: 2e9 };

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { NoLeaderError, PermissionDeniedError, UnauthenticatedError } from '../../../api/index.ts';
 import { RecentCache } from '../../../base/recent-cache.ts';
 import { CallAudit } from '../../../rpc/index.ts';
-import { isSignedBy } from '../../../service/admin/signature.ts';
+import { isSignedBy } from '../../../service/access/signature.ts';
 import { CatalogAccess } from '../../../service/index.ts';
 import { FakeGateway } from '../../rpc/grpc/fake-gateway.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

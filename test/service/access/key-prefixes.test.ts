@@ -7,8 +7,8 @@ import {
   resolveSelector,
   type KeyPart,
 } from '../../../api/model/index.ts';
-import { KeyPrefixes } from '../../../service/admin/key-prefixes.ts';
-import { SealedIds } from '../../../service/admin/sealed-ids.ts';
+import { KeyPrefixes } from '../../../service/access/key-prefixes.ts';
+import { SealedIds } from '../../../service/access/sealed-ids.ts';
 
 /** Few parts, many of which begin like another. */
 const parts: readonly KeyPart[] = [

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { assert, expect, test, vi } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
 import { asWallMs } from '../../../base/brand.ts';
-import { isSignedBy } from '../../../service/admin/signature.ts';
-import { SignedTokens } from '../../../service/admin/signed-tokens.ts';
+import { isSignedBy } from '../../../service/access/signature.ts';
+import { SignedTokens } from '../../../service/access/signed-tokens.ts';
 import { CatalogFixture } from '../../support/rpc/catalog-fixture.ts';
 import { alter, encodeToken, makeKey, signClaims } from '../../support/signing.ts';
 
