@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
-import { omittedSuites, suites } from './test/support/rotation.ts';
 
 /** Starts the files that have a `// Runs early:` comment first. */
 class EarlyFirst extends BaseSequencer {
@@ -25,8 +24,6 @@ const processes = [
 const otherTiers = suffixed('{slow,alone,long}');
 const smoke = 'test/cluster/smoke.test.ts';
 const image = 'test/image/*.test.ts';
-const omitted = omittedSuites();
-if (omitted.length > 0) process.stdout.write(`Unchanged, and not in turn: ${omitted.join(', ')}\n`);
 
 /** Most code of a test runs too briefly to repay the optimizing compiler of Node.js 20, and most objects die young. */
 const execArgv = [
@@ -86,7 +83,7 @@ const projects = [
     ...withProcesses,
     name: 'processes',
     include: processes,
-    exclude: [smoke, otherTiers, ...omitted.flatMap((name) => suites[name].tests)],
+    exclude: [smoke, otherTiers],
   },
   { ...oneAtATime, name: 'alone', include: [suffixed('alone')] },
   { ...oneAtATime, name: 'long', include: [suffixed('long')] },

@@ -12,7 +12,6 @@ import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
 import { certificateFile, tlsFiles } from '../../support/cluster/kv-cluster.ts';
 import { loadReleasedBuild } from '../../support/cluster/released-build.ts';
-import { isDue } from '../../support/rotation.ts';
 import { Authority } from '../../support/tls/authority.ts';
 
 const stepMs = 60_000;
@@ -22,7 +21,7 @@ const [oldSecret, newSecret] = ['old'.padEnd(43, 'x'), 'new'.padEnd(43, 'x')];
 
 let releasedProgram: string;
 beforeAll(async () => {
-  if (isDue('releases')) releasedProgram = (await loadReleasedBuild('0.1.0')).program;
+  releasedProgram = (await loadReleasedBuild('0.1.0')).program;
 }, 600_000);
 
 type Settings = Readonly<Record<string, string | boolean>>;
@@ -175,36 +174,32 @@ async function withoutDowntime(
   expect(outcomes.filter((kind) => !['committed', 'read', 'conflict'].includes(kind))).toEqual([]);
 }
 
-test.runIf(isDue('releases'))(
-  'a cluster of the released build migrates to a secret, then admits only nodes that have it',
-  async (context) => {
-    const site = await Site.prepare(context);
-    const { cluster } = site;
-    site.configure({});
-    for (const node of cluster.nodes) node.start([], { program: releasedProgram });
-    await cluster.waitForLeader(stepMs);
-    const load = site.startLoad();
-    const secret = (node: TestNode) => site.write(node, { 'cluster-secret-file': oldSecret });
-    await site.restartAll(load, (node) => ({ ...secret(node), 'peer-allow-clear-text': true }));
-    await site.restartAll(load, secret);
-    expect(await load.check()).toBeUndefined();
+test('a cluster of the released build migrates to a secret, then admits only nodes that have it', async (context) => {
+  const site = await Site.prepare(context);
+  const { cluster } = site;
+  site.configure({});
+  for (const node of cluster.nodes) node.start([], { program: releasedProgram });
+  await cluster.waitForLeader(stepMs);
+  const load = site.startLoad();
+  const secret = (node: TestNode) => site.write(node, { 'cluster-secret-file': oldSecret });
+  await site.restartAll(load, (node) => ({ ...secret(node), 'peer-allow-clear-text': true }));
+  await site.restartAll(load, secret);
+  expect(await load.check()).toBeUndefined();
 
-    expect(
-      await site.refusal(
-        await site.join('without', {}),
-        'accepts only authenticated peers',
-        'speaks clear text',
-      ),
-    ).not.toContain('wal');
-    const late = await site.join('late', { 'cluster-secret-file': newSecret });
-    await logged(late, 'does not accept the cluster secret');
-    await logged(await cluster.waitForLeader(), 'a cluster secret that this node does not have');
-    site.write(late, { 'cluster-secret-file': oldSecret });
-    await cluster.waitForCatchUp(late);
-    await logged(late, 'snapshot');
-  },
-  400_000,
-);
+  expect(
+    await site.refusal(
+      await site.join('without', {}),
+      'accepts only authenticated peers',
+      'speaks clear text',
+    ),
+  ).not.toContain('wal');
+  const late = await site.join('late', { 'cluster-secret-file': newSecret });
+  await logged(late, 'does not accept the cluster secret');
+  await logged(await cluster.waitForLeader(), 'a cluster secret that this node does not have');
+  site.write(late, { 'cluster-secret-file': oldSecret });
+  await cluster.waitForCatchUp(late);
+  await logged(late, 'snapshot');
+}, 400_000);
 
 test.concurrent('a secret is replaced under load, and the old one admits no node', async (context) => {
   const site = await Site.prepare(context);

@@ -6,12 +6,12 @@ import { dirname, join } from 'node:path';
 import type * as Client from '../../../client/index.ts';
 import type * as Rpc from '../../../client/core/index.ts';
 import { buildRoot } from '../../../tools/launcher/index.ts';
-import { isDue } from '../rotation.ts';
 
 const commits = {
   '0.1.0': '5da8aa4d3054f60a33368d96c61687311c1b774b',
   '0.2.0': '2da3e29e525ad0b8103a3ec3fa243e99cbc490e3',
   '0.3.0': 'cff0040e891fca9a9bac6106107d5f52157f92c6',
+  '0.4.0': '7a9aa394fbb3e4c01df2f0c77eb3f6a900aea02b',
 };
 const root = join(buildRoot, '..');
 const cache = join(homedir(), '.cache', 'kvorum-tests');
@@ -36,10 +36,10 @@ export async function loadReleasedBuild(version: keyof typeof commits): Promise<
   };
 }
 
-/** The clients of all releases by version, or none in a run of CI that leaves the releases out. */
+/** The clients of all releases by version. */
 export async function loadReleasedClients(): Promise<ReadonlyMap<string, typeof Client>> {
   const clients = new Map<string, typeof Client>();
-  for (const version of isDue('releases') ? Object.keys(commits) : [])
+  for (const version of Object.keys(commits))
     clients.set(version, (await loadReleasedBuild(version as keyof typeof commits)).client);
   return clients;
 }
@@ -78,25 +78,17 @@ function buildCommit(commit: string, folder: string): void {
     '--ignore-scripts',
     '--no-audit',
   ]);
-  // The steps of its build that the tests need. Its types were checked when it was released.
+  // The steps of its build that the tests need, as far as the release has them. Its types were checked when it was released.
   const runScripts = (...names: string[]): void => {
-    for (const path of names.map((name) => `scripts/${name}.mjs`))
-      run(folder, process.execPath, [path]);
+    for (const path of names.map((name) => join(folder, `scripts/${name}.mjs`)))
+      if (existsSync(path)) run(folder, process.execPath, [path]);
   };
   // From 0.3.0 on, generated code is not committed, and the command is a bundle.
   const isBundled = !existsSync(join(folder, 'scripts/copy-protos.mjs'));
   if (isBundled) runScripts('gen-protos', 'gen-consumer-thread');
-  run(folder, 'npx', [
-    '--no',
-    '--',
-    'tsc',
-    '-p',
-    'tsconfig.build.json',
-    '--noCheck',
-    '--declaration',
-    String(isBundled),
-  ]);
-  if (isBundled) runScripts('bundle', 'build-web', 'build-package');
+  const flags = ['-p', 'tsconfig.build.json', '--noCheck', '--declaration', String(isBundled)];
+  run(folder, 'npx', ['--no', '--', 'tsc', ...flags]);
+  if (isBundled) runScripts('bundle', 'build-web', 'build-commonjs', 'build-package');
   else runScripts('copy-protos');
 }
 
