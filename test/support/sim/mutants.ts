@@ -612,7 +612,7 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-4: a lost consumer keeps its claims',
     file: 'service/queue/dispatcher',
-    find: `this.#forfeit([...consumer.claims]);`,
+    find: `this.#claims.forfeit([...consumer.claims]);`,
     replace: ``,
     seedsMax: 40,
     knownSeed: 1,
@@ -620,7 +620,7 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-4: a consumer keeps its claims when its node is lost',
     file: 'service/queue/dispatcher',
-    find: `this.#forfeit(expiredOf(orphan.claims, now));`,
+    find: `this.#claims.forfeit(expiredOf(orphan.claims, now));`,
     replace: ``,
     seedsMax: 120,
     workloads: ['queue users'],

@@ -1,0 +1,230 @@
+/** Assigns the due messages of each queue to its waiting consumers, in short turns, once no grace period forbids that. */
+import { claimsMax } from '../../api/index.ts';
+import { asTerm } from '../../base/brand.ts';
+import { Turns } from '../../base/turns.ts';
+import type { QueueChange } from '../../storage/index.ts';
+import { commitIndexOf, encodeDelivery, queueNameOf } from '../../storage/index.ts';
+import type { Claims } from './claims.ts';
+import type {
+  Claim,
+  Consumer,
+  DispatchedQueue,
+  DispatcherDeps,
+  Leadership,
+} from './dispatch-state.ts';
+import { QueueFeed } from './feed.ts';
+
+/** The grace period for consumers to report their deliveries to a new leader. */
+const newLeaderGraceMs = 200;
+/** The same after a move. It is longer, because the clients themselves subscribe again. */
+const moveGraceMs = 600;
+/** Work units, which include what follows the turn: a queue may be read, and a consumer is woken and sends a response. */
+const work = { perTurn: 1024, queue: 32, consumer: 32, message: 2 };
+
+export class Assignment {
+  readonly #deps: DispatcherDeps;
+  readonly #leadership: Readonly<Leadership>;
+  readonly #claims: Claims;
+  readonly #queues = new Map<string, DispatchedQueue>();
+  readonly #due = new Turns<DispatchedQueue>();
+  #isTurnDue = false;
+  /** Queues that wait for a grace period, or for claims to end. Each tick tries them again. */
+  readonly #paused = new Set<DispatchedQueue>();
+  #opensAt = 0;
+  /** An entry of the latest applied term, at or before its first message. */
+  #termStart = { term: asTerm(0), index: Infinity };
+  /** When the grace period ends, for each slot that was frozen until just now. */
+  readonly #thawing = new Map<number, number>();
+
+  constructor(deps: DispatcherDeps, leadership: Leadership, claims: Claims) {
+    this.#deps = deps;
+    this.#leadership = leadership;
+    this.#claims = claims;
+  }
+
+  get queues(): ReadonlyMap<string, DispatchedQueue> {
+    return this.#queues;
+  }
+
+  /** Starts a new leader's grace period. */
+  begin(): void {
+    const { clock, isEmbedded = false } = this.#deps;
+    this.#opensAt = clock.monotonic() + (isEmbedded ? 0 : newLeaderGraceMs);
+  }
+
+  /** Call before the term changes. */
+  clear(): void {
+    // If this node dispatches again in this term, it has forgotten what it delivered.
+    if (this.#leadership.term === this.#termStart.term) this.#termStart.index = Infinity;
+    for (const { feed } of this.#queues.values()) feed.close();
+    this.#queues.clear();
+    this.#due.clear();
+    this.#thawing.clear();
+    this.#paused.clear();
+  }
+
+  onTick(): void {
+    for (const [slot, until] of this.#thawing)
+      if (until <= this.#deps.clock.monotonic()) this.#thawing.delete(slot);
+    for (const queue of this.#paused) this.#serveSoon(queue);
+    this.#paused.clear();
+  }
+
+  /** Runs inside apply, so it only records the changes and dispatches later. */
+  onChanged(changes: readonly QueueChange[]): void {
+    const { appliedTerm: term, appliedIndex: index } = this.#deps.state;
+    if (term !== this.#termStart.term) this.#termStart = { term, index };
+    if (this.#queues.size + this.#claims.byKey.size === 0) return;
+    for (const change of changes) {
+      const claim = this.#claims.byKey.get(change.key);
+      if (claim !== undefined && claim.attempts !== change.attempts) this.#claims.release(claim);
+      const queue = this.#queues.get(queueNameOf(change.key));
+      if (queue === undefined) continue;
+      queue.feed.onChanged(change);
+      this.#serveSoon(queue);
+    }
+  }
+
+  /** While the slot was frozen, its messages changed without a report, and rejections had no effect. */
+  thaw(slot: number): void {
+    const { clock, state } = this.#deps;
+    this.#thawing.set(slot, clock.monotonic() + moveGraceMs);
+    for (const claim of this.#claims.byKey.values()) {
+      if (claim.database !== slot) continue;
+      if (claim.consumer === undefined || !state.holds(claim)) this.#claims.release(claim);
+    }
+    for (const queue of this.#queues.values()) {
+      if (queue.database !== slot) continue;
+      queue.feed = queue.feed.reopen();
+      this.#serveSoon(queue);
+    }
+  }
+
+  queueOf(database: number, topic: string): DispatchedQueue {
+    const { clock, state, onFailure } = this.#deps;
+    const name = queueNameOf({ database, topic });
+    const known = this.#queues.get(name);
+    if (known !== undefined) return known;
+    const feed = new QueueFeed(
+      { database, topic },
+      {
+        clock,
+        now: () => Math.max(clock.wall(), state.now),
+        openView: state.openView,
+        isClaimed: (key) => this.#claims.byKey.has(key),
+        onReady: () => this.#serveSoon(queue),
+        onFailure,
+      },
+    );
+    const queue: DispatchedQueue = {
+      database,
+      name,
+      feed,
+      consumers: new Set(),
+      waiting: new Set(),
+      orphanCount: 0,
+    };
+    this.#queues.set(name, queue);
+    return queue;
+  }
+
+  grant(consumer: Consumer, count: number): void {
+    if (count === 0) {
+      consumer.credit = 0;
+      consumer.queue.waiting.delete(consumer);
+      return;
+    }
+    consumer.credit = Math.min(consumer.credit + count, claimsMax);
+    consumer.queue.waiting.add(consumer);
+    this.#serveSoon(consumer.queue);
+  }
+
+  leave(consumer: Consumer): void {
+    const { queue } = consumer;
+    queue.consumers.delete(consumer);
+    queue.waiting.delete(consumer);
+    this.closeIfUnused(queue);
+  }
+
+  closeIfUnused(queue: DispatchedQueue): void {
+    if (queue.consumers.size + queue.orphanCount > 0) return;
+    queue.feed.close();
+    this.#queues.delete(queue.name);
+    this.#due.delete(queue.database, queue);
+    this.#paused.delete(queue);
+  }
+
+  /** Makes these messages available to other consumers. */
+  free(claims: readonly Claim[]): void {
+    for (const claim of claims) {
+      this.#claims.release(claim);
+      const queue = this.#queues.get(queueNameOf(claim.key));
+      if (queue === undefined) continue;
+      queue.feed.onChanged({ key: claim.key, attempts: claim.attempts });
+      this.#serveSoon(queue);
+    }
+  }
+
+  isOfThisTerm(key: string, slot: number): boolean {
+    const { term, index } = this.#termStart;
+    const { slots } = this.#deps.catalog();
+    const enqueuedAt = commitIndexOf(key) - slots.offsetOf(slots.ownerOf(slot));
+    return (
+      term === this.#leadership.term &&
+      enqueuedAt >= index &&
+      enqueuedAt <= this.#deps.state.appliedIndex
+    );
+  }
+
+  #serveSoon(queue: DispatchedQueue): void {
+    this.#due.add(queue.database, queue);
+    this.#scheduleTurn();
+  }
+
+  #scheduleTurn(): void {
+    if (this.#isTurnDue) return;
+    this.#isTurnDue = true;
+    this.#deps.clock.soon(() => {
+      this.#isTurnDue = false;
+      this.#due.run(work.perTurn, (queue, workLeft) => this.#serve(queue, workLeft));
+      if (!this.#due.isEmpty) this.#scheduleTurn();
+    });
+  }
+
+  /** Assigns messages round-robin until the messages, the credit or the turn run out. Returns the work done. */
+  #serve(queue: DispatchedQueue, workLeft: number): number {
+    const { database, waiting, feed } = queue;
+    if (this.#leadership.frozen.has(database)) return work.queue;
+    const isOpen = this.#deps.clock.monotonic() >= this.#opensAt;
+    const isAllowed = (key: string): boolean => {
+      const isUnheld = !this.#thawing.has(database) && (isOpen || this.isOfThisTerm(key, database));
+      if (isUnheld && this.#claims.hasRoom(database)) return true;
+      this.#paused.add(queue);
+      return false;
+    };
+    const assigned = new Map<Consumer, Uint8Array[]>();
+    let done = work.queue;
+    for (const consumer of waiting) {
+      if (done >= workLeft && assigned.size > 0) {
+        this.#serveSoon(queue);
+        break;
+      }
+      const message = feed.take(isAllowed);
+      if (message === undefined) break;
+      this.#claims.add(consumer, message, false);
+      const deliveries = assigned.get(consumer) ?? [];
+      done += deliveries.length === 0 ? work.consumer : work.message;
+      deliveries.push(encodeDelivery(message));
+      assigned.set(consumer, deliveries);
+      consumer.credit -= 1;
+      // Moves it to the end of the set, where this loop visits it again.
+      waiting.delete(consumer);
+      if (consumer.credit > 0) waiting.add(consumer);
+    }
+    const { appliedIndex } = this.#deps.state;
+    for (const [{ id, handlers }, deliveries] of assigned) {
+      handlers.onEvent({ kind: 'handOut', consumer: id, deliveries, appliedIndex });
+    }
+    return done;
+  }
+}

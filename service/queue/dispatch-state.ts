@@ -1,0 +1,78 @@
+/** What the parts of the dispatcher share. */
+import type { LogIndex, Term } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { CatalogReads, Delivery, ReadView } from '../../storage/index.ts';
+import type { DispatchHandlers } from '../ports/dispatch.ts';
+import type { QueueFeed } from './feed.ts';
+import type { SizeOfRejection } from './rejection-batch.ts';
+
+export type Claim = Delivery & {
+  readonly database: number;
+  /** Undefined while the message's rejection is pending. */
+  consumer: Consumer | undefined;
+  /** The expiry, in `Claims.leaseTime`. */
+  until: number;
+  /** The expiry in wall time, for `onTimeJump`. */
+  untilWallMs: number;
+  /** What the dead letter says if the claim is forfeited. */
+  error: string;
+  /** The message has reached the client, so only the lease or the consumer ends the claim. */
+  isConfirmed: boolean;
+  /** Other consumers that report this delivery. A client may leave a silent node before the leader does. */
+  successors: readonly Consumer[] | undefined;
+  /** A successor has given the message back since the last renewal. */
+  isGivenBack: boolean;
+};
+
+export type Consumer = {
+  readonly id: number;
+  readonly queue: DispatchedQueue;
+  readonly claimMs: number;
+  readonly handlers: DispatchHandlers;
+  /** Ordered by expiry. */
+  claims: Set<Claim>;
+  /** How many more messages it accepts. */
+  credit: number;
+};
+
+export type DispatchedQueue = {
+  readonly database: number;
+  readonly name: string;
+  feed: QueueFeed;
+  readonly consumers: Set<Consumer>;
+  /** The consumers with credit, longest-waiting first. */
+  readonly waiting: Set<Consumer>;
+  /** Orphans keep the feed open, so that each poll need not scan past all messages in flight. */
+  orphanCount: number;
+};
+
+/** Only the dispatcher changes these fields. */
+export type Leadership = {
+  /** The term in which this node dispatches; 0 while it does not. */
+  term: Term;
+  /** The slots that a move has frozen. */
+  frozen: ReadonlySet<number>;
+};
+
+export type DispatcherDeps = {
+  readonly clock: Clock;
+  readonly state: {
+    readonly appliedIndex: LogIndex;
+    readonly appliedTerm: Term;
+    readonly clusterVersion: number;
+    /** Log time. */
+    readonly now: number;
+    readonly openView: () => ReadView;
+    readonly holds: (delivery: Delivery) => boolean;
+    readonly sizeOfRejection: SizeOfRejection;
+  };
+  readonly catalog: () => Pick<CatalogReads, 'directory' | 'slots'>;
+  /** No consumer outlives this node, so a new leader has none to wait for. */
+  readonly isEmbedded?: boolean | undefined;
+  /** Returns the current term if this node is the leader. */
+  readonly leaderTerm: () => Term | undefined;
+  /** Proposes a command that is valid only in `term`. Calls `settle` once, with whether it was applied. */
+  readonly propose: (term: Term, command: Uint8Array, settle: (isApplied: boolean) => void) => void;
+  /** Reports a damaged state, after which the node must stop. */
+  readonly onFailure: (error: unknown) => void;
+};
