@@ -26,6 +26,9 @@ export type Expiry = { readonly kind: 'at' | 'in'; readonly ms: number };
 /** Requires `key` to have this versionstamp (10 bytes), or to be absent if it is undefined. */
 export type Check = { readonly key: Uint8Array; readonly versionstamp: Uint8Array | undefined };
 
+/** Inclusive. Each is a V8 number or bigint, or empty for no bound. */
+export type Bounds = { readonly min: Uint8Array; readonly max: Uint8Array };
+
 export type Mutation =
   | {
       readonly kind: 'set' | 'setVersionstampedKey';
@@ -35,15 +38,12 @@ export type Mutation =
       readonly expiry?: Expiry;
     }
   | { readonly kind: 'delete'; readonly key: Uint8Array }
-  | {
+  | (Bounds & {
       readonly kind: 'sum';
       readonly key: Uint8Array;
       readonly value: Value;
-      /** V8 number or bigint; empty: no bound. */
-      readonly min: Uint8Array;
-      readonly max: Uint8Array;
       readonly clamp: boolean;
-    }
+    })
   | { readonly kind: 'min' | 'max'; readonly key: Uint8Array; readonly value: Value }
   /** Adds to a counter. Only a new key gets `expiry`; any other keeps its own. */
   | {
@@ -52,6 +52,13 @@ export type Mutation =
       readonly value: Value;
       readonly expiry?: Expiry;
     }
+  /** A result outside the bounds causes a conflict. */
+  | (Bounds & {
+      readonly kind: 'boundedIncrement';
+      readonly key: Uint8Array;
+      readonly value: Value;
+      readonly expiry?: Expiry;
+    })
   /** Deletes the keys from `key` up to but excluding `end`. */
   | { readonly kind: 'deleteRange'; readonly key: Uint8Array; readonly end: Uint8Array }
   /** Keeps the value, and clears the expiry if none is given. An absent entry causes a conflict. */
@@ -72,6 +79,7 @@ const valued = {
   min: MutationKind.MUTATION_KIND_MIN,
   max: MutationKind.MUTATION_KIND_MAX,
   increment: MutationKind.MUTATION_KIND_INCREMENT,
+  boundedIncrement: MutationKind.MUTATION_KIND_BOUNDED_INCREMENT,
 };
 const valueless = {
   deleteRange: MutationKind.MUTATION_KIND_DELETE_RANGE,
@@ -109,10 +117,12 @@ export function encodeMutation(mutation: Mutation): IMutation {
   }
   const { bytes: data, encoding } = mutation.value;
   const value = { data, encoding: encodingNumber(encoding) };
-  if ('expiry' in mutation) return addExpiry({ key, kind, value }, mutation.expiry);
-  if (mutation.kind !== 'sum') return { key, kind, value };
-  const { min: sumMin, max: sumMax, clamp: sumClamp } = mutation;
-  return { key, kind, value, sumMin, sumMax, sumClamp };
+  const wire: IMutation =
+    'min' in mutation
+      ? { key, kind, value, sumMin: mutation.min, sumMax: mutation.max }
+      : { key, kind, value };
+  if (mutation.kind === 'sum') wire.sumClamp = mutation.clamp;
+  return 'expiry' in mutation ? addExpiry(wire, mutation.expiry) : wire;
 }
 
 function addExpiry(wire: IMutation, expiry: Expiry | undefined): IMutation {
@@ -190,6 +200,27 @@ export type AtomicResult =
       readonly failedAcknowledgements?: readonly number[];
       /** Positions of `setExpiry` mutations whose entry is absent; absent if there are none. */
       readonly missingEntries?: readonly number[];
+      /** Positions of increments whose result would be out of bounds; absent if there are none. */
+      readonly outOfBounds?: readonly number[];
     }
   /** A deterministic rejection, with Deno KV's exact message if it has one. Nothing was changed. */
   | ({ readonly kind: 'rejected' } & Refusal);
+
+export type Conflict = Extract<AtomicResult, { readonly kind: 'conflict' }>;
+
+/** Omits the optional lists that are empty. */
+export function conflictOf(lists: Omit<Conflict, 'kind'>): Conflict {
+  const {
+    failedChecks,
+    failedAcknowledgements = [],
+    missingEntries = [],
+    outOfBounds = [],
+  } = lists;
+  return {
+    kind: 'conflict',
+    failedChecks,
+    ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
+    ...(missingEntries.length > 0 && { missingEntries }),
+    ...(outOfBounds.length > 0 && { outOfBounds }),
+  };
+}

@@ -1,10 +1,10 @@
-/** The cluster versions that this build supports. Versions 1 to 4 came with releases 0.1.0 to 0.4.0. */
+/** The cluster versions that this build supports. Versions 1 to 5 came with releases 0.1.0 to 0.5.0. */
 
 /** The version of a new cluster, and of one whose state has no version record. */
 export const firstClusterVersion = 1;
 
 /** The highest version that this build supports. */
-export const latestClusterVersion = 4;
+export const latestClusterVersion = 5;
 
 /** The first cluster version of each feature (N-6). A released number never changes. */
 export const featureVersions = {
@@ -69,4 +69,6 @@ export const featureVersions = {
   signingKeys: 4,
   /** Each database has a share of the stored tokens, and a revoked token takes none of it. */
   tokenShares: 4,
+
+  boundedIncrement: 5,
 } as const;

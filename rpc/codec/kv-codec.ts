@@ -194,8 +194,7 @@ export function encodeAtomicResponse(
   areSeparate = false,
 ): Uint8Array {
   if (result.kind === 'conflict') {
-    const { failedChecks, failedAcknowledgements: failedAcknowledge, missingEntries } = result;
-    const conflict = { failedChecks, failedAcknowledge, missingEntries };
+    const conflict = { failedAcknowledge: result.failedAcknowledgements, ...result };
     return AtomicResponse.encode({ conflict }).finish();
   }
   const { versionstamp, refusals, duplicates } = result;
@@ -268,7 +267,7 @@ function requireTotalSize(
       total += mutation.end.length;
       rangeCount += 1;
     }
-    if (mutation.kind === 'sum') total += mutation.min.length + mutation.max.length;
+    if ('min' in mutation) total += mutation.min.length + mutation.max.length;
   }
   requireAtMost(rangeCount, limits.rangeDeletesMax, 'range deletions included in atomic write');
   for (const { payload, keysIfUndelivered, backoffMs } of enqueues) {

@@ -23,7 +23,11 @@ import * as limits from './limits.ts';
 
 // Enum numbers that are missing from this table are rejected.
 const kindByType: Readonly<
-  Record<number, 'delete' | Exclude<Extract<Mutation, { value: unknown }>['kind'], 'increment'>>
+  Record<
+    number,
+    | 'delete'
+    | Exclude<Extract<Mutation, { value: unknown }>['kind'], 'increment' | 'boundedIncrement'>
+  >
 > = {
   1: 'set',
   2: 'delete',

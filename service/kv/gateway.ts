@@ -45,7 +45,7 @@ import { PendingWrites } from './pending-writes.ts';
 import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
 import { Resolver } from './resolver.ts';
-import { awaitClusterVersion } from './version-gate.ts';
+import { awaitClusterVersion, versionWaitMs } from './version-gate.ts';
 import { databaseOf, deletedRangesOf } from './write-costs.ts';
 
 /** The part of the Raft node that the gateway uses. */
@@ -96,6 +96,7 @@ export class RequestGateway implements Gateway {
   readonly #inFlight = new FairShare(writesInFlightMax);
   readonly #deps: GatewayDeps;
   #node: GatewayNode | undefined;
+  #attachedAt = 0;
   readonly #appliedWaiters: AppliedWaiters;
   readonly #leaderWaiters: LeaderWaiters;
   readonly #writes: PendingWrites;
@@ -159,6 +160,7 @@ export class RequestGateway implements Gateway {
   /** Call once, before the first request. Separate from the constructor because the node needs the gateway too. */
   attach(node: GatewayNode): void {
     this.#node = node;
+    this.#attachedAt = this.#deps.clock.monotonic();
     this.#writes.begin(this.state.appliedIndex);
   }
 
@@ -172,7 +174,10 @@ export class RequestGateway implements Gateway {
       return this.#sets
         .of(this.#deps.isolatesDatabases === true ? database : 0, times.user)
         .write(command, times);
-    return awaitClusterVersion(needed, times, { gateway: this, clock: this.#deps.clock }).then(() =>
+    const { clock } = this.#deps;
+    const uptimeMs = clock.monotonic() - this.#attachedAt;
+    const waitMs = versionWaitMs(needed, this.state.clusterVersion, uptimeMs);
+    return awaitClusterVersion(needed, times, { gateway: this, clock }, waitMs).then(() =>
       this.write(command, times),
     );
   }

@@ -12,7 +12,12 @@ import { CommitDraft } from './commit-draft.ts';
 import type { Effects, FindRecord } from './effects.ts';
 import { noWrites } from './effects.ts';
 import type { AtomicCommand } from './model/command.ts';
-import { formatVersionstamp, type AtomicResult, type Refusal } from '../../api/model/index.ts';
+import {
+  conflictOf,
+  formatVersionstamp,
+  type AtomicResult,
+  type Refusal,
+} from '../../api/model/index.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import { recordVersionstamp } from './model/record.ts';
@@ -87,9 +92,9 @@ export function executeAtomic(
     if (message !== undefined) return rejected(message);
     position += 1;
   }
-  const { values, counters, missingEntries } = tally;
-  if (missingEntries.length > 0)
-    return { result: { kind: 'conflict', failedChecks, missingEntries }, writes: noWrites };
+  const { values, counters } = tally;
+  if (tally.missingEntries.length > 0 || tally.outOfBounds)
+    return { result: conflictOf({ failedChecks, ...tally }), writes: noWrites };
   const message = queues?.execute(command);
   if (message !== undefined) return rejected(message);
   const reported = command.returnsValues === true ? { values } : {};

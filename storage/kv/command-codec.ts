@@ -19,7 +19,12 @@ import type {
   CommandResult,
   SessionRefusal,
 } from './model/command.ts';
-import { encodingNumber, encodingOf, versionstampBytes } from '../../api/model/index.ts';
+import {
+  conflictOf,
+  encodingNumber,
+  encodingOf,
+  versionstampBytes,
+} from '../../api/model/index.ts';
 import type { Counter, SessionRequest, Value } from '../../api/model/index.ts';
 import { asBuffer } from './model/keyspace.ts';
 import { decodeEnqueue, encodeEnqueue } from './queue/queue-codec.ts';
@@ -173,7 +178,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   const result = decoding(() => wire.Result.decode(asBuffer(bytes)));
   const { committed, conflict, rejected } = result;
   if (committed) return decodeCommitted(committed);
-  if (conflict) return decodeConflict(conflict);
+  if (conflict) return conflictOf(conflict);
   if (rejected) return { kind: 'rejected', ...decodeRefusal(rejected) };
   const { sessionOpened, sessionClosed, sessionRefused, sessionsSwept } = result;
   if (sessionOpened) return { kind: 'sessionOpened', session: decodeCount(sessionOpened.session) };
@@ -223,16 +228,6 @@ function decodeCounter(counter: wire.Counter): Counter {
   const value = counter.value && decodeCombined(counter.value);
   if (value === undefined) throw unknown('a counter without a value');
   return { value, expireAtMs: decodeCount(counter.expireAtMs) };
-}
-
-function decodeConflict(conflict: wire.Conflict): CommandResult {
-  const { failedChecks, failedAcknowledgements, missingEntries } = conflict;
-  return {
-    kind: 'conflict',
-    failedChecks,
-    ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
-    ...(missingEntries.length > 0 && { missingEntries }),
-  };
 }
 
 function encodeCombined(value: Value | undefined): wire.ICombinedValue {

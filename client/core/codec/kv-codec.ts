@@ -1,6 +1,6 @@
 /** Encodes KV requests and decodes their responses. */
 import { wireTopicOf } from '../../../api/ordering-key.ts';
-import { encodeMutation, encodingOf, refusalCodes } from '../../../api/model/index.ts';
+import { conflictOf, encodeMutation, encodingOf, refusalCodes } from '../../../api/model/index.ts';
 import type {
   AtomicResult,
   Mutation,
@@ -239,15 +239,8 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
         committed.refusals.length > 0 && { refusals: committed.refusals.map(decodeRefusal) }),
     };
   }
-  if (conflict) {
-    const { failedChecks, failedAcknowledge: failedAcknowledgements, missingEntries } = conflict;
-    return {
-      kind: 'conflict',
-      failedChecks,
-      ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
-      ...(missingEntries.length > 0 && { missingEntries }),
-    };
-  }
+  if (conflict)
+    return conflictOf({ failedAcknowledgements: conflict.failedAcknowledge, ...conflict });
   throw new Error('the write response has no outcome');
 }
 

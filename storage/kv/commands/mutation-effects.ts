@@ -14,6 +14,7 @@ export type Tally = {
   readonly values: (Value | undefined)[];
   counters?: Counter[];
   readonly missingEntries: number[];
+  outOfBounds?: number[];
 };
 
 export type Commit = {

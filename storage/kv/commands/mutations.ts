@@ -73,7 +73,7 @@ const withChunks = (_: Mutation, key: KeyText): KeyText[] => [
 /** Appends a string key part: tag, hex digits, terminator. */
 const stamped = (key: KeyText, versionstamp: string): KeyText => `${key}\u0002${versionstamp}\0`;
 
-function setting<Kind extends 'set' | 'setVersionstampedKey' | 'increment'>(
+function setting<Kind extends 'set' | 'setVersionstampedKey' | 'increment' | 'boundedIncrement'>(
   kind: Kind,
   digestTag: number,
   plain: WireKind,
@@ -115,6 +115,40 @@ function bounding(kind: 'min' | 'max', digestTag: number, wireKind: WireKind): O
     decoders: { [wireKind]: (key, wire) => ({ kind, key, value: decodeValue(wire) }) },
     touches: itsKey,
     apply: executeCombining,
+  };
+}
+
+function boundedIncrement(): Of<'boundedIncrement'> {
+  const base = setting(
+    'boundedIncrement',
+    202,
+    kinds.MUTATION_KIND_BOUNDED_INCREMENT,
+    kinds.MUTATION_KIND_BOUNDED_INCREMENT_EXPIRING,
+  );
+  return {
+    ...base,
+    since: featureVersions.boundedIncrement,
+    digest(mutation, digest) {
+      digest.addBytes(mutation.min);
+      digest.addBytes(mutation.max);
+      base.digest(mutation, digest);
+    },
+    encode: (mutation) => ({
+      sumMin: mutation.min,
+      sumMax: mutation.max,
+      ...base.encode(mutation),
+    }),
+    decoders: Object.fromEntries(
+      Object.entries(base.decoders).map(([kind, decode]) => [
+        kind,
+        (key: Uint8Array, wire: Wire) => ({
+          min: wire.sumMin,
+          max: wire.sumMax,
+          ...decode(key, wire),
+        }),
+      ]),
+    ),
+    apply: executeIncrement,
   };
 }
 
@@ -183,6 +217,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     since: featureVersions.increment,
     apply: executeIncrement,
   },
+  boundedIncrement: boundedIncrement(),
   deleteRange: {
     since: featureVersions.deleteRange,
     storesMore: false,

@@ -104,6 +104,7 @@ function storedBy(mutation: Mutation): PossibleWrite['stores'] {
     case 'min':
     case 'max':
     case 'increment':
+    case 'boundedIncrement':
       return 'number';
     case 'setBlob':
       return 'anything';

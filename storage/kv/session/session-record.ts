@@ -11,9 +11,11 @@
  *                 [";" comma-separated values, each an encoding digit and base64url]
  *                 and for each counter: "#" such a value "@" its expiry
  *                 and for each distinct refusal of separate commits: "!" comma-separated positions "@" refusal
- *     conflict:   failed checks [";" failed acknowledgements [";" missing entries]], each comma-separated
+ *     conflict:   failed checks [";" failed acknowledgements [";" failed mutations]], each comma-separated
+ *     failed mutation: the position of a missing entry | "+" the position of an increment that is out of bounds
  *
- * Release 0.3.0 stops reading the hex at "~", so a response can move to a group that still runs that release.
+ * Release 0.3.0 stops reading the hex at "~", and 0.4.0 takes "+" for a sign. So a response can move to a group that
+ * still runs such a release.
  *
  * All responses share the session's record, so LevelDB gets one write per checkpoint and no tombstone per request.
  */
@@ -22,6 +24,7 @@ import { asLogIndex, asWallMs, isCount } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
 import {
+  conflictOf,
   encodingNumber,
   encodingOf,
   formatVersionstamp,
@@ -29,6 +32,7 @@ import {
 } from '../../../api/model/index.ts';
 import type {
   AtomicResult,
+  Conflict,
   Counter,
   Refusal,
   RefusedCommit,
@@ -223,14 +227,14 @@ function decodeValue(text: string): Value | undefined {
   return { bytes: Buffer.from(text.slice(1), 'base64url'), encoding };
 }
 
-type Conflict = Extract<AtomicResult, { readonly kind: 'conflict' }>;
-
 function encodeConflict({
   failedChecks,
   failedAcknowledgements = [],
   missingEntries = [],
+  outOfBounds = [],
 }: Conflict): string {
-  const lists = [failedChecks, failedAcknowledgements, missingEntries];
+  const failedMutations = [...missingEntries, ...outOfBounds.map((at) => `+${at}`)];
+  const lists = [failedChecks, failedAcknowledgements, failedMutations];
   return lists
     .slice(0, lists.findLastIndex((list) => list.length > 0) + 1)
     .map((list) => list.join(','))
@@ -240,15 +244,15 @@ function encodeConflict({
 function decodeConflict(text: string): Conflict {
   const lists = text.split(';');
   if (lists.length > 3 || lists.at(-1) === '') throw malformed();
-  const [failedChecks = [], failedAcknowledgements = [], missingEntries = []] = lists.map((list) =>
-    list === '' ? [] : list.split(',').map(decodeNumber),
+  const [checks = [], acknowledgements = [], mutations = []] = lists.map((list) =>
+    list === '' ? [] : list.split(','),
   );
-  return {
-    kind: 'conflict',
-    failedChecks,
-    ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
-    ...(missingEntries.length > 0 && { missingEntries }),
-  };
+  return conflictOf({
+    failedChecks: checks.map(decodeNumber),
+    failedAcknowledgements: acknowledgements.map(decodeNumber),
+    missingEntries: mutations.filter((at) => !at.startsWith('+')).map(decodeNumber),
+    outOfBounds: mutations.filter((at) => at.startsWith('+')).map(decodeNumber),
+  });
 }
 
 function decodeHalf(text: string): number {

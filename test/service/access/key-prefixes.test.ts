@@ -105,7 +105,9 @@ function signedFor(read: KeyPart[][], write: KeyPart[][]): KeyPrefixes {
 test.each(Object.entries(mutationNumberByKind))(
   '%s needs "write", and "read" if it depends on the entry',
   (name, number) => {
-    const isBlind = !['sum', 'min', 'max', 'increment', 'setExpiry'].includes(name);
+    const isBlind = !['sum', 'min', 'max', 'increment', 'boundedIncrement', 'setExpiry'].includes(
+      name,
+    );
     const grants = [signedFor([[]], []), signedFor([], [['a']]), signedFor([['a']], [[]])];
     for (const kind of [name as keyof typeof mutationNumberByKind, number]) {
       const allowed = grants.map((prefixes) => {

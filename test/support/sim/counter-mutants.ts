@@ -26,4 +26,12 @@ export const counterMutants: readonly SimMutant[] = [
     seedsMax: 100,
     knownSeed: 24,
   },
+  {
+    rule: 'counters: a commit is applied although an increment is out of bounds',
+    file: 'storage/kv/atomic',
+    find: ` || tally.outOfBounds`,
+    replace: ``,
+    seedsMax: 100,
+    knownSeed: 24,
+  },
 ];

@@ -126,6 +126,7 @@ function historyMutation(mutation: StoreMutation): Mutation {
     case 'setExpiry':
     case 'setBlob':
     case 'increment':
+    case 'boundedIncrement':
       throw new Error(`the history recorder does not support ${mutation.kind}`);
   }
 }

@@ -95,10 +95,12 @@ export function describeExpired(count: number): string {
 export function describeConflict(conflict: {
   readonly failedChecks: readonly number[];
   readonly missingEntries?: readonly number[];
+  readonly outOfBounds?: readonly number[];
 }): string {
-  const { failedChecks, missingEntries = [] } = conflict;
+  const { failedChecks, missingEntries = [], outOfBounds = [] } = conflict;
   const missing = missingEntries.length === 0 ? '' : `, missing entries ${missingEntries.join()}`;
-  return `conflict ${failedChecks.join()}${missing}`;
+  const outside = outOfBounds.length === 0 ? '' : `, out of bounds ${outOfBounds.join()}`;
+  return `conflict ${failedChecks.join()}${missing}${outside}`;
 }
 
 export function printable(text: string): string {

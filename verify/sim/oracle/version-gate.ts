@@ -56,6 +56,9 @@ export class VersionGate {
     const enqueues = command.kind === 'atomic' && this.version < 4 ? command.enqueues : undefined;
     if (enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)
       this.#findings.report('N-6', `entry ${index} has an ordering key before cluster version 4`);
+    const mutations = command.kind === 'atomic' && this.version < 5 ? command.mutations : [];
+    if (mutations.some(({ kind }) => kind === 'boundedIncrement'))
+      this.#findings.report('N-6', `entry ${index} has bounds before cluster version 5`);
     if (this.version >= 2) return;
     const parts: readonly { readonly kind: string }[] =
       command.kind === 'atomic' ? command.mutations : [command];

@@ -98,9 +98,7 @@ export class Users {
       ),
       ...this.#drawExpiryClients(),
       ...this.#ranges.clients,
-      ...(isFull && isWorkloadEnabled(seed, 'counters')
-        ? [new CounterWriter(streamOf(seed, 'counter writer'), deps)]
-        : []),
+      ...(isFull && isWorkloadEnabled(seed, 'counters') ? [new CounterWriter(seed, deps)] : []),
       ...(plan.signingKeys ? [new KeyAdmin(0, { seed, cluster, findings })] : []),
       ...(isFull && usesQuotas(seed) ? [new QuotaUser(seed, deps)] : []),
       ...(plan.bookings ? [this.#bookingUsers()] : []),

@@ -1,6 +1,7 @@
 /** Reference model of one atomic operation: its outcome, and what it would change. A range is deleted key by key. */
 import { encodeBlobHeader, type AtomicCommand } from '../../../../storage/index.ts';
-import { encodeKey, type Expiry, type Mutation } from '../../../../api/model/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
+import type { Bounds, Expiry, Mutation, Value } from '../../../../api/model/index.ts';
 import { isInRange, modelKey, modelValue, splitModelKey, textOf } from './model-key.ts';
 import type { ModelRange, ModelValue } from './model-key.ts';
 
@@ -36,6 +37,7 @@ export type CommitOutcome =
       readonly kind: 'conflict';
       readonly failedChecks: readonly number[];
       readonly missingEntries: readonly number[];
+      readonly outOfBounds?: readonly number[];
     };
 
 export class CommitModel {
@@ -56,15 +58,17 @@ export class CommitModel {
   /** Runs the mutations in order. The fields are meaningful only if the outcome is `committed`. */
   run(): CommitOutcome {
     const missingEntries: number[] = [];
+    const outOfBounds: number[] = [];
     for (const [position, mutation] of this.#command.mutations.entries()) {
       const problem = this.#mutate(mutation);
       if (problem === 'rejected') return { kind: 'rejected' };
       if (problem === 'missing') missingEntries.push(position);
+      if (problem === 'outOfBounds') outOfBounds.push(position);
     }
     const counters = this.#counters;
-    if (missingEntries.length === 0)
+    if (missingEntries.length + outOfBounds.length === 0)
       return { kind: 'committed', ...(counters.length > 0 && { counters }) };
-    return { kind: 'conflict', failedChecks: [], missingEntries };
+    return { kind: 'conflict', failedChecks: [], missingEntries, outOfBounds };
   }
 
   /** Returns what a read would find under each of `keys` after the commit. */
@@ -72,7 +76,7 @@ export class CommitModel {
     return new Map([...keys].map((key) => [key, this.#find(key)?.value]));
   }
 
-  #mutate(mutation: Mutation): 'rejected' | 'missing' | undefined {
+  #mutate(mutation: Mutation): 'rejected' | 'missing' | 'outOfBounds' | undefined {
     const { database } = this.#command;
     const key = modelKey(database, textOf(mutation.key));
     const before = this.#find(key);
@@ -87,6 +91,7 @@ export class CommitModel {
         this.#set(key, { value: Number(before?.value ?? 0) + Number(modelValue(mutation.value)) });
         return undefined;
       case 'increment':
+      case 'boundedIncrement':
         return this.#increment(key, before, mutation);
       case 'deleteRange':
         this.#deleteRange({ start: key, end: modelKey(database, textOf(mutation.end)) });
@@ -120,11 +125,13 @@ export class CommitModel {
   #increment(
     key: string,
     before: Content | undefined,
-    { value: operand, expiry }: Extract<Mutation, { kind: 'increment' }>,
-  ): 'rejected' | undefined {
+    { value: operand, expiry, min, max }: Partial<Bounds> & { value: Value; expiry?: Expiry },
+  ): 'rejected' | 'outOfBounds' | undefined {
     const delta = modelValue(operand);
     const sum = numberOf(before?.value ?? 0) + numberOf(delta);
     const isU64 = typeof (before?.value ?? delta) === 'number';
+    if (min?.length && sum < numberOf(textOf(min))) return 'outOfBounds';
+    if (max?.length && sum > numberOf(textOf(max))) return 'outOfBounds';
     if (isU64 && sum < 0) return 'rejected';
     const value = isU64 ? sum : textOf(v8Double(sum));
     if (before === undefined) this.#set(key, { value }, expiry);

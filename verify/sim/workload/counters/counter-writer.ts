@@ -11,7 +11,7 @@ import { markPrefix, type ClientOracle } from '../../oracle/client-oracle.ts';
 import { v8Double } from '../../oracle/model/commit-model.ts';
 import { keptMsMin } from '../../oracle/model/idempotency-model.ts';
 import { textOf } from '../../oracle/model/model-key.ts';
-import { between, chance, pick } from '../../seeded-random.ts';
+import { between, chance, pick, streamOf } from '../../seeded-random.ts';
 import type { Findings } from '../../world/findings.ts';
 import { bytesOf } from '../client.ts';
 import { checkOf, counter } from '../mutations.ts';
@@ -31,14 +31,16 @@ type Write = { readonly id: number; readonly request: Uint8Array; response?: str
 
 export class CounterWriter {
   readonly #random: Random;
+  readonly #boundsRandom: Random;
   readonly #deps: Deps;
   readonly #writes: Write[] = [];
   #isStopped = false;
   /** True once it has stopped. */
   isIdle = false;
 
-  constructor(random: Random, deps: Deps) {
-    this.#random = random;
+  constructor(seed: number, deps: Deps) {
+    this.#random = streamOf(seed, 'counter writer');
+    this.#boundsRandom = streamOf(seed, 'counter bounds');
     this.#deps = deps;
   }
 
@@ -88,12 +90,16 @@ export class CounterWriter {
   #increment(): Mutation {
     const random = this.#random;
     const number = pick(random, [0, 1, 2]);
-    return {
+    const increment: Mutation = {
       kind: 'increment',
       key: encodeKey(['increments', number]),
       value: chance(random, 0.6) ? counter(1) : { encoding: 'v8', bytes: v8Double(-2) },
       ...(number > 0 && { expiry: { kind: 'in', ms: pick(random, [0, 200, 800, 2000]) } }),
     };
+    if (chance(this.#boundsRandom, 0.7)) return increment;
+    const bound = (...choices: number[]): Uint8Array =>
+      pick(this.#boundsRandom, [new Uint8Array(), ...choices.map(v8Double)]);
+    return { ...increment, kind: 'boundedIncrement', min: bound(-2, 0, 1), max: bound(1, 2, 3) };
   }
 
   async #send(write: Write): Promise<void> {
