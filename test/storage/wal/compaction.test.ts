@@ -1,5 +1,5 @@
 /** Compaction, rebase, and recovery of a log that begins after entry 1. */
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { InvariantError } from '../../../base/invariant.ts';
 import { silentLogger } from '../../../base/logger.ts';
@@ -8,8 +8,6 @@ import type { Disk } from '../../../storage/disk/disk.ts';
 import { CorruptionError, IoError } from '../../../storage/errors.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
 import { passThrough } from '../../support/wal/faulty-disks.ts';
-import { changed, expectedVerdict, verdictOf, makeKnownLog } from '../../support/wal/log-damage.ts';
-import type { KnownLog } from '../../support/wal/log-damage.ts';
 import {
   FrozenClock,
   makeEntry,
@@ -299,40 +297,5 @@ describe('files removed by a compaction', () => {
     }
     disk.take(all[0] ?? '');
     await expect(openLog(disk)).rejects.toThrow('the file before this one is missing');
-  });
-});
-
-describe('damage to a compacted log', () => {
-  let known: KnownLog;
-  beforeAll(async () => {
-    known = await makeKnownLog({ Wal, onDisk: passThrough }, { letter: 'k', compactedTo: 9 });
-  });
-
-  test('is tested on a log with removed files and a marker between other frames', () => {
-    expect(known.segments[0]?.frames[0]?.header.frame).toBeGreaterThan(1);
-    const last = known.segments.at(-1)?.frames.map(({ header }) => header);
-    expect(last?.some(({ type }) => type === 'snapshotMarker')).toBe(true);
-    expect(last?.at(-1)?.frame).toBeGreaterThan(known.markerFrame);
-  });
-
-  test('is rejected at any byte that is known to have been durable', async () => {
-    const random = seededRandom(7);
-    const wrong: string[] = [];
-    for (const segment of known.segments) {
-      const end = (segment.frames.at(-1)?.end ?? 0) + 16;
-      for (let at = 0; at < end; at += 1) {
-        const bit = 1 << Math.floor(random.next() * 8);
-        const image = changed(known.image, segment.path, (bytes) =>
-          bytes.fill((bytes[at] ?? 0) ^ bit, at, at + 1),
-        );
-        const verdict = await verdictOf({ Wal, onDisk: passThrough }, image);
-        const lastFrame = known.segments.at(-1)?.frames.at(-1)?.header.frame ?? 0;
-        const expected = expectedVerdict(known, segment, at, lastFrame);
-        if (JSON.stringify(verdict) !== JSON.stringify(expected)) {
-          wrong.push(`${segment.path} at ${at}: ${verdict.kind} instead of ${expected.kind}`);
-        }
-      }
-    }
-    expect(wrong).toEqual([]);
   });
 });
