@@ -1,8 +1,10 @@
+import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { asLogIndex, asTerm } from '../../base/brand.ts';
 import type { Envelope, ProposalOutcome, SnapshotMeta } from '../../raft/index.ts';
 import { chunkOf } from '../support/raft/list-machine.ts';
 import { alone, other, startNode, third } from '../support/raft/lone-node.ts';
+import { makeEntry } from '../support/wal/log-fixtures.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const voters = [alone, other, third];
@@ -146,6 +148,73 @@ describe('a node that is offered a snapshot', () => {
     await Promise.all([expect(snapshot.finish()).rejects.toThrow('failed'), clock.run()]);
     expect(fatal).toMatchObject([{ message: 'the disk is gone' }]);
   });
+
+  it.each(['before', 'during'])(
+    'installs nothing if a write fails %s the install',
+    async (when) => {
+      const started = startNode(voters);
+      const { clock, log, machine, fatal } = started;
+      log.settleAtOnce = false;
+      const snapshot = await receive(started, metaOf(40, started));
+      await clock.run();
+      const failure = new Error('the disk is gone');
+      if (when === 'before') log.settleNext(failure);
+      const finishing = snapshot.finish().catch((error: unknown) => error);
+      await clock.run();
+      if (when === 'during') log.settleNext(failure);
+      expect(await finishing).toMatchObject({ code: 'SNAPSHOT_SUPERSEDED' });
+      expect([machine.lastApplied, log.rebasedTo, fatal]).toEqual([1, [], [failure]]);
+    },
+  );
+
+  it('refuses other offers during an install, and completes the install before it stops', async () => {
+    const started = startNode(voters);
+    const { clock, log, machine, node } = started;
+    log.settleAtOnce = false;
+    const finishing = (await receive(started, metaOf(40, started))).finish();
+    await clock.run();
+    const offer = { from: third, term: asTerm(4), meta: metaOf(50, started) };
+    expect(await node.offerSnapshot(offer)).toEqual({ kind: 'refused', term: 3 });
+    const stopping = node.stop();
+    log.settleNext();
+    await stopping;
+    expect([machine.lastApplied, log.base.index]).toEqual([40, 40]);
+    await finishing;
+    expect(await node.offerSnapshot(offer)).toEqual({ kind: 'refused', term: 3 });
+  });
+
+  it('discards it after catching up from the log meanwhile', async () => {
+    const started = startNode(voters);
+    const { clock, machine, node } = started;
+    const [term, meta] = [asTerm(3), metaOf(2, started)];
+    const snapshot = await receive(started, meta);
+    const fields = { term, kind: 'normal', stampedAt: 1, command: bytes('z'), crc: 7 };
+    const entries = [2, 3].map((index) => ({ index, ...fields }));
+    const prev = { index: 1, term: 1 };
+    const message = { kind: 'append', prev, entries, commitIndex: 3, round: 1 };
+    node.receive([{ from: other, to: alone, term, message }]);
+    await clock.run();
+    await snapshot.finish();
+    expect([machine.calls.at(-1), machine.applied]).toEqual(['discard', ['z', 'z']]);
+    expect(await node.offerFetchedSnapshot({ from: third, term, meta })).toEqual({ kind: 'held' });
+  });
+
+  it('keeps the entries after it if only the state was lost (S-12)', async () => {
+    const started = startNode(voters, {
+      prepare: (log) => {
+        log.base = { index: 38, term: 3 };
+        const entries = [39, 40, 41].map((index) => makeEntry({ index, term: 3 }));
+        void log.append({ truncateFrom: 39, entries });
+        log.stored.hardState = { term: 3, commitIndex: 41 };
+      },
+    });
+    const { clock, log, machine, node } = started;
+    expect(node.lacksState).toBe(true);
+    await (await receive(started, metaOf(40, started))).finish();
+    await clock.run();
+    expect([node.lacksState, log.rebasedTo]).toEqual([false, []]);
+    expect(machine.applied).toEqual(['x', 'y', 'command 41']);
+  });
 });
 
 describe('a leader', () => {
@@ -200,6 +269,45 @@ function agree({ from, to, term, message }: Envelope): readonly Envelope[] {
   const { round } = message;
   return respond({ kind: 'heartbeatResponse', round, stamp: 0, appliedIndex: asLogIndex(0) });
 }
+
+/** Starts a leader whose peers have accepted its whole log. */
+async function startLeader(options?: Parameters<typeof startNode>[1]) {
+  const started = startNode(voters, options);
+  const { clock, node, sent } = started;
+  while (node.status().commitIndex < 2) {
+    node.receive(sent.splice(0).flatMap(agree));
+    await clock.advance(50);
+  }
+  return started;
+}
+
+it('a leader probes a peer whose connection broke', async () => {
+  const { clock, node } = await startLeader();
+  node.onUnreachable(third);
+  await clock.run();
+  expect(node.status().peers).toMatchObject([{ state: 'replicate' }, { state: 'probe' }]);
+});
+
+it('a deposed leader cancels its snapshots, and a received snapshot hides the outcome of its requests', async () => {
+  const outcomes: unknown[] = [];
+  const send = async (_to, _source, signal: AbortSignal) => {
+    await once(signal, 'abort');
+    outcomes.push('cancelled');
+    return { kind: 'failed', reason: 'cancelled' };
+  };
+  const started = await startLeader({ snapshots: { send } });
+  const { clock, node, fatal } = started;
+  node.receive([{ from: third, to: alone, term: asTerm(2), message: { kind: 'snapshotRequest' } }]);
+  node.propose(bytes('a'), ({ kind }) => outcomes.push(kind));
+  const change = { kind: 'updateAddresses', node: other, peerAddress: 'p:9', grpcAddress: 'g:9' };
+  void node.changeMembership({ basedOn: 1, change }).then(({ kind }) => outcomes.push(kind));
+  await clock.run();
+  const snapshot = await receive(started, metaOf(40, started));
+  await clock.run();
+  expect(outcomes.splice(0)).toEqual(['cancelled']);
+  await Promise.all([snapshot.finish(), clock.run()]);
+  expect([outcomes, fatal]).toEqual([['unknown', 'unknown'], []]);
+});
 
 it('a running snapshot transfer survives a failed leadership transfer (Q-8)', async () => {
   const sending: AbortSignal[] = [];

@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { Logger } from '../../base/logger.ts';
+import { hashInterval } from '../../raft/core/health/divergence.ts';
 import type { Echo, Entry, Envelope, ProposalOutcome } from '../../raft/index.ts';
 import { alone, checksum, other, startNode, third } from '../support/raft/lone-node.ts';
 
@@ -305,5 +306,78 @@ describe('the node loop', () => {
     log.settleNext();
     await stopped;
     expect(outcomes).toEqual([{ kind: 'unknown' }]);
+  });
+});
+
+describe('a node that has failed', () => {
+  it('serves no read under its lease, and does not compact its log', async () => {
+    const { clock, log, node } = startNode([alone]);
+    await clock.advance(2_000);
+    expect(node.tryReadTicket()).toBeDefined();
+    log.append = () => Promise.reject(new Error('disk'));
+    node.propose(bytes('a'), () => undefined);
+    await clock.run();
+    const settle = vi.fn<() => void>();
+    node.requestRead(settle);
+    expect(settle).toHaveBeenCalledExactlyOnceWith(undefined);
+    expect(node.tryReadTicket()).toBeUndefined();
+    await node.compactLog({ compactAfterEntries: 1, trailingEntries: 0 });
+    expect(log.compactedTo).toEqual([]);
+  });
+
+  it('reports only the first failure, acknowledges nothing, and can be stopped', async () => {
+    const { clock, log, node, sent, fatal } = startNode([alone, other, third]);
+    log.settleAtOnce = false;
+    for (const index of [2, 3]) {
+      node.receive([appendAt(index)]);
+      await clock.run();
+    }
+    expect(log.unsettledCount).toBe(2);
+    log.settleNext(new Error('first'));
+    await clock.run();
+    const stopping = node.stop();
+    log.settleNext(new Error('second'));
+    await Promise.all([stopping, clock.run()]);
+    expect(fatal).toEqual([new Error('first')]);
+    expect(sent).toEqual([]);
+  });
+});
+
+describe('a follower', () => {
+  it('drops an append with a malformed membership (L-1)', async () => {
+    const { clock, log, node, sent, fatal } = startNode([alone, other, third]);
+    const append = appendAt(2);
+    append.message.entries[0].kind = 'config';
+    node.receive([append]);
+    await clock.run();
+    expect([log.lastIndex, sent, fatal]).toEqual([1, [], []]);
+  });
+
+  it('drops the messages beyond the limit of its queue, and accepts later messages', async () => {
+    const { clock, log, node } = startNode([alone, other, third]);
+    const misaddressed = { ...heartbeat(), to: third };
+    node.receive([...Array.from({ length: 10_000 }, () => misaddressed), appendAt(2)]);
+    await clock.run();
+    expect(log.lastIndex).toBe(1);
+    node.receive([appendAt(2)]);
+    await clock.run();
+    expect(log.lastIndex).toBe(2);
+  });
+
+  it('stores a fence when its state has diverged, and shares no snapshot (H-2)', async () => {
+    const { clock, machine, node } = startNode([alone, other, third]);
+    const storeFence = vi.fn<() => void>();
+    Object.assign(machine, { hashAt: () => 'own', storeFence });
+    node.receive(Array.from({ length: hashInterval }, (_, at) => appendAt(2 + at)));
+    await clock.run();
+    const { message, ...route } = heartbeat();
+    const diverged = { index: hashInterval, hash: 'quorum' };
+    node.receive([{ ...route, message: { ...message, diverged } }]);
+    await clock.run();
+    expect(storeFence.mock.calls).toEqual([
+      [{ index: hashInterval, hash: 'own', quorumHash: 'quorum' }],
+    ]);
+    expect(node.isFenced).toBe(true);
+    expect(node.shareSnapshot(asLogIndex(1))).toBeUndefined();
   });
 });

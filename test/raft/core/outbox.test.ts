@@ -45,3 +45,11 @@ it('drops withheld messages on a term change, but keeps released ones', () => {
   outbox.onDurable(1);
   expect(outbox.take()).toEqual([message(1)]);
 });
+
+it('drops the oldest withheld messages while a write hangs', () => {
+  const outbox = new Outbox();
+  for (let nonce = 1; nonce <= 4097; nonce += 1) outbox.sendWhenDurable(1, message(nonce));
+  outbox.onDurable(1);
+  const sent = outbox.take();
+  expect([sent[0], sent.at(-1)]).toEqual([message(2), message(4097)]);
+});

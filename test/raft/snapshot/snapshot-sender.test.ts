@@ -231,3 +231,12 @@ it('pauses for longer after each further failure', async () => {
   }
   expect(pauses).toEqual([0, 100, 200, 400]);
 });
+
+it('does not repeat a deferred offer after the node steps down', async () => {
+  const { clock, running, results, sending } = startSending();
+  sending.request(a, term, { isReplica: true });
+  await running[0]?.end({ kind: 'deferred' });
+  sending.stop();
+  await clock.advance(5000);
+  expect(results).toEqual([]);
+});

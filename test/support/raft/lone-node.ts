@@ -46,6 +46,8 @@ export function startNode(
     readonly config?: Partial<CoreConfig>;
     readonly snapshots?: SnapshotSender;
     readonly logger?: Logger;
+    /** Changes the log before the node starts. */
+    readonly prepare?: (log: MemoryLogStore) => void;
   } = {},
 ): LoneNode {
   const clock = new ManualClock();
@@ -60,6 +62,7 @@ export function startNode(
     bootstrapEntry({ membership, stampedAt: asWallMs(1), checksum }),
     membership,
   );
+  options.prepare?.(log);
   const machine = new ListMachine();
   const sent: Envelope[] = [];
   const fatal: unknown[] = [];

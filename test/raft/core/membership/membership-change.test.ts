@@ -43,6 +43,12 @@ function renamed(number: number, changes: Partial<Member>): MembershipChange {
   return { kind: 'addLearners', learners: new Map([[idOf(number), member]]) };
 }
 
+/** Node `number` takes the name of node `old`, which has lost its data. */
+function succeed(old: number, number: number): MembershipChange {
+  const member = { ...memberOf(number), name: memberOf(old).name };
+  return { kind: 'succeed', old: idOf(old), node: idOf(number), member };
+}
+
 /** Returns the memberships that the change appends, in order. */
 function stepsOf(current: Membership, change: MembershipChange): readonly Membership[] {
   const plan = planChange(current, change);
@@ -110,6 +116,23 @@ describe('any change of voters goes through a joint membership (M-3)', () => {
     ]);
   });
 
+  it('when a dead voter is swapped with a learner, and stays a learner', () => {
+    const change = { kind: 'swap', dead: idOf(3), replacement: idOf(4) } as const;
+    const after = cluster([1, 2, 4], [3], { 3: { staysLearner: true } });
+    expect(stepsOf(withLearner, change)).toEqual([{ ...after, votersOld: ids(1, 2, 3) }, after]);
+    expect([isInForce(withLearner, change), isInForce(after, change)]).toEqual([false, true]);
+  });
+
+  it('when a voter has lost its data, and its successor joins as a learner', () => {
+    const change = succeed(3, 4);
+    const [joint, after] = stepsOf(three, change);
+    expect(joint.votersOld).toEqual(ids(1, 2, 3));
+    expect(new Set([...joint.members.values()].map(({ name }) => name)).size).toBe(4);
+    expect(after).toMatchObject(cluster([1, 2], [4], { 4: { name: 'n3' } }));
+    expect([isInForce(three, change), isInForce(after, change)]).toEqual([false, true]);
+    expect(planChange(after, succeed(4, 3)).kind).toBe('invalid');
+  });
+
   it('when one of two replacements is promoted, and the other stays a learner', () => {
     const before = cluster([1, 2, 3], [4, 5], {
       4: { replaces: idOf(3) },
@@ -167,6 +190,9 @@ describe('it is refused with an explanation', () => {
       'cannot remove or demote the last voter',
     ],
     ['to add a member again with other details', renamed(4, { name: 'x' }), 'is already a member'],
+    ['to swap two voters', { kind: 'swap', dead: idOf(1), replacement: idOf(2) }, 'not a learner'],
+    ['to succeed a non-member', succeed(9, 5), 'is not a member'],
+    ['to succeed a voter under the id of a member', succeed(3, 4), 'is or was a member'],
     ['to add a second n1', renamed(5, { name: 'n1' }), 'both be named n1'],
     ['to add a second peer at p1:1', renamed(5, { peerAddress: 'p1:1' }), 'share the address p1:1'],
     [
