@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -37,6 +37,10 @@ test.each(['.', 'lock', 'state', 'wal'])('changes nothing once %s is replaced', 
     disk.open(join(data, 'new'), { create: true }),
     disk.makeDirectory(join(data, 'folder')),
     disk.rename(file.path, join(data, 'moved')),
+    disk.read(file.path),
+    disk.list(data),
+    disk.syncDirectory(data),
+    disk.space(data),
     disk.remove(file.path),
     disk.removeDirectory(join(data, 'wal')),
   ]);
@@ -49,6 +53,14 @@ test.each(['.', 'wal', 'wal/segment'])('a write fails once %s is removed', async
   const { data, file } = await open();
   await file.writeDurable(byte, 0);
   rmSync(join(data, name), { recursive: true });
+  await expect(file.writeDurable(byte, 1)).rejects.toThrow('was removed or replaced');
+});
+
+test('a write fails once a file has taken the place of its folder', async () => {
+  const { data, file } = await open();
+  await file.writeDurable(byte, 0);
+  rmSync(join(data, 'wal'), { recursive: true });
+  writeFileSync(join(data, 'wal'), '');
   await expect(file.writeDurable(byte, 1)).rejects.toThrow('was removed or replaced');
 });
 

@@ -2,6 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
 import { DiskRoom } from '../../../storage/disk-room.ts';
+import { IoError } from '../../../storage/errors.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
 import { SimDisk } from '../../../verify/sim/disk/sim-disk.ts';
 import {
@@ -92,3 +93,10 @@ test.each([0, 8, 9])(
     await expectNothingLost();
   },
 );
+
+test('a write that fails for another reason than space is not repeated in the spare (W-12)', async () => {
+  const { disk, append, expectNothingLost } = await startBulkLoad();
+  disk.failNth(1, 'short write');
+  await expect(append(1, large)).rejects.toThrow(IoError);
+  await expectNothingLost();
+});

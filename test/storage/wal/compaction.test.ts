@@ -136,6 +136,17 @@ describe('a compacted log', () => {
     await expect(again.append(truncating)).rejects.toThrow(InvariantError);
   });
 
+  test('gives its base to a peer that asks for a compacted entry (W-19)', async () => {
+    const { log } = await newLog();
+    await appendUpTo(log, 5);
+    await compact(log, 3);
+    const start = { base: { index: 3, term: 1 }, membership: ONE };
+    expect(log.partFrom(3, Infinity)).toMatchObject({ entries: [], start });
+    expect(log.partFrom(5, Infinity)).toMatchObject({ entries: [{ index: 5 }], start: undefined });
+    await log.close();
+    expect(log.partFrom(5, Infinity).entries).toEqual([]);
+  });
+
   test('keeps the membership at its base and those above it (M-10)', async () => {
     const { disk, log } = await newLog();
     await log.append(makeWrite(1, [makeMembershipEntry(2, 1), makeEntry({ index: 3 })]));
@@ -280,6 +291,19 @@ describe('files removed by a compaction', () => {
     await log.close();
     disk.place(path, bytes.fill(0xff, 200, 220));
     expect(outline(await openLog(disk))).toEqual([30, 1, 31, 40, 10]);
+  });
+
+  test('may hold the entries that a remaining frame truncates', async () => {
+    const { disk, log } = await newLog();
+    for (let index = 2; index <= 10; index += 1)
+      await log.append(makeWrite(index, [makeEntry({ index, command: 'x'.repeat(100) })]));
+    const entries = [3, 4].map((index) => makeEntry({ index, term: 2 }));
+    await log.append(makeWrite(11, entries, { truncateFrom: 3, hardState: makeHardState(2, 3) }));
+    const [oldest] = files(disk);
+    await compact(log, 3);
+    await log.close();
+    expect(files(disk)).not.toContain(oldest);
+    expect(outline(await openLog(disk))).toEqual([3, 2, 4, 4, 1]);
   });
 
   test('must not include one with entries after the base', async () => {

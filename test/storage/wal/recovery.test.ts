@@ -1,20 +1,35 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { asClusterId, asNodeId } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
-import { CorruptionError, IoError, WrongOwnerError } from '../../../storage/errors.ts';
+import {
+  CorruptionError,
+  DamagedLogError,
+  IoError,
+  UnrepairableError,
+  WrongOwnerError,
+} from '../../../storage/errors.ts';
 import { encodeBatchFrame } from '../../../storage/wal/frame.ts';
+import { openReadOnlyLog } from '../../../storage/wal/read-only-log.ts';
 import { recoverLog } from '../../../storage/wal/recovery.ts';
-import { parseSegmentName, segmentSalt } from '../../../storage/wal/segment-header.ts';
+import { parseSegmentName, segmentName, segmentSalt } from '../../../storage/wal/segment-header.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
 import { passThrough } from '../../support/wal/faulty-disks.ts';
 import {
   CLUSTER_ID,
   NODE_ID,
   FrozenClock,
+  makeEntry,
   makeFirstEntry,
   makeHardState,
+  makeMembership,
 } from '../../support/wal/log-fixtures.ts';
-import { HINT_PATH, changed, verdictOf, makeKnownLog } from '../../support/wal/log-damage.ts';
+import {
+  HINT_PATH,
+  appendFrame,
+  changed,
+  verdictOf,
+  makeKnownLog,
+} from '../../support/wal/log-damage.ts';
 import type { Image, KnownLog, Segment } from '../../support/wal/log-damage.ts';
 import { LOG_OPTIONS } from '../../support/wal/log-workload.ts';
 import { SimDisk } from '../../../verify/sim/disk/sim-disk.ts';
@@ -73,6 +88,13 @@ describe('damage to the files of a log', () => {
     );
   });
 
+  test('a segment under the name of another segment is rejected', async () => {
+    const { path } = getSegment(-1);
+    const image = new Map(changed(known.image, path, () => undefined));
+    image.set(`${LOG_OPTIONS.directory}/${segmentName(99, 1)}`, known.image.get(path));
+    await expect(openImage(image)).rejects.toThrow('the file name does not match its header');
+  });
+
   test('a later format is rejected as unsupported', async () => {
     const image = changed(known.image, getSegment(0).path, (bytes) => bytes.fill(3, 11, 12));
     await expect(openImage(image)).rejects.toThrow('has log format 3, which this version');
@@ -116,6 +138,52 @@ describe('a frame that is intact but does not continue the log', () => {
     }
     expect(swapped).toBe(known.segments.length);
   });
+});
+
+const commit = (index: number) => ({ hardState: makeHardState(1, index), entries: [] });
+const marker = (index: number, term = 1) => ({
+  base: { index, term },
+  membership: { index: 1, membership: makeMembership() },
+  hardState: makeHardState(term, index),
+  isRebase: false,
+});
+
+describe('an intact frame that contradicts entries 1 to 17 is beyond repair', () => {
+  const truncation = { truncateFrom: 5, entries: [] };
+
+  test.each([
+    ['entry 19 of term 1 does not continue the log', [{ entries: [makeEntry({ index: 19 })] }]],
+    ['it truncates committed entries from 5', [commit(5), truncation]],
+    ['it truncates committed entries', [marker(5), commit(1), truncation]],
+    ['its hard state is out of range', [{ ...commit(1), isMalformed: true }]],
+    ['the snapshot marker is before the base of the log', [marker(5), marker(4)]],
+    ['the snapshot marker is at entry 18, but the log ends at 17', [marker(18)]],
+    ['the snapshot marker has term 2, but its entry has term 1', [marker(5, 2)]],
+    ['a field of the marker is out of range', [{ ...marker(5), isMalformed: true }]],
+  ])('%s', async (reason, payloads) => {
+    const { path } = getSegment(-1);
+    const image = changed(known.image, path, (bytes) => payloads.reduce(appendFrame, bytes));
+    const error = await openImage(image).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(UnrepairableError);
+    expect(error).not.toBeInstanceOf(DamagedLogError);
+    expect(String(error)).toContain(reason);
+  });
+});
+
+test('a read-only log omits a torn tail, rejects damage, and changes no file', async () => {
+  const { path, frames } = getSegment(-1);
+  const disk = new SimDisk(1);
+  disk.putImage(known.image);
+  disk.flipBit(path, 8 * frames.at(-1).start);
+  const open = () =>
+    openReadOnlyLog(LOG_OPTIONS.directory, LOG_OPTIONS, { disk, clock: new FrozenClock() });
+  await expect(open()).rejects.toThrow(DamagedLogError);
+  disk.take(HINT_PATH);
+  const log = await open();
+  expect(log.entriesFrom(1, Infinity)).toHaveLength(16);
+  expect([0, 16, 17].map(log.termAt)).toEqual([0, 1, undefined]);
+  await log.close();
+  expect(disk.operationCount).toBe(0);
 });
 
 describe('a log with another owner', () => {

@@ -5,13 +5,22 @@
 import { asLogIndex } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
-import type { FrameHeader } from '../../../storage/wal/frame.ts';
+import {
+  FRAME_HEADER_BYTES,
+  batchFrameLength,
+  encodeBatchFrame,
+  paddedLength,
+  sealFrame,
+} from '../../../storage/wal/frame.ts';
+import type { Batch, FrameHeader } from '../../../storage/wal/frame.ts';
 import {
   SEGMENT_HEADER_BYTES,
   decodeSegmentHeader,
   segmentSalt,
 } from '../../../storage/wal/segment-header.ts';
 import { SegmentReader } from '../../../storage/wal/segment-reader.ts';
+import { encodeMarkerFrame } from '../../../storage/wal/snapshot-marker.ts';
+import type { SnapshotMarker } from '../../../storage/wal/snapshot-marker.ts';
 import {
   FrozenClock,
   makeEntry,
@@ -208,4 +217,25 @@ export function framesOf(
     frames.push({ header: found.header, start, end });
     start = end;
   }
+}
+
+/** Returns an undamaged segment with one more intact frame. `isMalformed` puts the frame's term out of range. */
+export function appendFrame(
+  segment: Uint8Array,
+  payload: (Batch | SnapshotMarker) & { readonly isMalformed?: true },
+): Uint8Array {
+  const decoded = decodeSegmentHeader(segment);
+  const last = framesOf('the segment', segment).frames.at(-1);
+  if (decoded.kind !== 'valid' || last === undefined) throw new Error('the segment has no frame');
+  const { crc, frame } = last.header;
+  const salt = segmentSalt(decoded.header.owner, decoded.header.number);
+  const place = { prevChain: crc, frame: frame + 1, durableFrame: frame, salt };
+  const bytes =
+    'base' in payload
+      ? encodeMarkerFrame(payload, place).bytes
+      : new Uint8Array(paddedLength(batchFrameLength(payload)));
+  if ('entries' in payload) encodeBatchFrame(bytes, 0, place, payload);
+  if (payload.isMalformed) bytes[FRAME_HEADER_BYTES] = 0xff;
+  sealFrame(bytes, new DataView(bytes.buffer), { start: 0, end: bytes.length, salt });
+  return Uint8Array.of(...segment.subarray(0, last.end), ...bytes);
 }
