@@ -5,7 +5,7 @@
  * path is a bug: the caller gets an unknown outcome, and the node exits.
  */
 import type { LogIndex } from '../base/brand.ts';
-import { defineError, type WriteOutcome } from '../base/errors.ts';
+import { defineError, type WriteOutcome, withFacts } from '../base/errors.ts';
 
 /** The request is malformed. */
 export class InvalidRequestError extends defineError<'INVALID_REQUEST' | 'LIMIT_EXCEEDED'>(
@@ -42,11 +42,11 @@ export class IndexConflictError extends defineError('IndexConflictError', 'INDEX
 /** No leader was reached, or confirmed its leadership, in time. Retry on any node. */
 export class NoLeaderError extends defineError('NoLeaderError', 'NO_LEADER') {
   /** Why this node is not ready, if a missing leader does not explain it. */
-  readonly reason: string | undefined;
+  readonly obstacle: string | undefined;
 
-  constructor(reason?: string) {
-    super(reason ?? 'no leader could be reached in time');
-    this.reason = reason;
+  constructor(obstacle?: string) {
+    super(obstacle ?? 'no leader could be reached in time');
+    this.obstacle = obstacle;
   }
 }
 
@@ -286,7 +286,12 @@ export class DatabaseMovingError extends defineError('DatabaseMovingError', 'DAT
 export class GroupUnavailableError extends defineError(
   'GroupUnavailableError',
   'GROUP_UNAVAILABLE',
-) {}
+) {
+  /** `message` says what is done, and what is left to do (Z-12). */
+  static partlyDone(message: string): Error {
+    return withFacts(new GroupUnavailableError(message), { reason: 'PARTLY_DONE' });
+  }
+}
 
 export class GroupNotFoundError extends defineError('GroupNotFoundError', 'GROUP_NOT_FOUND') {}
 

@@ -216,7 +216,7 @@ function decodeDetails({ reads, writes, ...details }: wire.Details): api.NodeDet
   return {
     ...withoutDefaults(details, ['runtimeVersion']),
     totals: reads && writes && { reads: decodeTotals(reads), writes: decodeTotals(writes) },
-    events: details.events.map((event) => withoutDefaults(event, ['actor'])),
+    events: details.events.map((event) => withoutDefaults(event, ['actor', 'audit'])),
     backupSavedAtMs: details.backupSavedAtMs || undefined,
   };
 }

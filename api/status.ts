@@ -152,7 +152,7 @@ export type RequestTotals = With<
   'latencySumUs'
 >;
 
-export type NodeEvent = With<wire.Event, { actor?: string }>;
+export type NodeEvent = With<wire.Event, { actor?: string; audit?: wire.Audit | undefined }>;
 export type CertificateExpiry = wire.CertificateExpiry;
 
 /** The details that the owner of a node's ports measures. */

@@ -9,12 +9,55 @@ import type { ErrorCode } from './error-codes.ts';
 /** Whether the failed write may have taken effect. `not-applied` is used only when proven. */
 export type WriteOutcome = 'not-applied' | 'unknown';
 
+/** Distinguishes failures that share a code. docs/reference/errors.md describes each reason. */
+export type ErrorReason =
+  | 'STARTING'
+  | 'GROUP_NOT_JOINED'
+  | 'PARTLY_DONE'
+  // Of a refused handshake.
+  | 'MISDIRECTED'
+  | 'REMOVED'
+  | 'ROLLED_BACK'
+  | 'UNCONFIRMED'
+  | 'INCOMPATIBLE';
+
+export type StartingNode = {
+  readonly name: string;
+  /** Completes the sentence "The node waits for …". */
+  readonly waitsFor: string;
+};
+
+/** What a program may need to know besides the code. A later release may send a reason that this build does not know. */
+export type ErrorFacts<Reason extends string = string> = {
+  readonly reason?: Reason | undefined;
+  readonly index?: string | undefined;
+  readonly starting?: StartingNode | undefined;
+};
+
 export abstract class KvorumError extends Error {
   /** A stable name, listed in docs/reference/errors.md. */
   abstract readonly code: string;
   /** True if the same call may succeed later. */
   abstract readonly retryable: boolean;
   abstract readonly outcome: WriteOutcome;
+  /** @internal */
+  declare readonly reason?: string | undefined;
+  /** @internal */
+  declare readonly index?: string | undefined;
+  /** @internal */
+  declare readonly starting?: StartingNode | undefined;
+}
+
+/** Returns only the facts that are set, to pass them on to another error. */
+export function factsOf({ reason, index, starting }: ErrorFacts): ErrorFacts {
+  return { ...(reason && { reason }), ...(index && { index }), ...(starting && { starting }) };
+}
+
+export function withFacts<Type extends KvorumError>(
+  error: Type,
+  facts: ErrorFacts<ErrorReason>,
+): Type {
+  return Object.assign(error, facts);
 }
 
 type DefinedError<Code> = Error & {

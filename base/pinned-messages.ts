@@ -1,7 +1,64 @@
 /**
- * The words that releases 0.1.0 to 0.4.0 look for in the messages of this build. Never reword them. Any other message may
- * change, because decisions rest on codes and reasons.
+ * The only messages of Kvorum that a program may parse. Releases 0.1.0 to 0.4.0 look for these words, and send no typed
+ * reasons themselves, so never reword this file. Every other message may change.
  */
+import type { ErrorFacts, ErrorReason, StartingNode } from './errors.ts';
+
+type Failure = ErrorFacts & { readonly message: string };
+
+// Failures that have a reason since release 0.5.0.
+
+export const callerWants = ', the caller wants ';
+export const wasRemoved = ' was removed from cluster ';
+export const wasSetBack = ' was set back to an older copy';
+export const withoutVote = '; but this node has no vote, so the voters decide';
+export const notJoined = 'has not joined its cluster';
+export const changeCommitted = 'the change is committed';
+export const dataReplaced = 'the data is replaced';
+
+/** Reads the message only if the failure has no reason. */
+export function hasReason({ reason, message }: Failure, wanted: ErrorReason): boolean {
+  return (reason ?? parseReason(message)) === wanted;
+}
+
+function parseReason(message: string): ErrorReason | undefined {
+  if (message.startsWith(changeCommitted) || message.startsWith(dataReplaced)) return 'PARTLY_DONE';
+  if (message.includes(notJoined)) return 'GROUP_NOT_JOINED';
+  if (message.includes(callerWants)) return 'MISDIRECTED';
+  if (message.includes(withoutVote)) return 'UNCONFIRMED';
+  if (message.includes(wasRemoved)) return 'REMOVED';
+  return message.includes(wasSetBack) ? 'ROLLED_BACK' : undefined;
+}
+
+export function describeStart({ name, waitsFor }: StartingNode): string {
+  return `${name} is starting, and waits for ${waitsFor}`;
+}
+
+/** Only the gRPC port sends the fields: a refusal on the HTTP port must be small, and may be plain text. */
+export function startingNodeOf({ reason, starting, message }: Failure): StartingNode | undefined {
+  if (starting !== undefined || (reason ?? 'STARTING') !== 'STARTING') return starting;
+  const [, name, waitsFor] =
+    /(?:^| )([!-~]+) is starting, and waits for ([ -~]+)/.exec(message) ?? [];
+  return name === undefined || waitsFor === undefined ? undefined : { name, waitsFor };
+}
+
+// Refusals of requests.
+
+/** Each begins a message. The stored result of a write has no field for the index, so this build also parses these. */
+export const indexRefusals = {
+  duplicate: (name: string): string =>
+    `Another entry has the same value in the unique index "${name}"`,
+  cannotCreate: (name: string): string => `Cannot create index "${name}"`,
+  cannotCheck: (name: string): string => `Cannot check a key of index "${name}"`,
+  building: (name: string): string => `Index "${name}" is still building`,
+  failed: (name: string, article = 'The'): string => `${article} build of index "${name}" failed`,
+};
+
+export function indexNamedBy(code: string | undefined, message: string): string | undefined {
+  return code === 'UNIQUE_VIOLATION' || code === 'INDEX_CONFLICT' || code === 'INDEX_NOT_READY'
+    ? /index "([^"]+)"/i.exec(message)?.[1]
+    : undefined;
+}
 
 /** The released `kvorum/rate-limit` reads this refusal of an increment as "over the limit". */
 export const bigintOverflow = 'a bigint must stay between -(2^127 - 1) and 2^127 - 1';
@@ -9,3 +66,115 @@ export const bigintOverflow = 'a bigint must stay between -(2^127 - 1) and 2^127
 export function saysBigintOverflow(message: string): boolean {
   return message.includes(bigintOverflow);
 }
+
+/** Begins a plain `TypeError`, as in Deno. The unstorage driver then stores a blob. */
+export const valueTooLarge = 'Value too large';
+
+export function saysValueTooLarge(message: string): boolean {
+  return message.startsWith(valueTooLarge);
+}
+
+export function describeUnknownMutation(kind: number | undefined): string {
+  return `Invalid mutation kind or arguments: the kind ${kind} is unknown.`;
+}
+
+/** How a node refuses a valid request that uses a feature of a later release. */
+const unknownFeatures = {
+  mutation: /^Invalid mutation kind or arguments: the kind \d+ is unknown\./,
+  indexSelection: /needs at least one key part/,
+  transactionChecks: /^key cannot be empty|^Too many checks.* 100 (?:are|checks) /,
+  ordering: /The name of a queue /,
+};
+
+export function lacksFeature(
+  { reason, message }: Failure,
+  feature: keyof typeof unknownFeatures,
+): boolean {
+  return reason === undefined && unknownFeatures[feature].test(message);
+}
+
+// Texts that the command line and the console rearrange.
+
+export const headerHint = ': send it in the header "authorization: Bearer TOKEN"';
+
+export function withoutHeaderHint(message: string): string {
+  return message.replace(/: \w+ it in the header.*/, '');
+}
+
+export function describeUnavailableGroup(name: string, cause: string): string {
+  return `group ${name} is unavailable: ${cause}`;
+}
+
+export function withGroupName(name: string, problem: string): string {
+  return problem.startsWith(`group ${name} `) ? problem : `group ${name}: ${problem}`;
+}
+
+/** Ends a node's warning. */
+export function suggestCommand(args: string): string {
+  return `, run: kvorum ${args}`;
+}
+
+export function splitOffCommand(warning: string): readonly string[] {
+  return warning.split(/, run: (?=kvorum )/);
+}
+
+/** The console shows one event for the equal texts of all nodes. */
+export function describeElection(leader: string, term: number | null): string {
+  return `${leader} leads in term ${term}`;
+}
+
+/** The message `Audit` of admin.proto. */
+export type Audit = {
+  readonly action: string;
+  readonly outcome: string;
+  readonly code: string;
+  readonly fields: readonly { readonly name: string; readonly json: string }[];
+};
+
+/** Returns a text such as `database.drop done: name="shop"`. */
+export function describeAudit({ action, outcome, code, fields }: Audit): string {
+  const words = fields.map(({ name, json }) => ` ${name}=${json}`).join('');
+  return `${action} ${outcome}${code && ` (${code})`}${words && `:${words}`}`;
+}
+
+export function parseAudit(message: string): Audit {
+  const [head = '', action = '', outcome = '', code = ''] =
+    /^(\w+\.\w+) (done|refused|failed|unknown)(?: \((\w+)\))?:?/.exec(message) ?? [];
+  // A value is JSON, so it has spaces only within strings.
+  const matches = message.slice(head.length).matchAll(/ (\w+)=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/gy);
+  const fields = [...matches].map(([, name = '', json = '']) => ({ name, json }));
+  return { action, outcome, code, fields };
+}
+
+// Output for operators, which Kvorum's own tools read as an operator would.
+
+/** scripts/game.mjs waits for either line of `kvorum up`. */
+export const nodesAreUp = 'the nodes are up';
+
+export function describeNodesUp(count: number): string {
+  return count === 1 ? '1 node up' : `${count} nodes up`;
+}
+
+/** The simulator's operator follows this advice. */
+export const stopAdvice = {
+  replaced: 'stop the old nodes',
+  removed: 'stop its nodes first',
+  followed: 'stop that one',
+};
+
+export function advisesStop(message: string): boolean {
+  return Object.values(stopAdvice).some((advice) => message.includes(advice));
+}
+
+/** `kvorum chaos` looks for these lines, also in the logs of released nodes. */
+export const logLines = {
+  fatalError: 'fatal error, the node stops',
+  cannotStart: 'the node cannot start',
+  stopFailed: 'stopping failed',
+  stopTimedOut: 'stopping took too long',
+  logDamaged: 'the log is damaged',
+  stateSetAside: 'set the damaged state aside',
+  directoryKept: 'keeping the unusable directory until the others have a quorum',
+  sendingSnapshot: 'sending a snapshot',
+  snapshotInstalled: 'snapshot installed',
+};

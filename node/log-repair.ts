@@ -1,6 +1,7 @@
 /** The peers' part in the repair of a log (W-19). A node that waits for entries also offers those that it has. */
 import type { ClusterId } from '../base/brand.ts';
 import { pause } from '../base/clock.ts';
+import { logLines } from '../base/pinned-messages.ts';
 import { fetchLogPart, logPartBytes } from '../rpc/index.ts';
 import type { EntryId } from '../raft/index.ts';
 import { DamagedLog, logDirectory, repairLog } from '../storage/index.ts';
@@ -39,7 +40,7 @@ export class LogRepair {
     const [directory, owner] = [logDirectory(dataDir.directory), { clusterId, nodeId }];
     const log = await DamagedLog.open(directory, owner, { disk, clock });
     if (log === undefined) throw damage.beyondRepair();
-    logger.error({ err: damage }, 'the log is damaged');
+    logger.error({ err: damage }, logLines.logDamaged);
     this.#log = log;
     try {
       // The start copies the new segment once more (W-11).

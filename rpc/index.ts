@@ -47,7 +47,8 @@ export {
 export { connectDispatch } from './peer/dispatch-client.ts';
 export { withStreamTimeouts } from './peer/stream-timeouts.ts';
 export { ForwardClient } from './peer/forward-client.ts';
-export { standingInRejection } from './peer/handshake.ts';
+export { isRefusedAs, type StreamEnd } from './peer/channel.ts';
+export { disownsCaller, type Rejection } from './peer/handshake.ts';
 export type { PeerIdentity } from './peer/handshake.ts';
 export { createJoinCall, joinCluster, reportReplica } from './peer/join.ts';
 export { PeerKeyring, isPeerCertificate } from './peer/keyring.ts';

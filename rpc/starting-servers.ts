@@ -5,6 +5,8 @@
 import { kvMethods, NoLeaderError } from '../api/index.ts';
 import { encodeFailure } from '../api/wire/index.ts';
 import type { Clock } from '../base/clock.ts';
+import { describeStart } from '../base/pinned-messages.ts';
+import { withFacts, type StartingNode } from '../base/errors.ts';
 import { GrpcServer, unauthenticatedBounds } from '../net/index.ts';
 import type { CallFailure, ConnectionGate, TlsIdentity } from '../net/index.ts';
 import { HealthService } from './grpc/health-service.ts';
@@ -27,16 +29,16 @@ const pauses = { ms: 250, everyMs: 2500, burst: 5 };
 type Options = { readonly address: string; readonly tls: TlsIdentity | undefined };
 
 type Deps = {
-  readonly reason: () => string;
+  readonly starting: () => StartingNode;
   readonly clock: Clock;
   readonly gate: ConnectionGate;
 };
 
 export async function openStartingGrpc(
   options: Options,
-  { reason, clock, gate }: Deps,
+  { starting, clock, gate }: Deps,
 ): Promise<GrpcServer> {
-  const refusal = (): CallFailure => failureOf(reason());
+  const refusal = (): CallFailure => failureOf(describeStart(starting()), starting());
   const load = { calls: 0, requestBytes: 0, responseBytes: 0 };
   return await GrpcServer.open(
     { ...options, bounds: grpcBounds },
@@ -57,10 +59,10 @@ export async function openStartingGrpc(
 
 export async function openStartingHttp(
   { corsOrigins, ...options }: Options & { readonly corsOrigins: readonly string[] | undefined },
-  { reason, ...deps }: Deps,
+  { starting, ...deps }: Deps,
 ): Promise<HttpServer> {
   const respond = (head: HttpHead): BufferedResponse =>
-    refuseRequest(head, reason().slice(0, refusalCharactersMax));
+    refuseRequest(head, describeStart(starting()).slice(0, refusalCharactersMax));
   let pauseAllowedAt = -Infinity;
   // `Deno.openKv` fails on a 503, and Deno tries the next address of a name only if it cannot connect. It does repeat a
   // refused stream at once, on a new connection, which the pause then sends elsewhere.
@@ -81,7 +83,7 @@ export async function openStartingHttp(
       ...withCors({ admit: respond, handler: respond }, corsOrigins),
       diverts,
       health: () => ({
-        unready: { cause: 'catching up', reason: reason() },
+        unready: { cause: 'catching up', reason: describeStart(starting()) },
         servesEventual: false,
         isLive: true,
       }),
@@ -102,7 +104,8 @@ function refuseRequest(head: HttpHead, reason: string): BufferedResponse {
 }
 
 /** The error of any node that is not ready, which the clients of every release retry at another node. */
-function failureOf(reason: string): CallFailure {
-  const { grpcCode, message, details } = encodeFailure(new NoLeaderError(reason), undefined);
+function failureOf(text: string, starting?: StartingNode): CallFailure {
+  const error = withFacts(new NoLeaderError(text), { reason: 'STARTING', starting });
+  const { grpcCode, message, details } = encodeFailure(error, undefined);
   return { code: grpcCode, message, details };
 }

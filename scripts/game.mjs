@@ -82,6 +82,7 @@ function startCluster() {
     createInterface(cluster.stdout).on('line', (line) => {
       // The suggested commands are for the default database.
       if (!/^ +(?:try this|export|npx) /.test(line)) console.log(line);
+      // These words are pinned in base/pinned-messages.ts.
       if (/nodes (?:are )?up/.test(line)) resolve();
     });
   });
@@ -91,8 +92,8 @@ async function loadOrCreateSecrets() {
   const path = join(directory, 'game-secrets.json');
   if (existsSync(path)) return JSON.parse(readFileSync(path, 'utf8'));
   // The first start may have been interrupted.
-  await kvorum('db', 'create', 'game').catch((error) => {
-    if (!error.message.includes('already exists')) throw error;
+  await kvorum('db', 'create', 'game', '--output=json').catch((error) => {
+    if (!error.stderr?.includes('"ALREADY_EXISTS"')) throw error;
   });
   const secrets = {
     KV_TOKEN: await kvorum('token', 'create', '--db=game', '--output=raw'),

@@ -6,7 +6,6 @@
  * start, may take it from the ballast. A start never waits: without ballast it fails.
  */
 import type { Clock } from '../base/clock.ts';
-import { isError } from '../base/realms.ts';
 import { Ballast, ballastFileBytes } from './disk-ballast.ts';
 import type { DiskBudget } from './disk-budget.ts';
 import { diskBudget } from './disk-budget.ts';
@@ -98,7 +97,7 @@ export class DiskRoom {
           return await attempt();
         } catch (error) {
           // Creating a directory includes a sync, which is never repeated (W-12).
-          if (!isNoSpace(error) || isFailedSync(error)) throw error;
+          if (!isNoSpace(error) || (error instanceof IoError && error.isSync)) throw error;
           if (!isCounted) this.#waitingCount += 1;
           isCounted = true;
           for (const listener of this.#listeners) listener();
@@ -123,7 +122,10 @@ export class DiskRoom {
   async requireRoom(): Promise<void> {
     if (this.#phase === 'starting' || (await this.hasRoom(0))) return;
     const path = this.#directory;
-    throw new IoError(`cannot write in ${path}: no space left on device`, { path });
+    throw new IoError(`cannot write in ${path}: no space left on device`, {
+      path,
+      lacksSpace: true,
+    });
   }
 
   /** Grows the ballast, in the background and by at most `spareBytes`, to what a start with this log needs. */
@@ -182,8 +184,4 @@ export class DiskRoom {
       this.#sleepers.add(wake);
     });
   }
-}
-
-function isFailedSync(error: unknown): boolean {
-  return isError(error) && error.message.startsWith('cannot sync ');
 }

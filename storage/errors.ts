@@ -76,10 +76,19 @@ export class UnknownFormatError extends UnrepairableError {}
 /** A file operation failed. If it was on the log or the state, nothing more is written (W-12, D-6). */
 export class IoError extends defineError('IoError', 'IO') {
   readonly path: string;
+  /** A failed sync must not be repeated: the kernel may have dropped the pages, and would then report success. */
+  readonly isSync: boolean;
+  /** For a lack of space that no system error in `cause` reports. */
+  readonly lacksSpace: boolean;
 
-  constructor(message: string, options: { readonly path: string; readonly cause?: unknown }) {
+  constructor(
+    message: string,
+    options: ErrorOptions & { path: string; isSync?: boolean; lacksSpace?: boolean },
+  ) {
     super(message, { cause: options.cause });
     this.path = options.path;
+    this.isSync = options.isSync ?? false;
+    this.lacksSpace = options.lacksSpace ?? false;
   }
 }
 

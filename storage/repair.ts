@@ -12,6 +12,7 @@ import type { ClusterId, NodeId } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import { logLines } from '../base/pinned-messages.ts';
 import type { Disk } from './disk/disk.ts';
 import { requireLevelClosed } from './engine/level-lock.ts';
 import {
@@ -102,7 +103,7 @@ export async function setStateAside(
   await disk.rename(state, stateDirectory(path));
   await disk.syncDirectory(path);
   await disk.syncDirectory(directory);
-  logger.error({ err: damage, path }, 'set the damaged state aside');
+  logger.error({ err: damage, path }, logLines.stateSetAside);
 }
 
 /** Leaves an empty state in `path`, which marks the rebuild. The rename keeps a crash from leaving half a state. */

@@ -2,7 +2,7 @@
  * Checks the repository's imports, banned text and documents. Each rule also runs on a bad sample, to
  * show that it can fail.
  */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -78,6 +78,15 @@ const table: readonly {
     rule: rules.realmBoundCode,
     bad: sample({ 'rpc/a.ts': 'response instanceof Promise;' }),
     reason: 'use base/realms.ts',
+  },
+  {
+    name: 'no decision depends on the words of a message',
+    rule: rules.parsedMessages,
+    bad: sample({
+      'node/a.ts': `error.message.includes('a'); /a/.test(end.reason); reasonOf(error).startsWith('a');
+        rejection === 'was removed'; message.replace(/, run: .*/, '');`,
+    }),
+    reason: 'parses 5 messages, not 0',
   },
   {
     name: 'imported files exist',
@@ -192,10 +201,11 @@ describe('the tree', () => {
   });
 
   test('includes every file that git tracks', () => {
-    const listed = execFileSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' })
-      .split('\0')
-      .filter((path) => path !== '');
-    expect(listed.length).toBeGreaterThan(20);
+    const git = spawnSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' });
+    // A source archive has no repository, and its machine may have no git.
+    const tracked = git.status === 0 ? git.stdout.split('\0').slice(0, -1) : [];
+    const listed = ['package.json', '.ci/run', 'test/support/tidy-rules.ts', ...tracked];
+    expect(tree.size).toBeGreaterThan(20);
     expect(listed.filter((path) => !tree.has(path))).toEqual([]);
   });
 });

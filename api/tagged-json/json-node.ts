@@ -12,10 +12,15 @@ const quotedCharactersMax = 60;
 export class JsonError extends Error {
   override readonly name = 'JsonError';
   readonly isSyntax: boolean;
+  readonly problem: string;
+  readonly position: readonly [line: number, column: number];
 
   constructor(problem: string, at: { text: string; offset: number; isSyntax: boolean }) {
     const lines = at.text.slice(0, at.offset).split(/\r\n?|\n/);
-    super(`line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${problem}`);
+    const column = (lines.at(-1)?.length ?? 0) + 1;
+    super(`line ${lines.length}, column ${column}: ${problem}`);
+    this.problem = problem;
+    this.position = [lines.length, column];
     this.isSyntax = at.isSyntax;
   }
 }

@@ -3,7 +3,8 @@
  * google.rpc.Status with one ErrorDetail in the trailer `grpc-status-details-bin`.
  */
 import { grpcCodes, statusesOf } from '../../base/error-codes.ts';
-import { KvorumError, type WriteOutcome } from '../../base/errors.ts';
+import { KvorumError, type WriteOutcome, factsOf, type ErrorFacts } from '../../base/errors.ts';
+import { indexNamedBy } from '../../base/pinned-messages.ts';
 import * as wire from '../../protos/gen/kv.ts';
 
 const errorDetailType = 'type.googleapis.com/kvorum.kv.v1.ErrorDetail';
@@ -28,31 +29,23 @@ export type PipelineFailure = {
 };
 
 /** A decoded `ErrorDetail`. */
-export type FailureDetail = {
+export type FailureDetail = ErrorFacts & {
   readonly code: string;
   readonly outcome: WriteOutcome;
   readonly retryable: boolean;
   /** host:port of the leader's gRPC listener, if the node knew one. */
   readonly leader: string | undefined;
-  readonly index?: string;
 };
-
-/**
- * Returns the index that an error is about. The message is the source, because stored results and older nodes have
- * nothing else. A message with one of these codes must therefore name its own index first.
- */
-export function indexNamedBy(code: string | undefined, message: string): string | undefined {
-  return code === 'UNIQUE_VIOLATION' || code === 'INDEX_CONFLICT' || code === 'INDEX_NOT_READY'
-    ? /index "([^"]+)"/i.exec(message)?.[1]
-    : undefined;
-}
 
 /**
  * Encodes an error for the client. An error without a gRPC status is a bug or a failure of this node, and the
  * client learns only that the outcome is unknown.
  */
 export function encodeFailure(error: unknown, leader: string | undefined): GrpcFailure {
-  const { code, message, detail } = describeFailure(error, leader);
+  return encodeStatus(describeFailure(error, leader));
+}
+
+export function encodeStatus({ code, message, detail }: PipelineFailure): GrpcFailure {
   const value = wire.ErrorDetail.encode(detail).finish();
   const details = wire.StatusDetails.encode({
     code,
@@ -66,7 +59,9 @@ export function encodeFailure(error: unknown, leader: string | undefined): GrpcF
 export function describeFailure(error: unknown, leader: string | undefined): PipelineFailure {
   const status = error instanceof KvorumError ? statusesOf(error.code).grpc : undefined;
   if (error instanceof KvorumError && status !== undefined) {
-    return makeFailure(grpcCodes[status], error.message, { ...pickDetail(error), leader });
+    const { code, outcome, retryable, message } = error;
+    const detail = { code, outcome, retryable, leader, ...factsOf(error) };
+    return makeFailure(grpcCodes[status], message, detail);
   }
   if (error instanceof KvorumError && error.code === 'CORRUPTION') {
     // Retryable, since another node can serve the call. The error's own message would reveal file paths.
@@ -102,12 +97,9 @@ export function readDetail(detail: wire.IErrorDetail): FailureDetail {
     outcome: detail.outcome === notApplied ? 'not-applied' : 'unknown',
     retryable: detail.retryable ?? false,
     leader: detail.leader === '' ? undefined : detail.leader,
-    ...(detail.index ? { index: detail.index } : {}),
+    ...factsOf(detail),
+    ...(detail.node && { starting: { name: detail.node, waitsFor: detail.waitsFor ?? '' } }),
   };
-}
-
-function pickDetail({ code, outcome, retryable }: KvorumError): Omit<FailureDetail, 'leader'> {
-  return { code, outcome, retryable };
 }
 
 function makeFailure(code: number, message: string, detail: FailureDetail): PipelineFailure {
@@ -122,7 +114,10 @@ function makeFailure(code: number, message: string, detail: FailureDetail): Pipe
           : wire.WriteOutcome.WRITE_OUTCOME_UNKNOWN,
       retryable: detail.retryable,
       leader: detail.leader ?? '',
-      index: indexNamedBy(detail.code, message),
+      index: detail.index ?? indexNamedBy(detail.code, message),
+      reason: detail.reason,
+      node: detail.starting?.name,
+      waitsFor: detail.starting?.waitsFor,
     },
   };
 }

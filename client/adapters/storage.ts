@@ -4,6 +4,7 @@
  */
 import { encodeKey, uploadedBlob } from '../../api/model/index.ts';
 import { isBytes, isError } from '../../base/realms.ts';
+import { saysValueTooLarge } from '../../base/pinned-messages.ts';
 import type { Kv } from '../kv.ts';
 import type { KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
 
@@ -239,8 +240,7 @@ async function writeAlone(kv: Kv, { key, value, expiry }: Write): Promise<void> 
       return;
     } catch (error) {
       // Only the serializer knows whether a character takes one byte or two. Nothing was sent.
-      if (!mayBeBlob || !isError(error) || !error.message.startsWith('Value too large'))
-        throw error;
+      if (!mayBeBlob || !isError(error) || !saysValueTooLarge(error.message)) throw error;
     }
   }
   await kv.setBlob(key, toBlob(value), expiry);

@@ -1,6 +1,6 @@
-import { indexNamedBy } from '../../api/wire/status.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { KvorumError, type WriteOutcome } from '../../base/errors.ts';
+import { KvorumError, type WriteOutcome, factsOf, type ErrorFacts } from '../../base/errors.ts';
+import { indexNamedBy } from '../../base/pinned-messages.ts';
 
 /**
  * A call failed, and the client has stopped retrying. Repeat a write only if `outcome` is "not-applied"; `retryable`
@@ -25,12 +25,12 @@ export class KvorumCallError extends KvorumError {
   /** The HTTP status, if a web server or proxy responded instead of a gRPC server. */
   readonly httpStatus: number | undefined;
   /** With `UNIQUE_VIOLATION`, `INDEX_CONFLICT` or `INDEX_NOT_READY`: the name of the index. */
-  readonly index: string | undefined;
+  override readonly index: string | undefined;
 
   /** @internal */
   constructor(
     message: string,
-    fields: {
+    fields: ErrorFacts & {
       readonly code: string;
       readonly retryable: boolean;
       readonly outcome: WriteOutcome;
@@ -38,7 +38,6 @@ export class KvorumCallError extends KvorumError {
       readonly endpoint: string;
       readonly leader?: string | undefined;
       readonly httpStatus?: number | undefined;
-      readonly index?: string | undefined;
       readonly cause?: unknown;
     },
   ) {
@@ -50,6 +49,7 @@ export class KvorumCallError extends KvorumError {
     this.endpoint = fields.endpoint;
     this.leader = fields.leader;
     this.httpStatus = fields.httpStatus;
+    Object.assign(this, factsOf(fields));
     this.index = fields.index ?? indexNamedBy(fields.code, message);
   }
 

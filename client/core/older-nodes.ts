@@ -2,11 +2,9 @@
 import type { Method } from '../../api/methods.ts';
 import { isTopic } from '../../api/model/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { lacksFeature } from '../../base/pinned-messages.ts';
 import type { ClientEntry, EnqueueRequest } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
-
-/** Its whole response to a newer mutation. This client sends no other unknown kind. */
-const unknownKind = /^Invalid mutation kind or arguments: the kind \d+ is unknown\./;
 
 function explainOlderNode(cause: KvorumCallError | undefined, what: string): KvorumCallError {
   const endpoint = cause?.endpoint ?? '';
@@ -29,7 +27,7 @@ export function explainUnknownMethod(error: unknown, what: string): unknown {
 
 /** For a request whose prefix is in its selection. Returns any other error unchanged. */
 export function explainUnknownSelection(error: unknown): unknown {
-  return error instanceof KvorumCallError && error.message.includes('needs at least one key part')
+  return error instanceof KvorumCallError && lacksFeature(error, 'indexSelection')
     ? explainOlderNode(error, 'create an index with depth or where')
     : error;
 }
@@ -52,7 +50,7 @@ export function explainingUnknownMethods(client: Caller): Caller {
 
 /** Returns any other error unchanged. */
 export function explainUnknownMutation(error: KvorumCallError): KvorumCallError {
-  const isUnknown = error.code === 'INVALID_REQUEST' && unknownKind.test(error.message);
+  const isUnknown = error.code === 'INVALID_REQUEST' && lacksFeature(error, 'mutation');
   return isUnknown
     ? explainOlderNode(error, 'delete a range, change an expiry, increment or set a large blob')
     : error;
@@ -62,8 +60,7 @@ export const checkTransaction = 'check the lists of a transaction, or more than 
 
 /** For a commit whose keys the client has validated. A range check has an empty key. Returns any other error unchanged. */
 export function explainRefusedChecks(error: unknown): unknown {
-  const refusal = /^key cannot be empty|^Too many checks.* 100 (?:are|checks) /;
-  const isOlder = error instanceof KvorumCallError && refusal.test(error.message);
+  const isOlder = error instanceof KvorumCallError && lacksFeature(error, 'transactionChecks');
   return isOlder ? explainOlderNode(error, checkTransaction) : error;
 }
 
@@ -85,7 +82,7 @@ function explainUnknownOrdering(
 ): unknown {
   if (!(error instanceof KvorumCallError) || error.code !== 'INVALID_REQUEST') return error;
   const isUnknown =
-    error.message.includes('The name of a queue ') && enqueues.every(({ topic }) => isTopic(topic));
+    lacksFeature(error, 'ordering') && enqueues.every(({ topic }) => isTopic(topic));
   return isUnknown ? explainOlderNode(error, 'order messages by a key') : error;
 }
 

@@ -1,5 +1,6 @@
 /** Serializes values in Deno KV's three encodings: a `Uint8Array` as raw bytes, a `KvU64` as 8 bytes, the rest by V8. */
 import { isBytes } from '../../base/realms.ts';
+import { valueTooLarge } from '../../base/pinned-messages.ts';
 import { valueBytesMax } from '../../api/limits.ts';
 import type { Value } from '../../api/model/index.ts';
 import { sharedBytes, isShared, tooLarge } from './keys.ts';
@@ -28,7 +29,7 @@ export function serializeValue(codec: ValueCodec, value: unknown): Value {
 export function checkValueSize({ bytes }: Value): void {
   if (bytes.length > valueBytesMax) {
     throw tooLarge(
-      'Value too large',
+      valueTooLarge,
       valueBytesMax,
       "; split it, or store its bytes as a blob with Kvorum's setBlob",
     );

@@ -1,7 +1,7 @@
 /** `backup keygen`: writes a key file in the form of `age-keygen`. */
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { reasonOf } from '../../base/errors.ts';
+import { briefReasonOf } from '../../base/errors.ts';
 import { generateKey } from '../../storage/backup/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { expandHome } from '../input/path.ts';
@@ -18,7 +18,7 @@ export async function makeKey({ output, clock, io }: BackupContext, file: string
   try {
     await writeFile(path, text, { flag: 'wx', mode: 0o600, flush: true });
   } catch (error) {
-    const reason = reasonOf(error).replace(/^[A-Z0-9]+: (.*?),.*$/s, '$1');
+    const reason = briefReasonOf(error);
     throw new UsageError(`cannot create ${file}: ${reason}`, { cause: error });
   }
   output.note(

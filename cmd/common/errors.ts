@@ -1,7 +1,7 @@
 /** Maps command failures to messages and exit codes. A message says what failed and what to do. */
-import { parseStart } from '../../api/index.ts';
 import { statusesOf } from '../../base/error-codes.ts';
 import { KvorumError, reasonOf } from '../../base/errors.ts';
+import { hasReason, startingNodeOf, withoutHeaderHint } from '../../base/pinned-messages.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 
@@ -112,8 +112,8 @@ export function describeFailure(error: unknown, options: FailureOptions): Failur
     return { code: 'INTERRUPTED', message, exitCode: exitCodes.interrupted };
   }
   if (error instanceof KvorumError) {
-    const index = 'index' in error ? error.index : undefined;
-    return { ...describeKvorumError(error, options), ...(typeof index === 'string' && { index }) };
+    const { index } = error;
+    return { ...describeKvorumError(error, options), ...(index !== undefined && { index }) };
   }
   return { code: 'OTHER', message: reasonOf(error), exitCode: exitCodes.otherError };
 }
@@ -131,8 +131,7 @@ function describeKvorumError(error: KvorumError, options: FailureOptions): Failu
   }
   if (outcome === 'unknown' && exitCode !== exitCodes.corruption) {
     // Such a message says what is done, and what is left to do (Z-12).
-    const isExplained =
-      code === 'GROUP_UNAVAILABLE' && /^the (?:change is committed|data is replaced)/.test(message);
+    const isExplained = code === 'GROUP_UNAVAILABLE' && hasReason(error, 'PARTLY_DONE');
     return {
       code,
       message: isExplained
@@ -145,7 +144,8 @@ function describeKvorumError(error: KvorumError, options: FailureOptions): Failu
   return { code, message, exitCode, outcome };
 }
 
-function messageOf({ code, message }: KvorumError, { makesToken = false }: FailureOptions): string {
+function messageOf(error: KvorumError, { makesToken = false }: FailureOptions): string {
+  const { code, message } = error;
   const advice = makesToken
     ? 'here --token-file names the token to create, so give your own in KVORUM_TOKEN_FILE or DENO_KV_ACCESS_TOKEN'
     : 'pass --token-file, or set KVORUM_TOKEN_FILE or DENO_KV_ACCESS_TOKEN';
@@ -154,9 +154,9 @@ function messageOf({ code, message }: KvorumError, { makesToken = false }: Failu
   if (code === 'DEADLINE_EXCEEDED') return 'the request timed out; use --timeout to wait longer';
   if (code === 'UNAUTHENTICATED') {
     // Replaces the server's hint about the request header with one about the command line.
-    return `${message.replace(/: \w+ it in the header.*/, '')}; ${advice}`;
+    return `${withoutHeaderHint(message)}; ${advice}`;
   }
-  if (code === 'UNREACHABLE' && parseStart(message) === undefined)
+  if (code === 'UNREACHABLE' && startingNodeOf(error) === undefined)
     return `${message}; check that the node is running and that --endpoint is correct`;
   return message;
 }

@@ -1,6 +1,7 @@
 /** The `group list` command. */
 import type { GroupsOverview } from '../../api/index.ts';
 import { formatBytes } from '../../base/format.ts';
+import { withGroupName } from '../../base/pinned-messages.ts';
 import { explainPlan } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
 import { formatTable } from '../common/output.ts';
@@ -90,9 +91,7 @@ function describeActivity(overview: GroupsOverview): readonly string[] {
     ];
   return [
     ...groups.flatMap(({ name, problem }) =>
-      problem === ''
-        ? []
-        : [problem.startsWith(`group ${name} `) ? problem : `group ${name}: ${problem}`],
+      problem === '' ? [] : [withGroupName(name, problem)],
     ),
     ...groups.flatMap(({ concerns }) =>
       concerns.flatMap(({ kind, text }) => (kind === 'down' || kind === 'room' ? [] : [text])),

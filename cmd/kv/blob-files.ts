@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { open, realpath, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { reasonOf } from '../../base/errors.ts';
+import { briefReasonOf } from '../../base/errors.ts';
 import { expandHome } from '../input/path.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { UsageError } from '../common/errors.ts';
@@ -56,7 +56,7 @@ export async function replaceFile<T>(
 
 function failure(path: string, verb: 'read' | 'written'): (error: unknown) => never {
   return (error) => {
-    const reason = reasonOf(error).replace(/^[A-Z0-9]+: (.*?),.*$/s, '$1');
+    const reason = briefReasonOf(error);
     throw new UsageError(`${path} can't be ${verb}: ${reason}`, { cause: error });
   };
 }

@@ -3,6 +3,7 @@ import type { Member } from '../../raft/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
+import { suggestCommand } from '../../base/pinned-messages.ts';
 
 /** `listed` is this node's entry in the member list, if it has one yet. */
 export function findOutdatedAddresses(
@@ -14,7 +15,7 @@ export function findOutdatedAddresses(
     return [];
   const message =
     `this node advertises ${grpc} to clients and ${peer} to peers, but the member list has ` +
-    `${listed.grpcAddress} and ${listed.peerAddress}; to update the list, run: kvorum cluster add ${peer}` +
-    (listed.staysLearner === true ? ' --learner' : '');
+    `${listed.grpcAddress} and ${listed.peerAddress}; to update the list` +
+    suggestCommand(`cluster add ${peer}${listed.staysLearner === true ? ' --learner' : ''}`);
   return [{ code: 'ADDRESS_OUTDATED', message }];
 }

@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import { logLines } from '../../base/pinned-messages.ts';
 import { needsNewIdentity } from '../../node/index.ts';
 import type { CorruptionError, Disk } from '../../storage/index.ts';
 import {
@@ -83,7 +84,7 @@ async function serveMember(config: NodeConfig, deps: ProcessDeps): Promise<ExitC
     try {
       await repairs.repair(run.config, result);
     } catch (error) {
-      logger.error({ err: error }, 'the node cannot start');
+      logger.error({ err: error }, logLines.cannotStart);
       return exitCodeOfNode(error);
     }
     const current = await withCurrentTokens(run.config, logger);
@@ -99,7 +100,7 @@ async function serveReplica(config: NodeConfig, deps: ProcessDeps): Promise<Exit
   try {
     scratch = await openScratch(config.dataDirectory, { disk: new NodeDisk(), logger });
   } catch (error) {
-    logger.error({ err: error }, 'the node cannot start');
+    logger.error({ err: error }, logLines.cannotStart);
     return exitCodeOfNode(error);
   }
   const { dataDirectory, remove, unlock } = scratch;
@@ -154,7 +155,7 @@ class Run {
   readonly onFatal = (error: unknown): void => {
     const { logger, exit, isSalvaged } = this.#deps;
     if (!this.#isHealable(error)) {
-      logger.error({ err: error }, 'fatal error, the node stops');
+      logger.error({ err: error }, logLines.fatalError);
       exit(exitCodeOfNode(error));
     } else if (isSalvaged) {
       logger.error({ err: error }, 'the state is damaged');
@@ -162,7 +163,7 @@ class Run {
       this.#damage === undefined ||
       (isUnderRepair(this.#damage) && !isUnderRepair(error))
     ) {
-      if (error instanceof DamagedLogError) logger.error({ err: error }, 'the log is damaged');
+      if (error instanceof DamagedLogError) logger.error({ err: error }, logLines.logDamaged);
       else if (error instanceof OutdatedStateError)
         logger.warn({}, 'the outdated state leaves no room for a snapshot');
       else logger.error({ err: error }, 'the state is damaged');
@@ -199,7 +200,7 @@ class Run {
     } catch (error) {
       if (this.#isHealable(error)) this.#damage ??= error;
       if (this.#damage !== undefined || signal.aborted) return this.#damage ?? exitCodes.done;
-      logger.error({ err: error }, 'the node cannot start');
+      logger.error({ err: error }, logLines.cannotStart);
       return exitCodeOfNode(error);
     }
     const { liveness } = this.#deps;
@@ -230,13 +231,13 @@ class Run {
     const { clock, logger, exit } = this.#deps;
     logger.info({}, 'stopping');
     const timer = clock.after(stopTimeoutMs, () => {
-      logger.error({ stopTimeoutMs }, 'stopping took too long');
+      logger.error({ stopTimeoutMs }, logLines.stopTimedOut);
       exit(exitCodes.otherError);
     });
     try {
       await node.close();
     } catch (error) {
-      logger.error({ err: error }, 'stopping failed');
+      logger.error({ err: error }, logLines.stopFailed);
       if (isStateDamage(error)) this.#damage ??= error;
       return exitCodeOfNode(error);
     } finally {

@@ -2,7 +2,6 @@
  * Holds the client ports while the process has no node that serves: before the first run, and between two runs. The ports
  * say what the node waits for, which a wait states in the field `waitsFor` of its log line (see `Logger`).
  */
-import { describeStart } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { LogFields, Logger } from '../../base/logger.ts';
 import { ConnectionGate } from '../../net/index.ts';
@@ -45,8 +44,7 @@ export class StartingPorts {
     const { logger } = this;
     const clock = this.#clock;
     const gate = new ConnectionGate(clientConnectionsWithin(readDescriptorLimit()), clock);
-    const reason = (): string => describeStart({ name, waitsFor: this.#waitsFor });
-    const deps = { reason, clock, gate };
+    const deps = { starting: () => ({ name, waitsFor: this.#waitsFor }), clock, gate };
     const renewal = { clock, logger, onRenewed: undefined };
     // The start goes on, because it may find the better explanation: that another process has the data directory.
     const warn = (err: unknown): void => logger.warn({ err }, 'a client port cannot be opened yet');

@@ -1,6 +1,6 @@
 import { get } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { parseStart } from '../../api/index.ts';
+import { startingNodeOf } from '../../base/pinned-messages.ts';
 
 const timeoutMs = 2000;
 
@@ -10,5 +10,5 @@ export async function hasStarted(httpUrl: string): Promise<boolean> {
     const options = { agent: false, signal: AbortSignal.timeout(timeoutMs) };
     get(`${httpUrl}/readyz`, options, (response) => resolve(text(response))).on('error', reject);
   }).catch(() => undefined);
-  return body !== undefined && parseStart(body) === undefined;
+  return body !== undefined && startingNodeOf({ message: body }) === undefined;
 }

@@ -2,6 +2,7 @@
 import type { Placement } from '../../base/region.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
+import { nodesAreUp } from '../../base/pinned-messages.ts';
 import type { ClusterClient, KvorumClientOptions } from '../../client/core/index.ts';
 import { viewCluster } from '../../tools/doctor/index.ts';
 import type { ClusterView } from '../../tools/doctor/index.ts';
@@ -181,9 +182,7 @@ export class LocalCluster {
       const view = await this.#view(able.length);
       if (view?.refusal !== undefined) {
         const consoleLine = await this.#announceConsole();
-        this.#printer.print(
-          ['the nodes are up', this.#refusal, consoleLine ?? []].flat().join('\n'),
-        );
+        this.#printer.print([nodesAreUp, this.#refusal, consoleLine ?? []].flat().join('\n'));
         return undefined;
       }
       if (view?.leader !== undefined) {

@@ -1,6 +1,7 @@
 /** The texts that `up` prints. Pure. */
 import { shellWord } from '../../base/format.ts';
 import { assertNever } from '../../base/invariant.ts';
+import { describeNodesUp } from '../../base/pinned-messages.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { defaultEndpoints } from '../common/global-options.ts';
 import { tokenPathIn } from './plan.ts';
@@ -67,8 +68,8 @@ export function welcome(cluster: {
     .filter(({ group = 'g1' }) => group === 'g1')
     .map(({ grpcAddress }) => grpcAddress)
     .join(',');
-  const count = plans.length === 1 ? '1 node' : `${plans.length} nodes`;
-  const headline = upCount === plans.length ? `✔ ${count} up` : `only ${upCount} of ${count} up`;
+  const nodesUp = describeNodesUp(plans.length);
+  const headline = upCount === plans.length ? `✔ ${nodesUp}` : `only ${upCount} of ${nodesUp}`;
   const regions = regionsOf(plans);
   // The last region is the least preferred for the leader, so it shows best what read leases do.
   const tried = plans.find(({ region }) => region === regions.at(-1));

@@ -9,6 +9,7 @@ import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { logLines } from '../../base/pinned-messages.ts';
 import { fetchRecord, GrpcBootstrapPeers } from '../../rpc/index.ts';
 import type { CallPeer } from '../../rpc/index.ts';
 import {
@@ -80,7 +81,7 @@ export async function giveUpDirectory(options: Options, deps: Deps): Promise<voi
           err: damage,
           waitsFor: 'a quorum of the other voters, before it gives up its unusable directory',
         },
-        'keeping the unusable directory until the others have a quorum',
+        logLines.directoryKept,
       );
       reportAt = clock.monotonic() + reportMs;
     }

@@ -5,8 +5,8 @@
  */
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import type { Membership, RaftNode } from '../../raft/index.ts';
-import { standingInRejection } from '../../rpc/index.ts';
-import type { DialPeer } from '../../rpc/index.ts';
+import { disownsCaller, isRefusedAs } from '../../rpc/index.ts';
+import type { DialPeer, Rejection, StreamEnd } from '../../rpc/index.ts';
 import { unlessFailed } from '../../service/index.ts';
 import { otherVoters, readNote } from '../../storage/index.ts';
 import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
@@ -81,9 +81,9 @@ export class Standing {
   }
 
   /** This node has checked a peer's handshake. */
-  onHandshake(from: NodeId, rejection: string | undefined): void {
+  onHandshake(from: NodeId, rejection: Rejection | undefined): void {
     if (rejection === undefined) this.#refused.delete(from);
-    else if (standingInRejection(rejection) !== undefined) this.#refused.add(from);
+    else if (disownsCaller(rejection)) this.#refused.add(from);
   }
 
   /** The node's dialer, which also reads the reasons of refusals. */
@@ -100,20 +100,20 @@ export class Standing {
           return handlers.onMessage(bytes);
         },
         onEnd: (end) => {
-          if (end.kind === 'refused') this.#onRefusal(address, end.reason);
+          this.#onStreamEnd(address, end);
           handlers.onEnd(end);
         },
       });
 
-  #onRefusal(address: string, reason: string): void {
+  #onStreamEnd(address: string, end: StreamEnd): void {
     const { clock, logger, dataDir } = this.#ports;
-    const kind = standingInRejection(reason);
-    if (kind === undefined) return;
+    const isRemoved = isRefusedAs(end, 'REMOVED');
+    if (!isRemoved && !isRefusedAs(end, 'ROLLED_BACK')) return;
     const membership = this.#cluster.membership();
     // A replica of release 0.3.0 does not say that it has no vote.
     if (isReplicaAt(membership, address)) return;
-    if (kind === 'removed') this.onRemoved();
-    if (kind === 'removed' || this.#settings.autoHeal !== true) return;
+    if (isRemoved) this.onRemoved();
+    if (isRemoved || this.#settings.autoHeal !== true) return;
     // The only voter would go on committing without messages.
     if (this.hasVote && otherVoters(membership, dataDir.identity.nodeId).length === 0)
       this.#verdict = 'rolledBack';

@@ -13,6 +13,7 @@ import { Backoff } from '../../base/backoff.ts';
 import type { LogIndex, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { logLines } from '../../base/pinned-messages.ts';
 import type { Member } from '../core/types.ts';
 import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../ports.ts';
 
@@ -111,7 +112,7 @@ export class SnapshotSending {
     const startedAt = clock.monotonic();
     const fields = { peer, snapshot: id, index: last.index, ...(isFiles === true && { isFiles }) };
     if (isReplica) logger.debug(fields, 'offering a snapshot to a replica');
-    else logger.info(fields, 'sending a snapshot');
+    else logger.info(fields, logLines.sendingSnapshot);
     const outcome = await sender.send({ peer, term }, view.source, controller.signal);
     this.#report(request, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
     this.#running.delete(peer);

@@ -7,6 +7,7 @@ import { encodingNumber, versionstampAt } from '../../api/model/index.ts';
 import type { AtomicResult, Enqueue, Mutation, Value } from '../../api/model/index.ts';
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { LogIndex, WallMs } from '../../base/brand.ts';
+import { indexNamedBy } from '../../base/pinned-messages.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import {
   bytesOfCheck,
@@ -22,7 +23,6 @@ import { encodeGetMessage } from './entries-message.ts';
 import { decodeMutation, requireKeySize } from './mutation-codec.ts';
 import {
   fieldBytes,
-  indexNamedBy,
   requireValid,
   requireWithin,
   writeBytes,

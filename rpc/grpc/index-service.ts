@@ -13,6 +13,8 @@ import { requireValid } from '../../api/wire/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { pause, type Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
+import { indexRefusals } from '../../base/pinned-messages.ts';
+import { withFacts } from '../../base/errors.ts';
 import type * as wire from '../../protos/gen/index.ts';
 import { ClientData, type Gateway, type Grant } from '../../service/index.ts';
 import type { IndexCommand, ReadView, VerifiedPage } from '../../storage/index.ts';
@@ -116,9 +118,8 @@ export class IndexService {
       if (index === undefined) throw new IndexNotFoundError(`there is no index "${name}"`);
       if (wait && index.failure !== undefined) {
         const { reason, keys } = index.failure;
-        throw new IndexConflictError(
-          `the build of index "${name}" failed: ${reason} (${keys.map(pathOf).join(', ')}); fix that, and create it again`,
-        );
+        const message = `${indexRefusals.failed(name, 'the')}: ${reason} (${keys.map(pathOf).join(', ')}); fix that, and create it again`;
+        throw withFacts(new IndexConflictError(message), { index: name });
       }
       if (!wait || index.state === 'ready' || clock.monotonic() + pollMs > endsAt)
         return { indexes: [toWireIndex(index, withSelection)] };
@@ -175,9 +176,8 @@ async function requireUnusedName(view: ReadView, database: number, name: string)
   } finally {
     await scan.close();
   }
-  throw new IndexConflictError(
-    `Cannot create index "${name}": entries are stored under that name; delete them, or choose another name`,
-  );
+  const message = `${indexRefusals.cannotCreate(name)}: entries are stored under that name; delete them, or choose another name`;
+  throw withFacts(new IndexConflictError(message), { index: name });
 }
 
 function refuse(problem: string | undefined): void {

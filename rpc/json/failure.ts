@@ -1,7 +1,8 @@
 /** The errors of the JSON API, and their HTTP statuses. */
-import { decodeFailureDetail, indexNamedBy } from '../../api/wire/index.ts';
+import { decodeFailureDetail } from '../../api/wire/index.ts';
 import { statusesOf } from '../../base/error-codes.ts';
 import type { WriteOutcome } from '../../base/errors.ts';
+import { indexNamedBy } from '../../base/pinned-messages.ts';
 import type { CallFailure, ResponseHead } from '../../net/index.ts';
 import type { BufferedResponse } from '../http/http-port.ts';
 
@@ -27,7 +28,12 @@ export class Failure {
     // A proxy's 504 means the same, so one rule serves a client for both.
     const status = outcome === 'unknown' ? 504 : (statusesOf(code).json ?? 500);
     const index = detail?.index ?? indexNamedBy(code, message);
-    return new Failure(status, code, message, { outcome, retryable, index });
+    return new Failure(status, code, message, {
+      outcome,
+      retryable,
+      index,
+      reason: detail?.reason,
+    });
   }
 
   constructor(status: number, code: string, text: string, details?: Details) {

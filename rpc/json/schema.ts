@@ -35,6 +35,7 @@ export const schemas = {
           message: { type: 'string' },
           outcome: { type: 'string', enum: ['not-applied', 'unknown'] },
           retryable: { type: 'boolean' },
+          reason: { type: 'string' },
           index: { type: 'string' },
           failedChecks: positions,
           failedAcknowledge: positions,

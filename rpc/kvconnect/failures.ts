@@ -44,7 +44,7 @@ export function toErrorResponse(
   if (status === undefined) return undefined;
   const isDelayed = status === 503 && !undelayed.has(code);
   const text = outcome === 'unknown' ? outcomeUnknownText : (texts[code] ?? message);
-  const reason = error instanceof NoLeaderError ? error.reason : undefined;
+  const reason = error instanceof NoLeaderError ? error.obstacle : undefined;
   const body = reason === undefined ? text : notReadyText(reason);
   return { response: textResponse(status, body), isDelayed };
 }

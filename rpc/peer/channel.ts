@@ -3,11 +3,13 @@
  * connection (R-8), which closes with it. This layer never reconnects, so the caller's backoff is the only one.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
-import { KvorumError, reasonOf } from '../../base/errors.ts';
+import { KvorumError, reasonOf, type ErrorReason } from '../../base/errors.ts';
 import { GrowingTimeouts, startTimeout } from '../../base/timeouts.ts';
 import type { CallEnd, Connection, RequestStream } from '../../net/index.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { hasReason } from '../../base/pinned-messages.ts';
+import { decodeFailureDetail } from '../../api/wire/index.ts';
 
 /** The largest peer message: a maximum-size append plus framing. */
 export const peerMessageBytesMax = 4 * 1024 * 1024 + 64 * 1024;
@@ -49,7 +51,17 @@ export const peerMethods = {
 export class UnknownMethodError extends PeerUnreachableError {}
 
 /** Why a stream ended. `refused`: the peer rejected it deliberately, so a prompt retry is useless. */
-export type StreamEnd = { readonly kind: 'refused' | 'lost'; readonly reason: string };
+export type StreamEnd = {
+  readonly kind: 'refused' | 'lost';
+  /** For people. */
+  readonly reason: string;
+  /** The typed reason of a refused handshake. Peers before release 0.5.0 send none. */
+  readonly refusal?: string | undefined;
+};
+
+export function isRefusedAs(end: StreamEnd, wanted: ErrorReason): boolean {
+  return end.kind === 'refused' && hasReason({ reason: end.refusal, message: end.reason }, wanted);
+}
 
 export type StreamHandlers = {
   readonly onMessage: (bytes: Uint8Array) => void;
@@ -201,6 +213,7 @@ function streamEnd(end: CallEnd): StreamEnd {
   return {
     kind: end.code === refusedCode ? 'refused' : 'lost',
     reason: end.code === okCode ? 'the peer ended the stream' : end.message,
+    refusal: end.details && decodeFailureDetail(end.details)?.reason,
   };
 }
 

@@ -5,6 +5,8 @@
  */
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isClusterId, isCount, isNodeId } from '../../base/brand.ts';
+import type { ErrorReason } from '../../base/errors.ts';
+import { callerWants, wasRemoved, wasSetBack } from '../../base/pinned-messages.ts';
 import type * as raftWire from '../../protos/gen/raft.ts';
 import {
   featureVersions,
@@ -50,6 +52,8 @@ export type HandshakeContext = {
   readonly isRemoved: (id: NodeId) => boolean;
 };
 
+export type Rejection = { readonly reason: ErrorReason; readonly message: string };
+
 /** Number of nodes whose latest start is remembered; far more than a cluster ever has. */
 const startsMax = 1000;
 
@@ -71,35 +75,43 @@ export class HandshakeChecker {
   }
 
   /** Returns why the handshake is rejected, with the values of both sides, or undefined if it is accepted. */
-  findRejection(handshake: Handshake, context: HandshakeContext): string | undefined {
+  findRejection(handshake: Handshake, context: HandshakeContext): Rejection | undefined {
     if (handshake.protocol !== peerProtocol) {
-      return `this node speaks protocol ${peerProtocol}, the caller ${handshake.protocol}`;
+      return incompatible(
+        `this node speaks protocol ${peerProtocol}, the caller ${handshake.protocol}`,
+      );
     }
     if (handshake.clusterId !== context.clusterId) {
-      return `this node belongs to cluster ${context.clusterId}, the caller to ${handshake.clusterId}`;
+      return incompatible(
+        `this node belongs to cluster ${context.clusterId}, the caller to ${handshake.clusterId}`,
+      );
     }
     if (handshake.to !== context.nodeId) {
-      return `this node is ${context.nodeId}, the caller wants ${handshake.to}`;
+      // A host name may still resolve to an address that has changed hands.
+      const message = `this node is ${context.nodeId}${callerWants}${handshake.to}`;
+      return { reason: 'MISDIRECTED', message };
     }
     if (handshake.from === context.nodeId) {
-      return `the caller says that it is ${context.nodeId}, which is this node; one data directory is a copy of the other`;
+      return incompatible(
+        `the caller says that it is ${context.nodeId}, which is this node; one data directory is a copy of the other`,
+      );
     }
     // Unknown nodes are accepted: entries that have not arrived here yet may have added them.
     if (context.isRemoved(handshake.from)) {
-      return `the caller ${handshake.from} was removed from cluster ${context.clusterId}; it can rejoin only with an empty data directory`;
+      const message = `the caller ${handshake.from}${wasRemoved}${context.clusterId}; it can rejoin only with an empty data directory`;
+      return { reason: 'REMOVED', message };
     }
     const needsEqual = handshake.maxClusterVersion < featureVersions.mixedTimeouts;
     if (needsEqual && handshake.electionTimeoutMs !== context.electionTimeoutMs) {
-      return (
+      return incompatible(
         `the election timeout of this node is ${context.electionTimeoutMs} ms, ` +
-        `that of the caller ${handshake.electionTimeoutMs} ms; it must be the same on all nodes until all are upgraded`
+          `that of the caller ${handshake.electionTimeoutMs} ms; it must be the same on all nodes until all are upgraded`,
       );
     }
-    return (
-      findVersionMismatch(handshake.maxClusterVersion, context.clusterVersion()) ??
-      // A replica starts only once, and remembering each would push the voters out.
-      (handshake.isReplica === true ? undefined : this.#checkIncarnation(handshake))
-    );
+    const mismatch = findVersionMismatch(handshake.maxClusterVersion, context.clusterVersion());
+    if (mismatch !== undefined) return incompatible(mismatch);
+    // A replica starts only once, and remembering each would push the voters out.
+    return handshake.isReplica === true ? undefined : this.#checkIncarnation(handshake);
   }
 
   /**
@@ -107,16 +119,16 @@ export class HandshakeChecker {
    * counting up, so it eventually repeats the one recorded here with another start time; the node is then rejected
    * permanently. A lower incarnation rejects only this stream, because the connection may predate the node's restart.
    */
-  #checkIncarnation({ from, incarnation, startedAtMs }: Handshake): string | undefined {
+  #checkIncarnation({ from, incarnation, startedAtMs }: Handshake): Rejection | undefined {
     const seen = this.#starts.get(from) ?? { incarnation, startedAtMs, isRolledBack: false };
     const isRepeated = incarnation === seen.incarnation && startedAtMs !== seen.startedAtMs;
     const isRolledBack = seen.isRolledBack || isRepeated;
     if (isRolledBack || incarnation < seen.incarnation) {
       this.#remember(from, { ...seen, isRolledBack });
-      return (
+      const message =
         `this node has seen start ${seen.incarnation} of ${from}, but the caller reports start ${incarnation}; its ` +
-        `disk was set back to an older copy, so it must be removed and added as a new member`
-      );
+        `disk${wasSetBack}, so it must be removed and added as a new member`;
+      return { reason: 'ROLLED_BACK', message };
     }
     this.#remember(from, { incarnation, startedAtMs, isRolledBack });
     return undefined;
@@ -155,22 +167,13 @@ export function handshakeFromWire({ isReplica, ...wire }: raftWire.Handshake): H
   return { ...wire, clusterId, from, to, maxClusterVersion, ...(isReplica && { isReplica }) };
 }
 
-/**
- * True if `rejection` came from another member than the one that was dialed, as happens while a host name still
- * resolves to an address that has changed hands. Release 0.1.0 uses the same words.
- */
-export function isMisdirected(rejection: string): boolean {
-  return rejection.includes(', the caller wants ');
+function incompatible(message: string): Rejection {
+  return { reason: 'INCOMPATIBLE', message };
 }
 
-/** Ends the rejections by a learner or replica. It may be the one that is wrong: all voters may have been set back. */
-export const withoutVote = '; but this node has no vote, so the voters decide';
-
-/** Returns what a rejection of this node's handshake says of its membership. All releases use the same words. */
-export function standingInRejection(rejection: string): 'removed' | 'rolledBack' | undefined {
-  if (rejection.includes(withoutVote)) return undefined;
-  if (rejection.includes(' was removed from cluster ')) return 'removed';
-  return rejection.includes(' was set back to an older copy') ? 'rolledBack' : undefined;
+/** Returns true if the rejection says that the caller's data directory is no longer that of a member. */
+export function disownsCaller({ reason }: Rejection): boolean {
+  return reason === 'REMOVED' || reason === 'ROLLED_BACK';
 }
 
 /** Release 0.1.0 sends no cluster version. */

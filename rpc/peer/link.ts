@@ -19,10 +19,9 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { Envelope, RaftMessage } from '../../raft/index.ts';
-import { takeBatch } from './channel.ts';
+import { takeBatch, isRefusedAs } from './channel.ts';
 import type { Dial, PeerStream, StreamEnd } from './channel.ts';
 import { encodeExchangeMessages } from './codec/raft-codec.ts';
-import { isMisdirected } from './handshake.ts';
 
 export type Lane = 'control' | 'bulk';
 
@@ -191,7 +190,7 @@ export class PeerLink {
     const state = this.#state;
     if (state.kind !== 'connecting' && state.kind !== 'open') return;
     this.#attempt += 1;
-    const isLasting = end.kind === 'refused' && !isMisdirected(end.reason);
+    const isLasting = end.kind === 'refused' && !isRefusedAs(end, 'MISDIRECTED');
     const delayMs = isLasting ? refusedRetryMs : this.#nextBackoffMs();
     this.#state = {
       kind: 'backing-off',

@@ -3,6 +3,7 @@ import type { ClusterId, LogIndex, NodeId, WallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Rejection } from './handshake.ts';
 import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
 import type { LogPart, PeerStarts, RecordCopy } from '../../storage/index.ts';
 import type {
@@ -38,7 +39,7 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   /** Reports an accepted handshake and the address that the peer advertises. */
   readonly onContact: (from: NodeId, peerAddress: string) => void;
   /** Reports every handshake, before it is accepted or rejected. */
-  readonly onHandshake?: (from: NodeId, rejection: string | undefined) => void;
+  readonly onHandshake?: (from: NodeId, rejection: Rejection | undefined) => void;
   /** Default: true. */
   readonly hasVote?: () => boolean;
   /** Reports where a peer says that it is. */

@@ -15,6 +15,7 @@ import { decisionBytesMax } from './service.ts';
 import type { PeerService } from './service.ts';
 import type { StreamSession, StreamSink } from './ports.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { encodeStatus } from '../../api/wire/index.ts';
 
 /** Backpressure: a stream is not read while more response bytes than this are unsent. */
 const waitingBytesMax = 1024 * 1024;
@@ -221,7 +222,11 @@ class StreamAdapter implements RequestSink {
 }
 
 function toFailure(error: KvorumError): CallFailure {
-  return { code: codeOf(error), message: error.message };
+  const { message, reason } = error;
+  const code = codeOf(error);
+  if (reason === undefined) return { code, message };
+  const { details } = encodeStatus({ code, message, detail: { code: error.code, reason } });
+  return { code, message, details };
 }
 
 function codeOf(error: KvorumError): number {

@@ -16,8 +16,9 @@
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { asWallMs, isClusterId } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, withFacts } from '../../base/errors.ts';
 import { startTimeout } from '../../base/timeouts.ts';
+import { withoutVote } from '../../base/pinned-messages.ts';
 import * as wire from '../../protos/gen/raft.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
@@ -25,7 +26,7 @@ import type { DispatchLink } from '../../service/index.ts';
 import { decodeForward } from './codec/forward-codec.ts';
 import { ForwardSession } from './forward-service.ts';
 import type { Handshake } from './handshake.ts';
-import { HandshakeChecker, isMisdirected, standingInRejection, withoutVote } from './handshake.ts';
+import { disownsCaller, HandshakeChecker } from './handshake.ts';
 import { LogThrottle } from './log-throttle.ts';
 import {
   decodeJoinRequest,
@@ -388,9 +389,10 @@ export class PeerService {
     if (changedStarts !== undefined) cluster.watchWrite(this.#store(changedStarts));
     cluster.onHandshake?.(handshake.from, rejection);
     if (rejection !== undefined) {
-      const isDoubtful =
-        standingInRejection(rejection) !== undefined && cluster.hasVote?.() === false;
-      throw new PeerRefusedError(isDoubtful ? rejection + withoutVote : rejection);
+      // A learner or replica may itself be wrong: all voters may have been set back.
+      const isDoubtful = disownsCaller(rejection) && cluster.hasVote?.() === false;
+      const error = new PeerRefusedError(rejection.message + (isDoubtful ? withoutVote : ''));
+      throw withFacts(error, { reason: isDoubtful ? 'UNCONFIRMED' : rejection.reason });
     }
     const accept = (): void => {
       cluster.onContact(handshake.from, handshake.peerAddress);
@@ -423,7 +425,7 @@ export class PeerService {
   #logRefusal(error: KvorumError): void {
     if (error instanceof PeerUnreachableError) return;
     // Such a caller retries several times a second.
-    if (isMisdirected(error.message) && !this.#throttle.allows(error.message)) return;
+    if (error.reason === 'MISDIRECTED' && !this.#throttle.allows(error.message)) return;
     this.#deps.logger.warn({ reason: error.message }, 'refused a stream from a peer');
   }
 

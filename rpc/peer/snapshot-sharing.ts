@@ -5,6 +5,7 @@
 import type { LogIndex, NodeId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { logLines } from '../../base/pinned-messages.ts';
 import { PeerProtocolError, PeerUnreachableError } from '../../api/index.ts';
 import type { SharedState } from '../../raft/index.ts';
 import type { Dial, StreamHandlers } from './channel.ts';
@@ -87,7 +88,7 @@ export class SnapshotSharing {
       return;
     }
     const { id, last } = shared.source.meta;
-    logger.info({ peer, snapshot: id, index: last.index }, 'sending a snapshot');
+    logger.info({ peer, snapshot: id, index: last.index }, logLines.sendingSnapshot);
     const deps = { clock, membershipCodec, dial, onDamage: onFatal };
     // The replica closes the stream whatever the outcome, and logs it.
     await new SnapshotTransfer(shared, deps).run(signal);

@@ -2,7 +2,7 @@
 import { DatabaseMovingError, NoLeaderError, OutcomeUnknownError } from '../../api/index.ts';
 import { decodeFailureDetail, encodeFailure } from '../../api/wire/index.ts';
 import { errorCodes } from '../../base/error-codes.ts';
-import { defineError, type KvorumError } from '../../base/errors.ts';
+import { defineError, type KvorumError, factsOf } from '../../base/errors.ts';
 import type { CallFailure } from '../../net/index.ts';
 import { isRequestCode } from '../../service/index.ts';
 
@@ -30,6 +30,6 @@ export function errorOf({ message, details }: Omit<CallFailure, 'code'>): Kvorum
     return new OutcomeUnknownError(`the node that serves the database failed: ${message}`);
   if (detail.code === 'DATABASE_MOVING') return new DatabaseMovingError(message);
   return detail.code === 'NO_LEADER'
-    ? new NoLeaderError(message)
-    : Object.assign(new RelayedError(message), { outcome: detail.outcome });
+    ? Object.assign(new NoLeaderError(message), factsOf(detail))
+    : Object.assign(new RelayedError(message), { outcome: detail.outcome }, factsOf(detail));
 }

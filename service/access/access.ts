@@ -11,6 +11,7 @@ import { createHash } from 'node:crypto';
 import { asClusterId, asMonotonicMs, type ClusterId, type MonotonicMs } from '../../base/brand.ts';
 import type { Party } from '../../base/fair-share.ts';
 import type { Clock } from '../../base/clock.ts';
+import { headerHint } from '../../base/pinned-messages.ts';
 import { defaultDatabaseName, type CatalogReads } from '../../storage/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
 import type {
@@ -22,7 +23,7 @@ import type {
   Rights,
 } from '../ports/access.ts';
 import type { Gateway } from '../ports/gateway.ts';
-import { notJoined } from '../groups/routing.ts';
+import { notJoinedError } from '../groups/routing.ts';
 import { SharedBarrier } from '../kv/shared-barrier.ts';
 import { deniedDatabase, grpcRules, httpRules, requireBearer, rulesOf } from './port-rules.ts';
 import type { PortRules } from './port-rules.ts';
@@ -453,8 +454,10 @@ export class CatalogAccess implements AccessControl, CallGuard {
 
   /** The HTTP port waits for a barrier instead, because its clients retry at once. */
   #requireDirectory(need: RequiredAccess): void {
-    if (this.#lacksDirectory && rulesOf(need) === grpcRules)
-      throw new NoLeaderError(this.#deps.groups?.fenceReason ?? notJoined);
+    if (this.#lacksDirectory && rulesOf(need) === grpcRules) {
+      const fenceReason = this.#deps.groups?.fenceReason;
+      throw fenceReason === undefined ? notJoinedError() : new NoLeaderError(fenceReason);
+    }
   }
 
   /**
@@ -475,8 +478,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
   }
 }
 
-const tokenMissing =
-  'this cluster requires a token: send it in the header "authorization: Bearer TOKEN"';
+const tokenMissing = `this cluster requires a token${headerHint}`;
 const adminNeeded =
   'the token only grants access to the data of one database; this needs an admin token';
 

@@ -6,7 +6,8 @@ import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { WriteOutcome } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { RecentEvents } from './recent-events.ts';
+import { describeAudit, type Audit } from '../../base/pinned-messages.ts';
+import { shorten, type RecentEvents } from './recent-events.ts';
 
 /** Log writes are synchronous, and anyone who reaches a port can be refused. */
 const refusalsMax = 60;
@@ -73,8 +74,9 @@ export class AuditLog {
       this.#backupSavedAtMs = Math.floor(clock.wall());
     // Clients find the leader by asking a follower, which is nothing to show.
     if (end.outcome !== 'done' && end.code === 'NOT_LEADER') return;
-    const result = end.outcome === 'done' ? 'done' : `${end.outcome} (${end.code})`;
-    events.add('admin', `${action} ${result}${describeArguments(args)}`, describeActor(actor));
+    const code = end.outcome === 'done' ? '' : end.code;
+    const audit = { action, outcome: end.outcome, code, fields: fieldsOf(args) };
+    events.add('admin', describeAudit(audit), describeActor(actor), audit);
   }
 
   #advanceWindow(): void {
@@ -116,11 +118,10 @@ export function endOfError(error: unknown): ActionEnd {
   );
 }
 
-function describeArguments(args: AuditedAction['arguments']): string {
-  const words = Object.entries(args ?? {})
+function fieldsOf(args: AuditedAction['arguments']): Audit['fields'] {
+  return Object.entries(args ?? {})
     .filter(([, value]) => value !== undefined && value !== false && value !== '')
-    .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
-  return words.length === 0 ? '' : `: ${words.join(' ')}`;
+    .map(([name, value]) => ({ name, json: shorten(JSON.stringify(value)) }));
 }
 
 function describeActor({ kind, tokenId, label, subject, address }: Actor): string {

@@ -2,6 +2,7 @@
 import type { NodeEvent } from '../../api/index.ts';
 import type { NodeId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { describeElection, type Audit } from '../../base/pinned-messages.ts';
 import type { CoreEvent, Membership } from '../../raft/index.ts';
 
 /** The limit is for each kind, so that a burst of one kind cannot push out the others. */
@@ -26,7 +27,7 @@ export class RecentEvents {
     return this.#events.filter(({ kind }) => isAdmin || kind !== 'admin');
   }
 
-  add(kind: Kind, message: string, actor?: string): void {
+  add(kind: Kind, message: string, actor?: string, audit?: Audit): void {
     const ofKind = this.#events.filter((event) => event.kind === kind);
     const [oldest] = ofKind;
     if (oldest !== undefined && ofKind.length >= eventsMax)
@@ -36,12 +37,13 @@ export class RecentEvents {
       kind,
       message: shorten(message),
       ...(actor !== undefined && { actor }),
+      ...(audit && { audit }),
     });
   }
 
   onCoreEvent(event: CoreEvent): void {
     if (event.kind === 'leaderChanged' && event.leader !== undefined) {
-      this.add('election', `${this.#nameOf(event.leader)} leads in term ${event.term}`);
+      this.add('election', describeElection(this.#nameOf(event.leader), event.term));
     } else if (event.kind === 'transferToPreferred') {
       this.add('election', `hands over to ${this.#nameOf(event.target)}, in a preferred region`);
     } else if (event.kind === 'membershipChanged' && event.membership.votersOld === undefined) {
@@ -79,7 +81,7 @@ function describeMembers({ voters, learners, members }: Membership): string {
   return `voters: ${namesOf(voters)}${learners.length > 0 ? `; learners: ${namesOf(learners)}` : ''}`;
 }
 
-function shorten(text: string): string {
+export function shorten(text: string): string {
   if (text.length <= messageCharactersMax) return text;
   // Do not split a surrogate pair.
   return `${text.slice(0, messageCharactersMax - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;

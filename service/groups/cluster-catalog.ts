@@ -10,6 +10,8 @@ import {
 import type { Replacement } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { ignoreFailure, KvorumError, reasonOf } from '../../base/errors.ts';
+import { dataReplaced } from '../../base/pinned-messages.ts';
+import { notJoinedError } from './routing.ts';
 import {
   decodeCommandResult,
   encodeCommand,
@@ -184,8 +186,8 @@ export class ClusterCatalog {
     if (outcome !== 'done') throw conflict;
     await this.write({ kind: 'dropDatabase', id: copyId }, deadline).catch((error: unknown) => {
       ignoreFailure(error);
-      throw new GroupUnavailableError(
-        `the data is replaced, but the emptied copy may still exist; drop it: ${reasonOf(error)}`,
+      throw GroupUnavailableError.partlyDone(
+        `${dataReplaced}, but the emptied copy may still exist; drop it: ${reasonOf(error)}`,
       );
     });
     return done;
@@ -197,7 +199,6 @@ export class ClusterCatalog {
   }
 
   #requireEnlisted(): void {
-    if (this.#context.awaitsEnlistment)
-      throw new NoLeaderError('this group has not joined its cluster yet');
+    if (this.#context.awaitsEnlistment) throw notJoinedError();
   }
 }

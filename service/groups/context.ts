@@ -23,6 +23,7 @@ import {
 import { refusals } from '../kv/proposal-outcomes.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { ignoreFailure } from '../../base/errors.ts';
+import { stopAdvice } from '../../base/pinned-messages.ts';
 
 export const groupDefaults = {
   /** The records of one batch of a move. */
@@ -71,8 +72,7 @@ const isolationReasons = {
   detached: 'was restored or recovered; run "kvorum group reconnect" on the first group',
   stale:
     'has lost changes that another group knows of, and serves nothing; start it on its newest data directories, or run "kvorum group reconnect" on it',
-  replaced:
-    'was replaced by a restored or recovered group, and serves nothing; point clients at the new nodes, and stop the old nodes',
+  replaced: `was replaced by a restored or recovered group, and serves nothing; point clients at the new nodes, and ${stopAdvice.replaced}`,
 } as const;
 
 type Isolation = keyof typeof isolationReasons;

@@ -2,6 +2,7 @@
 import { GroupNotFoundError, GroupUnavailableError, NoLeaderError } from '../../api/index.ts';
 import { asMonotonicMs, type MonotonicMs, type Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
+import { changeCommitted } from '../../base/pinned-messages.ts';
 import { ownedEpochOf, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
@@ -113,11 +114,11 @@ export class DirectoryWriter {
       }),
     );
     if (context.isolationReason !== '')
-      throw new GroupUnavailableError(`the change is committed, but ${context.isolationReason}`);
+      throw GroupUnavailableError.partlyDone(`${changeCommitted}, but ${context.isolationReason}`);
     const names = lagging.flat().join(', ');
     if (names !== '')
-      throw new GroupUnavailableError(
-        `the change is committed, but these groups have not applied it: ${names}. They will when they reach the first group; repeat the command to confirm that`,
+      throw GroupUnavailableError.partlyDone(
+        `${changeCommitted}, but these groups have not applied it: ${names}. They will when they reach the first group; repeat the command to confirm that`,
       );
   }
 }

@@ -12,6 +12,7 @@ import { isInRegion, type GroupContext } from './context.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import type { GroupLinks } from './links.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
+import { stopAdvice } from '../../base/pinned-messages.ts';
 
 export type LeaderCall = { readonly term: Term; readonly deadline: MonotonicMs };
 
@@ -130,7 +131,7 @@ export class GroupAdmin {
     // A fenced group serves nothing.
     if (responses.some((each) => each !== undefined && !each.description?.identity?.fence))
       throw new GroupConflictError(
-        `group ${name} still responds; drain it, or stop its nodes first`,
+        `group ${name} still responds; drain it, or ${stopAdvice.removed}`,
       );
   }
 

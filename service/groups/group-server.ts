@@ -98,7 +98,11 @@ async function serveAsLeader(
   } catch (error) {
     ignoreUnlessDamage(error);
     if (!(error instanceof KvorumError)) throw error;
-    const failure = { errorCode: error.code, errorMessage: error.message };
+    const failure = {
+      errorCode: error.code,
+      errorMessage: error.message,
+      errorReason: error.reason,
+    };
     return leaderLostCodes.has(error.code) || !isRequestCode(error.code)
       ? { redirect: '', ...failure }
       : failure;

@@ -2,7 +2,8 @@
 import { GroupConflictError, GroupUnavailableError, NoLeaderError } from '../../api/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { errorCodes, statusesOf, type ErrorCode } from '../../base/error-codes.ts';
-import { defineError } from '../../base/errors.ts';
+import { defineError, factsOf } from '../../base/errors.ts';
+import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
 import { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import { checkWitness, yieldToSuccessor } from './standing.ts';
@@ -90,7 +91,7 @@ export class GroupLinks {
     }
     if (hearsay !== undefined && hearsay.clusterId !== from && !hasReached)
       await this.#heed(callee, { successor: hearsay });
-    const message = `group ${name} is unavailable: ${reason}`;
+    const message = describeUnavailableGroup(name, reason);
     throw mayHaveRun ? new GroupUnavailableError(message) : new NoLeaderError(message);
   }
 
@@ -136,10 +137,13 @@ export function addressOf({ name, clusterId, members }: wire.Group): Exclude<Cal
 }
 
 /** A refusal that may pass says nothing about an earlier attempt. */
-function errorOf({ errorCode, errorMessage }: wire.GroupResponse, mayHaveRun: boolean): Error {
-  if (!isRequestCode(errorCode) || (mayHaveRun && errorCodes[errorCode][1] === 'retry'))
-    return new GroupUnavailableError(errorMessage);
-  return new (defineError('GroupError', errorCode))(errorMessage);
+function errorOf(response: wire.GroupResponse, mayHaveRun: boolean): Error {
+  const { errorCode, errorMessage, errorReason } = response;
+  const error =
+    !isRequestCode(errorCode) || (mayHaveRun && errorCodes[errorCode][1] === 'retry')
+      ? new GroupUnavailableError(errorMessage)
+      : new (defineError('GroupError', errorCode))(errorMessage);
+  return Object.assign(error, factsOf({ reason: errorReason }));
 }
 
 export function isRequestCode(code: string): code is ErrorCode {

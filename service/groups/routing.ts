@@ -2,6 +2,8 @@
 import { NoLeaderError } from '../../api/index.ts';
 import { generationOf, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
+import { notJoined } from '../../base/pinned-messages.ts';
+import { withFacts } from '../../base/errors.ts';
 
 export type Whereabouts =
   | { readonly kind: 'here' }
@@ -11,7 +13,11 @@ export type Whereabouts =
   | { readonly kind: 'fenced'; readonly reason: string; readonly group?: undefined }
   | { readonly kind: 'elsewhere'; readonly group: wire.Group };
 
-export const notJoined = 'this group has not joined its cluster yet';
+const notJoinedText = `this group ${notJoined} yet`;
+
+export function notJoinedError(): NoLeaderError {
+  return withFacts(new NoLeaderError(notJoinedText), { reason: 'GROUP_NOT_JOINED' });
+}
 
 const here = { kind: 'here' } as const;
 
@@ -56,7 +62,7 @@ export class Routing {
 
   /** Clients remember `publicClusterId`, so this is their response while it is about to change. */
   findIdentityRefusal(): NoLeaderError | undefined {
-    return this.#context.awaitsEnlistment ? new NoLeaderError(notJoined) : undefined;
+    return this.#context.awaitsEnlistment ? notJoinedError() : undefined;
   }
 
   /** True until this group has its first copy of the cluster's databases and tokens, and while it is fenced. */
@@ -89,7 +95,7 @@ export class Routing {
 
   locate(database: number): Whereabouts {
     const { directory, awaitsEnlistment, isIsolated } = this.#context;
-    if (awaitsEnlistment) return { kind: 'waiting', reason: notJoined };
+    if (awaitsEnlistment) return { kind: 'waiting', reason: notJoinedText };
     const reason = isIsolated ? this.fenceReason : undefined;
     if (reason !== undefined) return { kind: 'fenced', reason };
     if (directory.serves(database)) return here;

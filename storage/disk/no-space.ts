@@ -8,7 +8,7 @@ const noSpaceText = /\b(?:ENOSPC|EDQUOT)\b|no space left on device|quota exceede
 export function isNoSpace(error: unknown): boolean {
   if (!(error instanceof IoError)) return false;
   for (let each: unknown = error; isError(each); each = each.cause) {
-    if (noSpaceText.test(each.message)) return true;
+    if (each instanceof IoError ? each.lacksSpace : noSpaceText.test(each.message)) return true;
   }
   return false;
 }

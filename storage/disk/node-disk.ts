@@ -326,5 +326,9 @@ function ioError(verb: string, path: string, cause: unknown): IoError {
   const reason = reasonOf(cause);
   const isFull = codeOf(cause) === 'ENOSPC';
   const advice = isFull ? ' The disk is full: free some space, then start the node again.' : '';
-  return new IoError(`cannot ${verb} ${path}: ${reason}.${advice}`, { path, cause });
+  return new IoError(`cannot ${verb} ${path}: ${reason}.${advice}`, {
+    path,
+    cause,
+    isSync: verb === 'sync',
+  });
 }

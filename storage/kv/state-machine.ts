@@ -14,6 +14,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import type { Random } from '../../base/random.ts';
+import { logLines } from '../../base/pinned-messages.ts';
 import type {
   Entry,
   Fence,
@@ -524,7 +525,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.queueChanges.onReplaced();
     this.watchedRanges.onReplaced();
     this.watchedPages.onReplaced();
-    this.#deps.logger.info({ lastApplied: state.applied.index }, 'snapshot installed');
+    this.#deps.logger.info({ lastApplied: state.applied.index }, logLines.snapshotInstalled);
     await before.changeLog.close();
     await before.migration.close();
   }

@@ -11,7 +11,11 @@ test("Deno's retry cannot connect, but Deno cannot keep the port closed", async 
   const address = `127.0.0.1:${(await freePorts(1)).join()}`;
   const server = await openStartingHttp(
     { address, tls: undefined, corsOrigins: undefined },
-    { clock, gate: new ConnectionGate(100, clock), reason: () => 'it waits' },
+    {
+      clock,
+      gate: new ConnectionGate(100, clock),
+      starting: () => ({ name: 'n1', waitsFor: 'n2' }),
+    },
   );
   onTestFinished(async () => await server.stop(0));
   const post = async () => {

@@ -21,7 +21,7 @@ import {
 } from '../support/storage/machine-snapshots.ts';
 import { MemoryDirectory } from '../support/storage/memory-directory.ts';
 
-const noSpace = new IoError('cannot write /d/f: ENOSPC', { path: '/d/f' });
+const noSpace = new IoError('cannot write /d/f: ENOSPC', { path: '/d/f', lacksSpace: true });
 const onFatal = (error: unknown) => expect.unreachable(String(error));
 
 async function setUp({ hasBallast = false } = {}) {

@@ -178,7 +178,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'examples/grpc': [],
   scripts: anything,
   test: anything,
-  '.': ['test'],
+  '.': [],
 };
 
 /** npm packages per folder. */
@@ -534,6 +534,45 @@ export function realmBoundCode(tree: Tree): readonly string[] {
       .filter(([files]) => files.test(path))
       .flatMap(([, code]) => code.exec(text) ?? [])
       .map((found) => `${path} has "${found}"; use base/realms.ts`);
+  });
+}
+
+const messageName = String.raw`(?:\b(?:message|reason|rejection|refusal|problem|warning)|\berrorMessage|(?:[rR]easonOf|\bString)\((?:error|cause)\))`;
+/** Trimming at punctuation is allowed, so `replace` and `split` count only with a word in their pattern. */
+const messageMatch = new RegExp(
+  [
+    String.raw`${messageName}\s*\??\.(?:toLowerCase\(\)\.)?(?:includes|startsWith|endsWith|indexOf|search|match|matchAll)\(`,
+    String.raw`${messageName}\s*\??\.(?:replace|replaceAll|split)\(\s*(['/\x60])(?:(?!\1).)*[a-z]{3}`,
+    String.raw`\.(?:test|exec)\(\s*[\w.?]*${messageName}(?![\w.])`,
+    String.raw`${messageName} [!=]== ['\x60][^'\x60]* `,
+  ].join('|'),
+  'g',
+);
+
+/** By file: how many matches are not on Kvorum's sentences, and what they read instead. */
+const foreignMatches: Readonly<Record<string, readonly [count: number, source: string]>> = {
+  'api/tagged-json/json-node.ts': [1, 'V8'],
+  'client/native/v8-writer.ts': [1, 'V8'],
+  'client/preload/install.ts': [1, 'Deno'],
+  'client/web/fetch-failure.ts': [6, 'fetch'],
+  'cmd/bench/workload.ts': [1, 'the bytes of a request'],
+  'cmd/common/usage-errors.ts': [2, 'commander'],
+  'storage/backup/format/encryption.ts': [1, 'age'],
+  'storage/disk/no-space.ts': [1, 'Node.js and LevelDB'],
+  'storage/engine/level-errors.ts': [1, 'LevelDB'],
+  'storage/kv/load/load-indexes.ts': [1, 'the character set of a stored text'],
+  'storage/kv/schedule/cron.ts': [1, 'croner'],
+  'tools/transfer/ndjson/reader.ts': [1, 'V8'],
+};
+
+/** Finds code that depends on the words of a message. It recognizes a message by the name of its variable. */
+export function parsedMessages(tree: Tree): readonly string[] {
+  return [...tree].flatMap(([path, text]) => {
+    if (!isCode(path) || /^test\/|\/gen\/|^base\/pinned-messages\.ts$/.test(path)) return [];
+    const found = stripComments(text).match(messageMatch) ?? [];
+    const [allowed = 0] = foreignMatches[path] ?? [];
+    if (found.length === allowed) return [];
+    return `${path} parses ${found.length} messages, not ${allowed} (${found.join(' ')}); decide by a code or reason`;
   });
 }
 

@@ -1,5 +1,6 @@
 /** Combines every member's status into one view of the cluster. Only a leader of the highest term counts. */
 import { KvorumError, reasonOf } from '../../base/errors.ts';
+import { hasReason } from '../../base/pinned-messages.ts';
 import { locateMember } from '../../net/index.ts';
 import { ownImpairment, silentMsMax } from '../../api/index.ts';
 import type { Impairment, MemberStatus, NodeStatus, MemberRole } from '../../api/index.ts';
@@ -22,6 +23,8 @@ export type MemberView = {
   readonly status: NodeStatus | undefined;
   /** Why the member did not respond, or what to do about a voter that is cut off from the leader. */
   readonly problem: string | undefined;
+  /** The parts of `problem`, for a voter that is cut off. */
+  readonly silence?: Silence;
   /** Set if the member runs, but cannot report its status yet. */
   readonly waitsFor?: string;
   /** The member is silent, and a node with another data directory has its name or address. */
@@ -197,7 +200,7 @@ function isAuthError(error: unknown): error is KvorumError {
 /** True if the node is not simply down: the TLS handshake failed, the server is not Kvorum, or its group waits to join. */
 function isConnectionError(error: unknown): error is KvorumError {
   if (!(error instanceof KvorumError)) return false;
-  if (error.message.includes('has not joined its cluster')) return true;
+  if (hasReason(error, 'GROUP_NOT_JOINED')) return true;
   return error.code === 'HANDSHAKE_FAILED' || (error.code === 'GRPC' && !error.retryable);
 }
 
@@ -227,7 +230,11 @@ function combine(
       standing: standingOf(member),
       impairment,
       status,
-      problem: status === undefined ? (problems.get(member.grpcAddress) ?? 'no response') : silence,
+      problem:
+        status === undefined
+          ? (problems.get(member.grpcAddress) ?? 'no response')
+          : silence?.join('; '),
+      ...(silence && { silence }),
     };
   });
   for (const [position, status] of statuses.entries()) {
@@ -290,13 +297,15 @@ export function isCutOff(member: MemberStatus): boolean {
   return standingOf(member) !== 'learner' && silentMs > silentMsMax;
 }
 
-function describeSilence({ silentMs, peerAddress }: MemberStatus, leader: NodeStatus): string {
+type Silence = readonly [observation: string, advice: string];
+
+function describeSilence({ silentMs, peerAddress }: MemberStatus, leader: NodeStatus): Silence {
   const since = silentMs === undefined ? 'yet' : `for ${(silentMs / 1000).toFixed(1)} s`;
   const own = leader.members.find(({ id }) => id === leader.nodeId)?.peerAddress;
-  return (
-    `the leader ${leader.name} has not heard from it ${since}; check that they can reach each other's peer ports, ` +
-    `${own} and ${peerAddress}, and do not stop another node until then`
-  );
+  return [
+    `the leader ${leader.name} has not heard from it ${since}`,
+    `check that they can reach each other's peer ports, ${own} and ${peerAddress}, and do not stop another node until then`,
+  ];
 }
 
 /** Briefly true for every voter after an election, because a new leader starts each match index at 0. */

@@ -1,6 +1,6 @@
 /** Nodes that run, but refuse to report their status because they wait for something. */
-import { parseStart, type StartingNode } from '../../api/index.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, type StartingNode } from '../../base/errors.ts';
+import { startingNodeOf } from '../../base/pinned-messages.ts';
 
 /** `name` is the address if the node does not state its name. */
 export type WaitingNode = StartingNode & { readonly grpcAddress: string };
@@ -8,7 +8,7 @@ export type WaitingNode = StartingNode & { readonly grpcAddress: string };
 /** Interprets the failure of a status call. */
 export function waitOf(error: unknown, grpcAddress: string): WaitingNode | undefined {
   if (!(error instanceof KvorumError)) return undefined;
-  const start = parseStart(error.message);
+  const start = startingNodeOf(error);
   if (start !== undefined) return { ...start, grpcAddress };
   if (error.code !== 'NO_LEADER' && error.code !== 'TOO_STALE') return undefined;
   // A node that has just joined, or rebuilds its state, knows no tokens.

@@ -12,9 +12,12 @@ export type TransferProblem =
 export class TransferError extends Error {
   override readonly name = 'TransferError';
   readonly code: TransferProblem;
+  /** The message without the advice for the command line. */
+  readonly problem: string;
 
-  constructor(code: TransferProblem, message: string) {
-    super(message);
+  constructor(code: TransferProblem, problem: string, advice?: string) {
+    super(advice === undefined ? problem : `${problem}; ${advice}`);
+    this.problem = problem;
     this.code = code;
   }
 }

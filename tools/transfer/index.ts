@@ -14,7 +14,7 @@ export type { Database } from './database.ts';
 export { TransferError } from './errors.ts';
 export { importItems } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
-export { encodings, type Format, type Item } from './item.ts';
+export { encodings, messagesLeftOut, type Format, type Item } from './item.ts';
 export { parseMetadata, type ConnectRequest } from './kv-connect.ts';
 export { readIntact } from './salvage.ts';
 export { Scratch } from './scratch.ts';

@@ -20,8 +20,8 @@ export async function injectFault(
   try {
     await fault({
       ...context,
-      note: (text, nodes) => {
-        span = { from: now(), text, nodes };
+      note: (text, nodes, isPause) => {
+        span = { from: now(), text, nodes, ...(isPause && { isPause }) };
       },
     });
   } catch (error) {

@@ -28,6 +28,8 @@ export type FaultSpan = {
   readonly kind: string;
   /** A description for users, such as `the leader n2 is killed`. */
   readonly text: string;
+  /** True if the nodes were paused. */
+  readonly isPause?: boolean | undefined;
   /** The target nodes. */
   readonly nodes: readonly string[];
   /** The fault could not complete. */

@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { lchown, mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { reasonOf } from '../../../base/errors.ts';
+import { briefReasonOf } from '../../../base/errors.ts';
 import { isError } from '../../../base/realms.ts';
 import { BackupError } from '../errors.ts';
 import type { Bytes } from '../format/byte-reader.ts';
@@ -128,7 +128,7 @@ export function ignoreMissing(error: unknown): undefined {
 export function explain(error: unknown, what: string): unknown {
   const code = systemCodeOf(error);
   if (code === undefined) return error;
-  const message = `${what}: ${reasonOf(error).replace(/^[A-Z0-9]+: (.*?),.*$/s, '$1')}`;
+  const message = `${what}: ${briefReasonOf(error)}`;
   if (code === 'ENOENT') return new BackupError('NOT_FOUND', message, error);
   const isFull = code === 'ENOSPC' || code === 'EDQUOT';
   return new BackupError(isFull ? 'DISK_FULL' : 'IO', message, error);

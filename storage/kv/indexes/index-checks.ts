@@ -7,6 +7,7 @@ import { indexOfSpan } from './index-reads.ts';
 import type { IndexSet } from './index-set.ts';
 import { readOnly } from './pointer-draft.ts';
 import { pointerKeyOfName } from './pointers.ts';
+import { indexRefusals } from '../../../base/pinned-messages.ts';
 
 /**
  * Returns the command, whose database is a slot, with each checked index key replaced by the key of its entry. One
@@ -24,7 +25,7 @@ export function resolveChecks(
     const index = indexes.findByKey(dataKey);
     if (index === undefined) continue;
     if (index.state !== 'ready') {
-      const message = `Cannot check a key of index "${index.name}": ${index.state === 'failed' ? 'its build failed' : 'it is still building'}`;
+      const message = `${indexRefusals.cannotCheck(index.name)}: ${index.state === 'failed' ? 'its build failed' : 'it is still building'}`;
       return { kind: 'rejected', message, code: 'INDEX_NOT_READY' };
     }
     const pointer = find(pointerKeyOfName(index, dataKey));

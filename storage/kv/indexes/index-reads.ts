@@ -3,6 +3,8 @@
  * each pointer, and skips it unless the entry is live (Y-5).
  */
 import type { WallMs } from '../../../base/brand.ts';
+import { indexRefusals } from '../../../base/pinned-messages.ts';
+import { withFacts } from '../../../base/errors.ts';
 import { IndexNotReadyError } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { userDataPrefixBytes } from '../model/keyspace.ts';
@@ -44,11 +46,11 @@ export function indexOfSpan(indexes: IndexSet, { start, end }: Span): StoredInde
 /** Throws `IndexNotReadyError` (Y-6). */
 export function requireReady({ name, state, failure }: StoredIndex): void {
   if (state === 'ready') return;
-  throw new IndexNotReadyError(
+  const message =
     failure === undefined
-      ? `Index "${name}" is still building; read it once it is ready`
-      : `The build of index "${name}" failed: ${failure.reason}; correct the entries and create it again`,
-  );
+      ? `${indexRefusals.building(name)}; read it once it is ready`
+      : `${indexRefusals.failed(name)}: ${failure.reason}; correct the entries and create it again`;
+  throw withFacts(new IndexNotReadyError(message), { index: name });
 }
 
 export function isLive(

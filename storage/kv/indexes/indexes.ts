@@ -27,6 +27,7 @@ import { IndexSet } from './index-set.ts';
 import type { DraftSource, Violation } from './pointer-draft.ts';
 import { PointerDraft } from './pointer-draft.ts';
 import type { RecordText } from '../model/record.ts';
+import { indexRefusals } from '../../../base/pinned-messages.ts';
 
 /** A database gets no new index while this many of its dropped ones have pointers. Part of the log format (N-6). */
 const droppedMax = 256;
@@ -109,7 +110,7 @@ export class Indexes {
     });
     const conflict = this.#findConflict(index, same);
     if (conflict !== undefined) {
-      const message = `Cannot create index "${name}": ${conflict}`;
+      const message = `${indexRefusals.cannotCreate(name)}: ${conflict}`;
       return { result: { kind: 'rejected', message, code: 'INDEX_CONFLICT' }, writes: noWrites };
     }
     this.#newestId = id;

@@ -8,6 +8,7 @@
 import { indexBytesPerCommitMax, indexEntriesPerCommitMax } from '../../../api/model/index.ts';
 import type { Refusal, Value } from '../../../api/model/index.ts';
 import type { WallMs } from '../../../base/brand.ts';
+import { indexRefusals } from '../../../base/pinned-messages.ts';
 import type { FindRecord, Writes } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey, userDataPrefixBytes } from '../model/keyspace.ts';
@@ -155,8 +156,7 @@ export class PointerDraft {
     }
     const taken = this.#finish();
     if (taken !== undefined) {
-      // `indexNamedBy` reads the name from this text.
-      const message = `Another entry has the same value in the unique index "${taken.index.name}"`;
+      const message = indexRefusals.duplicate(taken.index.name);
       return { message, code: 'UNIQUE_VIOLATION' };
     }
     for (const [key, after] of written) this.#written.set(key, after);

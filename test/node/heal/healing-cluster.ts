@@ -4,6 +4,7 @@ import type { AdminChange } from '../../../api/index.ts';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import type { Logger } from '../../../base/logger.ts';
+import type { ErrorFacts } from '../../../base/errors.ts';
 import {
   DataDirectory,
   giveUpDirectory,
@@ -244,12 +245,14 @@ export class HealingCluster {
         isOpen = false;
         if (to?.accepted.delete(end) === true) to.host.enter(1, () => server?.onEnd());
       };
-      const end = (error?: Error): void =>
+      const end = (error?: Error & ErrorFacts): void =>
         back(() => {
           close();
           handlers.onEnd({
             kind: error instanceof PeerRefusedError ? 'refused' : 'lost',
-            reason: error?.message ?? 'closed',
+            // No decision may need the peer's words.
+            reason: 'closed',
+            refusal: error?.reason,
           });
         });
       const write = (bytes: Uint8Array): void => back(() => handlers.onMessage(bytes));

@@ -11,7 +11,10 @@ test.each([
   await disk.makeDirectory('/node');
   await disk.open('/node/probe', { create: true });
   const probe = new ProbeFile('/node', disk);
-  const error = new IoError(`cannot open /node/probe: ${message}`, { path: '/node/probe' });
+  const error = new IoError(`cannot open /node/probe: ${message}`, {
+    path: '/node/probe',
+    cause: new Error(message),
+  });
   vi.spyOn(disk, 'open').mockRejectedValueOnce(error);
   expect(await probe.write()).toBe(works);
   expect([await probe.write(), await probe.write()]).toEqual([true, true]);

@@ -62,6 +62,19 @@ function open(address: string, clock: Clock = systemClock) {
 }
 
 describe('a stream', () => {
+  test.each([
+    ['REMOVED', peer, { isRemoved: () => true }],
+    ['UNCONFIRMED', peer, { isRemoved: () => true, hasVote: () => false }],
+    ['MISDIRECTED', nodeId(3), {}],
+    ['INCOMPATIBLE', peer, { clusterVersion: () => 3 }],
+  ])('that is refused carries the reason %s', async (refusal, id, cluster) => {
+    const server = await startPeer({ id, cluster });
+    toClose.push(server);
+    const { stream, ends } = open(`127.0.0.1:${server.port}`);
+    stream.write(handshake(), () => undefined);
+    expect(await ends.atLeast(1)).toMatchObject([{ kind: 'refused', refusal }]);
+  });
+
   test('carries bytes both ways and reports completed writes', async () => {
     const { address } = await startNode();
     const { stream, messages } = open(address);

@@ -38,9 +38,9 @@ test.each([
   [{ maxClusterVersion: 1 }, 'the cluster version is 2, and the node supports at most 1'],
   [{ electionTimeoutMs: 900 }, 'this node is 500 ms, that of the caller 900 ms'],
 ])('%j is refused with both sides named', (change, expected) => {
-  expect(new HandshakeChecker(new Map()).findRejection({ ...good, ...change }, context)).toContain(
-    expected,
-  );
+  expect(
+    new HandshakeChecker(new Map()).findRejection({ ...good, ...change }, context)?.message,
+  ).toContain(expected);
 });
 
 test('a peer that supports cluster version 3 may have another election timeout (Q-13)', () => {
@@ -59,14 +59,15 @@ test('a peer whose incarnation decreases is refused', () => {
   const checker = new HandshakeChecker(new Map());
   checker.findRejection(good, context);
   const rejection = checker.findRejection({ ...good, incarnation: 4 }, context);
-  expect(rejection).toContain('has seen start 5');
+  expect(rejection?.message).toContain('has seen start 5');
 });
 
 test('a repeated incarnation with another start time is refused as a restored disk', () => {
   const checker = new HandshakeChecker(new Map());
   checker.findRejection(good, context);
   const rejection = checker.findRejection({ ...good, startedAtMs: 2000 }, context);
-  expect(rejection).toContain('its disk was set back');
+  expect(rejection?.message).toContain('its disk was set back to an older copy');
+  expect(rejection?.reason).toBe('ROLLED_BACK');
 });
 
 test('a peer with a restored disk stays refused, however often it restarts', () => {
@@ -74,7 +75,7 @@ test('a peer with a restored disk stays refused, however often it restarts', () 
   checker.findRejection(good, context);
   for (const incarnation of [3, 4, 5, 6, 7, 99]) {
     const later = { ...good, incarnation, startedAtMs: 2000 + incarnation };
-    expect(checker.findRejection(later, context)).toContain('its disk was set back');
+    expect(checker.findRejection(later, context)?.message).toContain('its disk was set back');
   }
   expect(checker.findRejection({ ...good, from: nodeId(3) }, context)).toBeUndefined();
 });
@@ -88,16 +89,18 @@ test('recorded starts survive a restart of this node', () => {
   checker.findRejection(good, context);
   expect(checker.takeChangedStarts()).toBeUndefined();
   const restarted = new HandshakeChecker(stored);
-  expect(restarted.findRejection({ ...good, startedAtMs: 2000 }, context)).toContain('set back');
+  expect(restarted.findRejection({ ...good, startedAtMs: 2000 }, context)?.message).toContain(
+    'set back',
+  );
   const again = new HandshakeChecker(restarted.takeChangedStarts() ?? new Map());
   const later = { ...good, incarnation: 6, startedAtMs: 3000 };
-  expect(again.findRejection(later, context)).toContain('set back');
+  expect(again.findRejection(later, context)?.message).toContain('set back');
 });
 
 test('a late connection from before a restart does not ban the peer', () => {
   const checker = new HandshakeChecker(new Map());
   checker.findRejection({ ...good, incarnation: 6, startedAtMs: 2000 }, context);
-  expect(checker.findRejection(good, context)).toContain('seen start 6');
+  expect(checker.findRejection(good, context)?.message).toContain('seen start 6');
   expect(
     checker.findRejection({ ...good, incarnation: 7, startedAtMs: 3000 }, context),
   ).toBeUndefined();

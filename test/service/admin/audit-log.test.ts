@@ -41,6 +41,12 @@ test('an action is logged, and shown to admins only', () => {
       kind: 'admin',
       message: 'database.drop done: name="shop"',
       actor: 'token 01 (ada) from 10.0.0.7',
+      audit: {
+        action: 'database.drop',
+        outcome: 'done',
+        code: '',
+        fields: [{ name: 'name', json: '"shop"' }],
+      },
     },
   ]);
   expect(events.list({ isAdmin: false })).toEqual([]);

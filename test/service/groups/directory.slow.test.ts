@@ -51,7 +51,10 @@ test('a revocation names the groups that could still accept the token (Z-12)', a
   await g1.write(revocationOf(1));
   expect(g2.machine.catalog.findToken(tokenOf(1).hash)).toBeUndefined();
   for (const group of [g1, g2])
-    await expect(group.write(revocationOf(2))).rejects.toThrow('have not applied it: g3');
+    await expect(group.write(revocationOf(2))).rejects.toMatchObject({
+      message: expect.stringContaining('have not applied it: g3') as unknown,
+      reason: 'PARTLY_DONE',
+    });
   g3.isDown = false;
   await g1.write(revocationOf(2));
   expect(g3.machine.catalog.findToken(tokenOf(2).hash)).toBeUndefined();

@@ -154,7 +154,7 @@ export class FillingDisk extends PassThroughDisk {
     const write: DiskFile['write'] = async (bytes, position, how) => {
       const isCut = how?.mayWait === false && ++this.#count % 4 === 0;
       await file.write(isCut ? bytes.subarray(0, -8) : bytes, position);
-      if (isCut) throw new IoError(`cannot write ${path}: ENOSPC`, { path });
+      if (isCut) throw new IoError(`cannot write ${path}: ENOSPC`, { path, lacksSpace: true });
     };
     return Object.assign({}, file, { write });
   }

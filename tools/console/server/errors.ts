@@ -2,23 +2,26 @@
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { statusesOf } from '../../../base/error-codes.ts';
 import { KvorumError, reasonOf } from '../../../base/errors.ts';
-import type { ApiFailure } from './types.ts';
+import { withoutHeaderHint } from '../../../base/pinned-messages.ts';
+import type { ApiFailure, InputPlace } from './types.ts';
 
 /** The console itself rejects the request. */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
   readonly status: ContentfulStatusCode;
   readonly code: string;
+  readonly at: InputPlace | undefined;
 
-  constructor(status: ContentfulStatusCode, code: string, message: string) {
+  constructor(status: ContentfulStatusCode, code: string, message: string, at?: InputPlace) {
     super(message);
     this.status = status;
     this.code = code;
+    this.at = at;
   }
 }
 
-export function invalidRequest(message: string): ApiError {
-  return new ApiError(400, 'INVALID_REQUEST', message);
+export function invalidRequest(message: string, at?: InputPlace): ApiError {
+  return new ApiError(400, 'INVALID_REQUEST', message, at);
 }
 
 /** For a route that `Capabilities` rules out. */
@@ -33,7 +36,7 @@ export function describeFailure(
   error: unknown,
   { isWrite }: { readonly isWrite: boolean },
 ): Failure {
-  if (error instanceof ApiError) return failure(error.status, error.code, error.message);
+  if (error instanceof ApiError) return failure(error.status, error.code, error.message, error.at);
   const reason = reasonOf(error);
   const isKnown = error instanceof KvorumError;
   if (isWrite && !(isKnown && error.outcome === 'not-applied')) {
@@ -50,9 +53,14 @@ export function describeFailure(
 /** Replaces a node's hint about a request header, which the console's user cannot set. */
 export function explain({ code, message }: KvorumError): string {
   if (code !== 'UNAUTHENTICATED') return message;
-  return `${message.replace(/: \w+ it in the header.*/, '')}; start the console again with --token-file`;
+  return `${withoutHeaderHint(message)}; start the console again with --token-file`;
 }
 
-function failure(status: ContentfulStatusCode, code: string, message: string): Failure {
-  return { status, body: { error: { code, message } } };
+function failure(
+  status: ContentfulStatusCode,
+  code: string,
+  message: string,
+  at?: InputPlace,
+): Failure {
+  return { status, body: { error: { code, message, ...(at && { at }) } } };
 }

@@ -9,5 +9,9 @@ export type ApiFailure = {
      */
     readonly code: string;
     readonly message: string;
+    readonly at?: InputPlace;
   };
 };
+
+/** Where a request has its mistake: in the key, or at a position in the text of the value. */
+export type InputPlace = 'key' | readonly [line: number, column: number];

@@ -172,13 +172,13 @@ export function checkReachability(view: ClusterView): readonly Finding[] {
       ];
     }
     if (impairment !== 'cut off') return [];
-    const [silence, advice = ''] = problem.split('; ');
+    const [silence, advice] = member.silence ?? [problem, ''];
     return [
       {
         ...common,
         code: 'NODE_CUT_OFF',
         problem: `${name} runs, but ${silence}`,
-        remedy: `${advice.replace(/^c/, 'C')}. Its log says if a peer rejects it.`,
+        remedy: `${advice.charAt(0).toUpperCase()}${advice.slice(1)}. Its log says if a peer rejects it.`,
         command: 'journalctl -u kvorum --since -10min | grep peer',
       },
     ];

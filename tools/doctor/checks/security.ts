@@ -4,6 +4,7 @@ import type { Finding } from '../finding.ts';
 import { dayMs, formatAge } from '../format.ts';
 import { warningsOf } from '../health.ts';
 import { responding } from './nodes.ts';
+import { splitOffCommand } from '../../../base/pinned-messages.ts';
 
 const warningDays = 30;
 const criticalDays = 7;
@@ -56,7 +57,7 @@ export function checkWarnings(view: ClusterView): readonly Finding[] {
   const distinct = new Map(warnings.map(({ code, message }) => [message, code]));
   return [...distinct].map(([message, code]) => {
     const nodes = warnings.filter((each) => each.message === message).map(({ node }) => node);
-    const [text = message, ownCommand] = message.split(/, run: (?=kvorum )/);
+    const [text = message, ownCommand] = splitOffCommand(message);
     const [, problem = text, remedy = 'see the runbook'] = /^(.*?)[.;] (.*)$/s.exec(text) ?? [];
     const { severity, command, runbook } = ratings.get(code) ?? unrated;
     return {

@@ -264,7 +264,8 @@ function requireNone([existing]: ReadonlySet<Keyed>): void {
   if (existing === undefined) return;
   throw new TransferError(
     'KEY_EXISTS',
-    `${describe(existing)} exists in the database, or earlier in the source; choose --if-exists skip or overwrite`,
+    `${describe(existing)} exists in the database, or earlier in the source`,
+    'choose --if-exists skip or overwrite',
   );
 }
 

@@ -45,7 +45,7 @@ function readLine(text: string, line: number, dialect: Dialect): Item {
     return toItem(text, line, dialect);
   } catch (error) {
     if (error instanceof JsonError)
-      throw invalidSource(error.message.replace('line 1', `line ${line}`));
+      throw invalidSource(`line ${line}, column ${error.position[1]}: ${error.problem}`);
     if (!(error instanceof RangeError)) throw error;
     const reason = error.message.includes('call stack')
       ? 'the value is nested too deeply'

@@ -11,9 +11,7 @@ export function checkHealth(
   samples: readonly HealthSample[],
   faults: readonly FaultSpan[],
 ): CheckResult {
-  const pauses = faults.filter(
-    ({ kind, text }) => kind.endsWith('pause') || text.includes('is paused'),
-  );
+  const pauses = faults.filter(({ kind, isPause }) => kind.endsWith('pause') || isPause === true);
   const isPaused = ({ at, node }: HealthSample): boolean =>
     pauses.some(
       ({ from, to, nodes }) => nodes.includes(node) && at >= from && at <= to + afterPauseMs,

@@ -10,6 +10,7 @@ import type { ProcessExit } from '../../../tools/launcher/index.ts';
 import { noFaults, powerOff, setupVariable } from './conditions.ts';
 import type { Conditions, HarnessSetup, HealthReport } from './conditions.ts';
 import { findBug } from './find-bug.ts';
+import { logLines } from '../../../base/pinned-messages.ts';
 
 /** Delay before a node that exited on its own is restarted, as by a service manager. */
 const restartMs = 500;
@@ -18,7 +19,7 @@ const startMsMax = 20_000;
 /** Covers two slow starts. After it a node counts toward a majority even without its snapshot, so that a stuck install is noticed. */
 const installMsMax = 2 * startMsMax;
 /** Logged by storage/kv/state-machine.ts. */
-export const installedMessage = '"snapshot installed"';
+export const installedMessage = `"${logLines.snapshotInstalled}"`;
 /** A process that has not handled `powerOff` by then is killed, and keeps its unsynced writes. */
 const powerOffMsMax = 2000;
 /** The exit code of a node that found corruption (cmd/exit-codes.ts). */

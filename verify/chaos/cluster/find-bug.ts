@@ -1,5 +1,6 @@
 /** Distinguishes node exits that injected faults explain from those that reveal a bug. */
 import type { Conditions } from './conditions.ts';
+import { logLines } from '../../../base/pinned-messages.ts';
 
 export type NodeEnd = {
   readonly code: number | null;
@@ -12,10 +13,10 @@ export type NodeEnd = {
 
 /** The fatal log messages of cmd/serve/serve.ts. */
 const fatalMessages = [
-  'fatal error, the node stops',
-  'the node cannot start',
-  'stopping failed',
-  'stopping took too long',
+  logLines.fatalError,
+  logLines.cannotStart,
+  logLines.stopFailed,
+  logLines.stopTimedOut,
 ];
 
 /**

@@ -4,13 +4,14 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { logLines } from '../../../base/pinned-messages.ts';
 
 /** What a node logs for each repair. */
 const messages = {
-  log: ['"the log is damaged"'],
-  state: ['"set the damaged state aside"'],
+  log: [`"${logLines.logDamaged}"`],
+  state: [`"${logLines.stateSetAside}"`],
   // If a majority has lost data, the nodes wait for each other, and none completes its repair.
-  identity: ['"node.setAside"', '"keeping the unusable directory until the others have a quorum"'],
+  identity: ['"node.setAside"', `"${logLines.directoryKept}"`],
   divergence: ['"node.rebuild"'],
 } as const;
 

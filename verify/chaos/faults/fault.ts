@@ -15,7 +15,7 @@ export type FaultContext = {
   /** Resolves when the fault has lasted its scheduled time or the run ends. */
   readonly hold: () => Promise<void>;
   /** Records the fault's description and target nodes, and marks its start. */
-  readonly note: (text: string, nodes: readonly string[]) => void;
+  readonly note: (text: string, nodes: readonly string[], isPause?: boolean) => void;
 };
 
 /**

@@ -83,10 +83,10 @@ function holderFault(afflictions: readonly Afflict[], action?: Action): Fault {
     const { cluster, random, note, hold } = context;
     const parties = await pickHolder(context);
     const { name } = parties.holder;
-    const { text, set } = pick(random, afflictions)(context, parties);
-    note(`the lease holder ${name} ${text}${action === undefined ? '' : `, and ${action.text}`}`, [
-      name,
-    ]);
+    const afflict = pick(random, afflictions);
+    const { text, set } = afflict(context, parties);
+    const also = action === undefined ? '' : `, and ${action.text}`;
+    note(`the lease holder ${name} ${text}${also}`, [name], afflict === paused);
     await set(true);
     // The affliction ends on time, because the action may be unable to finish before that.
     const ended = hold().then(async () => await set(false));

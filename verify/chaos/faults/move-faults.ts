@@ -26,9 +26,11 @@ type Scene = {
   readonly [part in 'own' | 'leader' | 'partner' | 'others']: Nodes;
 } & { readonly block: (from: Nodes, to: Nodes) => void; readonly split: Scene['block'] };
 
+const pauseLeader = ({ leader }: Scene): void => leader[0]?.pause();
+
 const faults: readonly (readonly ['leader' | 'own', string, (scene: Scene) => unknown])[] = [
   ['leader', 'is killed', ({ leader }) => leader[0]?.kill()],
-  ['leader', 'is paused', ({ leader }) => leader[0]?.pause()],
+  ['leader', 'is paused', pauseLeader],
   ['leader', 'is partitioned from its followers', ({ split, leader, own }) => split(leader, own)],
   [
     'leader',
@@ -73,6 +75,7 @@ export function hitMove(phase: Phase): Fault {
     note(
       `${subject} ${text} while ${name} moves from ${source.name} to ${target.name} (${phase})`,
       names,
+      inject === pauseLeader,
     );
     await inject(scene);
     await hold();

@@ -37,7 +37,7 @@ export const killAll: Fault = async ({ cluster, note, hold }) => {
 export const pauseBriefly: Fault = async (context) => {
   const node = await pickTarget(context);
   const durationMs = between(context.random, 50, shortPauseMsMax);
-  context.note(`${node.name} is paused for ${Math.round(durationMs)} ms`, [node.name]);
+  context.note(`${node.name} is paused for ${Math.round(durationMs)} ms`, [node.name], true);
   node.pause();
   await sleep(durationMs);
   node.resume();
@@ -46,7 +46,7 @@ export const pauseBriefly: Fault = async (context) => {
 /** The leader resumes unaware that the others have elected a new one. */
 export const pauseLeader: Fault = async ({ cluster, note, hold }) => {
   const { node } = await cluster.leader();
-  note(`the leader ${node.name} is paused`, [node.name]);
+  note(`the leader ${node.name} is paused`, [node.name], true);
   node.pause();
   await hold();
   node.resume();

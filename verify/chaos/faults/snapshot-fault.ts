@@ -5,6 +5,7 @@ import type { ChaosCluster } from '../cluster/cluster.ts';
 import { NodeStore } from '../workload/node-store.ts';
 import { probeWrite } from '../workload/probes.ts';
 import type { Fault } from './fault.ts';
+import { logLines } from '../../../base/pinned-messages.ts';
 
 /** Long, because a leader retains its log for 30 s after sending a snapshot. */
 const stepMsMax = 60_000;
@@ -36,7 +37,7 @@ export const crashInSnapshot: Fault = async ({ cluster, random, note }) => {
     await cluster.until(
       'a snapshot to be sent',
       stepMsMax,
-      () => logs.some((read) => read().includes('"sending a snapshot"')) || undefined,
+      () => logs.some((read) => read().includes(`"${logLines.sendingSnapshot}"`)) || undefined,
     );
     await sleep(between(random, 0, crashMsMax));
     await victim.kill();

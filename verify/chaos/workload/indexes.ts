@@ -5,6 +5,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../../base/random.ts';
+import { indexNamedBy } from '../../../base/pinned-messages.ts';
 import type { Kv } from '../../../client/index.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { pick, seededRandom } from '../../sim/index.ts';
@@ -126,7 +127,9 @@ export class IndexWorkload extends Loops {
     const owners = [...before.map(({ value }) => value), ...writes.flatMap(({ users }) => users)];
     for (const [at, { users }] of writes.entries()) {
       const result = results[at];
-      if (result?.kind !== 'notApplied' || !result.reason.includes(byEmail.name)) continue;
+      if (result?.kind !== 'notApplied') continue;
+      // KV Connect reports only a text.
+      if (indexNamedBy('UNIQUE_VIOLATION', result.reason) !== byEmail.name) continue;
       this.#facts.duplicates += 1;
       if (!users.some((user) => owners.some((owner) => isRival(user, owner))))
         this.#report(`a commit of free values was refused: ${result.reason}`);

@@ -416,5 +416,6 @@ export class SimDisk implements Disk {
 }
 
 function ioError(verb: string, path: string, reason: string): IoError {
-  return new IoError(`cannot ${verb} ${path}: ${reason}`, { path });
+  const facts = { path, isSync: verb === 'sync', lacksSpace: reason === 'ENOSPC' };
+  return new IoError(`cannot ${verb} ${path}: ${reason}`, facts);
 }

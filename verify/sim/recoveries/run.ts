@@ -1,5 +1,6 @@
 /** A run with groups in which the operator is the source of faults: rounds of random steps, a repair by the manual, an audit. */
 import { reasonOf } from '../../../base/errors.ts';
+import { advisesStop } from '../../../base/pinned-messages.ts';
 import type { Entry } from '../../../raft/index.ts';
 import type { Applied } from '../../../storage/index.ts';
 import { drawRecoveryPlan } from '../groups/plan.ts';
@@ -104,7 +105,7 @@ export class RecoveryRun {
     await world.until(findProblem, 'two owners');
     await this.#insist(async () => {
       if (await commands.reconnect()) return undefined;
-      if (/\bstop\b/.test(commands.refusal))
+      if (advisesStop(commands.refusal))
         for (const site of sites.all) if (site.status !== 'current') sites.powerOff(site);
       return commands.refusal;
     });

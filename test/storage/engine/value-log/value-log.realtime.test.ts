@@ -26,7 +26,7 @@ async function setUp() {
   const path = mkdtempSync(`${tmpdir()}/kvorum-values-`);
   const faults = { isFull: false };
   const disk: Disk = retryingDisk(new NodeDisk(), async (at, attempt) => {
-    if (faults.isFull) throw new IoError('no space left on device', { path: at });
+    if (faults.isFull) throw new IoError('no space left on device', { path: at, lacksSpace: true });
     return await attempt();
   });
   const open = async (isSalvaged = false) =>

@@ -248,7 +248,7 @@ test('a receiver without space rejects it, a sender without space ends it, and a
   vi.spyOn(receiver.disk, 'space').mockResolvedValue({ freeBytes: 1e8, totalBytes: 1e10 });
   const source = openFiles(machine);
   await expect(transfer(source, receiver.machine)).rejects.toThrow('lacks the disk space');
-  const full = new IoError('no space left on device', { path });
+  const full = new IoError('no space left on device', { path, lacksSpace: true });
   await expect(room.retry(() => Promise.reject(full), { isUrgent: false })).rejects.toBe(full);
   expect(source.hasEnded).toBe(true);
   await machine.close();

@@ -195,3 +195,11 @@ test.each([
   const response = await fetch('/entry/content', { key: JSON.stringify(['files', part]) });
   expect(response.headers.get('content-disposition')).toBe(`attachment; filename=${name}`);
 });
+
+test.each([
+  [{ text: '{\n  "a": 1,\n}' }, [3, 1]],
+  [{ text: '1', key: 'a/' }, 'key'],
+])('the mistake in %j is located for the page', async (request, at) => {
+  const { save } = await open();
+  expect(await save(request)).toMatchObject({ error: { at } });
+});

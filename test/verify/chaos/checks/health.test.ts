@@ -15,5 +15,6 @@ test('ignores the event-loop delay of a paused node', () => {
   const late = { ...healthy, at: 5200, eventLoopDelayMs: 5000 };
   const pause = { kind: 'pause', from: 200, to: 5000, text: '', nodes: ['n1'] };
   expect(checkHealth([late], [pause]).passed).toBe(true);
+  expect(checkHealth([late], [{ ...pause, kind: 'move', isPause: true }]).passed).toBe(true);
   expect(checkHealth([late], [{ ...pause, nodes: ['n2'] }]).passed).toBe(false);
 });

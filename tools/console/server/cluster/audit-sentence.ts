@@ -1,7 +1,5 @@
 /** Words a node's audit event, such as `database.drop done: name="shop"`, for people. */
-
-/** A value is JSON, so it has spaces only within strings. */
-const fieldPattern = / (\w+)=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/gy;
+import type { Audit } from '../../../../base/pinned-messages.ts';
 
 /**
  * By action, or action and `kind` or `step`: the verb, its past tense, and the rest. A part in brackets is left out
@@ -68,14 +66,13 @@ const phrases: Readonly<Record<string, string>> = {
     'purge purged[ $count of] the dead letters[ of the topic $topic][ in the database $database]',
 };
 
-/** Returns `message` itself if its action is unknown, as that of a newer node may be. */
-export function auditSentence(message: string): string {
-  const [head = '', action = '', outcome, code] =
-    /^(\w+\.\w+) (done|refused|failed|unknown)(?: \((\w+)\))?:?/.exec(message) ?? [];
-  const fields = readFields(message.slice(head.length));
+/** Returns undefined if the action is unknown, as that of a newer node may be. */
+export function auditSentence(audit: Audit): string | undefined {
+  const { action, outcome, code } = audit;
+  const fields = new Map(audit.fields.map(({ name, json }) => [name, describeJson(json)]));
   const phrase =
     phrases[`${action} ${fields.get('kind') ?? fields.get('step')}`] ?? phrases[action];
-  if (phrase === undefined) return message;
+  if (phrase === undefined) return undefined;
   const [, verb, past, template] = /^(\w+) (\w+)(.*)$/.exec(phrase) ?? [];
   const rest = `${template}[?force by force]`.replaceAll(/\[(.*?)\]/g, (_, part: string) => {
     const [before, sign, name = '', after] = part.split(/([$?])(\w+)/);
@@ -87,17 +84,13 @@ export function auditSentence(message: string): string {
     : `${outcome} to ${verb}${rest}: ${code}`;
 }
 
-function readFields(text: string): ReadonlyMap<string, string> {
-  const fields = new Map<string, string>();
-  for (const [, name = '', json = ''] of text.matchAll(fieldPattern)) {
-    try {
-      fields.set(name, describe(JSON.parse(json)));
-    } catch {
-      // The node has shortened a long message.
-      fields.set(name, '…');
-    }
+function describeJson(json: string): string {
+  try {
+    return describe(JSON.parse(json));
+  } catch {
+    // The node has shortened a long value.
+    return '…';
   }
-  return fields;
 }
 
 function describe(value: unknown): string {

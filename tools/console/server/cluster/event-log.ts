@@ -2,6 +2,7 @@
 import type { NodeStatus } from '../../../../api/index.ts';
 import { auditSentence } from './audit-sentence.ts';
 import type { ClusterEvent, ClusterSnapshot, NodeControlState, NodeView } from './types.ts';
+import { describeElection, parseAudit } from '../../../../base/pinned-messages.ts';
 
 export const eventsMax = 100;
 
@@ -35,7 +36,7 @@ export class EventLog {
     const isElected =
       before !== undefined && after.leader !== null && after.leader !== before.leader;
     const elected = isElected
-      ? [election(`${after.leader} leads in term ${after.term}`, after.atMs)]
+      ? [election(describeElection(after.leader, after.term), after.atMs)]
       : [];
     const reported = statuses.flatMap((status) => reportedBy(status, after.atMs));
     const events = new Map(this.#events.toReversed().map((event) => [event.id, event]));
@@ -62,25 +63,25 @@ function withoutRepeats(oldestFirst: readonly ClusterEvent[]): readonly ClusterE
 const skewMsMax = 2000;
 
 /** What every new cluster does by itself. */
-const routine = /^(?:token\.load|member\.locate|version\.raise) /;
+const routine = new Set(['token.load', 'member.locate', 'version.raise']);
 
 function reportedBy({ name, details }: NodeStatus, nowMs: number): readonly ClusterEvent[] {
   if (details === undefined) return [];
   const skewMs = details.wallTimeMs - nowMs;
   const shiftMs = Math.abs(skewMs) > skewMsMax ? skewMs : 0;
-  return details.events
-    .filter(({ message }) => !routine.test(message))
-    .map(({ timeMs, kind, message, actor }) => {
-      const atMs = timeMs - shiftMs;
-      if (kind === 'election') return election(message, atMs);
-      return {
-        id: `${kind}:${name} ${timeMs} ${message}`,
-        atMs,
-        level: kind === 'health' ? 'warning' : 'info',
-        node: name,
-        message: actor === undefined ? message : `${auditSentence(message)} (${actor})`,
-      };
-    });
+  return details.events.flatMap((event): ClusterEvent | [] => {
+    const { timeMs, kind, message, actor, audit = parseAudit(message) } = event;
+    if (routine.has(audit.action)) return [];
+    const atMs = timeMs - shiftMs;
+    if (kind === 'election') return election(message, atMs);
+    return {
+      id: `${kind}:${name} ${timeMs} ${message}`,
+      atMs,
+      level: kind === 'health' ? 'warning' : 'info',
+      node: name,
+      message: actor === undefined ? message : `${auditSentence(audit) ?? message} (${actor})`,
+    };
+  });
 }
 
 /** Every node reports an election in the same words, which name its term. The first report counts. */

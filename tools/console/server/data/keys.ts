@@ -31,10 +31,11 @@ function encodeParsed(parse: () => readonly KeyPart[]): Uint8Array {
     if (key.length <= storedKeyBytesMax) return key;
     throw invalidRequest(
       `key too large: it has ${key.length} bytes, and the limit is ${keyBytesMax}`,
+      'key',
     );
   } catch (error) {
-    if (error instanceof RangeError) throw invalidRequest(`key too large: ${error.message}`);
-    throw error instanceof KeySyntaxError ? invalidRequest(error.message) : error;
+    if (error instanceof RangeError) throw invalidRequest(`key too large: ${error.message}`, 'key');
+    throw error instanceof KeySyntaxError ? invalidRequest(error.message, 'key') : error;
   }
 }
 

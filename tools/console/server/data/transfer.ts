@@ -7,6 +7,7 @@ import {
   encodeItems,
   importItems,
   isBlobPart,
+  messagesLeftOut,
   openFile,
   readDatabase,
   Scratch,
@@ -179,13 +180,13 @@ export class Transfer {
 }
 
 function explain(error: unknown): string {
-  if (error instanceof TransferError) return withoutFlags(error.message);
+  if (error instanceof TransferError) return error.problem;
   return describeFailure(error, { isWrite: false }).body.error.message;
 }
 
-/** tools/transfer/ words its advice for the command line. */
-function withoutFlags(text: string): string {
-  return text
-    .replace(/; choose --if-exists skip or overwrite$/, '')
-    .replace(/for --prefix to match$/, 'under a prefix');
+/** tools/transfer/ words its notes for the command line. */
+function withoutFlags(note: string): string {
+  return note === messagesLeftOut
+    ? 'queued messages were left out, because they have no key under a prefix'
+    : note;
 }

@@ -41,7 +41,7 @@ export function readSource(text: string): Value {
   try {
     return valueFromJson(parseJson(text));
   } catch (error) {
-    throw error instanceof JsonError ? invalidRequest(error.message) : error;
+    throw error instanceof JsonError ? invalidRequest(error.message, error.position) : error;
   }
 }
 

@@ -106,6 +106,6 @@ export function readPayload(text: string): Uint8Array {
   try {
     return messageFromJson(parseJson(text));
   } catch (error) {
-    throw error instanceof JsonError ? invalidRequest(error.message) : error;
+    throw error instanceof JsonError ? invalidRequest(error.message, error.position) : error;
   }
 }

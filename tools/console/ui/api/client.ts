@@ -1,5 +1,5 @@
 /** Requests to the console's server. Paths are relative to `/api`, and their JSON types are in its `types.ts` files. */
-import type { ApiFailure } from '../../server/types.ts';
+import type { ApiFailure, InputPlace } from '../../server/types.ts';
 import { sentence } from '../components/format.ts';
 import { sessionKey, setSessionKey } from './session-key.ts';
 
@@ -8,11 +8,13 @@ export class ApiError extends Error {
   /** The HTTP status; 0 if there was no response, and 200 for a failure within a stream. */
   readonly status: number;
   readonly code: string;
+  readonly at: InputPlace | undefined;
 
-  constructor(status: number, { code, message }: ApiFailure['error']) {
+  constructor(status: number, { code, message, at }: ApiFailure['error']) {
     super(sentence(message));
     this.status = status;
     this.code = code;
+    this.at = at;
   }
 }
 

@@ -91,9 +91,8 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
     else return;
     event.preventDefault();
   });
-  const keyProblem = /^(?:a )?key\b/i.test(save.error?.message ?? '')
-    ? save.error?.message
-    : undefined;
+  const keyProblem =
+    save.error instanceof ApiError && save.error.at === 'key' ? save.error.message : undefined;
 
   return (
     <>

@@ -2,6 +2,7 @@
 import { useEffect, useRef } from 'react';
 import type { ReactNode } from 'react';
 import type { Entry } from '../../server/data/types.ts';
+import { ApiError } from '../api/index.ts';
 import { Button, CopyButton, Field } from '../components/index.ts';
 import { describeExpiry } from './expiry-field.tsx';
 import { ValueTree } from './value.tsx';
@@ -17,10 +18,9 @@ const samples: Readonly<Record<string, () => unknown>> = {
 /** Longer texts are shown without marks, which take an element for each line. */
 const comparedLinesMax = 2000;
 
-/** Returns the line and column with which the message of a mistake in the value starts. */
+/** Returns the line and column of a mistake in the value. */
 export function positionOf(error: Error | null): readonly [number, number] | undefined {
-  const [, line, column] = /^line (\d+), column (\d+): /i.exec(error?.message ?? '') ?? [];
-  return line === undefined ? undefined : [Number(line), Number(column)];
+  return error instanceof ApiError && error.at !== 'key' ? error.at : undefined;
 }
 
 type Props = { label: string; text: string; error: Error | null; onChange: (text: string) => void };
