@@ -3,30 +3,12 @@ import { Help } from 'commander';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { nodeSettings } from '../../cmd/config/settings.ts';
-import { declareProgram } from '../../cmd/program.ts';
 import { expectGenerated } from '../support/generated-docs.ts';
-import { immediateClock } from '../support/immediate-clock.ts';
-import { FakeIo } from './fake-io.ts';
+import { declareCommands, descendantsOf, nameOf } from './command-tree.ts';
 
-const unused = (): never => expect.unreachable('no command runs');
-const program = declareProgram({
-  io: new FakeIo(),
-  clock: immediateClock,
-  version: '0',
-  openClient: unused,
-  randomBytes: unused,
-  serve: unused,
-  up: unused,
-  bench: unused,
-  sim: unused,
-  chaos: unused,
-});
+const program = declareCommands();
 const help = new Help();
 
-const nameOf = (command: Command): string =>
-  command.parent ? `${nameOf(command.parent)} ${command.name()}` : command.name();
-const descendantsOf = (command: Command): Command[] =>
-  command.commands.flatMap((child) => [child].concat(descendantsOf(child)));
 const linkTo = (command: Command): string =>
   `[\`${nameOf(command)}\`](#${nameOf(command).replaceAll(' ', '-')})`;
 

@@ -1,76 +1,17 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { MemberStatus, NodeStatus } from '../../../api/index.ts';
-import { asLogIndex, asNodeId } from '../../../base/brand.ts';
+import type { NodeStatus } from '../../../api/index.ts';
+import { asLogIndex } from '../../../base/brand.ts';
 import { Histogram, latencyBoundsMs } from '../../../base/metrics.ts';
 import { collectMetrics, watchEventLoop } from '../../../node/metrics/index.ts';
-import type { NodeSample } from '../../../node/metrics/node-sample.ts';
 import { loadPrometheusFormat } from '../../../node/metrics/prometheus.ts';
 import { serverErrorCodes } from '../../../node/metrics/request-metrics.ts';
-import { RaftMeters } from '../../../raft/meters.ts';
-import { RequestMeter } from '../../../rpc/index.ts';
-import { sampleStatus } from '../../rpc/grpc/fake-gateway.ts';
 import { expectGenerated } from '../../support/generated-docs.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { seriesOf } from './exposition.ts';
+import { databaseOf, member, sampleInGroup, sampleWith } from './samples.ts';
 import { dashboardQueries, metricNamesIn, read, rules } from './shipped-files.ts';
 import { healthy, stalled } from '../../support/sample-health.ts';
-
-function member(number: number, change: Partial<MemberStatus> = {}): MemberStatus {
-  return {
-    id: asNodeId(`00000000000000a${number}`),
-    name: `n${number}`,
-    peerAddress: '',
-    grpcAddress: '',
-    voter: true,
-    matchIndex: asLogIndex(sampleStatus.commitIndex - 5),
-    silentMs: 10,
-    ...change,
-  };
-}
-
-function databaseOf(number: number) {
-  const size = { entries: number, bytes: 10 * number, measuredMs: 1 };
-  return {
-    name: `db${number}`,
-    usage: { reads: 1000 - number, writes: 2, messages: 3, size },
-    quota: { bytes: number === 1 ? 40 : 0, readsPerSecond: 0, writesPerSecond: 0 },
-    tokens: number,
-    rateLimited: 0,
-    streams: 0,
-  };
-}
-
-function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
-  const depth = { database: 'shop', topic: 'mail', messages: 3, deadLetters: 1, ageMs: 1500 };
-  const requests = new RequestMeter(new ManualClock());
-  requests.operations.get.begin();
-  return {
-    status: {
-      ...sampleStatus,
-      members: [member(1), member(2), member(3)],
-      backlogs: [{ task: 'expiry', amount: 0.2, ratio: 0.5, behindMs: 0 }],
-      ...status,
-    },
-    requests,
-    writesInFlight: 0,
-    raft: new RaftMeters(),
-    fsync: new Histogram(),
-    logBytes: 1,
-    streams: { watches: 0, changeFeeds: 0, consumers: 0, claims: 0 },
-    queues: { depths: [depth], isTruncated: false },
-    databases: [databaseOf(1)],
-    group: undefined,
-    backupSavedAtMs: undefined,
-    warnings: [{ code: 'GRPC_PORT_OPEN', message: '' }],
-    certificates: [{ setting: 'tls-cert', expiresAtMs: 2000 }],
-    eventLoopDelay: new Histogram(),
-    startedAtMs: 0,
-    heapBytes: 1,
-    droppedLogLines: 0,
-    scrub: { completedAtMs: 1000, repairedCount: 1 },
-  };
-}
 
 async function seriesWith(status: Partial<NodeStatus>) {
   return seriesOf((await loadPrometheusFormat()(collectMetrics(sampleWith(status)))).text);
@@ -113,14 +54,6 @@ test('each metric of the databases names only the 100 with its highest values', 
   });
   expect(series['kvorum_database_size_bytes{database="db1"}']).toBeUndefined();
 });
-
-function sampleInGroup(): NodeSample {
-  const groups = [{ name: 'g2', state: 'draining', clusterId: '', nodes: [] }];
-  return {
-    ...sampleWith({ group: 'g2', directory: { version: 1, groups } }),
-    group: { holdings: ['owned', 'sealed', 'owned', 'absent'], moves: 1 },
-  };
-}
 
 test('every series names the group if there are several, and none does otherwise', async () => {
   const series = seriesOf((await loadPrometheusFormat()(collectMetrics(sampleInGroup()))).text);
