@@ -6,7 +6,7 @@ import { otherVoters, RecordRepair, Scrub } from '../storage/index.ts';
 import type { CoreParts, NodePorts } from './ports.ts';
 
 export function startDamageCare(
-  { dataDir, dialer, clock, logger, opened, onFatal, repairs = { count: 0 } }: NodePorts,
+  { dataDir, dialer, clock, logger, opened, observer, onFatal, repairs = { count: 0 } }: NodePorts,
   { self, stores: { log, stateMachine }, scheduler, node, gateway, membership }: CoreParts,
 ): { readonly scrub: ScrubPort } & Required<Pick<LocalCluster, 'readRecord' | 'readLog'>> {
   const { directory, generations, isSalvaged } = dataDir;
@@ -38,6 +38,7 @@ export function startDamageCare(
     clock,
     logger,
     onFound: (key, copy) => {
+      observer?.onRepair('state');
       if (copy !== undefined) repairs.keep?.(key, copy);
       // The damage may reach further, and hide records.
       request();

@@ -34,13 +34,14 @@ export class LogRepair {
 
   /** Rejects with `UnrepairableError`, leaving the log as it is. */
   async run(damage: DamagedLogError, clusterId: ClusterId, checkpoint: EntryId): Promise<void> {
-    const { dataDir, clock, logger, repairs } = this.#ports;
+    const { dataDir, clock, logger, repairs, observer } = this.#ports;
     const { disk, identity, room } = dataDir;
     const { nodeId, incarnation } = identity;
     const [directory, owner] = [logDirectory(dataDir.directory), { clusterId, nodeId }];
     const log = await DamagedLog.open(directory, owner, { disk, clock });
     if (log === undefined) throw damage.beyondRepair();
     logger.error({ err: damage }, logLines.logDamaged);
+    observer?.onRepair('log');
     this.#log = log;
     try {
       // The start copies the new segment once more (W-11).

@@ -179,7 +179,6 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       logger,
       forward: async (leader, command, database) =>
         await forwardClient.send(leader, command, database),
-      isolatesDatabases: settings.limits?.isolatesDatabases ?? true,
       holdsWrites: (database): boolean => groups.holdsWrites(database),
       crowdsDisk: (database): boolean => diskCare.isCrowded() && usage.isLargestOfSeveral(database),
       state: readsOf(stateMachine, (view, user) => scanScheduler.wrap(view, user)),

@@ -95,14 +95,10 @@ export type NodeSettings = {
     readonly stateMachine?: Partial<typeof stateMachineDefaults>;
     readonly backup?: Partial<BackupLimits>;
     readonly groups?: Partial<GroupLimits>;
-    /** 0 turns the reports of reads off. */
-    readonly readReportMs?: number;
-    /** See `GatewayDeps`. The default is true. */
-    readonly isolatesDatabases?: boolean;
+    readonly readReportMs?: number | undefined;
     readonly wal?: {
       readonly segmentBytes: number;
       readonly bulkWriteBytes?: number | undefined;
-      readonly keepsSummary?: boolean;
     };
   };
 };
@@ -122,6 +118,8 @@ export type NodeObserver = {
   readonly onReceived: (envelopes: readonly Envelope[]) => void;
   readonly onApplied: (entries: readonly Entry[], results: readonly Applied[]) => void;
   readonly onSnapshotInstalled: (lastApplied: number) => void;
+  /** The node has found damage, and tries to repair it. */
+  readonly onRepair: (part: 'log' | 'state') => void;
   /** A queue message is about to be delivered to a consumer. */
   readonly onDelivery: (delivery: Delivery, lastApplied: number) => void;
   /** Gets the peers' incarnations as they are on disk: at start-up and after each write. */

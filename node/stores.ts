@@ -47,7 +47,6 @@ export async function openNodeStores(
       },
       segmentBytes: room.budget.fileBytes,
       scalesSegments: settings.followsData,
-      keepsSummary: true,
       ...limits?.wal,
     },
     {

@@ -26,7 +26,6 @@ export { KvorumServer } from './grpc/server.ts';
 export type { GrpcServerKind } from './grpc/server.ts';
 export { bytesOfMessage } from './grpc/stream-writer.ts';
 export { WatchService } from './grpc/watch-service.ts';
-export type { WatchServiceDeps } from './grpc/watch-service.ts';
 export { withMetrics } from './http/metrics-route.ts';
 export { withCors } from './http/cors.ts';
 export type { HttpRoutes } from './http/http-port.ts';

@@ -48,7 +48,6 @@ export async function openStores(
     readonly segmentBytes?: number;
     readonly scalesSegments?: boolean | undefined;
     readonly bulkWriteBytes?: number | undefined;
-    readonly keepsSummary?: boolean | undefined;
   },
   deps: KvStateMachineDeps & {
     readonly disk: Disk;

@@ -18,7 +18,7 @@ import {
 import type { WatchRequest } from '../../protos/gen/kv.ts';
 import type { LongLivedCall } from './routes.ts';
 
-export type WatchServiceDeps = LongLivedStreamDeps & {
+type WatchServiceDeps = LongLivedStreamDeps & {
   readonly watch: WatchPort;
   readonly gateway: Pick<Gateway, 'ageMs'>;
 };

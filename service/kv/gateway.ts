@@ -80,8 +80,6 @@ export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward'
   readonly crowdsDisk?: (database: number) => boolean;
   /** Returns true while the database's writes outrun its move. */
   readonly holdsWrites?: (database: number) => boolean;
-  /** Each database has its own batches of sets. */
-  readonly isolatesDatabases?: boolean;
 };
 
 export class RequestGateway implements Gateway {
@@ -171,9 +169,7 @@ export class RequestGateway implements Gateway {
     }
     const needed = clusterVersionOf(command);
     if (needed <= this.state.clusterVersion)
-      return this.#sets
-        .of(this.#deps.isolatesDatabases === true ? database : 0, times.user)
-        .write(command, times);
+      return this.#sets.of(database, times.user).write(command, times);
     const { clock } = this.#deps;
     const uptimeMs = clock.monotonic() - this.#attachedAt;
     const waitMs = versionWaitMs(needed, this.state.clusterVersion, uptimeMs);

@@ -90,8 +90,6 @@ export type AppliedStateOptions = ChangeLogOptions & {
   readonly cacheBytesMax: number;
   /** Opens a damaged state for export. Skips repair and migration, which would fail on the damage. */
   readonly isSalvaged?: boolean;
-  /** Turns D-7 off, for the simulator. */
-  readonly writesAllDeletions?: boolean | undefined;
 };
 
 export type AppliedStateDeps = {
@@ -155,7 +153,7 @@ export class AppliedState {
   readonly #hash: StateHash;
   readonly #views: OpenViews;
   readonly #cacheBytesMax: number;
-  readonly #writesAllDeletions: boolean;
+  readonly #isSalvaged: boolean;
   readonly #rows: RowCache;
   /** One per wire protocol. */
   readonly #lists: ListCache[] = [];
@@ -173,7 +171,7 @@ export class AppliedState {
 
   private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: Stored) {
     this.#cacheBytesMax = options.cacheBytesMax;
-    this.#writesAllDeletions = options.writesAllDeletions === true || options.isSalvaged === true;
+    this.#isSalvaged = options.isSalvaged === true;
     this.#rows = new RowCache((key) => stored.engine.get(key), options.cacheBytesMax);
     this.#deps = deps;
     this.#views = stored.views;
@@ -459,7 +457,7 @@ export class AppliedState {
     // Apply stops if the next memtable fills up meanwhile.
     const isHurried = (): boolean => this.active.bytes > checkpoint.frozen.bytes / 8;
     const changes = await this.changeLog.write(isHurried);
-    const mayBeStored = this.#writesAllDeletions ? undefined : this.#mayBeStored;
+    const mayBeStored = this.#isSalvaged ? undefined : this.#mayBeStored;
     const { yieldIfOver } = new TimeSlice(this.#deps.clock);
     const newest = await checkpoint.frozen.newest(yieldIfOver, mayBeStored);
     const metadata = [...changes, ...journal, ...this.#formatMarkers(checkpoint)];

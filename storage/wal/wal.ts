@@ -72,8 +72,6 @@ export type WalOptions = {
   readonly scalesSegments?: boolean | undefined;
   /** While writes average more than this, they extend the file instead of replacing zeros (W-3). */
   readonly bulkWriteBytes?: number | undefined;
-  /** Stores a summary with the hint. Without one, a damaged log cannot be repaired (W-17). */
-  readonly keepsSummary?: boolean | undefined;
 };
 
 export type WalDeps = { readonly disk: Disk; readonly clock: Clock; readonly logger: Logger };
@@ -157,7 +155,6 @@ export class Wal implements LogStore {
       incarnation,
       segmentBytes = SEGMENT_BYTES,
       scalesSegments = false,
-      keepsSummary = false,
       bulkWriteBytes = BULK_WRITE_BYTES,
     } = options;
     const { disk, logger } = deps;
@@ -194,7 +191,7 @@ export class Wal implements LogStore {
       await disk.remove(file.path);
     }
     // The old file may lie on a bad sector.
-    if (keepsSummary && hintedFrame === 0) await disk.remove(`${directory}/${HINT_NAME}`);
+    if (hintedFrame === 0) await disk.remove(`${directory}/${HINT_NAME}`);
     const hintFile = await openHint(disk, directory);
     const files = new Map(log.segments.map(({ header, file }) => [header.number, file]));
     files.delete(last.header.number);
@@ -203,18 +200,13 @@ export class Wal implements LogStore {
     const baseSegment = log.baseSegment === last.header.number ? active.number : log.baseSegment;
     const opened = new Wal(deps, { ...log, baseSegment }, (chainDeps) => {
       const chainOptions = { directory, owner, bulkWriteBytes, incarnation, ...sizing };
-      const summarize = keepsSummary ? chainDeps.summarize : undefined;
-      return new SegmentChain(
-        chainOptions,
-        { ...chainDeps, summarize },
-        {
-          active,
-          files,
-          sizes: new Map(log.segments.slice(0, -1).map(({ header, end }) => [header.number, end])),
-          lastFrame: log.lastFrame,
-          hintFile,
-        },
-      );
+      return new SegmentChain(chainOptions, chainDeps, {
+        active,
+        files,
+        sizes: new Map(log.segments.slice(0, -1).map(({ header, end }) => [header.number, end])),
+        lastFrame: log.lastFrame,
+        hintFile,
+      });
     });
     await opened.#purge();
     logger.info(

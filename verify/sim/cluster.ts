@@ -200,8 +200,8 @@ export class Cluster {
     return this.#options.node.replaceDeadAfterMs !== undefined;
   }
 
-  get repairsLogs(): boolean {
-    return this.#options.node.repairsLogs === true;
+  get hasLogRot(): boolean {
+    return this.#options.node.hasLogRot === true;
   }
 
   isReplica({ number }: Host): boolean {
@@ -383,6 +383,13 @@ export class Cluster {
           !address.endsWith(oldImagePort),
           'I-19',
           () => `${host.name} admits ${address}, whose disk was rolled back`,
+        ),
+      // Otherwise a repair could hide a write that was not durable.
+      onRepair: (part: string) =>
+        this.#deps.findings.require(
+          this.isDamaged(host),
+          'repair',
+          () => `${host.name} repairs its ${part}, which no fault has damaged`,
         ),
       onReplicaEnded: () => void host.enter(0, () => this.stop(host)),
       onFatal,

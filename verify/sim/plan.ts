@@ -85,7 +85,6 @@ function withLogSkips(node: NodeProcessOptions, seed: number): NodeProcessOption
 
 const spareHostsMax = 6;
 /** Tests and mutants name seeds up to this. Their schedules depend on the size of each checkpoint, so D-7 is off there. */
-const namedSeedMax = 1000;
 
 export function drawPlan(seed: number): Plan {
   const random = streamOf(seed, 'plan');
@@ -111,10 +110,8 @@ export function drawPlan(seed: number): Plan {
       checkpointBytesMax: pick(random, [2, 32]) * 1024,
       checkpointIntervalMs: pick(random, [50, 300, 1000]),
       raftTransport: chance(random, 0.65) ? ('datagrams' as const) : ('streams' as const),
-      writesAllDeletions: seed <= namedSeedMax,
-      isEngineBarrierOn: true,
-      repairsLogs: [18, 19, 23].includes(seed % 32),
-      hasTenants: usesQuotas(seed),
+      hasLogRot: [18, 19, 23].includes(seed % 32),
+      readReportMs: usesQuotas(seed) ? 500 : undefined,
       backup: drawBackupLimits(seed),
       // Short enough that spares also replace some voters that are only away.
       replaceDeadAfterMs: chance(healing, 0.5) ? pick(healing, [2000, 5000]) : undefined,

@@ -14,7 +14,7 @@ import {
 } from '../../support/wal/log-fixtures.ts';
 
 const [directory, owner] = ['/wal', { clusterId: CLUSTER_ID, nodeId: NODE_ID }];
-const options = { ...owner, directory, incarnation: 1, segmentBytes: 2048, keepsSummary: true };
+const options = { ...owner, directory, incarnation: 1, segmentBytes: 2048 };
 const id = (index, term = index < 6 ? 1 : 2) => ({ index, term });
 const all = [
   makeMembershipEntry(1, 1),

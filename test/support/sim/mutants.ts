@@ -192,9 +192,9 @@ export const simMutants: readonly SimMutant[] = [
   },
   {
     rule: 'D-4: checkpoints of the state are not synced',
-    file: 'verify/sim/plan',
-    find: `isEngineBarrierOn: true,`,
-    replace: `isEngineBarrierOn: false,`,
+    file: 'verify/sim/node/node-process',
+    find: `isBarrierOn: true,`,
+    replace: `isBarrierOn: false,`,
     seedsMax: 40,
     knownSeed: 2,
   },

@@ -88,5 +88,5 @@ export const pausedLeaders: Stage = {
 export const rottingLogs: Stage = underFaults(['log-rot'], {
   clientCount: 2,
   thinkMs: 300,
-  node: { repairsLogs: true, checkpointIntervalMs: 3000, checkpointBytesMax: 32 * 1024 },
+  node: { hasLogRot: true, checkpointIntervalMs: 3000, checkpointBytesMax: 32 * 1024 },
 });

@@ -1,4 +1,4 @@
-/** Damage to a log that its node is to repair (W-16 to W-19). Only runs with `repairsLogs` have it. */
+/** Damage to a log that its node is to repair (W-16 to W-19). Only runs with `hasLogRot` have it. */
 import type { Random } from '../../../base/random.ts';
 import type { SimDisk } from '../disk/sim-disk.ts';
 import { nodeDirectory } from '../node/addresses.ts';

@@ -110,7 +110,7 @@ export class FaultSchedule {
     // Each run uses only some kinds, because all at once would hide bugs that need a quiet moment.
     const share = pick(random, [0.15, 0.4, 0.7]);
     const some = kinds.filter(({ name }) => staged?.includes(name) ?? chance(random, share));
-    const rot = kinds === generalKinds && cluster.repairsLogs ? logFaults : [];
+    const rot = kinds === generalKinds && cluster.hasLogRot ? logFaults : [];
     this.#kinds = [
       ...(some.length > 0 || staged !== undefined ? some : kinds),
       ...rot.filter(({ name }) => staged?.includes(name) ?? true),

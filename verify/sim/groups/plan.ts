@@ -35,7 +35,7 @@ export function drawGroupPlan(seed: number, shapes = moveShapes): GroupPlan {
   const random = streamOf(seed, 'group plan');
   const sizes = Array.from(pick(random, shapes), Number);
   const groupOfHost = sizes.flatMap((length, group) => Array.from({ length }, () => group));
-  const { compaction, backup, raftTransport, writesAllDeletions } = drawPlan(seed).node;
+  const { compaction, backup, raftTransport } = drawPlan(seed).node;
   const hasSnapshots = sizes.includes(3) && chance(random, 0.5);
   return {
     seed,
@@ -56,9 +56,7 @@ export function drawGroupPlan(seed: number, shapes = moveShapes): GroupPlan {
       segmentBytes: 16 * 1024,
       checkpointBytesMax: 32 * 1024,
       checkpointIntervalMs: hasSnapshots ? 300 : 2000,
-      writesAllDeletions,
-      isEngineBarrierOn: true,
-      hasTenants: chance(random, 0.3),
+      readReportMs: chance(random, 0.3) ? 500 : undefined,
       groups: {
         batchRecords: pick(random, [4, 12, 12, 48]),
         keptMs: pick(random, [0, 300, 2000]),

@@ -7,7 +7,13 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { Random } from '../../../base/random.ts';
 import { DataDirectory, OpenResources, startNode } from '../../../node/index.ts';
-import type { Admission, NodeParts, NodeSettings, RaftTransport } from '../../../node/index.ts';
+import type {
+  Admission,
+  NodeObserver,
+  NodeParts,
+  NodeSettings,
+  RaftTransport,
+} from '../../../node/index.ts';
 import type {
   CompactionConfig,
   CoreConfig,
@@ -15,7 +21,7 @@ import type {
   LogSkipLimits,
   MembershipChange,
 } from '../../../raft/index.ts';
-import type { DialPeer, QueueService, WatchServiceDeps, Route } from '../../../rpc/index.ts';
+import type { DialPeer, QueueService, Route } from '../../../rpc/index.ts';
 import {
   BlobService,
   CatalogService,
@@ -30,7 +36,7 @@ import {
   routesOf,
   ScheduleService,
 } from '../../../rpc/index.ts';
-import type { BackupLimits, RequestGateway } from '../../../service/index.ts';
+import type { BackupLimits } from '../../../service/index.ts';
 import type { ClientCommand, KvStateMachine, PeerStarts } from '../../../storage/index.ts';
 import { SimEngine } from '../disk/sim-engine.ts';
 import { chance, pick } from '../seeded-random.ts';
@@ -63,23 +69,20 @@ const noStats = {
 };
 
 export type NodeProcessOptions = {
-  /** Nodes report their reads, and keep databases from slowing each other, as real ones do. */
-  readonly hasTenants?: boolean;
+  readonly readReportMs?: number | undefined;
   readonly core: CoreConfig;
   readonly compaction: CompactionConfig;
   readonly backup: BackupLimits;
   readonly segmentBytes: number;
   readonly bulkWriteBytes?: number | undefined;
-  /** Logs rot, and nodes repair them. In other runs a repair could hide a write that was not durable. */
-  readonly repairsLogs?: boolean;
-  /** Turns S-17 on. `failureShare` of its transfers break, whatever the faults. */
+  /** The run has the fault `log-rot`. */
+  readonly hasLogRot?: boolean;
+  /** Limits at which a short run reaches S-17. `failureShare` of those transfers break, whatever the faults. */
   readonly logSkip?: LogSkipLimits & { readonly failureShare: number };
   readonly checkpointBytesMax: number;
   readonly checkpointIntervalMs: number;
-  readonly writesAllDeletions?: boolean | undefined;
   /** Datagrams can be lost, duplicated and reordered one by one; streams use the production transport. */
   readonly raftTransport: 'datagrams' | 'streams';
-  readonly isEngineBarrierOn: boolean;
   readonly replicaTimeoutMs?: number;
   /** Only in a run with groups. */
   readonly groups?: NonNullable<NodeSettings['limits']>['groups'];
@@ -122,6 +125,7 @@ export type NodeProcessDeps = {
   readonly peerAddress: string;
   /** Called with the address of each peer whose handshake the node accepts. */
   readonly onAdmitted: (peerAddress: string) => void;
+  readonly onRepair: NodeObserver['onRepair'];
   /** The node is a replica, and must be shut down. */
   readonly onReplicaEnded: () => void;
   readonly onFatal: (error: unknown) => void;
@@ -159,12 +163,12 @@ export class NodeProcess {
   static async start(options: NodeProcessOptions, deps: NodeProcessDeps): Promise<NodeProcess> {
     const { host, random, logger, admission, onFatal } = deps;
     const { clock, disk } = host;
-    const isBarrierOn = options.isEngineBarrierOn;
     const shared = { clock, random, logger, opened: new OpenResources() };
     const dataDir = await DataDirectory.load(
       { directory: nodeDirectory, name: deps.namesake.name },
       {
-        openEngine: async (directory) => await SimEngine.open({ directory, isBarrierOn }, disk),
+        openEngine: async (directory) =>
+          await SimEngine.open({ directory, isBarrierOn: true }, disk),
         isSalvaged: false,
       },
       { ...shared, disk },
@@ -203,6 +207,7 @@ export class NodeProcess {
         await Promise.resolve(deps.backupStore.open(host, place)),
       observer: {
         ...observerFor(host, deps.probe),
+        onRepair: deps.onRepair,
         onPeerStarts: (starts) => void (peerSide.starts = starts),
       },
       onReplicaEnded: deps.onReplicaEnded,
@@ -256,11 +261,7 @@ export class NodeProcess {
     const counted = { gateway, clock, requests };
     this.service = new KvService(counted);
     this.blobs = new BlobService({ gateway, clock });
-    this.watches = new WatchService({
-      watch: streams.watches,
-      gateway: withoutReadBarrier(gateway),
-      clock,
-    });
+    this.watches = new WatchService({ watch: streams.watches, gateway, clock });
     this.changes = new ChangesService({ changes: streams.changes, gateway, clock });
     this.queues = streams.queues;
     this.#routes = routesOf([
@@ -379,7 +380,6 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     checkpointBytesMax,
     checkpointIntervalMs,
     reclaimKeysMax,
-    writesAllDeletions: options.writesAllDeletions,
   };
   return {
     name: deps.namesake.name,
@@ -400,19 +400,14 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
       return deps.maxClusterVersion();
     },
     limits: {
-      readReportMs: options.hasTenants === true ? 500 : 0,
-      isolatesDatabases: options.hasTenants === true,
+      readReportMs: options.readReportMs,
       core,
       compaction,
       logSkip: options.logSkip,
       stateMachine,
       backup: options.backup,
       ...(options.groups && { groups: options.groups }),
-      wal: {
-        segmentBytes,
-        bulkWriteBytes: options.bulkWriteBytes,
-        keepsSummary: options.repairsLogs === true,
-      },
+      wal: { segmentBytes, bulkWriteBytes: options.bulkWriteBytes },
     },
   };
 }
@@ -470,16 +465,5 @@ function observed(transport: RaftTransport, deps: NodeProcessDeps): RaftTranspor
     },
     recordActivity: (id) => transport.recordActivity(id),
     close: () => transport.close(),
-  };
-}
-
-/** Lets a watch start from the node's local state, however stale, and without messages to the leader. */
-function withoutReadBarrier(gateway: RequestGateway): WatchServiceDeps['gateway'] {
-  return {
-    get isFenced() {
-      return gateway.isFenced;
-    },
-    ageMs: () => gateway.ageMs(),
-    readBarrier: async () => await Promise.resolve({ kind: 'lease', confirm: () => true }),
   };
 }

@@ -6,7 +6,10 @@ import type { OpenStores } from '../../../storage/index.ts';
 import type { Host } from '../world/host.ts';
 import type { NodeProbe } from './probe.ts';
 
-export function observerFor(host: Host, probe: NodeProbe): Omit<NodeObserver, 'onPeerStarts'> {
+export function observerFor(
+  host: Host,
+  probe: NodeProbe,
+): Omit<NodeObserver, 'onPeerStarts' | 'onRepair'> {
   return {
     wrapLog: (log) => observedLog(log, host, probe),
     onStarted: ({ log, stateMachine }, raft) =>
