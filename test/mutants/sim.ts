@@ -9,27 +9,31 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { noChoice, secondsDefault, simulate as simulateIntact } from '../../verify/sim/index.ts';
+import { simulate as simulateIntact } from '../../verify/sim/index.ts';
 import { simMutants } from '../support/sim/mutants.ts';
 import { loadSimMutant, runOf, seedsOf } from '../support/sim/apply-mutant.ts';
-import type { SimMutant } from '../support/sim/apply-mutant.ts';
+import type { SimMutant, Simulate } from '../support/sim/apply-mutant.ts';
+import { findSeed } from '../support/sim/find-seed.ts';
+import { knownSeedsPath, readKnownSeeds, saveKnownSeed } from '../support/sim/known-seeds.ts';
 import { execArgv } from '../../scripts/sim-flags.ts';
 import { share, shareOf } from '../support/share.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-const usage = `usage: npm run mutants -- sim [--only TEXT]... [--first SEED] [--seeds N] [--workers N] [--share]
+const usage = `usage: npm run mutants -- sim [--only TEXT]... [--first SEED] [--seeds N] [--workers N] [--share] [--refresh] [--known FILE]
 Runs the mutants whose name contains a TEXT (default: all), each with up to N seeds (default: its budget)
 from SEED on (default: its known seed, then 1), on N processes (default: 2).
---share runs up to six, chosen by the number in TEST_SHARE.`;
+--share runs up to six, chosen by the number in TEST_SHARE.
+--refresh stores each catching seed at once as the known seed, in FILE (default: ${knownSeedsPath}).`;
 
 const { values } = parseArgs({
   options: {
     only: { type: 'string', multiple: true, default: [''] },
     first: { type: 'string' },
     share: { type: 'boolean', default: false },
+    refresh: { type: 'boolean', default: false },
+    known: { type: 'string', default: join(root, '..', knownSeedsPath) },
     seeds: { type: 'string' },
     workers: { type: 'string', default: '2' },
     help: { type: 'boolean', default: false },
@@ -83,13 +87,16 @@ async function runAll(mutants: readonly SimMutant[]): Promise<number> {
         stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
       });
       children.add(child);
+      const { rule } = mutant;
+      if (values.refresh)
+        child.once('message', (seed) => saveKnownSeed(values.known, rule, Number(seed)));
       const [output] = await Promise.all([child.stdout && text(child.stdout), once(child, 'exit')]);
       children.delete(child);
       rmSync(copy, { recursive: true, force: true });
       if (interrupted !== undefined) return;
       if (child.exitCode === 0) caught += 1;
       const cells = output?.trim() || `BROKEN | | ended with ${child.signalCode ?? child.exitCode}`;
-      print(`| ${mutant.rule} | ${mutant.seedsMax} | ${cells} |`);
+      print(`| ${rule} | ${mutant.seedsMax} | ${cells} |`);
     }
   };
   print('| Mutant | Budget | Result | Seed | Violation |\n| --- | --- | --- | --- | --- |');
@@ -108,22 +115,20 @@ async function search(mutant: SimMutant): Promise<number> {
   const length = Number(values.seeds ?? mutant.seedsMax);
   const seeds =
     values.first === undefined
-      ? seedsOf({ ...mutant, seedsMax: length })
+      ? seedsOf({ ...mutant, seedsMax: length }, readKnownSeeds(values.known)[mutant.rule])
       : Array.from({ length }, (_, at) => Number(values.first) + at);
   try {
     const simulate = await loadSimMutant(mutant, { root, folder: values.folder });
-    for (const seed of seeds) {
-      const choice = { seed, seconds: secondsDefault, faults: noChoice, regions: mutant.regions };
-      const { finding } = await simulate(choice);
-      if (finding !== undefined && finding.rule === (mutant.foundAs ?? finding.rule)) {
-        // No sweep has shown that the intact code passes a stage.
-        if (mutant.stage && (await simulateIntact(runOf(mutant, choice))).finding)
-          throw new Error(`seed ${seed} fails without the mutant too`);
-        print(`caught | ${seed} | ${finding.rule}: ${finding.message.split('\n')[0]}`);
-        return 0;
-      }
-      // A run never yields to the event loop.
-      await nextTurn();
+    const found = await findSeed(mutant, seeds, simulate);
+    if (found !== undefined) {
+      const { choice, finding } = found;
+      const intact: Simulate = (run) => simulateIntact(runOf(mutant, run));
+      // No sweep has shown that the intact code passes a stage.
+      if (mutant.stage && (await findSeed({ regions: mutant.regions }, [choice.seed], intact)))
+        throw new Error(`seed ${choice.seed} fails without the mutant too`);
+      print(`caught | ${choice.seed} | ${finding.rule}: ${finding.message.split('\n')[0]}`);
+      process.send?.(choice.seed);
+      return 0;
     }
     print(`SURVIVED | ${seeds.length} seeds |`);
   } catch (error) {

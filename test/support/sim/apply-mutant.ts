@@ -43,12 +43,10 @@ export type SimMutant = {
   readonly foundAs?: string;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
   readonly seedsMax: number;
-  /** A seed that catches it, until the simulator's draws change. `npm run mutants -- sim` prints the current one. */
-  readonly knownSeed?: number;
 };
 
 /** The known seed comes first. If it is outdated, the search costs more time but still succeeds. */
-export function seedsOf({ knownSeed = 1, seedsMax, workloads = [] }: SimMutant): readonly number[] {
+export function seedsOf({ seedsMax, workloads = [] }: SimMutant, knownSeed = 1): readonly number[] {
   return [...new Set([knownSeed, ...Array.from({ length: seedsMax }, (_, at) => at + 1)])].filter(
     (seed) => workloads.every((name) => isWorkloadEnabled(seed, name)),
   );
@@ -117,7 +115,7 @@ export async function loadSimMutant(
   return async (choice) => {
     const result = await loaded.simulate(runOf(mutant, choice));
     const message = result.finding?.message ?? '';
-    if (brokenMutantPattern.test(message)) throw new Error(`seed ${choice.seed}: ${message}`);
+    if (brokenMutantPattern.test(message)) throw new Error(message);
     return result;
   };
 }

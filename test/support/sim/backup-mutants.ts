@@ -8,7 +8,6 @@ export const backupMutants: readonly SimMutant[] = [
     find: `await repository.putSegment(segment, signal, onProgress)`,
     replace: `await repository.putSegment(segment, signal, onProgress).catch(() => undefined)`,
     seedsMax: 80,
-    knownSeed: 3,
   },
   {
     rule: 'backup: compaction ignores the shipped index',
@@ -17,7 +16,6 @@ export const backupMutants: readonly SimMutant[] = [
     replace: `Infinity`,
     seedsMax: 80,
     workloads: ['continuous backup'],
-    knownSeed: 13,
   },
   {
     rule: 'backup: a gap is not recorded in the store',
@@ -26,7 +24,6 @@ export const backupMutants: readonly SimMutant[] = [
     replace: `hasUnstoredGap: false`,
     seedsMax: 160,
     workloads: ['continuous backup'],
-    knownSeed: 28,
   },
   {
     rule: 'backup: progress entries are shipped for ever',
@@ -34,7 +31,6 @@ export const backupMutants: readonly SimMutant[] = [
     find: `canWait(entries)`,
     replace: `false`,
     seedsMax: 40,
-    knownSeed: 3,
   },
   {
     rule: 'backup: retention removes the log of the oldest point that it must keep',
@@ -42,7 +38,6 @@ export const backupMutants: readonly SimMutant[] = [
     find: `.filter(({ last }) => last.index <= base)`,
     replace: `.filter(({ first }) => first <= base)`,
     seedsMax: 80,
-    knownSeed: 3,
   },
   {
     rule: 'replace: a write goes to the replaced data',
@@ -50,7 +45,6 @@ export const backupMutants: readonly SimMutant[] = [
     find: `executeAtomic(resolved,`,
     replace: `executeAtomic(command,`,
     seedsMax: 220,
-    knownSeed: 22,
   },
   {
     rule: 'backup: a leader takes the segments of its predecessor for another history',
@@ -58,7 +52,6 @@ export const backupMutants: readonly SimMutant[] = [
     find: `entry.term === unshippedTerm`,
     replace: `entry.term !== unshippedTerm`,
     seedsMax: 80,
-    knownSeed: 3,
   },
   {
     rule: 'load: a step is applied out of order',
@@ -66,6 +59,5 @@ export const backupMutants: readonly SimMutant[] = [
     find: `step !== database.load.nextStep`,
     replace: `false`,
     seedsMax: 160,
-    knownSeed: 47,
   },
 ];

@@ -8,7 +8,6 @@ export const counterMutants: readonly SimMutant[] = [
     find: `stored !== undefined`,
     replace: `false`,
     seedsMax: 100,
-    knownSeed: 24,
   },
   {
     rule: 'X-9: an attempt is executed after its deadline',
@@ -16,7 +15,6 @@ export const counterMutants: readonly SimMutant[] = [
     find: `leftMs <= 0 ||`,
     replace: ``,
     seedsMax: 100,
-    knownSeed: 24,
   },
   {
     rule: 'counters: an increment renews the expiry',
@@ -24,7 +22,6 @@ export const counterMutants: readonly SimMutant[] = [
     find: `: stored.expiresAt`,
     replace: `: deadlineOf(mutation.expiry, now)`,
     seedsMax: 100,
-    knownSeed: 24,
   },
   {
     rule: 'counters: a commit is applied although an increment is out of bounds',
@@ -32,6 +29,5 @@ export const counterMutants: readonly SimMutant[] = [
     find: ` || tally.outOfBounds`,
     replace: ``,
     seedsMax: 100,
-    knownSeed: 24,
   },
 ];

@@ -10,7 +10,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `config.electionTimeoutMs`,
     seedsMax: 800,
     stage: underFaults(['new-timeout']),
-    knownSeed: 2,
   },
   {
     rule: "Q-13: the lease ignores a peer's shorter promise",
@@ -19,7 +18,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `Infinity`,
     seedsMax: 1500,
     stage: underFaults(['short-promises']),
-    knownSeed: 1,
   },
   {
     rule: 'Q-10: a leader steps down although no voter would do better',
@@ -28,7 +26,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `false`,
     seedsMax: 600,
     stage: underGray('slow-sync', 'all hosts'),
-    knownSeed: 2,
   },
   {
     rule: 'Q-10: a leader with a stalled disk stays',
@@ -37,7 +34,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `true`,
     seedsMax: 600,
     stage: underGray('hung-disk', 'the leader'),
-    knownSeed: 1,
   },
   {
     rule: 'Q-12: leadership stays on a much slower disk',
@@ -46,7 +42,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: ``,
     seedsMax: 2000,
     stage: underGray('slow-sync', 'the leader'),
-    knownSeed: 1,
   },
   {
     rule: 'Q-12: leadership returns to a slow disk in the preferred region',
@@ -56,7 +51,6 @@ export const grayMutants: readonly SimMutant[] = [
     regions: true,
     seedsMax: 4000,
     stage: slowPreferredLeader,
-    knownSeed: 1,
   },
   {
     rule: 'E-19: the election timer ignores slow syncs and failed attempts',
@@ -65,7 +59,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `if (false) {`,
     seedsMax: 1000,
     stage: underGray('slow-sync', 'all hosts', 'every node'),
-    knownSeed: 2,
   },
   {
     rule: 'G-9: a holder with a much slower disk keeps its lease',
@@ -80,7 +73,6 @@ export const grayMutants: readonly SimMutant[] = [
     regions: true,
     seedsMax: 2000,
     stage: { ...underGray('slow-sync', 'a follower'), plan: inThreeRegions() },
-    knownSeed: 21,
   },
   {
     rule: 'connections: the timeout for an accept never grows',
@@ -89,7 +81,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: ``,
     seedsMax: 1000,
     stage: underGray('slow-accept', 'all hosts'),
-    knownSeed: 3,
   },
   {
     rule: 'health: a node does not notice that its disk hangs',
@@ -98,7 +89,6 @@ export const grayMutants: readonly SimMutant[] = [
     replace: `false`,
     seedsMax: 200,
     stage: underGray('hung-disk', 'a follower'),
-    knownSeed: 1,
   },
   {
     rule: 'health: a slow disk counts as stalled',
@@ -106,7 +96,6 @@ export const grayMutants: readonly SimMutant[] = [
     find: `stalledMs > limitMs`,
     replace: `stalledMs > limitMs / 20`,
     seedsMax: 200,
-    knownSeed: 6,
   },
   {
     rule: 'health: a node that has caught up once stays ready',
@@ -114,7 +103,6 @@ export const grayMutants: readonly SimMutant[] = [
     find: `this.#isBehind = true;`,
     replace: `void 0;`,
     seedsMax: 400,
-    knownSeed: 69,
   },
   {
     rule: 'health: impaired voters count towards the tolerated failures',
@@ -122,7 +110,6 @@ export const grayMutants: readonly SimMutant[] = [
     find: `toleratedWithout(impaired, core)`,
     replace: `toleratedWithout([], core)`,
     seedsMax: 40,
-    knownSeed: 7,
   },
   {
     rule: 'M-13: a node with an empty disk does not replace its old member',
@@ -130,7 +117,6 @@ export const grayMutants: readonly SimMutant[] = [
     find: `isOwn(member) ||`,
     replace: ``,
     seedsMax: 200,
-    knownSeed: 14,
   },
   {
     rule: 'M-13: no spare replaces a dead voter',
@@ -138,6 +124,5 @@ export const grayMutants: readonly SimMutant[] = [
     find: `await healer.replaceDead()`,
     replace: `undefined`,
     seedsMax: 200,
-    knownSeed: 21,
   },
 ];

@@ -18,7 +18,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `undefined`,
     groups: true,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'Z-1: a group applies a write after its seal',
@@ -27,7 +26,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `directory.residenceOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 5,
   },
   {
     rule: 'Z-4: the source keeps the sessions',
@@ -36,7 +34,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `[...page.records.keys()].filter((key) => key[0] !== 's')`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Z-4: a step stores what only its own node knows',
@@ -45,7 +42,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `...change, ...(change.state === 'stale' && { batches: this.#state.catalog.directory.changeCount }),`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 2,
   },
   {
     rule: 'Z-5: the source unseals on a timeout',
@@ -54,7 +50,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `mustAsk ? await asked.catch(() => ({ outcome: 'done' })) :`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 25,
   },
   {
     rule: 'Z-5: the target confirms an abort after it has activated',
@@ -63,7 +58,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `ended('done')`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Z-6: the database gets no offset',
@@ -72,7 +66,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `0`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Z-7: the target activates before the time of the seal',
@@ -82,7 +75,6 @@ export const groupMutants: readonly SimMutant[] = [
     also: { file: 'service/groups/receiver', find: `earlyMs > 0`, replace: `false` },
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Z-8: idempotency keys stay behind',
@@ -91,7 +83,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `kind.move !== 'stay' && kind.name !== 'idempotency'`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Z-9: deleted ranges stay behind',
@@ -100,7 +91,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `void 0`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 6,
   },
   {
     rule: 'Z-9: messages stay behind',
@@ -109,7 +99,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `kind.move !== 'stay' && kind.name !== 'queue'`,
     groups: true,
     seedsMax: 100,
-    knownSeed: 5,
   },
   {
     rule: 'Z-9: a feed continues on the next owner without a resync',
@@ -118,7 +107,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `false`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 2,
   },
   {
     rule: 'Z-17: the relay repeats a commit under a new number',
@@ -127,7 +115,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `{} this.release(false);`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 1,
   },
   {
     rule: 'Z-10: a seal touches no read',
@@ -136,7 +123,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `nothing`,
     groups: true,
     seedsMax: 400,
-    knownSeed: 29,
   },
   {
     rule: 'Z-14: a replaced group serves beside its successor',
@@ -145,7 +131,6 @@ export const groupMutants: readonly SimMutant[] = [
     replace: `true`,
     ...inRecoveries,
     foundAs: 'two owners',
-    knownSeed: 241_196,
   },
   {
     rule: 'Z-15: a group drops a database that an older first group lacks',
@@ -155,6 +140,5 @@ export const groupMutants: readonly SimMutant[] = [
     also: trustsEveryVersion,
     ...inRecoveries,
     foundAs: 'lost write',
-    knownSeed: 241_226,
   },
 ];

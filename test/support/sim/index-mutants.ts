@@ -9,7 +9,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `hasPointers ? [] : old`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-1: an undelivered message gets no pointers',
@@ -18,7 +17,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `undefined`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-4: a commit takes the unique value of a stored entry',
@@ -27,7 +25,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `isNew`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-4: a swap is checked against the state before its commit',
@@ -36,7 +33,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `this.#staged.get(pointer) ? this.#staged : this.writes`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-4: a refused set of a batch is acknowledged',
@@ -45,7 +41,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `of []`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-5: an entry that is gone keeps its unique values',
@@ -54,7 +49,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `true`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-5: a list of an index shows entries that are gone',
@@ -63,7 +57,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `true`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-5: an expired entry leaves its pointers behind',
@@ -72,7 +65,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `false`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-6: an index is read while it is building',
@@ -81,7 +73,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `state !== 'failed'`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-6: a write takes an entry as indexed before the build has read it',
@@ -90,7 +81,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `before.isLive`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 2,
   },
   {
     rule: 'Y-6: a dropped index keeps its pointers',
@@ -99,7 +89,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `''`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-8: a check takes every index key as absent',
@@ -108,7 +97,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `false`,
     indexes: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-9: a write under the indexed prefix does not touch the index',
@@ -118,7 +106,6 @@ export const indexMutants: readonly SimMutant[] = [
     indexes: true,
     regions: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'Y-9: a write to an entry does not touch its index keys',
@@ -128,7 +115,6 @@ export const indexMutants: readonly SimMutant[] = [
     indexes: true,
     regions: true,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'A-10: an index with a depth covers deeper keys',
@@ -137,7 +123,6 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `< index.depth`,
     indexes: 'selective',
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'A-10: null matches any value that is no key part',
@@ -146,6 +131,5 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `return !isKeyPart(value)`,
     indexes: 'selective',
     seedsMax: 100,
-    knownSeed: 1,
   },
 ];

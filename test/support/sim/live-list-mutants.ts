@@ -15,7 +15,6 @@ export const liveListMutants: readonly SimMutant[] = [
   {
     ...listed,
     rule: 'A-9: a live list takes an older page from a node that lags',
-    knownSeed: 7,
     indexes: true,
     file: 'client/core/streams/watch-list',
     find: `compareBytes(page.readVersionstamp, newest) < 0`,
@@ -24,7 +23,6 @@ export const liveListMutants: readonly SimMutant[] = [
   {
     ...listed,
     rule: "A-9: a live list's page has the index at the end of its scan",
-    knownSeed: 46,
     indexes: true,
     file: 'service/watch/read-page',
     find: `{ appliedIndex, entries,`,

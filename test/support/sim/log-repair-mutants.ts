@@ -19,7 +19,6 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `(await log.#isEndKnown())`,
     replace: `true`,
     ...common,
-    knownSeed: 2,
   },
   {
     rule: 'W-17: the frames after the summary are ignored',
@@ -27,7 +26,6 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `this.outline.applyBatch(`,
     replace: `void (`,
     ...common,
-    knownSeed: 1,
   },
   {
     rule: 'W-17: a repair forgets the vote',
@@ -35,7 +33,6 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `votedFor: undefined } : own;`,
     replace: `votedFor: undefined } : { term: own.term, votedFor: undefined };`,
     ...common,
-    knownSeed: 1,
   },
   {
     rule: 'W-18: the log is cut beyond the checkpoint',
@@ -43,7 +40,6 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `Math.max(included, outline.base.index)`,
     replace: `outline.lastIndex`,
     ...common,
-    knownSeed: 1,
   },
   {
     rule: 'W-19: an entry of another term counts as a copy',
@@ -51,7 +47,6 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `holds(outline, entry) &&`,
     replace: `entry.index <= outline.lastIndex &&`,
     ...common,
-    knownSeed: 7,
   },
   {
     rule: 'W-19: an entry is dropped because no peer sends it',
@@ -59,6 +54,5 @@ export const logRepairMutants: readonly SimMutant[] = [
     find: `parts.some((part) => rulesOut(part, lost))`,
     replace: `true`,
     ...common,
-    knownSeed: 7,
   },
 ];

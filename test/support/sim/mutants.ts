@@ -25,7 +25,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `outbox.sendWhenDurable(persistence.barrier(), {`,
     replace: `outbox.sendWhenDurable(undefined, {`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'P-2: a request for votes leaves before it is durable',
@@ -33,7 +32,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `outbox.sendWhenDurable(this.#selfVoteSeq, {`,
     replace: `outbox.sendWhenDurable(undefined, {`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'P-3: an acknowledgement leaves before the entry is durable',
@@ -41,7 +39,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `persistence.barrierOf(this.#matchIndex)`,
     replace: `undefined`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'W-1: a batch counts as durable when it is written',
@@ -49,7 +46,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `await file.writeDurable(bytes, position);`,
     replace: `await file.write(bytes, position);`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'W-3: a write that extends a segment is not synced',
@@ -57,7 +53,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `await active.file.sync();`,
     replace: ``,
     seedsMax: 400,
-    knownSeed: 65,
   },
   {
     rule: 'W-11: recovery does not rewrite the log',
@@ -65,7 +60,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `const file = await publish(disk, temporary, { directory, name });`,
     replace: `await disk.rename(temporary.path, directory + '/' + name); const file = await disk.open(directory + '/' + name, { create: false });`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'K-1: an entry of an earlier term is committed by counting',
@@ -73,7 +67,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `return options.termAt(index) === options.term ? index : undefined;`,
     replace: `return index;`,
     seedsMax: 1000,
-    knownSeed: 17,
   },
   {
     rule: 'N-8: declaring a schedule again loses its overdue ticks',
@@ -81,7 +74,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `Math.min(now + 1, old?.fromMs ?? Infinity)`,
     replace: `now + 1`,
     seedsMax: 100,
-    knownSeed: 10,
   },
   {
     rule: 'N-8: ticks are enqueued although the schedule has moved on',
@@ -89,7 +81,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `old?.fromMs === time && hasSameTiming(old, command)`,
     replace: `old !== undefined`,
     seedsMax: 100,
-    knownSeed: 10,
   },
   {
     rule: 'E-6: logs are compared by length only',
@@ -98,7 +89,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `return candidate.index >= own.index;`,
     seedsMax: 2400,
     stage: underFaults(['succession']),
-    knownSeed: 1,
   },
   {
     rule: 'E-7: a second vote is given in a term',
@@ -106,7 +96,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isFree = voter.votedFor === undefined || voter.votedFor === request.candidate;`,
     replace: `const isFree = true;`,
     seedsMax: 1000,
-    knownSeed: 16,
   },
   {
     rule: 'E-10: a node votes although it has just heard from a leader',
@@ -114,7 +103,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `now < this.#promiseUntil,`,
     replace: `false,`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'E-12: a restarted node votes at once',
@@ -122,7 +110,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#promiseUntil = isAlone ? now : now + Math.max(config.electionTimeoutMs, promisedMs);`,
     replace: `this.#promiseUntil = now;`,
     seedsMax: 40,
-    knownSeed: 3,
   },
   {
     rule: 'lease: it outlasts the election timeout of the followers',
@@ -131,7 +118,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `now < quorumSentAt + 1.5 * leaseMs;`,
     seedsMax: 480,
     stage: pausedLeaders,
-    knownSeed: 1,
   },
   {
     rule: 'lease: it is measured from the response instead of the request',
@@ -139,7 +125,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#quorumSentAt = this.#sentAt[round % rememberedMax];`,
     replace: `this.#quorumSentAt = this.#sentAt[this.#current % rememberedMax];`,
     seedsMax: 100,
-    knownSeed: 2,
   },
   {
     rule: 'Q-1: a leader serves reads before its first commit',
@@ -147,7 +132,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `commitIndex < this.#deps.startIndex || !this.isLeaseValid(now)`,
     replace: `!this.isLeaseValid(now)`,
     seedsMax: 480,
-    knownSeed: 6,
   },
   {
     rule: 'Q-6: a leader serves reads without asking for its lease',
@@ -156,7 +140,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `return quorumSentAt !== undefined;`,
     seedsMax: 1000,
     stage: underFaults(['pause', 'isolate']),
-    knownSeed: 3,
   },
   {
     rule: 'Q-8: a transfer leaves the lease in force',
@@ -164,7 +147,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#isLeaseRevoked = true;`,
     replace: ``,
     seedsMax: 330,
-    knownSeed: 10,
   },
   {
     rule: 'M-5: in a joint membership one half commits',
@@ -172,7 +154,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `: Math.min(value, majorityValue(sets.votersOld, valueOf));`,
     replace: `: value;`,
     seedsMax: 120,
-    knownSeed: 11,
   },
   {
     rule: 'L-2.4: an append truncates although nothing conflicts',
@@ -180,7 +161,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (newFrom === undefined && !log.holds(entry)) {`,
     replace: `if (newFrom === undefined && (!log.holds(entry) || entry.index > commitIndex)) {`,
     seedsMax: 40,
-    knownSeed: 7,
   },
   {
     rule: 'P-11: the commit index of a heartbeat is not capped at the match index',
@@ -188,15 +168,13 @@ export const simMutants: readonly SimMutant[] = [
     find: `asLogIndex(Math.min(message.commitIndex, matchIndex))`,
     replace: `message.commitIndex`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'D-4: checkpoints of the state are not synced',
     file: 'verify/sim/node/node-process',
-    find: `isBarrierOn: true,`,
-    replace: `isBarrierOn: false,`,
+    find: `isBarrierOn: true`,
+    replace: `isBarrierOn: false`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'outcomes: a proposal counts as lost when an entry of its own term is applied',
@@ -204,7 +182,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (pending.term < term)`,
     replace: `if (pending.term <= term)`,
     seedsMax: 40,
-    knownSeed: 3,
   },
   {
     rule: 'outcomes: a forwarded write without a response counts as not applied',
@@ -212,7 +189,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `settle({ kind: 'unknown', logEnd });`,
     replace: `settle({ kind: 'refused', code: 'NOT_LEADER', message: '' });`,
     seedsMax: 220,
-    knownSeed: 16,
   },
   {
     rule: 'outcomes: a forwarded write that times out counts as not applied',
@@ -220,7 +196,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `: new OutcomeUnknownError('the deadline passed before the outcome was known')`,
     replace: `: new NoLeaderError()`,
     seedsMax: 80,
-    knownSeed: 2,
   },
   {
     rule: 'outcomes: a write is retried before it is proven lost',
@@ -228,7 +203,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `state.kind === 'forwarded' && state.term < term`,
     replace: `state.kind === 'forwarded' && state.term <= term`,
     seedsMax: 40,
-    knownSeed: 5,
   },
   {
     rule: 'outcomes: a leader does not report its log end after a reconnect',
@@ -236,7 +210,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `encodeForwardAcceptance(logEnd)`,
     replace: `encodeForwardAcceptance(undefined)`,
     seedsMax: 40,
-    knownSeed: 5,
   },
   {
     rule: 'outcomes: a late rejection counts for the current attempt',
@@ -244,7 +217,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (outcome.kind === 'result' || write.state === attempt)`,
     replace: `if (this.#writes.has(write.requestId))`,
     seedsMax: 1000,
-    knownSeed: 111,
   },
   {
     rule: 'R-4: a full window is never freed',
@@ -255,7 +227,6 @@ export const simMutants: readonly SimMutant[] = [
     stage: underFaults(['drop'], {
       node: { core: { ...defaultCoreConfig, inflightMessagesMax: 1 }, raftTransport: 'datagrams' },
     }),
-    knownSeed: 1,
   },
   {
     rule: 'I-22: appends are sent although the window is full',
@@ -263,7 +234,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `hasEntries && !this.inflight.isFull`,
     replace: `hasEntries`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'R-2: a late acknowledgement lowers the match index',
@@ -271,7 +241,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isNew = index > this.#matchIndex;`,
     replace: `const isNew = index !== this.#matchIndex;`,
     seedsMax: 40,
-    knownSeed: 3,
   },
   {
     rule: 'I-21: neither leader nor state keeps log time from going back',
@@ -284,7 +253,6 @@ export const simMutants: readonly SimMutant[] = [
       replace: `plausible`,
     },
     seedsMax: 40,
-    knownSeed: 3,
   },
   {
     rule: 'Q-5: a read does not wait until its index is applied',
@@ -292,7 +260,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (ticket.readIndex <= this.#options.lastApplied()) {`,
     replace: `if (ticket.readIndex >= 0) {`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'X-2: a repeated request is executed again',
@@ -300,7 +267,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `known === undefined ? run() :`,
     replace: `true ? run() :`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'X-3: a request of an expired session is executed',
@@ -308,7 +274,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `return refused('expired');`,
     replace: `return run();`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'X-3: a request that its client has acknowledged is executed',
@@ -316,7 +281,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (seq <= ackedUpTo)`,
     replace: `if (seq < 0)`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'S-1: the log is compacted beyond the durable state',
@@ -325,7 +289,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `Number.POSITIVE_INFINITY,`,
     seedsMax: 40,
     stage: underFaults(['crash'], { node: { checkpointIntervalMs: 1000 } }),
-    knownSeed: 17,
   },
   {
     rule: 'S-17: a peer whose snapshot failed never gets the log',
@@ -333,7 +296,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.probeFrom(this.#nextIndex);`,
     replace: `if (!this.#isSkippingLog) this.probeFrom(this.#nextIndex);`,
     seedsMax: 800,
-    knownSeed: 91,
   },
   {
     rule: 'R-10: learners count for a commit',
@@ -341,7 +303,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `sets: this.#membership,`,
     replace: `sets: { voters: [...this.#membership.voters, ...this.#membership.learners] },`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'K-2: a leader that is not a voter counts itself',
@@ -349,7 +310,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `sets: this.#membership,`,
     replace: `sets: { ...this.#membership, voters: [...new Set([...this.#membership.voters, nodeId])] },`,
     seedsMax: 200,
-    knownSeed: 8,
   },
   {
     rule: 'M-1: a leader uses a membership only once it is committed',
@@ -357,7 +317,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `memberships.append({ index, membership });`,
     replace: ``,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'E-13: a leader without a quorum does not step down',
@@ -365,7 +324,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (this.#role.hasLostQuorum(now))`,
     replace: `if (now < 0)`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'T-4: a lease outlasts a frozen clock',
@@ -374,7 +332,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: ``,
     seedsMax: 4000,
     stage: underFaults(['freeze']),
-    knownSeed: 2,
   },
   {
     rule: 'L-1: checksums of received entries are not verified',
@@ -382,7 +339,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (newFrom !== undefined && deps.checksum(entry) !== entry.crc)`,
     replace: `if (false)`,
     seedsMax: 40,
-    knownSeed: 7,
   },
   {
     rule: 'M-3: one voter is changed without a joint membership',
@@ -390,7 +346,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (isSameList(current.voters, target.voters))`,
     replace: `if (target.voters.length - current.voters.length < 2)`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'M-4: a joint membership is left before it is committed',
@@ -399,7 +354,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `membership.votersOld !== undefined && this.#isReady`,
     seedsMax: 40,
     stage: underFaults(['membership']),
-    knownSeed: 2,
   },
   {
     rule: 'M-1: a follower does not use the membership that it appends',
@@ -407,7 +361,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `history.append(next);`,
     replace: ``,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'M-7: a second change is begun before the first is committed',
@@ -415,7 +368,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `return index > this.#view.shared.persistence.commitIndex || membership.votersOld !== undefined;`,
     replace: `return membership.votersOld !== undefined;`,
     seedsMax: 280,
-    knownSeed: 36,
   },
   {
     rule: 'M-10: a snapshot is installed without its membership',
@@ -423,7 +375,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `memberships.replace(membership);`,
     replace: `memberships.replace({ ...membership, membership: memberships.latest.membership });`,
     seedsMax: 400,
-    knownSeed: 2,
   },
   {
     rule: 'M-10: a snapshot carries a later membership',
@@ -432,7 +383,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `membership: this.#core.membershipAt(2 ** 50),`,
     seedsMax: 1370,
     stage: snapshotDuringChange,
-    knownSeed: 6,
   },
   {
     rule: 'M-10: a compacted log keeps a later membership',
@@ -440,7 +390,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `membership: membershipAt(target)`,
     replace: `membership: membershipAt(2 ** 50)`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'outcomes: a write that a snapshot may cover counts as lost',
@@ -449,7 +398,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: ` void state;`,
     seedsMax: 800,
     stage: underFaults(['left-behind', 'cut-one-way']),
-    knownSeed: 5,
   },
   {
     rule: 'watch: a write is missed while the reader is busy',
@@ -457,7 +405,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `waiter.isDue = true;`,
     replace: `if (waiter.callee !== undefined) waiter.isDue = true;`,
     seedsMax: 90,
-    knownSeed: 2,
   },
   {
     rule: 'watch: a client goes back to the older state of another node',
@@ -465,7 +412,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isOld = isBefore(versionstamp, this.#versionstamp);`,
     replace: `const isOld = false;`,
     seedsMax: 50,
-    knownSeed: 17,
   },
   {
     rule: 'watch: a client never leaves a partitioned node',
@@ -473,7 +419,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (endpointCount === 1 ||`,
     replace: `if (true ||`,
     seedsMax: 100,
-    knownSeed: 4,
   },
   {
     rule: 'N-3: reads return expired entries',
@@ -481,7 +426,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (record === undefined || isExpired(record, this.#applied.now))`,
     replace: `if (record === undefined)`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'N-3: reads evaluate expiry by the local clock',
@@ -489,7 +433,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `isExpired(record, this.#applied.now)`,
     replace: `isExpired(record, this.#deps.clock.wall())`,
     seedsMax: 40,
-    knownSeed: 4,
   },
   {
     rule: 'N-3: checks evaluate expiry by the local clock',
@@ -497,7 +440,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `executeCommand(command, { index, term, now },`,
     replace: `executeCommand(command, { index, term, now: command.kind === 'atomic' ? this.#deps.clock.wall() : now },`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'N-3: an overwritten entry stays in the expiry index',
@@ -505,7 +447,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#count === 0 ? undefined : keyOf(dataKey, this.#find(dataKey))`,
     replace: `undefined`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'N-3: an entry that was overwritten meanwhile is removed',
@@ -513,7 +454,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `|| !matchesTarget(target, this.#find(target.dataKey))`,
     replace: ``,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'views: one opened after a checkpoint shares the engine snapshot from before it',
@@ -526,7 +466,6 @@ export const simMutants: readonly SimMutant[] = [
       replace: `return (this.#snapshot = this.#engine.snapshot()).iterate(range);`,
     },
     seedsMax: 120,
-    knownSeed: 4,
   },
   {
     rule: 'databases: a dropped database accepts writes',
@@ -534,7 +473,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (!this.catalog.isLive(command.database))`,
     replace: `if (false)`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'N-3: entries of a cleared database stay in the expiry index',
@@ -542,7 +480,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `state.track(withTimers(writes, find), at.now)`,
     replace: `withTimers(writes, find)`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'N-4: a commit that acknowledges an ended delivery succeeds',
@@ -551,7 +488,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `return record !== undefined || attempts >= 0;`,
     seedsMax: 100,
     workloads: ['queue users'],
-    knownSeed: 31,
   },
   {
     rule: 'A-11: the last held message is released instead of the first',
@@ -582,7 +518,6 @@ export const simMutants: readonly SimMutant[] = [
     groups: true,
     foundAs: 'A-11',
     seedsMax: 100,
-    knownSeed: 9,
   },
   {
     rule: 'N-4: messages are delivered before they are due',
@@ -590,7 +525,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (deadlineMs > now) {`,
     replace: `if (deadlineMs > now + 60_000) {`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'N-4: a cancel or a purge misses a message that is retried meanwhile',
@@ -598,7 +532,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `stale[0] !== undefined`,
     replace: `false`,
     seedsMax: 100,
-    knownSeed: 20,
   },
   {
     rule: 'N-4: a dead letter loses its error',
@@ -607,7 +540,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `id, message }`,
     seedsMax: 340,
     workloads: ['queue users'],
-    knownSeed: 20,
   },
   {
     rule: 'N-4: a lost consumer keeps its claims',
@@ -615,7 +547,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#claims.forfeit([...consumer.claims]);`,
     replace: ``,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'N-4: a consumer keeps its claims when its node is lost',
@@ -624,7 +555,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: ``,
     seedsMax: 120,
     workloads: ['queue users'],
-    knownSeed: 20,
   },
   {
     rule: 'N-4: a drained queue is not scanned again when a message is due',
@@ -633,7 +563,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `this.#next !== ''`,
     seedsMax: 40,
     workloads: ['queue users'],
-    knownSeed: 7,
   },
   {
     rule: 'changes: a reader with pending changes is notified that it missed nothing',
@@ -641,7 +570,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isIdle = callee !== undefined && !isDue`,
     replace: `const isIdle = callee !== undefined || isDue`,
     seedsMax: 40,
-    knownSeed: 3,
   },
   {
     rule: 'changes: a client resumes on the next node from its original position',
@@ -649,7 +577,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `position = event.versionstamp ?? position;`,
     replace: `position = position ?? event.versionstamp;`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'changes: a node loses changes made during a checkpoint',
@@ -657,7 +584,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `({ isSealed }) => !isSealed`,
     replace: `() => false`,
     seedsMax: 40,
-    knownSeed: 4,
   },
   {
     rule: 'caches: a write does not invalidate a cached record',
@@ -665,7 +591,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#rows.invalidate(key);`,
     replace: ``,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'caches: a write does not invalidate a cached range',
@@ -673,7 +598,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `cache.invalidate(key);`,
     replace: `void cache;`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'tokens: a revoked token is created again',
@@ -681,7 +605,6 @@ export const simMutants: readonly SimMutant[] = [
     find: `stored.find(retiredTokenKey(id)) !== undefined`,
     replace: `false`,
     seedsMax: 20,
-    knownSeed: 8,
   },
   {
     rule: 'I-19: a node whose disk was rolled back is admitted',
@@ -690,7 +613,6 @@ export const simMutants: readonly SimMutant[] = [
     replace: `const isRolledBack = false;`,
     seedsMax: 400,
     stage: underFaults(['old-image'], { node: { raftTransport: 'streams' } }),
-    knownSeed: 1,
   },
   ...rangeAndBlobMutants,
   ...readLeaseMutants,

@@ -8,7 +8,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `isHidden(this.#tombstones, pair.key, pair.record)`,
     replace: `false`,
     seedsMax: 40,
-    knownSeed: 4,
   },
   {
     rule: 'ranges: checks and sums see deleted entries',
@@ -16,7 +15,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `commitAt, this.findVisible,`,
     replace: `commitAt, this.find,`,
     seedsMax: 290,
-    knownSeed: 29,
   },
   {
     rule: 'ranges: a deletion does not invalidate a cached list',
@@ -25,7 +23,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     replace: `void cache;`,
     seedsMax: 120,
     workloads: ['ranges and blobs', 'races'],
-    knownSeed: 14,
   },
   {
     rule: 'ranges: lists skip separate commits into a deleted range',
@@ -33,7 +30,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `this.deletedRanges.trackSets(keys)`,
     replace: `new Map()`,
     seedsMax: 40,
-    knownSeed: 4,
   },
   {
     rule: 'ranges: reclamation deletes a newer write',
@@ -41,7 +37,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `&& !this.#isVisible(tombstone, key, find)`,
     replace: ``,
     seedsMax: 120,
-    knownSeed: 4,
   },
   {
     rule: 'ranges: a deletion does not wake a watch',
@@ -49,7 +44,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `this.#deps.watchedKeys.onRangeDeleted(range);`,
     replace: ``,
     seedsMax: 120,
-    knownSeed: 29,
   },
   {
     rule: 'ranges: a feed skips a deletion instead of a resync',
@@ -57,7 +51,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `deletedRanges.length > 0`,
     replace: `false`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'ranges: a feed omits a deletion',
@@ -65,7 +58,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `{ result, writes, deletedRanges }, areSeparate`,
     replace: `{ result, writes }, areSeparate`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'N-3: an entry stays in the expiry index when its expiry is cleared',
@@ -73,7 +65,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `before === undefined && after === undefined`,
     replace: `after === undefined && (before === undefined || record !== undefined)`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'blobs: setExpiry releases the blob',
@@ -81,7 +72,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `findOwnedBlob(key, this.#stored)`,
     replace: `undefined`,
     seedsMax: 120,
-    knownSeed: 4,
   },
   {
     rule: 'blobs: the blob of an expired entry is never freed',
@@ -89,7 +79,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `state.blobs.track(writes.keys(), at.now)`,
     replace: `new Map()`,
     seedsMax: 40,
-    knownSeed: 4,
   },
   {
     rule: 'blobs: an incomplete upload is stored',
@@ -97,7 +86,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `upload.chunkCount !== upload.chunkEnd || upload.bytes !== bytes`,
     replace: `false`,
     seedsMax: 40,
-    knownSeed: 2,
   },
   {
     rule: 'blobs: there is no grace period for readers',
@@ -105,7 +93,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `now + uploadedBlob.graceMs`,
     replace: `now`,
     seedsMax: 120,
-    knownSeed: 4,
   },
   {
     rule: 'N-6: a command is proposed before its cluster version',
@@ -113,6 +100,5 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `needed <= this.state.clusterVersion`,
     replace: `true`,
     seedsMax: 40,
-    knownSeed: 1,
   },
 ];

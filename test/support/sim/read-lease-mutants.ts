@@ -9,7 +9,6 @@ const mutants: readonly SimMutant[] = [
     find: `this.#onGrant(readLease);`,
     replace: `{ if (this.#askedAt.has(readLease.stamp)) this.#askedAt.set(readLease.stamp, now); this.#onGrant(readLease); }`,
     seedsMax: 200,
-    knownSeed: 4,
   },
   {
     rule: 'G-2: the holder does not allow for a slow clock',
@@ -17,7 +16,6 @@ const mutants: readonly SimMutant[] = [
     find: `durationMs * (1 - this.#shared.config.clockDriftMax)`,
     replace: `durationMs`,
     seedsMax: 400,
-    knownSeed: 34,
   },
   {
     rule: 'G-2: the leader does not allow for a fast clock',
@@ -25,7 +23,6 @@ const mutants: readonly SimMutant[] = [
     find: ` / (1 + clockDriftMax)`,
     replace: ``,
     seedsMax: 400,
-    knownSeed: 34,
   },
   {
     rule: "G-3: a grant outlasts the leader's lease",
@@ -33,7 +30,6 @@ const mutants: readonly SimMutant[] = [
     find: `Math.min(reads.leaseEnd, healthyAt + leaseMs)`,
     replace: `healthyAt + leaseMs`,
     seedsMax: 400,
-    knownSeed: 9,
   },
   {
     rule: 'G-3: a transfer does not wait for the holders',
@@ -41,7 +37,6 @@ const mutants: readonly SimMutant[] = [
     find: `new TransferCoordinator(shared, peers, this)`,
     replace: `new TransferCoordinator(shared, peers, { reconfiguration: this.reconfiguration, speeds: this.speeds, grantor: { hasHolders: false } })`,
     seedsMax: 200,
-    knownSeed: 3,
   },
   {
     rule: 'G-3: a leader that steps down names a successor at once',
@@ -50,7 +45,6 @@ const mutants: readonly SimMutant[] = [
     replace: `this.state.revokeLease(); const next = this.#findSuccessor(now); if (next) this.#sendTimeoutNow(next);`,
     seedsMax: 1000,
     stage: underFaults(['holder-at-step-down']),
-    knownSeed: 1,
   },
   {
     rule: 'G-3: a sole voter that restarts leads at once',
@@ -58,7 +52,6 @@ const mutants: readonly SimMutant[] = [
     find: `!mayHaveHolders(memberships.latest.membership, nodeId)`,
     replace: `true`,
     seedsMax: 200,
-    knownSeed: 46,
   },
   {
     rule: 'G-4: the commit index does not wait for holders',
@@ -66,7 +59,6 @@ const mutants: readonly SimMutant[] = [
     find: `Math.min(limit, this.#deps.peers.matchOf(peer))`,
     replace: `limit`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'G-5: a holder serves below its floor',
@@ -74,7 +66,6 @@ const mutants: readonly SimMutant[] = [
     find: `log.last.index >= floor`,
     replace: `true`,
     seedsMax: 400,
-    knownSeed: 26,
   },
   {
     rule: 'G-6: a holder does not wait for entries that touch a read',
@@ -82,7 +73,6 @@ const mutants: readonly SimMutant[] = [
     find: `waitFor === undefined`,
     replace: `true`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'G-6: a write into a listed range does not touch the list',
@@ -90,7 +80,6 @@ const mutants: readonly SimMutant[] = [
     find: `read.spans.some((span) => holdsAny(span, entry.keys))`,
     replace: `false`,
     seedsMax: 40,
-    knownSeed: 1,
   },
   {
     rule: 'G-7: log time touches no read',
@@ -98,7 +87,6 @@ const mutants: readonly SimMutant[] = [
     find: `footprint.expiresAt <= last.logTime`,
     replace: `false`,
     seedsMax: 100,
-    knownSeed: 1,
   },
   {
     rule: 'G-7: a range deletion touches no read',
@@ -106,7 +94,6 @@ const mutants: readonly SimMutant[] = [
     find: `spans.push(touched)`,
     replace: `void touched`,
     seedsMax: 100,
-    knownSeed: 4,
   },
   {
     rule: 'G-7: keysIfUndelivered touch no read',
@@ -114,7 +101,6 @@ const mutants: readonly SimMutant[] = [
     find: `keys.push(prefix + textOfBytes(key));`,
     replace: `void key;`,
     seedsMax: 400,
-    knownSeed: 1,
   },
   {
     rule: 'G-7: a dropped database touches no read',
@@ -122,7 +108,6 @@ const mutants: readonly SimMutant[] = [
     find: `wholeDatabase(database.number)`,
     replace: `nothing`,
     seedsMax: 100,
-    knownSeed: 2,
   },
   {
     rule: 'G-7: a revoked token touches no read',
@@ -130,7 +115,6 @@ const mutants: readonly SimMutant[] = [
     find: `touches: () => everything`,
     replace: `touches: () => nothing`,
     seedsMax: 100,
-    knownSeed: 7,
   },
   {
     rule: 'G-8: a holder does not check its lease after the read',
@@ -138,7 +122,6 @@ const mutants: readonly SimMutant[] = [
     find: `holder.confirm()`,
     replace: `true`,
     seedsMax: 200,
-    knownSeed: 3,
   },
   {
     rule: 'G-9: the leader waits too long for a dead holder',
@@ -146,7 +129,6 @@ const mutants: readonly SimMutant[] = [
     find: `this.#count(peer, until, `,
     replace: `this.#count(peer, until + leaseMs, `,
     seedsMax: 200,
-    knownSeed: 6,
   },
   {
     rule: 'T-4: a holder trusts its lease after a freeze',
@@ -155,7 +137,6 @@ const mutants: readonly SimMutant[] = [
     replace: `void role;`,
     seedsMax: 1000,
     stage: underFaults(['holder-paused']),
-    knownSeed: 1,
   },
   {
     rule: 'placement: leadership never returns to the preferred region',
@@ -163,7 +144,6 @@ const mutants: readonly SimMutant[] = [
     find: `rank < this.#ownRank`,
     replace: `false`,
     seedsMax: 40,
-    knownSeed: 9,
   },
   {
     rule: 'placement: a dead replica stays a member',
@@ -171,7 +151,6 @@ const mutants: readonly SimMutant[] = [
     find: `count * checkMs > replicaTimeoutMs`,
     replace: `false`,
     seedsMax: 100,
-    knownSeed: 1,
   },
 ];
 

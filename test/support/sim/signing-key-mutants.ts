@@ -27,5 +27,4 @@ export const signingKeyMutants = mutants.map((mutant): SimMutant => ({
   ...mutant,
   signingKeys: true,
   seedsMax: 40,
-  knownSeed: 1,
 }));

@@ -14,18 +14,15 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...ignoresUnapplied,
     rule: "A-3: a transaction's verdict ignores the unapplied entries",
-    knownSeed: 6,
   },
   {
     ...ignoresUnapplied,
     rule: 'A-3: with groups, a transaction ignores unapplied entries',
-    knownSeed: 9,
     groups: true,
   },
   {
     ...booked,
     rule: "A-3: a transaction's verdict ignores the writes applied since its scan",
-    knownSeed: 6,
     file: 'storage/kv/range-checks/tracked-ranges',
     find: `range.onWritten(sorted)`,
     replace: `void range`,
@@ -34,7 +31,6 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-3: a transaction's verdict ignores the range deletions applied since its scan",
-    knownSeed: 7,
     file: 'storage/kv/range-checks/tracked-ranges',
     find: `range.onRangeDeleted(span)`,
     replace: `void range`,
@@ -43,7 +39,6 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-3: a transaction's verdict ignores what unapplied entries add to an index",
-    knownSeed: 6,
     file: 'storage/kv/range-checks/tracked-range',
     find: `pointersOf(write, this.index)`,
     replace: `[]`,
@@ -52,7 +47,6 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-4: a transaction's verdict lacks the earliest expiry",
-    knownSeed: 10,
     file: 'storage/kv/range-checks/checked-range',
     find: `recordExpiresAt(record) ?? Infinity`,
     replace: `Infinity`,
@@ -61,7 +55,6 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-4: a transaction's failed verdict comes before its stored result",
-    knownSeed: 6,
     file: 'storage/kv/executor',
     find: `const { session, idempotency } = command;`,
     // Apply still stores results, so only the repeat of an applied commit changes.
@@ -75,7 +68,6 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: 'A-7: a transaction without writes returns unvalidated reads',
-    knownSeed: 6,
     file: 'client/transaction/run',
     find: `reads.snapshots <= 1`,
     replace: `reads.snapshots <= 1 || 'value' in result`,
@@ -84,7 +76,6 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: 'A-7: a transaction throws after unvalidated reads',
-    knownSeed: 15,
     file: 'client/transaction/run',
     find: `reads.snapshots <= 1`,
     replace: `reads.snapshots <= 1 || 'error' in result`,

@@ -10,7 +10,6 @@ export const usageMutants: readonly SimMutant[] = [
     find: `size.measuredAt < size.blindAt ||`,
     replace: ``,
     seedsMax: 600,
-    knownSeed: 60,
   },
   {
     rule: 'quota: a measurement counts the changes before it twice',
@@ -18,7 +17,6 @@ export const usageMutants: readonly SimMutant[] = [
     find: `size.base = bytes - added`,
     replace: `size.base = bytes`,
     seedsMax: 600,
-    knownSeed: 60,
   },
   {
     rule: 'usage: a checkpoint lacks the counters',
@@ -26,6 +24,5 @@ export const usageMutants: readonly SimMutant[] = [
     find: `return new Map(records)`,
     replace: `return new Map()`,
     seedsMax: 100,
-    knownSeed: 60,
   },
 ];

@@ -4,7 +4,8 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { noChoice } from '../../../verify/sim/index.ts';
+import { findSeed } from '../../support/sim/find-seed.ts';
+import { knownSeedsPath, readKnownSeeds } from '../../support/sim/known-seeds.ts';
 import { simMutants } from '../../support/sim/mutants.ts';
 import { loadSimMutant, seedsOf } from '../../support/sim/apply-mutant.ts';
 
@@ -39,17 +40,6 @@ it.each(quickOnes)('%s … is caught', async (rule, foundAs) => {
   const mutant = simMutants.find((each) => each.rule.startsWith(rule));
   if (mutant === undefined) throw new Error(`there is no mutant "${rule}"`);
   const simulate = await loadSimMutant(mutant, { root, folder: mkdtempSync(join(folder, 'm-')) });
-  let found = 'nothing';
-  for (const seed of seedsOf(mutant)) {
-    const { finding } = await simulate({
-      seed,
-      seconds: 15,
-      faults: noChoice,
-      regions: mutant.regions,
-    });
-    if (finding === undefined) continue;
-    found = finding.rule;
-    break;
-  }
-  expect(found).toMatch(foundAs);
+  const seeds = seedsOf(mutant, readKnownSeeds(join(root, knownSeedsPath))[mutant.rule]);
+  expect((await findSeed(mutant, seeds, simulate))?.finding.rule).toMatch(foundAs);
 });
