@@ -5,6 +5,7 @@ ARG NODE_IMAGE=node:26-bookworm-slim
 FROM ${NODE_IMAGE} AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
+COPY test/runtimes/package.json test/runtimes/
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
 # The image gets the files of the package, with the dependencies of the lock file. TypeScript survives the

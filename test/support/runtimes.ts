@@ -1,4 +1,4 @@
-/** Finds Bun and workerd, which are development dependencies, whether or not npm ran their install scripts. */
+/** Finds Bun and workerd, which test/runtimes brings, whether or not npm ran their install scripts. */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -3,13 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Only tests use these runtimes, which are over half of node_modules. */
-const runtimes = new Set(['bun', 'deno', 'workerd']);
+const runtimes = 'test/runtimes/package.json';
 
 /** Spares the copy in `folder` two steps that `npm ci` has passed in the checkout, and that change no built file. */
 export function lightenBuild(folder: string): void {
-  editSection(join(folder, 'package.json'), 'devDependencies', (packages) =>
-    Object.fromEntries(Object.entries(packages).filter(([name]) => !runtimes.has(name))),
-  );
+  editSection(join(folder, runtimes), 'optionalDependencies', () => ({}));
   editSection(join(folder, 'tsconfig.build.json'), 'compilerOptions', (options) => ({
     ...options,
     noCheck: true,
