@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -37,7 +36,8 @@ test('an unreadable file is a usage error with a short message', async () => {
 
 test('a shell runs in its own process group, which Ctrl-C does not reach', async () => {
   const io = new ProcessIo();
-  const leads = 'test "$(ps -o pgid= -p $$ | tr -d " ")" = $$';
+  // A group with the shell's id exists only if the shell leads that group.
+  const leads = 'kill -0 -$$';
   expect(await io.runShell(leads, { input: new Uint8Array(), environment: {} })).toBe(0);
 });
 
@@ -58,10 +58,9 @@ test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
   },
 );
 
-test('a reload follows a link, as Kubernetes uses, and does not wait for a pipe', async () => {
+test('a reload follows a link, as Kubernetes uses, and reads only regular files', async () => {
   writeFileSync(join(directory, 'file'), 'a');
   symlinkSync('file', join(directory, 'link'));
-  execFileSync('mkfifo', [join(directory, 'pipe')]);
   expect(await reloadInput.readFile(join(directory, 'link'), 1)).toEqual(Buffer.from('a'));
-  await expect(reloadInput.readFile(join(directory, 'pipe'), 1)).rejects.toThrow('regular file');
+  await expect(reloadInput.readFile(directory, 1)).rejects.toThrow('regular file');
 });

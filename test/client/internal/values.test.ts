@@ -23,11 +23,15 @@ describe('a value written by Deno', () => {
     expect(stored(hex)).toEqual(value);
   });
 
-  test.each([
-    ['a Float16Array', 'ff104202003e5668000200'],
-    ['a Blob', 'ff105cffffffff0f6f2204747970652204426c6f627b01'],
-  ])('is rejected with the reason: %s', (_, hex) => {
-    expect(() => stored(hex)).toThrow('only Deno has');
+  test('with a Blob is rejected with the reason', () => {
+    expect(() => stored('ff105cffffffff0f6f2204747970652204426c6f627b01')).toThrow('only Deno has');
+  });
+
+  test('with a Float16Array is read if the runtime has that type, and otherwise rejected', () => {
+    const hex = 'ff104202003e5668000200';
+    const type = globalThis['Float16Array'];
+    if (type === undefined) expect(() => stored(hex)).toThrow('only Deno has');
+    else expect(stored(hex)).toEqual(type.of(1.5));
   });
 
   test('with a DOMException is read', () => {

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { deserialize } from 'node:v8';
 import { describe, expect, test } from 'vitest';
 import {
@@ -57,7 +58,8 @@ describe('values from files and standard input', () => {
 
   test('a file that is too large points to blobs', async () => {
     const io = Object.assign(new FakeIo(), reloadInput);
-    await expect(read(process.execPath, 'file', io)).rejects.toThrow('kvorum kv blob put');
+    const large = join(import.meta.dirname, '../../../package-lock.json');
+    await expect(read(large, 'file', io)).rejects.toThrow('kvorum kv blob put');
   });
 
   test('standard input is decoded exactly, or refused', async () => {

@@ -1,9 +1,10 @@
 /** The client side of TLS, and its message for each kind of failed handshake. */
 import { X509Certificate } from 'node:crypto';
+import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer, type TLSSocket } from 'node:tls';
 import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Connection } from '../../../net/grpc/client-connection.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';
 import { ConnectError, HandshakeError } from '../../../net/socket/errors.ts';
@@ -27,8 +28,8 @@ async function open(endpoint: string, tls?: TlsTrust): Promise<Connection> {
 }
 
 /** Starts a server and returns its port. */
-async function serve(tls?: typeof identity, host = '127.0.0.1'): Promise<number> {
-  const { server } = await startServer({}, undefined, { address: `${host}:0`, tls });
+async function serve(tls?: typeof identity): Promise<number> {
+  const { server } = await startServer({}, undefined, { address: '127.0.0.1:0', tls });
   toClose.push(async () => await server.stop(0));
   return server.port;
 }
@@ -77,7 +78,11 @@ describe('a failed connection reports the cause and the fix:', () => {
   });
 
   test('the certificate has other names', async () => {
-    const endpoint = `https://127.0.0.2:${await serve(identity, '127.0.0.2')}`;
+    const endpoint = `https://other.test:${await serve(identity)}`;
+    const lookup = vi.spyOn(dns, 'lookup').mockImplementation((...args: unknown[]) => {
+      process.nextTick(args.at(-1) as () => void, null, [{ address: '127.0.0.1', family: 4 }]);
+    });
+    toClose.push(() => lookup.mockRestore());
     await expect(open(endpoint, trust)).rejects.toThrow(
       `the certificate of ${endpoint} is for other names (DNS:localhost, IP Address:127.0.0.1): use one of them, or another certificate`,
     );

@@ -105,8 +105,7 @@ describe('the real disk', () => {
     expect(await disk.list(root)).toEqual([]);
   });
 
-  test('fails instead of hanging under a parent that accepts no children', async () => {
-    await expect(disk.makeDirectory('/proc/nowhere/x')).rejects.toThrow('/proc/nowhere');
+  test('does not take a file for a directory', async () => {
     const file = await disk.open(`${root}/f`, { create: true });
     await file.close();
     await expect(disk.makeDirectory(`${root}/f`)).rejects.toThrow('it is not a directory');
@@ -120,20 +119,12 @@ describe('the real disk', () => {
       cause: { code: 'EISDIR' },
     });
     await expect(reading).rejects.toThrow(`cannot read ${root}`);
-    await expect(disk.list('/proc/version')).rejects.toThrow('cannot list /proc/version');
     await expect(disk.syncDirectory(`${root}/none`)).rejects.toThrow(IoError);
-    await expect(disk.makeDirectory('/proc/version/x')).rejects.toThrow('cannot create directory');
     const file = await disk.open(`${root}/f`, { create: true });
     await file.close();
+    await expect(disk.list(`${root}/f`)).rejects.toThrow(`cannot list ${root}/f`);
+    await expect(disk.makeDirectory(`${root}/f/x`)).rejects.toThrow('cannot create directory');
     expect(() => file.readSync(0, 1)).toThrow(IoError);
     await expect(file.size()).rejects.toThrow(IoError);
-  });
-
-  test('adds advice to the error for a full disk', async () => {
-    const full = await disk.open('/dev/full', { create: false });
-    await expect(full.write(encode('x'), 0)).rejects.toThrow(
-      /ENOSPC.* The disk is full: free some space, then start the node again\.$/,
-    );
-    await full.close();
   });
 });

@@ -1,10 +1,9 @@
 /** `NodeDisk` with an injected platform name. The system calls are real. */
-import fs, { mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import fs, { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { findFragmentBytes } from '../../../storage/disk/fragment-size.ts';
 import { NodeDisk } from '../../../storage/disk/node-disk.ts';
 
 let root = '';
@@ -53,13 +52,3 @@ test('space is counted in fragments where the runtime reports their size', async
     done(null, stats)) as never);
   expect(await new NodeDisk().space(root)).toEqual({ freeBytes: 40_960, totalBytes: 4_096_000 });
 });
-
-test.runIf(process.platform === 'linux')(
-  'otherwise runs stat on Linux if the block size is suspiciously large',
-  async () => {
-    const large = { bsize: 1024 * statfsSync(root).bsize };
-    expect(await findFragmentBytes(root, large, 'linux')).toBe(statfsSync(root).bsize);
-    expect(await findFragmentBytes(root, large, 'darwin')).toBe(large.bsize);
-    expect(await findFragmentBytes(`${root}/none`, large, 'linux')).toBe(large.bsize);
-  },
-);

@@ -123,7 +123,9 @@ function inCommands(fields: Uint8Array): Uint8Array {
 }
 
 test('a long command is copied only if it would pin other memory', () => {
-  const own = encodeForwardCommands([{ id: 1, term: asTerm(3), command: new Uint8Array(9000) }]);
+  const command = new Uint8Array(9000);
+  // A copy, because the encoder's result may lie in Node.js's pool of buffers.
+  const own = new Uint8Array(encodeForwardCommands([{ id: 1, term: asTerm(3), command }]));
   const areKept = [own, Buffer.concat([own, own]).subarray(own.length)].map((bytes) => {
     const content = decodeForward(bytes);
     return content.kind === 'commands' && content.commands[0]?.command.buffer === bytes.buffer;
