@@ -54,14 +54,11 @@ const withProcesses = {
   expect: { poll: { timeout: 30_000, interval: 50 } },
   maxWorkers: 2,
   maxConcurrency: 3,
-  // See test/support/cluster/late-optimizer.ts.
-  env: { TESTS_OPTIMIZE_LATE: 'yes' },
   sequence: { groupOrder: 1 },
 };
 
 const oneAtATime = {
   ...withProcesses,
-  env: {},
   execArgv: [],
   isolate: true,
   maxWorkers: 1,
@@ -92,5 +89,13 @@ const projects = [
 ];
 
 export default defineConfig({
-  test: { sequence: { sequencer: EarlyFirst }, projects: projects.map((test) => ({ test })) },
+  test: {
+    sequence: { sequencer: EarlyFirst },
+    projects: projects.map((test) => ({ test })),
+    coverage: {
+      include: ['{raft,storage,service}/**/*.ts'],
+      reporter: [['text', { skipFull: true, maxCols: 140 }], 'html'],
+      reportOnFailure: true,
+    },
+  },
 });

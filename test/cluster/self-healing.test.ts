@@ -7,7 +7,6 @@ import { openKv } from '../../client/index.ts';
 import { LocalProcess } from '../../tools/launcher/index.ts';
 import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
-import { lateOptimizer } from '../support/cluster/late-optimizer.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 
 const script = join(import.meta.dirname, '../../deploy/helm/kvorum/start-node.sh');
@@ -23,7 +22,6 @@ function startPod(node: TestNode, { nodes, directory }: TestCluster, log: string
     KVORUM_HTTP: new URL(node.httpUrl).host,
     KVORUM_GRPC: node.endpoint,
     KVORUM_PEER: node.peerAddress,
-    ...lateOptimizer(),
   };
   const onOutput = (text: string): void => void log.push(text);
   const pod = new LocalProcess(['sh', script], {

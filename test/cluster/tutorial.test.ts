@@ -10,7 +10,6 @@ import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { denoPath, root } from '../clients/client-process.ts';
 import { program, waitFor } from '../support/cluster/cluster-process.ts';
-import { lateOptimizer } from '../support/cluster/late-optimizer.ts';
 import { TerminalProcess } from '../support/cluster/terminal-process.ts';
 import { freeBasePort } from '../support/free-ports.ts';
 
@@ -61,7 +60,7 @@ beforeAll(async () => {
   writeFileSync(join(directory, 'variables'), '');
   for (const [, name = '', source = ''] of page.matchAll(/^```js\n\/\/ (\S+)\n(.*?)^```$/gms))
     writeFileSync(join(directory, name), withOurPorts(source));
-  up = new TerminalProcess(['up', '--base-port', String(basePort)], lateOptimizer(), directory);
+  up = new TerminalProcess(['up', '--base-port', String(basePort)], {}, directory);
 });
 afterAll(async () => {
   if (!up.output.includes('stopping')) up.press('q');

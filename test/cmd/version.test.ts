@@ -26,7 +26,7 @@ test.each([
 test.each(['deploy/Dockerfile', 'docs/operations/docker.md'])(
   '%s names the shipped Node.js, which CI tests',
   (path) => {
-    const shipped = /(?<=other_version=)\d+/.exec(read('.ci/run'))?.[0];
+    const shipped = /(?<=shipped_node=)\d+/.exec(read('.ci/run'))?.[0];
     expect(new Set(read(path).match(/(?<=\bnode:)\d+/g))).toEqual(new Set([shipped]));
   },
 );

@@ -11,14 +11,14 @@ const { PATH = '', TEST_ARCHIVE } = process.env;
 
 export const archiveScript = join(root, 'scripts/archive.mjs');
 
-/** CI puts the runtime that is shipped last. */
+/** CI puts the runtime that is shipped first. */
 export function findRuntime(): string {
   const prefix = PATH.split(delimiter)
     .filter((folder) => existsSync(join(folder, 'node')))
     .map((folder) => join(folder, '..'))
-    .findLast((folder) => ['conda-meta', 'LICENSE'].some((name) => existsSync(join(folder, name))));
+    .find((folder) => ['conda-meta', 'LICENSE'].some((name) => existsSync(join(folder, name))));
   if (prefix === undefined)
-    throw new Error('append the bin folder of a Node.js from conda-forge or nodejs.org to PATH');
+    throw new Error('add the bin folder of a Node.js from conda-forge or nodejs.org to PATH');
   return prefix;
 }
 

@@ -16,7 +16,6 @@ import {
 import type { NodePlan } from '../../../tools/launcher/index.ts';
 import { TestClient } from './cluster-client.ts';
 import type { NodeStatus } from './cluster-client.ts';
-import { lateOptimizer } from './late-optimizer.ts';
 import { freePorts } from '../free-ports.ts';
 import { waitFor } from '../wait-for.ts';
 
@@ -75,7 +74,7 @@ export class TestProcess {
       kind: 'captured',
       cwd: options.cwd ?? root,
       // With this variable, Node.js parses all its CAs at start-up, which takes 0.1 s.
-      environment: { NODE_EXTRA_CA_CERTS: undefined, ...lateOptimizer() },
+      environment: { NODE_EXTRA_CA_CERTS: undefined },
       onOutput,
     });
     this.exited = this.#child.exited.then((exit) => {

@@ -1,0 +1,39 @@
+# Installs what the jobs of .ci/run need beside `npm ci`. This takes Debian, root and micromamba.
+
+# Third-party clients, two proxies, two shells, tools for network namespaces, a browser, Prometheus and systemd-analyze.
+debian_packages=(curl nghttp2-client python3-grpcio python3-protobuf nginx haproxy iproute2 tcpdump zsh fish age
+  protobuf-compiler-grpc chromium prometheus systemd python3-jwt python3-cryptography shellcheck)
+
+# What Debian lacks, or has too old: an S3 server, grpcurl, and the tools that check deploy/ and the workflow.
+conda_packages=(rclone=1.73.1 kubernetes-helm=4.2.0 kubernetes-server=1.34.3 etcd=3.4.16 docker-compose=5.5.1
+  grpcurl=1.9.3 actionlint=1.7.12)
+
+# Puts these packages of conda-forge first on PATH. Later runs reuse the installation.
+use_conda() {
+  local prefix
+  prefix="${TMPDIR:-/tmp}/kvorum-ci-$(cksum <<< "$*" | cut -d ' ' -f 1)"
+  if [ ! -e "$prefix/.complete" ]; then
+    rm -rf "$prefix"
+    micromamba create -y -q -p "$prefix" -c conda-forge "$@" || return
+    touch "$prefix/.complete"
+  fi
+  PATH="$prefix/bin:$PATH"
+}
+
+# Takes a version such as 22 or 22.1.0.
+use_node() {
+  [[ $(node --version 2> /dev/null). == "v$1".* ]] || use_conda "nodejs=$1" || return
+  echo "Node.js $(node --version)"
+}
+
+install_tools() {
+  if ! command -v micromamba > /dev/null; then
+    echo 'error: CI installs Node.js and its tools with micromamba; put micromamba on PATH' >&2
+    return 1
+  fi
+  if ! dpkg --status "${debian_packages[@]}" > /dev/null 2>&1; then
+    apt-get update
+    apt-get install -y --no-install-recommends "${debian_packages[@]}"
+  fi
+  use_conda "${conda_packages[@]}"
+}
