@@ -6,11 +6,12 @@ import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
 import { checkCount, planExpiry } from './internal/expiry.ts';
 import { checkArguments } from './internal/signatures.ts';
-import type { Scope } from './internal/arguments.ts';
+import { isAbsent, type Scope } from './internal/arguments.ts';
 import { KvU64 } from './kv-u64.ts';
 import { rangeOf } from './list-iterator.ts';
 import type {
   AtomicCheck,
+  KvBounds,
   KvCommitError,
   KvCommitOptions,
   KvCommitResult,
@@ -90,8 +91,11 @@ export class AtomicOperation {
     return this.#combine('max', key, n);
   }
 
-  /** Adds `delta` to the counter at `key`, like `Kv.increment`. The commit's result has it in `counters`. */
-  increment(key: KvKey, delta?: KvCounterValue, options?: KvSetOptions): this {
+  /**
+   * Adds `delta` to the counter at `key`, like `Kv.increment`. The commit's result has it in `counters`. The commit fails
+   * like a check if the counter would be below `min` or above `max`.
+   */
+  increment(key: KvKey, delta?: KvCounterValue, options?: KvSetOptions & KvBounds): this {
     checkArguments('atomic.increment', arguments, this.#scope);
     this.#mutations.push(planIncrement(this.#codec, key, delta, options));
     return this;
@@ -191,9 +195,19 @@ export function planIncrement(
   codec: ValueCodec,
   key: KvKey,
   delta: KvCounterValue = 1,
-  options?: KvSetOptions,
+  options?: KvSetOptions & KvBounds,
 ): PlannedMutation {
-  return { ...planSet(codec, key, delta, options), type: 'increment' };
+  const { value, expireIn } = planSet(codec, key, delta, options);
+  const { min, max } = options ?? {};
+  if (isAbsent(min) && isAbsent(max)) return { type: 'increment', key, value, expireIn };
+  const bounds = { min: encodeBound(codec, min), max: encodeBound(codec, max) };
+  return { type: 'increment', key, value, expireIn, bounds };
+}
+
+/** The node refuses a bound of another type, as it does an amount. */
+function encodeBound(codec: ValueCodec, bound: KvCounterValue | undefined): Uint8Array {
+  if (isAbsent(bound)) return new Uint8Array();
+  return codec.serialize(bound instanceof KvU64 ? bound.value : bound);
 }
 
 export function planDeleteRange(selector: KvListSelector): PlannedMutation {

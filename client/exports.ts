@@ -18,6 +18,7 @@ export type {
   AtomicCheck,
   KvBlobSource,
   KvBlobStreamEntry,
+  KvBounds,
   KvCallOptions,
   KvChange,
   KvChangesEvent,

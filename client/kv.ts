@@ -37,6 +37,7 @@ import { KvTransaction } from './transaction/transaction.ts';
 import type {
   KvBlobSource,
   KvBlobStreamEntry,
+  KvBounds,
   KvCallOptions,
   KvChangesEvent,
   KvChangesOptions,
@@ -152,14 +153,32 @@ export class Kv {
    *
    * @throws TypeError if the entry is not a number, bigint or `KvU64`, or would overflow. Nothing was written.
    */
-  async increment<T extends KvCounterValue = number>(
+  increment<T extends KvCounterValue = number>(
+    key: KvKey,
+    delta?: T,
+    options?: KvSetOptions & KvCallOptions & { min?: undefined; max?: undefined },
+  ): Promise<KvCounter<T> & { versionstamp: string }>;
+  /** With bounds: writes nothing and returns `null` if the result would be below `min` or above `max`. */
+  increment<T extends KvCounterValue = number>(
+    key: KvKey,
+    delta?: T,
+    options?: KvSetOptions & KvCallOptions & KvBounds,
+  ): Promise<(KvCounter<T> & { versionstamp: string }) | null>;
+  /** Without bounds, the result is never `null`. The last signature repeats the first for `ReturnType`. */
+  increment<T extends KvCounterValue = number>(
     key: KvKey,
     delta?: T,
     options?: KvSetOptions & KvCallOptions,
-  ): Promise<KvCounter<T> & { versionstamp: string }> {
+  ): Promise<KvCounter<T> & { versionstamp: string }>;
+  async increment<T extends KvCounterValue = number>(
+    key: KvKey,
+    delta?: T,
+    options?: KvSetOptions & KvCallOptions & KvBounds,
+  ): Promise<(KvCounter<T> & { versionstamp: string }) | null> {
     checkArguments('kv.increment', arguments, this.#scope);
     const mutation = planIncrement(this.#codec, key, delta, options);
-    return toCounter<T>(committed(await this.#commitOne(mutation, options)));
+    const result = await this.#commitOne(mutation, options);
+    return result.ok ? toCounter<T>(result) : null;
   }
 
   /** Deletes all entries that `list` would return for `selector`, in one commit whose cost does not depend on their number. */

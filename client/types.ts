@@ -291,6 +291,14 @@ export type KvMutation = { key: KvKey } & (
 /** What `increment` can add: a number, a bigint or a `KvU64`. */
 export type KvCounterValue = number | bigint | Operand;
 
+/** The range that the result of an `increment` must be in. Needs cluster version 5. */
+export type KvBounds = {
+  /** The lowest result that is allowed. */
+  min?: KvCounterValue | undefined;
+  /** The highest result that is allowed. */
+  max?: KvCounterValue | undefined;
+};
+
 /** A counter after an increment. `T` is the type of the amount, which a stored counter is assumed to have too. */
 export type KvCounter<T extends KvCounterValue = KvCounterValue> = {
   /** The counter's new value. */
@@ -328,7 +336,7 @@ export type KvEnqueueResult = KvCommitResult & {
   readonly duplicate?: boolean;
 };
 
-/** A commit that wrote nothing, because a check, a `setExpiry` or a message acknowledgement failed. */
+/** A commit that wrote nothing, because a check, a `setExpiry`, a bound or a message acknowledgement failed. */
 export type KvCommitError = {
   /** The commit was not applied. */
   ok: false;
@@ -336,6 +344,8 @@ export type KvCommitError = {
   readonly failedChecks?: readonly number[];
   /** The indexes, among all mutations, of each `setExpiry` whose key is absent. Not enumerable. */
   readonly missingEntries?: readonly number[];
+  /** The indexes, among all mutations, of each `increment` whose result would be out of bounds. Not enumerable. */
+  readonly outOfBounds?: readonly number[];
   /** True if the message to acknowledge was already settled or redelivered. Not enumerable. */
   readonly isMessageOver?: boolean;
   readonly messageIds?: never;

@@ -328,10 +328,12 @@ Examples:
 
 export const incrementHelp = `
 An existing counter keeps its type and its expiry. One that would overflow is left unchanged, and the command fails.
+If the result would be below --min or above --max, nothing is changed and the command exits with 4.
 
 Examples:
   kvorum kv incr requests/ada --expire-in 1m
-  kvorum kv incr stock/tea -5 --output json`;
+  kvorum kv incr stock/tea -5 --output json
+  kvorum kv incr seats/taken --max 40`;
 
 export const atomicHelp = `
 A check gives the versionstamp that an entry must have, or "absent". If a check fails, nothing is changed and the

@@ -52,7 +52,10 @@ export function explainingUnknownMethods(client: Caller): Caller {
 export function explainUnknownMutation(error: KvorumCallError): KvorumCallError {
   const isUnknown = error.code === 'INVALID_REQUEST' && lacksFeature(error, 'mutation');
   return isUnknown
-    ? explainOlderNode(error, 'delete a range, change an expiry, increment or set a large blob')
+    ? explainOlderNode(
+        error,
+        'apply one of these mutations: a range deletion, a change of expiry, a large blob, an increment or its bounds',
+      )
     : error;
 }
 

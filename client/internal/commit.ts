@@ -1,7 +1,7 @@
 /** Validates an atomic operation and encodes it. The checks run in the same order as in Deno's runtime. */
 import { atomicBytesMax, checksMax, mutationsMax, rangeDeletesMax } from '../../api/limits.ts';
 import { allocate } from '../../base/byte-arrays.ts';
-import type { Expiry, KeyPart, Mutation, Value } from '../../api/model/index.ts';
+import type { Bounds, Expiry, KeyPart, Mutation, Value } from '../../api/model/index.ts';
 import { isAbsent } from './arguments.ts';
 import {
   checkWrittenKey,
@@ -35,6 +35,7 @@ export type PlannedMutation =
       readonly key: KvKey;
       readonly value: Value;
       readonly expireIn: number | undefined;
+      readonly bounds?: Bounds;
     }
   | { readonly type: 'deleteRange'; readonly start: Uint8Array; readonly end: Uint8Array }
   | { readonly type: 'setExpiry'; readonly key: KvKey; readonly expiry: Expiry | undefined }
@@ -157,7 +158,11 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
   }
   if (!('expireIn' in mutation)) return { kind: mutation.type, key, value };
   const kind = isVersionstamped ? 'setVersionstampedKey' : mutation.type;
-  const { expireIn } = mutation;
+  const { expireIn, bounds } = mutation;
+  if (bounds) {
+    const expiring = expireIn !== undefined && { expiry: expiryIn(expireIn) };
+    return { kind: 'boundedIncrement', key, value, ...bounds, ...expiring };
+  }
   if (expireIn === undefined) return { kind, key, value };
   return { kind, key, value, expiry: expiryIn(expireIn) };
 }

@@ -27,9 +27,12 @@ export function describeCommit(
 function describeMutation(codec: ValueCodec, mutation: PlannedMutation, inspect: Inspect): string {
   const args = ['key' in mutation ? inspect(mutation.key) : '…'];
   if ('value' in mutation) args.push(inspect(deserializeValue(codec, mutation.value)));
-  if ('expireIn' in mutation && mutation.expireIn !== undefined) {
-    args.push(`{ expireIn: ${mutation.expireIn} }`);
-  }
+  const options = Object.entries<Uint8Array>('bounds' in mutation ? mutation.bounds : {})
+    .filter(([, bytes]) => bytes.length > 0)
+    .map(([name, bytes]) => `${name}: ${inspect(codec.deserialize(bytes))}`);
+  if ('expireIn' in mutation && mutation.expireIn !== undefined)
+    options.push(`expireIn: ${mutation.expireIn}`);
+  if (options.length > 0) args.push(`{ ${options.join(', ')} }`);
   return `${mutation.type}(${args.join(', ')})`;
 }
 

@@ -106,6 +106,7 @@ export function toCommitResult(
     {
       failedChecks: { value: failedChecks },
       missingEntries: { value: missingEntries },
+      outOfBounds: { value: outcome.outOfBounds ?? [] },
       isMessageOver: { value: failedAcknowledgements.length > 0 },
     },
   );

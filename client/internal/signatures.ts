@@ -40,6 +40,11 @@ const selector: ShapeOf<Merged<types.KvListSelector>> = {
   end: 'array',
 };
 const set: ShapeOf<types.KvSetOptions> = { expireIn: 'parsed' };
+const increment: ShapeOf<types.KvSetOptions & types.KvBounds> = {
+  ...set,
+  min: 'parsed',
+  max: 'parsed',
+};
 const expiry: ShapeOf<Merged<types.KvExpiry>> = { expireIn: 'parsed', expireAt: 'parsed' };
 const commit: ShapeOf<types.KvCommitOptions> = { returnValues: 'boolean', ...call };
 const watch: ShapeOf<types.KvWatchOptions> = { raw: 'boolean', withPrimaryKey: 'boolean', ...call };
@@ -167,7 +172,7 @@ const signatures = {
   'kv.atomic': fromDeno(),
   'kv.commitVersionstamp': fromDeno(),
   'kv.close': fromDeno(),
-  'kv.increment': own([null, null, { ...set, ...call }]),
+  'kv.increment': own([null, null, { ...increment, ...call }]),
   'kv.deleteRange': own([selector, call], lostFilter),
   'kv.setExpiry': own([null, expiry, call], lostCondition),
   'kv.listKeys': own([selector, list]),
@@ -197,7 +202,7 @@ const signatures = {
   'atomic.delete': fromDeno(null),
   'atomic.enqueue': fromDeno(null, enqueue),
   'atomic.commit': fromDeno(commit),
-  'atomic.increment': own([null, null, set]),
+  'atomic.increment': own([null, null, increment]),
   // The empty shape tells a filter from options that were meant for the commit.
   'atomic.deleteRange': own([selector, {}], lostFilter),
   'atomic.setExpiry': own([null, expiry], lostCondition),
@@ -210,7 +215,7 @@ const signatures = {
   'tx.set': own([null, null, set], lostCondition),
   'tx.delete': own([null, {}], lostCondition),
   'tx.deleteRange': own([selector, {}], lostFilter),
-  'tx.increment': own([null, null, set]),
+  'tx.increment': own([null, null, increment]),
   'tx.sum': own([null, null]),
   'tx.min': own([null, null]),
   'tx.max': own([null, null]),

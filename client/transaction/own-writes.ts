@@ -118,9 +118,9 @@ export class OwnWrites {
       else if (kind !== 'delete' && kind !== 'deleteRange') {
         if (!this.#keysOnly)
           throw unreadable(
-            `read a key after its own ${kind}, because the commit computes the value`,
+            `read a key after its own ${kind === 'boundedIncrement' ? 'increment' : kind}, because the commit computes the value`,
           );
-        const expiry = kind === 'increment' && !entry ? mutation.expiry : undefined;
+        const expiry = 'expiry' in mutation && !entry ? mutation.expiry : undefined;
         entry = expiring({ key, value: undefined, versionstamp: pendingVersionstamp }, expiry);
       }
     }

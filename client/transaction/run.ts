@@ -222,11 +222,17 @@ function asNotApplied(error: unknown): unknown {
 }
 
 function failedCondition(conflict: Conflict, readCount: number): KvorumCallError {
-  const { failedChecks, missingEntries = [], failedAcknowledgements = [] } = conflict;
+  const {
+    failedChecks,
+    missingEntries = [],
+    outOfBounds = [],
+    failedAcknowledgements = [],
+  } = conflict;
   const [reason] = [
     ...failedAcknowledgements.map(() => 'an accepted message was already settled or redelivered'),
     ...failedChecks.map((at) => `its check number ${at - readCount + 1} failed`),
     ...missingEntries.map((at) => `its mutation number ${at + 1} is setExpiry of an absent key`),
+    ...outOfBounds.map((at) => `its mutation number ${at + 1} would put a counter out of bounds`),
   ];
   return notApplied('CHECK_FAILED', `the transaction wrote nothing, because ${reason}`);
 }

@@ -19,6 +19,7 @@ import { KvListIterator } from '../list-iterator.ts';
 import type { KvMessage } from '../queue-listener.ts';
 import type {
   AtomicCheck,
+  KvBounds,
   KvCounterValue,
   KvEnqueueOptions,
   KvEntriesMaybe,
@@ -148,9 +149,10 @@ export class KvTransaction {
 
   /**
    * Adds `delta` to a counter without reading it, so concurrent increments cause no conflict. Reading the key later in
-   * the transaction throws, as it does after `sum`, `min` or `max`.
+   * the transaction throws, as it does after `sum`, `min` or `max`. If the result would be out of bounds, the transaction
+   * fails with `CHECK_FAILED`.
    */
-  increment(key: KvKey, delta?: KvCounterValue, options?: KvSetOptions): this {
+  increment(key: KvKey, delta?: KvCounterValue, options?: KvSetOptions & KvBounds): this {
     this.#begin('tx.increment', arguments);
     return this.#add(planIncrement(this.#calls.codec, key, delta, options));
   }

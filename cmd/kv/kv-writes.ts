@@ -23,6 +23,7 @@ import type { OperandType, ValueType } from './value-syntax.ts';
 /** The prompt counts no further, so that it appears at once. */
 const promptCountMax = 100_000;
 
+export type RawBounds = { readonly min?: string | undefined; readonly max?: string | undefined };
 export type Consent = { readonly dryRun?: boolean; readonly yes?: boolean };
 
 export async function kvSet(
@@ -98,7 +99,7 @@ export async function kvSum(
 
 export async function kvIncrement(
   context: Context,
-  request: {
+  request: RawBounds & {
     readonly key: string;
     readonly operand: string;
     readonly type: OperandType;
@@ -108,14 +109,21 @@ export async function kvIncrement(
   const { operand, type, expiry } = request;
   const key = encode(parseKey(request.key));
   const value = encodeOperand(operand, type);
-  const mutations: Mutation[] = [{ kind: 'increment', key, value, ...(expiry && { expiry }) }];
+  const boundType = type === 'u64' ? 'bigint' : type;
+  const min = toBound(request.min, boundType);
+  const max = toBound(request.max, boundType);
+  const change = { key, value, ...(expiry && { expiry }) };
+  const mutations: Mutation[] = [
+    min.length + max.length > 0
+      ? { kind: 'boundedIncrement', min, max, ...change }
+      : { kind: 'increment', ...change },
+  ];
   const { client, exactlyOnce, output } = context;
   context.onSending('entries');
   const result = await client.atomic({ checks: [], mutations }, { exactlyOnce });
-  invariant(
-    result.kind === 'committed' && result.counters?.[0] !== undefined,
-    'an increment returns its counter',
-  );
+  if (result.kind === 'conflict')
+    throw checkFailed('the counter would be out of bounds', request.key);
+  invariant(result.counters?.[0] !== undefined, 'an increment returns its counter');
   const counter = result.counters[0];
   await output.printResult(valueToText(counter.value), {
     ok: true,
@@ -176,13 +184,14 @@ async function commit(context: Context, steps: readonly AtomicStep[]): Promise<E
   if (failedChecks.length === 0) {
     throw notFound(`not found, nothing was changed: ${keysAt(mutationSteps, missingEntries)}`);
   }
-  throw new CommandError(
-    `a check failed, nothing was changed: ${keysAt(checkSteps, failedChecks)}`,
-    {
-      exitCode: exitCodes.checkFailed,
-      code: 'CHECK_FAILED',
-    },
-  );
+  throw checkFailed('a check failed', keysAt(checkSteps, failedChecks));
+}
+
+function checkFailed(reason: string, keys: string): CommandError {
+  return new CommandError(`${reason}, nothing was changed: ${keys}`, {
+    exitCode: exitCodes.checkFailed,
+    code: 'CHECK_FAILED',
+  });
 }
 
 function keysAt(steps: readonly AtomicStep[], positions: readonly number[]): string {
@@ -229,7 +238,7 @@ function toRangeDeletion(range: PartsRange): Mutation {
   throw new UsageError(`the range ${describeRange(range)} is invalid: ${bounds.message}`);
 }
 
-/** Encodes a sum's min or max as a V8 number or bigint. A u64 sum cannot have bounds. */
+/** Encodes a min or max as a V8 number or bigint. A u64 sum cannot have bounds. */
 function toBound(text: string | undefined, type: OperandType): Uint8Array {
   if (text === undefined) return new Uint8Array();
   if (type === 'u64') {

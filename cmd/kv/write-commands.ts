@@ -29,6 +29,7 @@ import {
   kvSet,
   kvSetExpiry,
   kvSum,
+  type RawBounds,
 } from './kv-writes.ts';
 import type { Consent } from './kv-writes.ts';
 import { findDeletionProblem, parseRange, type RawRange } from './range-syntax.ts';
@@ -123,6 +124,8 @@ function sumCommand(run: Run): Command {
     });
 }
 
+type RawIncrement = RawExpiry & RawBounds & TypeOption;
+
 function incrementCommand(run: Run, { clock }: KvDeps): Command {
   return withExpiryOptions(
     new Command('incr').addOption(typeOption(operandTypes).default('number')),
@@ -131,10 +134,15 @@ function incrementCommand(run: Run, { clock }: KvDeps): Command {
     .addHelpText('after', incrementHelp)
     .argument('<key>', 'key of the counter, such as visits')
     .argument('[n]', 'amount to add, such as 10 or -5', '1')
-    .action(async (key: string, operand: string, raw: RawExpiry & TypeOption, command: Command) => {
+    .option('--min <n>', 'lowest result that is allowed')
+    .option('--max <n>', 'highest result that is allowed')
+    .action(async (key: string, operand: string, raw: RawIncrement, command: Command) => {
       const type = parseOperandType(raw.type);
       const expiry = parseExpiry(raw, '--', clock.wall());
-      await run(command, (context) => kvIncrement(context, { key, operand, type, expiry }));
+      const { min, max } = raw;
+      await run(command, (context) =>
+        kvIncrement(context, { key, operand, type, expiry, min, max }),
+      );
     });
 }
 

@@ -39,6 +39,7 @@ export const schemas = {
           index: { type: 'string' },
           failedChecks: positions,
           failedAcknowledge: positions,
+          outOfBounds: positions,
         },
       },
     },

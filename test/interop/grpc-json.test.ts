@@ -119,6 +119,19 @@ test('sums and counters return JSON, once for an idempotency key', async () => {
   expect((await kv.get(['sum'])).value).toEqual(new KvU64(2n));
 });
 
+test('bounds are never ignored', async () => {
+  const bounded = {
+    kind: 'MUTATION_KIND_BOUNDED_INCREMENT',
+    key: 'seats',
+    value: '2',
+    sumMax: '1',
+  };
+  const send = (change) => call('Atomic', { mutations: [{ ...bounded, ...change }] });
+  expect(await send({})).toMatchObject({ conflict: { outOfBounds: [0] } });
+  await expect(send({ kind: 'MUTATION_KIND_INCREMENT' })).rejects.toThrow(bounded.kind);
+  await expect(send({ sumClamp: true })).rejects.toThrow('cannot clamp');
+});
+
 test('a watch, a live list and a feed report values and deleted ranges', async () => {
   const { versionstamp: since } = await kv.set(['w'], 0);
   const watch = open<wire.WatchResponse>('Watch', { keys: ['w/1n'] });

@@ -212,6 +212,14 @@ test.each([
   ['GET list?cursor=None&reverse', undefined, 400, 'leave it out'],
   ['GET list?start=pa&end=pz&cursor=null', undefined, 400, 'leave it out'],
   ['POST increment/bad', '"one"', 400, 'number'],
+  ['POST increment/bad?max=0', undefined, 409, 'out of bounds'],
+  ['POST increment/bad?max=true', undefined, 400, 'min and max'],
+  [
+    'POST atomic',
+    { mutations: [{ type: 'sum', key: 'bad', value: 1, max: 5 }] },
+    400,
+    'Only an increment',
+  ],
   ['GET changes?since=00000000ffffffff0000', undefined, 410, 'not from this cluster'],
 ])('%s is refused with its cause (%#)', async (line, json, status, cause) => {
   const response = await call(line, json);
@@ -221,6 +229,19 @@ test.each([
   });
   expect(response.body.error.message).toContain(cause);
   expect(await statusOf('GET keys/bad')).toBe(404);
+});
+
+test('an increment stays within its bounds', async () => {
+  expect(await bodyOf('POST increment/seats?min=0&max=2', 2)).toMatchObject({ value: 2 });
+  const mutations = [
+    { type: 'set', key: 'seats/ada', value: 1, max: null },
+    { type: 'increment', key: 'seats', max: { $bigint: '2' } },
+  ];
+  expect(await call('POST atomic', { mutations })).toMatchObject({
+    status: 409,
+    body: { error: { code: 'CHECK_FAILED', outOfBounds: [1] } },
+  });
+  expect(await statusOf('GET keys/seats/ada')).toBe(404);
 });
 
 test('null is a value only in a set', async () => {

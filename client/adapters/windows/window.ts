@@ -1,9 +1,9 @@
 /** What the algorithms of a rate limit share. They use only the cluster's clock, so servers' clocks need not agree. */
 import { invariant } from '../../../base/invariant.ts';
-import { isError } from '../../../base/realms.ts';
 import type { AtomicOperation } from '../../atomic-operation.ts';
 import type { Kv } from '../../kv.ts';
 import type { KvCallOptions, KvCounter, KvKey } from '../../types.ts';
+import { commitByOverflow, withBounds, type BoundedChange } from './older-clusters.ts';
 
 /** One identifier under one limit. Its entries are at or under `key`. */
 export type Subject = {
@@ -25,10 +25,7 @@ export type Window = {
   reset(subject: Subject): Promise<unknown>;
 };
 
-export type BoundedChange = Readonly<{ key: KvKey; delta: bigint; min: bigint; max?: bigint }>;
-
 export const unused: Usage = { used: 0, resetIn: 0 };
-const counterMax = 2n ** 127n - 1n;
 
 /** Commits `operation`, and returns its counters and the cluster's time, which the deadline of a new counter reveals. */
 export async function commitWithTime(
@@ -48,22 +45,14 @@ export async function commitWithTime(
 export async function commitWithin(
   { kv, call }: Subject,
   change: BoundedChange,
-  operation: AtomicOperation = kv.atomic(),
+  operation = (): AtomicOperation => kv.atomic(),
 ): Promise<bigint | undefined> {
-  const { key, delta, min, max = counterMax } = change;
-  try {
-    // An overflow fails the commit. So shift `max` to the top of the range, then `min` to the bottom, then shift back.
-    const result = await operation
-      .increment(key, delta + counterMax - max)
-      .increment(key, max - min - 2n * counterMax)
-      .increment(key, min + counterMax)
-      .commit(call);
-    if (!result.ok) return undefined;
-    const sum = result.counters?.at(-1)?.value;
-    invariant(typeof sum === 'bigint', 'an increment returns its counter');
-    return sum;
-  } catch (error) {
-    if (isError(error) && error.message.includes('a bigint must stay between')) return undefined;
-    throw error;
-  }
+  const { key, delta, min, max } = change;
+  const result =
+    (await withBounds(kv, () => operation().increment(key, delta, { min, max }).commit(call))) ??
+    (await commitByOverflow(operation(), change, call));
+  if (!result.ok) return undefined;
+  const sum = result.counters?.at(-1)?.value;
+  invariant(typeof sum === 'bigint', 'an increment returns its counter');
+  return sum;
 }

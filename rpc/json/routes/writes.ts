@@ -32,7 +32,13 @@ const one = encodeValue(decodeJsonValue('1'));
 const nullValue = encodeValue(decodeJsonValue('null'));
 
 const target = { key: input.key, expireIn: input.optional(input.milliseconds(0)) };
-const mutation = { type: input.choice(kinds), ...target, value: input.optional(input.value) };
+const bounds = { min: input.optional(input.value), max: input.optional(input.value) };
+const mutation = {
+  type: input.choice(kinds),
+  ...target,
+  value: input.optional(input.value),
+  ...bounds,
+};
 
 export const topic = input.optional(input.text);
 export const backoffSchedule = input.optional(
@@ -81,18 +87,18 @@ export const writeRoutes = {
   increment: route({
     verb: 'POST',
     path: 'increment',
-    summary: 'Adds the body, or 1, and returns the result. Only a new counter gets the expiry.',
+    summary:
+      'Adds the body, or 1, and returns the result. Only a new counter gets the expiry. A result below min or above max fails with 409.',
     method: kvMethods.Atomic,
-    query: target,
+    query: { ...target, ...bounds },
     rest: 'key',
     body: input.optional(input.value),
-    request: ({ key, expireIn }, value) => ({
-      mutations: [
-        { kind: kinds.increment, key, value: unlessNull(value) ?? one, expireInMs: expireIn },
-      ],
+    request: (query, value) => ({
+      mutations: [toMutation({ type: kinds.increment, value, ...query })],
     }),
     output: output.object({ ...counter, ...commit }),
     result: (response) => {
+      if (response.conflict) return failureOf(response.conflict);
       const { versionstamp, counters } = committedOf(response);
       return { versionstamp, ...counterOf(counters[0]) };
     },
@@ -123,11 +129,7 @@ export const writeRoutes = {
       duplicates: output.optional(output.list(output.integer)),
     }),
     result: ({ committed, conflict }) =>
-      (committed && { ...committed, duplicates: duplicatesOf(committed) }) ??
-      new Failure(409, 'CHECK_FAILED', 'A check or an acknowledgement failed.', {
-        failedChecks: conflict?.failedChecks,
-        failedAcknowledge: conflict?.failedAcknowledge,
-      }),
+      (committed && { ...committed, duplicates: duplicatesOf(committed) }) ?? failureOf(conflict),
   }),
   enqueue: route({
     verb: 'POST',
@@ -153,6 +155,8 @@ function toMutation({
   key,
   value: given,
   expireIn,
+  min,
+  max,
 }: input.Read<typeof mutation>): wire.IMutation {
   const value = kind === kinds.set ? given : unlessNull(given);
   requireValid(kind !== kinds.delete || value === undefined, 'A delete takes no value.');
@@ -160,12 +164,36 @@ function toMutation({
     expireIn === undefined || kind === kinds.set || kind === kinds.increment,
     'Only a set or an increment takes expireIn.',
   );
+  const sumMin = toBound(min);
+  const sumMax = toBound(max);
+  const isBounded = (sumMin ?? sumMax) !== undefined;
+  requireValid(!isBounded || kind === kinds.increment, 'Only an increment takes min and max.');
   return {
-    kind,
+    kind: isBounded ? wire.MutationKind.MUTATION_KIND_BOUNDED_INCREMENT : kind,
     key,
     value: value ?? (kind === kinds.increment ? one : undefined),
     expireInMs: expireIn,
+    sumMin,
+    sumMax,
   };
+}
+
+function toBound(given: wire.IValue | undefined): Uint8Array | undefined {
+  const bound = unlessNull(given);
+  if (bound === undefined) return undefined;
+  requireValid(bound.encoding === one.encoding, 'min and max must be numbers or bigints.');
+  return bound.data;
+}
+
+function failureOf(conflict: wire.Conflict | undefined): Failure {
+  const { failedChecks, failedAcknowledge, outOfBounds = [] } = conflict ?? {};
+  const details = { failedChecks, failedAcknowledge };
+  return outOfBounds.length > 0
+    ? new Failure(409, 'CHECK_FAILED', 'A counter would be out of bounds.', {
+        outOfBounds,
+        ...details,
+      })
+    : new Failure(409, 'CHECK_FAILED', 'A check or an acknowledgement failed.', details);
 }
 
 /** Where null cannot be the value, it means an absent field. */

@@ -64,7 +64,7 @@ test('options that a program shares among calls keep working', async () => {
 
 test.each<[string, unknown[], string]>([
   ['increment', [['n'], 1, { expireAt: 5 }], '"expireAt" is unknown; did you mean expireIn?'],
-  ['increment', [['n'], 1, { min: 0 }], 'the options are expireIn, timeoutMs, signal'],
+  ['increment', [['n'], 1, { floor: 0 }], 'the options are expireIn, min, max, timeoutMs, signal'],
   ['increment', [['n'], 1, 60_000], 'argument 3 is not an object of options'],
   ['createIndex', ['i', { on: ['u'], fields: ['e'], wait: false, uniqe: true }], 'mean unique?'],
   ['listKeys', [all, { reverse: 'true' }], 'the type string instead of boolean'],

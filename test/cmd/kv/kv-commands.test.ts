@@ -190,3 +190,16 @@ test('incr takes a negative amount, and prints the counter with its expiry', asy
   ]);
   expect(JSON.parse(io.stdout)).toMatchObject({ value: -5, expireAt: '2023-11-14T22:13:20.000Z' });
 });
+
+test('incr sends its bounds, and exits with 4 outside them', async () => {
+  const atomic = vi
+    .spyOn(client, 'atomic')
+    .mockResolvedValue({ kind: 'conflict', failedChecks: [], outOfBounds: [0] });
+  expect(await kv('incr', 'a', '--min', '-2', '--max', '0')).toBe(4);
+  const [min, max] = ['-2', '0'].map((text) => encodeOperand(text, 'number').bytes);
+  expect(atomic.mock.lastCall?.[0].mutations).toMatchObject([
+    { kind: 'boundedIncrement', min, max },
+  ]);
+  expect(io.stderr).toContain('out of bounds');
+  expect(await kv('incr', 'a', '--max', 'many')).toBe(2);
+});

@@ -7,6 +7,7 @@ import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import type { ClientCommand } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { raiseVersion, startKvNode } from '../../support/rpc/kv-node.ts';
+import { u64 } from '../../support/storage/kv-fixture.ts';
 
 const key = encodeKey(['a']);
 const atomic = (mutation: Mutation): ClientCommand => ({
@@ -58,4 +59,25 @@ test.each([
   const gateway = { state, readBarrier, whenApplied: async () => false };
   const waiting = awaitClusterVersion(2, { deadline }, { gateway, clock });
   expect(await waiting.catch((error: Error) => error.constructor)).toBe(expected);
+});
+
+test('bounds wait for their version only on a node that has just started', async () => {
+  const node = await startKvNode();
+  const { clock, gateway } = node;
+  await raiseVersion(node);
+  const none = new Uint8Array();
+  const command = atomic({ kind: 'boundedIncrement', key, value: u64(1n), min: none, max: none });
+  const errors = [];
+  const write = async () => {
+    const deadline = asMonotonicMs(clock.monotonic() + 10_000);
+    gateway.write(command, { deadline }).catch((error) => errors.push(error.code));
+    await clock.advance(50);
+  };
+  // The node's uptime counts from here.
+  gateway.attach(node.raft);
+  await write();
+  expect(errors).toEqual([]);
+  await clock.advance(upgradeWaitMs);
+  await write();
+  expect(errors).toEqual(['UPGRADE_REQUIRED', 'UPGRADE_REQUIRED']);
 });
