@@ -1,14 +1,27 @@
-/** Groups of release 0.3.0 are upgraded one after another, and then the first is put back from a copy. */
+/** Groups of the releases that have them are upgraded one after another. */
 import { cpSync, rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import { SystemClock } from '../../base/system.ts';
 import { ClusterClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
+import { openKv as openWebKv } from '../../client/web.ts';
 import { TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 
 const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
+
+async function upgrade(cluster, group) {
+  await cluster.kill(group);
+  await cluster.restart(group);
+  await waitFor(
+    'the latest cluster version',
+    async () =>
+      (await cluster.client(group).status(cluster.node(group).endpoint)).clusterVersion ===
+        latestClusterVersion || undefined,
+  );
+}
 
 test(
   'groups of two releases work together, and an old copy of the first loses no database',
@@ -18,16 +31,6 @@ test(
     await using cluster = await GroupCluster.start(3, { program });
     const first = cluster.node('g1');
     const open = (database) => openKv({ endpoints: [first.endpoint], database, timeoutMs: 30_000 });
-    const upgrade = async (group) => {
-      await cluster.kill(group);
-      await cluster.restart(group);
-      await waitFor(
-        'version 4',
-        async () =>
-          (await cluster.client(group).status(cluster.node(group).endpoint)).clusterVersion === 4 ||
-          undefined,
-      );
-    };
     const create = async (name, from, to) => {
       await cluster.createDatabase(name, from);
       await using kv = await open(name);
@@ -40,7 +43,7 @@ test(
       onTestFinished(() => client.close());
       return client.signingKeys;
     };
-    await upgrade('g2');
+    await upgrade(cluster, 'g2');
     await create('early', 'g3', 'g2');
     await expect(keysOf('default', 'g1').list()).rejects.toMatchObject({
       code: 'UPGRADE_REQUIRED',
@@ -50,7 +53,7 @@ test(
     });
     await cluster.kill('g1');
     cpSync(first.dataDirectory, `${first.dataDirectory}-copy`, { recursive: true });
-    await upgrade('g1');
+    await upgrade(cluster, 'g1');
     const key = await keysOf('early').add({ publicKey });
     await create('late', 'g2', 'g3');
 
@@ -77,5 +80,45 @@ test(
       await using kv = await open(name);
       expect((await kv.get(['name'])).value).toBe(name);
     }
+  },
+);
+
+test.for(['0.3.0', '0.4.0'])(
+  'a group of %s relays bounds, refuses them as the owner, and reads their stored results',
+  { timeout: 300_000 },
+  async (version) => {
+    const { program } = await loadReleasedBuild(version);
+    await using cluster = await GroupCluster.start(2, { program });
+    await upgrade(cluster, 'g2');
+    const { token } = await cluster.createDatabase('shop', 'g2');
+    const increment = async (query, idempotencyKey) => {
+      const response = await fetch(
+        `${cluster.node('g2').httpUrl}/v2/json/increment/seats${query}`,
+        {
+          method: 'POST',
+          headers: { authorization: `Bearer ${token}`, 'idempotency-key': idempotencyKey },
+        },
+      );
+      return (await response.json()).error;
+    };
+    await using web = await openWebKv({
+      endpoints: [cluster.node('g1').httpUrl],
+      token,
+      timeoutMs: 30_000,
+    });
+    expect(await web.increment(['seats'], 1, { max: 1 })).toMatchObject({ value: 1 });
+    expect(await web.increment(['seats'], 1, { max: 1 })).toBeNull();
+    expect(await increment('?max=1', 'first')).toMatchObject({ outOfBounds: [0] });
+
+    await cluster.move('shop', 'g1');
+    await expect(web.increment(['seats'], 1, { max: 1 })).rejects.toMatchObject({
+      code: 'UPGRADE_REQUIRED',
+    });
+    expect(await increment('?max=1', 'second')).toMatchObject({ code: 'INVALID_REQUEST' });
+    expect(await increment('', 'first')).toMatchObject({ code: 'IDEMPOTENCY_KEY_REUSED' });
+
+    await upgrade(cluster, 'g1');
+    expect(await web.increment(['seats'], -1, { min: 0 })).toMatchObject({ value: 0 });
+    expect(await increment('?max=1', 'first')).toMatchObject({ outOfBounds: [0] });
   },
 );

@@ -1,7 +1,8 @@
 /** A cluster of each release, with every kind of data, is upgraded node by node under load, as docs/operations/upgrade.md describes. */
 /* oxlint-disable vitest/no-standalone-expect -- the methods run inside a test. */
 // Runs early: it takes minutes, and other files run alongside.
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
@@ -20,6 +21,7 @@ import {
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+import { verifyBounds } from '../support/cluster/released-limiter.ts';
 import { adminToken, ReleasedData } from '../support/cluster/released-data.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
@@ -37,6 +39,7 @@ const releases = [
   },
   { version: '0.2.0', supported: 2, refusal: /this build of Kvorum supports at most 2/ },
   { version: '0.3.0', supported: 3, refusal: /this build of Kvorum supports at most 3/ },
+  { version: '0.4.0', supported: 4, refusal: /this build of Kvorum supports at most 4/ },
 ] as const;
 
 // A build blocks the process, so none may run beside a test.
@@ -172,6 +175,18 @@ function startLoad(kvs: readonly Kv[]) {
   return { stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
 
+test('an embedded database of 0.4.0 takes bounds in its first write', async ({
+  onTestFinished,
+}) => {
+  const directory = mkdtempSync(join(tmpdir(), 'kvorum-upgrade-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const old = await (await loadReleasedBuild('0.4.0')).client.openKv(directory);
+  await old.increment(['seats']);
+  await old[Symbol.asyncDispose]();
+  await using kv = await openKv(directory);
+  expect(await kv.increment(['seats'], 1, { max: 1 })).toBeNull();
+});
+
 // They mostly wait for timers, so they run side by side.
 test.concurrent.for(releases)(
   'a rolling upgrade from $version keeps all data and every acknowledged write',
@@ -189,7 +204,9 @@ test.concurrent.for(releases)(
     const released = release.program;
     // The last release is upgraded to the archive, and so to another Node.js as well.
     const current =
-      version === '0.3.0' ? join(await unpackArchive(cluster.directory), 'bin/kvorum') : checkout;
+      version === releases.at(-1)?.version
+        ? join(await unpackArchive(cluster.directory), 'bin/kvorum')
+        : checkout;
     for (const node of nodes) node.start([], { program: released });
     await cluster.waitForLeader(stepMs);
     for (const node of nodes) await cluster.waitForCatchUp(node);
@@ -199,6 +216,7 @@ test.concurrent.for(releases)(
     await using kv = await data.open();
     await using newKv = await openKv({ endpoints, token: adminToken, timeoutMs: 30_000 });
     await using load = startLoad([kv, newKv]);
+    await verifyBounds(release, n1, supported);
 
     // A snapshot from the release to the new build.
     await operator.lead(n1);
@@ -206,6 +224,7 @@ test.concurrent.for(releases)(
     await data.verify(n3.endpoint);
     await operator.restart(n2, current);
     await operator.expectSameState(supported);
+    await verifyBounds(release, n2, supported);
 
     // Under a new leader, a node goes back: on the state that the new build wrote, and then with a snapshot from the new build.
     await operator.lead(n2);
@@ -215,6 +234,7 @@ test.concurrent.for(releases)(
     await data.verify(n3.endpoint);
     await operator.restart(n3, current);
     await operator.expectSameState(supported);
+    for (const node of [n1, n2]) await verifyBounds(release, node, supported);
 
     // The last node is upgraded while it leads.
     await operator.lead(n1);
@@ -230,6 +250,7 @@ test.concurrent.for(releases)(
         stepMs,
       );
     await operator.expectSameState(latestClusterVersion);
+    await verifyBounds(release, n1, latestClusterVersion);
 
     // Now the release refuses a data directory, and leaves it usable.
     await operator.stop(n3);

@@ -4,6 +4,7 @@
 import { OpenSessionRequest, OpenSessionResponse } from '../../../protos/gen/kv.ts';
 import { deepStrictEqual } from 'node:assert';
 import { expect } from 'vitest';
+import type { ClusterClient } from '../../../client/core/index.ts';
 import type { Kv, KvEntry, KvKey, KvReadOptions } from '../../../client/index.ts';
 import { encodeKey, type TokenKind } from '../../../api/model/index.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../rpc/catalog-fixture.ts';
@@ -24,6 +25,7 @@ const topics = ['', 'mail', 'failing'];
 const timeoutMs = 30_000;
 const hourMs = 3_600_000;
 const quota = { bytes: 2 ** 30, writesPerSecond: 10_000 };
+const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
 const prefix = ['data'];
 const blob = Uint8Array.from({ length: 700_000 }, (_, at) => at % 251);
 const none = new Uint8Array();
@@ -60,6 +62,7 @@ export class ReleasedData {
     await this.#fillEntries(shop);
     await this.#fillQueues(kv);
     if ('createIndex' in shop) await this.#fillVersion3(shop);
+    if ('watchList' in shop) await this.#fillVersion4(shop);
     const [first = ''] = this.#endpoints;
     const opened = await this.#call(
       first,
@@ -85,6 +88,7 @@ export class ReleasedData {
     await using full = await this.open({ endpoints: [endpoint], token: 'the-full-token' });
     await full.set(['verified'], true);
     if ('createIndex' in full) await this.#verifyVersion3(full, endpoint);
+    if ('watchList' in full) await this.#verifyVersion4(full, endpoint);
     await using readOnly = await this.open({ endpoints: [endpoint], token: 'the-read-only-token' });
     expect((await readOnly.get(['verified'])).value).toBe(true);
     await expect(readOnly.set(['verified'], false)).rejects.toMatchObject({
@@ -123,6 +127,10 @@ export class ReleasedData {
     });
     await using failing = kv.queue({ topic: 'failing' });
     expect(await take(failing)).toBe('dead');
+    if (!('watchList' in kv)) return;
+    await using shop = await this.open({ database: 'shop' });
+    await using ordered = shop.queue({ topic: 'ordered' });
+    expect([await take(ordered), await take(ordered)]).toEqual([1, 2]);
   }
 
   async #fillCatalog(): Promise<void> {
@@ -226,6 +234,40 @@ export class ReleasedData {
       const listed = await catalog.databases({ withUsage: true });
       expect(listed.find(({ name }) => name === 'shop')).toMatchObject({ quota });
     });
+  }
+
+  /** What release 0.4.0 added. */
+  async #fillVersion4(shop: Kv): Promise<void> {
+    await shop.createIndex('open', {
+      on: ['tasks'],
+      fields: ['title'],
+      depth: 1,
+      where: { done: false },
+    });
+    await shop.transaction(async (tx) => {
+      for await (const { key } of tx.list({ prefix: ['tasks'] })) tx.delete(key);
+      tx.set(['tasks', 1], { title: 'write', done: false });
+    });
+    for (const value of [1, 2]) await shop.enqueue(value, { topic: 'ordered', orderingKey: 'ada' });
+    await this.#withSigningKeys(this.#endpoints, (keys) => keys.add({ publicKey }));
+  }
+
+  async #verifyVersion4(shop: Kv, endpoint: string): Promise<void> {
+    await shop.set(['tasks', 2], { title: 'read', done: true });
+    await shop.set(['tasks', 1, 'step'], { title: 'draft', done: false });
+    expect(await shop.count({ prefix: ['open'] })).toBe(1);
+    expect(await this.#withSigningKeys([endpoint], (keys) => keys.list())).toHaveLength(1);
+  }
+
+  async #withSigningKeys<T>(
+    endpoints: readonly string[],
+    use: (keys: ClusterClient['signingKeys']) => Promise<T>,
+  ): Promise<T> {
+    const client = new this.#release.rpc.ClusterClient(
+      { ...this.#options(endpoints), database: 'shop' },
+      { clock },
+    );
+    return await use(client.signingKeys).finally(() => client.close());
   }
 
   async #fillQueues(kv: Kv): Promise<void> {
