@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
-import { describeStart, NoLeaderError, WrongClusterError } from '../../../api/index.ts';
+import { NoLeaderError, WrongClusterError } from '../../../api/index.ts';
 import { notApplied } from '../../../client/core/errors.ts';
 import { formatView } from '../../../cmd/cluster/status.ts';
 import { connecting, overviewOf } from '../../../tools/console/server/cluster/overview.ts';
 import { diagnose, viewCluster } from '../../../tools/doctor/index.ts';
 import { addressOf, idOf } from '../../cmd/node-status.ts';
 import { SampleCluster } from './sample-cluster.ts';
+import { describeStart } from '../../../base/pinned-messages.ts';
 
 const starting = (name: string) =>
   notApplied(

@@ -5,14 +5,15 @@ import { expect, onTestFinished, test } from 'vitest';
 import { findRepairedNodes, permitLine } from '../../../../verify/chaos/cluster/find-repairs.ts';
 
 test.each([
-  ['set the damaged state aside', 'storage/repair.ts'],
+  ['set the damaged state aside', 'storage/repair.ts', 'stateSetAside'],
   [
     'keeping the unusable directory until the others have a quorum',
     'node/heal/give-up-directory.ts',
+    'directoryKept',
   ],
-])('a node that logs "%s" is found', (message, source) => {
+])('a node that logs "%s" is found', (message, source, name) => {
   expect(readFileSync(join(import.meta.dirname, '../../../..', source), 'utf8')).toContain(
-    `'${message}'`,
+    `logLines.${name}`,
   );
   const directory = mkdtempSync(join(tmpdir(), 'kvorum-repairs-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
