@@ -11,7 +11,9 @@ const longTimeout = { timeout: 20_000 };
 /** A server that echoes each message and keeps the stream open. */
 async function connect(maxConcurrentStreams: number) {
   const sessions = new Set<Http2Session>();
+  const streams: ServerHttp2Stream[] = [];
   const onStream = (stream: ServerHttp2Stream): void => {
+    streams.push(stream);
     if (stream.session !== undefined) sessions.add(stream.session);
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' });
     stream.on('data', (bytes: Buffer) => stream.write(grpcMessage(bytes.subarray(5))));
@@ -25,7 +27,7 @@ async function connect(maxConcurrentStreams: number) {
   expect(await channel.connect(systemClock.wall() + 20_000)).toBe(true);
   const open = (text: string, signal?: AbortSignal) =>
     channel.stream(path, Buffer.from(text), { deadline: Infinity, signal });
-  return { channel, server, sessions, open };
+  return { channel, server, sessions, streams, open };
 }
 
 async function firstOf(messages: AsyncGenerator<Uint8Array, void>): Promise<string> {
@@ -46,12 +48,14 @@ test('streams beyond the limit open only as many connections as they need', asyn
 });
 
 test('a finished stream frees its slot', async () => {
-  const { sessions, open } = await connect(1);
+  const { sessions, streams, open } = await connect(1);
   await firstOf(open('stays'));
   for (const text of ['a', 'b', 'c']) {
     const messages = open(text);
     expect(await firstOf(messages)).toBe(text);
     await messages.return();
+    // The server of Node.js 26 still counts a stream whose reset arrives together with the next request.
+    await expect.poll(() => streams.at(-1)?.destroyed).toBe(true);
   }
   expect(sessions.size).toBe(2);
 });
