@@ -2,7 +2,7 @@
 import { serialize } from 'node:v8';
 import { expect, test } from 'vitest';
 import { encodeKey, encodeWhere, isSameIndex, validateIndex } from '../../../../api/model/index.ts';
-import { indexNamedBy } from '../../../../api/wire/index.ts';
+import { indexNamedBy } from '../../../../base/pinned-messages.ts';
 import { encodeCommand, readForLoad } from '../../../../storage/index.ts';
 import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import { encodeIndex } from '../../../../storage/kv/indexes/index-record.ts';
