@@ -55,10 +55,6 @@ export class Rounds {
     return this.#isRemembered(round) ? this.#sentAt[round % rememberedMax] : undefined;
   }
 
-  get isOpen(): boolean {
-    return this.#isOpen;
-  }
-
   /** Returns a round none of whose messages has been built, so any acknowledgement of it comes after `now`. */
   open(now: MonotonicMs, sets: VoterSets): number {
     if (!this.#isOpen) {
