@@ -77,8 +77,13 @@ export async function publish(
   try {
     await Promise.all(calls);
   } catch (error) {
-    if (opened.status === 'fulfilled') await opened.value.close().catch(() => undefined);
+    if (opened.status === 'fulfilled') await closeAll([opened.value]);
     throw error;
   }
   return await opening;
+}
+
+/** For use after a failure: the process may go on, and an open file keeps its space after it is removed. */
+export async function closeAll(files: readonly (DiskFile | undefined)[]): Promise<void> {
+  await Promise.allSettled(files.map(async (file) => await file?.close()));
 }

@@ -32,6 +32,7 @@ import {
 import { EntryIndex } from './entry-index.ts';
 import { decodeBatch } from './frame.ts';
 import type { EntryPlace, FrameHeader } from './frame.ts';
+import { closeAll } from './preparation.ts';
 import {
   SEGMENT_HEADER_BYTES,
   decodeSegmentHeader,
@@ -89,8 +90,7 @@ export async function recoverLog(
   try {
     return await readSegments(options, deps, opened);
   } catch (error) {
-    // The process may go on, and an open file keeps its space after it is removed.
-    await Promise.allSettled(opened.map(async (file) => await file.close()));
+    await closeAll(opened);
     return rethrowAsLogDamage(error);
   }
 }

@@ -7,7 +7,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { HardState } from '../../raft/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import { batchFrameLength, encodeBatchFrame, moveFrame, paddedLength } from './frame.ts';
-import { createTemporary, fillWithZeros, publish } from './preparation.ts';
+import { closeAll, createTemporary, fillWithZeros, publish } from './preparation.ts';
 import { corruption } from './recovery.ts';
 import type { StoredSegment } from './recovery.ts';
 import {
@@ -59,15 +59,22 @@ export async function rewriteSegment(
   };
   const name = segmentName(header.number, header.firstIndex);
   const temporary = await createTemporary(disk, directory, name);
+  const opened = [temporary];
   const copy = new Copy(temporary, header);
-  await copy.frames(segment, options.hardState);
-  const capacity = copy.position + options.zeroFillBytes;
-  await fillWithZeros(temporary, { start: copy.position, end: capacity }, () => false);
-  const file = await publish(disk, temporary, { directory, name });
-  await segment.file.close();
-  await disk.remove(segment.file.path);
-  const { position, salt, chain } = copy;
-  return { number: header.number, file, salt, position, capacity, chain };
+  try {
+    await copy.frames(segment, options.hardState);
+    const capacity = copy.position + options.zeroFillBytes;
+    await fillWithZeros(temporary, { start: copy.position, end: capacity }, () => false);
+    const file = await publish(disk, temporary, { directory, name });
+    opened.push(file);
+    await segment.file.close();
+    await disk.remove(segment.file.path);
+    const { position, salt, chain } = copy;
+    return { number: header.number, file, salt, position, capacity, chain };
+  } catch (error) {
+    await closeAll(opened);
+    throw error;
+  }
 }
 
 /** Rewrites frames for a new segment and writes them in large chunks. */

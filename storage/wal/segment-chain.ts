@@ -30,6 +30,7 @@ import type { Batch, FramePlace } from './frame.ts';
 import { LatencyRing } from './latency-ring.ts';
 import {
   FIRST_SEGMENT_BYTES,
+  closeAll,
   createTemporary,
   fillWithZeros,
   publish,
@@ -241,8 +242,11 @@ export class SegmentChain {
   /** Closes all files; call `stop` first. Writes a final hint if `isHealthy`, that is, if no write has failed. */
   async close(isHealthy: boolean): Promise<void> {
     await this.#hint.stop();
-    if (isHealthy) {
-      await this.#hint.write();
+    try {
+      if (isHealthy) await this.#hint.write();
+    } catch (error) {
+      await this.close(false);
+      throw error;
     }
     const spare = await this.#spare;
     await spare?.file.close();
@@ -377,9 +381,15 @@ export class SegmentChain {
     ];
     // After a failure the files are closed, which must not overlap a write.
     await Promise.allSettled(writes);
-    await Promise.all(writes);
     const name = segmentName(number, nextIndex);
-    const file = await publish(disk, next.file, { directory, name });
+    let file: DiskFile;
+    try {
+      await Promise.all(writes);
+      file = await publish(disk, next.file, { directory, name });
+    } catch (error) {
+      await closeAll([next.file]);
+      throw error;
+    }
     this.syncedAt = this.#deps.clock.monotonic();
     // Only now: recovery cannot find the hinted frame until the file is published.
     this.#noteDurable();
@@ -479,7 +489,7 @@ export class SegmentChain {
       this.#blank = { file, capacity: blankBytes };
     } catch (error) {
       this.#deps.logger.warn({ error }, 'could not prepare the next log segment');
-      await file?.close().catch(() => undefined);
+      await closeAll([file]);
     }
     this.#makingBlank = undefined;
   }

@@ -25,7 +25,7 @@ import type {
   LogWrite,
   StoredState,
 } from '../../raft/index.ts';
-import type { Disk } from '../disk/disk.ts';
+import type { Disk, DiskFile } from '../disk/disk.ts';
 import { DamagedLogError } from '../errors.ts';
 import { HINT_NAME, openHint, readHint } from './durable-hint.ts';
 import type { LogEnd } from './durable-hint.ts';
@@ -41,10 +41,17 @@ import {
 import type { Batch } from './frame.ts';
 import { LogOutline, membershipRun } from './outline.ts';
 import type { LogPart } from './outline.ts';
-import { FIRST_SEGMENT_BYTES, createTemporary, publish, segmentBytesOf } from './preparation.ts';
+import {
+  FIRST_SEGMENT_BYTES,
+  closeAll,
+  createTemporary,
+  publish,
+  segmentBytesOf,
+} from './preparation.ts';
 import { recoverLog, rethrowAsLogDamage } from './recovery.ts';
 import type { RecoveredLog } from './recovery.ts';
 import { rewriteSegment } from './rewrite.ts';
+import type { ActiveSegment } from './rewrite.ts';
 import { SegmentChain } from './segment-chain.ts';
 import type { PlannedFrame, WrittenSegment } from './segment-chain.ts';
 import {
@@ -139,8 +146,13 @@ export class Wal implements LogStore {
     const place = { prevChain: 0, frame: 1, durableFrame: 0, salt: segmentSalt(owner, 1) };
     encodeBatchFrame(bytes, SEGMENT_HEADER_BYTES, place, first);
     const file = await createTemporary(disk, directory, name);
-    await file.writeDurable(bytes, 0);
-    await (await publish(disk, file, { directory, name })).close();
+    try {
+      await file.writeDurable(bytes, 0);
+      await (await publish(disk, file, { directory, name })).close();
+    } catch (error) {
+      await closeAll([file]);
+      throw error;
+    }
   }
 
   /**
@@ -178,21 +190,28 @@ export class Wal implements LogStore {
     const zeroFillBytes =
       last.end < fullBytes ? Math.min(fullBytes, FIRST_SEGMENT_BYTES) : SEGMENT_END_BYTES;
     const source = { directory, segment: last, lastFrame, hardState, zeroFillBytes, incarnation };
-    // Unpublished files take space that the copy may need.
-    for (const name of await disk.list(directory)) {
-      if (name.endsWith('.tmp')) {
-        await disk.remove(`${directory}/${name}`);
+    let active: ActiveSegment | undefined;
+    let hintFile: DiskFile;
+    try {
+      // Unpublished files take space that the copy may need.
+      for (const name of await disk.list(directory)) {
+        if (name.endsWith('.tmp')) {
+          await disk.remove(`${directory}/${name}`);
+        }
       }
+      active = await rewriteSegment(source, disk).catch(rethrowAsLogDamage);
+      // Only now: the file that superseded them may not have had a durable name, but its copy does.
+      for (const file of log.superseded) {
+        await file.close();
+        await disk.remove(file.path);
+      }
+      // The old file may lie on a bad sector.
+      if (hintedFrame === 0) await disk.remove(`${directory}/${HINT_NAME}`);
+      hintFile = await openHint(disk, directory);
+    } catch (error) {
+      await closeAll([...log.segments.map(({ file }) => file), ...log.superseded, active?.file]);
+      throw error;
     }
-    const active = await rewriteSegment(source, disk).catch(rethrowAsLogDamage);
-    // Only now: the file that superseded them may not have had a durable name, but its copy does.
-    for (const file of log.superseded) {
-      await file.close();
-      await disk.remove(file.path);
-    }
-    // The old file may lie on a bad sector.
-    if (hintedFrame === 0) await disk.remove(`${directory}/${HINT_NAME}`);
-    const hintFile = await openHint(disk, directory);
     const files = new Map(log.segments.map(({ header, file }) => [header.number, file]));
     files.delete(last.header.number);
     files.set(active.number, active.file);
@@ -540,7 +559,12 @@ export class Wal implements LogStore {
     const hardState = this.#deferredHardState;
     if (this.#failure === undefined && hardState !== undefined) {
       // Persisting a deferred commit index saves the next start some work.
-      await this.#writeBatches([{ hardState, entries: [] }]);
+      try {
+        await this.#writeBatches([{ hardState, entries: [] }]);
+      } catch (error) {
+        await this.#chain.close(false);
+        throw error;
+      }
     }
     this.#hasEnded = true;
     await this.#chain.close(

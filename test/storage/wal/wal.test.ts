@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import type { Logger } from '../../../base/logger.ts';
+import type { DiskFile } from '../../../storage/disk/disk.ts';
 import { CorruptionError, IoError } from '../../../storage/errors.ts';
 import { parseSegmentName } from '../../../storage/wal/segment-header.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
@@ -59,6 +60,18 @@ async function appendUntilSwitch(disk: SimDisk, log: Wal): Promise<number> {
     if (segmentCount(disk) > before) return index;
   }
   throw new Error('no new segment');
+}
+
+/** Returns a live set of the files that are open. */
+function trackOpenFiles(disk: SimDisk): ReadonlySet<DiskFile> {
+  const files = new Set<DiskFile>();
+  const open = disk.open.bind(disk);
+  disk.open = async (path, options) => {
+    const file = await open(path, options);
+    files.add(file);
+    return { ...file, close: () => file.close().then(() => void files.delete(file)) };
+  };
+  return files;
 }
 
 describe('a log', () => {
@@ -366,6 +379,40 @@ describe('a log whose disk fails (W-12)', () => {
     clock.fire();
     await log.close();
     await expect(log.append(makeWrite(2, [makeEntry({ index: 3 })]))).rejects.toThrow(IoError);
+  });
+
+  test('leaves no file open, whichever operation fails', async () => {
+    const first = { hardState: makeHardState(1, 1), entries: [makeFirstEntry()] };
+    const leaks: string[] = [];
+    let n = 0;
+    for (let hasFailed = true; hasFailed;) {
+      const disk = new SimDisk(1);
+      const files = trackOpenFiles(disk);
+      n += 1;
+      disk.failNth(n, 'I/O error');
+      const use = async (): Promise<void> => {
+        await Wal.create({ ...LOG_OPTIONS, first }, { disk });
+        const log = await openLog(disk);
+        try {
+          await appendUntilSwitch(disk, log);
+          await log.append({
+            seq: 1000,
+            entries: [],
+            mustSync: false,
+            hardState: makeHardState(1, 2),
+          });
+        } finally {
+          await log.close();
+        }
+      };
+      await use().catch((error: unknown) => {
+        if (!(error instanceof IoError)) throw error;
+      });
+      for (const { path } of files) leaks.push(`${path} after operation ${n}`);
+      hasFailed = disk.operationCount >= n;
+    }
+    expect(n).toBeGreaterThan(25);
+    expect(leaks).toEqual([]);
   });
 
   test('does not open when a read fails, and changes nothing', async () => {
