@@ -147,6 +147,14 @@ describe('a compacted log', () => {
     expect(log.partFrom(5, Infinity).entries).toEqual([]);
   });
 
+  test('gives a peer the commit index that is not written yet (W-19)', async () => {
+    const { log } = await newLog();
+    await log.append(makeWrite(1, [makeEntry({ index: 2 })]));
+    await compact(log, 1);
+    await log.append({ seq: 2, entries: [], mustSync: false, hardState: makeHardState(1, 2) });
+    expect(log.partFrom(2, 0).committed).toEqual({ index: 2, term: 1 });
+  });
+
   test('keeps the membership at its base and those above it (M-10)', async () => {
     const { disk, log } = await newLog();
     await log.append(makeWrite(1, [makeMembershipEntry(2, 1), makeEntry({ index: 3 })]));

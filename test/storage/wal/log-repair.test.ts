@@ -83,6 +83,7 @@ async function setUp({ summedUpTo = Infinity, writeMore = async (_wal) => {} } =
     placeOf,
     start,
     flip: (index) => disk.flipBit(path, 8 * placeOf(index)),
+    reopen: () => Wal.open(options, deps),
     append: (payload) => disk.place(path, appendFrame(disk.contents(path), payload)),
     eraseFrom: (at) => disk.place(path, Uint8Array.from(bytes).fill(0, at)),
   };
@@ -222,6 +223,14 @@ describe('after a crash (W-17)', () => {
     const { flip, start } = await setUp({ summedUpTo: 4, writeMore });
     flip(3);
     expect(await start(2, intactPeer, vote)).toEqual([1, 9]);
+  });
+
+  test('a summary from before the last start does not prove where the log ends', async () => {
+    const { disk, placeOf, reopen, start } = await setUp();
+    const [{ file }] = (await reopen()).segments;
+    disk.crash('process crash', 0);
+    disk.flipBit(file.path, 8 * placeOf(9));
+    await expect(start(2, intactPeer)).rejects.toThrow('cannot repair the log');
   });
 
   test('a torn write at the end does not prevent the repair (W-7)', async () => {
