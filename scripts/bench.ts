@@ -2,18 +2,10 @@
 import { runScenario } from './lib/runner.ts';
 
 await runScenario('bench', {
-  all: [
-    'etcd, embedded and scale, and the plot of the README',
-    () => import('./bench/scenarios/all.ts'),
-  ],
   etcd: ['throughput and latency compared with etcd', () => import('./bench/scenarios/etcd.ts')],
   json: [
     "the JSON API compared with etcd's JSON gateway",
     () => import('./bench/scenarios/json.ts'),
-  ],
-  embedded: [
-    "the embedded database compared with Deno's SQLite",
-    () => import('./bench/scenarios/embedded.ts'),
   ],
   scale: ['cost of ten times the keys', () => import('./bench/scenarios/scale.ts')],
   memory: [
@@ -24,14 +16,9 @@ await runScenario('bench', {
     'write outage after the leader is killed, compared with etcd',
     () => import('./bench/scenarios/failover.ts'),
   ],
-  gray: ['writes on slow disks, compared with etcd', () => import('./bench/scenarios/gray.ts')],
   regions: [
     'reads, writes and outages across three regions, compared with etcd',
     () => import('./bench/scenarios/regions.ts'),
-  ],
-  replay: [
-    'a restore of many small segments from a distant store',
-    () => import('./bench/scenarios/replay.ts'),
   ],
   snapshot: [
     'cost of reading and installing a snapshot',
@@ -41,14 +28,6 @@ await runScenario('bench', {
   'long-link': [
     'replication, forwarding and snapshots over a long round trip, against none',
     () => import('./bench/scenarios/long-link.ts'),
-  ],
-  'distant-move': [
-    'a move over a long round trip, against none',
-    () => import('./bench/scenarios/distant-move.ts'),
-  ],
-  'delete-range': [
-    'latency of deleting a prefix, and its cost to other clients',
-    () => import('./bench/scenarios/delete-range.ts'),
   ],
   tenants: [
     'what a flooded database and a quiet one cost each other',
@@ -78,33 +57,9 @@ await runScenario('bench', {
     'transactions against checks by hand, under contention, and on a busy index',
     () => import('./bench/scenarios/transactions.ts'),
   ],
-  'live-lists': [
-    'cost to writers of a thousand live lists',
-    () => import('./bench/scenarios/live-lists.ts'),
-  ],
-  churn: [
-    'CPU of a read while keys, index keys and messages come and go, against before',
-    () => import('./bench/scenarios/churn.ts'),
-  ],
-  import: [
-    'rate and memory of an import, compared with single puts',
-    () => import('./bench/scenarios/import.ts'),
-  ],
-  console: [
-    "time of the console's Data page on a million keys, against a thousand",
-    () => import('./bench/scenarios/console.ts'),
-  ],
-  space: [
-    'disk space after a mass deletion, and the cost to writers',
-    () => import('./bench/scenarios/space.ts'),
-  ],
   backup: [
     'time and memory of backups, and their cost to writers',
     () => import('./bench/scenarios/backup.ts'),
-  ],
-  'cold-start': [
-    'CPU to import a client and do a first get, compared with @deno/kv',
-    () => import('./bench/scenarios/cold-start.ts'),
   ],
   profile: ['CPU profile of the busiest node', () => import('./bench/scenarios/profile.ts')],
 });

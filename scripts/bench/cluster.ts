@@ -50,9 +50,6 @@ export type BenchClusterOptions = {
   readonly nodeArgs?: readonly string[];
   readonly flags?: readonly string[];
   readonly program?: string | undefined;
-  readonly environment?: Readonly<Record<string, string>>;
-  /** Returns the words to put before a node's command. */
-  readonly wrapperOf?: (endpoint: string) => readonly string[];
 };
 
 /** Writes each of `keys` keys once, through the node at `endpoint`. */
@@ -147,19 +144,11 @@ export class BenchCluster {
     return this.#plans.map(({ httpUrl }) => httpUrl);
   }
 
-  /** Empty for etcd. */
-  get dataDirectories(): readonly string[] {
-    return this.#plans.map(({ directory }) => directory);
-  }
-
   start(endpoint: string): void {
     const command = this.#commands.get(endpoint);
     if (command === undefined) throw new Error(`no node at ${endpoint}`);
-    const { processes, wrapperOf, environment } = this.#options;
-    this.#running.set(
-      endpoint,
-      processes.start([...(wrapperOf?.(endpoint) ?? []), ...command], environment),
-    );
+    const { processes } = this.#options;
+    this.#running.set(endpoint, processes.start(command));
   }
 
   /** Signals a node at once, and resolves when it has exited. */
@@ -169,11 +158,11 @@ export class BenchCluster {
 
   /** Spawns another Kvorum node, which joins through the first. `endpoints` and `pids` do not include it. */
   join(flags: readonly string[] = []): { readonly endpoint: string; readonly child: LocalProcess } {
-    const { processes, environment } = this.#options;
+    const { processes } = this.#options;
     const ports = portsOf(this.#kvorumPort, this.#nextPosition++);
     const node = { name: `n${this.#nextPosition}`, ports, members: this.#plans.slice(0, 1) };
     const { grpcAddress: endpoint, args } = planJoiningNode(node, this.#folder, [quiet, ...flags]);
-    return { endpoint, child: processes.start(nodeCommand(args, this.#options), environment) };
+    return { endpoint, child: processes.start(nodeCommand(args, this.#options)) };
   }
 
   /** Returns undefined while that Kvorum node does not respond. */

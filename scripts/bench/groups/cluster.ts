@@ -33,11 +33,6 @@ export class BenchGroups {
     this.admin = processes.own(new ClusterClient(options, { clock }));
   }
 
-  /** Of the nodes that have not started. */
-  get peerPorts(): readonly number[] {
-    return this.#unstarted.flat().map(({ ports }) => ports[2]);
-  }
-
   /** Starts the next group, and resolves when it takes databases. */
   async add(launch: Partial<NodeLaunch> = {}): Promise<BenchGroup> {
     const plans = this.#unstarted.shift() ?? [];

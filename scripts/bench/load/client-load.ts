@@ -115,7 +115,7 @@ function isMiss(response: unknown): boolean {
   );
 }
 
-export function keyOf(n: number): KvKey {
+function keyOf(n: number): KvKey {
   return ['bench', n];
 }
 

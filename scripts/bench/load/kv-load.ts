@@ -28,17 +28,6 @@ export async function keepCalling(
   return (1000 * count) / (performance.now() - startedAt);
 }
 
-/** Like `keepCalling`, but returns the milliseconds of each call. */
-export async function latenciesOf(
-  callers: number,
-  until: IsOver | Promise<unknown>,
-  call: (count: number) => Promise<unknown>,
-): Promise<readonly number[]> {
-  const all: number[] = [];
-  await keepCalling(callers, until, async (count) => all.push(await timeOf(() => call(count))));
-  return all;
-}
-
 export async function timeOf(call: () => Promise<unknown>): Promise<number> {
   const startedAt = performance.now();
   await call();

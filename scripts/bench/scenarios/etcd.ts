@@ -24,7 +24,7 @@ import { etcdVersion } from '../etcd-nodes.ts';
 import { MeasuredCluster } from '../measured-cluster.ts';
 import { Processes } from '../processes.ts';
 import { comparePeerTls } from '../peer-tls.ts';
-import { plotRatios, rowsOf, type PlotRow } from '../ratio-plot.ts';
+import { plotRatios, rowsOf } from '../ratio-plot.ts';
 import { Scraper } from '../scraper.ts';
 import type { ClusterName } from '../cluster.ts';
 
@@ -62,7 +62,7 @@ type Options = {
 };
 
 /** Reports after each data set, so that a failure or an interruption loses little. Returns the ratios. */
-export async function compareWithEtcd(options: Options): Promise<readonly PlotRow[]> {
+export async function compareWithEtcd(options: Options): Promise<void> {
   const { output, plot } = options;
   const runs: Run[] = [];
   print(sidesOf(options).map(describe).join(', '));
@@ -80,7 +80,6 @@ export async function compareWithEtcd(options: Options): Promise<readonly PlotRo
       }
     }
   }
-  return rowsOf(checkRatios(runs));
 }
 
 async function main(options: Options): Promise<void> {

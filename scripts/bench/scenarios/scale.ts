@@ -23,7 +23,7 @@ const measures = [
 type Figures = Readonly<Record<(typeof measures)[number]['name'], number>>;
 type Options = { readonly rounds: number; readonly duration: number; readonly keys: number };
 
-export async function measureScale(options: Options): Promise<void> {
+async function measureScale(options: Options): Promise<void> {
   const sizes = [options.keys, growth * options.keys] as const;
   const [before, after] = [await measure(sizes[0], options), await measure(sizes[1], options)];
   const rows = measures.map((one) => {
