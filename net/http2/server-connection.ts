@@ -1,6 +1,6 @@
 /**
- * The server side of one HTTP/2 connection (RFC 9113): reads frames, tracks stream states and enforces the
- * per-connection limits. `server-output.ts` does the writing, and a `Protocol` interprets the streams.
+ * The server side of one HTTP/2 connection (RFC 9113): reads frames and tracks stream states. `server-output.ts` writes,
+ * `anonymous-guard.ts` and `connection-timeouts.ts` enforce limits, and a `Protocol` interprets the streams.
  *
  * Invariants: no input crashes the process; every stream closes exactly once; buffered output is bounded; frames that
  * do no useful work are rate-limited (`frame-budget.ts`).
@@ -8,7 +8,9 @@
 import type { Socket } from 'node:net';
 import { InFlight } from '../../base/in-flight.ts';
 import { isBytes } from '../../base/realms.ts';
-import { anonymousBounds, narrowQuota } from '../socket/anonymous-limits.ts';
+import { anonymousBounds } from '../socket/anonymous-limits.ts';
+import { AnonymousGuard } from './anonymous-guard.ts';
+import { backlogBytesMax, ConnectionTimeouts } from './connection-timeouts.ts';
 import { HeaderBlockReader } from './header-block.ts';
 import { HeldRequests } from './held-requests.ts';
 import { FrameBudget } from './frame-budget.ts';
@@ -27,9 +29,9 @@ import {
   violation,
   type Frame,
 } from './frames.ts';
-import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
+import type { ServerBounds, ServerLoad } from '../socket/server-limits.ts';
 import { PacedSocket } from '../socket/paced-socket.ts';
-import { OutputProgress, Progress } from '../socket/progress.ts';
+import { OutputProgress } from '../socket/progress.ts';
 import { requestsPerTurn, type ReadScheduler } from '../socket/read-scheduler.ts';
 import { keptBytesOf, RequestHeadDecoder, type RequestHead } from './request-head.ts';
 import { ServerOutput, type OutputOwner } from './server-output.ts';
@@ -47,19 +49,10 @@ const blockBytesPerRequest = 256;
 const creditBytes = 32_768;
 /** Resetting a stream older than this does not count as a rapid reset. */
 const longLivedMs = 1000;
-/** The write buffer is freed after this long without input. */
-const quietMs = 5000;
-/** Reading pauses while more output than this is buffered. */
-const backlogBytesMax = 1_048_576;
-/** The progress of its connection excuses a late request or an unread response for at most this long. */
-const lateMsMax = 600_000;
-/** An anonymous connection drains later by its round trip, up to this. A client needs two to send its token. */
-const roundTripMsMax = 3000;
 /** How long the client has to read the final GOAWAY, after an error or without a token. */
 const lingerMs = 1000;
 /** As the last stream id of a GOAWAY, it announces a graceful shutdown (RFC 9113 §6.8). */
 const streamIdMax = 2 ** 31 - 1;
-const keepalivePing = Buffer.from('kvorum k');
 const drainPing = Buffer.from('kvorum d');
 
 /** What a connection needs from its server. */
@@ -82,9 +75,6 @@ type State = 'preface' | 'open' | 'failed' | 'closed';
 
 export class ServerConnection implements OutputOwner {
   readonly reading: OutputProgress;
-  readonly #sending: Progress;
-  /** Until the client acknowledged our SETTINGS. */
-  #roundTripMs: number | undefined = undefined;
   readonly #socket: Socket;
   readonly #owner: ServerContext;
   readonly #input: PacedSocket;
@@ -95,26 +85,15 @@ export class ServerConnection implements OutputOwner {
   readonly #held = new HeldRequests();
   #state: State = 'preface';
   #prefaceBytes = 0;
-  #hasSettings = false;
   #lastStreamId = 0;
   /** The last stream id of our GOAWAY. Later streams are ignored. */
   #lastStreamIdMax = streamIdMax;
-  #isDraining = false;
-  #wasAuthenticated = false;
-  #anonymousQuota: Quota | undefined = undefined;
-  #anonymousHeadBytes = 0;
-  readonly #quotaOf = (pool: Quota): Quota =>
-    this.#isAnonymous ? (this.#anonymousQuota ??= narrowQuota(pool)) : pool;
+  isDraining = false;
   #receiveWindow: number;
   readonly #blocks = new HeaderBlockReader(headerBlockBytesMax, this.#onHeaderBlock.bind(this));
-  #headerBlockSinceMs = 0;
   readonly #budget: FrameBudget;
-  readonly #sinceMs: number;
-  #receivedMs: number;
-  #pingedMs: number | undefined = undefined;
-  /** When a sweep last found an open stream. */
-  #busyMs: number;
-  #lingerEndMs = 0;
+  readonly #guard: AnonymousGuard;
+  readonly #timeouts: ConnectionTimeouts;
   /** Requests started by the current read. */
   #startedCount = 0;
   readonly #stopsBefore = (type: number): boolean =>
@@ -129,16 +108,24 @@ export class ServerConnection implements OutputOwner {
     this.#socket = socket;
     this.#owner = owner;
     this.reading = new OutputProgress(owner.bounds.unreadMsMax);
-    this.#sending = new Progress(owner.bounds.arrivalMsMax);
     this.#heads = new RequestHeadDecoder(owner.protocol.fieldNames);
     this.#output = new ServerOutput(socket, this);
     this.#budget = new FrameBudget({
       resetsMax: owner.bounds.resetsMax,
       nowMs: owner.nowMs,
     });
-    this.#sinceMs = owner.nowMs;
-    this.#receivedMs = owner.nowMs;
-    this.#busyMs = owner.nowMs;
+    this.#guard = new AnonymousGuard(this.#streams, owner.gate !== undefined);
+    this.#timeouts = new ConnectionTimeouts(
+      {
+        bounds: owner.bounds,
+        output: this.#output,
+        streams: this.#streams,
+        blocks: this.#blocks,
+        guard: this.#guard,
+        connection: this,
+      },
+      owner.nowMs,
+    );
     const { streamWindowBytes, connectionWindowBytes } = owner.bounds;
     this.#receiveWindow = connectionWindowBytes;
     socket.setNoDelay(true);
@@ -146,16 +133,16 @@ export class ServerConnection implements OutputOwner {
       scheduler: owner.scheduler,
       gate: owner.gate,
       onActivity: () => {
-        this.#receivedMs = owner.nowMs;
+        this.#timeouts.receivedMs = owner.nowMs;
       },
       receive: (bytes) => this.#receive(bytes),
       isPreferred: () => owner.bounds.prefersAuthenticated === true && this.isAuthenticated,
       isBacklogged: () =>
         this.#isHolding ||
         this.#output.waitingBytes >
-          (this.#isAnonymous ? anonymousBounds.unreadBytesMax : backlogBytesMax),
+          (this.#guard.isAnonymous ? anonymousBounds.unreadBytesMax : backlogBytesMax),
     });
-    owner.gate?.watch(socket, () => this.#recheck());
+    owner.gate?.watch(socket, () => this.#guard.recheck());
     // A client that half-closes cannot reliably read its responses, so treat it as gone.
     socket.on('end', () => this.destroy());
     socket.on('error', () => this.destroy());
@@ -176,51 +163,19 @@ export class ServerConnection implements OutputOwner {
     return this.#owner.nowMs;
   }
 
-  /** True if a request was authenticated by its headers, or an open stream by its handler. */
   get isAuthenticated(): boolean {
-    return (
-      this.#wasAuthenticated ||
-      this.#streams.values().some(({ isAuthenticated }) => isAuthenticated)
-    );
-  }
-
-  /** As of the last check; `#recheck` notices a token that has become valid since. */
-  get #isAnonymous(): boolean {
-    return !this.#wasAuthenticated && this.#owner.gate !== undefined;
+    return this.#guard.isAuthenticated;
   }
 
   /** No further frame may be read. An anonymous connection holds one request, which may lift its limits. */
   get #isHolding(): boolean {
-    return !this.#held.isEmpty && (this.#isAnonymous || this.#held.isFull);
-  }
-
-  #recheck(): boolean {
-    this.#wasAuthenticated ||= this.isAuthenticated;
-    return this.#wasAuthenticated;
-  }
-
-  /** Throws if an unauthenticated client's flow control blocks too much output. */
-  #boundUnsent(): void {
-    let bytes = 0;
-    for (const { unsent } of this.#streams.values()) {
-      for (const chunk of unsent) bytes += chunk.bytes.length;
-    }
-    if (bytes <= anonymousBounds.unreadBytesMax || this.#recheck()) return;
-    throw violation('too much is unread before authentication', errorCode.enhanceYourCalm);
-  }
-
-  /** Throws if an unauthenticated client has sent too many large header blocks. */
-  #boundHeads(head: RequestHead): void {
-    const bytes = keptBytesOf(head);
-    if (bytes > anonymousBounds.smallHeadBytesMax) this.#anonymousHeadBytes += bytes;
-    if (this.#anonymousHeadBytes <= anonymousBounds.headBytesMax || this.#recheck()) return;
-    throw violation('too many large heads before authentication', errorCode.enhanceYourCalm);
+    return !this.#held.isEmpty && (this.#guard.isAnonymous || this.#held.isFull);
   }
 
   /** Starts a graceful shutdown; the connection closes when its streams have. */
   drain(): void {
-    if (this.#isDraining) return;
-    this.#isDraining = true;
+    if (this.isDraining) return;
+    this.isDraining = true;
     const hasSentNothing = this.#prefaceBytes === 0 && this.#socket.readableLength === 0;
     if (hasSentNothing || this.#state === 'failed') {
       this.destroy();
@@ -247,40 +202,12 @@ export class ServerConnection implements OutputOwner {
 
   /** Enforces timeouts. Call about once a second. */
   sweep(): void {
+    this.#budget.renew(this.nowMs);
+    this.reading.sweep(this.#socket, this.nowMs);
     try {
-      this.#sweep();
+      this.#timeouts.sweep(this.nowMs);
     } catch (error) {
-      if (!(error instanceof PeerProtocolError)) throw error;
       this.#fail(error);
-    }
-  }
-
-  #sweep(): void {
-    const { nowMs, bounds } = this.#owner;
-    this.#budget.renew(nowMs);
-    this.reading.sweep(this.#socket, nowMs);
-    const waitingMs = nowMs - (this.#output.waitingSinceMs ?? nowMs);
-    const silentMs = nowMs - this.#receivedMs;
-    if (silentMs >= quietMs) this.#output.releaseBuffer();
-    if (this.#state === 'failed') {
-      if (nowMs >= this.#lingerEndMs) this.destroy();
-    } else if (waitingMs >= bounds.unreadMsMax && !this.#output.isReading) this.#drop();
-    else if (!this.#hasSettings && nowMs - this.#sinceMs >= bounds.arrivalMsMax) {
-      throw violation('the client sends no preface');
-    } else if (this.#blocks.isOpen && nowMs - this.#headerBlockSinceMs >= bounds.arrivalMsMax) {
-      throw violation('a header block does not end', errorCode.enhanceYourCalm);
-    } else {
-      this.#keepAlive(silentMs);
-      if (this.#isAnonymous && !this.#recheck()) {
-        this.#boundUnsent();
-        const ageMs = nowMs - this.#sinceMs - (this.#roundTripMs ?? 0);
-        if (ageMs >= anonymousBounds.drainAfterMs) this.drain();
-      }
-      this.#sweepStreams();
-      if (this.#streams.size > 0) this.#busyMs = nowMs;
-      else if (nowMs - this.#busyMs < bounds.idleMsMax) return;
-      else if (this.#isDraining) this.destroy();
-      else this.drain();
     }
   }
 
@@ -295,46 +222,13 @@ export class ServerConnection implements OutputOwner {
     this.#end(stream, errorCode.cancel);
   }
 
+  onStreamUnread(stream: Stream): void {
+    this.#reset(stream, errorCode.cancel);
+  }
+
   onWritten(): void {
     this.#input.resume();
     this.#closeIfDrained();
-  }
-
-  #keepAlive(silentMs: number): void {
-    const { bounds, nowMs } = this.#owner;
-    // During a backlog the client is not read, or a PING would wait behind it; `unreadMsMax` applies.
-    const hasBacklog = this.#output.waitingBytes > backlogBytesMax || this.#output.isReading;
-    if (silentMs < bounds.keepaliveIntervalMs || hasBacklog) {
-      this.#pingedMs = undefined;
-    } else if (this.#pingedMs === undefined) {
-      this.#pingedMs = nowMs;
-      this.#output.ping(keepalivePing, 0);
-    } else if (nowMs - this.#pingedMs >= bounds.keepaliveTimeoutMs) this.#drop();
-  }
-
-  #drop(): void {
-    this.#output.isLost = true;
-    this.destroy();
-  }
-
-  #sweepStreams(): void {
-    if (this.#streams.size === 0) return;
-    const { bounds, nowMs } = this.#owner;
-    // Time out early, so that the client gets a status before the gate closes its connection.
-    const earlyMs = this.#isAnonymous ? bounds.arrivalMsMax - anonymousBounds.drainAfterMs : 0;
-    const graceMs = !this.#isAnonymous && this.#sending.isMoving(nowMs) ? lateMsMax : 0;
-    for (const stream of this.#streams.values()) {
-      if (stream.isResponseEnded) {
-        stream.responseEndedMs ??= nowMs;
-        if (
-          nowMs - stream.responseEndedMs >=
-          (this.#output.isReading ? lateMsMax : bounds.unreadMsMax)
-        )
-          this.#reset(stream, errorCode.cancel);
-      } else if (stream.arrivalMsLeft(nowMs) + graceMs <= earlyMs) {
-        stream.refuseLate();
-      }
-    }
   }
 
   /** Returns the bytes deferred to a later turn. */
@@ -345,9 +239,8 @@ export class ServerConnection implements OutputOwner {
       const bytes = this.#state === 'preface' ? this.#afterPreface(received) : received;
       if (this.#state === 'open')
         unread = this.#reader.read(bytes, this.#onFrame, this.#stopsBefore);
-      if (this.#isAnonymous) this.#boundUnsent();
+      if (this.#guard.isAnonymous) this.#guard.boundUnsent();
     } catch (error) {
-      if (!(error instanceof PeerProtocolError)) throw error;
       this.#fail(error);
     }
     this.#output.flush();
@@ -368,7 +261,10 @@ export class ServerConnection implements OutputOwner {
 
   #dispatch(frame: Frame): void {
     const { type, flags, streamId, payload } = frame;
-    if (!this.#hasSettings && (type !== frameType.settings || (flags & frameFlag.ack) !== 0)) {
+    if (
+      !this.#timeouts.hasSettings &&
+      (type !== frameType.settings || (flags & frameFlag.ack) !== 0)
+    ) {
       throw violation('the first frame is not SETTINGS');
     }
     // The frames of a header block must be contiguous (RFC 9113 §4.3).
@@ -388,7 +284,7 @@ export class ServerConnection implements OutputOwner {
         break;
       case frameType.headers:
         if (streamId % 2 === 0) throw violation('HEADERS on an even stream id');
-        this.#headerBlockSinceMs = this.nowMs;
+        this.#timeouts.headerBlockSinceMs = this.nowMs;
         this.#blocks.onHeaders(streamId, flags, payload);
         break;
       case frameType.continuation:
@@ -445,7 +341,7 @@ export class ServerConnection implements OutputOwner {
       return;
     }
     stream.bodyBytes += body.length;
-    this.#sending.add(body.length, this.nowMs);
+    this.#timeouts.sending.add(body.length, this.nowMs);
     if (!stream.receive(body)) return;
     if (endStream) this.#finishRequest(stream);
     else stream.giveCredit();
@@ -498,7 +394,6 @@ export class ServerConnection implements OutputOwner {
     try {
       for (const step of this.#held.take(streamId)) if (this.#state === 'open') step();
     } catch (error) {
-      if (!(error instanceof PeerProtocolError)) throw error;
       this.#fail(error);
     }
     if (this.#state === 'closed') return;
@@ -507,7 +402,7 @@ export class ServerConnection implements OutputOwner {
   }
 
   #onTrailers(streamId: number, head: RequestHead, endStream: boolean): void {
-    if (this.#isAnonymous) this.#boundHeads(head);
+    if (this.#guard.isAnonymous) this.#guard.boundHeads(head);
     const stream = this.#streams.get(streamId);
     if (stream === undefined) {
       // Late trailers are harmless, but a request here would never get a response (RFC 9113 §5.1.1).
@@ -523,7 +418,7 @@ export class ServerConnection implements OutputOwner {
   #onRequest(streamId: number, head: RequestHead, endStream: boolean): void {
     this.#begin(streamId, head, endStream);
     // Afterwards, so that a valid token does not count.
-    if (this.#isAnonymous) this.#boundHeads(head);
+    if (this.#guard.isAnonymous) this.#guard.boundHeads(head);
   }
 
   #begin(streamId: number, head: RequestHead, endStream: boolean): void {
@@ -554,7 +449,7 @@ export class ServerConnection implements OutputOwner {
         bounds,
         load,
         scheduler,
-        quotaOf: this.#quotaOf,
+        quotaOf: this.#guard.quotaOf,
       },
     );
     if (isBytes(stream)) {
@@ -563,7 +458,7 @@ export class ServerConnection implements OutputOwner {
       return;
     }
     this.#streams.set(streamId, stream);
-    this.#wasAuthenticated ||= stream.isAuthenticated;
+    this.#guard.wasAuthenticated ||= stream.isAuthenticated;
     stream.open();
     if (endStream) this.#finishRequest(stream);
   }
@@ -579,7 +474,7 @@ export class ServerConnection implements OutputOwner {
     const stream = this.#findStream(streamId);
     // A client that exits may reset thousands of long-lived streams, such as watches.
     const isLongLived = stream !== undefined && this.#owner.nowMs - stream.sinceMs > longLivedMs;
-    if (!isLongLived) this.#budget.countReset(this.#wasAuthenticated);
+    if (!isLongLived) this.#budget.countReset(this.#guard.wasAuthenticated);
     if (stream === undefined) return;
     this.#streams.delete(streamId);
     this.#output.forget(stream);
@@ -595,10 +490,10 @@ export class ServerConnection implements OutputOwner {
     }
     this.#budget.countIdleFrame();
     if (isAck) {
-      this.#roundTripMs ??= Math.min(this.nowMs - this.#sinceMs, roundTripMsMax);
+      this.#timeouts.onSettingsAck(this.nowMs);
       return;
     }
-    this.#hasSettings = true;
+    this.#timeouts.hasSettings = true;
     for (let at = 0; at < payload.length; at += 6) {
       const wrong = this.#output.applySetting(
         payload.readUInt16BE(at),
@@ -618,7 +513,7 @@ export class ServerConnection implements OutputOwner {
     if (payload.length !== 8) throw violation('PING has a wrong size', errorCode.frameSize);
     this.#budget.countIdleFrame();
     if ((flags & frameFlag.ack) === 0) this.#output.ping(payload, frameFlag.ack);
-    else if (this.#isDraining && payload.equals(drainPing)) this.#sendFinalGoAway();
+    else if (this.isDraining && payload.equals(drainPing)) this.#sendFinalGoAway();
   }
 
   #onGoAway(streamId: number, payload: Buffer): void {
@@ -627,7 +522,7 @@ export class ServerConnection implements OutputOwner {
     if (payload.readUInt32BE(4) === errorCode.cancel) this.#output.isLost = true;
     // The client opens no more streams; its open ones complete (RFC 9113 §6.8).
     this.#budget.countIdleFrame();
-    this.#isDraining = true;
+    this.isDraining = true;
     this.#sendFinalGoAway();
   }
 
@@ -661,13 +556,13 @@ export class ServerConnection implements OutputOwner {
   /** Resets a stream that has no `Stream` object. */
   #refuseStream(streamId: number, code: number): void {
     this.#output.reset(streamId, code);
-    this.#budget.countReset(this.#wasAuthenticated);
+    this.#budget.countReset(this.#guard.wasAuthenticated);
   }
 
   /** Handles a stream error caused by the client (RFC 9113 §5.4.2). */
   #reset(stream: Stream, code: number): void {
     this.#end(stream, code);
-    this.#budget.countReset(this.#wasAuthenticated);
+    this.#budget.countReset(this.#guard.wasAuthenticated);
   }
 
   #end(stream: Stream, code: number): void {
@@ -678,11 +573,12 @@ export class ServerConnection implements OutputOwner {
     this.#closeIfDrained();
   }
 
-  /** Handles a connection error (RFC 9113 §5.4.1): sends GOAWAY, then discards input for up to `lingerMs`. */
-  #fail(error: PeerProtocolError): void {
+  /** Handles a connection error (RFC 9113 §5.4.1): sends GOAWAY, then discards input for up to `lingerMs`. Rethrows a bug. */
+  #fail(error: unknown): void {
+    if (!(error instanceof PeerProtocolError)) throw error;
     if (this.#state === 'failed' || this.#state === 'closed') return;
     this.#state = 'failed';
-    this.#lingerEndMs = this.#owner.nowMs + lingerMs;
+    this.#timeouts.lingerEndMs = this.#owner.nowMs + lingerMs;
     // The last stream id must not increase (RFC 9113 §6.8): the client may have retried on another node.
     const lastStreamId = Math.min(this.#lastStreamId, this.#lastStreamIdMax);
     this.#output.goAway(lastStreamId, error.http2Code);
@@ -707,8 +603,8 @@ export class ServerConnection implements OutputOwner {
     if (this.#output.waitingBytes > 0) return;
     this.#state = 'failed';
     // On a slow link, responses are still in the kernel's buffer. A frame to a closed socket would discard them.
-    this.#lingerEndMs =
-      this.nowMs + (this.#isAnonymous ? lingerMs : this.#owner.bounds.unreadMsMax);
+    this.#timeouts.lingerEndMs =
+      this.nowMs + (this.#guard.isAnonymous ? lingerMs : this.#owner.bounds.unreadMsMax);
     this.#socket.end();
   }
 
