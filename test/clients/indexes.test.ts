@@ -9,7 +9,7 @@ import type * as Web from '../../client/web.ts';
 import { Indexes } from '../../protos/gen/index_json.ts';
 import { KV } from '../../protos/gen/kv_json.ts';
 import { run } from '../interop/tools.ts';
-import { program, type TestCluster } from '../support/cluster/cluster-process.ts';
+import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import {
   clusterToken as token,
   slowElections,
@@ -19,6 +19,7 @@ import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { stripTypes } from '../support/strip-types.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { denoPath, root } from './client-process.ts';
+import { tryKvorum } from '../support/cluster/command.ts';
 
 let cluster: TestCluster;
 let url = '';
@@ -34,9 +35,8 @@ afterAll(async () => await cluster.close());
 
 /** Returns the exit code, followed by all output. */
 async function kvorum(line: string): Promise<string> {
-  const args = [program, ...line.split(' '), '--timeout=30s', `--endpoint=${endpoints.join()}`];
-  const ended = await run(process.execPath, args).catch((error: unknown) => error);
-  const { code = 0, stdout, stderr } = ended as { code?: number; stdout: string; stderr: string };
+  const args = [...line.split(' '), '--timeout=30s', `--endpoint=${endpoints.join()}`];
+  const { code, stdout, stderr } = await tryKvorum(args);
   return `${code} ${stdout}${stderr}`;
 }
 

@@ -4,17 +4,17 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import type * as Web from '../../client/web.ts';
 import { run } from '../interop/tools.ts';
-import { program, type TestCluster } from '../support/cluster/cluster-process.ts';
+import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { denoPath, root } from './client-process.ts';
+import { runKvorum } from '../support/cluster/command.ts';
 
 let cluster: TestCluster;
 let [url, endpoint, token] = ['', '', ''];
 
 async function kvorum(line: string): Promise<string> {
-  const args = [program, ...line.split(' '), '--timeout=30s', `--endpoint=${endpoint}`];
-  const { stdout } = await run(process.execPath, args);
-  return String(stdout).trim();
+  const args = [...line.split(' '), '--timeout=30s', `--endpoint=${endpoint}`];
+  return (await runKvorum(args)).stdout.trim();
 }
 
 beforeAll(async () => {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import type { KvU64 } from '../../client/index.ts';
 import { openUrl } from '../../client/open-kv.ts';
-import { program, waitFor } from '../support/cluster/cluster-process.ts';
+import { waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken, slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { freePorts } from '../support/free-ports.ts';
@@ -14,6 +14,7 @@ import { DroppingProxy } from '../support/net/dropping-proxy.ts';
 import { Nginx } from '../support/net/nginx.ts';
 import { denoPath, root } from './client-process.ts';
 import { InteractiveClient } from './dialogue/interactive-client.ts';
+import { runKvorum } from '../support/cluster/command.ts';
 
 const run = promisify(execFile);
 let cluster: TestCluster;
@@ -27,7 +28,7 @@ beforeAll(async () => {
   cluster = await startKvCluster({ ...slowElections, count: 2 });
   direct = cluster.node('n1').httpUrl;
   const kvorum = async (...args: string[]) =>
-    await run(process.execPath, [program, ...args, '--endpoint', cluster.node('n1').endpoint]);
+    await runKvorum([...args, '--endpoint', cluster.node('n1').endpoint]);
   await Promise.all(['shop', 'v2'].map(async (name) => await kvorum('db', 'create', name)));
   admin = (await kvorum('token', 'create', '--admin')).stdout.trim();
   const ports = cluster.nodes.map(({ httpUrl }) => Number(new URL(httpUrl).port));

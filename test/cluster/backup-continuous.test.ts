@@ -1,5 +1,4 @@
 /** Continuous backup on a real cluster and a real S3 server. The tests share both, and build on each other. */
-import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -15,6 +14,7 @@ import { KvorumClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
 import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { lacksS3, S3Server } from '../support/s3.ts';
+import { tryKvorum } from '../support/cluster/command.ts';
 
 describe.skipIf(lacksS3)('continuous backup to S3', () => {
   let s3: S3Server;
@@ -44,12 +44,8 @@ describe.skipIf(lacksS3)('continuous backup to S3', () => {
   });
 
   async function kvorum(...args: string[]) {
-    const all = [program, ...args, '--endpoint', endpoints.join(), '--timeout', '20s'];
-    return await new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
-      execFile(process.execPath, all, (error, stdout, stderr) => {
-        resolve({ code: error?.code ?? 0, stdout, stderr });
-      });
-    });
+    const all = [...args, '--endpoint', endpoints.join(), '--timeout', '20s'];
+    return await tryKvorum(all, { ...s3.environment, AWS_MAX_ATTEMPTS: '1' });
   }
 
   /** A follower reports it, so it has passed through the log. */

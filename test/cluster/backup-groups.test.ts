@@ -1,17 +1,12 @@
 /** Backup, restore and recovery of real groups. The tests share one cluster, and each continues the one before. */
-import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SystemClock } from '../../base/system.ts';
-import { ClusterClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
-import { runProgram, type ProgramDeps } from '../../cmd/program.ts';
-import { FakeIo } from '../cmd/fake-io.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
+import { runCommand } from '../cmd/run-command.ts';
 
-const clock = new SystemClock();
 const blob = Buffer.alloc(900_000, 7);
 let cluster: GroupCluster;
 let copies = 0;
@@ -23,18 +18,11 @@ const open = async (database: string, group = 'g1') =>
 
 /** Returns all output, and rejects with it if the command fails. `@` begins a path in the test's directory. */
 async function kvorum(line: string, group = 'g1') {
-  const io = new FakeIo();
-  const openClient: ProgramDeps['openClient'] = (options) => new ClusterClient(options, { clock });
   const args = line.split(' ').map((word) => (word.startsWith('@') ? pathOf(word.slice(1)) : word));
-  const code = await runProgram([...args, '--endpoint', cluster.node(group).endpoint], {
-    io,
-    clock,
-    version: '0',
-    openClient,
-    randomBytes,
-  } as unknown as ProgramDeps);
-  if (code !== 0) throw new Error(`exit ${code}: ${io.stderr}`);
-  return line.endsWith(' json') ? io.stdout : io.stdout + io.stderr;
+  const { endpoint } = cluster.node(group);
+  const { code, stdout, stderr } = await runCommand([...args, '--endpoint', endpoint]);
+  if (code !== 0) throw new Error(`exit ${code}: ${stderr}`);
+  return line.endsWith(' json') ? stdout : stdout + stderr;
 }
 
 async function write(value: string, group: string) {

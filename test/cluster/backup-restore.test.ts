@@ -1,14 +1,13 @@
 /** `kvorum backup restore` from the continuous backup of a real cluster, after a wrong deletion. */
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findIntervals, listRepository, openLocation } from '../../storage/backup/index.ts';
 import { SystemClock } from '../../base/system.ts';
 import { KvorumClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
-import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { runKvorum } from '../support/cluster/command.ts';
 
 const blobs = { inline: Buffer.alloc(100_000, 1), uploaded: Buffer.alloc(900_000, 2) };
 let cluster: TestCluster;
@@ -20,8 +19,7 @@ const endpointsOf = ({ nodes }: TestCluster) => nodes.map(({ endpoint }) => endp
 
 /** Returns the output. Rejects if the command fails. */
 async function kvorum(...args: string[]) {
-  const env = { KVORUM_ENDPOINT: endpointsOf(cluster).join(',') };
-  return (await promisify(execFile)(process.execPath, [program, ...args], { env })).stdout;
+  return (await runKvorum(args, { KVORUM_ENDPOINT: endpointsOf(cluster).join() })).stdout;
 }
 
 async function waitForBackup(versionstamp: string) {

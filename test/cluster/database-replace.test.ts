@@ -1,11 +1,11 @@
 /** Running programs go on with the restored data when their database is replaced. */
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import { denoPath } from '../clients/client-process.ts';
-import { program, TestCluster } from '../support/cluster/cluster-process.ts';
+import { TestCluster } from '../support/cluster/cluster-process.ts';
+import { runKvorum } from '../support/cluster/command.ts';
 
 const token = 'the-token-of-the-token-file';
 const denoProgram = `
@@ -18,8 +18,7 @@ test('reads, writes, watches, feeds and consumers follow a replacement of the de
   await using cluster = await TestCluster.start(3, { token });
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
   const env = { KVORUM_ENDPOINT: endpoints.join(',') };
-  const kvorum = async (...args: string[]) =>
-    await promisify(execFile)(process.execPath, [program, ...args], { env });
+  const kvorum = async (...args: string[]) => await runKvorum(args, env);
   const file = join(cluster.directory, 'good.kvbackup');
   await using kv = await openKv({ endpoints });
   await kv.set(['state'], 'good');

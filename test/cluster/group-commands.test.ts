@@ -1,14 +1,11 @@
 /** The commands on three real groups of one node, in this process. Each test continues from the one before. */
-import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SystemClock } from '../../base/system.ts';
-import { ClusterClient } from '../../client/core/index.ts';
 import { formatAddress } from '../../cmd/input/address.ts';
-import { runProgram } from '../../cmd/program.ts';
 import type { Diagnosis } from '../../tools/doctor/index.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { FakeIo } from '../cmd/fake-io.ts';
 import { SingleNode } from '../cmd/single-node.ts';
+import { runCommand } from '../cmd/run-command.ts';
 
 let g1: SingleNode, g2: SingleNode, g3: SingleNode;
 let adminToken = '';
@@ -28,27 +25,12 @@ afterAll(async () => {
   await Promise.all([g1, g2, g3].map(async (each) => await each[Symbol.asyncDispose]()));
 });
 
-const unused = async () => await Promise.resolve(0);
-
 async function kvorum(line: string, at = [g1], io = new FakeIo()) {
-  const clock = new SystemClock();
   io.environment = {
     DENO_KV_ACCESS_TOKEN: adminToken,
     KVORUM_ENDPOINT: at.map(({ endpoint }) => endpoint).join(),
   };
-  const code = await runProgram(line.split(' '), {
-    io,
-    clock,
-    version: '1.2.3',
-    randomBytes,
-    openClient: (options) => new ClusterClient(options, { clock }),
-    serve: unused,
-    up: unused,
-    bench: unused,
-    sim: unused,
-    chaos: unused,
-  });
-  return { code, stdout: io.stdout, stderr: io.stderr };
+  return await runCommand(line.split(' '), { io });
 }
 
 async function json(line: string, at = [g1]) {

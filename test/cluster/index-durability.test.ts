@@ -1,10 +1,10 @@
 /** Indexes through a failover, restores and a recovery, on real processes. The tests build on each other. */
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv, type Kv } from '../../client/index.ts';
 import { findIntervals, listRepository, openLocation } from '../../storage/backup/index.ts';
-import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { tryKvorum } from '../support/cluster/command.ts';
 
 const count = 8000;
 const byEmail = { on: ['users'], fields: ['email'], unique: true };
@@ -16,12 +16,8 @@ const at = (name: string) => join(cluster.directory, name);
 const endpoints = () => cluster.nodes.map(({ endpoint }) => endpoint);
 
 async function kvorum(...args: string[]) {
-  const env = { KVORUM_ENDPOINT: endpoints().join(',') };
-  return await new Promise<string>((resolve) => {
-    execFile(process.execPath, [program, ...args], { env }, (error, out, problems) =>
-      resolve(`exit ${error?.code ?? 0}: ${out}${problems}`),
-    );
-  });
+  const { code, stdout, stderr } = await tryKvorum(args, { KVORUM_ENDPOINT: endpoints().join() });
+  return `exit ${code}: ${stdout}${stderr}`;
 }
 
 async function run(...args: string[]) {

@@ -4,14 +4,13 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { runKvorum } from '../support/cluster/command.ts';
 
 test('a schedule that every instance declares has one message for each tick, although the leader is killed', async () => {
   await using cluster = await TestCluster.start();
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
   const kvorum = async (...args: string[]) =>
-    await promisify(execFile)(process.execPath, [program, ...args], {
-      env: { KVORUM_ENDPOINT: endpoints.join() },
-    });
+    await runKvorum(args, { KVORUM_ENDPOINT: endpoints.join() });
   await using one = await openKv({ endpoints });
   await using other = await openKv({ endpoints: endpoints.toReversed() });
   const declare = async () =>

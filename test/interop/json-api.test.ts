@@ -11,11 +11,12 @@ import { encodeKey } from '../../api/model/index.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
 import { routes } from '../../rpc/json/routes/table.ts';
 import { denoPath, root } from '../clients/client-process.ts';
-import { program, waitFor, type TestCluster } from '../support/cluster/cluster-process.ts';
+import { waitFor, type TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { post } from '../support/net/connect-requests.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 import { isMissing, run } from './tools.ts';
+import { runKvorum } from '../support/cluster/command.ts';
 
 const origin = 'https://app.example';
 const authorization = `Bearer ${clusterToken}`;
@@ -104,7 +105,7 @@ async function listen(
 
 async function kvorum(...args: string[]): Promise<string> {
   const environment = { KVORUM_ENDPOINT: cluster.nodes.map(({ endpoint }) => endpoint).join() };
-  return String((await run(process.execPath, [program, ...args], { environment })).stdout).trim();
+  return (await runKvorum(args, environment)).stdout.trim();
 }
 
 test('a response reports a duplicate, and a list that misses an index', async () => {

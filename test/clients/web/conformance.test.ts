@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { signingAlgorithms } from '../../../api/model/index.ts';
 import { KvU64, openKv } from '../../../client/index.ts';
 import type * as Web from '../../../client/web.ts';
-import { program, waitFor } from '../../support/cluster/cluster-process.ts';
+import { waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestCluster } from '../../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
 import { freePorts } from '../../support/free-ports.ts';
@@ -21,6 +21,7 @@ import { runtimeNames, startRuntimes } from './runtimes.ts';
 import type { Run } from './runtimes.ts';
 import { runScenarios } from './scenarios.ts';
 import { sampleValues, show } from './values.ts';
+import { runKvorum } from '../../support/cluster/command.ts';
 
 const web = (await import(join(root, 'dist/web/index.js'))) as typeof Web;
 const timeoutMs = 60_000;
@@ -53,7 +54,7 @@ beforeAll(async () => {
   leader = await cluster.waitForLeader();
   url = leader.httpUrl;
   endpoints = [...new Set([url, ...cluster.nodes.map(({ httpUrl }) => httpUrl)])];
-  const kvorum = (...args: string[]) => node([program, ...args, '--endpoint', leader.endpoint]);
+  const kvorum = (...args: string[]) => runKvorum([...args, '--endpoint', leader.endpoint]);
   await kvorum('db', 'create', 'shop');
   const signingKeys = await Promise.all(
     signingAlgorithms.map(

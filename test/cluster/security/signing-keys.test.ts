@@ -1,31 +1,20 @@
 /** Manages signing keys on two real groups, through a node that relays. Each test continues from the one before. */
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SystemClock } from '../../../base/system.ts';
-import { ClusterClient } from '../../../client/core/index.ts';
 import { signToken } from '../../../client/token.ts';
-import { runProgram } from '../../../cmd/program.ts';
 import { FakeIo } from '../../cmd/fake-io.ts';
 import { TestCluster, TestProcess } from '../../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../../support/cluster/group-cluster.ts';
+import { runCommand } from '../../cmd/run-command.ts';
 
 let cluster: GroupCluster;
 let [admin, full, key] = ['', '', ''];
 
 async function kvorum(token, line, stdin = '') {
-  const clock = new SystemClock();
   const environment = { DENO_KV_ACCESS_TOKEN: token, KVORUM_ENDPOINT: cluster.node('g1').endpoint };
   const io = Object.assign(new FakeIo(), { environment, stdin });
-  const openClient = (options) => new ClusterClient(options, { clock });
-  const code = await runProgram(line.split(' '), {
-    io,
-    clock,
-    version: '1',
-    randomBytes,
-    openClient,
-  });
-  return { code, out: io.stdout.trim(), err: io.stderr };
+  const { code, stdout, stderr } = await runCommand(line.split(' '), { io });
+  return { code, out: stdout.trim(), err: stderr };
 }
 
 async function outputOf(token, line, stdin?) {

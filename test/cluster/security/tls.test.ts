@@ -1,13 +1,13 @@
 /** Tests TLS between real nodes and their clients: grpc-js, the CLI and `openKv`. */
-import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
-import { program, TestCluster } from '../../support/cluster/cluster-process.ts';
+import { TestCluster } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
 import { certificateFile, tlsFiles } from '../../support/cluster/kv-cluster.ts';
+import { tryKvorum } from '../../support/cluster/command.ts';
 
 const ca = readFileSync(certificateFile);
 
@@ -21,22 +21,12 @@ afterAll(async () => {
 
 const endpointOf = ({ endpoint }: TestNode): string => `https://${endpoint}`;
 
-type Ended = { readonly code: unknown; readonly stdout: string; readonly stderr: string };
-
 /** Runs the CLI with a follower as its only endpoint. */
-async function kvorum(
-  args: readonly string[],
-  environment: Readonly<Record<string, string>> = {},
-): Promise<Ended> {
-  const env = {
+async function kvorum(args: readonly string[], environment = {}) {
+  return await tryKvorum(args, {
     KVORUM_ENDPOINT: endpointOf(await cluster.waitForFollower()),
     KVORUM_TLS_CA: certificateFile,
     ...environment,
-  };
-  return await new Promise((resolve) => {
-    execFile(process.execPath, [program, ...args], { env }, (error, stdout, stderr) => {
-      resolve({ code: error === null ? 0 : error.code, stdout, stderr });
-    });
   });
 }
 

@@ -2,13 +2,11 @@
 import { expect, test } from 'vitest';
 import { decodeStatusResponse, encodeStatus, BackupTargetError } from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
-import { runProgram } from '../../../cmd/program.ts';
 import { FakeClient } from '../fake-client.ts';
-import { FakeIo } from '../fake-io.ts';
 import { addressOf, idOf, sampleLeader, sampleStatus } from '../node-status.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
+import { runCommand } from '../run-command.ts';
 
-const unused = async (): Promise<number> => await Promise.resolve(0);
 const names = ['n1', 'n2', 'n3'];
 const pointAt = (index: number) => ({ index: asLogIndex(index), timeMs: 1.7e12 + index });
 const backup = {
@@ -34,20 +32,8 @@ function cluster(): FakeClient {
 }
 
 async function run(line: string, client: FakeClient) {
-  const io = new FakeIo();
-  const code = await runProgram([...line.split(' '), '--endpoint', addressOf('n1')], {
-    io,
-    clock: immediateClock,
-    version: '1.2.3',
-    randomBytes: (count) => new Uint8Array(count),
-    openClient: () => client,
-    serve: unused,
-    up: unused,
-    bench: unused,
-    sim: unused,
-    chaos: unused,
-  });
-  return { code, stdout: io.stdout, stderr: io.stderr };
+  const args = [...line.split(' '), '--endpoint', addressOf('n1')];
+  return await runCommand(args, { clock: immediateClock, openClient: () => client });
 }
 
 test('start tries the target on every node that responds, and stores it in one form', async () => {

@@ -1,18 +1,14 @@
-import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { serialize } from 'node:v8';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
 import { asLogIndex } from '../../../base/brand.ts';
-import { SystemClock } from '../../../base/system.ts';
-import { runProgram } from '../../../cmd/program.ts';
-import type { ProgramDeps } from '../../../cmd/program.ts';
 import { backUp, clusterId } from '../../storage/backup/restore/history.ts';
 import { flipped, streamOf, temporaryDirectory } from '../../storage/backup/samples.ts';
 import { FakeClient } from '../fake-client.ts';
-import { FakeIo } from '../fake-io.ts';
 import { addressOf, sampleStatus } from '../node-status.ts';
+import { runCommand } from '../run-command.ts';
 
 let [client, repository, target] = [new FakeClient(), '', ''];
 
@@ -38,19 +34,9 @@ async function store(fulls: number[], segments: number[][], damaged?: RegExp) {
 
 /** Of its two endpoints, only n2 responds. */
 async function kvorum(...args: readonly string[]) {
-  const io = new FakeIo();
-  const deps = {
-    io,
-    clock: new SystemClock(),
-    version: '0',
-    randomBytes,
-    openClient: () => client,
-  };
-  const code = await runProgram(
-    [...args, '--endpoint', `${addressOf('n1')},${addressOf('n2')}`],
-    deps as unknown as ProgramDeps,
-  );
-  return { code, out: io.stdout, error: io.stderr };
+  const all = [...args, '--endpoint', `${addressOf('n1')},${addressOf('n2')}`];
+  const { code, stdout, stderr } = await runCommand(all, { openClient: () => client });
+  return { code, out: stdout, error: stderr };
 }
 
 const restore = async (...args: readonly string[]) => await kvorum('backup', 'restore', ...args);

@@ -1,13 +1,9 @@
 /** Usage, quotas and narrowed tokens from the command line, against a real node in this process. */
-import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SystemClock } from '../../../base/system.ts';
 import { openKv } from '../../../client/index.ts';
-import { ClusterClient } from '../../../client/core/index.ts';
-import { runProgram } from '../../../cmd/program.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
-import { FakeIo } from '../fake-io.ts';
 import { SingleNode } from '../single-node.ts';
+import { runCommand } from '../run-command.ts';
 
 let node: SingleNode;
 
@@ -17,24 +13,8 @@ beforeAll(async () => {
 });
 afterAll(async () => await node[Symbol.asyncDispose]());
 
-const unused = async () => await Promise.resolve(0);
-
 async function kvorum(line: string, ...more: string[]) {
-  const io = new FakeIo();
-  const clock = new SystemClock();
-  const code = await runProgram([...line.split(' '), ...more, '--endpoint', node.endpoint], {
-    io,
-    clock,
-    version: '1.2.3',
-    randomBytes,
-    openClient: (options) => new ClusterClient(options, { clock }),
-    serve: unused,
-    up: unused,
-    bench: unused,
-    sim: unused,
-    chaos: unused,
-  });
-  return { code, stdout: io.stdout, stderr: io.stderr };
+  return await runCommand([...line.split(' '), ...more, '--endpoint', node.endpoint]);
 }
 
 async function json(line: string) {

@@ -1,13 +1,11 @@
 /** Tests the parsing of the `cluster` commands. Their actions are tested in cluster-changes.test.ts. */
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../cmd/exit-codes.ts';
-import { runProgram } from '../../../cmd/program.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
-
-const unusedCommand = async (): Promise<number> => await Promise.resolve(0);
+import { runCommand } from '../run-command.ts';
 
 async function run(...args: readonly string[]) {
   return await runWith(new FakeClient(), ...args);
@@ -16,19 +14,8 @@ async function run(...args: readonly string[]) {
 async function runWith(client: FakeClient, ...args: readonly string[]) {
   const io = new FakeIo();
   io.deadHosts.add('typo');
-  const code = await runProgram(args, {
-    io,
-    clock: immediateClock,
-    version: '1.2.3',
-    randomBytes: () => new Uint8Array(0),
-    openClient: () => client,
-    serve: unusedCommand,
-    up: unusedCommand,
-    bench: unusedCommand,
-    sim: unusedCommand,
-    chaos: unusedCommand,
-  });
-  return { code, client, stdout: io.stdout, stderr: io.stderr };
+  const deps = { io, clock: immediateClock, openClient: () => client };
+  return { client, ...(await runCommand(args, deps)) };
 }
 
 describe('each command requests its change', () => {

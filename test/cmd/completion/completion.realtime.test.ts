@@ -4,29 +4,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { runProgram } from '../../../cmd/program.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { FakeClient } from '../fake-client.ts';
-import { FakeIo } from '../fake-io.ts';
-
-const unused = () => Promise.resolve(1);
+import { runCommand } from '../run-command.ts';
 
 async function kvorum(...args: readonly string[]) {
-  const io = new FakeIo();
-  const code = await runProgram(args, {
-    io,
-    clock: immediateClock,
-    version: '1',
-    randomBytes: () => new Uint8Array(0),
-    openClient: () => new FakeClient(),
-    serve: unused,
-    up: unused,
-    bench: unused,
-    sim: unused,
-    chaos: unused,
-  });
+  const deps = { clock: immediateClock, openClient: () => new FakeClient() };
+  const { code, stdout } = await runCommand(args, deps);
   expect(code).toBe(0);
-  return io.stdout;
+  return stdout;
 }
 
 const candidatesOf = (line: string) => kvorum('__complete', ...line.split(' '));

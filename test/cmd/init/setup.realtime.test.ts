@@ -1,6 +1,6 @@
 /** Tests `kvorum init` and `kvorum cert` on real files. test/clients/install/deploy.test.ts runs what they write. */
 import { execFileSync } from 'node:child_process';
-import { randomBytes, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import {
   mkdirSync,
@@ -19,10 +19,9 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
 import { UsageError } from '../../../cmd/common/errors.ts';
 import { resolveNodeConfig } from '../../../cmd/config/config.ts';
-import { runProgram } from '../../../cmd/program.ts';
-import type { ProgramDeps } from '../../../cmd/program.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { FakeIo } from '../fake-io.ts';
+import { runCommand } from '../run-command.ts';
 
 const dayMs = 86_400_000;
 let parent = '';
@@ -43,8 +42,7 @@ async function kvorum(...args: readonly string[]): Promise<{ code: number; outpu
     return await Promise.resolve(readFileSync(path));
   };
   const clock = { ...immediateClock, wall: () => asWallMs(Date.now() + daysLater * dayMs) };
-  const deps = { io, clock, version: '0', randomBytes } as unknown as ProgramDeps;
-  const code = await runProgram([...args, '--dir', dir], deps);
+  const { code } = await runCommand([...args, '--dir', dir], { io, clock });
   return { code, output: io.stdout + io.stderr };
 }
 

@@ -2,12 +2,11 @@
 import { serialize } from 'node:v8';
 import { expect, test } from 'vitest';
 import { exitCodes } from '../../../cmd/exit-codes.ts';
-import { runProgram } from '../../../cmd/program.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
+import { runCommand } from '../run-command.ts';
 
-const unusedCommand = async (): Promise<number> => await Promise.resolve(0);
 const dueMs = 1_700_000_000_000;
 
 class Run {
@@ -32,18 +31,8 @@ class Run {
   }
 
   async program(...args: readonly string[]): Promise<number> {
-    return await runProgram(['queue', ...args], {
-      io: this.io,
-      clock: immediateClock,
-      version: '1.2.3',
-      randomBytes: (count) => new Uint8Array(count),
-      openClient: () => this.client,
-      serve: unusedCommand,
-      up: unusedCommand,
-      bench: unusedCommand,
-      sim: unusedCommand,
-      chaos: unusedCommand,
-    });
+    const deps = { io: this.io, clock: immediateClock, openClient: () => this.client };
+    return (await runCommand(['queue', ...args], deps)).code;
   }
 }
 
