@@ -4,6 +4,10 @@ import { defineError } from '../base/errors.ts';
 /** The bytes on disk differ from those written. The node never repairs them by guessing (W-6). */
 export class CorruptionError extends defineError('CorruptionError', 'CORRUPTION') {}
 
+export function damage(what: string): CorruptionError {
+  return new CorruptionError(`the state is damaged: ${what}`);
+}
+
 /** A record fails its checksum. The key is user data, so it is neither in the message nor in a logged property. */
 export class DamagedRecordError extends CorruptionError {
   readonly #key: string;

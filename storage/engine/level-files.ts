@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
-import { CorruptionError } from '../errors.ts';
+import { damage } from '../errors.ts';
 import { fileName } from './level-directory.ts';
 import { readLevelLog } from './level-log.ts';
 import type { Manifest } from './level-manifest.ts';
@@ -129,8 +129,4 @@ async function withFile<Result>(
   } finally {
     await file.close();
   }
-}
-
-function damage(what: string): CorruptionError {
-  return new CorruptionError(`the state is damaged: ${what}`);
 }

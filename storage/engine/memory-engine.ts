@@ -6,6 +6,7 @@
 import { invariant } from '../../base/invariant.ts';
 import type { Engine, EngineIterator, EngineRange, EngineSnapshot, EngineWrite } from './engine.ts';
 import { partsIterator } from './parts-iterator.ts';
+import { lowerBound } from '../../base/lower-bound.ts';
 
 /** The map is copied on write. */
 export type MemoryEngineContents = { current: ReadonlyMap<string, string> };
@@ -74,8 +75,8 @@ class MemoryIterator implements EngineIterator {
     this.#keys = sortedKeys.get(contents) ?? [...contents.keys()].toSorted();
     sortedKeys.set(contents, this.#keys);
     this.#isReverse = range.reverse;
-    this.#start = countBelow(this.#keys, range.start);
-    this.#end = countBelow(this.#keys, range.end);
+    this.#start = lowerBound(this.#keys, range.start);
+    this.#end = lowerBound(this.#keys, range.end);
   }
 
   async next(countMax: number): Promise<readonly (readonly [string, string])[]> {
@@ -90,15 +91,4 @@ class MemoryIterator implements EngineIterator {
   async close(): Promise<void> {
     return await Promise.resolve();
   }
-}
-
-function countBelow(sorted: readonly string[], key: string): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? '') < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

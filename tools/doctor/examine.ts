@@ -1,6 +1,6 @@
 /** The one source of what `kvorum doctor`, `kvorum status` and the console know about all groups. */
 import type { GroupsOverview } from '../../api/index.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import { checkEndpoints, checkWaiting } from './checks/quorum.ts';
 import { isSameNode, waitingNodesOf } from './cluster-view.ts';
 import { diagnoseGroups } from './diagnose-groups.ts';
@@ -26,7 +26,7 @@ export async function examine(
     return { view, groups: [], overview: undefined, diagnosis: diagnose(view) };
   const asked = chooseAsked(viewed);
   const withOverview = async (group: GroupView): Promise<GroupView> =>
-    asked.includes(group) ? { ...group, overview: await list(group).catch(ignoreRefusal) } : group;
+    asked.includes(group) ? { ...group, overview: await list(group).catch(ignoreFailure) } : group;
   const groups = await Promise.all(viewed.map(withOverview));
   const overview = bestInformed(groups.filter((group) => group.overview !== undefined))?.overview;
   const { findings, unexamined } = diagnoseGroups(groups, overview);
@@ -44,10 +44,6 @@ export function bestInformed(groups: readonly GroupView[]): GroupView | undefine
 function chooseAsked(groups: readonly GroupView[]): readonly GroupView[] {
   const led = groups.filter(({ view, state }) => view.leader !== undefined && state !== 'joining');
   return led.length > 0 ? led : groups.filter(({ view }) => view.members.length > 0);
-}
-
-function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof KvorumError)) throw error;
 }
 
 /** Checks the caller's endpoints that no group lists. */

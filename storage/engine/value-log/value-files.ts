@@ -3,7 +3,7 @@
  * how much of each file counts. A crash can leave more bytes or files, which the next start overwrites or removes.
  */
 import type { Disk, DiskFile } from '../../disk/disk.ts';
-import { CorruptionError } from '../../errors.ts';
+import { damage } from '../../errors.ts';
 import type { Engine } from '../engine.ts';
 import { chunksOf } from './value-batch.ts';
 import type { ValueBatch } from './value-batch.ts';
@@ -210,8 +210,4 @@ export class ValueFiles {
   #pathOf(number: number): string {
     return `${this.#options.path}/${String(number).padStart(6, '0')}${suffix}`;
   }
-}
-
-function damage(what: string): CorruptionError {
-  return new CorruptionError(`the state is damaged: ${what}`);
 }

@@ -11,7 +11,7 @@
  * `keysEnd`, so no scan of the state sees them.
  */
 import { crc32 } from 'node:zlib';
-import { CorruptionError } from '../../errors.ts';
+import { CorruptionError, damage } from '../../errors.ts';
 import type { Engine, EngineRange, EngineSnapshot, EngineWrite } from '../engine.ts';
 
 export type ValuePlace = {
@@ -224,8 +224,4 @@ function hex(value: number): string {
 
 function numberAt(text: string, at: number): number {
   return Number(`0x${text.slice(at, at + digits)}`);
-}
-
-function damage(what: string): CorruptionError {
-  return new CorruptionError(`the state is damaged: ${what}`);
 }

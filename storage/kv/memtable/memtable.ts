@@ -30,6 +30,7 @@ import type { LargeRecord } from './large-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { partitionPoint } from '../search.ts';
+import { lowerBound } from '../../../base/lower-bound.ts';
 
 /** `record` is undefined for a tombstone. */
 export type Version = { readonly record: RecordText | undefined };
@@ -356,19 +357,6 @@ function putAt(source: ByteSource, start: number): PutOfBytes {
     keyEndAt(bytes, start),
     writeEndAt(bytes, start),
   );
-}
-
-/** Returns the first position before `end` whose key is at or above `key`, else `end`. */
-function lowerBound(keys: readonly KeyText[], key: KeyText, end = keys.length): number {
-  let low = 0;
-  let high = end;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const candidate = keys[middle];
-    if (candidate !== undefined && candidate < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** Merges two sorted arrays from the back by binary search, since moving keys is much cheaper than comparing them. */

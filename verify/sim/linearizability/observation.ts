@@ -7,7 +7,7 @@
  */
 import { invariant } from '../../../base/invariant.ts';
 import type { Atomic, Entry, List, Operation, Value, Versionstamp } from './history.ts';
-import { lowerBound } from './partition.ts';
+import { lowerBound } from '../../../base/lower-bound.ts';
 
 /** The state of all keys of a partition at one moment, indexed by key number. */
 export type KeyStates = {

@@ -5,6 +5,7 @@
  */
 import type { Operation } from './history.ts';
 import { isRelevant, namedKeys } from './model.ts';
+import { lowerBound } from '../../../base/lower-bound.ts';
 
 export type Partition = {
   /** Sorted. */
@@ -81,18 +82,6 @@ function anyKey(
   if (operation.kind !== 'list') return undefined;
   const first = lowerBound(keys, operation.start);
   return first < lowerBound(keys, operation.end) ? first : undefined;
-}
-
-/** Returns the index of the first of `keys` that is not less than `key`. */
-export function lowerBound(keys: readonly string[], key: string): number {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((keys[middle] ?? '') < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 function compareText(a: string, b: string): number {

@@ -8,7 +8,7 @@ import type { Atomic, Operation, Versionstamp } from './history.ts';
 import { completionOf } from './history.ts';
 import { canWrite, valueSetBy, observedVersions } from './model.ts';
 import type { ObservedVersion } from './model.ts';
-import { lowerBound } from './partition.ts';
+import { lowerBound } from '../../../base/lower-bound.ts';
 import type { Reason } from './reason.ts';
 import { describeKeyState, describeStamp, nameOf } from './reason.ts';
 

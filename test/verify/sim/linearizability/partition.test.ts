@@ -1,11 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../../verify/sim/linearizability/history.ts';
-import {
-  mergePartitions,
-  lowerBound,
-  partition,
-} from '../../../../verify/sim/linearizability/partition.ts';
+import { mergePartitions, partition } from '../../../../verify/sim/linearizability/partition.ts';
 import { check, client, set } from './operations.ts';
+import { lowerBound } from '../../../../base/lower-bound.ts';
 
 const writes = ['a', 'b', 'c', 'd'].map((key, at) =>
   client(at, at, at).commit(at + 1, set(key, 'x')),
