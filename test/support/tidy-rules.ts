@@ -221,6 +221,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'protobufjs'],
   test: [
     'vitest',
+    'typescript',
     'hono',
     'valibot',
     'yaml',
