@@ -38,10 +38,10 @@ export class LogRepair {
     const { disk, identity, room } = dataDir;
     const { nodeId, incarnation } = identity;
     const [directory, owner] = [logDirectory(dataDir.directory), { clusterId, nodeId }];
+    observer?.onRepair('log');
     const log = await DamagedLog.open(directory, owner, { disk, clock });
     if (log === undefined) throw damage.beyondRepair();
     logger.error({ err: damage }, logLines.logDamaged);
-    observer?.onRepair('log');
     this.#log = log;
     try {
       // The start copies the new segment once more (W-11).

@@ -389,7 +389,7 @@ export class Cluster {
         this.#deps.findings.require(
           this.isDamaged(host),
           'repair',
-          () => `${host.name} repairs its ${part}, which no fault has damaged`,
+          () => `${host.name} tries to repair its ${part}, which no fault has damaged`,
         ),
       onReplicaEnded: () => void host.enter(0, () => this.stop(host)),
       onFatal,

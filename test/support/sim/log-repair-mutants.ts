@@ -6,14 +6,6 @@ const common = { stage: rottingLogs, seedsMax: 400 };
 
 export const logRepairMutants: readonly SimMutant[] = [
   {
-    rule: 'W-1: a repair hides that a batch was not durable',
-    file: 'storage/wal/segment-chain',
-    find: `await file.writeDurable(bytes, position);`,
-    replace: `await file.write(bytes, position);`,
-    foundAs: 'repair',
-    seedsMax: 400,
-  },
-  {
     rule: 'W-17: a log whose end is erased is repaired',
     file: 'storage/wal/damaged-log',
     find: `(await log.#isEndKnown())`,

@@ -16,7 +16,13 @@ import { logRepairMutants } from './log-repair-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
 import { signingKeyMutants } from './signing-key-mutants.ts';
-import { pausedLeaders, snapshotDuringChange, underFaults } from './stages.ts';
+import {
+  lateRefusals,
+  onlyStaleNode,
+  pausedLeaders,
+  snapshotDuringChange,
+  underFaults,
+} from './stages.ts';
 
 export const simMutants: readonly SimMutant[] = [
   {
@@ -45,6 +51,7 @@ export const simMutants: readonly SimMutant[] = [
     file: 'storage/wal/segment-chain',
     find: `await file.writeDurable(bytes, position);`,
     replace: `await file.write(bytes, position);`,
+    foundAs: 'repair',
     seedsMax: 40,
   },
   {
@@ -216,6 +223,7 @@ export const simMutants: readonly SimMutant[] = [
     file: 'service/kv/pending-writes',
     find: `if (outcome.kind === 'result' || write.state === attempt)`,
     replace: `if (this.#writes.has(write.requestId))`,
+    stage: lateRefusals,
     seedsMax: 1000,
   },
   {
@@ -411,6 +419,7 @@ export const simMutants: readonly SimMutant[] = [
     file: 'client/core/streams/watch',
     find: `const isOld = isBefore(versionstamp, this.#versionstamp);`,
     replace: `const isOld = false;`,
+    stage: onlyStaleNode,
     seedsMax: 50,
   },
   {

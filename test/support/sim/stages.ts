@@ -1,6 +1,9 @@
 /** Stages for mutants and scenarios that few seeds reach by chance. */
+import type { Cluster } from '../../../verify/sim/cluster.ts';
+import { bothWays } from '../../../verify/sim/faults/network-faults.ts';
 import { soon, uncached, type Plan } from '../../../verify/sim/plan.ts';
 import type { GrayStage, Stage } from '../../../verify/sim/stage.ts';
+import type { Host } from '../../../verify/sim/world/host.ts';
 
 type Changes = Partial<Omit<Plan, 'node' | 'regions'>> & {
   readonly node?: Partial<Plan['node']>;
@@ -81,6 +84,59 @@ export const pausedLeaders: Stage = {
       cluster.scheduler.after(second * 1000, () =>
         cluster.leader?.pause(1.3 * cluster.timeouts.plannedMs),
       );
+  },
+};
+
+/** Partitions `host` from the other hosts until `action` ends. */
+async function whileIsolated(
+  { hosts, network }: Cluster,
+  host: Host,
+  action: (others: readonly Host[]) => Promise<void>,
+): Promise<void> {
+  const others = hosts.filter((other) => other !== host);
+  const links = others.flatMap(({ number }) => bothWays(number, host.number));
+  for (const [from, to] of links) network.block(from, to);
+  await action(others);
+  for (const [from, to] of links) network.unblock(from, to);
+}
+
+/** A partitioned node falls behind, and is then the only node that clients can reach. */
+export const onlyStaleNode: Stage = {
+  ...underFaults([], { node: { replaceDeadAfterMs: undefined } }),
+  script: async (cluster) => {
+    const { scheduler, hosts } = cluster;
+    await scheduler.sleep(2000);
+    await whileIsolated(cluster, hosts[0], async (others) => {
+      await scheduler.sleep(4000);
+      for (const host of others) cluster.crash(host, 'process crash', 0);
+      await scheduler.sleep(6000);
+    });
+  },
+};
+
+/** A deposed leader refuses forwarded writes while their next attempts wait for the disks of the other nodes. */
+export const lateRefusals: Stage = {
+  ...underFaults([], {
+    clientCount: 6,
+    sessionOfClient: [],
+    node: { replaceDeadAfterMs: undefined },
+  }),
+  script: async (cluster) => {
+    const { scheduler, hosts } = cluster;
+    while (scheduler.now < 10_000) {
+      await scheduler.sleep(1500);
+      const { leader = hosts[0] } = cluster;
+      const hasNewCommit = (): boolean => {
+        const status = cluster.leader && cluster.processOn(cluster.leader.number).status();
+        return cluster.leader !== leader && status?.commitIndex >= status?.lastIndex;
+      };
+      await whileIsolated(cluster, leader, async () => {
+        for (let ms = 0; ms < 2000 && !hasNewCommit(); ms += 0.2) await scheduler.sleep(0.2);
+      });
+      for (const host of hosts) if (host !== leader) host.hangDisk();
+      await scheduler.sleep(200);
+      for (const host of hosts) if (host !== leader) host.resumeDisk();
+    }
   },
 };
 
