@@ -57,6 +57,10 @@ await runScenario('bench', {
     'transactions against checks by hand, under contention, and on a busy index',
     () => import('./bench/scenarios/transactions.ts'),
   ],
+  'live-lists': [
+    'cost to writers of a thousand live lists',
+    () => import('./bench/scenarios/live-lists.ts'),
+  ],
   backup: [
     'time and memory of backups, and their cost to writers',
     () => import('./bench/scenarios/backup.ts'),

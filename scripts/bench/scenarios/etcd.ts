@@ -61,7 +61,7 @@ type Options = {
   scrape?: true;
 };
 
-/** Reports after each data set, so that a failure or an interruption loses little. Returns the ratios. */
+/** Reports after each data set, so that a failure or an interruption loses little. */
 export async function compareWithEtcd(options: Options): Promise<void> {
   const { output, plot } = options;
   const runs: Run[] = [];
