@@ -33,6 +33,7 @@ import { deleteSchedule, listSchedules, setSchedule } from './schedules.ts';
 import type { KvSchedule, KvScheduleOptions } from './schedules.ts';
 import type { Attempt, Delivery } from './transaction/attempt.ts';
 import { TransactionRun } from './transaction/run.ts';
+import { sendsBounds } from './internal/bounds-marker.ts';
 import { KvTransaction } from './transaction/transaction.ts';
 import type {
   KvBlobSource,
@@ -78,6 +79,7 @@ import type { AtomicWrite } from './core/codec/kv-codec.ts';
 export class Kv {
   static {
     inheritFromDeno(this, 'Kv');
+    Object.defineProperty(this.prototype, sendsBounds, { value: true });
   }
 
   readonly #calls: Calls;

@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { RateLimiter } from '../../client/adapters/rate-limit.ts';
 import { notApplied } from '../../client/core/errors.ts';
+import { sendsBounds } from '../../client/internal/bounds-marker.ts';
 import { AtomicOperation, KvU64, openKv, OutcomeUnknownError } from '../../client/index.ts';
 
 const key = ['count'];
@@ -86,7 +87,6 @@ const refusal = notApplied('UPGRADE_REQUIRED', 'too old');
 test.each([
   ['has bounds', undefined],
   ['refuses bounds', refusal],
-  ['refuses bounds after a lost response', new OutcomeUnknownError('lost', { cause: refusal })],
 ])('a sliding limit holds in a cluster that %s', async (_, error) => {
   await using own = await openKv(':memory:');
   const limiter = new RateLimiter({ kv: own, algorithm: 'sliding', limit: 4, windowMs: 600_000 });
@@ -103,4 +103,21 @@ test.each([
     usesBounds: increment.mock.calls.some((call) => call[2]?.max !== undefined),
     overflows: commit.mock.settledResults.some(({ type }) => type === 'rejected'),
   }).toEqual({ usesBounds: !error, overflows: !!error });
+});
+
+test('the limiter does not count again after an unknown outcome', async () => {
+  const limiter = new RateLimiter({ kv, algorithm: 'sliding', limit: 4, windowMs: 600_000 });
+  await limiter.limit('ada');
+  const lost = new OutcomeUnknownError('lost', { cause: refusal });
+  vi.spyOn(AtomicOperation.prototype, 'commit').mockRejectedValueOnce(lost);
+  await expect(limiter.limit('ada')).rejects.toBe(lost);
+});
+
+test('the limiter gives no bounds to an older client, which would drop them', async () => {
+  await using older = Object.defineProperty(await openKv(':memory:'), sendsBounds, {});
+  const limiter = new RateLimiter({ kv: older, algorithm: 'sliding', limit: 4, windowMs: 600_000 });
+  const increment = vi.spyOn(AtomicOperation.prototype, 'increment');
+  const results = await Promise.all(Array.from({ length: 8 }, () => limiter.limit('ada')));
+  expect(results.filter(({ allowed }) => allowed)).toHaveLength(4);
+  expect(increment.mock.calls.filter((call) => call[2]?.min !== undefined)).toEqual([]);
 });

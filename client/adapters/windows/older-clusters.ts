@@ -2,6 +2,7 @@
 import { saysBigintOverflow } from '../../../base/pinned-messages.ts';
 import { isError, toObject } from '../../../base/realms.ts';
 import type { AtomicOperation } from '../../atomic-operation.ts';
+import { sendsBounds } from '../../internal/bounds-marker.ts';
 import type { Kv } from '../../kv.ts';
 import type { KvCallOptions, KvCommitError, KvCommitResult, KvKey } from '../../types.ts';
 
@@ -12,8 +13,9 @@ const counterMax = 2n ** 127n - 1n;
 const skipsMax = 1000;
 const skipsLeft = new WeakMap<Kv, number>();
 
-/** Returns undefined if the cluster does not support bounds yet. */
+/** Returns undefined if the client or the cluster does not support bounds yet. */
 export async function withBounds<T>(kv: Kv, commit: () => Promise<T>): Promise<T | undefined> {
+  if (Reflect.get(kv, sendsBounds) !== true) return undefined;
   const skips = skipsLeft.get(kv) ?? 0;
   if (skips > 0) {
     skipsLeft.set(kv, skips - 1);
@@ -22,16 +24,11 @@ export async function withBounds<T>(kv: Kv, commit: () => Promise<T>): Promise<T
   try {
     return await commit();
   } catch (error) {
-    // After a lost response, the refusal is the cause of an unknown outcome. The cluster refused the lost attempt too.
-    if (!needsUpgrade(error) && !(isError(error) && needsUpgrade(error.cause))) throw error;
+    const { code }: { code?: unknown } = toObject(error);
+    if (code !== 'UPGRADE_REQUIRED') throw error;
     skipsLeft.set(kv, skipsMax);
     return undefined;
   }
-}
-
-function needsUpgrade(error: unknown): boolean {
-  const { code }: { code?: unknown } = toObject(error);
-  return code === 'UPGRADE_REQUIRED';
 }
 
 /** An overflow fails the commit. So this shifts `max` to the top of the range, then `min` to the bottom, then shifts back. */

@@ -33,8 +33,10 @@ export async function verifyBounds(
   const limiters = [kv, web].map((each) => new RateLimiter({ kv: each, ...limit }));
   const path = join(release.program, '../../web/rate-limit.js');
   // The limiter came with 0.4.0, as did live lists.
-  if ('watchList' in old)
-    limiters.push(new (await import(path)).RateLimiter({ kv: old, ...limit }));
+  if ('watchList' in old) {
+    for (const Limiter of [(await import(path)).RateLimiter, RateLimiter])
+      limiters.push(new Limiter({ kv: old, ...limit }));
+  }
   await limiters[0].reset('ada');
   for (const [at, limiter] of limiters.entries())
     expect(await limiter.limit('ada')).toMatchObject({ remaining: limit.limit - at - 1 });
