@@ -20,16 +20,12 @@ export function decodeMutation(wire: kvWire.Mutation): Mutation {
   requireValid(!!wire.value, () => `Invalid mutation kind or arguments: ${known} needs a value.`);
   requireWrittenKey(key, limits.keyBytesMax);
   const value = decodeValue(wire.value);
-  const { sumMin: min, sumMax: max } = wire;
-  requireValid(
-    known !== 'increment' || min.length + max.length === 0,
-    'An increment with bounds needs MUTATION_KIND_BOUNDED_INCREMENT.',
-  );
   if (known === 'set' || known === 'setVersionstampedKey' || known === 'increment') {
     const expiry = decodeExpiry(wire);
     return expiry === undefined ? { kind: known, key, value } : { kind: known, key, value, expiry };
   }
   if (known === 'min' || known === 'max') return { kind: known, key, value };
+  const { sumMin: min, sumMax: max } = wire;
   requireValueSize(min);
   requireValueSize(max);
   if (known === 'sum') return { kind: known, key, value, min, max, clamp: wire.sumClamp };

@@ -119,7 +119,7 @@ test('sums and counters return JSON, once for an idempotency key', async () => {
   expect((await kv.get(['sum'])).value).toEqual(new KvU64(2n));
 });
 
-test('bounds are never ignored', async () => {
+test('bounds apply to a bounded increment, and a plain increment works as released', async () => {
   const bounded = {
     kind: 'MUTATION_KIND_BOUNDED_INCREMENT',
     key: 'seats',
@@ -128,7 +128,7 @@ test('bounds are never ignored', async () => {
   };
   const send = (change) => call('Atomic', { mutations: [{ ...bounded, ...change }] });
   expect(await send({})).toMatchObject({ conflict: { outOfBounds: [0] } });
-  await expect(send({ kind: 'MUTATION_KIND_INCREMENT' })).rejects.toThrow(bounded.kind);
+  expect(await send({ kind: 'MUTATION_KIND_INCREMENT' })).toHaveProperty('committed');
   await expect(send({ sumClamp: true })).rejects.toThrow('cannot clamp');
 });
 
