@@ -3,6 +3,7 @@ import { pause } from '../../base/clock.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { factsOf } from '../../base/errors.ts';
 import { KvorumCallError } from './errors.ts';
 import type { CallTiming, ClientChannel } from './transport.ts';
 
@@ -100,5 +101,6 @@ function unreachable({ endpoint, connectError }: ClientChannel): KvorumCallError
     outcome: 'not-applied',
     grpcCode: grpcCodes.UNAVAILABLE,
     endpoint,
+    ...factsOf(connectError ?? {}),
   });
 }

@@ -1,4 +1,5 @@
 /** What the core needs from a transport: a channel to each endpoint. */
+import type { ErrorFacts } from '../../base/errors.ts';
 import type { LinkPace } from './link-pace.ts';
 
 export type CallTiming = {
@@ -28,7 +29,9 @@ export interface ClientChannel {
   /** The node shares this thread, so its silence means only that the thread was blocked. */
   readonly isInProcess?: boolean;
   /** Why the last `connect` failed, if the cause needs the user's attention. */
-  readonly connectError?: { readonly code: string; readonly message: string } | undefined;
+  readonly connectError?:
+    | (ErrorFacts & { readonly code: string; readonly message: string })
+    | undefined;
   /** Returns false if the connection fails or is not established by `deadline` (wall clock). */
   connect(deadline: number): Promise<boolean>;
   /** Ends a connection attempt that no caller waits for. */

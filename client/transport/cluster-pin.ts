@@ -9,6 +9,7 @@ import { isClusterId } from '../../base/brand.ts';
 import { ConnectError, Connection } from '../../net/index.ts';
 import type { CallEnd, ConnectionOptions, Field } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { factsOf } from '../../base/errors.ts';
 import { isNonGrpcServer, toCallError } from '../core/call-failures.ts';
 import { Generations, type GenerationReport } from './generations.ts';
 import { mayDial } from './permission.ts';
@@ -188,13 +189,12 @@ async function callOnce(
       return undefined;
     }
   }
-  const isRefusal =
-    end.kind === 'responded'
-      ? refusalCodes.has(end.code)
-      : isNonGrpcServer(toCallError(end, endpoint));
+  const error = toCallError(end, endpoint);
+  const isRefusal = end.kind === 'responded' ? refusalCodes.has(end.code) : isNonGrpcServer(error);
   if (isRefusal && end.kind !== 'responded') onWebServer?.();
   if (isRefusal) return undefined;
-  throw new UnservedEndpointError(`no connection to ${endpoint}: ${end.message}`);
+  const unserved = new UnservedEndpointError(`no connection to ${endpoint}: ${end.message}`);
+  throw Object.assign(unserved, factsOf(error));
 }
 
 /** Only these codes indicate an old node. Otherwise a busy node of another cluster would receive the token. */

@@ -15,6 +15,7 @@ import {
 import type { Timer } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { FairShare, Party } from '../../base/fair-share.ts';
+import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { CallFailure, RequestSink, ServerCall } from '../../net/index.ts';
 import type { Group } from '../../protos/gen/groups.ts';
@@ -164,7 +165,7 @@ export class RoutedCall implements Outcomes, RequestSink {
   }
 
   onUnavailable(reason: string, mayHaveRun: boolean, cause?: KvorumError): void {
-    const message = `group ${this.#asked.at(-1)?.name} is unavailable: ${reason}`;
+    const message = describeUnavailableGroup(String(this.#asked.at(-1)?.name), reason);
     const error = (): KvorumError => cause ?? new NoLeaderError(message);
     const { clock, routing } = this.#deps;
     const write = this.#write;
