@@ -70,7 +70,8 @@ function* listMembers(checker: Checker, paths: ReadonlyMap<Declared, string>): I
       return;
     }
     for (const property of checker.getPropertiesOfType(type)) {
-      if (!isOurs(property) || /#|^prototype$/.test(property.name)) continue;
+      if (!isOurs(property) || /#|^prototype$/.test(property.name) || hasInternalTag(property))
+        continue;
       const name = property.name.replace(/^__@(\w+)@\d+$/, '[$1]');
       const member = checker.getTypeOfSymbol(property);
       // The adapters take a `Pick<Kv, …>`, which would repeat the lines of `Kv`.
@@ -91,7 +92,11 @@ function* listMembers(checker: Checker, paths: ReadonlyMap<Declared, string>): I
   function isInternal(constructor: Type): boolean {
     return [...(constructor.getSymbol()?.getMembers().values() ?? [])]
       .filter(({ flags }) => flags & SymbolFlags.Constructor)
-      .some((member) => member.getJsDocTags(checker).some(({ name }) => name === 'internal'));
+      .some(hasInternalTag);
+  }
+
+  function hasInternalTag(member: Declared): boolean {
+    return member.getJsDocTags(checker).some(({ name }) => name === 'internal');
   }
 
   for (const [symbol, path] of paths) {

@@ -69,7 +69,10 @@ export const listers: Readonly<Record<string, () => Iterable<string> | AsyncIter
       const name = nameOf(command);
       yield name;
       for (const alias of command.aliases()) yield `${name} alias ${alias}`;
-      for (const at of command.registeredArguments.keys()) yield `${name} argument ${at + 1}`;
+      for (const [at, { required }] of command.registeredArguments.entries()) {
+        yield `${name} argument ${at + 1}`;
+        if (!required) yield `${name} argument ${at + 1} is optional`;
+      }
       for (const { short, long, required, optional, argChoices = [] } of command.options) {
         if (short !== undefined) yield `${name} ${long} alias ${short}`;
         if (!required) yield `${name} ${long}`;
@@ -132,7 +135,12 @@ export const listers: Readonly<Record<string, () => Iterable<string> | AsyncIter
       'tools/doctor',
       'tools/transfer',
     ])
-      yield* matchesIn(folder, /(?<=(?:\bcode: |\bcode = |TransferError\(\s*)')[A-Z_]+(?=')/g);
+      yield* matchesIn(
+        folder,
+        /(?<=(?:\bcode(?::| =) (?:\w+ \? (?:'\w+' : )?)?|TransferError\(\s*)')[A-Z_]+(?=')/g,
+      );
+    const [reasons = ''] = /type ErrorReason =[^;]*/.exec(read('base/errors.ts')) ?? [];
+    for (const [, reason] of reasons.matchAll(/'(\w+)'/g)) yield `reason ${reason}`;
   },
 
   *metric() {
