@@ -1,5 +1,4 @@
 /** Applies logs of awkward values to the real state machine in other processes (Y-2). */
-import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -15,6 +14,7 @@ import {
   wellFormed,
 } from '../storage/kv/indexes/awkward-values.ts';
 import { immediateClock } from '../support/immediate-clock.ts';
+import { findOtherNode } from '../support/runtimes.ts';
 import type { Step } from '../support/storage/apply-log-main.ts';
 import { term } from '../support/storage/driven-machine.ts';
 import { atomic, entryOf, openMachine, setOf } from '../support/storage/kv-fixture.ts';
@@ -24,13 +24,7 @@ const program = join(import.meta.dirname, '../../dist/test/support/storage/apply
 const fields = [...new Set([...paths, ...golden.map(([, , field]) => field)])];
 const goldenValues = golden.map(([, value]) => value);
 
-const majorOf = (node: string): number =>
-  Number.parseInt(String(execFileSync(node, ['--version'])).slice(1));
-const otherNode =
-  String(execFileSync('which', ['-a', 'node']))
-    .trim()
-    .split('\n')
-    .find((node) => majorOf(node) !== majorOf(process.execPath)) ?? 'false';
+const otherNode = findOtherNode() ?? 'false';
 
 const write = (prefix: string, id: number, value: Value): Command =>
   atomic({ mutations: [setOf([prefix, id], value)] });

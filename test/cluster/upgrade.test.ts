@@ -20,6 +20,7 @@ import {
 } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
+import { findOtherNode } from '../support/runtimes.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { verifyBounds } from '../support/cluster/released-limiter.ts';
 import { adminToken, ReleasedData } from '../support/cluster/released-data.ts';
@@ -207,7 +208,8 @@ test.concurrent.for(releases)(
       version === releases.at(-1)?.version
         ? join(await unpackArchive(cluster.directory), 'bin/kvorum')
         : checkout;
-    for (const node of nodes) node.start([], { program: released });
+    const runtime = current === checkout ? undefined : findOtherNode();
+    for (const node of nodes) node.start([], { program: released, runtime });
     await cluster.waitForLeader(stepMs);
     for (const node of nodes) await cluster.waitForCatchUp(node);
     const data = new ReleasedData(release, endpoints);

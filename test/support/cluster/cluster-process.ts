@@ -36,6 +36,8 @@ export type Exit = { readonly code: number | null; readonly signal: string | nul
 type ProcessOptions = {
   /** Another compiled program: an absolute path, or one relative to dist/. */
   readonly program?: string;
+  /** Another Node.js. */
+  readonly runtime?: string | undefined;
   readonly cwd?: string;
   /** Options of Node.js itself. */
   readonly nodeArgs?: readonly string[];
@@ -60,7 +62,7 @@ export class TestProcess {
     // The archive's launcher has its own Node.js.
     const command = path.endsWith('/bin/kvorum')
       ? [path, ...args]
-      : nodeCommand(args, { program: path, nodeArgs: options.nodeArgs });
+      : nodeCommand(args, { ...options, program: path });
     // Ignores SIGXFSZ, so that the write fails instead of killing the process.
     const limit = `trap '' XFSZ && ulimit -f ${options.fileKibMax} && exec "$@"`;
     const limited =
@@ -146,7 +148,7 @@ export class TestNode {
   /** Spawns the process without waiting for it to serve. `nodeArgs` are options of Node.js itself. */
   start(
     nodeArgs: readonly string[] = [],
-    limits: Pick<ProcessOptions, 'fileKibMax' | 'disk' | 'program'> = {},
+    limits: Pick<ProcessOptions, 'fileKibMax' | 'disk' | 'program' | 'runtime'> = {},
   ): TestProcess {
     this.#process = new TestProcess(this.#args, { ...limits, nodeArgs });
     return this.#process;
