@@ -6,7 +6,8 @@
  *   kv/      writes (batching, forwarding, safe retries) and reads (leases, ReadIndex, bounded staleness)
  *   watch/   watches and change streams
  *   queue/   consumers on each node, and the dispatcher on the leader
- *   admin/   access control, membership changes, the cluster version, and the audit log
+ *   access/  tokens and what they allow
+ *   admin/   membership changes, the cluster version, and the audit log
  *   backup/  continuous backup
  */
 export { CatalogAccess, defaultAccess, openGuard } from './access/access.ts';
