@@ -113,9 +113,10 @@ async function runAll(mutants: readonly SimMutant[]): Promise<number> {
 /** The worker: prints the last three cells of the mutant's row, and returns 0 only if the mutant was caught. */
 async function search(mutant: SimMutant): Promise<number> {
   const length = Number(values.seeds ?? mutant.seedsMax);
+  const knownSeed = readKnownSeeds(values.known)[mutant.rule];
   const seeds =
     values.first === undefined
-      ? seedsOf({ ...mutant, seedsMax: length }, readKnownSeeds(values.known)[mutant.rule])
+      ? seedsOf({ ...mutant, seedsMax: length }, knownSeed)
       : Array.from({ length }, (_, at) => Number(values.first) + at);
   try {
     const simulate = await loadSimMutant(mutant, { root, folder: values.folder });
@@ -123,8 +124,10 @@ async function search(mutant: SimMutant): Promise<number> {
     if (found !== undefined) {
       const { choice, finding } = found;
       const intact: Simulate = (run) => simulateIntact(runOf(mutant, run));
-      // No sweep has shown that the intact code passes a stage.
-      if (mutant.stage && (await findSeed({ regions: mutant.regions }, [choice.seed], intact)))
+      // No sweep has shown that the intact code passes a stage, or a seed that is about to be stored.
+      const isUnproven =
+        mutant.stage !== undefined || (values.refresh && choice.seed !== knownSeed);
+      if (isUnproven && (await findSeed({ regions: mutant.regions }, [choice.seed], intact)))
         throw new Error(`seed ${choice.seed} fails without the mutant too`);
       print(`caught | ${choice.seed} | ${finding.rule}: ${finding.message.split('\n')[0]}`);
       process.send?.(choice.seed);

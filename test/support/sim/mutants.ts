@@ -216,7 +216,7 @@ export const simMutants: readonly SimMutant[] = [
     file: 'rpc/peer/forward-service',
     find: `encodeForwardAcceptance(logEnd)`,
     replace: `encodeForwardAcceptance(undefined)`,
-    seedsMax: 40,
+    seedsMax: 200,
   },
   {
     rule: 'outcomes: a late rejection counts for the current attempt',
