@@ -84,7 +84,6 @@ function withLogSkips(node: NodeProcessOptions, seed: number): NodeProcessOption
 }
 
 const spareHostsMax = 6;
-/** Tests and mutants name seeds up to this. Their schedules depend on the size of each checkpoint, so D-7 is off there. */
 
 export function drawPlan(seed: number): Plan {
   const random = streamOf(seed, 'plan');
