@@ -76,7 +76,10 @@ const ignoresFields =
   'wrong: it drops the field and continues, but §8.2.1 calls the request malformed';
 const ignoresClosed = 'allowed: frames on a closed stream may be ignored (§5.1)';
 
-/** Where node:http2 (20.20) differs beyond `allowed`. */
+/** The lists below were made with nghttp2 1.61 of Node.js 20, and 1.68 of Node.js 26. */
+const hasOlderLibrary = Number(process.versions['nghttp2']?.split('.')[1]) < 67;
+
+/** Where node:http2 differs beyond `allowed`. */
 const nodeDifferences: Readonly<
   Record<string, readonly [does: Ending | 'stays open', why: string]>
 > = {
@@ -90,10 +93,6 @@ const nodeDifferences: Readonly<
     'stays open',
     'wrong: it checks only the last of repeated settings, but §6.5.3 processes them in order',
   ],
-  'SETTINGS that make the window of a stream overflow': [
-    { stream: errorCode.flowControl },
-    'wrong: §6.9.2 makes it a connection error',
-  ],
   'an empty name': ['stays open', ignoresFields],
   'a name with a space': ['stays open', ignoresFields],
   'a name with a control character': ['stays open', ignoresFields],
@@ -105,18 +104,31 @@ const nodeDifferences: Readonly<
   'a value with a carriage return': ['stays open', ignoresFields],
   'a value that begins with a space': ['stays open', ignoresFields],
   'a value that ends with a tab': ['stays open', ignoresFields],
-  'a :authority with a user': [
-    'stays open',
-    'wrong: §8.3.1 forbids it, and an invalid pseudo-header field is malformed (§8.3)',
-  ],
+  ...(hasOlderLibrary && {
+    'SETTINGS that make the window of a stream overflow': [
+      { stream: errorCode.flowControl },
+      'wrong: §6.9.2 makes it a connection error',
+    ],
+    'a :authority with a user': [
+      'stays open',
+      'wrong: §8.3.1 forbids it, and an invalid pseudo-header field is malformed (§8.3)',
+    ],
+  }),
+  ...(!hasOlderLibrary && {
+    'a request on a closed stream': [{ connection: 5 }, 'allowed: STREAM_CLOSED (§5.1)'],
+    'PRIORITY on stream 0': ['stays open', 'wrong: §6.3 makes it a connection error'],
+  }),
 };
 
-/** Valid input that node:http2 (20.20) rejects. */
+/** Valid input that node:http2 rejects. */
 const refusedByNode: Readonly<Record<string, string>> = {
   'a stream that depends on itself': 'outdated: RFC 7540 made it an error, RFC 9113 does not',
   'an unsolicited PING ack':
     'allowed: its meaning is unspecified, and a connection may be ended at any time (§5.4.1)',
   'no :authority': 'wrong: a client that has none must leave it out (§8.3.1)',
+  ...(!hasOlderLibrary && {
+    'an entry of a refused request': 'allowed: a stream error may end the connection (§5.4.1)',
+  }),
 };
 
 /** `/t/Hold` never responds, `/t/Slow` does not read, and all other paths echo. */

@@ -1,4 +1,5 @@
 /** One port for both HTTP versions: serving, limits, probes and shutdown. */
+import { channel } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
@@ -310,12 +311,18 @@ describe('a stopping server', () => {
     let crossing: Promise<Response> | undefined = undefined;
     const post = async (path: string): Promise<Response> =>
       await fetch(`http://127.0.0.1:${port.port}${path}`, { method: 'POST', body: 'hello' });
-    // In one event-loop turn, so that the client sends before it sees the shutdown.
+    // The grace period ends at the moment when fetch sends, so that fetch cannot see the shutdown first.
+    const sending = channel('undici:client:sendHeaders');
     class CrossingClock extends ManualClock {
       override after(delayMs: number, callback: () => void): Timer {
-        return super.after(delayMs, () => {
+        if (delayMs !== graceMs) return super.after(delayMs, callback);
+        const onSend = (): void => {
+          sending.unsubscribe(onSend);
           callback();
-          if (delayMs === graceMs) crossing = post('/hold');
+        };
+        return super.after(delayMs, () => {
+          sending.subscribe(onSend);
+          crossing = post('/hold');
         });
       }
     }
