@@ -27,11 +27,10 @@ describe('a value written by Deno', () => {
     expect(() => stored('ff105cffffffff0f6f2204747970652204426c6f627b01')).toThrow('only Deno has');
   });
 
-  test('with a Float16Array is read if the runtime has that type, and otherwise rejected', () => {
-    const hex = 'ff104202003e5668000200';
-    const type = globalThis['Float16Array'];
-    if (type === undefined) expect(() => stored(hex)).toThrow('only Deno has');
-    else expect(stored(hex)).toEqual(type.of(1.5));
+  test('with a Float16Array is read if the runtime has that type, and otherwise rejected', async () => {
+    const outcome = await Promise.resolve('ff104202003e5668000200').then(stored).catch(String);
+    const rejection = expect.stringContaining('only Deno has');
+    expect(outcome).toEqual(globalThis['Float16Array']?.of(1.5) ?? rejection);
   });
 
   test('with a DOMException is read', () => {

@@ -1,5 +1,5 @@
 /** One port for both HTTP versions: serving, limits, probes and shutdown. */
-import { channel } from 'node:diagnostics_channel';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
@@ -312,16 +312,16 @@ describe('a stopping server', () => {
     const post = async (path: string): Promise<Response> =>
       await fetch(`http://127.0.0.1:${port.port}${path}`, { method: 'POST', body: 'hello' });
     // The grace period ends at the moment when fetch sends, so that fetch cannot see the shutdown first.
-    const sending = channel('undici:client:sendHeaders');
+    const sending = 'undici:client:sendHeaders';
     class CrossingClock extends ManualClock {
       override after(delayMs: number, callback: () => void): Timer {
         if (delayMs !== graceMs) return super.after(delayMs, callback);
         const onSend = (): void => {
-          sending.unsubscribe(onSend);
+          unsubscribe(sending, onSend);
           callback();
         };
         return super.after(delayMs, () => {
-          sending.subscribe(onSend);
+          subscribe(sending, onSend);
           crossing = post('/hold');
         });
       }
