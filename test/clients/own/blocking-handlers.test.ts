@@ -95,8 +95,10 @@ test('a program that may start no thread is warned, and gets its messages', asyn
   const flag = process.allowedNodeEnvironmentFlags.has('--permission')
     ? '--permission'
     : '--experimental-permission';
+  // Newer versions of Node.js restrict the network too.
+  const network = process.allowedNodeEnvironmentFlags.has('--allow-net') ? ['--allow-net'] : [];
   const { output } = await launch(
-    [process.execPath, flag, '--allow-fs-read=*'],
+    [process.execPath, flag, '--allow-fs-read=*', ...network],
     listener().replace('{ leaseMs', "{ topic: 'plain', leaseMs"),
   );
   await using kv = await openKv({ endpoints, token });
