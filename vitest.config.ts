@@ -4,15 +4,25 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
 
-/** Starts the files that have a `// Runs early:` comment first. */
+/** Puts the files that have a `// Runs early:` comment first. */
+function earlyFirst(files: TestSpecification[]): TestSpecification[] {
+  const early = files.filter(({ moduleId }) =>
+    readFileSync(moduleId, 'utf8').includes('// Runs early:'),
+  );
+  return [...new Set([...early, ...files])];
+}
+
 class EarlyFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     // oxlint-disable-next-line unicorn/no-array-sort -- Vitest's method, not Array's
-    const all = await super.sort(files);
-    const early = all.filter(({ moduleId }) =>
-      readFileSync(moduleId, 'utf8').includes('// Runs early:'),
-    );
-    return [...new Set([...early, ...all])];
+    return earlyFirst(await super.sort(files));
+  }
+
+  /** Deals the files out in turn. Vitest's hash may give one shard most of the long files. */
+  override shard(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { index = 1, count = 1 } = this.ctx.config.shard ?? {};
+    const ordered = earlyFirst(files.toSorted((a, b) => (a.moduleId < b.moduleId ? -1 : 1)));
+    return Promise.resolve(ordered.filter((_, at) => at % count === index - 1));
   }
 }
 
