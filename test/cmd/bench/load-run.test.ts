@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { kvorumDialect } from '../../../cmd/bench/kvorum-dialect.ts';
 import { runLoad } from '../../../cmd/bench/load-run.ts';
 import type { LoadOptions } from '../../../cmd/bench/load-run.ts';
@@ -7,6 +7,7 @@ import { startFill, startWorkload } from '../../../cmd/bench/workload.ts';
 import type { NextOperation } from '../../../cmd/bench/workload.ts';
 import { SystemClock } from '../../../base/system.ts';
 import { LoadClient } from '../../../net/grpc/load-client.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { SingleNode } from '../single-node.ts';
 
@@ -50,7 +51,17 @@ test('an endless load stops after its duration, and its percentiles are ordered'
   const onMeasure = (): void => {
     began++;
   };
-  const result = await run(startWorkload('put', shape, deps), { warmupMs: 20, onMeasure });
+  const next = vi.fn<NextOperation>(startWorkload('put', shape, deps));
+  const manual = new ManualClock();
+  const options = { concurrency: 4, warmupMs: 20, durationMs: 200, onMeasure };
+  const running = runLoad(next, options, { client, clock: manual });
+  // Time passes only as calls complete, however slow the machine is.
+  for (const stepMs of [20, 50, 150]) {
+    next.mockClear();
+    await expect.poll(() => next.mock.calls.length).toBeGreaterThan(8);
+    await manual.advance(stepMs);
+  }
+  const result = await running;
   const { meanUs, p50Us, p99Us, p999Us, maxUs } = result.latency;
   expect(began).toBe(1);
   expect(result.operations).toBeGreaterThan(4);
@@ -78,14 +89,19 @@ test('an interrupt ends the run early and keeps the measurements', async () => {
   expect(result.elapsedMs).toBeLessThan(10_000);
 });
 
+async function runEight(operation): Promise<LoadResult> {
+  let left = 8;
+  return await run(() => (left-- > 0 ? operation : undefined), { durationMs: 60_000 });
+}
+
 test('failed calls and unexpected responses are counted as errors by code', async () => {
   const put = deps.dialect.put(1, Buffer.alloc(16));
-  const unknownPath = await run(() => ({ ...put, path: '/kvorum.kv.v1.KV/Nothing' }));
+  const unknownPath = await runEight({ ...put, path: '/kvorum.kv.v1.KV/Nothing' });
   expect(Object.keys(unknownPath.errors)).toEqual(['UNIMPLEMENTED']);
   expect(unknownPath.operations).toBe(0);
-  const unexpected = await run(() => ({ ...put, accepts: () => false }));
+  const unexpected = await runEight({ ...put, accepts: () => false });
   expect(Object.keys(unexpected.errors)).toEqual(['UNEXPECTED_ANSWER']);
-  const short = await run(() => ({ ...put, responseBytesMin: 1_000 }));
+  const short = await runEight({ ...put, responseBytesMin: 1_000 });
   expect(Object.keys(short.errors)).toEqual(['UNEXPECTED_ANSWER']);
   expect(short.latency).toEqual({ meanUs: 0, p50Us: 0, p99Us: 0, p999Us: 0, maxUs: 0 });
 });
