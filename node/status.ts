@@ -66,12 +66,12 @@ function describeDirectory({ context }: Groups): Pick<NodeStatus, 'group' | 'dir
   // The groups that a restored one lists may belong to the original.
   const others = isIsolated ? [] : context.groups.filter(({ number }) => number !== own.number);
   // A lone group stays visible while the doctor has a database to report.
-  const isInPlace = ({ database, region }: (typeof context.residences)[number]): boolean =>
+  const isInPlace = ({ database, region }: (typeof context.locations)[number]): boolean =>
     directory.serves(database) &&
     own.members.every((member) => region === '' || member.region === region);
   const isAlone =
     others.length === 0 && !awaitsEnlistment && !(isIsolated && directory.groups.size > 1);
-  if (isAlone && context.residences.every(isInPlace)) return {};
+  if (isAlone && context.locations.every(isInPlace)) return {};
   const stateOf = ({ isRemoved, isDraining, isJoining }: typeof own): string => {
     if (isRemoved) return 'removed';
     if (isolation !== undefined) return isolation;

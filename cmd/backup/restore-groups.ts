@@ -38,7 +38,7 @@ export async function checkRegion(
     replacedId === undefined
       ? undefined
       : (await client.catalog.databases()).find(({ id }) => id === replacedId);
-  const own = header.region ?? machine.catalog.directory.residenceOf(database).region;
+  const own = header.region ?? machine.catalog.directory.locationOf(database).region;
   for (const region of new Set([own, replaced?.region ?? ''])) {
     if (region === '') continue;
     const [first] = await listGroups(context);

@@ -155,7 +155,7 @@ async function findMoment(folders: readonly Folder[], search: OwnerSearch): Prom
   const seen: Seen[] = [];
   const failures: BackupError[] = [];
   for (;;) {
-    const hint = withNewestDirectory(seen)?.residence?.group ?? 0;
+    const hint = withNewestDirectory(seen)?.location?.group ?? 0;
     const rest = [...left];
     const folder =
       rest.find(({ clusterId }) => clusterId === live.owner) ??
@@ -201,23 +201,23 @@ function sight(
 ): Seen {
   const { directory } = machine.catalog;
   const database = numberOfDatabase(machine, choice.database);
-  const residence = database === undefined ? undefined : directory.residenceOf(database);
+  const location = database === undefined ? undefined : directory.locationOf(database);
   return {
     folder,
     group: folder.number,
     isCovered: covers(folder, choice.goal),
     time: header.database === undefined ? time : Math.max(time, header.savedAt),
     version: header.database === undefined ? directory.version : undefined,
-    residence,
-    held: database === undefined ? neverHeld : directory.holdingOf(database),
-    ownerName: directory.groups.get(residence?.group ?? 0)?.name ?? 'g1',
+    location,
+    held: database === undefined ? neverHeld : directory.ownershipOf(database),
+    ownerName: directory.groups.get(location?.group ?? 0)?.name ?? 'g1',
   };
 }
 
 function explainMissing(seen: readonly Seen[], name: string): string {
   const newest = withNewestDirectory(seen);
   if (newest === undefined) return 'the backup does not cover that point; see kvorum backup list';
-  if (newest.residence === undefined) return `at that point the backup has no database "${name}"`;
+  if (newest.location === undefined) return `at that point the backup has no database "${name}"`;
   const times = seen.map(({ held: { state, sealedMs }, time }) =>
     state === 'owned' || state === 'leaving' ? time : sealedMs - 1,
   );

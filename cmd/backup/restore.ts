@@ -267,7 +267,7 @@ function inVersionstampsOf(
   const offset = slots.offsetOf(database);
   const isWithinMove = !directory.serves(database);
   const index = isWithinMove
-    ? directory.holdingOf(database).sealedIndex - 1
+    ? directory.ownershipOf(database).sealedIndex - 1
     : Number.parseInt(versionstamp.slice(0, 16), 16) + offset;
   const isSameLog =
     header.clusterId === into?.clusterId &&

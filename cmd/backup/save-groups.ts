@@ -37,10 +37,10 @@ export async function saveGroups<Saved extends { readonly header: ArchiveHeader 
       ({ header }): GroupHeader | [] => (header.kind === 'full' && header.group) || [],
     );
     // Those that are created during the save do not prolong it.
-    databases ??= new Set(headers[0]?.residences.map(([database = 0]) => database));
+    databases ??= new Set(headers[0]?.locations.map(([database = 0]) => database));
     const unsaved = findUnsaved(headers, databases);
     if (unsaved.length === 0) return [...saved.values()];
-    const numbers = new Set(unsaved.flatMap((residence) => residence.slice(1)));
+    const numbers = new Set(unsaved.flatMap((location) => location.slice(1)));
     const [newest] = headers.toSorted((a, b) => b.version - a.version);
     due = newest?.names.filter((name, number) => name !== '' && numbers.has(number)) ?? [];
     if (round === roundsMax)

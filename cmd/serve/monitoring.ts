@@ -88,10 +88,10 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
 }
 
 function sampleGroup({ groups }: NodeParts): GroupSample {
-  const { directory, residences } = groups.context;
+  const { directory, locations } = groups.context;
   return {
-    holdings: residences.map(({ database }) => directory.holdingOf(database).state),
-    moves: residences.filter(
+    ownerships: locations.map(({ database }) => directory.ownershipOf(database).state),
+    moves: locations.filter(
       ({ group, target }) => group === directory.ownNumber && target !== undefined,
     ).length,
   };

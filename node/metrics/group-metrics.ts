@@ -20,7 +20,7 @@ export const groupMetrics: readonly Definition[] = [
       group &&
       heldStates.map((state) => [
         { state },
-        group.holdings.filter((each) => each === state).length,
+        group.ownerships.filter((each) => each === state).length,
       ]),
   ),
   gauge(

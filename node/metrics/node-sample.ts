@@ -18,7 +18,7 @@ export type DatabaseSample = {
 
 export type GroupSample = {
   /** The state in which the group holds each database. */
-  readonly holdings: readonly string[];
+  readonly ownerships: readonly string[];
   readonly moves: number;
 };
 

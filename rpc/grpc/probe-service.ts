@@ -39,7 +39,7 @@ export function probe(
 
 /** A detached group names nobody: its directory may describe the cluster that it was restored from. */
 function ownerAddressesOf({ state: { directory } }: Gateway, database: number): string[] {
-  const { group } = directory.residenceOf(database);
+  const { group } = directory.locationOf(database);
   const owner = directory.groups.get(group);
   if (group === directory.ownNumber || owner?.isRemoved !== false || directory.isIsolated)
     return [];

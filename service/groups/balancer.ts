@@ -44,7 +44,7 @@ export class Balancer {
     else await this.#beginMove(term, survey);
     const draining = survey.groups.filter(({ isDraining }) => isDraining);
     for (const group of draining) {
-      const isEmpty = survey.residences.every(
+      const isEmpty = survey.locations.every(
         (each) => each.group !== group.number && each.target !== group.number,
       );
       const hasLastCopy = group.report?.kept.some(({ database }) =>
@@ -65,16 +65,16 @@ export class Balancer {
 
   /** Cancels the moves that cannot end. Returns true if a move is under way between two groups that respond. */
   async #tendMoves(term: Term, survey: Survey): Promise<boolean> {
-    const { groups, residences } = survey;
+    const { groups, locations } = survey;
     const now = this.#context.deps.clock.monotonic();
     const failingSince = new Map<number, number>();
     let isBusy = false;
-    for (const residence of residences.filter(({ target }) => target !== undefined)) {
-      const { database, isCancelled } = residence;
-      const [source, target] = [residence.group, residence.target].map((number) =>
+    for (const location of locations.filter(({ target }) => target !== undefined)) {
+      const { database, isCancelled } = location;
+      const [source, target] = [location.group, location.target].map((number) =>
         groups.find((group) => group.number === number),
       );
-      const { phase, problem } = progressOf(survey, residence);
+      const { phase, problem } = progressOf(survey, location);
       const isStalled = phase === 'waiting' && problem !== '';
       const since = this.#failingSince.get(database) ?? now;
       if (problem !== '' && phase !== 'unknown') failingSince.set(database, since);
@@ -83,18 +83,18 @@ export class Balancer {
         (target !== undefined && source.report?.missing.includes(database) === true);
       const isHopeless =
         hasNoSource || target === undefined || (isStalled && now - since >= failingMsMax);
-      if (isHopeless && !isCancelled) await this.#cancel(term, residence);
-      if (hasNoSource) await this.#databases.settleWithoutSource(residence, term);
+      if (isHopeless && !isCancelled) await this.#cancel(term, location);
+      if (hasNoSource) await this.#databases.settleWithoutSource(location, term);
       isBusy ||= !isStalled && source?.report !== undefined && target?.report !== undefined;
     }
     this.#failingSince = failingSince;
     return isBusy;
   }
 
-  async #cancel(term: Term, residence: wire.Residence): Promise<void> {
-    await this.#writer.updateResidence(term, residence, { isCancelled: true });
+  async #cancel(term: Term, location: wire.Residence): Promise<void> {
+    await this.#writer.updateLocation(term, location, { isCancelled: true });
     this.#context.deps.logger.warn(
-      { database: this.#context.nameOfDatabase(residence.database) },
+      { database: this.#context.nameOfDatabase(location.database) },
       'cancelled a move that cannot end',
     );
   }
@@ -105,13 +105,13 @@ export class Balancer {
     const move = planMove(survey, !context.own.isBalancerOff);
     const since = this.#planned?.term === term ? this.#planned.since : clock.monotonic();
     this.#planned = move && { term, since };
-    const residence = survey.residences.find(({ database }) => database === move?.database);
-    if (move === undefined || residence === undefined) return;
+    const location = survey.locations.find(({ database }) => database === move?.database);
+    if (move === undefined || location === undefined) return;
     const { database, from, to, reason } = move;
     if (reason !== 'drain' && clock.monotonic() - since < confirmingSurveys * limits.surveyMs)
       return;
     this.#planned = undefined;
-    await this.#writer.beginMove(term, residence, to);
+    await this.#writer.beginMove(term, location, to);
     logger.info(
       {
         database: context.nameOfDatabase(database),

@@ -4,11 +4,11 @@
  */
 import type { MonotonicMs, Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
-import { acquiredIn, isServed, residencesIn, type groupWire as wire } from '../../storage/index.ts';
+import { acquiredIn, isServed, locationsIn, type groupWire as wire } from '../../storage/index.ts';
 import { ignoreUnlessDamage, type GroupContext } from './context.ts';
 import { compareDirectory } from './directory-copy.ts';
 import { addressOf, type Callee, type GroupLinks } from './links.ts';
-import { yieldToSuccessor } from './standing.ts';
+import { yieldToSuccessor } from './fencing.ts';
 
 /** No group depends on another (Z-2), so writes wait only this long for a response. */
 const askMsMax = 1000;
@@ -116,9 +116,9 @@ export class CheckIn {
       isFull: true,
       waitMs: askMsMax,
     })) {
-      for (const residence of residencesIn(changes)) {
-        const { database, group: owner, ownedEpoch = 0 } = residence;
-        const held = context.directory.holdingOf(database);
+      for (const location of locationsIn(changes)) {
+        const { database, group: owner, ownedEpoch = 0 } = location;
+        const held = context.directory.ownershipOf(database);
         if (
           isServed(held) &&
           owner !== context.directory.ownNumber &&

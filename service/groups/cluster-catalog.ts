@@ -40,7 +40,7 @@ export class ClusterCatalog {
   /** The group is empty in a cluster of one. */
   placeOf(database: number): { readonly group: string; readonly region: string } {
     const context = this.#context;
-    const { group, region } = context.directory.residenceOf(database);
+    const { group, region } = context.directory.locationOf(database);
     return {
       group: group !== 0 || context.groups.length > 1 ? context.nameOfGroup(group) : '',
       region,
@@ -165,8 +165,8 @@ export class ClusterCatalog {
     if (copy === undefined && machine.catalog.findById(keptId)?.name === keptName) return done;
     if (copy === undefined || copy === database)
       return { ...done, outcome: 'notFound', id: copyId };
-    const { group: owner, region, target } = context.directory.residenceOf(database);
-    const other = context.directory.residenceOf(copy);
+    const { group: owner, region, target } = context.directory.locationOf(database);
+    const other = context.directory.locationOf(copy);
     const group = context.nameOfGroup(owner);
     const conflict = new GroupConflictError(
       `the database and its copy must be at rest in one group: wait for their moves, and move "${context.nameOfDatabase(copy)}" to ${group}`,

@@ -195,11 +195,9 @@ export class GroupContext {
   }
 
   /** Of all live databases. */
-  get residences(): readonly wire.Residence[] {
+  get locations(): readonly wire.Residence[] {
     const named = this.deps.machine.catalog.databasesAfter('', Infinity);
-    return [0, ...named.map(({ number }) => number)].map((each) =>
-      this.directory.residenceOf(each),
-    );
+    return [0, ...named.map(({ number }) => number)].map((each) => this.directory.locationOf(each));
   }
 
   /** Returns true if continuous backup has the entry at `index`. */

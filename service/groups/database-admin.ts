@@ -60,10 +60,10 @@ export class DatabaseAdmin {
   async write(command: ClientCommand, { deadline }: LeaderCall): Promise<CommandResult> {
     const { gateway, machine } = this.#context.deps;
     const database = this.#findAffected(command);
-    const before = machine.catalog.directory.residenceOf(database ?? 0);
+    const before = machine.catalog.directory.locationOf(database ?? 0);
     const result = await gateway.write(command, { deadline });
     if (command.kind === 'loadDatabase' && command.action.kind !== 'publish') return result;
-    const after = machine.catalog.directory.residenceOf(database ?? 0);
+    const after = machine.catalog.directory.locationOf(database ?? 0);
     // A later target takes the directory before the database.
     const holders = [before.group, before.target, after.group, after.target];
     const mustConfirm = (number: number): boolean => {
@@ -74,7 +74,7 @@ export class DatabaseAdmin {
     // The group of a new token's database would refuse it for good. A failure here would lose its secret, though.
     const owner =
       command.kind === 'createToken'
-        ? machine.catalog.directory.residenceOf(command.database).group
+        ? machine.catalog.directory.locationOf(command.database).group
         : undefined;
     if (owner === undefined) await this.#writer.publish(deadline, mustConfirm);
     else await this.#writer.publish(deadline, (number) => number === owner).catch(ignoreFailure);
@@ -98,14 +98,14 @@ export class DatabaseAdmin {
     const context = this.#context;
     if (!context.deps.machine.catalog.isLive(database))
       throw new DatabaseNotFoundError('the database was dropped');
-    const residence = context.directory.residenceOf(database);
-    const { group: from, target, region, isCancelled } = residence;
+    const location = context.directory.locationOf(database);
+    const { group: from, target, region, isCancelled } = location;
     const { number: to } = this.#writer.requireGroup(name);
     if (force) {
-      const request = { residence, group: this.#requireTarget(name, region), takesCopy };
+      const request = { location, group: this.#requireTarget(name, region), takesCopy };
       if (await prepareForcedMove(context, this.#links, await this.survey(), request)) {
-        const epoch = context.countOn(residence.epoch);
-        await this.#assign(term, residence, {
+        const epoch = context.countOn(location.epoch);
+        await this.#assign(term, location, {
           group: to,
           epoch,
           ownedEpoch: epoch,
@@ -116,7 +116,7 @@ export class DatabaseAdmin {
     }
     if (to === from) {
       if (target !== undefined)
-        await this.#writer.updateResidence(term, residence, { isCancelled: true });
+        await this.#writer.updateLocation(term, location, { isCancelled: true });
       return;
     }
     if (target === to && !isCancelled) return;
@@ -129,15 +129,15 @@ export class DatabaseAdmin {
         'its group was removed, so only a move by force can give it another',
       );
     this.#requireTarget(name, region);
-    await this.#writer.beginMove(term, residence, to);
+    await this.#writer.beginMove(term, location, to);
   }
 
   /** An attempt that failed is followed by the next, unless the move is no longer wanted. */
   async settle({ database, epoch, isMoved }: wire.Settle, term: Term): Promise<void> {
     const { directory, deps } = this.#context;
-    const residence = directory.residenceOf(database);
-    const { target, isCancelled } = residence;
-    if (target === undefined || residence.epoch !== epoch || !deps.machine.catalog.isLive(database))
+    const location = directory.locationOf(database);
+    const { target, isCancelled } = location;
+    if (target === undefined || location.epoch !== epoch || !deps.machine.catalog.isLive(database))
       return;
     const isOver = isMoved || isCancelled || !takesDatabases(directory, target);
     const end = {
@@ -146,9 +146,9 @@ export class DatabaseAdmin {
       ...(isMoved && { group: target, ownedEpoch: epoch }),
       movedMs: Math.floor(deps.clock.wall()),
     };
-    await this.#writer.updateResidence(
+    await this.#writer.updateLocation(
       term,
-      residence,
+      location,
       isOver ? end : { epoch: this.#context.countOn(epoch) },
     );
   }
@@ -172,24 +172,24 @@ export class DatabaseAdmin {
   async contest(claimed: wire.Residence, term: Term): Promise<void> {
     const context = this.#context;
     const { database, group, ownedEpoch } = claimed;
-    const residence = context.directory.residenceOf(database);
+    const location = context.directory.locationOf(database);
     if (
       !context.deps.machine.catalog.isLive(database) ||
-      ownedEpochOf(claimed) <= ownedEpochOf(residence)
+      ownedEpochOf(claimed) <= ownedEpochOf(location)
     )
       return;
-    const epoch = context.countOn(Math.max(residence.epoch, claimed.epoch));
-    await this.#assign(term, residence, { group, epoch, ownedEpoch });
+    const epoch = context.countOn(Math.max(location.epoch, claimed.epoch));
+    await this.#assign(term, location, { group, epoch, ownedEpoch });
   }
 
   /** Gives the database to a group without a move. */
   async #assign(
     term: Term,
-    residence: wire.Residence,
+    location: wire.Residence,
     change: Partial<wire.Residence>,
   ): Promise<void> {
     const movedMs = Math.floor(this.#context.deps.clock.wall());
-    await this.#writer.updateResidence(term, residence, {
+    await this.#writer.updateLocation(term, location, {
       ...change,
       target: undefined,
       isCancelled: false,

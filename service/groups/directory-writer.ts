@@ -46,22 +46,22 @@ export class DirectoryWriter {
     await this.commit(term, { putGroup: { ...group, ...change, revision: group.revision + 1 } });
   }
 
-  async updateResidence(
+  async updateLocation(
     term: Term,
-    residence: wire.Residence,
+    location: wire.Residence,
     change: Partial<wire.Residence>,
   ): Promise<void> {
     await this.commit(term, {
-      putResidence: { ...residence, ...change, revision: residence.revision + 1 },
+      putResidence: { ...location, ...change, revision: location.revision + 1 },
     });
   }
 
-  async beginMove(term: Term, residence: wire.Residence, target: number): Promise<void> {
-    const epoch = this.#context.countOn(residence.epoch);
-    await this.updateResidence(term, residence, {
+  async beginMove(term: Term, location: wire.Residence, target: number): Promise<void> {
+    const epoch = this.#context.countOn(location.epoch);
+    await this.updateLocation(term, location, {
       target,
       epoch,
-      ownedEpoch: ownedEpochOf(residence),
+      ownedEpoch: ownedEpochOf(location),
     });
   }
 

@@ -6,7 +6,7 @@ import {
   databasesPrefix,
   decodeDatabase,
   dropOrderKey,
-  residenceRecordOf,
+  locationRecordOf,
   toStoredRecords,
   type Writes,
 } from '../../storage/index.ts';
@@ -32,7 +32,7 @@ export async function requireDropOrders(
     const given = record === undefined ? undefined : decodeDatabase(key, record);
     const liveId = given?.isDropped === false && given.load === undefined ? given.id : undefined;
     if (liveId === id && !isDropped) continue;
-    const holdsData = !isDropped && context.directory.holdingOf(number).state !== 'absent';
+    const holdsData = !isDropped && context.directory.ownershipOf(number).state !== 'absent';
     const isOrdered = records.get(dropOrderKey(number)) === id;
     if (holdsData && !isOrdered && (await relist(context, links, number, stored)))
       obstacles.push(`the database "${name}" was missing from the directory, and is listed again`);
@@ -58,7 +58,7 @@ async function relist(
   const records = toStoredRecords(
     new Map([
       [databaseKey(database), stored],
-      residenceRecordOf(context.directory.residenceOf(database)),
+      locationRecordOf(context.directory.locationOf(database)),
     ]),
   );
   const { outcome } = await links.call(0, { relist: { records } }, context.deadlineIn(relistMsMax));

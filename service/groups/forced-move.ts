@@ -7,7 +7,7 @@ import type { Survey } from './plan.ts';
 import { byNewestCopy, findOwnerless, surveyMsMax } from './survey.ts';
 
 type ForcedMove = {
-  readonly residence: wire.Residence;
+  readonly location: wire.Residence;
   readonly group: wire.Group;
   readonly takesCopy: boolean;
 };
@@ -17,13 +17,13 @@ export async function prepareForcedMove(
   context: GroupContext,
   links: GroupLinks,
   survey: Survey,
-  { residence, group, takesCopy }: ForcedMove,
+  { location, group, takesCopy }: ForcedMove,
 ): Promise<boolean> {
-  const { database, target, epoch, forcedEpoch } = residence;
+  const { database, target, epoch, forcedEpoch } = location;
   const ask = async (number: number, request: wire.IGroupRequest): Promise<wire.GroupResponse> =>
     await links.call(number, request, context.deadlineIn(surveyMsMax));
   const hasOwner = !findOwnerless(survey).includes(database);
-  const isThere = hasOwner && residence.group === group.number && target === undefined;
+  const isThere = hasOwner && location.group === group.number && target === undefined;
   if (isThere && (forcedEpoch > 0 || takesCopy)) return false;
   if (hasOwner && !takesCopy)
     throw new GroupConflictError(
@@ -54,7 +54,7 @@ export async function prepareForcedMove(
     );
   }
   if (!hasOwner) return true;
-  const { outcome } = await ask(residence.group, {
+  const { outcome } = await ask(location.group, {
     step: { database, epoch, surrender: group.number },
   });
   if (outcome !== 'done') throw new NoLeaderError('the database changed groups at the same time');

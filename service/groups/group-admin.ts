@@ -105,7 +105,7 @@ export class GroupAdmin {
       const others = context.groups.filter(
         ({ number }) => number !== group.number && takesDatabases(context.directory, number),
       );
-      const bound = context.residences.find(
+      const bound = context.locations.find(
         (each) =>
           each.group === group.number && !others.some((other) => isInRegion(other, each.region)),
       );

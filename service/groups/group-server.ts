@@ -22,7 +22,7 @@ import { isRequestCode } from './links.ts';
 import type { LoadReporter } from './load-report.ts';
 import { compareCopy, inspect, receiveStep } from './receiver.ts';
 import type { Reconnection } from './reconnection.ts';
-import { checkWitness, findSuccessorOf } from './standing.ts';
+import { checkWitness, findSuccessorOf } from './fencing.ts';
 
 export type GroupParts = {
   readonly context: GroupContext;

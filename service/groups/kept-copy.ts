@@ -1,5 +1,5 @@
 /** When a group deletes its copy of a database that has left it (Z-11, Z-16). */
-import { acquiredIn, type groupWire as wire, type Holding } from '../../storage/index.ts';
+import { acquiredIn, type groupWire as wire, type Ownership } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
 
@@ -10,9 +10,9 @@ export function staysAside(
   { directory, deps, hasHistories }: GroupContext,
   database: number,
 ): boolean {
-  const held = directory.holdingOf(database);
-  const { target, forcedEpoch, movedMs } = directory.residenceOf(database);
-  // Before cluster version 4 a holding has no such time.
+  const held = directory.ownershipOf(database);
+  const { target, forcedEpoch, movedMs } = directory.locationOf(database);
+  // Before cluster version 4 an ownership has no such time.
   const since = !hasHistories && forcedEpoch > acquiredIn(held) ? movedMs : held.asideMs;
   return (
     since > 0 && deps.clock.wall() < since + deps.limits.asideMs && target !== directory.ownNumber
@@ -24,7 +24,7 @@ export async function decideOnCopy(
   context: GroupContext,
   links: GroupLinks,
   { database, group, target, forcedEpoch }: wire.Residence,
-  held: Holding,
+  held: Ownership,
 ): Promise<wire.IMoveStep | undefined> {
   const { clock, limits, machine } = context.deps;
   const maySetAside = context.hasHistories && held.asideMs === 0;
@@ -37,7 +37,7 @@ export async function decideOnCopy(
     context.deadlineIn(inspectMsMax),
   );
   // The directory may have given the copy back to this group meanwhile.
-  if (inspection?.isOwner !== true || context.directory.residenceOf(database).group !== group)
+  if (inspection?.isOwner !== true || context.directory.locationOf(database).group !== group)
     return undefined;
   // The owner was put back to a time before it got this copy's data.
   if (maySetAside && (inspection.ownedEpoch ?? Infinity) <= acquiredIn(held))

@@ -6,7 +6,7 @@ import { defineError, factsOf } from '../../base/errors.ts';
 import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
 import { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
-import { checkWitness, yieldToSuccessor } from './standing.ts';
+import { checkWitness, yieldToSuccessor } from './fencing.ts';
 
 /** Never rejects. `wasSent` is false only if the node cannot have received the request. */
 export type CallGroupNode = (

@@ -26,8 +26,8 @@ export class LoadReporter {
   }
 
   report(): wire.IGroupReport {
-    const { directory, residences, deps } = this.#context;
-    const served = residences
+    const { directory, locations, deps } = this.#context;
+    const served = locations
       .map(({ database }) => database)
       .filter((each) => directory.serves(each));
     this.#sample(served);
@@ -43,11 +43,11 @@ export class LoadReporter {
       loads.reduce((sum, load) => sum + load[field], 0);
     const top = (field: 'writesPerSecond' | 'bytes'): typeof loads =>
       loads.toSorted((a, b) => b[field] - a[field]).slice(0, listedMax);
-    const moving = residences.filter(
+    const moving = locations.filter(
       ({ group, target }) => group === directory.ownNumber && target !== undefined,
     );
-    const duties = [...this.#mover.findDuties()];
-    const kept = [...directory.holdings].filter(([, held]) => isCompleteCopy(held));
+    const nextSteps = [...this.#mover.findNextSteps()];
+    const kept = [...directory.ownerships].filter(([, held]) => isCompleteCopy(held));
     const { totalBytes, freeBytes, isTight } = deps.disk();
     return {
       leader: deps.name,
@@ -66,8 +66,12 @@ export class LoadReporter {
         totalEntries: deps.usage.usageOf(database).size?.entries,
         ...this.#mover.progressOf(database),
       })),
-      mustSurrender: duties.some(([, duty]) => duty === 'surrender' || duty === 'contest'),
-      missing: duties.flatMap(([database, duty]) => (duty === 'missing' ? [database] : [])),
+      mustSurrender: nextSteps.some(
+        ([, nextStep]) => nextStep === 'surrender' || nextStep === 'contest',
+      ),
+      missing: nextSteps.flatMap(([database, nextStep]) =>
+        nextStep === 'missing' ? [database] : [],
+      ),
       copies: kept.filter(([, { state, asideMs }]) => state === 'departed' && asideMs === 0).length,
       kept: kept.map(([database, held]) => ({
         database,

@@ -9,15 +9,15 @@ import {
   type groupWire as wire,
 } from '../../storage/index.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
-import { findDuty, type Duty } from './duties.ts';
+import { findNextStep, type NextStep } from './next-step.ts';
 import { clusterVersionOf, findObstacle } from './fitness.ts';
 import { decideOnCopy, staysAside } from './kept-copy.ts';
 import type { GroupLinks } from './links.ts';
 import { batchBytesMax, Sender, stepMsMax } from './sender.ts';
 import { asSource, surveyGroup } from './survey.ts';
 
-/** The workers of one duty at a time. A group that is down holds only its share of the senders. */
-const workersMax: Partial<Record<Duty, number>> = { send: 4, clear: 2 };
+/** The workers of one kind of step at a time. A group that is down holds only its share of the senders. */
+const workersMax: Partial<Record<NextStep, number>> = { send: 4, clear: 2 };
 const otherWorkersMax = 16;
 const sendersPerTargetMax = 2;
 
@@ -34,15 +34,15 @@ const retryMs = 250;
 /** The pause after a failed copy doubles up to this. */
 const backoffMsMax = 60_000;
 
-type Setback = {
-  readonly duty: Duty;
+type Failure = {
+  readonly nextStep: NextStep;
   readonly problem: string;
   readonly copies: number;
   readonly retryAt: number;
 };
 
 type Worker = {
-  readonly duty: Duty;
+  readonly nextStep: NextStep;
   readonly target: number | undefined;
   readonly startedAt: number;
 };
@@ -54,7 +54,7 @@ export class Mover {
   /** These three are by database. */
   readonly #workers = new Map<number, Worker>();
   readonly #senders = new Map<number, Sender>();
-  readonly #setbacks = new Map<number, Setback>();
+  readonly #failures = new Map<number, Failure>();
 
   constructor(context: GroupContext, links: GroupLinks, onIdle: () => void) {
     this.#context = context;
@@ -70,12 +70,12 @@ export class Mover {
     const { directory } = this.#context;
     return (
       this.#senders.get(database)?.holdsWrites === true ||
-      (directory.identity !== undefined && findDuty(directory, database, true) === 'surrender')
+      (directory.identity !== undefined && findNextStep(directory, database, true) === 'surrender')
     );
   }
 
   progressOf(database: number): wire.IMoveProgress {
-    const { state } = this.#context.directory.holdingOf(database);
+    const { state } = this.#context.directory.ownershipOf(database);
     const idle = {
       phase: state === 'sealed' || state === 'departed' ? 'switching' : 'waiting',
       entries: 0,
@@ -83,68 +83,71 @@ export class Mover {
     const sender = this.#senders.get(database);
     const { phase, entries } = sender ?? idle;
     const advancedAt = sender?.advancedAt ?? this.#workers.get(database)?.startedAt ?? Infinity;
-    const setback = this.#setbacks.get(database)?.problem;
+    const failure = this.#failures.get(database)?.problem;
     const isStalled = this.#context.deps.clock.monotonic() - advancedAt > stalledMsMin;
-    const cause = sender?.hindrance ?? setback ?? 'a group does not respond';
-    return { database, phase, entries, problem: isStalled ? cause : setback };
+    const cause = sender?.hindrance ?? failure ?? 'a group does not respond';
+    return { database, phase, entries, problem: isStalled ? cause : failure };
   }
 
-  findDuties(): ReadonlyMap<number, Duty> {
+  findNextSteps(): ReadonlyMap<number, NextStep> {
     const { catalog } = this.#context.deps.machine;
     const { directory } = catalog;
-    const duties = new Map<number, Duty>();
-    for (const database of [...directory.residences.keys(), ...directory.holdings.keys()]) {
-      const duty = findDuty(directory, database, catalog.isLive(database));
+    const nextSteps = new Map<number, NextStep>();
+    for (const database of [...directory.locations.keys(), ...directory.ownerships.keys()]) {
+      const nextStep = findNextStep(directory, database, catalog.isLive(database));
       // It would take a worker from the copies that can go.
-      if (duty === 'release' && staysAside(this.#context, database)) continue;
+      if (nextStep === 'release' && staysAside(this.#context, database)) continue;
       // Nobody sees the copies of a removed group, so their time aside begins when the group is brought back.
-      if (duty === 'surrender' && directory.groups.get(directory.ownNumber)?.isRemoved === true)
+      if (nextStep === 'surrender' && directory.groups.get(directory.ownNumber)?.isRemoved === true)
         continue;
-      if (duty !== undefined) duties.set(database, duty);
+      if (nextStep !== undefined) nextSteps.set(database, nextStep);
     }
-    return duties;
+    return nextSteps;
   }
 
   /** Starts the workers that are due. Returns the time until it should be called again, unless the directory changes. */
   startWorkers(term: Term): number {
     const { clock, onFatal } = this.#context.deps;
-    const duties = this.findDuties();
-    for (const database of this.#setbacks.keys())
-      if (!duties.has(database)) this.#setbacks.delete(database);
+    const nextSteps = this.findNextSteps();
+    for (const database of this.#failures.keys())
+      if (!nextSteps.has(database)) this.#failures.delete(database);
     // Databases take turns: the one that has failed last comes last.
-    const turnOf = (database: number): number => this.#setbacks.get(database)?.retryAt ?? 0;
-    for (const [database, duty] of [...duties].toSorted(([a], [b]) => turnOf(a) - turnOf(b))) {
-      const setback = this.#setbacks.get(database);
+    const turnOf = (database: number): number => this.#failures.get(database)?.retryAt ?? 0;
+    for (const [database, nextStep] of [...nextSteps].toSorted(
+      ([a], [b]) => turnOf(a) - turnOf(b),
+    )) {
+      const failure = this.#failures.get(database);
       const mustWait =
-        setback?.duty === duty &&
-        clock.monotonic() < setback.retryAt &&
-        !this.#isCalledOff(database, duty);
-      if (duty === 'missing' || mustWait || this.#workers.has(database)) continue;
-      const { target } = this.#context.directory.residenceOf(database);
-      if (!this.#hasWorkerFor(duty, target)) continue;
-      this.#workers.set(database, { duty, target, startedAt: clock.monotonic() });
-      this.#work(term, database, duty).catch(onFatal);
+        failure?.nextStep === nextStep &&
+        clock.monotonic() < failure.retryAt &&
+        !this.#isCalledOff(database, nextStep);
+      if (nextStep === 'missing' || mustWait || this.#workers.has(database)) continue;
+      const { target } = this.#context.directory.locationOf(database);
+      if (!this.#hasWorkerFor(nextStep, target)) continue;
+      this.#workers.set(database, { nextStep, target, startedAt: clock.monotonic() });
+      this.#work(term, database, nextStep).catch(onFatal);
     }
-    return duties.size > 0 ? retryMs : askMsMax;
+    return nextSteps.size > 0 ? retryMs : askMsMax;
   }
 
-  #hasWorkerFor(duty: Duty, target: number | undefined): boolean {
-    const busy = [...this.#workers.values()].filter((each) => each.duty === duty);
-    if (busy.length >= (workersMax[duty] ?? otherWorkersMax)) return false;
+  #hasWorkerFor(nextStep: NextStep, target: number | undefined): boolean {
+    const busy = [...this.#workers.values()].filter((each) => each.nextStep === nextStep);
+    if (busy.length >= (workersMax[nextStep] ?? otherWorkersMax)) return false;
     return (
-      duty !== 'send' || busy.filter((each) => each.target === target).length < sendersPerTargetMax
+      nextStep !== 'send' ||
+      busy.filter((each) => each.target === target).length < sendersPerTargetMax
     );
   }
 
-  async #work(term: Term, database: number, duty: Exclude<Duty, 'missing'>): Promise<void> {
+  async #work(term: Term, database: number, nextStep: Exclude<NextStep, 'missing'>): Promise<void> {
     const context = this.#context;
     const before = context.directory.changeCount;
     try {
-      await this.#perform(term, database, duty);
+      await this.#perform(term, database, nextStep);
     } catch (error) {
       if (context.isStopped) return;
       ignoreUnlessDamage(error);
-      this.#recordSetback(database, duty, reasonOf(error));
+      this.#recordFailure(database, nextStep, reasonOf(error));
     } finally {
       this.#senders.delete(database);
       this.#workers.delete(database);
@@ -152,31 +155,40 @@ export class Mover {
     if (context.directory.changeCount !== before) this.#onIdle();
   }
 
-  #recordSetback(database: number, duty: Duty, problem: string): void {
+  #recordFailure(database: number, nextStep: NextStep, problem: string): void {
     const { clock, logger } = this.#context.deps;
-    const last = this.#setbacks.get(database);
+    const last = this.#failures.get(database);
     const hasCopied = this.#senders.has(database);
     const copies = (last?.copies ?? 0) + Number(hasCopied);
     const waitMs = hasCopied ? Math.min(retryMs * 2 ** copies, backoffMsMax) : retryMs;
-    this.#setbacks.set(database, { duty, problem, copies, retryAt: clock.monotonic() + waitMs });
+    this.#failures.set(database, {
+      nextStep,
+      problem,
+      copies,
+      retryAt: clock.monotonic() + waitMs,
+    });
     if (problem !== last?.problem)
       logger.warn(
-        { database: this.#context.nameOfDatabase(database), step: duty, problem },
+        { database: this.#context.nameOfDatabase(database), step: nextStep, problem },
         'a move is delayed',
       );
   }
 
-  async #perform(term: Term, database: number, duty: Exclude<Duty, 'missing'>): Promise<void> {
+  async #perform(
+    term: Term,
+    database: number,
+    nextStep: Exclude<NextStep, 'missing'>,
+  ): Promise<void> {
     const context = this.#context;
-    const held = context.directory.holdingOf(database);
-    const residence = context.directory.residenceOf(database);
+    const held = context.directory.ownershipOf(database);
+    const location = context.directory.locationOf(database);
     const { epoch } = held;
     const commit = async (step: wire.IMoveStep): Promise<void> => {
       await context.change(term, { step: { database, epoch, ...step } });
     };
-    switch (duty) {
+    switch (nextStep) {
       case 'send':
-        return await this.#send(term, residence);
+        return await this.#send(term, location);
       case 'resolve': {
         const { identity, groups } = context.directory;
         // Without a seal the target has not activated it, unless this group was restored to an earlier time.
@@ -203,7 +215,7 @@ export class Mover {
         );
         return;
       case 'release': {
-        const step = await decideOnCopy(context, this.#links, residence, held);
+        const step = await decideOnCopy(context, this.#links, location, held);
         if (step !== undefined) await commit(step);
         return;
       }
@@ -222,14 +234,14 @@ export class Mover {
       case 'clear':
         return await this.#clear(database, commit);
       case 'claim':
-        return await commit({ epoch: residence.epoch, claim: true });
+        return await commit({ epoch: location.epoch, claim: true });
       case 'surrender':
-        return await commit({ surrender: residence.group });
+        return await commit({ surrender: location.group });
     }
   }
 
-  #isCalledOff(database: number, duty: Duty): boolean {
-    return duty === 'send' && this.#context.directory.residenceOf(database).isCancelled;
+  #isCalledOff(database: number, nextStep: NextStep): boolean {
+    return nextStep === 'send' && this.#context.directory.locationOf(database).isCancelled;
   }
 
   async #send(
@@ -254,7 +266,7 @@ export class Mover {
     if (arrival?.outcome === 'limit')
       throw new GroupConflictError('the target still has an earlier copy of the database');
     const left = await context.change(term, { step: { database, epoch, leave: target } });
-    // The next duty ends such an attempt.
+    // The next step ends such an attempt.
     if (
       left.outcome !== 'done' ||
       arrival?.outcome !== 'done' ||
@@ -275,7 +287,7 @@ export class Mover {
       this.#senders.set(database, sender);
       await sender.run();
     });
-    this.#setbacks.delete(database);
+    this.#failures.delete(database);
     await context.change(term, { step: { database, epoch, depart: true } });
     logger.info(
       { database: context.nameOfDatabase(database), to: group?.name },

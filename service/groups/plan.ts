@@ -12,7 +12,7 @@ import {
 
 export type Survey = {
   readonly groups: readonly SurveyedGroup[];
-  readonly residences: readonly wire.Residence[];
+  readonly locations: readonly wire.Residence[];
   readonly nowMs: number;
 };
 
@@ -55,7 +55,7 @@ const penalties: Readonly<Record<Concern['kind'], number>> = {
 
 /** Returns the least loaded of the fittest groups. */
 export function chooseGroup(
-  { groups, residences }: Survey,
+  { groups, locations }: Survey,
   region: string,
   { source, bytes }: Arrival = {},
 ): SurveyedGroup | undefined {
@@ -71,7 +71,7 @@ export function chooseGroup(
     );
   };
   const counts = new Map<number, number>();
-  for (const { group } of residences) counts.set(group, (counts.get(group) ?? 0) + 1);
+  for (const { group } of locations) counts.set(group, (counts.get(group) ?? 0) + 1);
   const shareOf = (group: SurveyedGroup, measure: Measure): number => {
     const total = totalOf(groups, measure);
     return total < floors[measure] ? 0 : loadOf(group, measure) / total;
@@ -81,7 +81,7 @@ export function chooseGroup(
     penaltyOf(group) +
     shareOf(group, 'writesPerSecond') +
     shareOf(group, 'bytes') +
-    (2 * (counts.get(group.number) ?? 0)) / residences.length;
+    (2 * (counts.get(group.number) ?? 0)) / locations.length;
   return leastOf(candidates, scoreOf);
 }
 
@@ -105,12 +105,12 @@ export function planMove(survey: Survey, isOn: boolean): PlannedMove | undefined
 function findRequired(survey: Survey, isOn: boolean): PlannedMove | undefined {
   const byNumber = new Map(survey.groups.map((group) => [group.number, group]));
   const hopeless = new Set<string>();
-  for (const residence of survey.residences) {
-    const { database, group: from, target, region } = residence;
+  for (const location of survey.locations) {
+    const { database, group: from, target, region } = location;
     const source = byNumber.get(from);
     if (source?.report === undefined || target !== undefined || !canSend(source)) continue;
     if (!source.isDraining && (!isOn || isInRegion(source, region))) continue;
-    const arrival = arrivalOf(survey, residence);
+    const arrival = arrivalOf(survey, location);
     const need = `${from} ${region} ${arrival.bytes}`;
     if (source.report.missing.includes(database) || hopeless.has(need)) continue;
     // An operator has asked for a drain, so a weaker group will do.
@@ -138,7 +138,7 @@ function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): Planned
   const limitOf = (of: Measure): number =>
     Math.max(floors[of], (excess * totalOf(groups, of)) / groups.length);
   const [limit, writesMax] = [limitOf(measure), limitOf('writesPerSecond')];
-  const residences = new Map(survey.residences.map((each) => [each.database, each]));
+  const locations = new Map(survey.locations.map((each) => [each.database, each]));
   const sources = groups.filter((group) =>
     reason === 'disk' ? !hasRoom(group, 0, freeShareMin) : loadOf(group, measure) > limit,
   );
@@ -146,15 +146,15 @@ function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): Planned
     const options: (PlannedMove & { readonly gain: number })[] = [];
     for (const load of source.report?.databases ?? []) {
       const { database } = load;
-      const residence = residences.get(database);
-      if (residence?.group !== source.number || residence.target !== undefined) continue;
-      if (residence.movedMs > 0 && survey.nowMs < residence.movedMs + settlingMs) continue;
+      const location = locations.get(database);
+      if (location?.group !== source.number || location.target !== undefined) continue;
+      if (location.movedMs > 0 && survey.nowMs < location.movedMs + settlingMs) continue;
       for (const target of groups) {
         if (
           target === source ||
           keepsAside(target, database) ||
-          !isInRegion(target, residence.region) ||
-          findConcerns(target, { source, bytes: load.bytes, region: residence.region }).length > 0
+          !isInRegion(target, location.region) ||
+          findConcerns(target, { source, bytes: load.bytes, region: location.region }).length > 0
         )
           continue;
         // The target would give a database back.

@@ -101,7 +101,7 @@ export async function compareCopy(context: GroupContext, request: wire.Compare):
 
 export function inspect(context: GroupContext, database: number): wire.IInspection {
   const { catalog } = context.deps.machine;
-  const held = catalog.directory.holdingOf(database);
+  const held = catalog.directory.ownershipOf(database);
   return {
     isOwner: catalog.isLive(database) && catalog.directory.serves(database),
     isBackedUp: context.hasBackedUp(catalog.slots.replacedAt(database)),

@@ -9,7 +9,7 @@ import { mergeDirectory } from './directory-merge.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import type { GroupAdmin, LeaderCall } from './group-admin.ts';
 import { addressOf, type GroupLinks } from './links.ts';
-import { checkWitness } from './standing.ts';
+import { checkWitness } from './fencing.ts';
 
 /** `group` has the cluster id and the members that responded. */
 type Found = {
@@ -160,7 +160,7 @@ export class Reconnection {
 
   /** Rejects at the deadline. */
   async #mayHaveTwoOwners(deadline: MonotonicMs): Promise<boolean> {
-    const { groups, residences, directory } = this.#context;
+    const { groups, locations, directory } = this.#context;
     const { version, changeCount } = directory;
     const ask = async (group: number, request: wire.IGroupRequest): Promise<wire.GroupResponse> =>
       await this.#links.call(group, request, deadline);
@@ -172,7 +172,7 @@ export class Reconnection {
         const { report } = await ask(number, { report: true });
         return report?.mustSurrender === true || (report?.version ?? 0) < version;
       }),
-      ...residences.map(
+      ...locations.map(
         async ({ database, group, target }) =>
           (await owns(target, database)) && (await owns(group, database)),
       ),

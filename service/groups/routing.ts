@@ -104,10 +104,10 @@ export class Routing {
         kind: 'waiting',
         reason: 'this group was restored or recovered, and is not reconnected yet',
       };
-    const held = directory.holdingOf(database);
-    const residence = directory.residenceOf(database);
-    const isAhead = held.state === 'departed' && held.epoch >= residence.epoch;
-    const group = directory.groups.get(isAhead ? held.peer : residence.group);
+    const held = directory.ownershipOf(database);
+    const location = directory.locationOf(database);
+    const isAhead = held.state === 'departed' && held.epoch >= location.epoch;
+    const group = directory.groups.get(isAhead ? held.peer : location.group);
     if (group?.isRemoved === true)
       return {
         kind: 'waiting',
@@ -124,7 +124,7 @@ export class Routing {
 
   /** Returns the target of a move in progress, which may own the database while its source is down. */
   findTarget(database: number): wire.Group | undefined {
-    return this.findOther(this.#context.directory.residenceOf(database).target);
+    return this.findOther(this.#context.directory.locationOf(database).target);
   }
 
   /** Calls `listener` in the turn in which an applied entry may have changed a result above. Returns its removal. */

@@ -128,7 +128,7 @@ export class Sender {
     requireDone(await context.change(term, { step: { database, epoch, seal: true } }));
     while (changed.keys.size > 0) await this.#send(changed.take(this.#limit));
     await this.#copies.drain();
-    const { sealedIndex, sealedMs } = context.directory.holdingOf(database);
+    const { sealedIndex, sealedMs } = context.directory.ownershipOf(database);
     const activate = {
       digest: this.#digest,
       sealedIndex,
@@ -276,8 +276,8 @@ export class Sender {
     const { term, epoch, target, records, changed } = this.#attempt;
     context.requireTerm(term);
     if (changed.hasOverflowed) throw new GroupConflictError(outrun);
-    const residence = context.directory.residenceOf(records.database);
-    if (residence.epoch !== epoch || residence.isCancelled)
+    const location = context.directory.locationOf(records.database);
+    if (location.epoch !== epoch || location.isCancelled)
       throw new GroupConflictError('the move was cancelled');
     return await this.#links.call(target, request, context.deadlineIn(stepMsMax));
   }

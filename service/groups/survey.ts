@@ -77,13 +77,13 @@ export function withDirectory(context: GroupContext, surveyed: readonly Surveyed
       ...(group.number === context.directory.ownNumber ? context.own : group),
     };
   });
-  return { groups, residences: context.residences, nowMs: context.deps.clock.wall() };
+  return { groups, locations: context.locations, nowMs: context.deps.clock.wall() };
 }
 
-export function findOwnerless({ groups, residences }: Survey): readonly number[] {
+export function findOwnerless({ groups, locations }: Survey): readonly number[] {
   const missing = new Map(groups.map(({ number, report }) => [number, new Set(report?.missing)]));
   // The target of a removed source may own the database.
-  return residences
+  return locations
     .filter(
       ({ database, group, target }) => missing.get(group)?.has(database) ?? target === undefined,
     )
@@ -91,16 +91,16 @@ export function findOwnerless({ groups, residences }: Survey): readonly number[]
 }
 
 /** Joins the source's report of a move to what the survey shows of both groups. */
-export function progressOf(survey: Survey, residence: wire.Residence): wire.MoveProgress {
-  const { database } = residence;
-  const arrival = arrivalOf(survey, residence);
+export function progressOf(survey: Survey, location: wire.Residence): wire.MoveProgress {
+  const { database } = location;
+  const arrival = arrivalOf(survey, location);
   const { source } = arrival;
   const unbegun = { database, phase: 'waiting', entries: 0, totalEntries: 0, problem: '' };
   if (source?.report === undefined)
     return { ...unbegun, phase: 'unknown', problem: source?.problem ?? '' };
   const progress = source.report.moves.find((move) => move.database === database) ?? unbegun;
   if (progress.problem !== '' || progress.phase !== 'waiting') return progress;
-  const target = survey.groups.find(({ number }) => number === residence.target);
+  const target = survey.groups.find(({ number }) => number === location.target);
   const cause =
     findConcerns(source).find(({ kind }) => kind === 'directory') ??
     (target && findObstacle(target, arrival));
@@ -119,8 +119,8 @@ export function describeGroups(
   survey: Survey,
   moved: string,
 ): GroupsOverview {
-  const { groups, residences } = survey;
-  const asked = residences.find(({ database }) => context.nameOfDatabase(database) === moved);
+  const { groups, locations } = survey;
+  const asked = locations.find(({ database }) => context.nameOfDatabase(database) === moved);
   const arrival = asked && arrivalOf(survey, asked);
   const byNumber = new Map(groups.map((group) => [group.number, group]));
   const balancerOn = groups[0]?.isBalancerOff !== true;
@@ -138,14 +138,14 @@ export function describeGroups(
     groups: groups.map((group) =>
       describeGroup(
         group,
-        residences.filter((each) => each.group === group.number).length,
+        locations.filter((each) => each.group === group.number).length,
         group === arrival?.source ? undefined : arrival,
       ),
     ),
-    moves: residences.flatMap((residence) => {
-      const { database, group, target, isCancelled } = residence;
+    moves: locations.flatMap((location) => {
+      const { database, group, target, isCancelled } = location;
       if (target === undefined) return [];
-      const { phase, entries, totalEntries, problem } = progressOf(survey, residence);
+      const { phase, entries, totalEntries, problem } = progressOf(survey, location);
       return [
         {
           phase: isCancelled ? 'cancelling' : phase,
@@ -174,7 +174,7 @@ export function describeGroups(
         keptUntilMs: copy.keptUntilMs,
       })),
     ownerless: findOwnerless(survey).map((database) => context.nameOfDatabase(database)),
-    misplaced: residences.flatMap(({ database, group, region }) => {
+    misplaced: locations.flatMap(({ database, group, region }) => {
       const owner = byNumber.get(group);
       return owner === undefined || isInRegion(owner, region)
         ? []

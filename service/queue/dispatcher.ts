@@ -102,7 +102,7 @@ export class Dispatcher {
   #findFrozen(): Set<number> {
     const { directory, slots } = this.#deps.catalog();
     const frozen = new Set<number>();
-    for (const database of directory.holdings.keys())
+    for (const database of directory.ownerships.keys())
       if (directory.isFrozen(database)) frozen.add(slots.of(database));
     return frozen;
   }

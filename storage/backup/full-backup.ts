@@ -42,7 +42,7 @@ export function openFullBackup(
   if (name !== undefined && number === undefined)
     throw new BackupError('NOT_FOUND', `there is no database "${name}"`);
   const { directory } = machine.catalog;
-  const region = number === undefined ? '' : directory.residenceOf(number).region;
+  const region = number === undefined ? '' : directory.locationOf(number).region;
   const group = groupHeaderOf(machine.catalog, number);
   const records = machine.openRecords();
   const header: FullHeader = {

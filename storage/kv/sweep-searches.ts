@@ -18,7 +18,7 @@ import { planTicks } from './schedule/due-ticks.ts';
 import { isScheduleKey } from './schedule/schedule-record.ts';
 import { sweptMax } from './session/sessions.ts';
 import type { SweepWork } from './sweeper.ts';
-import { isFrozenKey, isFrozenSlot } from './groups/ownership.ts';
+import { isFrozenKey, isFrozenSlot } from './groups/owned-commands.ts';
 import { skipping, type RangeScan } from './read/range-scan.ts';
 import { dueTimers, findBlobRecord, idOfTimerKey } from './blobs/blob-record.ts';
 
@@ -259,7 +259,7 @@ export class SweepSearches {
     isDue: (timer: KeyText) => boolean = () => true,
   ): RangeScan {
     const { catalog } = this.#executor;
-    if (catalog.directory.holdings.size === 0) return scan;
+    if (catalog.directory.ownerships.size === 0) return scan;
     return skipping(scan, (timer) => isDue(timer) && isFrozenKey(catalog, targetOf(timer)));
   }
 

@@ -40,5 +40,5 @@ test('at version 4, so does the log of a first group that was put back, reconnec
   expect(records.map(([key]) => [key, driven.machine.findStored(key)])).toEqual(records);
   const { directory } = driven.machine.catalog;
   expect(directory.identity.fence).toBe('replaced');
-  expect(directory.holdingOf(0).asideMs).toBeGreaterThan(0);
+  expect(directory.ownershipOf(0).asideMs).toBeGreaterThan(0);
 });

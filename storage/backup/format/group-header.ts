@@ -15,7 +15,7 @@ export type GroupHeader = GroupLabel & {
   /** By number; empty for a group that is joining or removed. */
   readonly names: readonly string[];
   /** For each database: its number, its group and, during a move, the target. */
-  readonly residences: readonly (readonly number[])[];
+  readonly locations: readonly (readonly number[])[];
   /** The databases that this group owns. */
   readonly owned: readonly number[];
 };
@@ -44,8 +44,8 @@ export function groupHeaderOf(catalog: Catalog, only?: number): GroupHeader | un
       const group = directory.groups.get(number);
       return group === undefined || group.isJoining || group.isRemoved ? '' : group.name;
     }),
-    residences: databases.map((database) => {
-      const { group, target } = directory.residenceOf(database);
+    locations: databases.map((database) => {
+      const { group, target } = directory.locationOf(database);
       return target === undefined ? [database, group] : [database, group, target];
     }),
     owned: databases.filter((database) => directory.serves(database)),
@@ -53,14 +53,14 @@ export function groupHeaderOf(catalog: Catalog, only?: number): GroupHeader | un
 }
 
 export function isGroupHeader(value: unknown): value is GroupHeader {
-  const { rootId, number, name, version, names, residences, owned }: Record<string, unknown> =
+  const { rootId, number, name, version, names, locations, owned }: Record<string, unknown> =
     Object.fromEntries(Object.entries(value ?? {}));
   return (
     typeof rootId === 'string' &&
     isClusterId(rootId) &&
     isName(name) &&
     isListOf(names, (each) => each === '' || isName(each)) &&
-    isListOf(residences, areCounts) &&
+    isListOf(locations, areCounts) &&
     areCounts(owned) &&
     areCounts([number, version])
   );
@@ -80,16 +80,16 @@ function isListOf(value: unknown, isItem: (item: unknown) => boolean): boolean {
 }
 
 /**
- * Takes one backup of each group. Returns the residences of those `databases` that are not whole where the newest
+ * Takes one backup of each group. Returns the locations of those `databases` that are not whole where the newest
  * directory expects them, because they moved between two of the backups.
  */
 export function findUnsaved(
   saved: readonly GroupHeader[],
   databases: ReadonlySet<number>,
-): GroupHeader['residences'] {
+): GroupHeader['locations'] {
   const owned = new Map(saved.map((group) => [group.number, new Set(group.owned)]));
   const [newest] = saved.toSorted((a, b) => b.version - a.version);
-  return (newest?.residences ?? []).filter(
+  return (newest?.locations ?? []).filter(
     ([database = 0, ...groups]) =>
       databases.has(database) && !groups.some((group) => owned.get(group)?.has(database) === true),
   );

@@ -1,6 +1,6 @@
 /** Decides which group's backup has a database as it was at one moment (Z-11). */
 import { defaultDatabaseName, isServed } from '../../index.ts';
-import type { groupWire as wire, Holding, KvStateMachine } from '../../index.ts';
+import type { groupWire as wire, Ownership, KvStateMachine } from '../../index.ts';
 
 /** What one group's restored state says about a database's name. */
 export type Sighting = {
@@ -11,8 +11,8 @@ export type Sighting = {
   /** Of the directory. Undefined for a backup of one database, which has none. */
   readonly version: number | undefined;
   /** Undefined if no database has the name. */
-  readonly residence: Pick<wire.Residence, 'database' | 'group' | 'target'> | undefined;
-  readonly held: Holding;
+  readonly location: Pick<wire.Residence, 'database' | 'group' | 'target'> | undefined;
+  readonly held: Ownership;
 };
 
 export function numberOfDatabase({ catalog }: KvStateMachine, name: string): number | undefined {
@@ -37,9 +37,9 @@ export function withNewestDirectory<Seen extends Sighting>(all: readonly Seen[])
 /** `all` has at most one sighting for each group. Returns undefined if none is known to be complete and current. */
 export function chooseOwner<Seen extends Sighting>(all: readonly Seen[]): Seen | undefined {
   const newest = withNewestDirectory(all);
-  const { database, group, target } = newest?.residence ?? {};
+  const { database, group, target } = newest?.location ?? {};
   const same = all.filter(
-    ({ residence }) => residence !== undefined && residence.database === database,
+    ({ location }) => location !== undefined && location.database === database,
   );
   const isCurrent = (seen: Seen): boolean => {
     const { held, isCovered } = seen;

@@ -203,7 +203,7 @@ export class Catalog implements CatalogReads {
   isSlotInUse(slot: number): boolean {
     const owner = this.#slots.ownerOf(slot);
     const isKnown = owner === 0 || this.#databases.has(owner);
-    return isKnown && this.directory.holdingOf(owner).state !== 'absent';
+    return isKnown && this.directory.ownershipOf(owner).state !== 'absent';
   }
 
   findStaged(id: string): StagedDatabase | undefined {

@@ -18,7 +18,7 @@ import { queueCommands } from './queues.ts';
 import { scheduleCommands } from './schedules.ts';
 import { sessionCommands } from './sessions.ts';
 import { usageCommands } from './usage.ts';
-import { notOwner, ownedPartOf } from '../groups/ownership.ts';
+import { notOwner, ownedPartOf } from '../groups/owned-commands.ts';
 import { groupCommands } from './groups.ts';
 
 const commands: Definitions = {

@@ -65,22 +65,22 @@ function storable(group: wire.Group, clusterVersion: number): wire.Group {
 }
 
 export function putResidence(given: wire.Residence, { catalog, version, find }: Executor): Effects {
-  const residence = hasHistories(version.current) ? given : { ...given, ownedEpoch: undefined };
+  const location = hasHistories(version.current) ? given : { ...given, ownedEpoch: undefined };
   const { directory } = catalog;
-  const { database, revision, target, group, forcedEpoch } = residence;
-  const before = directory.residenceOf(database);
+  const { database, revision, target, group, forcedEpoch } = location;
+  const before = directory.locationOf(database);
   if (!directory.isAuthority || !catalog.isLive(database) || revision !== before.revision + 1)
     return outdated;
   if (target !== undefined && target !== before.target && !takesDatabases(directory, target))
     return outdated;
-  if (forcedEpoch === before.forcedEpoch) return ended('done', directory.putResidence(residence));
+  if (forcedEpoch === before.forcedEpoch) return ended('done', directory.putResidence(location));
   if (!takesDatabases(directory, group)) return outdated;
   // Only the lost owner knew the database's slot.
   const { number: spareSlot, writes } = catalog.takeNumber(`${database} ${forcedEpoch}`, {
     clusterVersion: version.current,
     find,
   });
-  return ended('done', joinWrites(writes, directory.putResidence({ ...residence, spareSlot })));
+  return ended('done', joinWrites(writes, directory.putResidence({ ...location, spareSlot })));
 }
 
 export function createResident(
@@ -96,10 +96,10 @@ export function createResident(
   });
   const database = catalog.findById(id)?.number;
   if (created.writes.size === 0 || database === undefined) return created;
-  const residence = { ...directory.residenceOf(database), revision: 1, group, home: group, region };
+  const location = { ...directory.locationOf(database), revision: 1, group, home: group, region };
   return {
     result: created.result,
-    writes: joinWrites(created.writes, directory.putResidence(residence)),
+    writes: joinWrites(created.writes, directory.putResidence(location)),
   };
 }
 
@@ -135,13 +135,13 @@ export function swapData(
 ): Effects {
   if (catalog.slots.of(kept) !== kept) return ended('done');
   const isAtRest = (each: number): boolean =>
-    catalog.isLive(each) && catalog.directory.holdingOf(each).state === 'owned';
+    catalog.isLive(each) && catalog.directory.ownershipOf(each).state === 'owned';
   if (![database, copy, kept].every(isAtRest)) return outdated;
   const writes = catalog.swapSlots(database, copy, kept, at);
   usage.onReplaced(at.index);
   // The first group drops the copy later. Until then, nobody may write to it or swap it in again.
-  const spent = catalog.directory.putHolding(copy, {
-    ...catalog.directory.holdingOf(copy),
+  const spent = catalog.directory.putOwnership(copy, {
+    ...catalog.directory.ownershipOf(copy),
     state: 'stale',
   });
   return ended('done', joinWrites(writes, spent));

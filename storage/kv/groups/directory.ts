@@ -7,9 +7,9 @@ import type { Engine } from '../../engine/engine.ts';
 import { noWrites, type Writes } from '../effects.ts';
 import {
   groupsPrefix,
-  holdingsPrefix,
+  ownershipsPrefix,
   metaIdentityKey,
-  residencesPrefix,
+  locationsPrefix,
   textOfWord,
   wordAt,
   type KeyText,
@@ -22,18 +22,18 @@ import {
   encodeMessage,
   groupRecordOf,
   isDirectoryKey,
-  residenceRecordOf,
+  locationRecordOf,
 } from './group-records.ts';
 import { hasHistories, nextVersion } from './history.ts';
 import {
-  decodeHolding,
-  encodeHolding,
+  decodeOwnership,
+  encodeOwnership,
   heldFromCreation,
   isFrozen,
   isServed,
   neverHeld,
-  type Holding,
-} from './holding.ts';
+  type Ownership,
+} from './ownership.ts';
 
 /** The changed keys that are remembered. A group that is further behind compares the whole directory. */
 const changedKeysMax = 2048;
@@ -48,8 +48,8 @@ export type DirectoryReads = Omit<
 export class Directory {
   #identity: wire.GroupIdentity | undefined;
   readonly #groups = new Map<number, wire.Group>();
-  readonly #residences = new Map<number, wire.Residence>();
-  readonly #holdings = new Map<number, Holding>();
+  readonly #locations = new Map<number, wire.Residence>();
+  readonly #ownerships = new Map<number, Ownership>();
   #changeCount = 0;
   /** Not replicated: the version at which each key last changed, oldest first, complete above `#changedSince`. */
   readonly #changed = new Map<KeyText, number>();
@@ -61,7 +61,7 @@ export class Directory {
     const identity = engine.get(metaIdentityKey);
     if (identity === undefined) return;
     this.putRecord(metaIdentityKey, identity);
-    for (const prefix of [groupsPrefix, holdingsPrefix, residencesPrefix])
+    for (const prefix of [groupsPrefix, ownershipsPrefix, locationsPrefix])
       await forEachRecord(engine, prefix, (key, record) => void this.putRecord(key, record));
   }
 
@@ -93,12 +93,12 @@ export class Directory {
     return this.#groups;
   }
 
-  get residences(): ReadonlyMap<number, wire.Residence> {
-    return this.#residences;
+  get locations(): ReadonlyMap<number, wire.Residence> {
+    return this.#locations;
   }
 
-  get holdings(): ReadonlyMap<number, Holding> {
-    return this.#holdings;
+  get ownerships(): ReadonlyMap<number, Ownership> {
+    return this.#ownerships;
   }
 
   /** Not replicated. It increases whenever the way to a database may have changed. */
@@ -111,13 +111,15 @@ export class Directory {
     return this.#adminsChangedAt;
   }
 
-  residenceOf(database: number): wire.Residence {
-    return this.#residences.get(database) ?? { ...inFirstGroup, database };
+  locationOf(database: number): wire.Residence {
+    return this.#locations.get(database) ?? { ...inFirstGroup, database };
   }
 
-  holdingOf(database: number): Holding {
-    const home = this.#residences.get(database)?.home ?? 0;
-    return this.#holdings.get(database) ?? (home === this.ownNumber ? heldFromCreation : neverHeld);
+  ownershipOf(database: number): Ownership {
+    const home = this.#locations.get(database)?.home ?? 0;
+    return (
+      this.#ownerships.get(database) ?? (home === this.ownNumber ? heldFromCreation : neverHeld)
+    );
   }
 
   /** Returns true if this group may read and write the database, provided that it exists (Z-1). */
@@ -125,14 +127,14 @@ export class Directory {
     if (this.#identity === undefined) return true;
     return (
       this.#identity.fence === undefined &&
-      isServed(this.holdingOf(database)) &&
+      isServed(this.ownershipOf(database)) &&
       this.#groups.get(this.ownNumber)?.isRemoved !== true
     );
   }
 
   isFrozen(database: number): boolean {
-    const holding = this.#holdings.get(database);
-    return holding !== undefined && isFrozen(holding);
+    const ownership = this.#ownerships.get(database);
+    return ownership !== undefined && isFrozen(ownership);
   }
 
   /** Returns the keys that changed after `version`; undefined if that is too long ago. */
@@ -149,24 +151,24 @@ export class Directory {
     return this.putRecord(...groupRecordOf(group));
   }
 
-  putResidence(residence: wire.Residence): Writes {
-    return this.putRecord(...residenceRecordOf(residence));
+  putResidence(location: wire.Residence): Writes {
+    return this.putRecord(...locationRecordOf(location));
   }
 
-  putHolding(database: number, holding: Holding): Writes {
-    if (holding.state !== this.holdingOf(database).state) this.#changeCount += 1;
-    return this.putRecord(holdingsPrefix + textOfWord(database), encodeHolding(holding));
+  putOwnership(database: number, ownership: Ownership): Writes {
+    if (ownership.state !== this.ownershipOf(database).state) this.#changeCount += 1;
+    return this.putRecord(ownershipsPrefix + textOfWord(database), encodeOwnership(ownership));
   }
 
   /** Removes the records of a dropped database. */
   forget(database: number): Writes {
-    const [residence, holding] = [
-      residencesPrefix + textOfWord(database),
-      holdingsPrefix + textOfWord(database),
+    const [location, ownership] = [
+      locationsPrefix + textOfWord(database),
+      ownershipsPrefix + textOfWord(database),
     ];
     return new Map([
-      ...(this.#residences.has(database) ? this.putRecord(residence, undefined) : []),
-      ...(this.#holdings.has(database) ? this.putRecord(holding, undefined) : []),
+      ...(this.#locations.has(database) ? this.putRecord(location, undefined) : []),
+      ...(this.#ownerships.has(database) ? this.putRecord(ownership, undefined) : []),
     ]);
   }
 
@@ -183,11 +185,11 @@ export class Directory {
       this.#changed.clear();
       this.#changedSince = this.version;
       this.#adminsChangedAt = this.version;
-    } else if (key.startsWith(holdingsPrefix)) put(this.#holdings, decodeHolding);
+    } else if (key.startsWith(ownershipsPrefix)) put(this.#ownerships, decodeOwnership);
     else {
       if (key.startsWith(groupsPrefix))
         put(this.#groups, (text) => decodeMessage(wire.Group, text));
-      else put(this.#residences, (text) => decodeMessage(wire.Residence, text));
+      else put(this.#locations, (text) => decodeMessage(wire.Residence, text));
       this.#changeCount += 1;
     }
     return new Map([[key, record]]);

@@ -7,7 +7,7 @@ import {
   asBuffer,
   bytesOfText,
   groupsPrefix,
-  residencesPrefix,
+  locationsPrefix,
   textOfBytes,
   textOfWord,
   type KeyText,
@@ -47,16 +47,13 @@ export function groupRecordOf(group: wire.Group): [KeyText, RecordText] {
   return [groupsPrefix + textOfWord(group.number), encodeMessage(wire.Group, group)];
 }
 
-export function residenceRecordOf(residence: wire.Residence): [KeyText, RecordText] {
-  return [
-    residencesPrefix + textOfWord(residence.database),
-    encodeMessage(wire.Residence, residence),
-  ];
+export function locationRecordOf(location: wire.Residence): [KeyText, RecordText] {
+  return [locationsPrefix + textOfWord(location.database), encodeMessage(wire.Residence, location)];
 }
 
-export function residencesIn(records: Writes): readonly wire.Residence[] {
+export function locationsIn(records: Writes): readonly wire.Residence[] {
   return [...records].flatMap(([key, record]) =>
-    record !== undefined && key.startsWith(residencesPrefix)
+    record !== undefined && key.startsWith(locationsPrefix)
       ? [decodeMessage(wire.Residence, record)]
       : [],
   );

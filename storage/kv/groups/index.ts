@@ -12,8 +12,8 @@ export {
   directoryPrefixes,
   fromStoredRecords,
   groupRecordOf,
-  residenceRecordOf,
-  residencesIn,
+  locationRecordOf,
+  locationsIn,
   toStoredRecords,
 } from './group-records.ts';
 export { provesStale } from './fence.ts';
@@ -28,8 +28,8 @@ export {
 } from './history.ts';
 export { decodeDatabase, decodeToken } from '../catalog/catalog-record.ts';
 export { databaseKey, databasesPrefix, dropOrderKey, tokensPrefix } from '../model/keyspace.ts';
-export { acquiredIn, isCompleteCopy, isServed, neverHeld } from './holding.ts';
-export type { Holding } from './holding.ts';
+export { acquiredIn, isCompleteCopy, isServed, neverHeld } from './ownership.ts';
+export type { Ownership } from './ownership.ts';
 export { placeBlobs } from './place-blobs.ts';
 export { keyInSlot, recordsInSlot } from './slot-change.ts';
 export type { SlotChange } from './slot-change.ts';

@@ -69,10 +69,10 @@ const rules: ByKind<'scope', 'cluster', Rule> = {
     );
     return catalog.mirror(key, encodeKeyRing(merged));
   },
-  residence(_, record, catalog) {
+  location(_, record, catalog) {
     const given = decodeMessage(wire.Residence, record);
-    const own = catalog.directory.residenceOf(given.database);
-    const merged = catalog.isLive(given.database) ? mergeResidences(own, given) : own;
+    const own = catalog.directory.locationOf(given.database);
+    const merged = catalog.isLive(given.database) ? mergeLocations(own, given) : own;
     return merged === own ? noWrites : catalog.directory.putResidence(merged);
   },
   token(key, record, catalog, find) {
@@ -118,7 +118,7 @@ function list(given: Database, catalog: Catalog): Writes {
 }
 
 /** The group that acquired the database last keeps it (Z-16). */
-function mergeResidences(own: wire.Residence, given: wire.Residence): wire.Residence {
+function mergeLocations(own: wire.Residence, given: wire.Residence): wire.Residence {
   const lead =
     ownedEpochOf(given) - ownedEpochOf(own) ||
     given.epoch - own.epoch ||

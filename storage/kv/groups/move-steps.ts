@@ -1,5 +1,5 @@
 /**
- * Applies the steps of a move (Z-4 to Z-7); holding.ts shows the states. Each step names its attempt, and has one of
+ * Applies the steps of a move (Z-4 to Z-7); ownership.ts shows the states. Each step names its attempt, and has one of
  * these outcomes:
  *
  *     done       it took effect, now or before
@@ -18,8 +18,14 @@ import { adopt } from './adopt.ts';
 import { lostEntriesMax } from './detach.ts';
 import { digestWrites, fromStoredRecords } from './group-records.ts';
 import { hasHistories } from './history.ts';
-import { acquiredIn, isServed, neverHeld, type Holding, type HoldingState } from './holding.ts';
-import { isFrozenSlot } from './ownership.ts';
+import {
+  acquiredIn,
+  isServed,
+  neverHeld,
+  type Ownership,
+  type OwnershipState,
+} from './ownership.ts';
+import { isFrozenSlot } from './owned-commands.ts';
 import { placeBlobs } from './place-blobs.ts';
 
 /** No client can reach a frozen database, so watches and change feeds are not told of these writes. */
@@ -68,14 +74,14 @@ export function executeMoveStep(step: wire.MoveStep, at: ApplyPosition, state: E
 class Move {
   readonly #database: number;
   readonly #epoch: number;
-  readonly #held: Holding;
+  readonly #held: Ownership;
   readonly #at: ApplyPosition;
   readonly #state: Executor;
 
   constructor({ database, epoch }: wire.MoveStep, at: ApplyPosition, state: Executor) {
     this.#database = database;
     this.#epoch = epoch;
-    this.#held = state.catalog.directory.holdingOf(database);
+    this.#held = state.catalog.directory.ownershipOf(database);
     this.#at = at;
     this.#state = state;
   }
@@ -152,7 +158,7 @@ class Move {
     // Like a restore, it passes every versionstamp that the lost group can have given out.
     const lastIndex = Math.max(this.#seal.sealedIndex + lostEntriesMax, this.#at.now * 1024);
     if (state !== 'absent') return this.#own(lastIndex, catalog.slots.of(this.#database));
-    return this.#own(lastIndex, catalog.directory.residenceOf(this.#database).spareSlot);
+    return this.#own(lastIndex, catalog.directory.locationOf(this.#database).spareSlot);
   }
 
   surrender(owner: number): Effects {
@@ -191,12 +197,12 @@ class Move {
     return this.#epoch > this.#held.epoch;
   }
 
-  get #seal(): Pick<Holding, 'sealedIndex' | 'sealedMs'> {
+  get #seal(): Pick<Ownership, 'sealedIndex' | 'sealedMs'> {
     const { index, now } = this.#state.stamped(this.#at, this.#database);
     return { sealedIndex: index, sealedMs: now };
   }
 
-  #is(state: HoldingState): boolean {
+  #is(state: OwnershipState): boolean {
     return this.#held.state === state && this.#held.epoch === this.#epoch;
   }
 
@@ -212,16 +218,16 @@ class Move {
     );
   }
 
-  #become(change: Partial<Holding>, writes: Writes = noWrites): Effects {
+  #become(change: Partial<Ownership>, writes: Writes = noWrites): Effects {
     const { ownedEpoch = acquiredIn(this.#held), ...next } = {
       ...this.#held,
       ...change,
       epoch: this.#epoch,
     };
-    const holding = hasHistories(this.#state.version.current) ? { ...next, ownedEpoch } : next;
+    const ownership = hasHistories(this.#state.version.current) ? { ...next, ownedEpoch } : next;
     return ended(
       'done',
-      joinWrites(writes, this.#state.catalog.directory.putHolding(this.#database, holding)),
+      joinWrites(writes, this.#state.catalog.directory.putOwnership(this.#database, ownership)),
     );
   }
 }

@@ -1,104 +1,93 @@
-/** Keeps commands away from what this group does not own (Z-1). */
-import type { Catalog } from '../catalog/catalog.ts';
-import { findBlobRecord } from '../blobs/blob-record.ts';
-import { noWrites, type Effects } from '../effects.ts';
-import type { Executor } from '../executor.ts';
-import { decodeExpiryKey, expiryKeyOfWire } from '../expiry/expiry-key.ts';
-import type { Command } from '../model/command.ts';
-import { wordAt, type KeyText } from '../model/keyspace.ts';
-import { decodeTimerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
-import { kindOf } from '../records/kinds.ts';
-
-export const notOwner: Effects = { result: { kind: 'notOwner' }, writes: noWrites };
-
-export function isFrozenSlot({ directory, slots }: Catalog, slot: number): boolean {
-  return directory.isFrozen(slots.ownerOf(slot));
-}
-
-/** For a storage key with a slot or a database number after its prefix. */
-export function isFrozenKey(catalog: Catalog, key: KeyText): boolean {
-  const kind = kindOf(key);
-  const number = wordAt(key, kind?.prefix.length ?? 1);
-  return kind?.owner === 'number'
-    ? catalog.directory.isFrozen(number)
-    : isFrozenSlot(catalog, number);
-}
-
 /**
- * Returns the part of the command that this group may apply. Upkeep is filtered too: the leader may have proposed it
- * before a seal, after which the copy must not change.
+ * What one group has of a database that has moved, or is moving. Only this decides who serves it (Z-1).
+ *
+ *     source    owned --> leaving --> sealed --> departed --> stale --> absent
+ *                 ^----------+----------+
+ *     target    absent --> arriving --> owned
+ *                             +-------> stale
+ *
+ * The record is `state epoch peer batches digest index timeMs`, and from cluster version 4 also `ownedEpoch asideMs`.
  */
-export function ownedPartOf(command: Command, { catalog, find }: Executor): Command | undefined {
-  const { directory } = catalog;
-  const onlyIf = (isAllowed: boolean): Command | undefined => (isAllowed ? command : undefined);
-  const isOwn = (key: KeyText): boolean => !isFrozenKey(catalog, key);
-  const isOwnTimer = (timer: Uint8Array): boolean =>
-    isOwn(decodeTimerKey(timerKeyOfWire(timer)).key);
-  switch (command.kind) {
-    case 'atomic':
-    case 'openSession':
-    case 'closeSession':
-    case 'settleMessages':
-    case 'changeDeadLetters':
-    case 'setSchedule':
-    case 'deleteSchedule':
-    case 'createIndex':
-    case 'dropIndex':
-    case 'beginBlob':
-    case 'writeBlob':
-    case 'abortBlob':
-    case 'setQuota':
-    case 'recordSize':
-      return onlyIf(directory.serves(command.database ?? 0));
-    case 'createDatabase':
-    case 'dropDatabase':
-    case 'loadDatabase':
-      return onlyIf(directory.isAuthority);
-    case 'createToken':
-    case 'revokeToken':
-    case 'addSigningKey':
-    case 'removeSigningKey':
-      // An operator may need a new admin token in order to reconnect.
-      return onlyIf(directory.isAuthority || directory.isIsolated);
-    case 'replaceDatabase':
-      // The owner swaps the data instead.
-      return undefined;
-    case 'clearDatabase':
-      return onlyIf(!directory.isFrozen(command.database));
-    case 'rejectMessages':
-      return onlyIf(!isFrozenSlot(catalog, command.database));
-    case 'enqueueTicks':
-      return onlyIf(isOwnTimer(command.timer));
-    case 'advanceIndex':
-      return onlyIf(isOwn(command.from));
-    case 'addReads':
-      return {
-        ...command,
-        reads: command.reads.filter(({ database }) => directory.serves(database)),
-      };
-    case 'endQueueTimers':
-      return { ...command, timers: command.timers.filter(isOwnTimer) };
-    case 'reclaimRanges':
-      return { ...command, steps: command.steps.filter(({ from }) => isOwn(from)) };
-    case 'expireEntries':
-      return {
-        ...command,
-        indexKeys: command.indexKeys.filter((key) =>
-          isOwn(decodeExpiryKey(expiryKeyOfWire(key)).dataKey),
-        ),
-      };
-    case 'removeBlobs':
-      return {
-        ...command,
-        blobs: command.blobs.filter(
-          (id) => !isFrozenSlot(catalog, findBlobRecord(id, find)?.database ?? -1),
-        ),
-      };
-    case 'sweepSessions':
-    case 'setBackup':
-    case 'recordBackup':
-    case 'raiseClusterVersion':
-    case 'changeGroups':
-      return command;
-  }
+import { CorruptionError } from '../../errors.ts';
+import type { RecordText } from '../model/record.ts';
+
+const states = ['owned', 'leaving', 'sealed', 'departed', 'arriving', 'stale', 'absent'] as const;
+
+export type OwnershipState = (typeof states)[number];
+
+export type Ownership = {
+  readonly state: OwnershipState;
+  /** The last attempt at a move in which this group took part. */
+  readonly epoch: number;
+  /** The group to which the database goes, or went. */
+  readonly peer: number;
+  /** The batches that have arrived, and their digest. */
+  readonly batches: number;
+  readonly digest: string;
+  /** The index in the seal's versionstamp, and its log time. */
+  readonly sealedIndex: number;
+  readonly sealedMs: number;
+  /** See `acquiredIn`. */
+  readonly ownedEpoch?: number;
+  /** If not 0, the log time at which the departed copy was set aside: it may have writes that the owner lacks (Z-16). */
+  readonly asideMs: number;
+};
+
+export const neverHeld: Ownership = {
+  state: 'absent',
+  epoch: 0,
+  peer: 0,
+  batches: 0,
+  digest: '0',
+  sealedIndex: 0,
+  sealedMs: 0,
+  asideMs: 0,
+};
+
+export const heldFromCreation: Ownership = { ...neverHeld, state: 'owned' };
+
+export function isServed({ state }: Ownership): boolean {
+  return state === 'owned' || state === 'leaving';
+}
+
+/** Returns true if the group may have records of the database that only the steps of a move may change. */
+export function isFrozen(ownership: Ownership): boolean {
+  return !isServed(ownership) && ownership.state !== 'absent';
+}
+
+/** Returns true if the group has the whole database, but does not serve it. */
+export function isCompleteCopy({ state }: Ownership): boolean {
+  return state === 'sealed' || state === 'departed';
+}
+
+/** Returns the epoch in which the group got its data, at the latest. Of two copies, the newer has the higher epoch. */
+export function acquiredIn({ ownedEpoch, state, epoch }: Ownership): number {
+  return ownedEpoch ?? (state === 'owned' ? epoch : Math.max(0, epoch - 1));
+}
+
+export function encodeOwnership(ownership: Ownership): RecordText {
+  const { state, epoch, peer, batches, digest, sealedIndex, sealedMs, ownedEpoch } = ownership;
+  const history = ownedEpoch === undefined ? [] : [ownedEpoch, ownership.asideMs];
+  return [state, epoch, peer, batches, digest, sealedIndex, sealedMs, ...history].join(' ');
+}
+
+/** Throws `CorruptionError` if the record is malformed. */
+export function decodeOwnership(record: RecordText): Ownership {
+  const fields = record.split(' ');
+  const state = states.find((known) => known === fields[0]);
+  if (state === undefined || !/^\w+(?: \d+){3} [\da-f]+(?: \d+ \d+){1,2}$/.test(record))
+    throw new CorruptionError('the stored state of a move is malformed');
+  const [, epoch = 0, peer = 0, batches = 0, , sealedIndex = 0, sealedMs = 0] = fields.map(Number);
+  const [ownedEpoch, asideMs = 0] = fields.slice(7).map(Number);
+  const history = { asideMs, ...(ownedEpoch !== undefined && { ownedEpoch }) };
+  return {
+    state,
+    epoch,
+    peer,
+    batches,
+    digest: fields[4] ?? '',
+    sealedIndex,
+    sealedMs,
+    ...history,
+  };
 }

@@ -109,8 +109,8 @@ export const keyRingsPrefix = prefixOf('keyRing');
 /** See groups/directory.ts. The three prefixes are followed by the number of a group or database. */
 export const metaIdentityKey = prefixOf('identity');
 export const groupsPrefix = prefixOf('group');
-export const residencesPrefix = prefixOf('residence');
-export const holdingsPrefix = prefixOf('holding');
+export const locationsPrefix = prefixOf('location');
+export const ownershipsPrefix = prefixOf('ownership');
 
 /** See groups/group-ids.ts. */
 export const metaIdsKey = prefixOf('idCount');

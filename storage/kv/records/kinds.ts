@@ -124,8 +124,8 @@ export const recordKinds = [
     restore: 'keep', load: 'derive', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
   { name: 'group', prefix: 'mg', scope: 'cluster', owner: 'none', move: 'stay', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'standIn', export: 'omit' },
-  // Without a holding, a residence or the identity, a salvage could export a partial or empty copy as the database.
-  { name: 'holding', prefix: 'mh', scope: 'group', owner: 'number', move: 'derive', backupOfOne: 'omit',
+  // Without an ownership, a location or the identity, a salvage could export a partial or empty copy as the database.
+  { name: 'ownership', prefix: 'mh', scope: 'group', owner: 'number', move: 'derive', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'stop', export: 'omit' },
   { name: 'idempotencyCount', prefix: 'midempotency', scope: 'group', owner: 'none', move: 'derive', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
@@ -135,7 +135,7 @@ export const recordKinds = [
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'idCount', prefix: 'mnext', scope: 'group', owner: 'none', move: 'stay', backupOfOne: 'omit',
     restore: 'edit', load: 'omit', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
-  { name: 'residence', prefix: 'mp', scope: 'cluster', owner: 'number', move: 'stay', backupOfOne: 'omit',
+  { name: 'location', prefix: 'mp', scope: 'cluster', owner: 'number', move: 'stay', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'stop', export: 'omit' },
   { name: 'retiredToken', prefix: 'mr', scope: 'group', owner: 'none', move: 'stay', backupOfOne: 'custom',
     restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'standIn', export: 'omit' },

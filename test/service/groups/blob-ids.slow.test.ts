@@ -80,7 +80,7 @@ test('blobs move into a group that uses their ids, once it has cluster version 4
   const size = await sizeOf(g2, shop);
   const leave = async () => {
     await world.move(shop, 'g1');
-    await world.until(() => g2.directory.holdingOf(shop).state === 'absent');
+    await world.until(() => g2.directory.ownershipOf(shop).state === 'absent');
   };
   await leave();
   await repeatIds(g2);

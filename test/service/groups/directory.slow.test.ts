@@ -143,9 +143,7 @@ test('the balancer fills a new group, and then stops', async () => {
   }
   // A move changes the record twice.
   expect(
-    databases
-      .map((each) => world.g1.directory.residenceOf(each).revision)
-      .toSorted((a, b) => a - b),
+    databases.map((each) => world.g1.directory.locationOf(each).revision).toSorted((a, b) => a - b),
   ).toEqual([1, 1, 3, 3]);
   expect(await world.g2.overview()).toMatchObject({ plan: [], moves: [] });
 });

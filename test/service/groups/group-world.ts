@@ -241,7 +241,7 @@ export class GroupWorld {
   }
 
   whenSettled(database) {
-    return this.until(() => this.g1.directory.residenceOf(database).target === undefined);
+    return this.until(() => this.g1.directory.locationOf(database).target === undefined);
   }
 
   ownersOf(database) {

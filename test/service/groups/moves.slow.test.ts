@@ -15,7 +15,7 @@ const spaces = 'bdeinpqrt';
 const set = (database, name, byte = 1) =>
   atomic({ database, mutations: [setOf([name], bytesValue(byte))] });
 const stampOf = ({ versionstamp }) => Buffer.from(versionstamp).toString('hex');
-const stateOf = (group, database) => group.directory.holdingOf(database).state;
+const stateOf = (group, database) => group.directory.ownershipOf(database).state;
 
 /** Returns a function that applies one random command of any feature. */
 function workloadOf(random, database) {
@@ -106,12 +106,12 @@ test.each([1, 2, 3, 4, 5, 6])(
         late = random.next() < 0.3 ? await sweep(source) : [];
         expect(await sweep(target)).toEqual([]);
       };
-      const { revision } = world.g1.directory.residenceOf(database);
+      const { revision } = world.g1.directory.locationOf(database);
       await world.move(database, target.name);
       world.beforeCall = undefined;
       expect(world.ownersOf(database)).toEqual([target.name]);
       // The first attempt succeeded.
-      expect(world.g1.directory.residenceOf(database).revision).toBe(revision + 2);
+      expect(world.g1.directory.locationOf(database).revision).toBe(revision + 2);
       // The timer of a deduplication key that has ended while its message is queued comes back, and ends again.
       const stored = async (group) =>
         [...(await group.records(spaces))].filter(
@@ -223,7 +223,7 @@ describe('an interrupted move', () => {
     const { world, database } = await interrupt('afterCall', 'activate', 'g2');
     await world.g1.administer({ remove: { name: 'g2', force: true } });
     await world.whenSettled(database);
-    expect(world.g1.directory.residenceOf(database).group).toBe(2);
+    expect(world.g1.directory.locationOf(database).group).toBe(2);
   });
 
   test('leaves nothing behind if the database is dropped', async () => {
@@ -238,7 +238,7 @@ describe('an interrupted move', () => {
     );
     for (const group of world.all) {
       await group.driven.cleanUp();
-      expect([await group.driven.storedKeys(spaces), group.directory.holdings.size]).toEqual([
+      expect([await group.driven.storedKeys(spaces), group.directory.ownerships.size]).toEqual([
         [],
         0,
       ]);

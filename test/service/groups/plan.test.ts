@@ -9,7 +9,7 @@ const nowMs = 1e12;
 
 /** `groups` has each group's overrides, of itself and of its report. */
 function surveyOf(groups, given) {
-  const residences = given.map((each, database) => ({
+  const locations = given.map((each, database) => ({
     database,
     group: 0,
     region: '',
@@ -19,7 +19,7 @@ function surveyOf(groups, given) {
     ...each,
   }));
   const describe = (overrides, number) => {
-    const databases = residences.filter(({ group }) => group === number);
+    const databases = locations.filter(({ group }) => group === number);
     const total = (field) => databases.reduce((sum, each) => sum + each[field], 0);
     const report = {
       databases,
@@ -33,7 +33,7 @@ function surveyOf(groups, given) {
     };
     return { number, members: [{ region: overrides.region ?? 'eu' }], report, ...overrides };
   };
-  return { groups: groups.map(describe), residences, nowMs };
+  return { groups: groups.map(describe), locations, nowMs };
 }
 
 const busy = { writesPerSecond: 1000 };

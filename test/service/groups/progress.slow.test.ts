@@ -63,7 +63,7 @@ test.each([1, 2])(
     world.beforeCall = () => pause(world.clock, 20 + 20 * random.next());
     keepWriting(world, 40);
     await world.move(0, 'g2');
-    expect(world.g1.directory.residenceOf(0).revision).toBe(2);
+    expect(world.g1.directory.locationOf(0).revision).toBe(2);
     expect(await world.g2.records('d')).toEqual(await world.g1.records('d'));
   },
 );
@@ -77,10 +77,10 @@ test('a move that writes outrun says so, and gives up its attempt', async () => 
   };
   keepWriting(world, 30);
   await begin(world, 0, 'g2');
-  const { epoch } = world.g1.directory.residenceOf(0);
+  const { epoch } = world.g1.directory.locationOf(0);
   await world.pass(15_000);
   expect(await problemsOf(world)).toEqual(['the database changes faster than the target takes it']);
-  await world.until(() => world.g1.directory.residenceOf(0).epoch > epoch, 60_000);
+  await world.until(() => world.g1.directory.locationOf(0).epoch > epoch, 60_000);
 });
 
 test('a move whose target stops responding says so before its call times out', async () => {
@@ -118,7 +118,7 @@ test('nothing is copied to a group that lacks the space', async () => {
   await begin(world, 0, 'g2');
   await world.pass(1000);
   expect(await problemsOf(world)).toEqual([expect.stringContaining('short of disk space')]);
-  expect(world.g2.directory.holdingOf(0).state).toBe('absent');
+  expect(world.g2.directory.ownershipOf(0).state).toBe('absent');
 });
 
 test('a group that cannot copy the directory is reported and avoided, and holds up no drain', async () => {

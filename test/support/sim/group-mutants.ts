@@ -23,7 +23,7 @@ export const groupMutants: readonly SimMutant[] = [
     rule: 'Z-1: a group applies a write after its seal',
     file: 'storage/kv/groups/ownership',
     find: `directory.serves(command.database ?? 0)`,
-    replace: `directory.residenceOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
+    replace: `directory.locationOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
     groups: true,
     seedsMax: 100,
   },

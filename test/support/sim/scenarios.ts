@@ -188,7 +188,7 @@ export const scenarios: readonly Scenario[] = [
     play: async (cluster, { line }) => {
       await line(/the final checks begin/);
       const { directory } = cluster.processOn(1).stateMachine.catalog;
-      const group = nameOfGroup(directory.residenceOf(0).group === 0 ? 1 : 0);
+      const group = nameOfGroup(directory.locationOf(0).group === 0 ? 1 : 0);
       void callOnce(cluster.hosts[0], cluster, async ({ groups }, deadline) => {
         const request = { move: { database: 0, group } };
         return (await groups.catalog.administer(request, deadline)).result;

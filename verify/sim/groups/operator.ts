@@ -56,7 +56,7 @@ export class Operator {
     while (!this.#isStopped) {
       await scheduler.sleep(exponential(random, meanMs));
       const { number: database } = pick(random, this.#ledger.models);
-      const from = this.#ledger.directory?.residenceOf(database).group ?? 0;
+      const from = this.#ledger.directory?.locationOf(database).group ?? 0;
       const to = pick(
         random,
         [...groups.keys()].filter((group) => group !== from),

@@ -135,8 +135,8 @@ export class GroupRun {
     const { cluster } = this.#world;
     const ledger = this.#ledger;
     for (const { number } of ledger.models) {
-      const residence = ledger.directory?.residenceOf(number);
-      if (residence?.target !== undefined || residence?.group !== ledger.ownerOf(number))
+      const location = ledger.directory?.locationOf(number);
+      if (location?.target !== undefined || location?.group !== ledger.ownerOf(number))
         return `the move of database ${number} does not end`;
     }
     for (const host of cluster.hosts) {
@@ -185,7 +185,7 @@ export class GroupRun {
 
   #statesOn({ number }: Host): readonly (string | undefined)[] {
     const directory = this.#world.cluster.processOn(number)?.stateMachine.catalog.directory;
-    return this.#ledger.models.map((model) => directory?.holdingOf(model.number).state);
+    return this.#ledger.models.map((model) => directory?.ownershipOf(model.number).state);
   }
 
   #isRemoved(group: number): boolean {

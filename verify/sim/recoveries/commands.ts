@@ -39,9 +39,9 @@ export class Commands {
     return latest && numberIn(latest.state, database);
   }
 
-  residenceOf(database: Database): wire.Residence | undefined {
+  locationOf(database: Database): wire.Residence | undefined {
     const directory = this.#sites.first.latest?.state.catalog.directory;
-    return directory?.residenceOf(this.numberOf(database) ?? 0);
+    return directory?.locationOf(this.numberOf(database) ?? 0);
   }
 
   /** A reconnect renames one of two databases that have the same name. */

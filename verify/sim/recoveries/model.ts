@@ -218,9 +218,9 @@ export class LossModel {
   #storedIn(
     state: KvStateMachine | undefined,
     database: Database,
-    holdings: readonly string[],
+    ownerships: readonly string[],
   ): readonly Write[] {
-    if (state === undefined || !holds(state, database, holdings)) return [];
+    if (state === undefined || !holds(state, database, ownerships)) return [];
     const prefix = userDataPrefix(state.catalog.slots.of(numberIn(state, database) ?? 0));
     return [...this.writes.values()].filter(
       ({ key }) => state.findStored(prefix + key) !== undefined,
@@ -236,11 +236,11 @@ export class LossModel {
 function holds(
   state: KvStateMachine | undefined,
   database: Database,
-  holdings: readonly string[],
+  ownerships: readonly string[],
 ): boolean {
   const number = state && numberIn(state, database);
   if (state === undefined || number === undefined) return false;
-  return holdings.includes(state.catalog.directory.holdingOf(number).state);
+  return ownerships.includes(state.catalog.directory.ownershipOf(number).state);
 }
 
 function homesOf(database: Database): ReadonlySet<Database> {

@@ -148,8 +148,8 @@ export class RecoveryRun {
     const last = pick(random, sites.current);
     await this.#insist(async () => {
       const away = listedDatabases(this.#context).filter((database) => {
-        const residence = commands.residenceOf(database);
-        return residence?.group !== last.group || residence.target !== undefined;
+        const location = commands.locationOf(database);
+        return location?.group !== last.group || location.target !== undefined;
       });
       for (const database of away) await commands.move(database, last);
       return away[0] && `the move of ${away[0].name} does not end`;

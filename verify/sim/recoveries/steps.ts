@@ -94,7 +94,7 @@ async function drop(context: StepContext): Promise<void> {
 async function replace(context: StepContext): Promise<void> {
   const { commands, world } = context;
   const database = pickDatabase(context);
-  const copy = await create(context, commands.residenceOf(database)?.group);
+  const copy = await create(context, commands.locationOf(database)?.group);
   if (copy !== undefined && (await commands.replace(database, copy)))
     world.count('databases replaced');
 }

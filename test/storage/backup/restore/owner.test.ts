@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { chooseOwner, type Sighting } from '../../../../storage/backup/restore/index.ts';
-import { neverHeld, type Holding } from '../../../../storage/index.ts';
+import { neverHeld, type Ownership } from '../../../../storage/index.ts';
 
 /** Database 5 moves from group 0 to group 1. */
-function seen(group: number, state: Holding['state'], rest: Partial<Sighting> = {}): Sighting {
+function seen(group: number, state: Ownership['state'], rest: Partial<Sighting> = {}): Sighting {
   const held = { ...neverHeld, state, epoch: 1, peer: 1 };
-  const residence = { database: 5, group: 0, target: 1 };
-  return { group, held, residence, isCovered: true, time: 100 + group, version: 1, ...rest };
+  const location = { database: 5, group: 0, target: 1 };
+  return { group, held, location, isCovered: true, time: 100 + group, version: 1, ...rest };
 }
 
-const settled = { version: 2, residence: { database: 5, group: 1, target: undefined } };
+const settled = { version: 2, location: { database: 5, group: 1, target: undefined } };
 const early = { isCovered: false };
 
 test.each([
@@ -30,7 +30,7 @@ test.each([
   ],
   [
     'after a drop',
-    [seen(0, 'owned'), seen(1, 'absent', { version: 2, residence: undefined })],
+    [seen(0, 'owned'), seen(1, 'absent', { version: 2, location: undefined })],
     undefined,
   ],
   [

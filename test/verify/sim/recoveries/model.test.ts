@@ -15,11 +15,11 @@ function setUp() {
 }
 
 /** A site, or a copy of one, that holds database 1. */
-function holding(state, writes) {
+function ownership(state, writes) {
   const catalog = {
     findById: () => ({ number: 1 }),
     slots: { of: (number) => number },
-    directory: { holdingOf: (number) => ({ state: number === 1 ? state : 'absent' }) },
+    directory: { ownershipOf: (number) => ({ state: number === 1 ? state : 'absent' }) },
   };
   const findStored = (stored) => writes.find(({ key }) => stored.endsWith(key))?.id;
   return { at: 1, latest: { state: { catalog, findStored } } };
@@ -31,14 +31,14 @@ test.each([
   ['a former owner loses nothing', 'departed', 1, 'lost write'],
 ])('with a copy that is put back, %s', (_, state, foundCount, rule) => {
   const { findings, model, early, late } = setUp();
-  model.announceLoss(holding(state, [early, late]), holding('owned', [early]), []);
+  model.announceLoss(ownership(state, [early, late]), ownership('owned', [early]), []);
   model.audit(new Set([early.key].slice(0, foundCount)));
   expect(findings.first?.rule).toBe(rule);
 });
 
 test('a write that has survived its announced loss must last', () => {
   const { findings, model, early, late } = setUp();
-  model.announceLoss(holding('owned', [early, late]), undefined, []);
+  model.announceLoss(ownership('owned', [early, late]), undefined, []);
   model.audit(new Set([early.key]));
   expect(findings.first).toBeUndefined();
   model.audit(new Set());

@@ -11,7 +11,7 @@ import { acquiredIn, isServed, ownedEpochOf, type DirectoryReads } from '../../s
  *
  * The others are the steps of the same names.
  */
-export type Duty =
+export type NextStep =
   | 'send'
   | 'resolve'
   | 'settle'
@@ -23,14 +23,14 @@ export type Duty =
   | 'contest'
   | 'missing';
 
-export function findDuty(
+export function findNextStep(
   directory: DirectoryReads,
   database: number,
   isLive: boolean,
-): Duty | undefined {
-  const held = directory.holdingOf(database);
-  const residence = directory.residenceOf(database);
-  const { group, epoch, target, forcedEpoch } = residence;
+): NextStep | undefined {
+  const held = directory.ownershipOf(database);
+  const location = directory.locationOf(database);
+  const { group, epoch, target, forcedEpoch } = location;
   const { state } = held;
   const { ownNumber } = directory;
   if (state === 'stale') return 'clear';
@@ -38,7 +38,7 @@ export function findDuty(
   const isTarget = target === ownNumber && epoch === held.epoch;
   // Only an operator's decision or a restore leaves it a database that belongs elsewhere (Z-16).
   if (group !== ownNumber && !isTarget && isServed(held))
-    return acquiredIn(held) > ownedEpochOf(residence) ? 'contest' : 'surrender';
+    return acquiredIn(held) > ownedEpochOf(location) ? 'contest' : 'surrender';
   // Its copy of the directory is behind.
   if (epoch < held.epoch) return undefined;
   if (group !== ownNumber) {
