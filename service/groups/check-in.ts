@@ -1,5 +1,5 @@
 /**
- * Asks the other groups what they know, so that a group that is out of date finds out (standing.ts). Every node asks,
+ * Asks the other groups what they know, so that a group that is out of date finds out (fencing.ts). Every node asks,
  * because the machine that returns may be the only one of its group.
  */
 import type { MonotonicMs, Term } from '../../base/brand.ts';

@@ -12,14 +12,21 @@ import {
 } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 
+/** A cluster whose groups were all restored has a public id of its own. */
+export function publicIdOf(identity: wire.GroupIdentity | undefined): string | undefined {
+  return identity?.publicId ?? identity?.rootId;
+}
+
 /** Returns the record that has replaced or removed the caller, if this node knows of one. */
 export function findSuccessorOf(
-  { directory }: GroupContext,
-  { caller, rootId }: wire.GroupRequest,
+  { directory, deps }: GroupContext,
+  { caller, to, rootId, publicId = rootId }: wire.GroupRequest,
 ): wire.Group | undefined {
   const { identity, groups } = directory;
-  // A detached group may be a rehearsal.
+  // A restored group may be a test copy of production, so it must not tell a caller to stop.
   if (caller === undefined || identity?.rootId !== rootId || identity.isDetached) return undefined;
+  // The same holds for a reconnected test copy, which the caller reaches at the address of a stopped group.
+  if (to !== deps.clusterId && publicId !== publicIdOf(identity)) return undefined;
   const listed = groups.get(caller.number);
   if (listed === undefined || !isNewerGroup(listed, caller)) return undefined;
   return listed.isRemoved || listed.clusterId !== caller.clusterId ? listed : undefined;

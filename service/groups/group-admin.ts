@@ -118,8 +118,14 @@ export class GroupAdmin {
   }
 
   /** A restored first group does not ask: the groups that it lists may belong to the original. */
-  async requireLost({ name, clusterId, members }: wire.Group): Promise<void> {
-    if (this.#context.isolation === 'detached') return;
+  async requireLost(group: wire.Group): Promise<void> {
+    if (this.#context.isolation !== 'detached' && (await this.isRunning(group)))
+      throw new GroupConflictError(
+        `group ${group.name} still responds; drain it, or ${stopAdvice.removed}`,
+      );
+  }
+
+  async isRunning({ name, clusterId, members }: wire.Group): Promise<boolean> {
     const deadline = this.#context.deadlineIn(lostAfterMs);
     const asked = members.map(
       async ({ peerAddress }) =>
@@ -129,10 +135,7 @@ export class GroupAdmin {
     );
     const responses = await Promise.all(asked);
     // A fenced group serves nothing.
-    if (responses.some((each) => each !== undefined && !each.description?.identity?.fence))
-      throw new GroupConflictError(
-        `group ${name} still responds; drain it, or ${stopAdvice.removed}`,
-      );
+    return responses.some((each) => each !== undefined && !each.description?.identity?.fence);
   }
 
   async describe(address: wire.GroupAddress, deadline: MonotonicMs): Promise<wire.Description> {

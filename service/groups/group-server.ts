@@ -22,7 +22,7 @@ import { isRequestCode } from './links.ts';
 import type { LoadReporter } from './load-report.ts';
 import { compareCopy, inspect, receiveStep } from './receiver.ts';
 import type { Reconnection } from './reconnection.ts';
-import { checkWitness, findSuccessorOf } from './fencing.ts';
+import { checkWitness, findSuccessorOf, publicIdOf } from './fencing.ts';
 
 export type GroupParts = {
   readonly context: GroupContext;
@@ -55,7 +55,8 @@ export async function serveGroupCall(
     ? { redirect: '', errorMessage: 'the calling group was replaced' }
     : await serveAsLeader(parts, request);
   const version = request.to === context.deps.clusterId ? context.directory.version : undefined;
-  return { ...response, successor, version };
+  const publicId = successor && publicIdOf(context.directory.identity);
+  return { ...response, successor, publicId, version };
 }
 
 async function serveAsLeader(

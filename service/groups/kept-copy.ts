@@ -4,6 +4,8 @@ import type { GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
 
 const inspectMsMax = 5000;
+/** An epoch is a time in ms, except that release 0.3.0 counted epochs from 0. */
+const countedEpochMax = 2 ** 32;
 
 /** A database that is coming back needs the place. */
 export function staysAside(
@@ -17,6 +19,17 @@ export function staysAside(
   return (
     since > 0 && deps.clock.wall() < since + deps.limits.asideMs && target !== directory.ownNumber
   );
+}
+
+/** Returns the time after which the copy lacks writes. A lost group surrenders only when it returns, which is much later. */
+export function servedUntilMs({ directory }: GroupContext, database: number): number {
+  const held = directory.ownershipOf(database);
+  if (held.asideMs !== held.sealedMs) return held.sealedMs;
+  const { forcedEpoch, ownedEpoch = 0 } = directory.locationOf(database);
+  const takenMs = [forcedEpoch, ownedEpoch].filter(
+    (epoch) => epoch > Math.max(acquiredIn(held), countedEpochMax),
+  );
+  return Math.min(held.sealedMs, ...takenMs);
 }
 
 /** Returns the step that the copy is due for, if any. */

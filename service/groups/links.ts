@@ -6,7 +6,7 @@ import { defineError, factsOf } from '../../base/errors.ts';
 import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
 import { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
-import { checkWitness, yieldToSuccessor } from './fencing.ts';
+import { checkWitness, publicIdOf, yieldToSuccessor } from './fencing.ts';
 
 /** Never rejects. `wasSent` is false only if the node cannot have received the request. */
 export type CallGroupNode = (
@@ -48,11 +48,12 @@ export class GroupLinks {
     const { clock, clusterId: from } = context.deps;
     const { name, peerAddresses, clusterId: to } = this.#resolve(callee);
     const { version, identity } = context.directory;
-    const standing =
+    const publicId = publicIdOf(identity);
+    const sender =
       identity === undefined || context.isIsolated
         ? {}
-        : { caller: context.own, rootId: identity.rootId };
-    /** A node of another cluster may be a rehearsal, so its word counts only if no node of the callee responds. */
+        : { caller: context.own, rootId: identity.rootId, publicId };
+    /** A successor that another Raft cluster names at the callee's address. It counts only if the callee is silent. */
     let [hearsay, hasReached]: [wire.Group | undefined, boolean] = [undefined, false];
     let address =
       (typeof callee === 'number' ? this.#next.get(callee) : undefined) ?? peerAddresses[0] ?? '';
@@ -67,15 +68,17 @@ export class GroupLinks {
       )
         break;
       const timeoutMs = Math.ceil(deadline - clock.monotonic());
-      const message = { ...request, ...standing, from, to, version, timeoutMs };
+      const message = { ...request, ...sender, from, to, version, timeoutMs };
       const isLocal = to === from && context.term !== undefined;
       const response = await (isLocal
         ? this.#callSelf(message)
         : this.#callNode(address, message, timeoutMs));
       if ('id' in response && to !== from) {
         hasReached ||= response.version !== undefined;
-        if (response.version === undefined) hearsay ??= response.successor;
-        else await this.#heed(callee, response);
+        if (response.version !== undefined) await this.#heed(callee, response);
+        // Without histories, a rehearsal has the public id of production.
+        else if (response.publicId === publicId && context.hasHistories)
+          hearsay ??= response.successor;
       }
       if ('id' in response && response.redirect === undefined) {
         if (response.errorCode === '') return response;

@@ -3,6 +3,7 @@ import { regionOf } from '../../base/region.ts';
 import { acquiredIn, isCompleteCopy, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import { redundancyOfVoters } from './fitness.ts';
+import { servedUntilMs } from './kept-copy.ts';
 import type { Mover } from './mover.ts';
 
 /** A report lists this many of the busiest databases, and of the largest. */
@@ -76,7 +77,7 @@ export class LoadReporter {
       kept: kept.map(([database, held]) => ({
         database,
         ownedEpoch: acquiredIn(held),
-        sealedMs: held.sealedMs,
+        sealedMs: servedUntilMs(this.#context, database),
         keptUntilMs: held.asideMs === 0 ? 0 : held.asideMs + deps.limits.asideMs,
       })),
     };

@@ -9,7 +9,7 @@ import { mergeDirectory } from './directory-merge.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import type { GroupAdmin, LeaderCall } from './group-admin.ts';
 import { addressOf, type GroupLinks } from './links.ts';
-import { checkWitness } from './fencing.ts';
+import { checkWitness, publicIdOf } from './fencing.ts';
 
 /** `group` has the cluster id and the members that responded. */
 type Found = {
@@ -74,7 +74,7 @@ export class Reconnection {
       )
       .toSorted((a, b) => b.identity.version - a.identity.version);
     if (ahead !== undefined) {
-      // A merge stops a first group that serves, so it must be able to end.
+      // Merging fences g1 until the reconnection ends. If g1 still serves, first check that every group responds.
       if (!context.isIsolated) await Promise.all(searches);
       await this.#takeDirectory(ahead, call, taken);
       // That directory may list other groups, or other addresses.
@@ -83,6 +83,7 @@ export class Reconnection {
     const found = await Promise.all(searches);
     for (const { name } of request.groups)
       if (!found.some(({ group }) => group.name === name)) this.#writer.requireGroup(name);
+    await this.#requireOriginalsLost(found);
     const groups = [
       this.#listingOf(context.own, context.isolation === 'replaced'),
       ...found.map(({ group, identity }) => this.#listingOf(group, identity.fence === 'replaced')),
@@ -92,6 +93,22 @@ export class Reconnection {
     await Promise.all(
       found.map(async ({ group }) => await this.#admin.enlist(group.number, deadline)),
     );
+  }
+
+  /** A restored first group that enlists a surviving group takes the cluster over, which a rehearsal must not do. */
+  async #requireOriginalsLost(found: readonly Found[]): Promise<void> {
+    const { directory, own, isolation } = this.#context;
+    const survivor = found.find(({ identity }) => !identity.isDetached)?.group;
+    if (isolation !== 'detached' || survivor === undefined) return;
+    const checks = [own, ...found.map(({ group }) => group)].map(async ({ number, clusterId }) => {
+      const original = directory.groups.get(number);
+      if (original === undefined || original.clusterId === clusterId) return;
+      if (await this.#admin.isRunning(original))
+        throw new GroupConflictError(
+          `the original group ${original.name} still responds. In a rehearsal, name a restored copy of ${survivor.name}, as ${survivor.name}=HOST:PORT. To replace the original, ${stopAdvice.removed}`,
+        );
+    });
+    await Promise.all(checks);
   }
 
   /** The other groups, and each removed group that the request names. */
@@ -205,7 +222,14 @@ export class Reconnection {
       throw new GroupConflictError(
         `${nodes} were replaced; name the nodes that are to be group ${name}, as ${name}=HOST:PORT`,
       );
-    if (clusterId !== group.clusterId && !group.isRemoved) await this.#admin.requireLost(group);
+    if (clusterId !== group.clusterId && !group.isRemoved) {
+      const own = this.#context.directory.identity;
+      if (!own.isDetached && !identity.isDetached && publicIdOf(identity) !== publicIdOf(own))
+        throw new GroupConflictError(
+          `${nodes} belong to a restored copy of this cluster, such as a rehearsal; start the nodes of group ${name}, or restore that group again`,
+        );
+      await this.#admin.requireLost(group);
+    }
     return { group: { ...group, clusterId, members }, identity, hasHistories };
   }
 }

@@ -277,6 +277,17 @@ describe('a replaced group', () => {
     expect(world.g2.groups.routing.locate(0).kind).toBe('fenced');
   });
 
+  test('is told by a group that was itself restored since', async () => {
+    const world = await GroupWorld.open();
+    await replace(world, 'g2');
+    const g1 = await (await world.g1.copy())({ isRestored: true });
+    await world.pass(11_000);
+    await reconnect(g1);
+    world.g2.isDown = false;
+    await world.pass(10_000);
+    expect(isolationOf(world.g2)).toBe('replaced');
+  });
+
   test('at version 3 stops too', async () => {
     const world = await GroupWorld.open(2, 3);
     await replace(world, 'g2');
@@ -311,6 +322,68 @@ test('clients see a new cluster only if every group was restored, and a rehearsa
   const ids = world.all.map(({ groups }) => groups.routing.publicClusterId);
   expect(ids).toEqual(['g1', 'g1', 'copy of g1-restored', 'copy of g1-restored', 'g1']);
   expect(world.all.filter((group) => isolationOf(group))).toEqual([]);
+});
+
+describe('a rehearsal', () => {
+  /** Production's g2 is stopped, and a restored copy of g2 has its address. */
+  async function rehearseInPlace() {
+    const world = await GroupWorld.open();
+    const [first, second] = [await world.g1.copy(), await world.g2.copy()];
+    const copy = await first({ address: 'copy', isRestored: true });
+    await second({ isRestored: true });
+    await reconnect(copy);
+    return { world, endRehearsal: second };
+  }
+
+  test.each([
+    ['this release', (serve) => serve],
+    ['0.4.0 in production', (serve) => (request) => serve({ ...request, publicId: undefined })],
+    [
+      '0.4.0 in the rehearsal',
+      (serve) => async (request) => ({
+        ...(await serve({ ...request, publicId: 'copy-restored' })),
+        publicId: undefined,
+      }),
+    ],
+  ])('at the address of a stopped group fences nobody, with %s', async (_, asRelease) => {
+    const { world, endRehearsal } = await rehearseInPlace();
+    const { groups } = world.g2;
+    world.copy.isDown = true;
+    groups.serve = asRelease(groups.serve.bind(groups));
+    await world.pass(20_000);
+    expect([isolationOf(world.g1), put(world.g1, 0, 'a')]).toEqual([undefined, 'committed']);
+    await endRehearsal();
+    expect(put(world.g2, await world.create('app', 'g2'), 'a')).toBe('committed');
+  });
+
+  test('names no successor to a caller of 0.4.0, which would believe that', async () => {
+    const { world } = await rehearseInPlace();
+    const call = { from: 'g1', to: 'g2', rootId: 'g1', caller: world.g1.groups.context.own };
+    expect((await world.g2.groups.serve(call)).successor).toBeUndefined();
+  });
+
+  test('is not taken into production by a reconnection', async () => {
+    const { world } = await rehearseInPlace();
+    world.copy.isDown = true;
+    await world.pass(11_000);
+    await expect(reconnect(world.g1)).rejects.toThrow('a restored copy of this cluster');
+    expect(world.g1.directory.groups.get(1).clusterId).toBe('g2');
+  });
+
+  test.each(['g1', 'g2'])('takes over no group that it omits, while %s runs', async (running) => {
+    const world = await GroupWorld.open(3);
+    for (const name of ['g1', 'g2']) {
+      const restore = await world[name].copy();
+      await restore({ address: `copy of ${name}`, isRestored: true });
+      world[name].isDown = name !== running;
+    }
+    world.g3.isDeaf = true;
+    await world.pass(11_000);
+    await expect(reconnect(world['copy of g1'], { g2: 'copy of g2' })).rejects.toThrow(
+      `the original group ${running} still responds`,
+    );
+    expect(world.g3.directory.groups.get(0).clusterId).toBe('g1');
+  });
 });
 
 /** The database has gone from g1 to g2 to g3, which all keep their data, and g3 is given up. */
@@ -401,12 +474,15 @@ describe('after a group is given up', () => {
   test('its copy is set aside if the database has gone on without it, and can be taken', async () => {
     const { world, database, force } = await loseOwner();
     await force('g2');
+    const lackedWriteMs = world.clock.wall();
     world.g3.isDown = false;
     await world.pass(5000);
     world.clock.jump(2 * asideMs);
     await reconnect(world.g1, { g3: 'g3' });
     await world.pass(5000);
     expect(world.ownersOf(database)).toEqual(['g2']);
+    const { copies } = await world.g1.overview();
+    expect(copies.find(({ group }) => group === 'g3').servedUntilMs).toBeLessThan(lackedWriteMs);
     await expect(force('g4', true)).rejects.toThrow('keeps no copy');
     await force('g3', true);
     expect([world.ownersOf(database), has(world.g3, database, 'g3')]).toEqual([['g3'], true]);
