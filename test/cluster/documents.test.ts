@@ -17,6 +17,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { program, TestCluster } from '../support/cluster/cluster-process.ts';
+import { findBlocks, toLines, toScript } from '../support/manual.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -41,27 +42,6 @@ const sourceFolders = [
   'storage',
 ];
 
-/** Returns a document's runnable shell blocks, without list indentation. */
-function runnableBlocks(text: string): readonly string[] {
-  return [...text.matchAll(/^(?<indent> *)```sh\n(?<block>[\s\S]*?)^ *```$/gm)].map(({ groups }) =>
-    (groups?.['block'] ?? '').replaceAll(new RegExp(`^${groups?.['indent'] ?? ''}`, 'gm'), ''),
-  );
-}
-
-/** Returns a script that reports the first line with an unexpected exit code, and then exits with 99. */
-function toScript(block: string): string {
-  const lines = block
-    .replaceAll(/\\\n\s*/g, ' ')
-    .trim()
-    .split('\n');
-  return lines
-    .map((line, number) => {
-      const expected = /# exits (\d+)/.exec(line)?.[1] ?? '0';
-      return `${line}\ncode=$?\n[ $code = ${expected} ] || { echo "line ${number + 1} exited with $code" >&2; exit 99; }\n`;
-    })
-    .join('');
-}
-
 let cluster: TestCluster;
 let directory = '';
 beforeAll(async () => {
@@ -83,7 +63,7 @@ afterAll(async () => {
 });
 
 function run(block: string): { readonly code: number | null; readonly stderr: string } {
-  const { status, stderr } = spawnSync('sh', ['-c', toScript(block)], {
+  const { status, stderr } = spawnSync('sh', ['-c', toScript(toLines(block))], {
     cwd: directory,
     encoding: 'utf8',
     env: {
@@ -95,7 +75,7 @@ function run(block: string): { readonly code: number | null; readonly stderr: st
 }
 
 test.each(documents)('the commands in %s exit as documented', (document) => {
-  const blocks = runnableBlocks(read(document));
+  const blocks = findBlocks(read(document), 'sh');
   expect(blocks.length).toBeGreaterThan(0);
   for (const block of blocks) expect({ block, ...run(block) }).toMatchObject({ code: 0 });
 });

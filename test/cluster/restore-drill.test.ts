@@ -1,28 +1,14 @@
 /** Follows "All groups are lost" in the runbook, with the commands that it prints. */
-import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
-import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { readData, writeData } from '../support/cluster/drill-data.ts';
+import { drill } from '../support/cluster/drill.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 
-const runbook = readFileSync(new URL('../../docs/operations/runbook.md', import.meta.url), 'utf8');
-const section =
-  runbook.split('\n### ').find((text) => text.startsWith('All groups are lost')) ?? '';
-const blocks = Array.from(section.matchAll(/```sh not-run\n(.*?)```/gs), ([, block]) => block);
 const groups = ['g1', 'g2', 'g3'];
 const blob = Buffer.alloc(900_000, 7);
-
-async function shell(script: string | undefined, variables: Readonly<Record<string, string>>) {
-  const env = { ...variables, NODE: process.execPath, PROGRAM: program };
-  return await promisify(execFile)(
-    '/bin/sh',
-    ['-ec', `kvorum() { "$NODE" "$PROGRAM" "$@"; }\n${script}`],
-    { env },
-  );
-}
 
 /** Resolves once the group's backup has the write. */
 async function write(cluster: GroupCluster, group: string, value: string) {
@@ -44,10 +30,12 @@ test('three groups, one of them idle, are restored to one moment on new machines
   await using old = await GroupCluster.start(3);
   const target = join(old.group('g1').directory, 'backups/');
   for (const group of groups) await old.createDatabase(`in-${group}`, group);
+  for (const group of groups) await writeData(old.node(group), `in-${group}`, 'first');
   await old
     .client()
     .continuousBackup.start({ target, everyMs: 3_600_000, keepMs: 3_600_000, recipients: [] });
   await Promise.all(groups.map(async (group) => await write(old, group, 'kept')));
+  const expected = await readData(old.node('g1'));
   const at = new Date().toISOString();
   await Promise.all(['g1', 'g3'].map(async (group) => await write(old, group, 'too late')));
 
@@ -60,20 +48,20 @@ test('three groups, one of them idle, are restored to one moment on new machines
   await Promise.all(groups.map(async (group) => await old.kill(group)));
 
   const { endpoint } = g1.node('n1');
-  const variables: Record<string, string> = { BACKUPS: target, AT: at, KVORUM_ENDPOINT: endpoint };
+  const variables: Record<string, string> = { BACKUPS: target, AT: at };
   for (const [name, group] of Object.entries({ G1: g1, G2: g2, G3: g3 })) {
     variables[`${name}_DATA`] = group.node('n1').dataDirectory;
     variables[`${name}_PEER`] = group.node('n1').peerAddress;
   }
-  expect(blocks).toHaveLength(3);
-  const [list, restore, reconnect] = blocks;
-  expect((await shell(list, variables)).stdout.match(/\(group g\d/g)).toHaveLength(3);
-  expect((await shell(restore, variables)).stderr).not.toMatch(
-    /warning: the backup of group g[13]/,
-  );
-  for (const group of [g1, g2, g3]) group.node('n1').start();
-  for (const group of [g1, g2, g3]) await group.waitForLeader(60_000);
-  expect((await shell(reconnect, variables)).stdout.match(/^g\d .*\bactive\b/gm)).toHaveLength(3);
+  await drill('runbook.md#all-groups-are-lost', async (run) => {
+    const first = g1.node('n1');
+    expect((await run(first, variables)).match(/\(group g\d/g)).toHaveLength(3);
+    expect(await run(first, variables)).not.toMatch(/warning: the backup of group g[13]/);
+    for (const group of [g1, g2, g3]) group.node('n1').start();
+    for (const group of [g1, g2, g3]) await group.waitForLeader(60_000);
+    expect((await run(first, variables)).match(/^g\d .*\bactive\b/gm)).toHaveLength(3);
+    return [first, expected];
+  });
 
   for (const group of groups) {
     await using kv = await openKv({ endpoints: [endpoint], database: `in-${group}` });

@@ -129,7 +129,8 @@ export class TestNode {
   readonly httpUrl: string;
   readonly peerAddress: string;
   readonly dataDirectory: string;
-  readonly #args: readonly string[];
+  /** For the next start. */
+  args: readonly string[];
   readonly #ca: Buffer | undefined;
   #process: TestProcess | undefined;
   #client: TestClient | undefined;
@@ -141,7 +142,7 @@ export class TestNode {
     this.httpUrl = plan.httpUrl;
     this.peerAddress = plan.peerAddress;
     this.dataDirectory = plan.directory;
-    this.#args = plan.args;
+    this.args = plan.args;
     this.#ca = ca;
   }
 
@@ -150,13 +151,13 @@ export class TestNode {
     nodeArgs: readonly string[] = [],
     limits: Pick<ProcessOptions, 'fileKibMax' | 'disk' | 'program' | 'runtime'> = {},
   ): TestProcess {
-    this.#process = new TestProcess(this.#args, { ...limits, nodeArgs });
+    this.#process = new TestProcess(this.args, { ...limits, nodeArgs });
     return this.#process;
   }
 
   /** Spawns a second process with the same arguments. The caller must make sure that it exits. */
   startSecond(): TestProcess {
-    return new TestProcess(this.#args);
+    return new TestProcess(this.args);
   }
 
   get process(): TestProcess {
