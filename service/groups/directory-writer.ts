@@ -2,8 +2,9 @@
 import { GroupNotFoundError, GroupUnavailableError, NoLeaderError } from '../../api/index.ts';
 import { asMonotonicMs, type MonotonicMs, type Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
+import { invariant } from '../../base/invariant.ts';
 import { changeCommitted } from '../../base/pinned-messages.ts';
-import { ownedEpochOf, type groupWire as wire } from '../../storage/index.ts';
+import { generationOf, ownedEpochOf, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
 
@@ -43,6 +44,10 @@ export class DirectoryWriter {
   }
 
   async updateGroup(term: Term, group: wire.Group, change: Partial<wire.Group>): Promise<void> {
+    invariant(
+      change.clusterId === undefined && (change.generation ?? Infinity) >= generationOf(group),
+      'only a reconnection replaces a group, and a generation never falls (Z-14)',
+    );
     await this.commit(term, { putGroup: { ...group, ...change, revision: group.revision + 1 } });
   }
 
@@ -51,6 +56,7 @@ export class DirectoryWriter {
     location: wire.Residence,
     change: Partial<wire.Residence>,
   ): Promise<void> {
+    invariant((change.epoch ?? Infinity) >= location.epoch, 'an epoch never falls (Z-13)');
     await this.commit(term, {
       putResidence: { ...location, ...change, revision: location.revision + 1 },
     });

@@ -8,6 +8,7 @@
  *     notFound   the attempt is over
  */
 import { featureVersions } from '../../../api/model/index.ts';
+import { invariant } from '../../../base/invariant.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { unknown } from '../codec-fields.ts';
 import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
@@ -20,6 +21,7 @@ import { digestWrites, fromStoredRecords } from './group-records.ts';
 import { hasHistories } from './history.ts';
 import {
   acquiredIn,
+  isCompleteCopy,
   isServed,
   neverHeld,
   type Ownership,
@@ -224,6 +226,15 @@ class Move {
       ...change,
       epoch: this.#epoch,
     };
+    invariant(next.epoch >= this.#held.epoch, 'an epoch never falls (Z-13)');
+    invariant(
+      !isServed(this.#held) || isServed(next) || isCompleteCopy(next),
+      'no step deletes a copy that is served (Z-15)',
+    );
+    invariant(
+      ownedEpoch === acquiredIn(this.#held) || next.state === 'owned',
+      'a copy becomes newer only when its group acquires the database (Z-16)',
+    );
     const ownership = hasHistories(this.#state.version.current) ? { ...next, ownedEpoch } : next;
     return ended(
       'done',
