@@ -60,6 +60,19 @@ test.each<[string[], Case]>([
   expect((await examine(given)).map(({ code }) => code)).toEqual(codes);
 });
 
+test.each(['replaced', 'removed', 'detached', 'stale'])(
+  'the advice for a %s group begins with the data that may be newer',
+  async (state) => {
+    const [{ remedy, command }] = await examine({ state });
+    expect(remedy.split('. ')[0]).toMatch(/newe(r|st) data/);
+    expect(`${remedy} ${command}`).toContain('kvorum group reconnect');
+  },
+);
+
+test('nodes that serve nothing because they were replaced are critical', async () => {
+  expect(await examine({ state: 'replaced' })).toMatchObject([{ severity: 'critical' }]);
+});
+
 test('the command of a finding acts on its group', async () => {
   const cluster = new SampleCluster().set('n2', { diskRoom: { freeBytes: 1, isLow: true } });
   expect(await examine({ cluster })).toContainEqual(

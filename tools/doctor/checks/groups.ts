@@ -91,14 +91,16 @@ function checkContact(
       severity: 'critical',
       problem: `group ${name} ${reported === undefined ? 'cannot be reached' : 'is unavailable, and so are its databases'}: ${reason}`,
       remedy: view.foreign
-        ? 'If it was restored or recovered, run this on the first group:'
+        ? 'If its own data directories still exist, start its nodes on those: a restored copy has older data. Only if those are gone for good, and it was restored or recovered, run this on the first group:'
         : `${view.waiting ? 'See what its nodes wait for' : 'Start its nodes'}. If their data is gone for good, restore the group, or remove it by force.`,
       command: view.foreign ? 'kvorum group reconnect' : null,
     },
   ];
 }
 
+/** No remedy may give up data that could be the newest, unless the remedy says so. */
 function checkState({ name, state }: GroupView): readonly Finding[] {
+  const reconnect = `kvorum group reconnect${name === 'g1' ? '' : ` ${name}=PEER_ADDRESS`}`;
   const about = { groups: [name], nodes: [], runbook: 'a-group-is-not-connected' };
   switch (state) {
     case 'joining':
@@ -120,7 +122,8 @@ function checkState({ name, state }: GroupView): readonly Finding[] {
           code: 'GROUP_DETACHED',
           severity: 'critical',
           problem: `group ${name} was restored or recovered, and serves only its own databases`,
-          remedy: 'When all groups run, run this on the first group:',
+          remedy:
+            'If the original group can still start, use the original, which has newer data. Otherwise, when all groups run, run this on the first group:',
           command: 'kvorum group reconnect',
         },
       ];
@@ -132,7 +135,7 @@ function checkState({ name, state }: GroupView): readonly Finding[] {
           severity: 'critical',
           problem: `group ${name} has lost changes that another group knows of, and serves nothing`,
           remedy:
-            'If it has newer data directories, start it on those. Otherwise, when all groups run, run this on it:',
+            'If it has newer data directories, start it on those. Otherwise accept the loss of its later writes, and run this on it when all groups run:',
           command: 'kvorum group reconnect',
           runbook: 'a-group-is-stale',
         },
@@ -142,9 +145,9 @@ function checkState({ name, state }: GroupView): readonly Finding[] {
         {
           ...about,
           code: 'GROUP_REPLACED',
-          severity: 'warning',
+          severity: 'critical',
           problem: `these nodes were group ${name}, which a restored or recovered group has replaced; they serve nothing`,
-          remedy: 'Point their clients at the new nodes, and stop the old nodes.',
+          remedy: `Keep their data directories, which may have the newest data. If the new group was only a rehearsal, stop the rehearsal, and run "${reconnect}" on the first group. If the new group is in use, point clients at the new group, and stop these nodes.`,
           command: null,
         },
       ];
@@ -155,7 +158,7 @@ function checkState({ name, state }: GroupView): readonly Finding[] {
           code: 'GROUP_REMOVED',
           severity: 'warning',
           problem: `group ${name} was removed, but still runs`,
-          remedy: 'Point its clients at another group, and stop its nodes.',
+          remedy: `If it was removed by force, it may have the newest data: bring it back with "${reconnect}" on the first group. If it was drained, point its clients at another group, and stop its nodes.`,
           command: null,
         },
       ];
@@ -212,8 +215,8 @@ function checkDatabases({ ownerless, misplaced }: GroupsOverview): readonly Find
     nodes: [],
     problem: `no group owns these databases, so they are unavailable: ${listSome(ownerless)}`,
     remedy:
-      'Drop each, or give it to a group, where it starts from its newest copy or empty, and then restore it:',
-    command: 'kvorum db move DATABASE --to GROUP --force',
+      'If the lost group can start again, reconnect that group, which has the newest data. Otherwise compare the copies in "kvorum group list" with the backup. Take a newer copy with "kvorum db move --force", or restore:',
+    command: 'kvorum backup restore BACKUPS --replace DATABASE',
     runbook: 'a-database-has-no-group',
   };
   const abroad: Finding = {

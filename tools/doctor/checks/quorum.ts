@@ -69,7 +69,7 @@ function adviseOnQuorum(silent: readonly MemberView[]): Pick<Finding, 'remedy' |
   const running = silent.filter(({ waitsFor, isDisplaced }) => waitsFor ?? isDisplaced);
   const stopped = silent.filter((each) => !running.includes(each));
   const recover =
-    'Only if their data is gone for good, run kvorum cluster recover on the survivors.';
+    'Only if their data is gone for good, run kvorum cluster recover on the survivors, or restore a backup if that is newer.';
   const command = 'systemctl start kvorum';
   if (running.length === 0)
     return { remedy: `Start the voters that are down. ${recover}`, command };
