@@ -19,6 +19,7 @@ import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 const TITLE = 'kvorum recovered 1';
 const FIELDS = ['at', 'clusters', 'peers'] as const;
+const noClusters = 'none';
 
 /** The entries of a data directory that belong to one cluster. */
 const clusterNames: ReadonlySet<string> = new Set([
@@ -40,8 +41,8 @@ const clusterNames: ReadonlySet<string> = new Set([
 
 export type RecoveryRecord = {
   readonly recoveredAt: WallMs;
-  /** The clusters that this one replaces, the latest first. */
-  readonly formerClusterIds: readonly [ClusterId, ...ClusterId[]];
+  /** The clusters that this one replaces, the latest first. Empty for a rehearsal. */
+  readonly formerClusterIds: readonly ClusterId[];
   /** The peer addresses of their members, the recovered node's first. */
   readonly formerPeers: readonly string[];
 };
@@ -53,7 +54,7 @@ export async function storeRecoveryRecord(
 ): Promise<void> {
   const bytes = encodeSealedText(TITLE, [
     [FIELDS[0], String(record.recoveredAt)],
-    [FIELDS[1], record.formerClusterIds.join(' ')],
+    [FIELDS[1], record.formerClusterIds.join(' ') || noClusters],
     [FIELDS[2], record.formerPeers.join(' ')],
   ]);
   await replaceFile(disk, { directory, name: 'recovered' }, bytes);
@@ -69,8 +70,8 @@ export async function readRecoveryRecord(
   if (bytes === undefined) return undefined;
   const text = decodeSealedText(bytes, TITLE, FIELDS);
   const [at, clusters = '', peers = ''] = text.kind === 'valid' ? text.values : [];
-  const [latest, ...earlier] = clusters.split(' ').filter((id) => isClusterId(id));
-  if (latest === undefined || !isCount(Number(at))) {
+  const formerClusterIds = clusters.split(' ').filter((id) => isClusterId(id));
+  if ((formerClusterIds.length === 0 && clusters !== noClusters) || !isCount(Number(at))) {
     throw new UnrepairableError(
       `${path} is damaged, or was written by a later version of Kvorum. Make sure that no member of the cluster from ` +
         'before the recovery can start, then remove the file.',
@@ -78,7 +79,7 @@ export async function readRecoveryRecord(
   }
   return {
     recoveredAt: asWallMs(Number(at)),
-    formerClusterIds: [latest, ...earlier],
+    formerClusterIds,
     formerPeers: peers.split(' ').filter((address) => address !== ''),
   };
 }

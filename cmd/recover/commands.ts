@@ -43,6 +43,7 @@ export function recoverCommand(contextOf: ContextOf): Command {
       '--force',
       'proceed even if a majority seems to survive, or the cluster was already recovered',
     )
+    .option('--rehearsal', 'recover a copy: stop no old member, and turn continuous backup off')
     .addHelpText('after', recoverHelp)
     .action(async (directories: readonly string[], raw: RawOptions, command: Command) => {
       const context = contextOf(command);
@@ -53,6 +54,7 @@ export function recoverCommand(contextOf: ContextOf): Command {
           dryRun: raw['dryRun'] === true,
           yes: raw['yes'] === true,
           force: raw['force'] === true,
+          rehearsal: raw['rehearsal'] === true,
         },
         context,
       );

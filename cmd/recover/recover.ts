@@ -34,6 +34,7 @@ export type RecoverOptions = {
   readonly dryRun: boolean;
   readonly yes: boolean;
   readonly force: boolean;
+  readonly rehearsal: boolean;
 };
 
 type Context = OfflineContext & { readonly disk: Disk; readonly opened: OpenResources };
@@ -61,6 +62,10 @@ async function recover(given: RecoverOptions, context: Context): Promise<void> {
   for (const directory of directories) await lockSurvivor(directory, context);
   const { survivors, earlier } = await inspect(directories, given, context);
   if (earlier !== undefined) {
+    if (given.rehearsal && earlier.record.formerClusterIds.length > 0)
+      throw new UsageError(
+        `${earlier.directory} was recovered without --rehearsal, so its node would stop the old members; rehearse on a new copy`,
+      );
     output.note(`${earlier.directory} is already recovered`);
     await finish(earlier, { survivors, dryRun: given.dryRun }, context);
     return;
@@ -83,21 +88,24 @@ async function recover(given: RecoverOptions, context: Context): Promise<void> {
   };
   if (isText) await io.writeOut(`${describePlan(plan)}\n\n`);
   const { name, directory } = source.chosen;
-  const preview = `make ${name} (${directory}) the only member of a new cluster, and stop the old members for good`;
-  const refusal = given.force ? undefined : plan.objection;
+  const preview = `make ${name} (${directory}) the only member of a new cluster, and ${given.rehearsal ? 'leave the old cluster running' : 'stop the old members for good'}`;
+  const refusal = given.force || given.rehearsal ? undefined : plan.objection;
   if (given.dryRun) {
     const text =
       refusal === undefined ? `would ${preview}` : `would refuse without --force: ${refusal}`;
     await output.printResult(text, { dryRun: true, preview, ...planToJson(plan) });
     return;
   }
-  if (refusal !== undefined) throw new UsageError(`${refusal}. To recover anyway, pass --force`);
+  if (refusal !== undefined)
+    throw new UsageError(
+      `${refusal}. To practice on a copy, pass --rehearsal. To recover anyway, and stop the old members for good, pass --force`,
+    );
   if (!given.yes)
     await requireConfirmation(io, {
       preview,
       effect: 'gives up the writes that only the lost members have',
     });
-  const { group, ...record } = await reseedFrom(source, survivors, context);
+  const { group, ...record } = await reseedFrom(source, survivors, given.rehearsal, context);
   const others = survivors.filter((survivor) => survivor !== source.chosen);
   await finish(
     { directory, record, group },
@@ -228,7 +236,9 @@ async function finish(
   }: { readonly survivors: readonly Survivor[]; readonly dryRun: boolean; readonly json?: object },
   { disk, output }: Context,
 ): Promise<void> {
-  if (!dryRun) for (const survivor of survivors) await markSuperseded(survivor.directory, disk);
+  const isRehearsal = record.formerClusterIds.length === 0;
+  if (!dryRun && !isRehearsal)
+    for (const survivor of survivors) await markSuperseded(survivor.directory, disk);
   const keptIn = keptDirectory(directory, record);
   const old = await readIdentity(keptIn, disk);
   const next = describeNextSteps({
@@ -237,6 +247,7 @@ async function finish(
     name: old?.name,
     peerAddress: record.formerPeers[0],
     others: survivors,
+    isRehearsal,
     group,
   });
   await output.printResult(next, {

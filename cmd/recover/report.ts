@@ -119,8 +119,11 @@ export function describeNextSteps(recovered: {
   readonly peerAddress: string | undefined;
   readonly others: readonly Survivor[];
   readonly group: string | undefined;
+  readonly isRehearsal: boolean;
 }): string {
   const { directory, keptIn, name = 'NAME', peerAddress = 'HOST:4514', others, group } = recovered;
+  if (recovered.isRehearsal)
+    return `Recovered ${directory} as a rehearsal. The old files are in ${keptIn}.\nStart a node on the directory, at addresses that the old cluster does not use.`;
   const moves = others.map(
     (other) => `     mv ${shellWord(other.directory)} ${shellWord(`${other.directory}.old`)}`,
   );

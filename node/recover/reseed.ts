@@ -25,6 +25,7 @@ const formerPeersMax = 64;
 export async function reseedFrom(
   source: Source<Survivor>,
   survivors: readonly Survivor[],
+  isRehearsal: boolean,
   deps: SeedDeps,
 ): Promise<RecoveryRecord & { readonly group: string | undefined }> {
   const { disk, clock } = deps;
@@ -42,13 +43,19 @@ export async function reseedFrom(
       ...(earlier?.formerClusterIds.slice(0, formerClustersMax - 1) ?? []),
     ],
     formerPeers: [...peers].slice(0, formerPeersMax),
+    ...(isRehearsal && { formerClusterIds: [], formerPeers: [] }),
   };
   const built = `${recoveryWorkDirectory(directory)}/seed`;
   const lastIndex = Math.max(
     ...survivors.map(({ log, state }) => log?.last.index ?? state?.index ?? 0),
   );
   const { built: group } = await seedDataDirectory(
-    { directory: built, lastIndex, build: async (path) => await buildState(source, path, deps) },
+    {
+      directory: built,
+      lastIndex,
+      stopsBackup: isRehearsal,
+      build: async (path) => await buildState(source, path, deps),
+    },
     deps,
   );
   await storeRecoveryRecord(built, record, disk);

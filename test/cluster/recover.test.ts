@@ -81,6 +81,29 @@ test('a survivor becomes a new cluster, stops the old majority, grows, and gets 
   expect(joined.process.output).toContain('creating an admin token for kvorum token reset-admin');
 }, 90_000);
 
+test('a rehearsal on a copy stops no member of the live cluster, even at the address of a member', async () => {
+  await using cluster = await TestCluster.start();
+  const leader = await cluster.waitForLeader();
+  const copied = await cluster.waitForFollower();
+  await leader.client.set('key', 'copied');
+  await cluster.waitForCatchUp(copied);
+  await copied.kill();
+  const recover = ['cluster', 'recover', copied.dataDirectory, '--yes'];
+  expect(kvorum(recover)).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('pass --rehearsal') as unknown,
+  });
+  expect(kvorum([...recover, '--rehearsal']).stdout).toContain('as a rehearsal');
+  copied.start();
+  expect(await waitFor('the copy', async () => await copied.client.getText('key'))).toBe('copied');
+  // A recovered node would take the callers for old members, and not for another cluster.
+  await waitFor('a call of the live cluster', async () =>
+    JSON.stringify(await copied.status()).includes('SECOND_CLUSTER') ? true : undefined,
+  );
+  await leader.client.set('key', 'live');
+  expect(await copied.client.getText('key')).toBe('copied');
+}, 60_000);
+
 /** Each returns the files of a new credential, by setting. */
 const credentials = {
   'cluster secret': async (name: string) =>
