@@ -100,9 +100,9 @@ export class ChangesOffError extends defineError('ChangesOffError', 'CHANGES_OFF
 
 /** The request needs a higher cluster version (N-6). Repeat it once the upgrade is finished. */
 export class UpgradeRequiredError extends defineError('UpgradeRequiredError', 'UPGRADE_REQUIRED') {
-  constructor(needed: number, current: number, subject = 'this write') {
+  constructor(needed: number, current: number, subject = 'this write', group?: string) {
     super(
-      `${subject} needs cluster version ${needed}, and the cluster is at version ${current}; finish the upgrade: every member must be running the new release, without a lower --max-cluster-version`,
+      `${subject} needs cluster version ${needed}, and ${group === undefined ? 'the cluster' : `group ${group}`} is at version ${current}; finish the upgrade: every member must be running the new release, without a lower --max-cluster-version`,
     );
   }
 }

@@ -1,4 +1,6 @@
 /** Connects a node to the other Raft groups of its cluster. */
+import { firstClusterVersion } from '../api/model/index.ts';
+import { ignoreFailure } from '../base/errors.ts';
 import { GroupCaller, withStreamTimeouts } from '../rpc/index.ts';
 import { groupDefaults, Groups } from '../service/index.ts';
 import type { UsageMeter } from '../storage/index.ts';
@@ -6,11 +8,30 @@ import { healthLimitsOf } from './health/limits.ts';
 import { quorumHealthOf } from './health/quorum-health.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 
+/** The membership, and the first leader's empty entry. */
+const bootstrapEntryCount = 2;
+const replayMsMax = 1000;
+
+/** Until a new leader has applied its log, it may not know that its cluster is a group. */
+export async function findVersionCeiling(
+  { isEmbedded }: NodeSettings,
+  { node, gateway }: CoreParts,
+  { context, ceiling }: Groups,
+): Promise<number> {
+  const { lastIndex } = node.status();
+  if (isEmbedded === true || lastIndex <= bootstrapEntryCount || context.term !== undefined)
+    return ceiling.version;
+  const deadline = context.deadlineIn(replayMsMax);
+  const isApplied = await gateway.whenApplied(lastIndex, { deadline }).catch(ignoreFailure);
+  return isApplied === true ? ceiling.version : firstClusterVersion;
+}
+
 export function startGroups(
   settings: NodeSettings,
   ports: NodePorts,
   parts: CoreParts,
   usage: UsageMeter,
+  onCeilingRaised: () => void,
 ): Groups {
   const { clock, logger, onFatal, dialer, dataDir, opened } = ports;
   const { self, stores } = parts;
@@ -29,6 +50,7 @@ export function startGroups(
       logger,
       onFatal,
       usage,
+      onCeilingRaised,
       isSalvaged: dataDir.isSalvaged,
       machine: stores.stateMachine,
       impairedVoters: () => {

@@ -33,6 +33,7 @@ export function startLeaderJobs(
   settings: NodeSettings,
   ports: NodePorts,
   parts: CoreParts,
+  ceiling: () => Promise<number>,
 ): LeaderJobs {
   const { dataDir, clock, logger, opened, onFatal } = ports;
   const { self, node, stores, gateway } = parts;
@@ -40,6 +41,7 @@ export function startLeaderJobs(
   const deps = { ...parts, ...self, clock, logger, onFatal, node: () => node };
   const versions = new VersionKeeper({
     ...deps,
+    ceiling,
     current: parts.clusterVersion,
     allowed: () => settings.maxClusterVersion,
   });

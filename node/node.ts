@@ -53,7 +53,7 @@ import { startReplica, startSnapshotSharing } from './replica/wiring.ts';
 import { statusOf } from './status.ts';
 import { openNodeStores } from './stores.ts';
 import { coreConfigOf, recallPromise } from './timing.ts';
-import { startGroups } from './groups.ts';
+import { findVersionCeiling, startGroups } from './groups.ts';
 
 /** What front ends need of a running node. */
 export type NodeParts = CoreParts & {
@@ -268,7 +268,12 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   };
 
   // These parts are closed in reverse order.
-  const jobs: LeaderJobs = startLeaderJobs(settings, { ...ports, onFatal }, core);
+  const jobs: LeaderJobs = startLeaderJobs(
+    settings,
+    { ...ports, onFatal },
+    core,
+    async () => await findVersionCeiling(settings, core, groups),
+  );
   const { versions, locations, replicas, backup } = jobs;
   opened.add(async () => {
     await jobs.close();
@@ -292,7 +297,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const { scrub, readRecord, readLog } = startDamageCare(ports, core);
   if (settings.autoHeal === true && !isReplica && !dataDir.isSalvaged)
     watchRoomForSnapshots(ports, core);
-  const groups: Groups = startGroups(settings, { ...ports, onFatal }, core, usage);
+  const groups: Groups = startGroups(settings, { ...ports, onFatal }, core, usage, () =>
+    versions.wake(),
+  );
   const relay: Relay = new Relay({
     clock,
     clusterId,

@@ -158,7 +158,12 @@ export { attemptsOfMessage, decodeQueuedMessage } from './kv/queue/queued-messag
 export type { QueuedMessage } from './kv/queue/queued-message.ts';
 export type { Schedule, ScheduleCommand, ScheduleResult } from './kv/model/schedule.ts';
 export type { IndexCommand } from './kv/model/index-command.ts';
-export { versionToMove } from './kv/load/load-version.ts';
+export {
+  findChangeProblem,
+  findCommandProblem,
+  findDirectoryProblem,
+  versionOfChange,
+} from './kv/validation/command-checks.ts';
 export { findScheduleProblem, findZoneProblem, parseTiming } from './kv/schedule/cron.ts';
 export {
   encodeSchedule,

@@ -30,6 +30,8 @@ export type VersionKeeperDeps = {
   readonly current: () => number;
   /** The highest version that this node allows. */
   readonly allowed: () => number;
+  /** The highest version that the first group allows (Z-18). Never rejects. */
+  readonly ceiling: () => Promise<number>;
   readonly hello: (address: string) => Promise<Pick<PeerInfo, 'nodeId' | 'maxClusterVersion'>>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -41,6 +43,7 @@ export class VersionKeeper {
   readonly #deps: VersionKeeperDeps;
   #timer: Timer | undefined;
   #isChecking = false;
+  #wasWoken = false;
   #isStopped = false;
   /** The highest version that this node has proposed, and in which term. */
   #proposed: { readonly term: Term; readonly version: number } | undefined;
@@ -57,8 +60,9 @@ export class VersionKeeper {
     return Math.max(current(), isPending ? proposed.version : firstClusterVersion);
   }
 
-  /** Call when the node's role changes. Polling then continues while it leads and the version can rise. */
+  /** Call when the node's role changes, or the ceiling rises. Polling then continues while it leads and the version can rise. */
   wake(): void {
+    this.#wasWoken = true;
     if (this.#isChecking || this.#isStopped) return;
     this.#timer?.cancel();
     this.#timer = this.#deps.clock.after(0, () => this.#run());
@@ -75,14 +79,16 @@ export class VersionKeeper {
     const term = node().leaderTerm;
     if (term === undefined || current() >= latestClusterVersion) return;
     this.#isChecking = true;
+    this.#wasWoken = false;
     this.#check(term).then(() => {
       this.#isChecking = false;
-      if (!this.#isStopped) this.#timer = clock.after(intervalMs, () => this.#run());
+      if (!this.#isStopped)
+        this.#timer = clock.after(this.#wasWoken ? 0 : intervalMs, () => this.#run());
     }, onFatal);
   }
 
   async #check(term: Term): Promise<void> {
-    const { nodeId, node, allowed, logger, audit } = this.#deps;
+    const { nodeId, node, allowed, ceiling, logger, audit } = this.#deps;
     if (allowed() <= this.required) return;
     const { membership, membershipIndex } = node().status();
     const versions = await Promise.all(
@@ -92,7 +98,7 @@ export class VersionKeeper {
           id === nodeId ? allowed() : await this.#fetchVersion(id, peerAddress),
         ),
     );
-    const version = Math.min(...versions);
+    const version = Math.min(...versions, await ceiling());
     // A member that was added meanwhile has not been polled.
     const isSame =
       node().leaderTerm === term && node().status().membershipIndex === membershipIndex;

@@ -3,13 +3,12 @@ import { featureVersions } from '../../api/model/index.ts';
 import {
   GroupConflictError,
   NoLeaderError,
-  UpgradeRequiredError,
   type GroupsOverview,
   GroupUnavailableError,
 } from '../../api/index.ts';
 import type { Replacement } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
-import { ignoreFailure, KvorumError, reasonOf } from '../../base/errors.ts';
+import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { dataReplaced } from '../../base/pinned-messages.ts';
 import { notJoinedError } from './routing.ts';
 import {
@@ -98,11 +97,7 @@ export class ClusterCatalog {
       return result;
     }
     await awaitClusterVersion(needed, { deadline }, deps);
-    return await this.#writeIn(0, command, deadline).catch((error: unknown) => {
-      // A leader of an older release cannot decode the command.
-      const isOlder = error instanceof KvorumError && error.code === 'INVALID_REQUEST';
-      throw isOlder ? new UpgradeRequiredError(needed, featureVersions.groups) : error;
-    });
+    return await this.#writeIn(0, command, deadline);
   }
 
   async #writeIn(

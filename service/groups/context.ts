@@ -1,5 +1,11 @@
 /** What the parts of this folder share: the node, its applied directory, and the way to change that. */
-import { GroupConflictError, NoLeaderError, OutcomeUnknownError } from '../../api/index.ts';
+import {
+  GroupConflictError,
+  InvalidRequestError,
+  NoLeaderError,
+  OutcomeUnknownError,
+  UpgradeRequiredError,
+} from '../../api/index.ts';
 import { asMonotonicMs, type MonotonicMs, type Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -8,6 +14,8 @@ import type { Scheduler } from '../../base/scheduler.ts';
 import type { Membership, RaftNode } from '../../raft/index.ts';
 import {
   encodeCommand,
+  findChangeProblem,
+  versionOfChange,
   groupWire as wire,
   hasHistories,
   isNewerGroup,
@@ -64,6 +72,8 @@ export type GroupDeps = {
     readonly freeBytes: number;
     readonly isTight: boolean;
   };
+  /** Called when this group may rise to a higher cluster version. */
+  readonly onCeilingRaised: () => void;
   readonly onFatal: (error: unknown) => void;
 };
 
@@ -163,6 +173,11 @@ export class GroupContext {
     return this.deps.joins !== undefined && this.directory.identity === undefined;
   }
 
+  /** Also true in a cluster without groups. */
+  get isFirst(): boolean {
+    return this.directory.ownNumber === 0 && !this.awaitsEnlistment;
+  }
+
   /** Those that are not removed, in the order of `compareGroups`. */
   get groups(): readonly wire.Group[] {
     const listed = [...this.directory.groups.values()].filter(({ isRemoved }) => !isRemoved);
@@ -214,14 +229,23 @@ export class GroupContext {
     if (this.term !== term) throw new NoLeaderError();
   }
 
+  /** Returns the encoded change. Throws a `KvorumError` unless every member of this group can apply it (N-9). */
+  validate(change: wire.IGroupChange): Uint8Array {
+    const bytes = wire.GroupChange.encode(change).finish();
+    const decoded = wire.GroupChange.decode(bytes);
+    const problem = findChangeProblem(decoded);
+    if (problem !== undefined)
+      throw new InvalidRequestError(`group ${this.own.name} refuses the change: ${problem}`);
+    const [needed, current] = [versionOfChange(decoded), this.deps.machine.clusterVersion];
+    if (needed > current)
+      throw new UpgradeRequiredError(needed, current, 'the change', this.own.name);
+    return bytes;
+  }
+
   /** Commits a change in `term` only. Rejects with a `KvorumError`. */
   async change(term: Term, change: wire.IGroupChange): Promise<CatalogResult> {
     this.requireTerm(term);
-    const command = encodeCommand({
-      kind: 'changeGroups',
-      term,
-      change: wire.GroupChange.encode(change).finish(),
-    });
+    const command = encodeCommand({ kind: 'changeGroups', term, change: this.validate(change) });
     return await new Promise((resolve, reject) => {
       const giveUp = (): void => reject(new OutcomeUnknownError('the leader changed'));
       this.#waits.add(giveUp);

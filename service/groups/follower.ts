@@ -1,17 +1,16 @@
 /** The leader of any group but the first: it joins the cluster, and keeps its copy of the directory current. */
 import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import { asLogIndex, type Term } from '../../base/brand.ts';
-import { reasonOf } from '../../base/errors.ts';
-import {
-  DatabaseRecords,
-  decodeCommand,
-  isCompared,
-  type groupWire as wire,
-} from '../../storage/index.ts';
+import { KvorumError, reasonOf } from '../../base/errors.ts';
+import { DatabaseRecords, isCompared, type groupWire as wire } from '../../storage/index.ts';
+import { decodeForwarded } from '../kv/proposal-outcomes.ts';
+import { versionShownBy } from './call-checks.ts';
 import type { GroupContext } from './context.ts';
 import { backupCommandOf, copyDirectory } from './directory-copy.ts';
 import type { LeaderCall } from './group-admin.ts';
 import { addressOf, type GroupLinks } from './links.ts';
+import { findVersionObstacle, type VersionCeiling } from './version-ceiling.ts';
 
 const pullIntervalMs = 1000;
 const joiningMs = 20;
@@ -29,15 +28,17 @@ const notEmpty = 'these nodes have data of their own; a new group must be empty'
 export class DirectoryFollower {
   readonly #context: GroupContext;
   readonly #links: GroupLinks;
+  readonly #ceiling: VersionCeiling;
   readonly #wake: () => void;
   #pulledAt = -Infinity;
   /** Since when this leader has tried to copy the directory, and why it has failed. */
   #trying: { readonly term: Term; readonly since: number; reason: string } | undefined;
 
   /** `wake` causes a `step`. */
-  constructor(context: GroupContext, links: GroupLinks, wake: () => void) {
+  constructor(context: GroupContext, links: GroupLinks, ceiling: VersionCeiling, wake: () => void) {
     this.#context = context;
     this.#links = links;
+    this.#ceiling = ceiling;
     this.#wake = wake;
   }
 
@@ -59,11 +60,12 @@ export class DirectoryFollower {
     const context = this.#context;
     const { joins, clock } = context.deps;
     if (joins !== undefined && context.awaitsEnlistment) {
-      await this.#links.call(
-        { name: 'g1', peerAddresses: joins.peerAddresses },
-        { register: addressOf(context.own) },
-        context.deadlineIn(registerMsMax),
-      );
+      const first = { name: 'g1', peerAddresses: joins.peerAddresses };
+      const deadline = context.deadlineIn(registerMsMax);
+      const described = await this.#links.call(first, { describe: true }, deadline);
+      if ((described.description?.identity?.number ?? 0) === 0)
+        await this.#ceiling.follow(versionShownBy(described));
+      await this.#links.call(first, { register: addressOf(context.own) }, deadline);
       return joiningMs;
     }
     if (this.#trying?.term !== term)
@@ -77,6 +79,7 @@ export class DirectoryFollower {
     );
     this.#trying = undefined;
     this.#pulledAt = clock.monotonic();
+    this.#ceiling.hear(this.#links.knownVersionOf(0));
     await this.#followBackup(term, backup);
     return context.own.isJoining ? joiningMs : pullIntervalMs;
   }
@@ -92,10 +95,12 @@ export class DirectoryFollower {
     }
   }
 
-  async describe(): Promise<wire.IDescription> {
+  async describe(first: wire.FirstGroup | undefined): Promise<wire.IDescription> {
     const { own, directory, deps, hasHistories } = this.#context;
     const { identity } = directory;
-    const obstacle = identity !== undefined || (await this.#isEmpty()) ? '' : notEmpty;
+    const obstacle = await this.#findObstacle(
+      first?.clusterVersion ?? featureVersions.groupHistories,
+    );
     const follows =
       deps.clock.monotonic() - this.#pulledAt < followsMs ? directory.groups.get(0)?.clusterId : '';
     return {
@@ -108,14 +113,33 @@ export class DirectoryFollower {
     };
   }
 
-  async enlist(request: wire.Enlist, term: Term): Promise<void> {
+  async enlist(
+    request: wire.Enlist,
+    first: wire.FirstGroup | undefined,
+    term: Term,
+  ): Promise<void> {
     const context = this.#context;
     const { writes, messages } = context.deps.machine.usage.countsOf(0);
-    const mayJoin = context.directory.identity !== undefined || (await this.#isEmpty());
-    const result = mayJoin
-      ? await context.change(term, { enlist: { ...request, writeCount: writes + messages } })
-      : undefined;
-    if (result?.outcome !== 'done') throw new GroupConflictError(notEmpty);
+    // A first group of an earlier release shows its version only by what it has stored.
+    const hasHistories = request.groups.some(({ generation }) => generation !== undefined);
+    const obstacle = await this.#findObstacle(
+      first?.clusterVersion ??
+        (hasHistories ? featureVersions.groupHistories : featureVersions.groups),
+    );
+    if (obstacle !== '') throw new GroupConflictError(obstacle);
+    const { outcome } = await context.change(term, {
+      enlist: { ...request, writeCount: writes + messages },
+    });
+    if (outcome !== 'done') throw new GroupConflictError(notEmpty);
+  }
+
+  /** Returns why these nodes cannot be enlisted; empty if they can. */
+  async #findObstacle(firstVersion: number): Promise<string> {
+    const { directory, deps } = this.#context;
+    if (directory.identity !== undefined) return '';
+    return (await this.#isEmpty())
+      ? findVersionObstacle(deps.machine.clusterVersion, firstVersion)
+      : notEmpty;
   }
 
   /** One setting backs up all groups (Z-11). */
@@ -123,7 +147,8 @@ export class DirectoryFollower {
     const context = this.#context;
     context.requireTerm(term);
     if (Buffer.compare(wanted, backupCommandOf(context)) === 0) return;
-    const command = decodeCommand(wanted);
+    const command = decodeForwarded(wanted);
+    if (command instanceof KvorumError) throw command;
     if (command.kind === 'setBackup')
       await context.deps.gateway.write(command, { deadline: context.deadlineIn(settingMsMax) });
   }

@@ -23,9 +23,11 @@ import type { LoadReporter } from './load-report.ts';
 import { compareCopy, inspect, receiveStep } from './receiver.ts';
 import type { Reconnection } from './reconnection.ts';
 import { checkWitness, findSuccessorOf, publicIdOf } from './fencing.ts';
+import type { VersionCeiling } from './version-ceiling.ts';
 
 export type GroupParts = {
   readonly context: GroupContext;
+  readonly ceiling: VersionCeiling;
   readonly writer: DirectoryWriter;
   readonly groups: GroupAdmin;
   readonly checkIn: CheckIn;
@@ -56,7 +58,9 @@ export async function serveGroupCall(
     : await serveAsLeader(parts, request);
   const version = request.to === context.deps.clusterId ? context.directory.version : undefined;
   const publicId = successor && publicIdOf(context.directory.identity);
-  return { ...response, successor, publicId, version };
+  const isServed = response.redirect === undefined;
+  const clusterVersion = isServed ? context.deps.machine.clusterVersion : undefined;
+  return { ...response, successor, publicId, version, clusterVersion };
 }
 
 async function serveAsLeader(
@@ -94,6 +98,7 @@ async function serveAsLeader(
     await (request.kind === 'report'
       ? gateway.readBarrier({ deadline })
       : awaitClusterVersion(featureVersions.groups, { deadline }, context.deps));
+    await parts.ceiling.onCall(request);
     context.requireTerm(term);
     return await serve(parts, request, { term, deadline });
   } catch (error) {
@@ -120,14 +125,17 @@ async function serve(
   const findCaller = (): wire.Group | undefined =>
     [...context.directory.groups.values()].find(({ clusterId }) => clusterId === request.from);
   // The directory may not know the callers of these. The peer port has authenticated them.
-  if (request.kind === 'describe') return { description: await follower.describe() };
+  if (request.kind === 'describe') return { description: await follower.describe(request.first) };
   if (request.kind === 'register') return await administer(parts, request, call);
   if (request.kind === 'enlist') {
-    await follower.enlist(request.enlist, term);
+    await follower.enlist(request.enlist, request.first, term);
     return {};
   }
   if (request.from !== context.deps.clusterId) await checkCaller(context, request, findCaller());
-  if (request.kind === 'relist') return { outcome: await relist(context, term, request.relist) };
+  if (request.kind === 'relist') {
+    context.validate({ merge: request.relist });
+    return { outcome: await relist(context, term, request.relist) };
+  }
   if (request.kind === 'pull') {
     const caller = context.directory.isAuthority ? findCaller() : undefined;
     if (caller !== undefined)
@@ -186,7 +194,7 @@ async function serveMember(
     return { outcome: (await context.change(call.term, { swap: request.swap })).outcome };
   if (request.kind !== 'write') return await administer(parts, request, call);
   const command = decodeForwarded(request.write);
-  if (command instanceof KvorumError) throw new InvalidRequestError(command.message);
+  if (command instanceof KvorumError) throw command;
   const isOfDirectory =
     context.directory.isAuthority && command.kind !== 'setQuota' && command.kind !== 'setBackup';
   return {
@@ -203,7 +211,7 @@ async function administer(
   request: wire.GroupRequest,
   call: LeaderCall,
 ): Promise<wire.IGroupResponse> {
-  if (context.directory.ownNumber !== 0 || context.awaitsEnlistment)
+  if (!context.isFirst)
     throw new GroupConflictError(`these nodes are group ${context.own.name}, not the first group`);
   if (request.kind !== 'reconnect' && request.kind !== 'remove') context.requireConnected();
   if (request.kind === 'register') {

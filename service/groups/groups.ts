@@ -1,6 +1,6 @@
 /** A node's part in a cluster of several Raft groups. Until groups are used, it runs no task. */
 import type { Term } from '../../base/brand.ts';
-import { reasonOf } from '../../base/errors.ts';
+import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import type { RunningTask, TaskName } from '../../base/scheduler.ts';
 import type { DirectoryReads, groupWire as wire } from '../../storage/index.ts';
 import { Balancer } from './balancer.ts';
@@ -17,6 +17,7 @@ import { LoadReporter } from './load-report.ts';
 import { Mover } from './mover.ts';
 import { Reconnection } from './reconnection.ts';
 import { Routing } from './routing.ts';
+import { VersionCeiling } from './version-ceiling.ts';
 
 const idleMs = 500;
 const warningIntervalMs = 60_000;
@@ -26,6 +27,7 @@ export class Groups {
   readonly links: GroupLinks;
   readonly routing: Routing;
   readonly catalog: ClusterCatalog;
+  readonly ceiling: VersionCeiling;
   readonly #parts: GroupParts;
   readonly #mover: Mover;
   readonly #checkIn: CheckIn;
@@ -35,6 +37,7 @@ export class Groups {
     | {
         readonly directory: DirectoryReads;
         readonly changeCount: number;
+        readonly clusterVersion: number;
         readonly term: Term | undefined;
       }
     | undefined;
@@ -51,14 +54,16 @@ export class Groups {
     this.#balancer = new Balancer(context, writer, databases);
     this.#checkIn = new CheckIn(context, links);
     const groups = new GroupAdmin(context, links, writer);
+    const ceiling = (this.ceiling = new VersionCeiling(context));
     this.#parts = {
+      ceiling,
       context,
       writer,
       databases,
       groups,
       checkIn: this.#checkIn,
       reconnection: new Reconnection(context, links, writer, groups),
-      follower: new DirectoryFollower(context, links, () => this.#tasks?.directory.wake()),
+      follower: new DirectoryFollower(context, links, ceiling, () => this.#tasks?.directory.wake()),
       reporter: new LoadReporter(context, this.#mover),
     };
   }
@@ -81,10 +86,26 @@ export class Groups {
       return;
     const { directory, term } = this.context;
     const { changeCount } = directory;
+    const { clusterVersion } = this.context.deps.machine;
     const seen = this.#seen;
-    if (seen?.directory === directory && seen.changeCount === changeCount && seen.term === term)
+    if (
+      seen?.directory === directory &&
+      seen.changeCount === changeCount &&
+      seen.term === term &&
+      seen.clusterVersion === clusterVersion
+    )
       return;
-    this.#seen = { directory, changeCount, term };
+    this.#seen = { directory, changeCount, clusterVersion, term };
+    // The other groups follow a rise at once, and not only at their next pull.
+    if (
+      term !== undefined &&
+      this.context.isFirst &&
+      clusterVersion > (seen?.clusterVersion ?? Infinity)
+    )
+      this.#parts.writer
+        .publish(this.context.deadlineIn(idleMs))
+        .catch(ignoreFailure)
+        .catch(this.context.deps.onFatal);
     this.#tasks ??= {
       directory: this.#start(
         'directory',
@@ -120,8 +141,7 @@ export class Groups {
         { term, deadline: this.context.deadlineIn(idleMs) },
       );
     if (isolation !== undefined) return idleMs;
-    const isFirst = directory.isAuthority && !this.context.awaitsEnlistment;
-    return await (isFirst ? this.#balancer : this.#parts.follower).step(term);
+    return await (this.context.isFirst ? this.#balancer : this.#parts.follower).step(term);
   }
 
   #start(

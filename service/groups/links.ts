@@ -1,10 +1,17 @@
 /** Calls the leader of a group. Every call is idempotent, so it goes to one node after another until its deadline. */
-import { GroupConflictError, GroupUnavailableError, NoLeaderError } from '../../api/index.ts';
+import {
+  GroupConflictError,
+  GroupUnavailableError,
+  NoLeaderError,
+  UpgradeRequiredError,
+} from '../../api/index.ts';
+import { featureVersions, latestClusterVersion } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { errorCodes, statusesOf, type ErrorCode } from '../../base/error-codes.ts';
 import { defineError, factsOf } from '../../base/errors.ts';
 import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
 import { groupWire as wire } from '../../storage/index.ts';
+import { findResponseProblem, versionOfRequest, versionShownBy } from './call-checks.ts';
 import type { GroupContext } from './context.ts';
 import { checkWitness, publicIdOf, yieldToSuccessor } from './fencing.ts';
 
@@ -27,6 +34,8 @@ export class GroupLinks {
   readonly #serve: (request: wire.GroupRequest) => Promise<wire.IGroupResponse>;
   /** By group: the address to try first. */
   readonly #next = new Map<number, string>();
+  /** By group: the cluster version that it last showed. A node that does not respond may return with an older copy. */
+  readonly #versions = new Map<number, number>();
 
   constructor(
     context: GroupContext,
@@ -38,8 +47,41 @@ export class GroupLinks {
     this.#serve = serve;
   }
 
-  /** Rejects with a `KvorumError` that a client may see. */
+  /** Returns the cluster version that the group last showed, or else the lowest of any group. */
+  knownVersionOf(group: Callee): number {
+    return (
+      (typeof group === 'number' ? this.#versions.get(group) : undefined) ?? featureVersions.groups
+    );
+  }
+
+  /** Asks the group. Rejects with a `KvorumError`. */
+  async versionOf(group: Callee, deadline: MonotonicMs): Promise<number> {
+    // Without a response to a question, the request that it precedes has not run.
+    const response = await this.#send(group, { describe: true }, deadline).catch(
+      (error: unknown) => {
+        throw error instanceof GroupUnavailableError ? new NoLeaderError(error.message) : error;
+      },
+    );
+    return versionShownBy(response) ?? featureVersions.groups;
+  }
+
+  /** Rejects with a `KvorumError` that a client may see. Releases before 0.5.0 trust a request, so its version is checked here. */
   async call(
+    callee: Callee,
+    request: wire.IGroupRequest,
+    deadline: MonotonicMs,
+  ): Promise<wire.GroupResponse> {
+    const known = this.knownVersionOf(callee);
+    const needed = known < latestClusterVersion ? versionOfRequest(request) : known;
+    const current = needed > known ? await this.versionOf(callee, deadline) : known;
+    if (needed > current) {
+      const subject = request.step?.copy ? 'a record of the database' : 'this write';
+      throw new UpgradeRequiredError(needed, current, subject, this.#resolve(callee).name);
+    }
+    return await this.#send(callee, request, deadline);
+  }
+
+  async #send(
     callee: Callee,
     request: wire.IGroupRequest,
     deadline: MonotonicMs,
@@ -49,6 +91,8 @@ export class GroupLinks {
     const { name, peerAddresses, clusterId: to } = this.#resolve(callee);
     const { version, identity } = context.directory;
     const publicId = publicIdOf(identity);
+    const { clusterVersion } = context.deps.machine;
+    const first = context.isFirst ? { rootId: identity?.rootId, clusterVersion } : undefined;
     const sender =
       identity === undefined || context.isIsolated
         ? {}
@@ -68,11 +112,12 @@ export class GroupLinks {
       )
         break;
       const timeoutMs = Math.ceil(deadline - clock.monotonic());
-      const message = { ...request, ...sender, from, to, version, timeoutMs };
+      const message = { ...request, ...sender, first, from, to, version, timeoutMs };
       const isLocal = to === from && context.term !== undefined;
       const response = await (isLocal
         ? this.#callSelf(message)
         : this.#callNode(address, message, timeoutMs));
+      if (typeof callee === 'number') this.#noteVersion(callee, response);
       if ('id' in response && to !== from) {
         hasReached ||= response.version !== undefined;
         if (response.version !== undefined) await this.#heed(callee, response);
@@ -81,8 +126,10 @@ export class GroupLinks {
           hearsay ??= response.successor;
       }
       if ('id' in response && response.redirect === undefined) {
-        if (response.errorCode === '') return response;
-        throw errorOf(response, mayHaveRun);
+        if (response.errorCode !== '') throw errorOf(response, mayHaveRun);
+        const problem = findResponseProblem(request, response);
+        if (problem === undefined) return response;
+        throw new GroupUnavailableError(`the response of group ${name} is invalid: ${problem}`);
       }
       mayHaveRun ||= 'id' in response ? response.errorCode === 'OUTCOME_UNKNOWN' : response.wasSent;
       reason = 'id' in response ? response.errorMessage : response.reason;
@@ -96,6 +143,15 @@ export class GroupLinks {
       await this.#heed(callee, { successor: hearsay });
     const message = describeUnavailableGroup(name, reason);
     throw mayHaveRun ? new GroupUnavailableError(message) : new NoLeaderError(message);
+  }
+
+  #noteVersion(group: number, response: Awaited<ReturnType<CallGroupNode>>): void {
+    // Release 0.3.0 sends no version of the directory.
+    if (!('id' in response) || response.version === undefined) this.#versions.delete(group);
+    else if (response.redirect === undefined) {
+      const atMost = Math.min(this.knownVersionOf(group), featureVersions.groupHistories);
+      this.#versions.set(group, versionShownBy(response) ?? atMost);
+    }
   }
 
   /** Rejects if the response shows this group to be out of date. */

@@ -61,15 +61,17 @@ function inFreeSlot({ deps, hasHistories }: GroupContext, step: wire.MoveStep): 
 }
 
 /** Before cluster version 4, apply would leave out a blob whose id is taken. */
-function requirePlaceForBlobs({ deps: { machine }, own }: GroupContext, step: wire.MoveStep): void {
+function requirePlaceForBlobs(context: GroupContext, step: wire.MoveStep): void {
+  const { machine } = context.deps;
   if (step.action !== 'copy' || machine.clusterVersion >= featureVersions.checkedIds) return;
+  context.validate({ step });
   const slot = machine.catalog.slots.of(step.database);
   const placed = placeBlobs(slot, fromStoredRecords(step.copy.records), (key) =>
     machine.findStored(key),
   );
   if (placed?.hasAliases !== false)
     throw new GroupConflictError(
-      `the ids of blobs collide, so group ${own.name} needs cluster version ${featureVersions.checkedIds}; finish its upgrade`,
+      `the ids of blobs collide, so group ${context.own.name} needs cluster version ${featureVersions.checkedIds}; finish its upgrade`,
     );
 }
 

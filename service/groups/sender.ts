@@ -17,7 +17,6 @@ import {
   recordsInSlot,
   toStoredRecords,
   userDataPrefix,
-  versionToMove,
   type ChangedKeys,
   type DatabaseRecords,
   type groupWire as wire,
@@ -197,7 +196,6 @@ export class Sender {
   async #send(writes: Writes): Promise<void> {
     if (writes.size === 0) return;
     const { records, epoch, slots } = this.#attempt;
-    this.#requireVersion(writes);
     const batch = recordsInSlot(writes, slots);
     this.#batches += 1;
     this.#digest = digestWrites(this.#digest, batch);
@@ -224,20 +222,6 @@ export class Sender {
       throw new GroupConflictError(
         `the signing keys of the database need cluster version ${needed} in group ${context.nameOfGroup(target)}; finish its upgrade`,
       );
-  }
-
-  /** An older target would store a record that it does not understand. */
-  #requireVersion(writes: Writes): void {
-    const context = this.#context;
-    const { target, targetVersion } = this.#attempt;
-    if (targetVersion >= context.deps.machine.clusterVersion) return;
-    for (const [key, record] of writes) {
-      const needed = versionToMove(key, record);
-      if (needed > targetVersion)
-        throw new GroupConflictError(
-          `an index or a schedule of the database needs cluster version ${needed} in group ${context.nameOfGroup(target)}; finish its upgrade`,
-        );
-    }
   }
 
   async #compare({ records: found, last }: RecordPage, after: string): Promise<void> {

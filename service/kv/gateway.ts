@@ -23,6 +23,7 @@ import {
   NoLeaderError,
   OverloadedError,
   StoppingError,
+  UpgradeRequiredError,
   writesInFlightMax,
   DatabaseMovingError,
 } from '../../api/index.ts';
@@ -242,7 +243,13 @@ export class RequestGateway implements Gateway {
     if (decoded instanceof KvorumError) {
       return { kind: 'refused', code: 'INVALID_REQUEST', message: decoded.message };
     }
-    const refusal = this.#findRefusal(decoded, user);
+    const needed = clusterVersionOf(decoded);
+    const { clusterVersion } = this.state;
+    // The peer may have applied a rise before this node, so it repeats a command that is refused for its version.
+    const refusal =
+      needed > clusterVersion
+        ? new UpgradeRequiredError(needed, clusterVersion)
+        : this.#findRefusal(decoded, user);
     if (refusal !== undefined)
       return { kind: 'refused', code: refusal.code, message: refusal.message };
     const gated = this.#weigh(decoded, user);

@@ -2,7 +2,7 @@
 import { KvorumError } from '../../base/errors.ts';
 import type { ProposalOutcome } from '../../raft/index.ts';
 import type { Applied, ClientCommand } from '../../storage/index.ts';
-import { decodeCommand, encodeCommandResult } from '../../storage/index.ts';
+import { decodeCommand, encodeCommandResult, findCommandProblem } from '../../storage/index.ts';
 import {
   InvalidRequestError,
   NoLeaderError,
@@ -44,14 +44,17 @@ export function tryDecode<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array
 
 /**
  * Returns a peer's command, or the reason not to propose it. A command that this version cannot decode must stay out of
- * the log, where it would stop every node that applies it.
+ * the log, where it would stop every node that applies it. The caller checks the cluster version (N-9).
  */
 export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError {
   const command = tryDecode(decodeCommand, bytes);
-  if (command instanceof KvorumError) return command;
-  return 'term' in command
-    ? new InvalidRequestError('only the leader may propose internal commands')
-    : command;
+  if (command instanceof KvorumError) return new InvalidRequestError(command.message);
+  if ('term' in command)
+    return new InvalidRequestError('only the leader may propose internal commands');
+  const problem = findCommandProblem(command);
+  return problem === undefined
+    ? command
+    : new InvalidRequestError(`the command is invalid: ${problem}`);
 }
 
 export function toForwardOutcome(outcome: ProposalOutcome<Applied>): ForwardOutcome {

@@ -2,12 +2,7 @@
  * Indexes in a load. Its first step has only their definitions, and apply derives the pointers from the entries that
  * follow. So a ready index is ready when the database is published, and no input can make the two disagree.
  */
-import {
-  featureVersions,
-  indexKeyBytesMax,
-  validateIndex,
-  validateKey,
-} from '../../../api/model/index.ts';
+import { featureVersions, isSelective } from '../../../api/model/index.ts';
 import { asWallMs, type WallMs } from '../../../base/brand.ts';
 import { joinWrites, noWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -18,7 +13,6 @@ import { indexesPrefix, userDataPrefix } from '../model/keyspace.ts';
 import type { ListedEntry } from '../read/range-scan.ts';
 import type { SnapshotRecord } from '../snapshot/snapshot-format.ts';
 
-const reasonPattern = /^\P{Cc}{1,1000}$/u;
 const nothing = (): undefined => undefined;
 const emptyState = { find: nothing, findHead: nothing, tombstones: [], now: asWallMs(0) };
 
@@ -30,24 +24,6 @@ export function toDefinition(index: StoredIndex): SnapshotRecord {
   return [indexKey({ slot: 0, id: index.id }), encodeIndex({ ...index, next: '' })];
 }
 
-/** Checks what `loadDefinitions` takes from the record. Throws `CorruptionError` if it is malformed. */
-export function isValidDefinition([key, record]: SnapshotRecord): boolean {
-  const index = decodeIndex(key, record);
-  const { state, failure } = index;
-  if (validateIndex(index) !== undefined) return false;
-  if (failure === undefined) return state !== 'failed';
-  return (
-    state === 'failed' &&
-    reasonPattern.test(failure.reason) &&
-    // One unreadable entry, or two with the same value.
-    failure.keys.length <= 2 &&
-    // A versionstamped key may exceed the limit a little.
-    failure.keys.every(
-      (each) => each.length <= 2 * indexKeyBytesMax && validateKey(each) === undefined,
-    )
-  );
-}
-
 /** Stops at a definition that conflicts with an earlier one. The writes must be stored either way. */
 export function loadDefinitions(
   records: readonly SnapshotRecord[],
@@ -56,13 +32,20 @@ export function loadDefinitions(
 ): { readonly writes: Writes; readonly isComplete: boolean } {
   let writes = noWrites;
   for (const [key, record] of records) {
-    const index = decodeIndex(key, record);
+    const index = asReadAt(version.current, decodeIndex(key, record));
     const readsBuffers = version.current >= featureVersions.indexedBuffers && index.readsBuffers;
     const created = indexes.create(slot, { ...index, readsBuffers }, createdAt, index);
     if (created.result?.kind === 'rejected') return { writes, isComplete: false };
     writes = joinWrites(writes, created.writes);
   }
   return { writes, isComplete: true };
+}
+
+/** Release 0.4.0 could send a selective index into a log of version 3. Release 0.3.0 saw neither its selection nor its prefix. */
+function asReadAt(version: number, index: StoredIndex): StoredIndex {
+  if (version >= featureVersions.selectiveIndexes || !isSelective(index)) return index;
+  const { depth: _depth, where: _where, ...known } = index;
+  return { ...known, prefix: new Uint8Array() };
 }
 
 /** Each chunk of a blob replaces its header, which `Indexes.load` would take for a repeated key. */

@@ -1,5 +1,6 @@
 /** Keeps restored and moved records out of the log of a group whose nodes could not read them (N-6). */
 import { featureVersions, isSelective, type LoadAction } from '../../../api/model/index.ts';
+import { isMoved, type MovedKind } from '../groups/database-records.ts';
 import { decodeIndex, isIndexOfVersion4 } from '../indexes/index-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -40,12 +41,26 @@ export function versionToLoad(action: LoadAction): number {
   return version;
 }
 
-/** Unlike a load, a move does not build an index anew. */
+const movedVersionOf: Readonly<
+  Record<MovedKind['name'], (key: KeyText, record: RecordText) => number>
+> = {
+  blob: () => 1,
+  blobChunk: () => 1,
+  blobOwner: () => 1,
+  entry: () => 1,
+  idempotency: () => 1,
+  // Unlike a load, a move does not build an index anew.
+  index: (key, record) => (isIndexOfVersion4(key, record) ? featureVersions.indexedBuffers : 1),
+  pointer: () => 1,
+  queue: versionOfQueueRecord,
+  session: () => 1,
+  tombstone: () => 1,
+};
+
+/** The record must be valid. Every group has at least version 3. */
 export function versionToMove(key: KeyText, record: RecordText | undefined): number {
-  if (isIndexOfVersion4(key, record)) return featureVersions.indexedBuffers;
-  return record !== undefined && kindOf(key)?.name === 'queue'
-    ? versionOfQueueRecord(key, record)
-    : 1;
+  const kind = kindOf(key);
+  return record !== undefined && isMoved(kind) ? movedVersionOf[kind.name](key, record) : 1;
 }
 
 function versionOfQueueRecord(key: KeyText, record: RecordText): number {

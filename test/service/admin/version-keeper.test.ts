@@ -18,6 +18,7 @@ function leader() {
     term: asTerm(1) as Term | undefined,
     current: 1,
     allowed: 2,
+    ceiling: 5,
     membershipIndex: 1,
     peers: new Map(['b', 'c'].map((name) => [name, { nodeId: idOf(name), maxClusterVersion: 2 }])),
     duringHello: (): void => undefined,
@@ -38,6 +39,7 @@ function leader() {
     node: node as unknown as VersionKeeperDeps['node'],
     current: () => world.current,
     allowed: () => world.allowed,
+    ceiling: () => Promise.resolve(world.ceiling),
     hello: async (address) => {
       world.helloCount += 1;
       world.duringHello();
@@ -155,4 +157,14 @@ test('a follower does not poll until it becomes the leader', async () => {
   keeper.wake();
   await round();
   expect(world.proposals).toMatchObject([{ command: { term: 2 } }]);
+});
+
+test('the version stays at its ceiling, and follows the ceiling', async () => {
+  const { world, round } = leader();
+  world.ceiling = 1;
+  await round();
+  expect(world.proposals).toEqual([]);
+  world.ceiling = 5;
+  await round();
+  expect(world.proposals).toMatchObject([{ command: { version: 2 } }]);
 });

@@ -52,7 +52,12 @@ class TestGroup {
     const { clock } = world;
     const onFatal = (error) => world.failures.push(error);
     const gateway = {
-      state: { clusterVersion: machine.clusterVersion, appliedIndex: 0 },
+      state: {
+        get clusterVersion() {
+          return machine.clusterVersion;
+        },
+        appliedIndex: 0,
+      },
       readBarrier: () => Promise.resolve(),
       whenApplied: async (_, { deadline }) => {
         await this.groups.context.pause(20);
@@ -78,6 +83,7 @@ class TestGroup {
         machine,
         gateway,
         onFatal,
+        onCeilingRaised: () => world.onCeilingRaised?.(this),
         limits: { ...groupDefaults, batchRecords: 8, keptMs: 1000, asideMs },
         logger: silentLogger,
         scheduler: new Scheduler({ clock, onFatal }),
@@ -110,7 +116,7 @@ class TestGroup {
         if (this.isDown || this.isDeaf || callee?.isDown !== false)
           return { wasSent: false, reason: 'down' };
         const response = overWire(wire.GroupResponse, await callee.groups.serve(request));
-        world.afterCall?.(request);
+        world.afterCall?.(request, response);
         return [this, callee].some(({ isDown }) => isDown)
           ? { wasSent: true, reason: 'down' }
           : response;

@@ -1,0 +1,42 @@
+/** What a caller checks of a call between groups: the version that the callee needs, and the callee's response (N-9). */
+import { featureVersions } from '../../api/model/index.ts';
+import { KvorumError } from '../../base/errors.ts';
+import {
+  clusterVersionOf,
+  decodeCommand,
+  decodeCommandResult,
+  findDirectoryProblem,
+  groupWire as wire,
+  versionOfChange,
+} from '../../storage/index.ts';
+import { tryDecode } from '../kv/proposal-outcomes.ts';
+
+/** Returns the cluster version of what the callee would propose. The request is this node's own, so it is valid. */
+export function versionOfRequest({ write, step, swap, relist: merge }: wire.IGroupRequest): number {
+  const command = write && decodeCommand(write);
+  if (command && !('term' in command)) return clusterVersionOf(command);
+  if (!(step ?? swap ?? merge)) return featureVersions.groups;
+  return versionOfChange(
+    wire.GroupChange.decode(wire.GroupChange.encode({ step, swap, merge }).finish()),
+  );
+}
+
+/** Returns the callee's cluster version, if the response shows it. Releases before 0.5.0 show it only in some. */
+export function versionShownBy(response: wire.GroupResponse): number | undefined {
+  const { clusterVersion, report, description, pulled } = response;
+  if (clusterVersion !== undefined) return clusterVersion;
+  if (report !== undefined) return report.clusterVersion ?? featureVersions.groups;
+  const shown = description ?? pulled;
+  return shown && (shown.hasHistories ? featureVersions.groupHistories : featureVersions.groups);
+}
+
+/** Returns what is wrong with a response that reports success, if anything. */
+export function findResponseProblem(
+  { write, create, describe, pull }: wire.IGroupRequest,
+  { result, description, pulled }: wire.GroupResponse,
+): string | undefined {
+  if ((describe === true && !description) || (pull && !pulled)) return 'it is empty';
+  if ((write ?? create) && tryDecode(decodeCommandResult, result) instanceof KvorumError)
+    return 'its result is malformed, or from a later release';
+  return pulled && findDirectoryProblem(pulled.records);
+}
