@@ -18,7 +18,7 @@ import { relist } from './directory-merge.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import type { DirectoryFollower } from './follower.ts';
 import type { GroupAdmin, LeaderCall } from './group-admin.ts';
-import { isRequestCode } from './links.ts';
+import { isRequestCode, type GroupLinks } from './links.ts';
 import type { LoadReporter } from './load-report.ts';
 import { compareCopy, inspect, receiveStep } from './receiver.ts';
 import type { Reconnection } from './reconnection.ts';
@@ -28,6 +28,7 @@ import type { VersionCeiling } from './version-ceiling.ts';
 export type GroupParts = {
   readonly context: GroupContext;
   readonly ceiling: VersionCeiling;
+  readonly links: GroupLinks;
   readonly writer: DirectoryWriter;
   readonly groups: GroupAdmin;
   readonly checkIn: CheckIn;
@@ -51,6 +52,7 @@ export async function serveGroupCall(
   request: wire.GroupRequest,
 ): Promise<wire.IGroupResponse> {
   const { context } = parts;
+  parts.links.onCall(request);
   const successor = findSuccessorOf(context, request);
   const isReplaced = successor !== undefined && successor.clusterId !== request.from;
   const response = isReplaced

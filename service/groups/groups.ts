@@ -58,6 +58,7 @@ export class Groups {
     this.#parts = {
       ceiling,
       context,
+      links,
       writer,
       databases,
       groups,

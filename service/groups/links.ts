@@ -10,7 +10,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import { errorCodes, statusesOf, type ErrorCode } from '../../base/error-codes.ts';
 import { defineError, factsOf } from '../../base/errors.ts';
 import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
-import { groupWire as wire } from '../../storage/index.ts';
+import { groupWire as wire, isNewerGroup } from '../../storage/index.ts';
 import { findResponseProblem, versionOfRequest, versionShownBy } from './call-checks.ts';
 import type { GroupContext } from './context.ts';
 import { checkWitness, publicIdOf, yieldToSuccessor } from './fencing.ts';
@@ -36,6 +36,8 @@ export class GroupLinks {
   readonly #next = new Map<number, string>();
   /** By group: the cluster version that it last showed. A node that does not respond may return with an older copy. */
   readonly #versions = new Map<number, number>();
+  /** By group: the record with which the group last called. */
+  readonly #callers = new Map<number, wire.Group>();
 
   constructor(
     context: GroupContext,
@@ -45,6 +47,12 @@ export class GroupLinks {
     this.#context = context;
     this.#callNode = callNode;
     this.#serve = serve;
+  }
+
+  /** A group that was cut off may list only former members of the first group, and so could never update its directory. */
+  onCall({ caller }: wire.GroupRequest): void {
+    if (caller && this.#context.directory.groups.get(caller.number)?.clusterId === caller.clusterId)
+      this.#callers.set(caller.number, caller);
   }
 
   /** Returns the cluster version that the group last showed, or else the lowest of any group. */
@@ -187,7 +195,9 @@ export class GroupLinks {
     const group = context.directory.groups.get(callee);
     if (group === undefined) throw new NoLeaderError('this group has no copy of the directory yet');
     if (group.isRemoved) throw new GroupConflictError(`group ${group.name} was removed`);
-    return addressOf(group);
+    const heard = this.#callers.get(callee);
+    const isNewer = heard?.clusterId === group.clusterId && isNewerGroup(heard, group);
+    return addressOf(isNewer ? heard : group);
   }
 }
 

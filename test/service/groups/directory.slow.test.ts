@@ -42,6 +42,17 @@ test.each([3, 2500])(
   },
 );
 
+test('a group finds the first group again after all the members it knew are gone', async () => {
+  const world = await GroupWorld.open();
+  const { g1, g2 } = world;
+  await world.finish(g1.groups.stop());
+  Object.assign(world, { g1: undefined, elsewhere: g1 });
+  g1.name = 'elsewhere';
+  g1.start();
+  await world.until(() => g2.directory.groups.get(0).members[0].peerAddress === 'elsewhere');
+  expect(g2.directory.version).toBe(g1.directory.version);
+});
+
 test('a revocation names the groups that could still accept the token (Z-12)', async () => {
   const world = await GroupWorld.open(3);
   const { g1, g2, g3 } = world;
