@@ -99,6 +99,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'base',
     'api/model',
     'api/values',
+    'storage/backup',
     'storage/backup/continuous',
   ],
   'api/tagged-json': ['api/values', 'base', 'api/model'],

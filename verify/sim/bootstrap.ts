@@ -2,7 +2,7 @@
  * Writes what a completed bootstrap leaves on the initial hosts: identities, a cluster id and the same first log entry.
  */
 import { asClusterId, asWallMs } from '../../base/brand.ts';
-import type { NodeId } from '../../base/brand.ts';
+import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { bootstrapEntry } from '../../raft/index.ts';
 import type { Entry, Membership } from '../../raft/index.ts';
 import { adoptCluster, entryChecksum, openIdentity } from '../../storage/index.ts';
@@ -10,6 +10,10 @@ import type { Identity } from '../../storage/index.ts';
 import { grpcAddressOf, nodeDirectory, peerAddressOf } from './node/addresses.ts';
 import { streamOf } from './seeded-random.ts';
 import type { Host } from './world/host.ts';
+
+export function clusterIdOf(group: number): ClusterId {
+  return asClusterId(String(group + 1).padStart(32, '0'));
+}
 
 /** Boots the hosts and leaves them running, without a node. */
 export async function writeBootstrapState(
@@ -50,7 +54,7 @@ export async function writeBootstrapState(
     ),
   };
   const first = bootstrapEntry({ membership, stampedAt: asWallMs(0), checksum: entryChecksum });
-  const clusterId = asClusterId(String(group + 1).padStart(32, '0'));
+  const clusterId = clusterIdOf(group);
   pending = members.length;
   for (const { host, identity } of members) {
     const { disk } = host;

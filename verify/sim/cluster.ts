@@ -55,7 +55,7 @@ export type ClusterOptions = {
   /** The time from which nodes accept the latest cluster version. */
   readonly upgradeAtMs: number;
   readonly geography?: Geography | undefined;
-  /** The Raft group of each host, if there are several. `view` then has no membership. */
+  /** The Raft group of each initial host, if there are several. */
   readonly groupOfHost?: readonly number[];
 };
 
@@ -72,16 +72,20 @@ export class Cluster {
   readonly allHosts: readonly Host[];
   readonly network: Network;
   readonly backupStore: BackupStore;
+  /** Of the first group. Every view knows the hosts of all nodes. */
   readonly view = new MembershipView();
   /** Only in a run with regions. */
   readonly geography: Geography | undefined;
-  /** The hosts of each Raft group; empty in a run with one. */
-  readonly groups: readonly (readonly Host[])[];
+  /** The hosts that each Raft group has or had; empty in a run with one group. */
+  readonly groups: readonly Host[][];
   readonly placement: PlacementOperator;
   readonly timeouts: Timeouts;
   /** One for each process that has started. */
   readonly tallies: Tally[] = [];
+  /** The nodes on these hosts do not accept the latest cluster version. */
+  readonly heldBack = new Set<Host>();
   readonly #hosts: Host[];
+  readonly #views: readonly MembershipView[];
   readonly #options: ClusterOptions;
   readonly #deps: ClusterDeps;
   readonly #processes = new Map<number, NodeProcess>();
@@ -131,8 +135,9 @@ export class Cluster {
     this.#hosts = this.allHosts.slice(0, options.initialCount);
     this.#initialAdmission = bootstrapOf(this.#hosts);
     this.groups = [...new Set(options.groupOfHost)].map((group) =>
-      this.#hosts.filter((host) => this.groupOf(host) === group),
+      this.#hosts.filter((_, at) => options.groupOfHost?.[at] === group),
     );
+    this.#views = [this.view, ...this.groups.slice(1).map(() => new MembershipView())];
     this.network = new Network(seed, {
       scheduler: deps.scheduler,
       hosts: this.allHosts,
@@ -157,16 +162,19 @@ export class Cluster {
   }
 
   /** Starts a node on a spare host and lets it join. Returns undefined if there is no spare host. */
-  addHost(options: {
-    readonly staysLearner: boolean;
-    readonly replaces: string | undefined;
-  }): Host | undefined {
-    return this.#join({ kind: 'join', members: this.#peerAddresses, ...options });
+  addHost(
+    options: {
+      readonly staysLearner: boolean;
+      readonly replaces: string | undefined;
+    },
+    group = 0,
+  ): Host | undefined {
+    return this.#join({ kind: 'join', members: this.#peerAddressesOf(group), ...options }, group);
   }
 
   /** Like `addHost`, for a read replica. Its host retires with its process, because each start is a new member. */
   addReplica(): Host | undefined {
-    return this.#join({ kind: 'replica', members: this.#peerAddresses });
+    return this.#join({ kind: 'replica', members: this.#peerAddressesOf(0) });
   }
 
   /**
@@ -222,21 +230,37 @@ export class Cluster {
     return this.geography && regionOfHost(this.geography, number);
   }
 
-  groupOf({ number }: Host): number {
-    return this.#options.groupOfHost?.[number - 1] ?? 0;
+  groupOf(host: Host): number {
+    return Math.max(
+      0,
+      this.groups.findIndex((hosts) => hosts.includes(host)),
+    );
   }
 
-  get #peerAddresses(): readonly string[] {
-    return this.#hosts.map(({ number }) => peerAddressOf(number));
+  hostsOf(group: number): readonly Host[] {
+    return this.groups[group] ?? this.#hosts;
   }
 
-  #join(admission: Admission): Host | undefined {
+  viewOf(group: number): MembershipView {
+    return this.#views[group] ?? this.view;
+  }
+
+  #register(nodeId: NodeId, { number }: Host): void {
+    for (const view of this.#views) view.register(nodeId, number);
+  }
+
+  #peerAddressesOf(group: number): readonly string[] {
+    return this.hostsOf(group).map(({ number }) => peerAddressOf(number));
+  }
+
+  #join(admission: Admission, group = 0): Host | undefined {
     const host = this.allHosts[this.#hosts.length];
     if (host === undefined) return undefined;
     // A new node has not seen a later incarnation of a restored node, so it could not reject it.
     this.#retireRestored();
     this.#joins.set(host.number, admission);
     this.#hosts.push(host);
+    this.groups[group]?.push(host);
     this.start(host);
     return host;
   }
@@ -248,7 +272,7 @@ export class Cluster {
 
   /** The `working` hosts that have not been removed from the membership. */
   get healthyMembers(): readonly Host[] {
-    return this.working.filter(({ number }) => !this.view.isRemoved(number));
+    return this.working.filter((host) => !this.viewOf(this.groupOf(host)).isRemoved(host.number));
   }
 
   /** Returns the host whose process has run since the last call, if any. */
@@ -267,8 +291,8 @@ export class Cluster {
 
   /** Writes the bootstrap state to the initial hosts of a group and returns their first log entry. */
   async bootstrap(group = 0): Promise<Entry> {
-    const hosts = this.groups[group] ?? this.hosts;
-    const { scheduler, view } = this;
+    const hosts = this.hostsOf(group);
+    const { scheduler } = this;
     const run = async (isDone: () => boolean): Promise<void> =>
       await scheduler.run(scheduler.now + bootstrapMs, () => undefined, isDone);
     const { first, membership, nodeIds } = await writeBootstrapState(
@@ -279,9 +303,10 @@ export class Cluster {
       },
       group,
     );
-    for (const [host, nodeId] of nodeIds) view.register(nodeId, host.number);
-    if (this.groups.length === 0) view.follow(first.index, membership);
-    else for (const { number } of hosts) this.#joins.set(number, bootstrapOf(hosts));
+    for (const [host, nodeId] of nodeIds) this.#register(nodeId, host);
+    this.viewOf(group).follow(first.index, membership);
+    if (this.groups.length > 0)
+      for (const { number } of hosts) this.#joins.set(number, bootstrapOf(hosts));
     for (const host of hosts) host.kill('bootstrap complete');
     this.crashCount = 0;
     return first;
@@ -304,10 +329,15 @@ export class Cluster {
 
   /** True if all healthy members are running and agree on a committed membership, and no change is pending. */
   get isSettled(): boolean {
-    const { view } = this;
+    return this.#views.every((_, group) => this.isGroupSettled(group));
+  }
+
+  isGroupSettled(group: number): boolean {
+    const view = this.viewOf(group);
     if (view.membership.votersOld !== undefined || view.candidates.length > 0) return false;
     if (this.#requestCount > 0) return false;
-    return this.healthyMembers.every(({ number, isAlive }) => {
+    const members = this.healthyMembers.filter((host) => this.groupOf(host) === group);
+    return members.every(({ number, isAlive }) => {
       const status = isAlive ? this.#processes.get(number)?.status() : undefined;
       return status?.isMembershipCommitted === true && status.membershipIndex === view.index;
     });
@@ -315,10 +345,17 @@ export class Cluster {
 
   /** True if a majority of the voters remains without this host and those that are already lost. */
   canLose(host: Host): boolean {
-    if (!this.isSettled) return false;
-    const voters = this.#hosts.filter(({ number }) => this.view.isVoter(number));
+    const group = this.groupOf(host);
+    if (!this.isGroupSettled(group)) return false;
+    const voters = this.#hosts.filter(({ number }) => this.viewOf(group).isVoter(number));
     const lost = voters.filter((voter) => voter === host || !this.mayStart(voter));
     return lost.length * 2 < voters.length;
+  }
+
+  /** Returns the members whose hosts are damaged or shut down permanently. */
+  lostMembers(group = 0): readonly Host[] {
+    const view = this.viewOf(group);
+    return this.#hosts.filter((host) => view.isMember(host.number) && !this.mayStart(host));
   }
 
   /** Runs an operator request, which counts as pending until it settles or times out. */
@@ -372,11 +409,11 @@ export class Cluster {
       numberOf: (nodeId: NodeId) => this.view.numberOf(nodeId),
       peer: (number: number) => this.#processes.get(number) ?? this.#restored.get(number),
       admission: this.#joins.get(host.number) ?? this.#initialAdmission,
-      onIdentity: (nodeId: NodeId) => this.view.register(nodeId, host.number),
+      onIdentity: (nodeId: NodeId) => this.#register(nodeId, host),
       maxClusterVersion: () =>
         this.#deps.scheduler.now < this.#options.upgradeAtMs
           ? firstClusterVersion
-          : latestClusterVersion,
+          : latestClusterVersion - Number(this.heldBack.has(host)),
       peerAddress: isRestored ? namesake.name + oldImagePort : peerAddressOf(namesake.number),
       onAdmitted: (address: string) =>
         this.#deps.findings.require(

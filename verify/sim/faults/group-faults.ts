@@ -1,12 +1,17 @@
 /** Faults of one host or its whole Raft group. They come at random, and at the steps of a move. */
+import type { Cluster } from '../cluster.ts';
 import { chance, pick } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 import { drawSeed, later, logUniform, type FaultContext, type FaultKind } from './fault.ts';
 import { allPairs, blockFor } from './network-faults.ts';
+import { operatorTimeoutMs } from './operator-faults.ts';
 import { startAgain } from './process-faults.ts';
 
 /** Longer than a source waits for an activation and then for an abort. */
 export const outageMs = 65_000;
+
+/** Leaves spare hosts for the repairs at the end of a run. */
+const spareHostsMin = 3;
 
 function kindOf(
   name: string,
@@ -74,6 +79,38 @@ export const groupReset = kindOf('reset', 1, ({ cluster }, host, group) => {
     if (!group.includes(other)) cluster.network.reset(other.number, host.number);
   return `streams between ${host.name} and other groups are reset`;
 });
+
+/** Adds, removes or replaces a member. A lost member is replaced first, so that no quorum depends on that member. */
+export const groupMembers = kindOf('group-members', 12, ({ cluster, random }, host) => {
+  const group = cluster.groupOf(host);
+  const view = cluster.viewOf(group);
+  const process = cluster.processOn(host.number);
+  if (
+    !cluster.isGroupSettled(group) ||
+    cluster.allHosts.length - cluster.hosts.length <= spareHostsMin
+  )
+    return undefined;
+  const [lost] = cluster.lostMembers(group);
+  if (lost !== undefined) return replaceMember(cluster, lost);
+  if (process === undefined || !view.isVoter(host.number)) return undefined;
+  if (cluster.canLose(host) && chance(random, 0.5)) return replaceMember(cluster, host);
+  if (view.membership.voters.length <= pick(random, [1, 2, 3])) {
+    const added = cluster.addHost({ staysLearner: false, replaces: undefined }, group);
+    return `${added?.name} joins the group of ${host.name}`;
+  }
+  const change = { kind: 'remove', member: host.name } as const;
+  cluster.request(async () => await process.changeCluster(change, operatorTimeoutMs));
+  return `${host.name} is asked to remove itself, and keeps running`;
+});
+
+export function replaceMember(cluster: Cluster, host: Host): string {
+  cluster.retire(host);
+  const added = cluster.addHost(
+    { staysLearner: false, replaces: host.name },
+    cluster.groupOf(host),
+  );
+  return `${added?.name} joins to replace ${host.name}, which is lost permanently`;
+}
 
 export const groupFaults: readonly FaultKind[] = [
   groupCrash,

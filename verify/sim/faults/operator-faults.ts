@@ -7,7 +7,6 @@ import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../cluster.ts';
 import { nodeDirectory } from '../node/addresses.ts';
 import { chance, pick, rotated } from '../seeded-random.ts';
-import type { Host } from '../world/host.ts';
 import { logUniform, later, victim } from './fault.ts';
 import type { FaultKind } from './fault.ts';
 
@@ -33,7 +32,7 @@ export const operatorFaults: readonly FaultKind[] = [
       const process = leader === undefined ? undefined : cluster.processOn(leader.number);
       if (leader === undefined || process === undefined) return undefined;
       // The quorum must not come to depend on a host that is lost permanently.
-      if (lostMembers(cluster).length > 0) return undefined;
+      if (cluster.lostMembers().length > 0) return undefined;
       const { voters, learners } = process.status().membership;
       const canDemote = voters.length > 1;
       const names = (nodes: readonly NodeId[]): string =>
@@ -68,7 +67,7 @@ export const operatorFaults: readonly FaultKind[] = [
       const { leader, view } = cluster;
       const process = leader === undefined ? undefined : cluster.processOn(leader.number);
       if (leader === undefined || process === undefined || !cluster.isSettled) return undefined;
-      const [lost] = lostMembers(cluster);
+      const [lost] = cluster.lostMembers();
       const target = lost ?? victim(context);
       if (!view.isMember(target.number) || (lost?.isAlive ?? false)) return undefined;
       if (view.isVoter(target.number) && view.membership.voters.length === 1) return undefined;
@@ -88,7 +87,7 @@ export const operatorFaults: readonly FaultKind[] = [
     weight: 3,
     inject: (context) => {
       const { cluster } = context;
-      const [lost] = lostMembers(cluster);
+      const [lost] = cluster.lostMembers();
       const target = lost ?? victim(context);
       if (!cluster.view.isVoter(target.number) || memberCount(cluster) > membersMax)
         return undefined;
@@ -132,13 +131,6 @@ const keptFiles = [
 /** Counts members and nodes that are joining. */
 function memberCount({ hosts, view }: Cluster): number {
   return hosts.filter(({ number }) => !view.isRemoved(number)).length;
-}
-
-/** Returns the members whose hosts are lost permanently. */
-function lostMembers(cluster: Cluster): readonly Host[] {
-  return cluster.hosts.filter(
-    (host) => cluster.view.isMember(host.number) && !cluster.mayStart(host),
-  );
 }
 
 /** Picks one of `nodes` half of the time, and otherwise up to `max`. */

@@ -7,7 +7,7 @@ import { chance, exponential, pick, pickWeighted, streamOf } from '../seeded-ran
 import { clockFaults, diskFaults } from './disk-faults.ts';
 import type { FaultContext, FaultKind } from './fault.ts';
 import { grayFaults } from './gray-faults.ts';
-import { groupFaults } from './group-faults.ts';
+import { groupFaults, groupMembers } from './group-faults.ts';
 import { healingFaults } from './healing-faults.ts';
 import { holderFaults } from './holder-faults.ts';
 import { leaderFaults } from './leader-faults.ts';
@@ -54,11 +54,18 @@ const kindsWithRegions: readonly FaultKind[] = [
   ...regionFaults,
 ];
 
-/** The others need the membership of a single group. */
 const kindsWithGroups: readonly FaultKind[] = [
   ...networkFaults.filter(({ name }) => name !== 'left-behind'),
   ...processFaults,
   ...groupFaults,
+];
+
+/** A run with groups has all of these, or none. */
+const damageInGroups: readonly FaultKind[] = [
+  ...diskFaults.map((kind) => (kind.name === 'bit-rot' ? { ...kind, weight: 6 } : kind)),
+  ...rareFaults.filter(({ name }) => name === 'misdirected-write'),
+  ...logFaults,
+  groupMembers,
 ];
 
 export const faultKinds: readonly FaultKind[] = [
@@ -67,6 +74,7 @@ export const faultKinds: readonly FaultKind[] = [
   ...regionFaults,
   ...logFaults,
   ...groupFaults,
+  groupMembers,
 ];
 
 /** Aimed faults have their own numbers, so that they do not shift those of the others. */
@@ -110,7 +118,7 @@ export class FaultSchedule {
     // Each run uses only some kinds, because all at once would hide bugs that need a quiet moment.
     const share = pick(random, [0.15, 0.4, 0.7]);
     const some = kinds.filter(({ name }) => staged?.includes(name) ?? chance(random, share));
-    const rot = kinds === generalKinds && cluster.hasLogRot ? logFaults : [];
+    const rot = hasRegions || !cluster.hasLogRot ? [] : hasGroups ? damageInGroups : logFaults;
     this.#kinds = [
       ...(some.length > 0 || staged !== undefined ? some : kinds),
       ...rot.filter(({ name }) => staged?.includes(name) ?? true),

@@ -6,6 +6,7 @@ import {
   groupCrash,
   groupDeaf,
   groupFaults,
+  groupMembers,
   groupOutage,
   groupPartition,
   groupReset,
@@ -96,7 +97,9 @@ export class Ambush {
     const others = this.#world.cluster.hosts.filter((each) => each !== host && this.#leads(each));
     const victim = others.length > 0 && chance(random, 0.4) ? pick(random, others) : host;
     this.#inject(
-      pickWeighted(random, groupFaults),
+      this.#world.cluster.hasLogRot && chance(random, 0.3)
+        ? groupMembers
+        : pickWeighted(random, groupFaults),
       step,
       victim,
       chance(random, 0.5) ? 0 : logUniform(random, 0.1, 3),

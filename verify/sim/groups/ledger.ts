@@ -1,6 +1,8 @@
 /** Follows the logs of all groups, in the order in which their entries are first applied, and checks who owns what. */
 import type { Entry } from '../../../raft/index.ts';
 import type { Applied, DirectoryReads, KvStateMachine } from '../../../storage/index.ts';
+import { clusterIdOf } from '../bootstrap.ts';
+import { restorableFrom } from '../oracle/backup-checker.ts';
 import type { Host } from '../world/host.ts';
 import { DatabaseModel, indexOf } from './model.ts';
 import { commandOf, stepOf, type Step } from './steps.ts';
@@ -11,8 +13,18 @@ type GroupLog = {
   readonly hashes: Map<number, string | undefined>;
   lastIndex: number;
   nowMs: number;
+  clusterVersion?: number;
+  hasBackup?: true;
   /** Of the node that has applied the most. */
   catalog?: KvStateMachine['catalog'];
+};
+
+/** A seal or an activation, and its place in a log. */
+type Handover = {
+  readonly database: number;
+  readonly epoch: number;
+  readonly group: number;
+  readonly index: number;
 };
 
 export class Ledger {
@@ -23,6 +35,9 @@ export class Ledger {
   readonly #owners = new Map<number, number | undefined>();
   /** By database: the last epoch that a target has aborted. */
   readonly #aborted = new Map<number, number>();
+  /** Only those of groups with continuous backup. */
+  readonly #seals: Handover[] = [];
+  readonly #activations: Handover[] = [];
   readonly #onStep: (step: Step, host: Host) => void;
 
   constructor(world: World, onStep: (step: Step, host: Host) => void) {
@@ -49,6 +64,10 @@ export class Ledger {
     return this.#owners.get(database);
   }
 
+  versionOf(group: number): number {
+    return this.#logs[group]?.clusterVersion ?? 0;
+  }
+
   lastIndexOf(group: number): number {
     return this.#logs[group]?.lastIndex ?? 0;
   }
@@ -71,7 +90,17 @@ export class Ledger {
       if (machine !== undefined) log.catalog = machine.catalog;
       this.#follow(log, host, entry, results[position]?.result);
     }
-    if (machine?.lastApplied === log.lastIndex) this.#checkServed(host, machine.catalog);
+    if (machine?.lastApplied !== log.lastIndex) return;
+    log.clusterVersion = machine.clusterVersion;
+    // Until it is added, each cluster has a version and a default database of its own.
+    if (machine.catalog.directory.identity === undefined) return;
+    findings.require(
+      log.clusterVersion <= this.versionOf(0),
+      'Z-18',
+      () =>
+        `${nameOfGroup(log.group)} has cluster version ${log.clusterVersion}, and g1 only ${this.versionOf(0)}`,
+    );
+    this.#checkServed(host, machine.catalog);
   }
 
   #add(database: number, group: number): void {
@@ -94,8 +123,10 @@ export class Ledger {
         : (command ?? entry).kind;
       return `${nameOfGroup(group)} applies ${entry.index}, ${what}: ${outcome ?? 'done'}`;
     });
+    if (outcome === 'backupSet') log.hasBackup = true;
     if (step !== undefined && outcome === 'done') {
       this.#followStep(step, log);
+      this.#checkBackedUp(step, log);
       this.#onStep(step, host);
     }
     for (const model of this.models) {
@@ -143,9 +174,28 @@ export class Ledger {
     if (name === 'activate') this.#world.count('moves');
   }
 
+  /** A source deletes its copy only when the backups have its seal, and the activation of a later owner (Z-11). */
+  #checkBackedUp(
+    { name, database, epoch }: Step,
+    { group, lastIndex: index, hasBackup }: GroupLog,
+  ): void {
+    if (name === 'seal' && hasBackup) this.#seals.push({ database, epoch, group, index });
+    if (name === 'activate') this.#activations.push({ database, epoch, group, index });
+    if (name !== 'discard') return;
+    const isSince = (each: Handover): boolean => each.database === database && each.epoch >= epoch;
+    const isStored = (each: Handover): boolean => {
+      const { received } = this.#world.cluster.backupStore.folderOf(clusterIdOf(each.group));
+      return Math.max(...restorableFrom(received)) >= each.index;
+    };
+    const seal = this.#seals.find((each) => isSince(each) && each.group === group);
+    this.#modelOf(database)?.require(
+      seal === undefined || (isStored(seal) && this.#activations.filter(isSince).some(isStored)),
+      'Z-11',
+      `${nameOfGroup(group)} deletes its copy before the backups have the move`,
+    );
+  }
+
   #checkServed(host: Host, catalog: KvStateMachine['catalog']): void {
-    // Until it is added, each cluster has a default database of its own.
-    if (catalog.directory.identity === undefined) return;
     const group = this.#world.cluster.groupOf(host);
     for (const model of this.models) {
       const serves = catalog.isLive(model.number) && catalog.directory.serves(model.number);

@@ -2,7 +2,7 @@
 import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { drawPlan } from '../plan.ts';
-import { between, chance, pick, streamOf } from '../seeded-random.ts';
+import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 
 const moveShapes = [
   '11',
@@ -19,8 +19,10 @@ const moveShapes = [
   '131',
   '311',
 ];
+/** Only a group of three survives a damaged disk. */
+const damageShapes = ['13', '31'];
 const recoveryShapes = ['11', '11', '11', '111', '111', '111', '111', '111', '13', '31'];
-/** For restored groups. */
+/** For new members and restored groups. */
 const spareHostCount = 6;
 
 export type GroupPlan = ClusterOptions & {
@@ -31,7 +33,13 @@ export type GroupPlan = ClusterOptions & {
   readonly offsetsMs: readonly number[];
 };
 
-export function drawGroupPlan(seed: number, shapes = moveShapes): GroupPlan {
+export function drawMovePlan(seed: number): GroupPlan {
+  const hasLogRot = isWorkloadEnabled(seed, 'damage');
+  const plan = drawGroupPlan(seed, hasLogRot ? damageShapes : moveShapes);
+  return { ...plan, node: { ...plan.node, hasLogRot } };
+}
+
+function drawGroupPlan(seed: number, shapes: readonly string[]): GroupPlan {
   const random = streamOf(seed, 'group plan');
   const sizes = Array.from(pick(random, shapes), Number);
   const groupOfHost = sizes.flatMap((length, group) => Array.from({ length }, () => group));
@@ -41,7 +49,7 @@ export function drawGroupPlan(seed: number, shapes = moveShapes): GroupPlan {
     seed,
     groupOfHost,
     initialCount: groupOfHost.length,
-    clockRates: groupOfHost.map(() => 1),
+    clockRates: Array.from({ length: groupOfHost.length + spareHostCount }, () => 1),
     upgradeAtMs: 0,
     node: {
       core: { ...defaultCoreConfig, ...(hasSnapshots && { windowBytesMax: 1 }) },
@@ -75,7 +83,6 @@ export function drawRecoveryPlan(seed: number): GroupPlan {
   const keptMs = pick(streamOf(seed, 'recovery plan'), [300, 10_000, 60_000]);
   return {
     ...plan,
-    clockRates: Array.from({ length: plan.initialCount + spareHostCount }, () => 1),
     hasReadLeases: false,
     // Only streams have the handshake that keeps a restored node and its former peers apart.
     node: {

@@ -1,11 +1,14 @@
 /** One run with several Raft groups: databases move under load and faults, and after healing everything must settle. */
+import { latestClusterVersion } from '../../../api/model/index.ts';
 import { recordKinds } from '../../../storage/index.ts';
 import { BookingUsers, hasBookings } from '../bookings/booking-users.ts';
-import { outageMs } from '../faults/group-faults.ts';
+import { outageMs, replaceMember } from '../faults/group-faults.ts';
+import type { BackupChecker } from '../oracle/backup-checker.ts';
 import { readWhole } from '../oracle/read-whole.ts';
 import type { RunResult } from '../result.ts';
-import { chance, pick, streamOf } from '../seeded-random.ts';
+import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 import type { Stage } from '../stage.ts';
+import { BackupOperator } from '../workload/backup-operator.ts';
 import { hasLiveLists } from '../workload/list-watcher.ts';
 import { hasSigningKeys, KeyAdmin } from '../workload/key-admin.ts';
 import { hasOrdering } from '../workload/queue-users.ts';
@@ -13,7 +16,7 @@ import type { Host } from '../world/host.ts';
 import { Ambush } from './ambush.ts';
 import { Ledger } from './ledger.ts';
 import { Operator } from './operator.ts';
-import { drawGroupPlan, type GroupPlan } from './plan.ts';
+import { drawMovePlan, type GroupPlan } from './plan.ts';
 import { GroupSimulation, type GroupRunOptions } from './simulation.ts';
 import { Tenant } from './tenant.ts';
 import { nameOfGroup } from './world.ts';
@@ -42,29 +45,42 @@ export class GroupRun {
   readonly #ledger: Ledger;
   #tenants: readonly Tenant[] = [];
   readonly #operator: Operator;
+  readonly #backups: BackupOperator;
   #bookings: BookingUsers | undefined;
   #ambush: Ambush | undefined;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#plan = drawGroupPlan(options.seed);
-    const world = new GroupSimulation(options, this.#plan, {
+    this.#plan = drawMovePlan(options.seed);
+    const world: GroupSimulation = new GroupSimulation(options, this.#plan, {
       onWriteIssued: (host, write) => this.#ambush?.onWriteIssued(host, write),
-      onApplied: (...applied) => this.#ledger.onApplied(...applied),
+      onApplied: (host, entries, results) => {
+        this.#ledger.onApplied(host, entries, results);
+        this.#backupOf(host)?.onApplied(host, entries, world.cluster.processOn(host.number));
+      },
+      onSnapshotInstalled: (host, index) => this.#backupOf(host)?.excuseUpTo(index),
+      onCompacting: (host, index) => {
+        if (world.cluster.processOn(host.number)?.isDiskLow ?? host.disk.isFull)
+          this.#backupOf(host)?.excuseUpTo(index);
+      },
     });
     this.#world = world;
     this.#ledger = new Ledger(world, (step, host) => this.#ambush?.onApplied(step, host));
+    this.#backups = new BackupOperator(options.seed, world.cluster, world.findings);
     this.#operator = new Operator(this.#ledger, world);
   }
 
   async run(): Promise<RunResult> {
     const { cluster, findings } = this.#world;
+    if (isWorkloadEnabled(this.#world.seed, 'upgrade'))
+      for (const host of cluster.allHosts) cluster.heldBack.add(host);
     await this.#world.start();
     this.#options.stage?.script?.(cluster);
     await this.#world.finish('the groups do not form a cluster', this.#operator.form(this.#plan));
     if (findings.first === undefined) await this.#runFaults();
     if (findings.first === undefined) await this.#recover();
     if (findings.first === undefined) await this.#audit();
+    if (findings.first === undefined) await this.#checkBackups();
     return this.#world.result;
   }
 
@@ -83,14 +99,28 @@ export class GroupRun {
     const keyAdmin = new KeyAdmin(booked.number, this.#world);
     if (this.#options.signingKeys ?? hasSigningKeys(seed)) keyAdmin.start();
     this.#world.spawn(this.#operator.keepMoving(durationMs));
+    this.#upgradeWithin(durationMs);
+    this.#backups.start();
     this.#world.faults.start();
     await this.#world.runFor(durationMs);
     this.#ambush = undefined;
     this.#world.faults.end();
     keyAdmin.stop();
+    this.#backups.stop();
     this.#operator.stop();
     this.#bookings?.stop();
     for (const tenant of this.#tenants) tenant.stop();
+  }
+
+  #upgradeWithin(durationMs: number): void {
+    const { heldBack, scheduler } = this.#world.cluster;
+    const random = streamOf(this.#world.seed, 'upgrade times');
+    for (const host of heldBack) {
+      // A node that joins later must accept its group's version.
+      const delayMs =
+        host.number > this.#plan.initialCount ? 0 : between(random, 0, 0.8 * durationMs);
+      scheduler.after(delayMs, () => heldBack.delete(host));
+    }
   }
 
   async #recover(): Promise<void> {
@@ -100,6 +130,7 @@ export class GroupRun {
     if (isUndecided && chance(streamOf(seed, 'outage'), 0.5)) await this.#world.runFor(outageMs);
     cluster.heal();
     this.#world.setClocks();
+    if (cluster.hasLogRot) await this.#replaceLostMembers();
     await this.#world.until(() => this.#findUnsettled());
     for (const [group, hosts] of cluster.groups.entries()) {
       if (!this.#isRemoved(group)) continue;
@@ -107,6 +138,43 @@ export class GroupRun {
       for (const host of hosts) cluster.retire(host);
     }
     await this.#world.until(() => this.#findLagging());
+  }
+
+  async #replaceLostMembers(): Promise<void> {
+    const { cluster } = this.#world;
+    const settle = async (): Promise<void> =>
+      await this.#world.until(() =>
+        cluster.isSettled ? undefined : 'a membership does not stabilize',
+      );
+    await settle();
+    for (const host of [...cluster.groups.keys()].flatMap((group) => cluster.lostMembers(group))) {
+      const text = replaceMember(cluster, host);
+      cluster.trace(undefined, () => text);
+      await settle();
+    }
+    for (const host of cluster.hosts)
+      if (!cluster.healthyMembers.includes(host)) cluster.retire(host);
+  }
+
+  async #checkBackups(): Promise<void> {
+    const world = this.#world;
+    if (this.#backups.checker?.isOn !== true) return;
+    for (const [group, hosts] of world.cluster.groups.entries()) {
+      const host = hosts.findLast(({ isAlive }) => isAlive);
+      if (host === undefined) continue;
+      await this.#backups.checkEnd(async (holds) => {
+        await world.until(
+          () => (holds() ? undefined : `the backup of ${nameOfGroup(group)} never comes to rest`),
+          'backup',
+        );
+        return holds();
+      }, group);
+      await world.checkReplay(host);
+    }
+  }
+
+  #backupOf(host: Host): BackupChecker | undefined {
+    return this.#backups.checkers[this.#world.cluster.groupOf(host)];
   }
 
   /** With every database in one group, the others must be empty. That needs no knowledge of whose a record is. */
@@ -139,13 +207,15 @@ export class GroupRun {
       if (location?.target !== undefined || location?.group !== ledger.ownerOf(number))
         return `the move of database ${number} does not end`;
     }
-    for (const host of cluster.hosts) {
+    for (const host of cluster.working) {
       const group = cluster.groupOf(host);
       if (this.#isRemoved(group)) continue;
       if (ledger.directory?.groups.get(group)?.isDraining === true)
         return `the drain of ${nameOfGroup(group)} does not end`;
       if (cluster.processOn(host.number)?.stateMachine.lastApplied !== ledger.lastIndexOf(group))
         return `${host.name} does not catch up`;
+      if (ledger.versionOf(group) < latestClusterVersion)
+        return `the cluster version of ${nameOfGroup(group)} does not rise`;
       const states = this.#statesOn(host);
       if (
         ledger.models.some(

@@ -1,4 +1,5 @@
 /** What every run with groups has: the cluster, its faults, Raft's checkers on each group, and the passing of time. */
+import { decodeMembership, type Entry } from '../../../raft/index.ts';
 import { Cluster } from '../cluster.ts';
 import { FaultSchedule } from '../faults/schedule.ts';
 import { noProbe, type NodeProbe } from '../node/probe.ts';
@@ -12,6 +13,7 @@ import { Scheduler } from '../world/scheduler.ts';
 import { Trace } from '../world/trace.ts';
 import type { Counter } from './counts.ts';
 import type { GroupPlan } from './plan.ts';
+import { ReplayChecker } from './replay-checker.ts';
 import type { World } from './world.ts';
 
 /** Covers the longest pause between two attempts of a move. */
@@ -20,15 +22,17 @@ const pollMs = 100;
 
 export type GroupRunOptions = RunChoice & { readonly onTraceLine?: (line: string) => void };
 
-type Observer = Pick<NodeProbe, 'onApplied'> & Partial<Pick<NodeProbe, 'onWriteIssued'>>;
+type Observer = Pick<NodeProbe, 'onApplied'> &
+  Partial<Pick<NodeProbe, 'onWriteIssued' | 'onCompacting' | 'onSnapshotInstalled'>>;
 
 export class GroupSimulation implements World {
   readonly seed: number;
   readonly cluster: Cluster;
   readonly findings: Findings;
   readonly faults: FaultSchedule;
-  /** Hosts of one group share their checkers. */
-  readonly checkers = new Map<Host, RaftCheckers>();
+  /** By group. */
+  readonly checkers = new Map<number, RaftCheckers>();
+  readonly #replays = new ReplayChecker(this);
   readonly #options: GroupRunOptions;
   readonly #plan: GroupPlan;
   readonly #trace: Trace;
@@ -80,11 +84,11 @@ export class GroupSimulation implements World {
     const { cluster, findings } = this;
     const { hasReadLeases, node } = this.#plan;
     const { inflightMessagesMax } = node.core;
+    const spares = cluster.allHosts.slice(cluster.hosts.length);
     for (const [number, hosts] of cluster.groups.entries()) {
       const first = await cluster.bootstrap(number);
-      const group = { hosts, first, hasReadLeases, inflightMessagesMax };
-      const checkers = new RaftCheckers(group, cluster, findings);
-      for (const host of hosts) this.checkers.set(host, checkers);
+      const group = { hosts: [...hosts, ...spares], first, hasReadLeases, inflightMessagesMax };
+      this.checkers.set(number, new RaftCheckers(group, cluster, findings));
     }
     this.setClocks();
     for (const host of cluster.hosts) cluster.start(host);
@@ -95,6 +99,13 @@ export class GroupSimulation implements World {
     cluster.skipWallTime(0);
     for (const host of cluster.hosts)
       host.wallOffsetMs += this.#plan.offsetsMs[cluster.groupOf(host)] ?? 0;
+  }
+
+  async checkReplay({ name, number }: Host): Promise<void> {
+    await this.until(() => (this.cluster.processOn(number) ? undefined : `${name} does not start`));
+    const process = this.cluster.processOn(number);
+    if (process !== undefined && this.findings.first === undefined)
+      await this.finish(`the backup does not catch up with ${name}`, this.#replays.check(process));
   }
 
   /** Runs until the task ends, and reports `problem` if that takes too long. */
@@ -119,32 +130,56 @@ export class GroupSimulation implements World {
     const { scheduler } = cluster;
     const checkTouched = (): void => {
       const host = cluster.takeTouched();
-      if (host !== undefined) this.checkers.get(host)?.check(host);
+      if (host !== undefined) this.#checkersOf(host)?.check(host);
     };
     const hasFailed = (): boolean => findings.first !== undefined;
     if (!hasFailed()) await scheduler.run(scheduler.now + durationMs, checkTouched, hasFailed);
   }
 
+  /** A restored group is a new Raft cluster, on a host that has joined no group. */
+  #checkersOf(host: Host): RaftCheckers | undefined {
+    return this.checkers.get(this.cluster.groups.findIndex((hosts) => hosts.includes(host)));
+  }
+
+  #onApplied(host: Host, entries: readonly Entry[]): void {
+    const { cluster } = this;
+    const process = cluster.processOn(host.number);
+    if (process !== undefined) this.#replays.onApplied(process, entries);
+    if (this.#checkersOf(host) === undefined) return;
+    for (const { kind, index, command } of entries) {
+      if (
+        kind === 'config' &&
+        cluster.viewOf(cluster.groupOf(host)).follow(index, decodeMembership(command))
+      )
+        this.count('member changes');
+    }
+  }
+
   #probeFor(observer: Observer): NodeProbe {
-    const { checkers } = this;
     return {
       ...noProbe,
-      onStarted: (host, started) => checkers.get(host)?.onStarted(host, started),
-      onDied: (host) => checkers.get(host)?.onDied(host),
-      onWriteDone: (host, write) => checkers.get(host)?.onWriteDone(host, write),
-      onRebased: (host, last) => checkers.get(host)?.onRebased(host, last),
-      onSent: (host, envelope) => checkers.get(host)?.onSent(host, envelope),
-      onReceived: (host, envelope) => checkers.get(host)?.onReceived(host, envelope),
+      ...observer,
+      onStarted: (host, started) => {
+        this.#checkersOf(host)?.onStarted(host, started);
+        if (host.hadLogDamage && this.cluster.isDamaged(host)) this.count('logs repaired');
+      },
+      onDied: (host) => this.#checkersOf(host)?.onDied(host),
+      onWriteDone: (host, write) => this.#checkersOf(host)?.onWriteDone(host, write),
+      onRebased: (host, last) => this.#checkersOf(host)?.onRebased(host, last),
+      onSent: (host, envelope) => this.#checkersOf(host)?.onSent(host, envelope),
+      onReceived: (host, envelope) => this.#checkersOf(host)?.onReceived(host, envelope),
       onWriteIssued: (host, write) => {
-        checkers.get(host)?.onWriteIssued(host, write);
+        this.#checkersOf(host)?.onWriteIssued(host, write);
         observer.onWriteIssued?.(host, write);
       },
       onApplied: (host, entries, results) => {
-        checkers.get(host)?.onApplied(host, entries, results);
+        this.#checkersOf(host)?.onApplied(host, entries, results);
+        this.#onApplied(host, entries);
         observer.onApplied(host, entries, results);
       },
       onSnapshotInstalled: (host, lastApplied) => {
-        checkers.get(host)?.onSnapshotInstalled(host, lastApplied);
+        this.#checkersOf(host)?.onSnapshotInstalled(host, lastApplied);
+        observer.onSnapshotInstalled?.(host, lastApplied);
         this.count('snapshots installed');
       },
     };

@@ -4,11 +4,10 @@
  */
 import type { BackupStatus } from '../../../api/index.ts';
 import type { Entry } from '../../../raft/index.ts';
-import type { LogSegment } from '../../../storage/backup/continuous/index.ts';
 import { decodeCommand } from '../../../storage/index.ts';
-import type { BackupProgress } from '../../../storage/index.ts';
+import type { BackupProgress, Command } from '../../../storage/index.ts';
 import type { NodeProcess } from '../node/node-process.ts';
-import type { BackupStore, SimObject, StoreWatcher } from '../world/backup-store.ts';
+import type { BackupFolder, SimObject, StoreWatcher } from '../world/backup-store.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
 
@@ -17,6 +16,7 @@ export type BackupCheckerOptions = { readonly keepMs: number; readonly keptEntri
 const unmissed: ReadonlySet<string> = new Set([
   'addReads',
   'recordSize',
+  'recordBackup',
   'raiseClusterVersion',
   'openSession',
   'closeSession',
@@ -26,15 +26,18 @@ const unmissed: ReadonlySet<string> = new Set([
   'removeBlobs',
 ]);
 
+/** Returns true if a restored cluster would miss the command. */
+export function isChange(command: Command | undefined): boolean {
+  return command !== undefined && !unmissed.has(command.kind);
+}
+
 export class BackupChecker implements StoreWatcher {
   readonly #options: BackupCheckerOptions;
-  readonly #store: BackupStore;
+  readonly #folder: BackupFolder;
   readonly #findings: Findings;
   /** The committed log, and the state hash after each entry, by index. */
   readonly #log: Entry[] = [];
   readonly #hashes: (string | undefined)[] = [];
-  /** Every object that the store has received, including removed ones. */
-  readonly #received: SimObject[] = [];
   #progress: BackupProgress | undefined;
   #setting: { readonly everyMs: number | undefined; readonly setAt: number } | undefined;
   /** The first full backup that the cluster has recorded with a log. */
@@ -47,10 +50,11 @@ export class BackupChecker implements StoreWatcher {
   writeCount = 0;
   segmentCount = 0;
 
-  constructor(options: BackupCheckerOptions, store: BackupStore, findings: Findings) {
+  constructor(options: BackupCheckerOptions, folder: BackupFolder, findings: Findings) {
     this.#options = options;
-    this.#store = store;
+    this.#folder = folder;
     this.#findings = findings;
+    folder.watcher = this;
   }
 
   onApplied(host: Host, entries: readonly Entry[], process: NodeProcess | undefined): void {
@@ -68,8 +72,8 @@ export class BackupChecker implements StoreWatcher {
     this.#mayLackUpTo = Math.max(this.#mayLackUpTo, index);
   }
 
-  onPut(object: SimObject, segment: LogSegment | undefined): void {
-    this.#received.push(object);
+  onPut(object: SimObject): void {
+    const { segment } = object;
     this.writeCount += 1;
     if (segment === undefined) return;
     this.segmentCount += 1;
@@ -84,7 +88,7 @@ export class BackupChecker implements StoreWatcher {
   }
 
   onRemove(object: SimObject, by: Host): void {
-    const before = [...this.#store.objects.values()];
+    const before = [...this.#folder.objects.values()];
     const after = restorableFrom(before.filter((other) => other !== object));
     const sinceMs = by.latestWallMs - this.#options.keepMs;
     const lost = [...restorableFrom(before)].find(
@@ -109,10 +113,10 @@ export class BackupChecker implements StoreWatcher {
 
   /** Call it once `isCurrent` holds. */
   checkEnd(): void {
-    const now = restorableFrom([...this.#store.objects.values()]);
+    const now = restorableFrom([...this.#folder.objects.values()]);
     this.#require(Math.max(...now) >= this.#lastChange, () => 'the last change cannot be restored');
-    const ever = restorableFrom(this.#received);
-    const gaps = this.#received.filter(({ kind }) => kind === 'gap');
+    const ever = restorableFrom(this.#folder.received);
+    const gaps = this.#folder.received.filter(({ kind }) => kind === 'gap');
     for (let index = this.#firstClaim; index < this.#lastChange; index += 1) {
       const isRecorded = gaps.some(({ first, last }) => first <= index && index <= last.index);
       this.#require(ever.has(index) || isRecorded, () => `entry ${index} is in an unrecorded gap`);
@@ -131,7 +135,7 @@ export class BackupChecker implements StoreWatcher {
       this.excuseUpTo(entry.index);
     }
     if (command?.kind !== 'recordBackup') {
-      if (command !== undefined && !unmissed.has(command.kind)) this.#lastChange = entry.index;
+      if (isChange(command)) this.#lastChange = entry.index;
       return;
     }
     this.writeCount += 1;
@@ -150,7 +154,7 @@ export class BackupChecker implements StoreWatcher {
     const index = status?.restorable?.index;
     if (index === undefined) return;
     this.#require(
-      restorableFrom(this.#received).has(index),
+      restorableFrom(this.#folder.received).has(index),
       () => `${host.name} reports ${index} as restorable, but the store lacks it`,
     );
   }
@@ -161,7 +165,7 @@ export class BackupChecker implements StoreWatcher {
 }
 
 /** Returns the indexes that a full backup and an unbroken log after it reach. */
-function restorableFrom(objects: readonly SimObject[]): ReadonlySet<number> {
+export function restorableFrom(objects: readonly SimObject[]): ReadonlySet<number> {
   const logged = new Set<number>();
   for (const { kind, first, last } of objects) {
     if (kind === 'log') for (let index = first; index <= last.index; index += 1) logged.add(index);

@@ -44,7 +44,10 @@ export class Clients {
     const write = this.#model.addWrite(database, kind);
     const data = bytesOf(write.id);
     const blob = kind === 'blob' ? await client.blobs.begin() : undefined;
-    if (blob !== undefined) await client.blobs.write({ blob, chunk: 0, data });
+    if (blob !== undefined) {
+      this.#model.repeats.onGiven(database.name, 'upload id', blob, write.id);
+      await client.blobs.write({ blob, chunk: 0, data });
+    }
     const message = {
       payload: data,
       delayMs: 0,
@@ -81,9 +84,15 @@ export class Clients {
       }
     const queued = new Set<string>();
     for await (const page of new QueueCalls(client).pages(''))
-      for (const { payload } of page) {
+      for (const { id, payload } of page) {
         const key = keyOf('writes', textOf(payload));
         model.onSeen(database, key, textOf(payload));
+        model.repeats.onGiven(
+          database.name,
+          'message id',
+          Buffer.from(id).toString('hex'),
+          textOf(payload),
+        );
         queued.add(key);
       }
     this.#world.count('reads checked');

@@ -8,12 +8,19 @@ import type { CommandResult, groupWire as wire } from '../../../storage/index.ts
 import { nameOfGroup, type World } from '../groups/world.ts';
 import { peerAddressOf } from '../node/addresses.ts';
 import { pick, rotated, streamOf } from '../seeded-random.ts';
+import { backupSetting } from '../workload/backup-operator.ts';
 import { callOnce, ignoreCallError, type NodeCall } from '../workload/single-call.ts';
 import { numberIn, type Database, type LossModel } from './model.ts';
 import { nameOfSite, type Site, type Sites } from './sites.ts';
 
 /** A command that replaces or removes a group first waits for the group to respond. */
 const patientMs = 8000;
+
+const moveFlags = {
+  '': {},
+  '--force': { force: true },
+  '--take-copy': { force: true, takesCopy: true },
+};
 
 type Send = (catalog: ClusterCatalog, deadline: MonotonicMs) => Promise<CommandResult | undefined>;
 
@@ -55,6 +62,13 @@ export class Commands {
     return await this.#send(`group add ${nameOfSite(site)}`, administer({ add: addressOf(site) }));
   }
 
+  async startBackup(): Promise<boolean> {
+    return await this.#send('backup start', async (catalog, deadline) => {
+      await catalog.write({ kind: 'setBackup', setting: backupSetting }, deadline);
+      return undefined;
+    });
+  }
+
   async create(database: Database, group: number): Promise<boolean> {
     const { id, sharedName: name = database.name } = database;
     return await this.#send(
@@ -92,12 +106,12 @@ export class Commands {
     );
   }
 
-  async move(moved: Database, to: Site, force = false): Promise<boolean> {
+  async move(moved: Database, to: Site, flag: keyof typeof moveFlags = ''): Promise<boolean> {
     const [database, group] = [this.numberOf(moved), nameOfGroup(to.group)];
-    const line = `db move ${moved.name} --to ${group}${force ? ' --force' : ''}`;
+    const line = `db move ${moved.name} --to ${group} ${flag}`.trim();
     return (
       database !== undefined &&
-      (await this.#send(line, administer({ move: { database, group, force } })))
+      (await this.#send(line, administer({ move: { database, group, ...moveFlags[flag] } })))
     );
   }
 
@@ -114,7 +128,7 @@ export class Commands {
     ))
       for (const site of rotated(this.#random, current)) {
         const copies = current.map((each) => model.keptBy(each, database));
-        if (!(await this.move(database, site, true))) continue;
+        if (!(await this.move(database, site, '--force'))) continue;
         this.#world.count('forced moves');
         model.onForced(database, copies[current.indexOf(site)] ?? [], copies);
         break;

@@ -2,6 +2,7 @@
  * Which writes must still exist, and which databases may show them. Each write has a key of its own and is never deleted,
  * so a later audit finds every loss.
  */
+import { formatVersionstamp } from '../../../api/model/index.ts';
 import type { Entry } from '../../../raft/index.ts';
 import {
   groupWire as wire,
@@ -13,6 +14,7 @@ import { keyOf } from '../groups/model.ts';
 import { commandOf } from '../groups/steps.ts';
 import type { World } from '../groups/world.ts';
 import { textOf } from '../oracle/model/model-key.ts';
+import { RepeatChecker } from './repeats.ts';
 import { nameOfSite, type Copy, type Site } from './sites.ts';
 
 export type Database = {
@@ -29,6 +31,10 @@ export type Database = {
   isDropped: boolean;
   /** True once it was named as the copy of a replacement. */
   isConsumed?: true;
+  /** The writes in the copy that the operator has last asked for with `--take-copy`. */
+  taken?: readonly Write[] | undefined;
+  /** The operator has chosen older data, so the newest copy need not have the most writes. */
+  wasSetBack?: true;
   /** When a move or a replacement last changed where its data is. */
   movedAt: number;
   /** Set while a site that has gone back in time may take itself for the owner. Only the commits of these sites are safe. */
@@ -60,10 +66,12 @@ export class LossModel {
   readonly databases: Database[] = [];
   /** By key. */
   readonly writes = new Map<string, Write>();
+  readonly repeats: RepeatChecker;
   readonly #world: World;
 
   constructor(world: World) {
     this.#world = world;
+    this.repeats = new RepeatChecker(world.findings);
     this.addDatabase();
   }
 
@@ -97,7 +105,19 @@ export class LossModel {
   onApplied(site: Site, state: KvStateMachine, entry: Entry, { result }: Applied): void {
     const command = commandOf(entry);
     if (command?.kind === 'atomic' && result?.kind === 'committed')
-      for (const { key } of command.mutations) this.#onCommitted(site, textOf(key));
+      for (const { key } of command.mutations)
+        this.#onCommitted(site, textOf(key), result.versionstamp);
+    if (command?.kind === 'openSession' && result?.kind === 'sessionOpened') {
+      const { name } =
+        this.databases.find((it) => numberIn(state, it) === (command.database ?? 0)) ?? {};
+      if (name !== undefined)
+        this.repeats.onGiven(
+          name,
+          'session id',
+          result.session,
+          `entry ${entry.index} of ${entry.stampedAt}`,
+        );
+    }
     if (command?.kind !== 'changeGroups' || result?.kind !== 'catalog' || result.outcome !== 'done')
       return;
     const { cluster } = this.#world;
@@ -108,6 +128,13 @@ export class LossModel {
       const number = numberIn(state, database);
       if (number === undefined || !numbers.includes(number)) continue;
       this.#trace(site, `applies ${action} of ${database.name}, epoch ${step?.epoch ?? 'none'}`);
+      const { taken } = database;
+      if (action === 'surrender' && taken !== undefined) {
+        database.movedAt = cluster.scheduler.now;
+        this.#excuse(
+          this.#storedIn(state, database, ['departed']).filter((it) => !taken.includes(it)),
+        );
+      }
       if (!['seal', 'activate', 'claim', 'swap'].includes(action)) continue;
       database.movedAt = cluster.scheduler.now;
       // A first group that has gone back in time can move a database to an old machine, which is given up again.
@@ -144,7 +171,7 @@ export class LossModel {
 
   /** A forced move has taken one of `copies`. It gives up only what came after the newest copy. */
   onForced(
-    { name }: Database,
+    { name, wasSetBack }: Database,
     taken: readonly Write[],
     copies: readonly (readonly Write[])[],
   ): void {
@@ -152,7 +179,7 @@ export class LossModel {
       (copy) => copy.length > taken.length && taken.every((write) => copy.includes(write)),
     );
     this.#world.findings.require(
-      newer === undefined,
+      newer === undefined || wasSetBack === true,
       'lost write',
       () => `the forced move of ${name} passes over a copy that also has ${newer?.at(-1)?.id}`,
     );
@@ -188,14 +215,16 @@ export class LossModel {
       write.isExcused = false;
       write.isStray = false;
     }
-    for (const database of this.databases) database.trusted = undefined;
+    for (const database of this.databases) database.trusted = database.taken = undefined;
   }
 
-  #onCommitted(site: Site, key: string): void {
+  #onCommitted(site: Site, key: string, versionstamp: Uint8Array): void {
     const write = this.writes.get(key);
     if (write === undefined) return;
     this.#world.count('commits');
-    this.#trace(site, `commits ${write.id}`);
+    const stamp = formatVersionstamp(versionstamp);
+    this.#trace(site, `commits ${write.id} at ${stamp}`);
+    this.repeats.onGiven(write.database.name, 'versionstamp', stamp, write.id);
     this.#world.findings.require(
       site.status !== 'told',
       'two owners',
@@ -233,7 +262,7 @@ export class LossModel {
   }
 }
 
-function holds(
+export function holds(
   state: KvStateMachine | undefined,
   database: Database,
   ownerships: readonly string[],

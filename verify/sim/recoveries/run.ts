@@ -4,9 +4,11 @@ import { advisesStop } from '../../../base/pinned-messages.ts';
 import type { Entry } from '../../../raft/index.ts';
 import type { Applied } from '../../../storage/index.ts';
 import { drawRecoveryPlan } from '../groups/plan.ts';
+import { clusterIdIn } from '../groups/replay-checker.ts';
 import { GroupSimulation, type GroupRunOptions } from '../groups/simulation.ts';
 import type { RunResult } from '../result.ts';
 import { chance, exponential, pick, pickWeighted, streamOf } from '../seeded-random.ts';
+import { hasBackups } from '../workload/backup-operator.ts';
 import { ignoreCallError } from '../workload/single-call.ts';
 import type { Host } from '../world/host.ts';
 import { Clients } from './clients.ts';
@@ -18,6 +20,7 @@ import {
   bootOldSite,
   create,
   drawSteps,
+  hasWrongClocks,
   listedDatabases,
   takeCopies,
   type Step,
@@ -42,7 +45,7 @@ export class RecoveryRun {
     });
     const [sites, model] = [new Sites(world), new LossModel(world)];
     this.#roundCount = Math.ceil(options.seconds / secondsPerRound);
-    this.#steps = drawSteps(streamOf(options.seed, 'recovery weights'));
+    this.#steps = drawSteps(options.seed);
     this.#context = {
       world,
       sites,
@@ -55,7 +58,7 @@ export class RecoveryRun {
   }
 
   async run(): Promise<RunResult> {
-    const { world } = this.#context;
+    const { world, sites } = this.#context;
     await world.start();
     await world.finish('the groups do not form a cluster', this.#form());
     for (let round = 0; round < this.#roundCount; round += 1) {
@@ -66,6 +69,8 @@ export class RecoveryRun {
     }
     if (this.#isSound) await this.#gather();
     if (this.#isSound) await this.#audit();
+    if (hasBackups(world.seed))
+      for (const { latest } of sites.current) if (latest) await world.checkReplay(latest.host);
     return world.result;
   }
 
@@ -75,6 +80,8 @@ export class RecoveryRun {
 
   async #form(): Promise<void> {
     const { world, sites, commands } = this.#context;
+    while (hasBackups(world.seed) && !(await commands.startBackup()))
+      await world.cluster.scheduler.sleep(retryMs);
     for (const site of sites.current.slice(1)) {
       while (!(await commands.add(site))) await world.cluster.scheduler.sleep(retryMs);
       await create(this.#context, site.group);
@@ -144,7 +151,11 @@ export class RecoveryRun {
 
   /** Moves every database to one group, where any ids or slots that two histories have given out twice collide. */
   async #gather(): Promise<void> {
-    const { sites, commands, random } = this.#context;
+    const { world, sites, commands, random } = this.#context;
+    // No database leaves a group whose log time is ahead (Z-7).
+    const { cluster } = world;
+    const aheadMs = Math.max(...cluster.hosts.map((host) => host.latestWallMs - host.clock.wall()));
+    if (hasWrongClocks(world.seed)) cluster.skipWallTime(Math.ceil(aheadMs));
     const last = pick(random, sites.current);
     await this.#insist(async () => {
       const away = listedDatabases(this.#context).filter((database) => {
@@ -174,12 +185,17 @@ export class RecoveryRun {
   #onApplied(host: Host, entries: readonly Entry[], results: readonly Applied[]): void {
     const { world, sites, model } = this.#context;
     const site = sites.siteOf(host);
-    const state = world.cluster.processOn(host.number)?.stateMachine;
-    if (site === undefined || state === undefined) return;
+    const process = world.cluster.processOn(host.number);
+    if (site === undefined || process === undefined) return;
+    const state = process.stateMachine;
+    site.clusterId = clusterIdIn(process);
     for (const [position, entry] of entries.entries()) {
       const applied = results[position];
       if (applied === undefined || entry.index <= (site.latest?.index ?? 0)) continue;
       site.latest = { host, state, index: entry.index };
+      const hash = state.hashAt(entry.index);
+      if (!site.states.has(hash))
+        site.states.set(hash, Math.min(world.cluster.scheduler.now, site.rewoundTo));
       model.onApplied(site, state, entry, applied);
     }
   }

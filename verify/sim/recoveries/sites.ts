@@ -1,10 +1,14 @@
 /** The machines of the groups, and what an operator does with their disks. */
 import { invariant } from '../../../base/invariant.ts';
+import type { Random } from '../../../base/random.ts';
 import type { KvStateMachine } from '../../../storage/index.ts';
-import type { DiskImage } from '../disk/sim-disk.ts';
+import { SimDisk, type DiskImage } from '../disk/sim-disk.ts';
+import { replayBackup } from '../groups/replay.ts';
 import type { GroupSimulation } from '../groups/simulation.ts';
 import { nameOfGroup } from '../groups/world.ts';
 import type { NodeProcess } from '../node/node-process.ts';
+import { restorableFrom } from '../oracle/backup-checker.ts';
+import { pick } from '../seeded-random.ts';
 import { clientClock } from '../workload/client-channel.ts';
 import type { Host } from '../world/host.ts';
 import { seedFrom } from './restore.ts';
@@ -19,9 +23,12 @@ export type Site = {
   latest?: { readonly host: Host; readonly state: KvStateMachine; readonly index: number };
   /** The time to which the site has gone back, until the next audit. */
   rewoundTo: number;
+  clusterId?: string;
+  /** By state hash: the time to which a restore of that state goes back. */
+  readonly states: Map<string | undefined, number>;
 };
 
-/** The disks of a whole site, copied while its nodes were stopped. */
+/** The disks of a whole site, copied while its nodes were stopped, or the replay of its backup. */
 export type Copy = {
   readonly site: Site;
   readonly at: number;
@@ -79,10 +86,38 @@ export class Sites {
     return { site, at, latest, images: new Map(hosts.map((host) => [host, host.disk.image()])) };
   }
 
+  /** Replays the newest history up to its end or a random entry. Returns undefined if the site has no backup. */
+  async replay(site: Site, random: Random): Promise<Copy | undefined> {
+    const { cluster, findings, count } = this.#world;
+    const objects = [...cluster.backupStore.folderOf(site.clusterId ?? '').objects.values()];
+    const indexes = [...restorableFrom(objects)];
+    const [host] = site.hosts;
+    if (indexes.length === 0 || host === undefined) return undefined;
+    const index = pick(random, [Math.max(...indexes), pick(random, indexes)]);
+    const disk = new SimDisk(0);
+    const state = await replayBackup(objects, index, clientClock(cluster.scheduler), disk);
+    const at = site.states.get(state.hashAt(state.lastApplied));
+    findings.require(
+      at !== undefined,
+      'replay',
+      () => `${nameOfSite(site)} never had the state of its backup at entry ${index}`,
+    );
+    count('backups replayed');
+    return {
+      site,
+      at: Math.min(at ?? 0, site.rewoundTo),
+      latest: { host, state, index },
+      images: new Map([[host, disk.image()]]),
+    };
+  }
+
   putBack({ site, at, latest, images }: Copy): void {
     this.powerOff(site);
     this.#endRaftChecks(site);
-    for (const [host, image] of images) host.disk.putImage(image);
+    for (const [host, image] of images) {
+      this.#world.cluster.backupStore.abandon(host);
+      host.disk.putImage(image);
+    }
     site.latest = latest;
     site.rewoundTo = at;
     this.powerOn(site);
@@ -105,11 +140,11 @@ export class Sites {
   }
 
   /** Raft's invariants hold only while the disks keep what they have stored. */
-  #endRaftChecks({ hosts }: Site): void {
-    for (const host of hosts) this.#world.checkers.delete(host);
+  #endRaftChecks({ group }: Site): void {
+    this.#world.checkers.delete(group);
   }
 }
 
 function newSite(group: number, hosts: readonly Host[]): Site {
-  return { group, hosts, status: 'current', rewoundTo: Infinity };
+  return { group, hosts, status: 'current', rewoundTo: Infinity, states: new Map() };
 }

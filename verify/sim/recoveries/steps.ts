@@ -1,12 +1,20 @@
 /** What an operator does. Any step may follow any other, also before an earlier one was repaired. */
 import type { Random } from '../../../base/random.ts';
+import { diskFaults } from '../faults/disk-faults.ts';
 import { groupCrash, groupPartition } from '../faults/group-faults.ts';
 import { bothWays } from '../faults/network-faults.ts';
 import type { GroupSimulation } from '../groups/simulation.ts';
-import { chance, exponential, pick, rotated } from '../seeded-random.ts';
+import {
+  chance,
+  exponential,
+  isWorkloadEnabled,
+  pick,
+  rotated,
+  streamOf,
+} from '../seeded-random.ts';
 import type { Clients } from './clients.ts';
 import type { Commands } from './commands.ts';
-import type { Database, LossModel } from './model.ts';
+import { holds, type Database, type LossModel } from './model.ts';
 import { nameOfSite, type Copy, type Site, type Sites } from './sites.ts';
 
 export type StepContext = {
@@ -22,6 +30,13 @@ export type StepContext = {
 
 export type Step = { readonly weight: number; readonly take: (context: StepContext) => unknown };
 
+/** A second, a minute, a day and ten years. */
+const clockErrorsMs = [1000, 60_000, 86_400_000, 315_360_000_000];
+/** A node gets over these by itself. */
+const diskErrors = diskFaults.filter(({ name }) =>
+  ['sync-error', 'write-error', 'short-write'].includes(name),
+);
+
 const steps: readonly Step[] = [
   { weight: 4, take: create },
   { weight: 2, take: async (it) => await it.commands.createToken(pickDatabase(it)) },
@@ -35,12 +50,19 @@ const steps: readonly Step[] = [
   { weight: 3, take: bootOldSite },
   { weight: 1, take: async ({ commands }) => await commands.reconnect() },
   { weight: 1, take: async ({ commands }) => await commands.forceOwnerless() },
+  { weight: 2, take: takeCopy },
   { weight: 2, take: injectFault },
 ];
 
+export function hasWrongClocks(seed: number): boolean {
+  return isWorkloadEnabled(seed, 'wrong clocks');
+}
+
 /** Each run favors a few steps, so that rare sequences of those steps occur. */
-export function drawSteps(random: Random): readonly Step[] {
-  return steps.map(({ weight, take }) => ({ take, weight: weight * pick(random, [0.3, 1, 3]) }));
+export function drawSteps(seed: number): readonly Step[] {
+  const random = streamOf(seed, 'recovery weights');
+  const all = hasWrongClocks(seed) ? [...steps, { weight: 4, take: bootWithWrongClocks }] : steps;
+  return all.map(({ weight, take }) => ({ take, weight: weight * pick(random, [0.3, 1, 3]) }));
 }
 
 export function listedDatabases({ model, commands }: StepContext): readonly Database[] {
@@ -85,6 +107,39 @@ async function move(context: StepContext): Promise<void> {
   }
 }
 
+async function takeCopy(context: StepContext): Promise<void> {
+  const { sites, model, commands, clients, world, random } = context;
+  const kept = listedDatabases(context).flatMap((database) =>
+    sites.current
+      .filter(({ latest }) => holds(latest?.state, database, ['departed']))
+      .map((site) => ({ database, site })),
+  );
+  if (kept.length === 0) return;
+  const { database, site } = pick(random, kept);
+  database.taken = model
+    .keptBy(site, database)
+    .filter((it) => database.taken?.includes(it) ?? true);
+  database.wasSetBack = true;
+  if (await commands.move(database, site, '--take-copy')) world.count('copies taken');
+  await clients.attempt(database, 'write');
+}
+
+/** The site begins a term with the wrong time, and keeps the traces in its log after its clocks are right again. */
+async function bootWithWrongClocks(context: StepContext): Promise<void> {
+  const { sites, clients, world, random } = context;
+  const site = pickSite(context);
+  const errorMs = pick(random, [-1, 1]) * pick(random, clockErrorsMs);
+  trace(context, `boots ${nameOfSite(site)} with clocks that are off by ${errorMs} ms`);
+  sites.powerOff(site);
+  for (const host of site.hosts) host.wallOffsetMs += errorMs;
+  sites.powerOn(site);
+  await world.cluster.scheduler.sleep(site.hosts.length * 400);
+  await clients.attempt(pickDatabase(context), 'write');
+  for (const host of site.hosts) host.wallOffsetMs -= errorMs;
+  takeCopies(context, [site]);
+  world.count('wrong clocks');
+}
+
 async function drop(context: StepContext): Promise<void> {
   const database = pickDatabase(context);
   if (database.id !== '' && (await context.commands.drop(database)))
@@ -113,7 +168,7 @@ function putBack(context: StepContext): void {
   }
 }
 
-/** A restore begins with an earlier copy, and a recovery with the disks as they are. */
+/** A restore begins with the backup or an earlier copy, and a recovery with the disks as they are. */
 async function restore(context: StepContext): Promise<void> {
   const { sites, copies, world, random, commands } = context;
   const chosen = pickSites(context);
@@ -121,7 +176,9 @@ async function restore(context: StepContext): Promise<void> {
   for (const site of chosen) sites.powerOff(site);
   for (const site of chosen) {
     const own = copies.filter((copy) => copy.site.group === site.group);
-    const copy = isRecovery ? sites.copy(site) : pick(random, own.slice(-2));
+    const copy = isRecovery
+      ? sites.copy(site)
+      : ((await sites.replay(site, random)) ?? pick(random, own.slice(-2)));
     trace(context, `loses ${nameOfSite(site)}, and restores it to ${timeOf(copy)}`);
     lose(context, site, copy);
     await sites.restore(site, copy, chance(random, 0.3));
@@ -170,7 +227,10 @@ function maybeCutOff(context: StepContext, site: Site): void {
 }
 
 function injectFault({ world, random }: StepContext): void {
-  world.faults.aim(pick(random, [groupCrash, groupPartition]), pick(random, world.cluster.working));
+  world.faults.aim(
+    pick(random, [groupCrash, groupPartition, pick(random, diskErrors)]),
+    pick(random, world.cluster.working),
+  );
 }
 
 function lose({ sites, model }: StepContext, site: Site, copy: Copy | undefined): void {

@@ -1,6 +1,7 @@
 /** Turns continuous backup on, changes its setting now and then, and makes the store fail. */
 import type { Random } from '../../../base/random.ts';
 import type { BackupLimits } from '../../../service/index.ts';
+import { clusterIdOf } from '../bootstrap.ts';
 import type { Cluster } from '../cluster.ts';
 import { BackupChecker } from '../oracle/backup-checker.ts';
 import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
@@ -35,9 +36,15 @@ export function drawBackupLimits(seed: number): BackupLimits {
   };
 }
 
+export const backupSetting = { target: 'the store', everyMs: everyMsMax, keepMs, recipients: [] };
+
+export function hasBackups(seed: number): boolean {
+  return isWorkloadEnabled(seed, 'continuous backup');
+}
+
 export class BackupOperator {
-  /** Undefined in a run without backups. */
-  readonly checker: BackupChecker | undefined;
+  /** One for each Raft group; empty in a run without backups. */
+  readonly checkers: readonly BackupChecker[];
   readonly #cluster: Cluster;
   readonly #findings: Findings;
   readonly #random: Random;
@@ -49,10 +56,17 @@ export class BackupOperator {
     this.#cluster = cluster;
     this.#findings = findings;
     this.#random = streamOf(seed, 'backup operator');
-    if (!isWorkloadEnabled(seed, 'continuous backup')) return;
-    const { backupStore } = cluster;
-    this.checker = new BackupChecker({ ...drawBackupLimits(seed), keepMs }, backupStore, findings);
-    backupStore.watcher = this.checker;
+    const options = { ...drawBackupLimits(seed), keepMs };
+    this.checkers = Array.from(
+      { length: hasBackups(seed) ? Math.max(1, cluster.groups.length) : 0 },
+      (_, group) =>
+        new BackupChecker(options, cluster.backupStore.folderOf(clusterIdOf(group)), findings),
+    );
+  }
+
+  /** Of the first group, whose setting the other groups follow (Z-11). */
+  get checker(): BackupChecker | undefined {
+    return this.checkers[0];
   }
 
   start(): void {
@@ -64,9 +78,9 @@ export class BackupOperator {
   }
 
   /** Clients have stopped: the backup must catch up, and then write no more. `until` waits for a limited time. */
-  async checkEnd(until: (holds: () => boolean) => Promise<boolean>): Promise<void> {
-    const { checker } = this;
-    if (checker?.isOn !== true) return;
+  async checkEnd(until: (holds: () => boolean) => Promise<boolean>, group = 0): Promise<void> {
+    const checker = this.checkers[group];
+    if (checker === undefined || this.checker?.isOn !== true) return;
     const { scheduler } = this.#cluster;
     let last = { count: checker.writeCount, at: scheduler.now };
     const isAtRest = await until(() => {
@@ -98,10 +112,10 @@ export class BackupOperator {
 
   async #set(): Promise<void> {
     const everyMs = pick(this.#random, [1000, everyMsMax]);
-    const setting = { target: 'the store', everyMs, keepMs, recipients: [] };
+    const setting = { ...backupSetting, everyMs };
     const host = pick(this.#random, this.#cluster.hosts);
-    await callOnce(host, this.#cluster, async ({ backup }, deadline) => {
-      await backup.start(setting, deadline);
+    await callOnce(host, this.#cluster, async ({ backup, groups }, deadline) => {
+      await backup.start(setting, deadline, this.checkers.length > 1 ? groups.catalog : undefined);
       return new Uint8Array();
     });
   }

@@ -11,6 +11,8 @@ import type {
   RepositoryPlace,
   StoredObject,
 } from '../../../storage/backup/continuous/index.ts';
+import type { ArchiveHeader } from '../../../storage/backup/index.ts';
+import type { SnapshotRecord } from '../../../storage/index.ts';
 import { between, chance } from '../seeded-random.ts';
 import type { Host } from './host.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -19,17 +21,56 @@ const latencyMsMax = 30;
 /** A full backup takes up to this much longer, so that faults meet it. */
 const fullMsMax = 500;
 
-export type SimObject = StoredObject & { readonly kind: Listing['kind'] };
+export type SimObject = StoredObject & {
+  readonly kind: Listing['kind'];
+  readonly segment?: LogSegment;
+  readonly state?: {
+    readonly header: ArchiveHeader & { readonly kind: 'full' };
+    readonly records: readonly SnapshotRecord[];
+  };
+};
 
 export type StoreWatcher = {
-  readonly onPut: (object: SimObject, segment: LogSegment | undefined) => void;
+  readonly onPut: (object: SimObject) => void;
   /** Called before the object is removed. */
   readonly onRemove: (object: SimObject, by: Host) => void;
 };
 
-export class BackupStore {
+/** The objects of one history of one Raft group. */
+export class BackupFolder {
   readonly objects = new Map<string, SimObject>();
+  /** Every object that the folder has received, including removed ones. */
+  readonly received: SimObject[] = [];
   watcher: StoreWatcher | undefined;
+
+  list({ kind, from, countMax }: Listing): readonly SimObject[] {
+    return [...this.objects.values()]
+      .filter((object) => object.kind === kind && object.first >= from)
+      .toSorted((a, b) => a.first - b.first || a.last.index - b.last.index)
+      .slice(0, countMax);
+  }
+
+  put(described: Omit<SimObject, 'name'>): void {
+    const { kind, first, last } = described;
+    const object = { ...described, name: `${kind} ${first}-${last.index}` };
+    this.objects.set(object.name, object);
+    this.received.push(object);
+    this.watcher?.onPut(object);
+  }
+
+  remove(name: string, by: Host): void {
+    const object = this.objects.get(name);
+    if (object !== undefined) this.watcher?.onRemove(object, by);
+    this.objects.delete(name);
+  }
+}
+
+export class BackupStore {
+  readonly #folders = new Map<string, BackupFolder>();
+  /** By cluster id. */
+  readonly #newestHistories = new Map<string, number>();
+  /** The last boot of each host whose requests are lost. */
+  readonly #abandonedBoots = new Map<Host, number>();
   readonly #scheduler: Scheduler;
   readonly #random: Random;
   #outage: { readonly kind: 'down' | 'hanging'; readonly until: number } | undefined;
@@ -43,59 +84,77 @@ export class BackupStore {
     this.#outage = { kind, until: this.#scheduler.now + durationMs };
   }
 
+  /** Loses the host's requests in flight, in place of the time that an operator takes to exchange its disk. */
+  abandon(host: Host): void {
+    this.#abandonedBoots.set(host, host.bootCount);
+  }
+
+  folderOf(clusterId: string, history = this.#newestHistoryOf(clusterId)): BackupFolder {
+    const path = `${clusterId}/${history}`;
+    const folder = this.#folders.get(path) ?? new BackupFolder();
+    this.#folders.set(path, folder);
+    return folder;
+  }
+
   /** Returns the port of the process that now runs on `host`. */
-  open(host: Host, { stateMachine }: RepositoryPlace): BackupRepository {
+  open(
+    host: Host,
+    { stateMachine, clusterId, history = 1, clock }: RepositoryPlace,
+  ): BackupRepository {
     const { bootCount } = host;
+    const folder = this.folderOf(clusterId, history);
     const send = async <Result>(act: () => Result, extraMs = 0): Promise<Result> =>
       await this.#send({ host, bootCount, extraMs }, act);
     return {
-      // The checker requires that a cluster which is never put back keeps its first history.
-      newestHistory: async () => await send(() => 1),
-      putHistory: async () => await send(() => undefined),
+      newestHistory: async () => await send(() => this.#newestHistoryOf(clusterId)),
+      putHistory: async () =>
+        await send(() => {
+          if (history > this.#newestHistoryOf(clusterId))
+            this.#newestHistories.set(clusterId, history);
+        }),
       isDamaged: async () => await send(() => false),
-      list: async (listing) => await send(() => this.#list(listing)),
+      list: async (listing) => await send(() => folder.list(listing)),
       putSegment: async (segment) => {
         const { index = asLogIndex(0), stampedAt = 0 } = segment.entries.at(-1) ?? {};
         const range = { first: segment.entries[0]?.index ?? 0, last: { index, timeMs: stampedAt } };
-        await send(() => this.#put({ kind: 'log', ...range }, segment));
+        await send(() => folder.put({ kind: 'log', ...range, segment }));
       },
       putFull: async (signal, onProgress) => {
         const records = stateMachine.openRecords();
+        const { mark } = records;
+        const { clusterVersion } = stateMachine;
+        const header = {
+          kind: 'full',
+          clusterId,
+          clusterVersion,
+          savedAt: clock.wall(),
+          mark,
+        } as const;
+        const read: SnapshotRecord[] = [];
         signal.addEventListener('abort', () => records.close());
         try {
-          for await (const _ of records.read({ batchBytes: 64 * 1024 })) onProgress();
+          for await (const batch of records.read({ batchBytes: 64 * 1024 })) {
+            read.push(...batch);
+            onProgress();
+          }
         } finally {
           records.close();
         }
-        const { index, now } = records.mark;
-        const full = { kind: 'full', first: index, last: { index, timeMs: now } } as const;
-        await send(() => this.#put(full), between(this.#random, 0, fullMsMax));
+        const { index, now } = mark;
+        const state = { header, records: read };
+        const full = { kind: 'full', first: index, last: { index, timeMs: now }, state } as const;
+        await send(() => folder.put(full), between(this.#random, 0, fullMsMax));
       },
       putGap: async ({ after, until }) =>
-        await send(() => this.#put({ kind: 'gap', first: after.index + 1, last: until })),
-      remove: async (name) =>
-        await send(() => {
-          const object = this.objects.get(name);
-          if (object !== undefined) this.watcher?.onRemove(object, host);
-          this.objects.delete(name);
-        }),
+        await send(() => folder.put({ kind: 'gap', first: after.index + 1, last: until })),
+      remove: async (name) => await send(() => folder.remove(name, host)),
       probe: async ({ name }) => await send(() => [name]),
       close: () => undefined,
     };
   }
 
-  #list({ kind, from, countMax }: Listing): readonly StoredObject[] {
-    return [...this.objects.values()]
-      .filter((object) => object.kind === kind && object.first >= from)
-      .toSorted((a, b) => a.first - b.first || a.last.index - b.last.index)
-      .slice(0, countMax);
-  }
-
-  #put(described: Omit<SimObject, 'name'>, segment?: LogSegment): void {
-    const { kind, first, last } = described;
-    const object = { ...described, name: `${kind} ${first}-${last.index}` };
-    this.objects.set(object.name, object);
-    this.watcher?.onPut(object, segment);
+  #newestHistoryOf(clusterId: string): number {
+    return this.#newestHistories.get(clusterId) ?? 1;
   }
 
   async #send<Result>(
@@ -109,6 +168,7 @@ export class BackupStore {
     const delayMs = between(random, 1, latencyMsMax) + (outage === 'hanging' ? leftMs : extraMs);
     return await new Promise((resolve, reject) => {
       scheduler.after(delayMs, () => {
+        if (bootCount <= (this.#abandonedBoots.get(host) ?? 0)) return;
         const isDown = outage === 'down';
         const done = !isDown || chance(random, 0.2) ? { result: act() } : undefined;
         const respond = (): void =>

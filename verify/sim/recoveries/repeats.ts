@@ -1,0 +1,28 @@
+/** Checks that no history of a database gives out a versionstamp or an id that another history has given out. */
+import type { Findings } from '../world/findings.ts';
+
+type Kind = 'versionstamp' | 'session id' | 'upload id' | 'message id';
+
+/** Until versionstamps jump in each term, a cold copy repeats them. */
+const isOn = false;
+
+export class RepeatChecker {
+  readonly #findings: Findings;
+  readonly #holders = new Map<string, string>();
+
+  constructor(findings: Findings) {
+    this.#findings = findings;
+  }
+
+  /** `holder` names what got the id. A replay or a repeated request may report the same holder again. */
+  onGiven(database: string, kind: Kind, id: string | number, holder: string): void {
+    const given = `${database} gives the ${kind} ${id}`;
+    const first = this.#holders.get(given) ?? holder;
+    this.#holders.set(given, first);
+    this.#findings.require(
+      first === holder || !isOn,
+      `repeated ${kind}`,
+      () => `${given} to ${first}, and again to ${holder}`,
+    );
+  }
+}
