@@ -68,4 +68,11 @@ export type ScrubStatus = {
   readonly damagedCount: number;
   readonly repairedCount: number;
   readonly lostKeys: readonly Uint8Array[];
+  readonly losses?:
+    | {
+        readonly ranges: readonly { readonly first: Uint8Array; readonly last: Uint8Array }[];
+        readonly notes: readonly string[];
+        readonly slots: readonly { readonly database: string; readonly slot: number }[];
+      }
+    | undefined;
 };
