@@ -61,6 +61,7 @@ const memoryLimits = { pinnedBytesMax: 4 * 1024, cacheBytesMax: 2 * 1024 };
 const changeLogLimits = { changeLogBytesMax: 64 * 1024, changeLogAgeMsMax: 60_000 };
 /** Small enough that a deleted range is reclaimed in several steps. */
 const reclaimKeysMax = 3;
+const relayDrainMs = 50;
 
 const noStats = {
   directoryBytes: async () => await Promise.resolve(0),
@@ -213,6 +214,8 @@ export class NodeProcess {
       onReplicaEnded: deps.onReplicaEnded,
       onFatal,
     });
+    // As `cmd/serve` does with its client ports. Otherwise a relayed call could reach the closed state.
+    if (options.groups) shared.opened.add(async () => await parts.relay.drain(relayDrainMs));
     return new NodeProcess(parts, { dataDir, peerSide }, deps);
   }
 
