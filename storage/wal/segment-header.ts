@@ -75,11 +75,16 @@ export function decodeSegmentHeader(bytes: Uint8Array): DecodedHeader {
   const copy = bytes.slice(0, SEGMENT_HEADER_BYTES);
   const view = new DataView(copy.buffer);
   const version = view.getUint32(8);
-  if (version < FORMAT_VERSION_OLDEST || version > FORMAT_VERSION) {
-    return { kind: 'unknownVersion', version };
-  }
   const crc = view.getUint32(12);
   view.setUint32(12, 0);
+  if (version < FORMAT_VERSION_OLDEST || version > FORMAT_VERSION) {
+    // A later format may have another checksum. But if a known version fits this checksum, only the version has changed.
+    const isDamaged = [FORMAT_VERSION_OLDEST, FORMAT_VERSION].some((known) => {
+      view.setUint32(8, known);
+      return crc32(copy) === crc;
+    });
+    return isDamaged ? { kind: 'damaged' } : { kind: 'unknownVersion', version };
+  }
   const header = {
     owner: {
       clusterId: asClusterId(bytesToHex(copy.subarray(16, 32))),

@@ -96,7 +96,8 @@ describe('damage to the files of a log', () => {
   });
 
   test('a later format is rejected as unsupported', async () => {
-    const image = changed(known.image, getSegment(0).path, (bytes) => bytes.fill(3, 11, 12));
+    // The version, and with it the checksum.
+    const image = changed(known.image, getSegment(0).path, (bytes) => bytes.fill(3, 11, 16));
     await expect(openImage(image)).rejects.toThrow('has log format 3, which this version');
   });
 });

@@ -36,8 +36,7 @@ describe('a segment header', () => {
       const copy = bytes.slice();
       const at = Math.floor(bit / 8);
       copy[at] = (copy[at] ?? 0) ^ (1 << (bit % 8));
-      const isVersion = at >= 8 && at < 12;
-      expect(decodeSegmentHeader(copy).kind).toBe(isVersion ? 'unknownVersion' : 'damaged');
+      expect(decodeSegmentHeader(copy).kind).toBe('damaged');
     }
     expect(decodeSegmentHeader(bytes.subarray(0, 79))).toEqual({ kind: 'damaged' });
     expect(decodeSegmentHeader(new Uint8Array(80))).toEqual({ kind: 'damaged' });
