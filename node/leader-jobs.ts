@@ -42,6 +42,7 @@ export function startLeaderJobs(
   const versions = new VersionKeeper({
     ...deps,
     ceiling,
+    random: ports.random,
     current: parts.clusterVersion,
     allowed: () => settings.maxClusterVersion,
   });

@@ -17,6 +17,7 @@ import { SystemRandom } from '../base/system.ts';
 import type { Disk, Engine, KvStateMachine } from '../storage/index.ts';
 import {
   detachState,
+  floorAbove,
   Generations,
   lockDirectory,
   openDiskEngine,
@@ -127,11 +128,10 @@ export async function sealSeed(
   const engines = await openEngines(staging, deps);
   let index: LogIndex;
   try {
-    // The old cluster may have gone on after this state, and an earlier seed of it too. No cluster appends 1024 entries
-    // per millisecond, so no versionstamp of theirs can recur.
+    const clockMs = clock.wall();
     const indexAfter = (last: LogIndex): LogIndex =>
-      asLogIndex(Math.max(Math.max(last, lastIndex) + 2 ** 32, clock.wall() * 1024));
-    index = await detachState(engines.engine, { indexAfter, stopsBackup });
+      asLogIndex(floorAbove(Math.max(last, lastIndex), clockMs));
+    index = await detachState(engines.engine, { indexAfter, stopsBackup, clockMs });
   } finally {
     await engines.close();
   }

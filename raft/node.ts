@@ -70,6 +70,7 @@ export class RaftNode<Result> {
       {
         random: deps.random,
         checksum: deps.checksum,
+        termPayload: () => stateMachine.termPayload?.(),
         prefersSnapshot: (matchIndex) => prefersSnapshot(matchIndex, deps, options.logSkip),
       },
       clock.monotonic(),

@@ -57,6 +57,8 @@ export interface StateMachine<Result> {
    * cost (K-4).
    */
   apply(entries: readonly Entry[], mayContinue: () => boolean): readonly Result[];
+  /** Returns the payload for the first entry of a term that this node leads. */
+  termPayload?(): Uint8Array;
   /** True while too many effects are not yet durable; `apply` must then wait. */
   readonly isFull: boolean;
   /** Resolves when `isFull` may have become false. */

@@ -71,4 +71,6 @@ export const featureVersions = {
   tokenShares: 4,
 
   boundedIncrement: 5,
+  /** Versionstamps and ids jump in each term, and at an import (N-10). */
+  versionstampJumps: 5,
 } as const;

@@ -11,6 +11,10 @@ import type { LogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 
 export const versionstampBytes = 10;
+/** The highest index that an import or a clock can make versionstamps pass. It leaves 5/8 of the range (N-10). */
+export const importedIndexMax = 3 * 2 ** 50;
+/** The first key part of an import's progress marker. The right to write a marker is the right to that jump. */
+export const importMarkerPart = 'kvorum.import';
 const orderAt = 8;
 /** Lazily filled cache of ordinals in hex. */
 const orderTexts: string[] = [''];

@@ -100,7 +100,8 @@ export class Leader {
     shared.preferredLeader.onElected(this.#membership);
     this.#syncPeers();
     for (const peer of shared.lostPeers) peers.get(peer)?.onLost();
-    this.#appendEntries([{ kind: 'leaderStart', command: new Uint8Array(0) }], log.lastStamp);
+    const command = shared.deps.termPayload?.() ?? new Uint8Array(0);
+    this.#appendEntries([{ kind: 'leaderStart', command }], log.lastStamp);
     this.onTick(now);
   }
 

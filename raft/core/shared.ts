@@ -24,6 +24,8 @@ export type CoreDeps = {
   /** For election timeouts and nonces. Must differ between nodes and between restarts. */
   readonly random: Random;
   readonly checksum: EntryChecksum;
+  /** See `StateMachine.termPayload`. */
+  readonly termPayload?: () => Uint8Array | undefined;
   /** True if a peer with this match index catches up sooner from a snapshot than from the log (S-17). */
   readonly prefersSnapshot?: (matchIndex: LogIndex) => boolean;
 };

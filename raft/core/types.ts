@@ -4,7 +4,7 @@ import type { LogIndex, NodeId, Term, WallMs } from '../../base/brand.ts';
 
 /**
  * - `normal`: a state machine command.
- * - `leaderStart`: the no-op with which a leader begins its term (E-18).
+ * - `leaderStart`: the entry with which a leader begins its term (E-18).
  * - `config`: a membership, encoded by `encodeMembership`.
  * - `internal`: a command that the leader itself proposed (sweeps, ticks).
  */

@@ -3,7 +3,13 @@
  * `InvalidRequestError` starts with Deno KV's text, then gives the actual and the allowed value. Decoded values are
  * views of the request's bytes.
  */
-import { encodingNumber, versionstampAt } from '../../api/model/index.ts';
+import {
+  encodeKey,
+  encodingNumber,
+  importedIndexMax,
+  importMarkerPart,
+  versionstampAt,
+} from '../../api/model/index.ts';
 import type { AtomicResult, Enqueue, Mutation, Value } from '../../api/model/index.ts';
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { LogIndex, WallMs } from '../../base/brand.ts';
@@ -153,6 +159,7 @@ export function decodeAtomicRequest(
     returnsValues: message.returnValues || undefined,
     areSeparate: message.separate || undefined,
     isPartial: message.partial || undefined,
+    importedIndex: decodeImportedIndex(message, mutations),
     session,
     idempotency: decodeIdempotency(message),
   };
@@ -162,6 +169,23 @@ export function decodeAtomicRequest(
 export function decodeValidateRequest({ checks }: wire.ValidateRequest): readonly CommandCheck[] {
   requireTransactionLimits(checks);
   return decodeEach('checks', checks, decodeCheck);
+}
+
+function decodeImportedIndex(
+  { importedIndex, separate }: wire.AtomicRequest,
+  mutations: readonly Mutation[],
+): number | undefined {
+  if (importedIndex === undefined) return undefined;
+  const [first] = mutations;
+  const setsMarker =
+    first?.kind === 'set' &&
+    encodeKey([importMarkerPart]).every((byte, at) => first.key[at] === byte);
+  requireValid(
+    setsMarker && mutations.length === 1 && !separate,
+    `A commit with imported_index has one mutation, which sets a key under ["${importMarkerPart}"].`,
+  );
+  requireValid(importedIndex <= importedIndexMax, `imported_index is at most ${importedIndexMax}.`);
+  return importedIndex;
 }
 
 /** Allows only mutations that only an index can refuse, and that do not overwrite each other. */

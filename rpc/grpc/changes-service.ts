@@ -47,6 +47,7 @@ export class ChangesService {
         reader = this.#read(grant, range, {
           ...how,
           since: since?.index,
+          isWithinEntry: since !== undefined && since.order > 0,
           rangeDeletes,
           signal: abort.signal,
         });

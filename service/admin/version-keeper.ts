@@ -7,14 +7,17 @@ import type { NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { RaftNode } from '../../raft/index.ts';
-import { encodeCommand } from '../../storage/index.ts';
+import { encodeCommand, readClock } from '../../storage/index.ts';
 import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
 import type { PeerInfo } from '../ports/peer.ts';
 import { unlessFailed } from './admin-node.ts';
 import type { AuditLog } from './audit-log.ts';
+import type { Random } from '../../base/random.ts';
 
 /** The pause between two rounds of polling the members. */
 const intervalMs = 1000;
+/** Term 1 has only the bootstrap entry. */
+const firstTerm = 2;
 
 const ends = {
   committed: { outcome: 'done' },
@@ -34,6 +37,7 @@ export type VersionKeeperDeps = {
   readonly ceiling: () => Promise<number>;
   readonly hello: (address: string) => Promise<Pick<PeerInfo, 'nodeId' | 'maxClusterVersion'>>;
   readonly clock: Clock;
+  readonly random?: Random;
   readonly logger: Logger;
   readonly audit: Pick<AuditLog, 'record'>;
   readonly onFatal: (error: unknown) => void;
@@ -105,7 +109,8 @@ export class VersionKeeper {
     if (this.#isStopped || !isSame || version <= this.required) return;
     logger.info({ version }, 'all members support a new cluster version; raising it');
     this.#proposed = { term, version };
-    const command = encodeCommand({ kind: 'raiseClusterVersion', term, version });
+    const reading = term > firstTerm ? readClock(this.#deps.clock, this.#deps.random) : undefined;
+    const command = encodeCommand({ kind: 'raiseClusterVersion', term, version, reading });
     node().proposeInternal(term, command, ({ kind }) => {
       this.#proposed = undefined;
       audit.record(

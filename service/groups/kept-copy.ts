@@ -56,8 +56,9 @@ export async function decideOnCopy(
   if (maySetAside && (inspection.ownedEpoch ?? Infinity) <= acquiredIn(held))
     return { setAside: true };
   // A group with a copy is not removed, so its last commits reach its own backup too.
+  const { slots } = machine.catalog;
   const hasShipped = context.hasBackedUp(
-    held.sealedIndex - machine.catalog.slots.offsetOf(database),
+    Math.max(slots.indexAt(database, held.sealedIndex), slots.knownFrom(database)),
   );
   return machine.backup === undefined || (hasShipped && inspection.isBackedUp)
     ? { discard: true }

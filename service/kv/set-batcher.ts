@@ -201,6 +201,7 @@ function findPlainSet(command: AtomicCommand): PlainSet | undefined {
     checks.length === 0 &&
     command.session === undefined &&
     command.idempotency === undefined &&
+    command.importedIndex === undefined &&
     command.enqueues === undefined &&
     command.acknowledgements === undefined &&
     command.returnsValues === undefined;

@@ -11,6 +11,8 @@ export type ChangesParams = {
   readonly user?: string | undefined;
   /** The stream starts after this commit. Undefined starts at the current applied index. */
   readonly since: LogIndex | undefined;
+  /** The client also has some commits of the entry after `since`. */
+  readonly isWithinEntry?: boolean;
   /** The node has applied every write acknowledged before the call, so a later `since` was never issued. */
   readonly isCaughtUp: boolean;
   /** The client understands `deletedRanges`. Otherwise the first commit that has any ends the stream with a resync. */
@@ -19,7 +21,7 @@ export type ChangesParams = {
   readonly checkAccess?: () => void;
 };
 
-/** Why the stream cannot continue: the changes have expired, `since` comes from another cluster, or see `rangeDeletes`. */
+/** Why the stream cannot continue: the changes have expired, `since` comes from another history, or see `rangeDeletes`. */
 export type ResyncReason = 'windowPassed' | 'neverReached' | 'rangeDeleted' | 'replaced';
 
 export type ChangeStreamEvent =

@@ -168,11 +168,11 @@ export class Assignment {
   isOfThisTerm(key: string, slot: number): boolean {
     const { term, index } = this.#termStart;
     const { slots } = this.#deps.catalog();
-    const enqueuedAt = commitIndexOf(key) - slots.offsetOf(slots.ownerOf(slot));
+    const [database, stamp] = [slots.ownerOf(slot), commitIndexOf(key)];
     return (
       term === this.#leadership.term &&
-      enqueuedAt >= index &&
-      enqueuedAt <= this.#deps.state.appliedIndex
+      stamp >= slots.stampAt(database, index) &&
+      stamp <= slots.stampAt(database, this.#deps.state.appliedIndex)
     );
   }
 

@@ -7,6 +7,7 @@
  *   the reader is far behind   it reads chunk by chunk at its own pace, and yields to other work in between
  *   its position has expired   it gets a resync event, which ends the stream
  *   its database is replaced   likewise
+ *   its position was lost      likewise: versionstamps have jumped over that position (N-10)
  *   its database moves         it fails at the seal, and gets a resync from the next owner, which has no earlier changes
  *   a range is deleted         a resync, after all earlier commits, unless it has asked for range deletions
  *   it is inside an index      it fails, because the log has only stored entries
@@ -64,8 +65,8 @@ export type ChangesHubDeps = {
 type Reader = {
   readonly database: number;
   readonly waiter: Waiter;
-  /** Added to a log index in its events. It changes only with a replacement, which ends the stream. */
-  readonly offset: number;
+  /** The last that had its database's data, for the stamps in its events. */
+  slots: CatalogReads['slots'];
   /** The log has been read up to this index. */
   position: LogIndex;
   /** Commits up to this index were delivered, and the consumer has requested more. */
@@ -122,7 +123,7 @@ export class ChangesHub implements ChangesPort {
     const deliveredUpTo = (): LogIndex =>
       reader === undefined
         ? (params.since ?? asLogIndex(0))
-        : shift(this.#deliveredUpTo(reader), reader.offset);
+        : this.#stampOf(reader, this.#deliveredUpTo(reader));
     return {
       events,
       get deliveredUpTo() {
@@ -153,8 +154,8 @@ export class ChangesHub implements ChangesPort {
   ): AsyncGenerator<ChangeStreamEvent, void, undefined> {
     const { slots } = this.#deps.catalog();
     const { database } = asked.range;
-    const offset = slots.offsetOf(database);
-    const since = asked.since === undefined ? undefined : shift(asked.since, -offset);
+    const since =
+      asked.since === undefined ? undefined : asLogIndex(slots.indexAt(database, asked.since));
     const params = { ...asked, since, range: slots.resolve(asked.range) };
     const { signal, checkAccess, isCaughtUp } = params;
     const begin = this.#requireChangeLog(database);
@@ -182,13 +183,17 @@ export class ChangesHub implements ChangesPort {
         yield this.#resync('replaced', database);
         return;
       }
+      if (this.#isForgotten(reader) || wasJumpedOver(asked, reader)) {
+        yield this.#resync(this.#isForgotten(reader) ? 'windowPassed' : 'neverReached', database);
+        return;
+      }
       const first = findUnwantedAtStart(params, begin);
       if (first !== undefined) {
-        yield this.#resync('rangeDeleted', database, shift(first.index, offset));
+        yield this.#resync('rangeDeleted', database, this.#stampOf(reader, first.index));
         return;
       }
       if (reader.position >= begin.oldest) {
-        yield { kind: 'commits', commits: [], upTo: shift(reader.position, offset) };
+        yield { kind: 'commits', commits: [], upTo: this.#stampOf(reader, reader.position) };
       }
       while (!signal.aborted && (await this.#whenCalled(reader))) {
         if (waiter.needsAccessCheck) {
@@ -199,8 +204,9 @@ export class ChangesHub implements ChangesPort {
         // Cleared before the read, in the same turn, so that any later write makes the reader due again.
         waiter.isDue = false;
         const next = await this.#readBatch(params, reader);
+        const { position } = reader;
         if (next.kind === 'commits' && next.commits.length === 0) {
-          reader.delivered = shift(next.upTo, -offset);
+          reader.delivered = position;
           continue;
         }
         const unwanted = next.kind === 'commits' ? findUnwanted(params, next.commits) : undefined;
@@ -211,7 +217,7 @@ export class ChangesHub implements ChangesPort {
         if (next.kind === 'commits') this.#countReads(reader, next.commits);
         yield next;
         if (next.kind === 'resync') return;
-        reader.delivered = shift(next.upTo, -offset);
+        reader.delivered = position;
       }
     } finally {
       signal.removeEventListener('abort', close);
@@ -253,6 +259,7 @@ export class ChangesHub implements ChangesPort {
       const changes = this.#requireChangeLog(reader.database);
       if (reader.position > changes.newest) throw TooStaleError.stateIsLost();
       if (this.#isReplaced(reader)) return this.#resync('replaced', reader.database);
+      if (this.#isForgotten(reader)) return this.#resync('windowPassed', reader.database);
       const startedAt = clock.monotonic();
       const found = this.#readShared(changes, range, reader);
       reader.readMs = clock.monotonic() - startedAt;
@@ -279,38 +286,50 @@ export class ChangesHub implements ChangesPort {
       // The range had no commits so far, which still counts as progress.
       if (commits.length === 0) reader.delivered = reader.position;
     }
-    return { kind: 'commits', commits, upTo: shift(reader.position, reader.offset) };
+    return { kind: 'commits', commits, upTo: this.#stampOf(reader, reader.position) };
   }
 
   /** Readers of one range that have caught up run in a row, and get the same commits. Their message is encoded once. */
-  #readShared(
-    changes: ChangeReads,
-    range: ChangeRange,
-    { position: after, offset }: Reader,
-  ): ChangesRead {
+  #readShared(changes: ChangeReads, range: ChangeRange, reader: Reader): ChangesRead {
+    const after = reader.position;
     const { newest } = changes;
     const last = this.#lastRead;
     const isSame = last?.changes === changes && last.newest === newest && last.after === after;
     if (isSame && isSameRange(last.range, range)) return last.found;
-    const found = shiftCommits(changes.read(range, after), offset);
+    const found = stampCommits(changes.read(range, after), (index) => this.#stampOf(reader, index));
     this.#lastRead = { changes, newest, range, after, found };
     return found;
   }
 
   #resync(reason: ResyncReason, database: number, from?: LogIndex): ChangeStreamEvent {
     const { oldest, newest } = this.#requireChangeLog(database);
-    const offset = this.#deps.catalog().slots.offsetOf(database);
+    const { slots } = this.#deps.catalog();
+    const first = Math.max(oldest, slots.knownFrom(database));
     return {
       kind: 'resync',
       reason,
-      oldest: from ?? shift(oldest, offset),
-      newest: shift(newest, offset),
+      oldest: from ?? asLogIndex(slots.stampAt(database, first)),
+      newest: asLogIndex(slots.stampAt(database, newest)),
     };
   }
 
   /** A position never passes a replacement, so a client that resumes on another node learns of it too. */
   #isReplaced({ database, position }: Reader): boolean {
     return position < this.#deps.catalog().slots.replacedAt(database);
+  }
+
+  #isForgotten({ database, position }: Reader): boolean {
+    return position < this.#deps.catalog().slots.knownFrom(database);
+  }
+
+  #stampOf(reader: Reader, index: LogIndex): LogIndex {
+    const { database } = reader;
+    const { slots } = this.#deps.catalog();
+    if (slots !== reader.slots && index >= slots.knownFrom(database)) {
+      const isSameData = slots.replacedAt(database) === reader.slots.replacedAt(database);
+      if (isSameData && this.#deps.gateway.state.serves(database)) reader.slots = slots;
+    }
+    return asLogIndex(reader.slots.stampAt(database, index));
   }
 
   #deliveredUpTo(reader: Reader): LogIndex {
@@ -353,7 +372,7 @@ export class ChangesHub implements ChangesPort {
     const reader: Reader = {
       database,
       waiter: this.#queue.join(database, 0, user),
-      offset: this.#deps.catalog().slots.offsetOf(database),
+      slots: this.#deps.catalog().slots,
       position,
       delivered: position,
       readMs: 0,
@@ -396,18 +415,19 @@ function isSameRange(a: ChangeRange, b: ChangeRange): boolean {
   return a.database === b.database && differences === 0;
 }
 
-/** A versionstamp of an earlier owner may lie before the start of this log. */
-function shift(index: LogIndex, offset: number): LogIndex {
-  return asLogIndex(Math.max(0, index + offset));
+/** Returns true if no entry of this log has the client's versionstamp. The versionstamp 0 precedes every log. */
+function wasJumpedOver(
+  { since = asLogIndex(0), isWithinEntry }: ChangesParams,
+  { slots, database, position }: Reader,
+): boolean {
+  const ahead = isWithinEntry === true ? 1 : 0;
+  return since > 0 && slots.stampAt(database, position + ahead) !== since + ahead;
 }
 
-function shiftCommits(found: ChangesRead, offset: number): ChangesRead {
-  if (offset === 0 || found.kind === 'compacted') return found;
-  const shifted = (commit: CommittedChanges): CommittedChanges => ({
-    ...commit,
-    index: shift(commit.index, offset),
-  });
-  return { ...found, commits: found.commits.map(shifted) };
+function stampCommits(found: ChangesRead, stampOf: (index: LogIndex) => LogIndex): ChangesRead {
+  if (found.kind === 'compacted' || stampOf(found.upTo) === found.upTo) return found;
+  const commits = found.commits.map((commit) => ({ ...commit, index: stampOf(commit.index) }));
+  return { ...found, commits };
 }
 
 /** Returns the first range deletion, if the client would not understand it. */

@@ -31,7 +31,7 @@ import type { Salvage } from './salvage.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import { ClusterVersion } from './cluster-version.ts';
-import { commandOf } from './command-codec.ts';
+import { commandOf, readingOf } from './command-codec.ts';
 import { executeCommand } from './commands/table.ts';
 import type { Applied, Command } from './model/command.ts';
 import type { Effects } from './effects.ts';
@@ -84,6 +84,7 @@ import { LastWrites } from './usage/last-writes.ts';
 import { Ledger } from './usage/ledger.ts';
 import type { CutRecord } from './usage/record-size.ts';
 import type { ChangedKeys } from './groups/changed-keys.ts';
+import { jumpForTerm } from './apply-jumps.ts';
 
 export type AppliedStateOptions = ChangeLogOptions & {
   /** Approximate size limit of each read cache: the row cache, and one list cache per encoding. */
@@ -312,7 +313,7 @@ export class AppliedState {
     const indexes = this.executor.indexes.set;
     const effects =
       command === undefined
-        ? noEffects
+        ? this.#applyRaftEntry(entry, now)
         : executeCommand(command, { index, term, now }, this.executor);
     const { result, deletedRanges, unreported } = effects;
     for (const [key, record] of effects.writes) writes.add(key, record);
@@ -564,6 +565,12 @@ export class AppliedState {
     return this.#memtables.every((memtable) => memtable.isUnchanged(span, index));
   }
 
+  #applyRaftEntry(entry: Entry, now: WallMs): Effects {
+    const at = { index: entry.index, sinceMs: now };
+    const unreported = jumpForTerm(readingOf(entry), at, this.executor);
+    return { result: undefined, writes: noWrites, unreported };
+  }
+
   #onRangesDeleted(ranges: readonly Span[], index: LogIndex): void {
     this.#rangeDeletedAt = index;
     for (const range of ranges) {
@@ -602,8 +609,6 @@ export class AppliedState {
 export function laterOf(left: WallMs, right: WallMs): WallMs {
   return left > right ? left : right;
 }
-
-const noEffects: Effects = { result: undefined, writes: noWrites };
 
 /** Yields the data, the mark and the metadata as one batch, so that they become durable atomically (D-1). */
 function* checkpointWrites(

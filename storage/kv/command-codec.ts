@@ -14,6 +14,7 @@ import { commandKinds, definitionOf } from './commands/table.ts';
 import { decodeCatalogResult, encodeCatalogResult } from './catalog/catalog-codec.ts';
 import type {
   AtomicCommand,
+  ClockReading,
   Command,
   CommandCheck,
   CommandResult,
@@ -63,6 +64,7 @@ function encodeAtomic(command: AtomicCommand): wire.IAtomic {
     acknowledgements,
     idempotency: command.idempotency,
     partial: command.isPartial,
+    importedIndex: command.importedIndex,
     session: session && {
       id: encodeCount(session.id),
       seq: encodeCount(session.seq),
@@ -118,6 +120,7 @@ function decodeAtomic(
     returnsValues,
     areSeparate,
     isPartial: atomic.partial || undefined,
+    importedIndex: atomic.importedIndex,
     session: session && decodeSessionRequest(session),
     idempotency: atomic.idempotency && {
       key: atomic.idempotency.key,
@@ -289,4 +292,14 @@ export function commandOf(entry: Entry): Command | undefined {
     default:
       return assertNever(entry.kind);
   }
+}
+
+export function encodeReading(reading: ClockReading): Uint8Array {
+  return wire.ClockReading.encode(reading).finish();
+}
+
+/** Returns the reading in a term's first entry. Releases up to 0.4.0 wrote none. */
+export function readingOf({ kind, command }: Entry): ClockReading | undefined {
+  if (kind !== 'leaderStart' || command.length === 0) return undefined;
+  return decoding(() => wire.ClockReading.decode(asBuffer(command)));
 }

@@ -9,6 +9,7 @@ import { wordAt, groupsPrefix } from './model/keyspace.ts';
 import { isSummaryKey } from './queue/queue-keys.ts';
 import { emptySummary, encodeQueueSummary } from './queue/queue-records.ts';
 import { kindOf, type ByKind } from './records/kinds.ts';
+import { encodeJumps } from './jumps.ts';
 
 /** Keys that are remembered. The log names all. */
 const lostMax = 1000;
@@ -24,6 +25,8 @@ const standIns: ByKind<'salvage', 'standIn', (key: KeyText) => string | undefine
   // A group without members. A node that knows of only one group takes every database for its own.
   group: (key) =>
     encodeMessage(Group, { number: wordAt(key, groupsPrefix.length), name: 'damaged' }),
+  // Tombstones hide the replayed writes unless their versionstamps are higher. This offset takes 17 years to reach.
+  jumps: () => encodeJumps({ clockMs: 0, anchor: 0, steps: [{ index: 0, offset: 2 ** 49 }] }),
   // The key alone keeps a token file from reviving the revoked token.
   retiredToken: () => '0',
   // Only a summary has counts that other records depend on.

@@ -14,6 +14,8 @@ import {
   fenceMarkerKey,
   metaAppliedKey,
   metaBackupKey,
+  metaJumpsKey,
+  slotsPrefix,
   snapshotMarkerKey,
   textOfBytes,
 } from './model/keyspace.ts';
@@ -22,7 +24,10 @@ import { recordKinds } from './records/kinds.ts';
 import { noTotals } from './snapshot/snapshot-format.ts';
 import type { SnapshotRecord } from './snapshot/snapshot-format.ts';
 import { putSnapshotMarker } from './snapshot/snapshot-marker.ts';
-import { detachGroup, removeOffsets } from './groups/detach.ts';
+import { detachGroup } from './groups/detach.ts';
+import { decodeAssignment, encodeAssignment } from './catalog/catalog-record.ts';
+import { ClusterVersion } from './cluster-version.ts';
+import { decodeJumps, encodeJumps, jump, noJumps, offsetAt } from './jumps.ts';
 
 /** Fills an empty engine with the replicated records of a state. Until it resolves, the engine holds no valid state. */
 export async function writeState(
@@ -39,15 +44,19 @@ export async function writeState(
   await engine.write(putMark(engine, mark));
 }
 
-/** Moves the state to the log index that `indexAfter` gives for its own, and drops what belongs to the old cluster. */
-export async function detachState(
-  stored: Engine,
-  options: { readonly indexAfter: (last: LogIndex) => LogIndex; readonly stopsBackup: boolean },
-): Promise<LogIndex> {
+type DetachOptions = {
+  /** Returns the stamp that follows the old cluster's. */
+  readonly indexAfter: (last: LogIndex) => LogIndex;
+  readonly stopsBackup: boolean;
+  /** Default: the state's log time. */
+  readonly clockMs?: number;
+};
+
+/** Moves the state to a log index above its versionstamps, and drops what belongs to the old cluster. */
+export async function detachState(stored: Engine, options: DetachOptions): Promise<LogIndex> {
   const engine = new CheckedEngine(stored, metaAppliedKey);
   const mark = markOf(engine);
-  const offsets = await removeOffsets(engine);
-  const index = options.indexAfter(asLogIndex(mark.index + offsets.highest));
+  const { index, writes } = await restartStamps(engine, mark, options);
   const keys = [fenceMarkerKey, snapshotMarkerKey, ...(options.stopsBackup ? [metaBackupKey] : [])];
   for (const { prefix, restore } of recordKinds) {
     if (restore === 'delete') await forEachRecord(engine, prefix, (key) => keys.push(key));
@@ -55,9 +64,35 @@ export async function detachState(
   const deletes = keys.map((key) => ({ kind: 'delete', key }) as const);
   // The new index may be one at which nodes compare hashes. A node that joins later knows only `compared` for it.
   const hash = { chain: mark.hash.chain, compared: mark.hash.chain };
-  const detached = [...offsets.writes, ...detachGroup(engine, index)];
+  const detached = [...writes, ...detachGroup(engine, index)];
   await engine.write([...deletes, ...detached, ...putMark(engine, { ...mark, index, hash })]);
   return index;
+}
+
+/** Folds the group's offset into the log index. A database keeps only the lead that it still needs (N-10). */
+async function restartStamps(
+  engine: Engine,
+  mark: CheckpointMark,
+  { indexAfter, clockMs = mark.now }: DetachOptions,
+): Promise<{ readonly index: LogIndex; readonly writes: readonly EngineWrite[] }> {
+  const hasJumps =
+    new ClusterVersion((key) => engine.get(key)).current >= featureVersions.versionstampJumps;
+  const stored = engine.get(metaJumpsKey);
+  const before = stored === undefined ? noJumps(mark.index, mark.now) : decodeJumps(stored);
+  // The old cluster may have had elections until now.
+  const steps = hasJumps ? jump(before, mark.index, { clockMs, random: 0 }).steps : [];
+  const last = mark.index + offsetAt(steps, mark.index);
+  const index = indexAfter(asLogIndex(last));
+  const writes: EngineWrite[] = [];
+  if (hasJumps)
+    writes.push({ kind: 'put', key: metaJumpsKey, value: encodeJumps(noJumps(index, clockMs)) });
+  await forEachRecord(engine, slotsPrefix, (key, record) => {
+    const [, { slot, since, offset: lead = 0 }] = decodeAssignment(key, record);
+    const offset = indexAfter(asLogIndex(last + lead)) - index;
+    if (lead > 0)
+      writes.push({ kind: 'put', key, value: encodeAssignment({ slot, since, offset }) });
+  });
+  return { index, writes };
 }
 
 /** Makes the state an installed snapshot with `membership`, so that an empty log is rebased to it (reconcile.ts). */

@@ -54,6 +54,8 @@ import { WatchedKeys } from './changes/watched-keys.ts';
 import { WatchedPages } from './changes/watched-pages.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
 import type { SizeView } from './usage/size-scan.ts';
+import { encodeReading } from './command-codec.ts';
+import { readClock } from './jumps.ts';
 
 export type KvStateMachineOptions = AppliedStateOptions &
   CheckpointBounds & {
@@ -70,7 +72,7 @@ export type KvStateMachineDeps = {
   readonly directory: EngineDirectory;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Staggers the replicas' checkpoints. If absent, each starts exactly at the bounds. */
+  /** For jumps (N-10), and to stagger the replicas' checkpoints. If absent, a checkpoint starts exactly at the bounds. */
   readonly random?: Random | undefined;
   /** Makes writes wait for disk space. If absent, a full disk is fatal. */
   readonly room?: DiskRoom | undefined;
@@ -229,6 +231,10 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     }
     this.#schedule();
     return applied;
+  }
+
+  termPayload(): Uint8Array {
+    return encodeReading(readClock(this.#deps.clock, this.#deps.random));
   }
 
   /** Opens a view of the applied state. The caller must close it soon, because it pins memory. */

@@ -10,7 +10,7 @@ export type Entry = {
   readonly value: Value;
   /** Unix time. */
   readonly expireAtMs: number | undefined;
-  /** Exported, but never imported: the target assigns its own. */
+  /** The source's. An import's target assigns higher ones. */
   readonly versionstamp?: Uint8Array | undefined;
   /** Where it is in a text file. */
   readonly line?: number;

@@ -161,10 +161,10 @@ function decodeRead(response: Uint8Array): readonly Entry[] {
     throw new TransferError('SOURCE_UNREACHABLE', 'it has disabled reads');
   const range = output.ranges.at(-1);
   if (range === undefined) throw notKvConnect('its response to a read has no range');
-  return range.entries.map(({ key, value: bytes, encoding: number }) => {
+  return range.entries.map(({ key, value: bytes, encoding: number, versionstamp }) => {
     const encoding = encodings[number];
     if (encoding === undefined) throw notKvConnect(malformed);
-    return { kind: 'entry', key, value: { encoding, bytes }, expireAtMs: undefined };
+    return { kind: 'entry', key, value: { encoding, bytes }, versionstamp, expireAtMs: undefined };
   });
 }
 

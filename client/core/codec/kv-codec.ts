@@ -111,6 +111,8 @@ export type AtomicWrite = {
   readonly areSeparate?: boolean;
   /** Of separate commits, those that an index refuses fail alone, as `refusals`. */
   readonly isPartial?: boolean;
+  /** See `imported_index` in protos/kv.proto. */
+  readonly importedIndex?: number;
 };
 
 /** See Enqueue in protos/kv.proto. */
@@ -201,7 +203,16 @@ export function decodeWatchResponse(bytes: Uint8Array): WatchMessage {
 export type Idempotency = { readonly key: Uint8Array; readonly deadlineMs: number };
 
 export function encodeAtomicRequest(
-  { checks, mutations, enqueues, acknowledge, returnsValues, areSeparate, isPartial }: AtomicWrite,
+  {
+    checks,
+    mutations,
+    enqueues,
+    acknowledge,
+    returnsValues,
+    areSeparate,
+    isPartial,
+    importedIndex,
+  }: AtomicWrite,
   session?: SessionRequest,
   once?: Idempotency,
 ): Uint8Array {
@@ -214,6 +225,7 @@ export function encodeAtomicRequest(
     enqueues: enqueues?.map(encodeEnqueue),
     acknowledge,
     returnValues: returnsValues,
+    importedIndex,
     ...(areSeparate === true && { separate: true, partial: isPartial }),
   }).finish();
 }

@@ -26,6 +26,7 @@ import {
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { Assignment } from './slots.ts';
+import { decodeStep, encodeStep } from '../jumps.ts';
 
 export type Database = {
   /** Starts at 1; never reused. */
@@ -104,21 +105,24 @@ export function decodeDatabase(key: KeyText, text: RecordText): Database {
   };
 }
 
-export function encodeAssignment({ slot, since, offset = 0 }: Assignment): RecordText {
-  return offset === 0 ? `${slot} ${since}` : `${slot} ${since} ${offset}`;
+export function encodeAssignment({ slot, since, offset = 0, steps = [] }: Assignment): RecordText {
+  return offset === 0
+    ? `${slot} ${since}`
+    : [slot, since, offset, ...steps.map(encodeStep)].join(' ');
 }
 
 /** Returns the database's number too. */
 export function decodeAssignment(key: KeyText, text: RecordText): readonly [number, Assignment] {
   const bytes = asBuffer(bytesOfText(key.slice(slotsPrefix.length)));
-  const [slot, since, offset, ...rest] = text.split(' ');
-  if (bytes.length !== 4 || rest.length > 0) throw malformed('slot assignment');
+  const [slot, since, offset, ...steps] = text.split(' ');
+  if (bytes.length !== 4) throw malformed('slot assignment');
   return [
     bytes.readUInt32BE(),
     {
       slot: decodeNumber(slot),
       since: decodeNumber(since),
       ...(offset !== undefined && { offset: decodeNumber(offset) }),
+      ...(steps.length > 0 && { steps: steps.map(decodeStep) }),
     },
   ];
 }

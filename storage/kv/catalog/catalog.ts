@@ -32,6 +32,7 @@ import {
   idOfTokenKey,
   keyRingsPrefix,
   metaCatalogKey,
+  metaJumpsKey,
   slotKey,
   slotsPrefix,
   tokensPrefix,
@@ -49,6 +50,7 @@ import { Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
 import { Directory, type DirectoryReads } from '../groups/directory.ts';
 import { deriveNumber, hasHistories } from '../groups/history.ts';
+import { decodeJumps, encodeJumps, type Jumps } from '../jumps.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
@@ -124,7 +126,8 @@ export class Catalog implements CatalogReads {
     await forEachRecord(engine, slotsPrefix, (key, text) => {
       assignments.set(...decodeAssignment(key, text));
     });
-    catalog.#slots = new Slots(assignments);
+    const jumps = engine.get(metaJumpsKey);
+    catalog.#slots = new Slots(assignments, jumps === undefined ? undefined : decodeJumps(jumps));
     await catalog.directory.putStored(engine);
     return catalog;
   }
@@ -310,9 +313,14 @@ export class Catalog implements CatalogReads {
     );
   }
 
+  putJumps(jumps: Jumps): Writes {
+    this.#slots = this.#slots.withJumps(jumps);
+    return new Map([[metaJumpsKey, encodeJumps(jumps)]]);
+  }
+
   /** The copy takes the slot of `kept`, which is empty, so dropping it deletes only its tokens. */
   swapSlots(target: number, copy: number, kept: number, { index: since }: ApplyPosition): Writes {
-    const offset = Math.max(this.#slots.offsetOf(target), this.#slots.offsetOf(copy));
+    const offset = Math.max(this.#slots.ownOffsetOf(target), this.#slots.ownOffsetOf(copy));
     const from = (database: number): Assignment => ({
       slot: this.#slots.of(database),
       since,
@@ -429,7 +437,7 @@ export class Catalog implements CatalogReads {
       writes.set(databaseKey(database), undefined);
       for (const key of this.#keyRings.forget(database).keys()) writes.set(key, undefined);
       for (const key of this.directory.forget(database).keys()) writes.set(key, undefined);
-      if (this.#slots.replacedAt(database) > 0) {
+      if (this.#slots.replacedAt(database) > 0 || this.#slots.ownOffsetOf(database) > 0) {
         this.#slots = this.#slots.with(new Map([[database, undefined]]));
         writes.set(slotKey(database), undefined);
       }

@@ -3,14 +3,20 @@
  * the storage keys of its entries, blobs and queues carry its *slot*. The two are equal until a replacement
  * (model/catalog-command.ts) moves slots between databases. A command finds its slot when it is applied, and a read in
  * the state that it reads, so neither can reach replaced data.
+ *
+ * It also maps log indexes to *stamps*, the indexes in versionstamps. A stamp is the log index, plus the group's offset
+ * (N-10), plus the database's own offset (Z-6).
  */
 import { asDatabaseNumber, asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
+import { importJumpsMax, offsetAt, type Jumps, type Step } from '../jumps.ts';
 
 /** `since` is the log index of the replacement, or of the arrival from another group. */
 export type Assignment = {
   readonly slot: number;
   readonly since: number;
   readonly offset?: number;
+  /** The latest values of `offset`, if imports have raised it since. */
+  readonly steps?: readonly Step[];
 };
 
 /** Both ways in which a stored record can name its database. */
@@ -23,8 +29,13 @@ const none = 0xff_ff_ff_fe;
 export class Slots {
   readonly #assignments = new Map<number, Assignment>();
   readonly #owners = new Map<number, number>();
+  /** Undefined until the group's first jump. */
+  readonly jumps: Jumps | undefined;
+  readonly groupOffset: number;
 
-  constructor(assignments: ReadonlyMap<number, Assignment | undefined> = new Map()) {
+  constructor(assignments: ReadonlyMap<number, Assignment | undefined> = new Map(), jumps?: Jumps) {
+    this.jumps = jumps;
+    this.groupOffset = jumps?.steps.at(-1)?.offset ?? 0;
     for (const [database, assignment] of assignments) {
       if (assignment === undefined) continue;
       this.#assignments.set(database, assignment);
@@ -53,9 +64,50 @@ export class Slots {
     return this.#assignments.get(database)?.since ?? 0;
   }
 
-  /** Returns what is added to a log index to get the index in the database's versionstamps (Z-6). Never negative. */
+  /** Returns what is added to the applied index to get the database's stamp. Never negative. */
   offsetOf(database: number): number {
+    return this.groupOffset + this.ownOffsetOf(database);
+  }
+
+  ownOffsetOf(database: number): number {
     return this.#assignments.size === 0 ? 0 : (this.#assignments.get(database)?.offset ?? 0);
+  }
+
+  /** Returns an entry's stamp in the database, or else in the group. Exact from `knownFrom` and `replacedAt` on. */
+  stampAt(database: number | undefined, index: number): number {
+    const { steps, offset = 0 } = this.#assignments.get(database ?? none) ?? {};
+    const own = steps === undefined ? offset : offsetAt(steps, index);
+    return index + own + (this.jumps === undefined ? 0 : offsetAt(this.jumps.steps, index));
+  }
+
+  /** Returns the last log index whose stamp is at most `stamp`, or else 0. */
+  indexAt(database: number | undefined, stamp: number): number {
+    let [low, high] = [Math.max(0, stamp - this.offsetOf(database ?? none)), stamp];
+    while (low < high && this.stampAt(database, low) < stamp) {
+      const middle = high - Math.floor((high - low) / 2);
+      if (this.stampAt(database, middle) <= stamp) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  }
+
+  /** Returns the log index before which jumps are forgotten. */
+  knownFrom(database: number | undefined): number {
+    const own = this.#assignments.get(database ?? none)?.steps?.[0]?.index ?? 0;
+    return Math.max(own, this.jumps?.steps[0]?.index ?? 0);
+  }
+
+  /** Returns the database's assignment if the entry at `index` jumps to `stamp`. */
+  raised(database: number, index: number, stamp: number): Assignment {
+    const offset = stamp - index - this.groupOffset;
+    const { steps = [{ index: 0, offset: this.ownOffsetOf(database) }] } =
+      this.#assignments.get(database) ?? {};
+    return {
+      slot: this.of(database),
+      since: this.replacedAt(database),
+      offset,
+      steps: [...steps.slice(-importJumpsMax), { index, offset }],
+    };
   }
 
   /** Returns a command or range with the slot in place of the database's number. */
@@ -66,6 +118,10 @@ export class Slots {
 
   /** Undefined removes an assignment. */
   with(changes: ReadonlyMap<number, Assignment | undefined>): Slots {
-    return new Slots(new Map([...this.#assignments, ...changes]));
+    return new Slots(new Map([...this.#assignments, ...changes]), this.jumps);
+  }
+
+  withJumps(jumps: Jumps): Slots {
+    return new Slots(this.#assignments, jumps);
   }
 }

@@ -2,8 +2,9 @@
 import { decodeTerm } from '../codec-fields.ts';
 import { joinWrites } from '../effects.ts';
 import { decodeReclaim, encodeReclaim } from '../ranges/reclaim-codec.ts';
-import { nothing } from '../touches/touches.ts';
+import { nothing, onlyJumps } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
+import { hasJumps, jumpForTerm } from '../apply-jumps.ts';
 
 export const maintenanceCommands: Definitions<
   'raiseClusterVersion' | 'expireEntries' | 'reclaimRanges'
@@ -11,13 +12,15 @@ export const maintenanceCommands: Definitions<
   raiseClusterVersion: {
     encode: (command) => command,
     decode: (wire) => ({ kind: 'raiseClusterVersion', ...wire, term: decodeTerm(wire.term) }),
-    touches: () => nothing,
+    touches: ({ reading }) => (reading === undefined ? nothing : onlyJumps),
     apply(command, at, state) {
+      const reading = hasJumps(state) ? undefined : command.reading;
       const hadFullQuotas = state.hasFullQuotas;
       const effects = state.version.raise(command, at);
       // Earlier measurements left out the idempotency keys.
       if (state.hasFullQuotas && !hadFullQuotas) state.usage.measureAgain(at.index);
-      return effects;
+      const jumped = jumpForTerm(reading, { index: at.index, sinceMs: 0 }, state);
+      return { ...effects, writes: joinWrites(effects.writes, jumped) };
     },
   },
   expireEntries: {

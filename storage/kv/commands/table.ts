@@ -20,6 +20,7 @@ import { sessionCommands } from './sessions.ts';
 import { usageCommands } from './usage.ts';
 import { notOwner, ownedPartOf } from '../groups/owned-commands.ts';
 import { groupCommands } from './groups.ts';
+import { jumpForImport } from '../apply-jumps.ts';
 
 const commands: Definitions = {
   ...queueCommands,
@@ -48,7 +49,12 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
   const { directory } = state.catalog;
   const owned = directory.identity === undefined ? command : ownedPartOf(command, state);
   if (owned === undefined) return notOwner;
-  if (owned.kind === 'atomic') return state.commitOnce(owned, at);
+  if (owned.kind === 'atomic') {
+    if (owned.importedIndex === undefined) return state.commitOnce(owned, at);
+    const jumped = jumpForImport(owned, at, state);
+    const committed = state.commitOnce(owned, at);
+    return { ...committed, unreported: joinWrites(jumped, committed.unreported) };
+  }
   const effects = definitionOf(owned.kind).apply(owned, at, state);
   if (directory.identity === undefined) return effects;
   const { writes, unreported = noWrites } = effects;
@@ -74,6 +80,7 @@ export function clusterVersionOf(command: ClientCommand): number {
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
   if (hasRangeChecks(command)) version = featureVersions.rangeChecks;
+  if (command.importedIndex !== undefined) version = featureVersions.versionstampJumps;
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
   if (command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)
     version = Math.max(version, featureVersions.orderingKeys);

@@ -1,7 +1,8 @@
 /**
  * The ids of sessions and uploads, which keep them when their database moves (Z-8). The first group uses the log index.
  * Each other group counts in a range of its own, above any log that grew from 0 and below any restored one (node/seed.ts).
- * A restore or a cold copy repeats those numbers, so a new id must also pass over the ids that moves have brought.
+ * Once a group has jumped, it counts by its stamps, which a restore or a cold copy does not repeat (N-10). Ranges then
+ * overlap, so a new id must also pass over the ids that moves have brought.
  */
 import { featureVersions } from '../../../api/model/index.ts';
 import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
@@ -13,6 +14,8 @@ export const groupNumbersMax = 1000;
 
 const rangesStart = 2 ** 47;
 const idsPerGroup = 2 ** 40;
+/** The aliases of blobs begin here. */
+const idsEnd = 2 ** 52;
 
 type IsTaken = (id: number) => boolean;
 
@@ -25,8 +28,10 @@ export function takeId(
   const { ownNumber } = catalog.directory;
   const isFree = (id: number): boolean =>
     version.current < featureVersions.checkedIds || !isTaken(id);
-  if (ownNumber === 0 && isFree(index)) return { id: index, writes: noWrites };
   const start = rangesStart + ownNumber * idsPerGroup;
+  const { groupOffset } = catalog.slots;
+  const id = (index + groupOffset + (ownNumber === 0 ? 0 : start)) % idsEnd;
+  if ((ownNumber === 0 || groupOffset > 0) && isFree(id)) return { id, writes: noWrites };
   let count = (Number(find(metaIdsKey) ?? 0) + 1) % idsPerGroup;
   // The steps double, so that a million taken ids cost twenty lookups.
   for (let step = 1; !isFree(start + count); step = Math.min(2 * step, idsPerGroup - 1))

@@ -16,7 +16,8 @@ import type { Executor } from '../executor.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { adopt } from './adopt.ts';
-import { lostEntriesMax } from './detach.ts';
+import { floorAt, hasJumps } from '../apply-jumps.ts';
+import { lostEntriesMax } from '../jumps.ts';
 import { digestWrites, fromStoredRecords } from './group-records.ts';
 import { hasHistories } from './history.ts';
 import {
@@ -158,7 +159,10 @@ class Move {
     if (!this.#isNew) return over;
     if (state === 'arriving' || state === 'stale') return ended('limit');
     // Like a restore, it passes every versionstamp that the lost group can have given out.
-    const lastIndex = Math.max(this.#seal.sealedIndex + lostEntriesMax, this.#at.now * 1024);
+    const { sealedIndex } = this.#seal;
+    const lastIndex = hasJumps(this.#state)
+      ? floorAt(this.#at, sealedIndex, this.#state)
+      : Math.max(sealedIndex + lostEntriesMax, this.#at.now * 1024);
     if (state !== 'absent') return this.#own(lastIndex, catalog.slots.of(this.#database));
     return this.#own(lastIndex, catalog.directory.locationOf(this.#database).spareSlot);
   }
@@ -212,7 +216,8 @@ class Move {
   #own(lastIndex: number, slot: number): Effects {
     const { catalog, expiries } = this.#state;
     const since = this.#at.index;
-    const offset = Math.max(0, lastIndex + 1 - since);
+    const lead = Math.max(0, lastIndex + 1 - since);
+    const offset = Math.max(0, lead - catalog.slots.groupOffset);
     expiries.searchAgain();
     return this.#become(
       { state: 'owned', ownedEpoch: this.#epoch, asideMs: 0 },

@@ -37,8 +37,8 @@ type LoadFirst = (
 
 /** Applied in this order, because the floor raises the versionstamps of the indexes. */
 const firstStep: ByKind<'load', 'first', LoadFirst> = {
-  slot: (records, database, _, { catalog }) => ({
-    writes: loadFloor(records, database, catalog),
+  slot: (records, database, at, state) => ({
+    writes: loadFloor(records, database, at, state),
     isComplete: true,
   }),
   index(records, { number }, at, state) {
@@ -68,6 +68,8 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
   if (step < database.load.nextStep && action.kind !== 'publish') return end('done');
   if (step !== database.load.nextStep) return end('notFound');
   if (action.kind === 'publish') return catalog.publish(database);
+  // After hundreds of elections, the versionstamp of the earlier steps is forgotten.
+  if (database.load.beganAt < catalog.slots.knownFrom(undefined)) return end('notFound');
   const records = action.kind === 'records' ? recordsOf(action.chunk) : [];
   if (records.some(([key]) => kindOf(key)?.load === 'first')) {
     // After any other step, there may be entries that an index would lack, or below the floor.
@@ -90,7 +92,7 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
 
 /** All entries get one versionstamp, as the chunks of an inline blob need that of their header. */
 function versionstampOf({ load, number }: StagedDatabase, { catalog }: Executor): string {
-  const index = load.beganAt + catalog.slots.offsetOf(number);
+  const index = catalog.slots.stampAt(number, load.beganAt);
   return formatVersionstamp(versionstampWithin(asLogIndex(index + 1), loadedOrder));
 }
 

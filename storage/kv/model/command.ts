@@ -58,6 +58,8 @@ export type AtomicCommand = {
   readonly areSeparate?: true | undefined;
   /** The caller understands `refusals`. Otherwise one separate commit that an index refuses fails them all. */
   readonly isPartial?: true | undefined;
+  /** The database's versionstamps first jump above this index, the highest in an import's source (N-10). */
+  readonly importedIndex?: number | undefined;
   /** If present, the command executes at most once, however often it is proposed. */
   readonly session?: SessionRequest | undefined;
   /** The same without a session (X-8). */
@@ -153,6 +155,9 @@ export type CommandResult =
   | BlobResult
   | CatalogResult;
 
+/** A leader's wall clock and a random 32-bit number, which decide how far versionstamps jump (N-10). */
+export type ClockReading = { readonly clockMs: number; readonly random: number };
+
 /** The outcome of applying one log entry. `result` is absent for entries without a command. */
 export type Applied = { readonly result?: CommandResult; readonly origin?: Origin };
 
@@ -161,6 +166,8 @@ export type RaiseClusterVersionCommand = {
   readonly kind: 'raiseClusterVersion';
   readonly term: Term;
   readonly version: number;
+  /** Absent in a cluster's first term, which needs no jump. */
+  readonly reading?: ClockReading | undefined;
   /** Never forwarded. */
   readonly origin?: never;
 };

@@ -114,6 +114,7 @@ export const ownershipsPrefix = prefixOf('ownership');
 
 /** See groups/group-ids.ts. */
 export const metaIdsKey = prefixOf('idCount');
+export const metaJumpsKey = prefixOf('jumps');
 
 export function databaseKey(database: number): KeyText {
   return databasesPrefix + textOfWord(database);

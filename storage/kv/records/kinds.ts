@@ -131,6 +131,8 @@ export const recordKinds = [
     restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
   { name: 'newestIndex', prefix: 'mindexes', scope: 'group', owner: 'none', move: 'derive', backupOfOne: 'all',
     restore: 'keep', load: 'derive', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
+  { name: 'jumps', prefix: 'mjumps', scope: 'group', owner: 'none', move: 'stay', backupOfOne: 'all',
+    restore: 'edit', load: 'omit', drop: 'keep', size: 'free', salvage: 'standIn', export: 'omit' },
   { name: 'keyRing', prefix: 'mk', scope: 'cluster', owner: 'number', move: 'stay', backupOfOne: 'own',
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'idCount', prefix: 'mnext', scope: 'group', owner: 'none', move: 'stay', backupOfOne: 'omit',

@@ -14,6 +14,8 @@ export type Touches = {
 };
 
 export const nothing: Touches = { keys: [], spans: [] };
+/** A jump of versionstamps changes the keys that later entries write (N-10). */
+export const onlyJumps: Touches = { ...nothing, movesSlots: true };
 export const everything: Touches = { keys: [], spans: [{ start: '', end: keysEnd }] };
 
 export function wholeDatabase(database: number): Touches {

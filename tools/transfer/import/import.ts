@@ -14,6 +14,7 @@ import type { Source } from '../source.ts';
 import { batchesOf, halvesOf, type Batch } from './batches.ts';
 import { findExisting, findRepeated, hasNoKey, lookAhead, type Vacancy } from './existing.ts';
 import { Marker, noProgress, type ImportCounts, type Progress } from './marker.ts';
+import { SourceStamps } from './source-stamps.ts';
 
 export type ImportOptions = {
   readonly prefix: Uint8Array;
@@ -53,6 +54,7 @@ class Import {
   readonly #database: Database;
   readonly #options: ImportOptions;
   readonly #marker: Marker;
+  readonly #stamps: SourceStamps;
   #progress = noProgress;
   /** The id of the current blob's upload. */
   #upload = 0;
@@ -64,6 +66,7 @@ class Import {
     this.#source = source;
     this.#database = database;
     this.#options = options;
+    this.#stamps = new SourceStamps(options.notes);
     this.#marker = new Marker(database.kv, { name: source.name, prefix: options.prefix });
   }
 
@@ -81,6 +84,8 @@ class Import {
     try {
       if (isDryRun || this.#source.isRepeatable) await this.#pass(from, { isWritten: false });
       if (!isDryRun) await this.#pass(from, { isWritten: true });
+      // An older release may have written all entries before it was stopped.
+      if (!isDryRun && marker.exists) await this.#stamps.pass(marker);
     } catch (error) {
       // There is nothing to resume. After any other error, the cluster may not respond.
       const isUntouched = error instanceof TransferError && marker.progress.units === 0;
@@ -105,7 +110,7 @@ class Import {
     this.#progress = from;
     let handling = Promise.resolve();
     try {
-      for await (const batch of batchesOf(this.#source.read(), options)) {
+      for await (const batch of batchesOf(this.#stamps.watch(this.#source.read()), options)) {
         const isVacant = checkEarly?.(batch.units);
         await handling;
         handling = isWritten ? this.#write(batch, isVacant) : this.#check(batch);
@@ -149,6 +154,7 @@ class Import {
     const { ifExists, onProgress } = this.#options;
     onProgress('importing', this.#progress);
     if (!this.#marker.exists) await this.#marker.claim();
+    await this.#stamps.pass(this.#marker);
     const [first] = batch.units;
     if (first?.kind === 'chunk') {
       await this.#uploadChunk(first);

@@ -7,11 +7,11 @@ import { toObject } from '../../../base/realms.ts';
 import { deserialize, serialize } from '../../../api/values/index.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { AtomicWrite, KvorumClient } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../api/model/index.ts';
+import { encodeKey, importMarkerPart, logIndexOfVersionstamp } from '../../../api/model/index.ts';
 import { TransferError } from '../errors.ts';
 import { asBuffer, isUnder } from '../item.ts';
 
-const markerPrefix = encodeKey(['kvorum.import']);
+const markerPrefix = encodeKey([importMarkerPart]);
 /** Each has the client's whole timeout. */
 const attemptsMax = 3;
 
@@ -65,6 +65,11 @@ export class Marker {
 
   get exists(): boolean {
     return this.#versionstamp !== undefined;
+  }
+
+  /** The index in the versionstamp of its last commit. */
+  get index(): number {
+    return (this.#versionstamp && logIndexOfVersionstamp(this.#versionstamp)) ?? 0;
   }
 
   get progress(): Progress {

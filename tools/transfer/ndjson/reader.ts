@@ -78,8 +78,15 @@ function toItem(text: string, line: number, dialect: Dialect): Item {
   if (isTyped && json['message'] !== undefined) return toMessage(json['message'], value, line);
   const expireAt = json['expireAt'] ?? undefined;
   const expireAtMs = expireAt === undefined ? undefined : toMs(expireAt);
-  const entry: Entry = { kind: 'entry', key, value, expireAtMs, line };
+  const versionstamp = readVersionstamp(json);
+  const entry: Entry = { kind: 'entry', key, value, versionstamp, expireAtMs, line };
   return json['rawValue'] === undefined ? requireNoDanglingBlob(entry) : entry;
+}
+
+/** Other tools write null, zeros or nothing. */
+function readVersionstamp({ versionstamp }: Fields): Uint8Array | undefined {
+  const isValid = typeof versionstamp === 'string' && /^(?!0+$)[\da-f]{20}$/i.test(versionstamp);
+  return isValid ? Buffer.from(versionstamp, 'hex') : undefined;
 }
 
 function parse(text: string): unknown {

@@ -11,6 +11,7 @@ import { describe, encodings, rangeOf } from '../item.ts';
 import type { Entry, Item, Message, Notes, Pages } from '../item.ts';
 import { checkReplica } from './replica.ts';
 import { namedQueues, orderedQueues, schemaVersion } from './schema.ts';
+import { versionstampBytes } from '../../../api/model/index.ts';
 
 /** At most 17 MB. */
 const fetchedEntries = 250;
@@ -113,6 +114,7 @@ export class SqliteReader {
       select
         cast(group_concat(k || v, '') as blob),
         max(k),
+        group_concat(printf('%016x0000', version), ''),
         json_group_array(length(k)),
         json_group_array(length(v)),
         json_group_array(v_encoding),
@@ -123,9 +125,9 @@ export class SqliteReader {
     let after: unknown = prefix.length === 0 ? -Number.MAX_VALUE : start;
     for (query.raw(); ;) {
       const [row] = query.all([after, end]);
-      const [bytes, last, ...columns] = asRow(row);
+      const [bytes, last, stamps, ...columns] = asRow(row);
       if (!(bytes instanceof Uint8Array)) return;
-      yield toEntries(columns.map(parseList), bytes);
+      yield toEntries(columns.map(parseList), bytes, Buffer.from(String(stamps), 'hex'));
       after = last;
     }
   }
@@ -151,7 +153,11 @@ export class SqliteReader {
 }
 
 /** `bytes` has each key and its value. */
-function toEntries(columns: readonly (Row | undefined)[], bytes: Uint8Array): readonly Entry[] {
+function toEntries(
+  columns: readonly (Row | undefined)[],
+  bytes: Uint8Array,
+  stamps: Uint8Array,
+): readonly Entry[] {
   const [keyLengths = [], valueLengths = [], numbers = [], expiries = []] = columns;
   const { buffer, byteOffset } = bytes;
   let at = 0;
@@ -169,7 +175,13 @@ function toEntries(columns: readonly (Row | undefined)[], bytes: Uint8Array): re
       throw invalidSource(`${describe({ key })} has an unknown encoding or a malformed expiry`);
     }
     const expireAtMs = expiry < 0 ? undefined : Math.min(expiry, Number.MAX_SAFE_INTEGER);
-    return { kind: 'entry', key, value: { encoding, bytes: take(valueLengths[row]) }, expireAtMs };
+    const value = { encoding, bytes: take(valueLengths[row]) };
+    const versionstamp = viewAt(
+      stamps.buffer,
+      stamps.byteOffset + row * versionstampBytes,
+      versionstampBytes,
+    );
+    return { kind: 'entry', key, value, versionstamp, expireAtMs };
   });
   if (at !== bytes.length) throw invalidSource(notBlobs);
   return entries;

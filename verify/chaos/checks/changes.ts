@@ -4,8 +4,8 @@ import { formatCount, summarize } from './format.ts';
 
 /** One write of one key, stored as numbers because a run keeps hours of them. */
 export type NumberedWrite = {
-  /** The versionstamp as a number: exact below 2^53, which is 137 billion log entries. */
-  readonly stamp: number;
+  /** The versionstamp as a number. */
+  readonly stamp: bigint;
   /** A unique id. */
   readonly write: number;
 };
@@ -15,7 +15,7 @@ export type ReceivedChanges = {
   /** In delivery order. */
   readonly writes: readonly NumberedWrite[];
   /** The announced gaps. Writes in (`after`, `upTo`] may be missing. */
-  readonly gaps: readonly { readonly after: number; readonly upTo: number }[];
+  readonly gaps: readonly { readonly after: bigint; readonly upTo: bigint }[];
   /** Events that the reader should never have received. */
   readonly anomalies: readonly string[];
 };
@@ -29,10 +29,10 @@ export type ChangeFacts = {
 
 export function checkChanges({ acknowledged, unknown, readers }: ChangeFacts): CheckResult {
   const name = 'changes';
-  const expected = acknowledged.toSorted((a, b) => a.stamp - b.stamp);
+  const expected = acknowledged.toSorted((a, b) => Number(a.stamp - b.stamp));
   const findings = [
     ...readers.flatMap((received) => findViolations(received, expected, unknown)),
-    ...findDisagreements(readers, unknown, expected.at(-1)?.stamp ?? 0),
+    ...findDisagreements(readers, unknown, expected.at(-1)?.stamp ?? 0n),
   ];
   if (findings.length > 0) return { name, passed: false, text: summarize(findings) };
   const gaps = readers.reduce((sum, received) => sum + received.gaps.length, 0);
@@ -46,18 +46,18 @@ export function checkChanges({ acknowledged, unknown, readers }: ChangeFacts): C
 function findDisagreements(
   readers: readonly ReceivedChanges[],
   unknown: ReadonlySet<number>,
-  readUpTo: number,
+  readUpTo: bigint,
 ): readonly string[] {
-  const happened = new Map<number, number>();
+  const happened = new Map<number, bigint>();
   for (const { writes } of readers) {
     for (const { write, stamp } of writes) {
       if (unknown.has(write) && stamp <= readUpTo) happened.set(write, stamp);
     }
   }
   return readers.flatMap(({ reader, writes, gaps }) => {
-    const received = new Map<number, number>();
+    const received = new Map<number, bigint>();
     for (const { write, stamp } of writes) if (happened.has(write)) received.set(write, stamp);
-    const isMissing = ([write, stamp]: readonly [number, number]): boolean =>
+    const isMissing = ([write, stamp]: readonly [number, bigint]): boolean =>
       received.get(write) !== stamp && !isInGap(gaps, stamp);
     return [...happened]
       .filter(isMissing)
@@ -72,13 +72,13 @@ function findViolations(
   unknown: ReadonlySet<number>,
 ): readonly string[] {
   const found = anomalies.map((anomaly) => `${reader} ${anomaly}`);
-  const received = new Map<number, number>();
-  let latest = 0;
+  const received = new Map<number, bigint>();
+  let latest = 0n;
   for (const { stamp, write } of writes) {
     if (received.has(write)) found.push(`${reader} received write ${write} twice`);
     else if (stamp <= latest) found.push(`${reader} received write ${write} out of order`);
     received.set(write, stamp);
-    latest = Math.max(latest, stamp);
+    if (stamp > latest) latest = stamp;
   }
   for (const { stamp, write } of expected) {
     const at = received.get(write);
@@ -95,6 +95,6 @@ function findViolations(
   return found;
 }
 
-function isInGap(gaps: ReceivedChanges['gaps'], stamp: number): boolean {
+function isInGap(gaps: ReceivedChanges['gaps'], stamp: bigint): boolean {
   return gaps.some(({ after, upTo }) => stamp > after && stamp <= upTo);
 }

@@ -22,7 +22,8 @@ const writesAtOnce = 3;
 /** How many writes back a feed may resume, and how many it then reads. */
 const resumedAgeMax = 100_000;
 const resumedWritesMax = 200;
-const stampsPerEntry = 2 ** 16;
+const stampsPerEntry = 2n ** 16n;
+const noEnd = 2n ** 80n;
 
 /** A write's id and start time, from which readers compute its changes and the delivery latency. */
 type Written = readonly [write: number, at: number];
@@ -66,7 +67,7 @@ export class ChangesWorkload extends Loops {
     } = options;
     this.#observer = { ...observer, countMoves };
     this.#readers = kvs.map((kv, number) => {
-      const reader = new Reader(`reader ${number + 1}`, numberOf(since), Infinity, this.#observer);
+      const reader = new Reader(`reader ${number + 1}`, numberOf(since), noEnd, this.#observer);
       this.#reading.track(reader.read(kv, this.#reading.signal));
       return reader;
     });
@@ -83,7 +84,7 @@ export class ChangesWorkload extends Loops {
 
   async check(): Promise<CheckResult> {
     const [acknowledged, unknown, readers] = [this.#acknowledged, this.#unknown, this.#readers];
-    const latest = acknowledged.reduce((stamp, write) => Math.max(stamp, write.stamp), 0);
+    const latest = acknowledged.reduce((last, { stamp }) => (stamp > last ? stamp : last), 0n);
     const haveCaughtUp = (): true | undefined =>
       readers.every(({ position }) => position >= latest) || undefined;
     // On a timeout, the checker reports what the slow reader missed.
@@ -112,11 +113,12 @@ export class ChangesWorkload extends Loops {
 
   async #resume(kv: Kv, random: Random): Promise<void> {
     const { writes, gaps } = pick(random, this.#readers);
-    const gapEnd = gaps.at(-1)?.upTo ?? 0;
+    const gapEnd = gaps.at(-1)?.upTo ?? 0n;
     const recent = writes.slice(-resumedAgeMax).filter(({ stamp }) => stamp > gapEnd);
     if (recent.length === 0) return;
-    // Some feeds start an entry earlier, where there may be no commit.
-    const since = pick(random, recent).stamp - (random.next() < 0.2 ? stampsPerEntry : 0);
+    // Some feeds start just before an entry, where there may be no commit. Any earlier may lie in a jump (N-10).
+    const { stamp: picked } = pick(random, recent);
+    const since = random.next() < 0.2 ? ((picked - 1n) / stampsPerEntry) * stampsPerEntry : picked;
     const first = writes.findLastIndex(({ stamp }) => stamp <= since) + 1;
     const acknowledged = writes.slice(first, first + resumedWritesMax);
     const end = acknowledged.at(-1)?.stamp;
@@ -144,15 +146,15 @@ function changesOf(written: Written): readonly KvChange<Written>[] {
 class Reader implements ReceivedChanges {
   readonly reader: string;
   readonly writes: NumberedWrite[] = [];
-  readonly gaps: { readonly after: number; readonly upTo: number }[] = [];
+  readonly gaps: { readonly after: bigint; readonly upTo: bigint }[] = [];
   readonly anomalies: string[] = [];
   /** The versionstamp up to which the reader has received everything. */
-  position: number;
+  position: bigint;
   #moves = 0;
-  readonly #end: number;
+  readonly #end: bigint;
   readonly #observer: FeedObserver;
 
-  constructor(name: string, since: number, end: number, observer: FeedObserver) {
+  constructor(name: string, since: bigint, end: bigint, observer: FeedObserver) {
     this.reader = name;
     this.position = since;
     this.#end = end;
@@ -184,7 +186,7 @@ class Reader implements ReceivedChanges {
     this.position = stamp;
   }
 
-  #onCommit(changes: readonly KvChange<Written>[], stamp: number): void {
+  #onCommit(changes: readonly KvChange<Written>[], stamp: bigint): void {
     const [first] = changes;
     const carried = first?.kind === 'set' ? first.value : first?.key.slice(1);
     const [write, at] = [Number(carried?.[0]), Number(carried?.[1])];
@@ -194,16 +196,16 @@ class Reader implements ReceivedChanges {
     }
     this.writes.push({ stamp, write });
     // The age of a replayed write is no latency.
-    if (this.#end < Infinity) return;
+    if (this.#end < noEnd) return;
     const tookMs = this.#observer.now() - at;
     this.#observer.onCall({ at, tookMs, kind: 'watch', transport: 'client', outcome: 'done' });
   }
 }
 
-function numberOf(versionstamp: string): number {
-  return Number.parseInt(versionstamp, 16);
+function numberOf(versionstamp: string): bigint {
+  return BigInt(`0x0${versionstamp}`);
 }
 
-function stampOf(number: number): string {
+function stampOf(number: bigint): string {
   return number.toString(16).padStart(20, '0');
 }

@@ -36,6 +36,10 @@ export class IndexHistory {
     this.#findings = findings;
   }
 
+  get stamps(): KvModel['stamps'] {
+    return this.#model.stamps;
+  }
+
   get lastIndex(): number {
     return this.#model.lastIndex;
   }

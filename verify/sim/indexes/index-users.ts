@@ -9,7 +9,7 @@ import type { Random } from '../../../base/random.ts';
 import { IndexCalls } from '../../../client/core/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
-import { indexOfVersionstamp, textOf } from '../oracle/model/model-key.ts';
+import { textOf } from '../oracle/model/model-key.ts';
 import { printable } from '../oracle/result-text.ts';
 import type { Plan } from '../plan.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
@@ -215,7 +215,7 @@ export class IndexUsers implements User {
     const key = textOf(set.key);
     try {
       const { committed } = Atomic.response.decode(await response);
-      const index = committed ? indexOfVersionstamp(committed.versionstamp) : 0;
+      const index = committed ? oracle.model.stamps.indexOf(committed.versionstamp) : 0;
       findings.require(
         oracle.model.at(key, index).version.value === value,
         'lost',

@@ -170,17 +170,19 @@ export class ClientOracle {
     const command = this.catalog.resolve(logged);
     if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
+    this.model.stamps.apply(entry, logged, this.model.now);
     this.bookings.advance(this.model.now);
     if (command?.kind === 'atomic' && applied.result?.kind === 'committed')
       this.bookings.onCommitted(
         command.mutations,
         indexOfVersionstamp(applied.result.versionstamp),
       );
-    const at = { index: entry.index, term: entry.term, now: this.model.now };
+    const stamp = this.model.stamps.stampAt(entry.index);
+    const at = { index: entry.index, term: entry.term, now: this.model.now, stamp };
     this.schedules.onApplied(command, at, this.#gate.version);
     this.usage.onApplied(logged, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
-    const ofSession = this.sessions.apply(entry, command);
+    const ofSession = this.sessions.apply(entry, command, stamp);
     const isKept = this.usage.isKept(applied.result);
     const verdict = this.model.idempotency.apply(logged, at, result, isKept) ?? ofSession;
     if (verdict.kind === 'handled') {

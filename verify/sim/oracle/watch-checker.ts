@@ -5,6 +5,7 @@
 import type { Findings } from '../world/findings.ts';
 import type { Version } from './model/kv-model.ts';
 import type { ModelValue } from './model/model-key.ts';
+import type { StampModel } from './model/stamp-model.ts';
 
 /** A watch message: the state of the watched keys, in their order, at `index`. */
 export type WatchState = {
@@ -18,6 +19,7 @@ export type WatchState = {
 
 /** A `KvModel`, or an `IndexHistory`. */
 export type WatchedModel = {
+  readonly stamps: StampModel;
   readonly lastIndex: number;
   at(key: string, index: number): { readonly version: Version };
   latest(key: string): Version;

@@ -6,7 +6,7 @@ import { queueMethods, type Method } from '../../../api/index.ts';
 import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
-import { indexOfVersionstamp, textOf } from '../oracle/model/model-key.ts';
+import { textOf } from '../oracle/model/model-key.ts';
 import type { TickMessage } from './schedule-checker.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
 import { callMethod, ignoreCallError } from '../workload/single-call.ts';
@@ -85,7 +85,7 @@ export class ScheduleUser {
     const request = { topic, after, limit: 1000, storedOnly: true };
     const { messages, more } = await this.#call(queueMethods.Peek, request);
     const page = messages.map(({ enqueuedVersionstamp, dueMs, tickMs = 0, payload }) => ({
-      index: indexOfVersionstamp(enqueuedVersionstamp),
+      index: this.#deps.oracle.model.stamps.indexOf(enqueuedVersionstamp),
       dueMs,
       tickMs,
       payload: textOf(payload),

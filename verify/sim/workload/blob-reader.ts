@@ -9,7 +9,7 @@ import { uploadedBlob } from '../../../api/model/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
 import { blobHeader } from '../oracle/model/commit-model.ts';
-import { indexOfVersionstamp, textOf } from '../oracle/model/model-key.ts';
+import { textOf } from '../oracle/model/model-key.ts';
 import { between, chance, exponential, pick } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import { clientClock } from './client-channel.ts';
@@ -120,7 +120,7 @@ export class BlobReader {
     const found: Found = {
       key,
       value: head && blobHeader(head.bytes),
-      index: head && indexOfVersionstamp(head.versionstamp),
+      index: head && oracle.model.stamps.indexOf(head.versionstamp),
       expiresAt: head?.expireAtMs,
     };
     oracle.check(call, { kind: 'read', entries: [found], readAt: undefined });

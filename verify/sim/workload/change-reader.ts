@@ -9,12 +9,7 @@ import type { Cluster } from '../cluster.ts';
 import type { ModelChange } from '../oracle/model/change-model.ts';
 import { ChangesChecker } from '../oracle/changes-checker.ts';
 import type { CheckedReader } from '../oracle/changes-checker.ts';
-import {
-  indexOfVersionstamp,
-  modelValue,
-  textOf,
-  versionstampAt,
-} from '../oracle/model/model-key.ts';
+import { modelValue, textOf } from '../oracle/model/model-key.ts';
 import type { KvModel } from '../oracle/model/kv-model.ts';
 import {
   between,
@@ -123,7 +118,7 @@ export class ChangeReader {
     const options = {
       range: { start: bytesOf(range.start), end: bytesOf(range.end) },
       rangeDeletes,
-      since: since === undefined ? undefined : versionstampAt(since),
+      since: since === undefined ? undefined : this.#deps.model.stamps.versionstampAt(since),
       timeoutMs: Infinity,
       signal,
     };
@@ -138,7 +133,8 @@ export class ChangeReader {
   }
 
   #checkEvent(event: Event): void {
-    const upTo = event.versionstamp === undefined ? 0 : indexOfVersionstamp(event.versionstamp);
+    const { stamps } = this.#deps.model;
+    const upTo = event.versionstamp === undefined ? 0 : stamps.indexOf(event.versionstamp);
     this.#deps.cluster.trace(
       undefined,
       () => `${this.#reader.name} receives ${event.kind} up to ${upTo}`,
@@ -150,7 +146,7 @@ export class ChangeReader {
     const commits = event.kind === 'commits' ? event.commits : [];
     this.#checker.onCommits(
       commits.map(({ versionstamp, changes, deletedRanges = [] }) => ({
-        index: indexOfVersionstamp(versionstamp),
+        index: stamps.indexOf(versionstamp),
         ranges: deletedRanges.map(({ start, end }) => ({ start: textOf(start), end: textOf(end) })),
         changes: new Map(
           changes.map(({ key, kind, value, expireAtMs }): [string, ModelChange] => [

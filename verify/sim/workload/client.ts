@@ -35,6 +35,7 @@ import type { Host } from '../world/host.ts';
 import type { OperationResult, Call, Found, Operation, Read } from './operation.ts';
 import type { SessionWriter } from './session-writer.ts';
 import { kvMethods } from '../../../api/index.ts';
+import { inIndexes, inStamps } from './stamped-calls.ts';
 
 /** Chooses a client's next operation. It sees the responses, so that writes can carry checks of what was read. */
 export interface Script {
@@ -125,10 +126,12 @@ export class Client {
       floor: oracle.floorOf(operation),
     };
     this.#isIdle = false;
-    const isSession = writer !== undefined && operation.kind === 'atomic';
+    const sent = inStamps(operation, oracle.model.stamps);
+    const isSession = writer !== undefined && sent.kind === 'atomic';
     const target = isSession ? 'through its session' : host.name;
     cluster.trace(undefined, () => `client ${number} calls ${target}: ${describe(operation)}`);
-    const finish = (response: OperationResult): void => {
+    const finish = (received: OperationResult): void => {
+      const response = inIndexes(received, oracle.model.stamps);
       this.#isIdle = true;
       cluster.trace(undefined, () => `client ${number} gets: ${describeResult(response)}`);
       oracle.check(call, response);
@@ -136,8 +139,8 @@ export class Client {
       script.onResult(number, operation, response);
       done(response);
     };
-    if (isSession) void writer.write(operation.write).then(finish);
-    else this.#callOnce(host, operation, finish);
+    if (isSession) void writer.write(sent.write).then(finish);
+    else this.#callOnce(host, sent, finish);
   }
 
   /** Sends the request to one node without retries, and calls `done` once. */

@@ -4,7 +4,6 @@ import type { Random } from '../../../base/random.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { openClient } from '../groups/channel.ts';
-import { indexOf } from '../groups/model.ts';
 import { listedPrefixes } from '../indexes/index-script.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
 import { textOf } from '../oracle/model/model-key.ts';
@@ -13,6 +12,7 @@ import { between, chance, pick, streamOf } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import { bytesOf, foundIn } from './client.ts';
 import type { Found, Read } from './operation.ts';
+import { foundInIndexes } from './stamped-calls.ts';
 
 /** Those of expiry-script.ts and range-script.ts. */
 const plainPrefixes = [['x'], ['d'], ['d', '1']].map((parts) => textOf(encodeKey(parts)));
@@ -93,8 +93,9 @@ export class ListWatcher {
     const restMs = pick(random, [0, 100, 1500]);
     let lastText: string | undefined;
     for await (const page of client.watchList(query, { timeoutMs: Infinity })) {
-      const index = page.versionstamp.length === 0 ? 0 : indexOf(page.versionstamp);
-      const entries = foundIn(0, page.entries);
+      const { stamps } = this.#deps.oracle.model;
+      const index = page.versionstamp.length === 0 ? 0 : stamps.indexOf(page.versionstamp);
+      const entries = foundInIndexes(foundIn(0, page.entries), stamps);
       const text = JSON.stringify(entries);
       const before = this.#last?.index ?? -1;
       this.#require(index > before, `goes from index ${before} to ${index}`);

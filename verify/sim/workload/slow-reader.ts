@@ -133,7 +133,8 @@ export class SlowReader {
           ? version.value === undefined
           : modelValue(entry.value) === version.value &&
             indexOfVersionstamp(entry.versionstamp) ===
-              (version.loadedAt === undefined ? version.index : version.loadedAt + 1);
+              model.stamps.stampAt(version.loadedAt ?? version.index) +
+                Number(version.loadedAt !== undefined);
       findings.require(
         isRight,
         'I-14',

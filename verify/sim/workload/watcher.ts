@@ -5,7 +5,7 @@
 import type { Random } from '../../../base/random.ts';
 import { KvorumCallError, watchKeys } from '../../../client/core/index.ts';
 import type { Cluster } from '../cluster.ts';
-import { indexOfVersionstamp, modelValue } from '../oracle/model/model-key.ts';
+import { modelValue } from '../oracle/model/model-key.ts';
 import { WatchChecker, type WatchedModel } from '../oracle/watch-checker.ts';
 import { between, chance, pick, streamOf } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
@@ -95,13 +95,13 @@ export class Watcher {
     const endpoints = nodesInTurn({ cluster, random }, firstHost);
     const options = { keys: keys.map(bytesOf), timeoutMs: Infinity, signal: undefined };
     for await (const { entries, versionstamp } of watchKeys(options, { clock, endpoints })) {
-      const index = versionstamp === undefined ? 0 : indexOfVersionstamp(versionstamp);
+      const index = versionstamp === undefined ? 0 : this.#deps.model.stamps.indexOf(versionstamp);
       cluster.trace(undefined, () => `${name} receives the state at ${index}`);
       this.#checker.onState({
         index,
         entries: entries.map((entry) => ({
           value: entry.value && modelValue(entry.value),
-          index: entry.versionstamp && indexOfVersionstamp(entry.versionstamp),
+          index: entry.versionstamp && this.#deps.model.stamps.indexOf(entry.versionstamp),
         })),
       });
       if (restMs > 0 && chance(random, 0.8)) {

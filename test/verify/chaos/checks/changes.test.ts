@@ -3,9 +3,9 @@ import { checkChanges } from '../../../../verify/chaos/checks/changes.ts';
 import type { NumberedWrite, ReceivedChanges } from '../../../../verify/chaos/checks/changes.ts';
 
 const [first, second, third] = [
-  { stamp: 10, write: 1 },
-  { stamp: 20, write: 2 },
-  { stamp: 30, write: 3 },
+  { stamp: 10n, write: 1 },
+  { stamp: 20n, write: 2 },
+  { stamp: 30n, write: 3 },
 ] as const;
 /** In response order. The outcome of write 4 is unknown. */
 const written = { acknowledged: [second, first, third], unknown: new Set([4]) };
@@ -29,14 +29,14 @@ function verdictOf(
 test('passes a reader that received every write once and in order, with or without unknown writes', () => {
   const passed = 'passed: 1 readers received each of 3 writes once and in order';
   expect(verdictOf([first, second, third])).toBe(passed);
-  expect(verdictOf([first, { stamp: 15, write: 4 }, second, third])).toBe(passed);
+  expect(verdictOf([first, { stamp: 15n, write: 4 }, second, third])).toBe(passed);
 });
 
 test('allows missing writes only inside an announced gap', () => {
-  expect(verdictOf([first, third], { gaps: [{ after: 10, upTo: 20 }] })).toMatch(
+  expect(verdictOf([first, third], { gaps: [{ after: 10n, upTo: 20n }] })).toMatch(
     /^passed.* 1 announced gaps/,
   );
-  expect(verdictOf([first], { gaps: [{ after: 10, upTo: 20 }] })).toBe(
+  expect(verdictOf([first], { gaps: [{ after: 10n, upTo: 20n }] })).toBe(
     'failed: r never received write 3',
   );
 });
@@ -47,12 +47,12 @@ test.each([
   ['reordered writes', [second, first, third], 'r received write 1 out of order'],
   [
     'a write that was never committed',
-    [first, second, third, { stamp: 40, write: 5 }],
+    [first, second, third, { stamp: 40n, write: 5 }],
     'r received write 5, which was never committed',
   ],
   [
     'a wrong versionstamp',
-    [first, { stamp: 21, write: 2 }, third],
+    [first, { stamp: 21n, write: 2 }, third],
     'r received write 2 with the wrong versionstamp',
   ],
 ])('detects %s', (_, writes, text) => {
@@ -67,7 +67,7 @@ test('reports an unexpected event', () => {
 });
 
 test('a write with an unknown outcome must reach all readers or none', () => {
-  const late = { stamp: 25, write: 4 };
+  const late = { stamp: 25n, write: 4 };
   const all = [first, second, third];
   const readers = [received('a', [first, second, late, third]), received('b', all)];
   expect(checkChanges({ ...written, readers })).toMatchObject({
@@ -75,6 +75,6 @@ test('a write with an unknown outcome must reach all readers or none', () => {
     text: 'b disagrees with other readers about write 4',
   });
   // After the last acknowledged write, it may simply not have arrived yet.
-  const last = [received('a', [...all, { stamp: 40, write: 4 }]), received('b', all)];
+  const last = [received('a', [...all, { stamp: 40n, write: 4 }]), received('b', all)];
   expect(checkChanges({ ...written, readers: last }).passed).toBe(true);
 });

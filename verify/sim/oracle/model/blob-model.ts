@@ -40,7 +40,7 @@ export class BlobModel {
       command?.kind === 'writeBlob' ||
       command?.kind === 'abortBlob';
     if (!isClients) return undefined;
-    const blob = command.kind === 'beginBlob' ? at.index : command.blob;
+    const blob = command.kind === 'beginBlob' ? (at.stamp ?? at.index) : command.blob;
     return `${isLive(command.database) ? this.#execute(command, blob, at.now) : 'notFound'} ${blob}`;
   }
 

@@ -12,14 +12,8 @@ import { CommitModel } from './commit-model.ts';
 import type { CommitOutcome, Content, Refused } from './commit-model.ts';
 import { ExpiryModel } from './expiry-model.ts';
 import { IdempotencyModel } from './idempotency-model.ts';
-import {
-  indexOfVersionstamp,
-  modelKey,
-  modelValue,
-  orderOf,
-  textOf,
-  type ModelValue,
-} from './model-key.ts';
+import { modelKey, modelValue, orderOf, textOf, type ModelValue } from './model-key.ts';
+import { StampModel } from './stamp-model.ts';
 
 /** A key's content from `index` until its next version. It has no `value` if the key is absent. */
 export type Version = Partial<Content> & {
@@ -31,6 +25,7 @@ export type Version = Partial<Content> & {
 const absent: Version = { index: 0 };
 
 export class KvModel {
+  readonly stamps = new StampModel();
   readonly expiries = new ExpiryModel();
   readonly idempotency = new IdempotencyModel();
   readonly changes = new ChangeModel();
@@ -143,7 +138,7 @@ export class KvModel {
 
   /** Stores an entry as part of the load step at `index`. Change feeds do not report it. */
   load(index: number, key: string, content: Content & { readonly loadedAt: number }): void {
-    this.expiries.onWritten(key, content.loadedAt, content.expiresAt);
+    this.expiries.onWritten(key, this.stamps.stampAt(content.loadedAt), content.expiresAt);
     this.#put(key, index, (content.expiresAt ?? Infinity) <= this.#now ? undefined : content);
   }
 
@@ -152,7 +147,7 @@ export class KvModel {
     { index, order }: { readonly index: number; readonly order: number },
   ): CommitOutcome {
     const commit = new CommitModel(command, {
-      index,
+      index: this.stamps.stampAt(index),
       now: this.#now,
       keys: this.keys,
       find: (key) => {
@@ -174,7 +169,7 @@ export class KvModel {
     const changes = new Map<string, ModelChange>();
     for (const [key, content] of writes) {
       changes.set(key, content === undefined ? { kind: 'deleted' } : { kind: 'set', ...content });
-      this.expiries.onWritten(key, index, content?.expiresAt);
+      this.expiries.onWritten(key, this.stamps.stampAt(index), content?.expiresAt);
       this.#orders.set(key, order);
       this.indexes.onWritten(key);
       this.#put(key, index, content);
@@ -196,7 +191,7 @@ export class KvModel {
       const passes =
         versionstamp === undefined || value === undefined
           ? versionstamp === value
-          : indexOfVersionstamp(versionstamp) === index &&
+          : this.stamps.indexOf(versionstamp) === index &&
             orderOf(versionstamp) === this.#orders.get(checked);
       return passes ? [] : [position];
     });

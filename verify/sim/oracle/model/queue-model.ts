@@ -20,7 +20,13 @@ type Attempt = {
 type Message = { readonly enqueue: Enqueue; readonly dueMs: number; readonly history: Attempt[] };
 
 /** The entry being applied, and its log time. */
-export type At = { readonly index: number; readonly term: number; readonly now: number };
+export type At = {
+  readonly index: number;
+  readonly term: number;
+  readonly now: number;
+  /** The index in its versionstamp, if versionstamps have jumped. */
+  readonly stamp?: number;
+};
 
 /** The positions of the stale deliveries, and the resulting writes to `keysIfUndelivered`. */
 export type Settled = {
@@ -174,7 +180,7 @@ export class QueueModel {
   }
 
   /** Returns false for a duplicate. */
-  #enqueue(enqueue: Enqueue, position: number, { index, now }: At): boolean {
+  #enqueue(enqueue: Enqueue, position: number, { index, now, stamp = index }: At): boolean {
     this.enqueued.add(textOf(enqueue.payload));
     const deadlineMs = Math.max(enqueue.deadlineMs, now + (enqueue.delayMs ?? 0));
     const attempt = { attempts: 0, deadlineMs, from: index, until: Infinity };
@@ -191,7 +197,7 @@ export class QueueModel {
         return false;
       this.#deduplication.set(name, { until: now + windowMs, message });
     }
-    this.#messages.set(`${index}/${position}`, message);
+    this.#messages.set(`${stamp}/${position}`, message);
     this.#present.add(message);
     return true;
   }

@@ -38,15 +38,19 @@ export class SessionModel {
   expiredCount = 0;
 
   /** Applies the next entry, with its command if it has one. */
-  apply({ index, term, stampedAt }: Entry, command: Command | undefined): SessionVerdict {
+  apply(
+    { index, term, stampedAt }: Entry,
+    command: Command | undefined,
+    newId: number = index,
+  ): SessionVerdict {
     this.#now = Math.max(this.#now, stampedAt);
     switch (command?.kind) {
       case undefined:
         return { kind: 'nothing' };
       case 'openSession': {
         const { ttlMs } = command;
-        this.#sessions.set(index, { ttlMs, lastUse: this.#now, ackedUpTo: 0, results: new Map() });
-        return handled(`session ${index} opened`);
+        this.#sessions.set(newId, { ttlMs, lastUse: this.#now, ackedUpTo: 0, results: new Map() });
+        return handled(`session ${newId} opened`);
       }
       case 'closeSession':
         this.#sessions.delete(command.session);
