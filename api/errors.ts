@@ -105,6 +105,15 @@ export class UpgradeRequiredError extends defineError('UpgradeRequiredError', 'U
       `${subject} needs cluster version ${needed}, and ${group === undefined ? 'the cluster' : `group ${group}`} is at version ${current}; finish the upgrade: every member must be running the new release, without a lower --max-cluster-version`,
     );
   }
+
+  static olderRelease(
+    { name, version }: { readonly name: string; readonly version: number },
+    group: string,
+  ): UpgradeRequiredError {
+    return Object.assign(new UpgradeRequiredError(version, 0), {
+      message: `${name} needs release 0.${version}.0, and group ${group}, which owns the database, has a node of an older release; finish the upgrade of that group`,
+    });
+  }
 }
 
 export class BackupTargetError extends defineError('BackupTargetError', 'BACKUP_TARGET') {}
