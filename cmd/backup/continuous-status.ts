@@ -18,7 +18,7 @@ export function describeBackup(backup: BackupStatus | undefined): readonly strin
     `backup to ${describeSetting(backup)}`,
     restorable === undefined
       ? '  nothing can be restored until a full backup has finished'
-      : `  restores up to ${describePoint(restorable)}${full}`,
+      : `  restores up to ${describePoint(restorable)}${full}; uploaded, not test-restored`,
     ...(history === undefined
       ? []
       : [

@@ -109,11 +109,17 @@ export function warningsOf({
   );
 }
 
-/** Names the members that hold the cluster version below what the others support. */
+/** Names the members, or the group, that hold the cluster version below what the others support. */
 export function describeUpgrade({ leader, members }: ClusterView): readonly string[] {
   if (leader === undefined) return [];
   const current = leader.clusterVersion ?? 1;
   const behind = members.filter(({ status }) => (status?.maxClusterVersion ?? 1) <= current);
+  const { group = 'g1' } = leader;
+  if (behind.length === 0 && group !== 'g1') {
+    return [
+      `the cluster version of ${group} stays at ${current} until ${group} is connected to g1, and all nodes of g1 support a newer one`,
+    ];
+  }
   if (behind.length === 0 || behind.length === members.length) return [];
   const names = behind.map(({ name }) => name).join(', ');
   return [

@@ -164,9 +164,10 @@ function isPointer(key: KeyText, record: RecordText): boolean {
 function isTombstone(key: KeyText, record: RecordText): boolean {
   const { start, end, next, written } = decodeTombstone(key, record);
   const slot = wordAt(start, 1);
-  const bounds = [end, next, ...(written === undefined ? [] : [written.start, written.end])];
+  const bounds = [end, ...(written === undefined ? [] : [written.start, written.end])];
   return (
-    start <= end &&
+    start <= next &&
+    next < end &&
     bounds.every((each) => userDataPrefix(slot) <= each && each <= userDataPrefix(slot + 1))
   );
 }

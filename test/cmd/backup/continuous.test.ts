@@ -106,7 +106,7 @@ test('status shows the target, the newest point, gaps and the error', async () =
   );
   expect((await run('status', client)).stdout.split('\n').slice(-6)).toEqual([
     'backup to s3://b/p (full backup every 1d, kept for 90m, encrypted)',
-    '  restores up to 2023-11-14T22:13:20.090Z, versionstamp 000000000000005a0000; last full backup at 2023-11-14T22:13:20.050Z',
+    '  restores up to 2023-11-14T22:13:20.090Z, versionstamp 000000000000005a0000; last full backup at 2023-11-14T22:13:20.050Z; uploaded, not test-restored',
     '  gap from 2023-11-14T22:13:20.010Z to 2023-11-14T22:13:20.050Z',
     '  gap from 2023-11-14T22:13:20.090Z until a full backup has finished',
     'WARNING backup fails since 2023-11-14T22:13:20.000Z: access denied',

@@ -175,6 +175,11 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     'warning UPGRADE_UNFINISHED',
   ],
   [
+    'a group that waits for the version of g1',
+    cluster().set('all', { clusterVersion: 1, group: 'g2' }),
+    'warning UPGRADE_UNFINISHED',
+  ],
+  [
     'an open peer port',
     cluster().set('n1 n2', ports({ peerClearText: true })),
     'critical PEER_PORT_OPEN n1,n2',
