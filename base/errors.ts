@@ -14,6 +14,7 @@ export type ErrorReason =
   | 'STARTING'
   | 'GROUP_NOT_JOINED'
   | 'PARTLY_DONE'
+  | 'OUTSIDE_REGION'
   // Of a refused handshake.
   | 'MISDIRECTED'
   | 'REMOVED'

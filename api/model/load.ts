@@ -34,6 +34,9 @@ export type LoadCommand = {
   readonly action: LoadAction;
 };
 
+/** The group that loads a database, and the region that the database is then bound to, if not empty. */
+export type LoadPlace = { readonly group: string; readonly region: string };
+
 /** The log and the Admin service have the same fields for an action. */
 type WireAction = Omit<wire.ILoadDatabase, 'id' | 'step'>;
 

@@ -71,6 +71,10 @@ export const featureVersions = {
   tokenShares: 4,
 
   boundedIncrement: 5,
+  /** Any group loads a database, and a swap claims a database that has no owner (Z-21, Z-22). */
+  placedLoads: 5,
+  /** A replacement pauses the schedules of the old data. */
+  pausedSchedules: 5,
   /** Versionstamps and ids jump in each term, and at an import (N-10). */
   versionstampJumps: 5,
 } as const;

@@ -8,12 +8,13 @@ type ForcedMove = {
   readonly from: string;
   readonly to: string;
   readonly takeCopy: boolean;
+  readonly empty?: boolean;
 };
 
 /** Throws if the cluster would refuse the choice of the copy. */
 export function previewForcedMove(
   overview: GroupsOverview,
-  { name, from, to, takeCopy }: ForcedMove,
+  { name, from, to, takeCopy, empty = false }: ForcedMove,
 ): string {
   const copies = overview.copies.filter(({ database }) => database === name);
   const taken = takeCopy ? copies.find(({ group }) => group === to) : copies[0];
@@ -22,6 +23,8 @@ export function previewForcedMove(
     return `leave ${name} in ${from}, which still owns it`;
   if (taken === undefined) {
     if (takeCopy) throw conflict(`group ${to} keeps no copy of ${name}; see kvorum group list`);
+    if (!empty)
+      return `give ${name} to ${to}, where it stays unavailable until it is restored: no group reports a copy. With --empty, it starts empty`;
     return `give ${name} to ${to}, where it starts empty, without its indexes, schedules and quota: no group reports a copy`;
   }
   const time = new Date(taken.servedUntilMs).toISOString();

@@ -117,8 +117,13 @@ export function moveCommand(run: Run): Command {
   const move = new Command('move').requiredOption('--to <group>', 'the group that takes it');
   return withMoveOptions(
     move,
-    'for a database whose group is lost: start from its newest copy, or empty',
+    'for a database whose group is lost: start from its newest copy, or wait for a restore',
   )
+    .addOption(
+      new Option('--empty', 'like --force, but serve an empty database if no group has a copy')
+        .implies({ force: true })
+        .conflicts('takeCopy'),
+    )
     .addOption(
       new Option('--take-copy', 'switch by force to the copy that the group has set aside').implies(
         { force: true },

@@ -15,6 +15,7 @@ export type MoveOptions = {
   readonly wait: boolean;
   readonly force?: boolean;
   readonly takeCopy?: boolean;
+  readonly empty?: boolean;
   readonly dryRun?: boolean;
   readonly yes?: boolean;
 };
@@ -23,7 +24,14 @@ export async function moveDatabase(
   context: Context,
   name: string,
   to: string,
-  { wait, force = false, takeCopy = false, dryRun = false, yes = false }: MoveOptions,
+  {
+    wait,
+    force = false,
+    takeCopy = false,
+    empty = false,
+    dryRun = false,
+    yes = false,
+  }: MoveOptions,
 ): Promise<ExitCode> {
   const { client, output, io, onSending } = context;
   const database = requireDatabase(await client.catalog.databases(), name);
@@ -38,8 +46,11 @@ export async function moveDatabase(
     (copy) => copy.database === name && copy.group === to && copy.keptUntilMs > 0,
   );
   const preview = force
-    ? previewForcedMove(overview, { name, from, to, takeCopy })
+    ? previewForcedMove(overview, { name, from, to, takeCopy, empty })
     : usual + (isAside ? `, and delete the copy that ${to} has set aside` : '');
+  const hasCopy = overview.copies.some((copy) => copy.database === name);
+  const awaitsRestore = force && !empty && !hasCopy && overview.ownerless.includes(name);
+  if (awaitsRestore) await requireRestorable(context, id, to);
   if (!stays) warnOfTarget(context, overview, to);
   if (dryRun) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
@@ -50,7 +61,7 @@ export async function moveDatabase(
     await requireConfirmation(io, { preview, effect: `gives up the data of ${name}` });
   else if (force || isAside) output.note(`about to ${preview}`);
   onSending('groups');
-  await client.groups.move(id, to, { force, takesCopy: takeCopy });
+  await client.groups.move(id, to, { force, takesCopy: takeCopy, startsEmpty: empty });
   if (wait) await followMove(context, database, to);
   const done = stays || force ? `${name} is in ${to}` : `moved ${name} from ${from} to ${to}`;
   await output.printResult(wait ? done : `began to ${preview}; see kvorum group list`, {
@@ -60,8 +71,25 @@ export async function moveDatabase(
     from,
     to,
     done: wait,
+    ...(awaitsRestore && { awaitsRestore }),
   });
+  if (awaitsRestore)
+    io.writeError(
+      `warning: ${name} is unavailable until you run: kvorum backup restore SOURCE --replace ${name}\n`,
+    );
   return exitCodes.done;
+}
+
+async function requireRestorable(
+  { client }: Context,
+  databaseId: string,
+  group: string,
+): Promise<void> {
+  if (await client.catalog.planRestore({ databaseId, replaces: true, group })) return;
+  throw new CommandError(
+    'no group has a copy, and the node runs an older release, which would serve an empty database. Finish the upgrade, or accept that with --empty',
+    { exitCode: exitCodes.otherError, code: 'GROUP_CONFLICT' },
+  );
 }
 
 /** The operator may know better, so the command goes on. */

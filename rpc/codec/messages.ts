@@ -63,6 +63,7 @@ const bounds = new Map([
   bound(backupMethods.Save, 0),
   // Bounded by `requestBytesMax`.
   bound(adminMethods.LoadDatabase, Infinity),
+  bound(adminMethods.LoadPlacedDatabase, Infinity),
 ]);
 
 /** Returns views of `bytes`. Throws `InvalidRequestError`. */

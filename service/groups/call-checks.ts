@@ -32,11 +32,14 @@ export function versionShownBy(response: wire.GroupResponse): number | undefined
 
 /** Returns what is wrong with a response that reports success, if anything. */
 export function findResponseProblem(
-  { write, create, describe, pull }: wire.IGroupRequest,
+  { write, create, listLoaded, describe, pull }: wire.IGroupRequest,
   { result, description, pulled }: wire.GroupResponse,
 ): string | undefined {
   if ((describe === true && !description) || (pull && !pulled)) return 'it is empty';
-  if ((write ?? create) && tryDecode(decodeCommandResult, result) instanceof KvorumError)
+  if (
+    (write ?? create ?? listLoaded) &&
+    tryDecode(decodeCommandResult, result) instanceof KvorumError
+  )
     return 'its result is malformed, or from a later release';
   return pulled && findDirectoryProblem(pulled.records);
 }

@@ -2,11 +2,13 @@
 import { featureVersions } from '../../api/model/index.ts';
 import {
   GroupConflictError,
+  GroupNotFoundError,
   NoLeaderError,
+  UpgradeRequiredError,
   type GroupsOverview,
   GroupUnavailableError,
 } from '../../api/index.ts';
-import type { Replacement } from '../../api/model/index.ts';
+import type { LoadCommand, LoadPlace, Replacement } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { dataReplaced } from '../../base/pinned-messages.ts';
@@ -14,13 +16,15 @@ import { notJoinedError } from './routing.ts';
 import {
   decodeCommandResult,
   encodeCommand,
+  takesDatabases,
   type ClientCommand,
   type CommandResult,
   type groupWire as wire,
 } from '../../storage/index.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
-import type { GroupContext } from './context.ts';
+import { isInRegion, type GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
+import type { Survey } from './plan.ts';
 import type { Routing } from './routing.ts';
 import { describeGroups, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
 
@@ -48,13 +52,24 @@ export class ClusterCatalog {
 
   /** The groups' concerns are about a move of the database with the name `moved`, if there is such. */
   async overview(deadline: MonotonicMs, moved = ''): Promise<GroupsOverview> {
+    return describeGroups(this.#context, await this.#survey(deadline), moved);
+  }
+
+  async surveyForRestore(deadline: MonotonicMs): Promise<Survey> {
+    this.#requireEnlisted();
+    this.#context.requireConnected();
+    await awaitClusterVersion(featureVersions.groups, { deadline }, this.#context.deps);
+    return await this.#survey(deadline);
+  }
+
+  async #survey(deadline: MonotonicMs): Promise<Survey> {
     const context = this.#context;
     const until = context.deadlineIn(
       Math.min(surveyMsMax, (deadline - context.deps.clock.monotonic()) / 2),
     );
     const caughtUp = context.deps.gateway.readBarrier({ deadline: until }).catch(ignoreFailure);
     const [{ groups }] = await Promise.all([takeSurvey(context, this.#links, until), caughtUp]);
-    return describeGroups(context, withDirectory(context, groups), moved);
+    return withDirectory(context, groups);
   }
 
   async administer(
@@ -84,6 +99,66 @@ export class ClusterCatalog {
     if (command.kind === 'replaceDatabase') return await this.#replace(command, deadline);
     const group = command.kind === 'setQuota' ? this.#ownerOf(command.database) : 0;
     return await this.#writeIn(group, command, deadline);
+  }
+
+  /** Commits a step of a load in the group that will serve the database. The first group only lists the result (Z-21). */
+  async load(
+    command: LoadCommand,
+    place: LoadPlace,
+    deadline: MonotonicMs,
+  ): Promise<CommandResult> {
+    const { id, action } = command;
+    const { number: group } = this.#requireGroup(place.group);
+    const { region } = place;
+    if (group === 0 && region === '') return await this.write(command, deadline);
+    if (action.kind === 'begin') await this.#requirePlace(place, deadline);
+    const result = await this.#writeIn(group, command, deadline);
+    if (action.kind !== 'publish' || !isDone(result)) return result;
+    const describe = { describeLoaded: id };
+    try {
+      const { loaded } = await this.#links.call(group, describe, deadline);
+      const response = await this.administer({ listLoaded: { ...loaded, region } }, deadline);
+      const listed = decodeCommandResult(response.result);
+      // The group may have dropped the load as idle, just before the first group listed it.
+      if (isDone(listed)) await this.#links.call(group, describe, deadline);
+      return listed;
+    } catch (error) {
+      ignoreFailure(error);
+      throw new GroupUnavailableError(
+        `the database is loaded, and may be published: ${reasonOf(error)}`,
+      );
+    }
+  }
+
+  async abortLoad(id: string, group: string, deadline: MonotonicMs): Promise<void> {
+    await this.#links.call(this.#requireGroup(group).number, { abortLoad: id }, deadline);
+  }
+
+  async #requirePlace({ group: name, region }: LoadPlace, deadline: MonotonicMs): Promise<void> {
+    const group = this.#requireGroup(name);
+    if (!takesDatabases(this.#context.directory, group.number))
+      throw new GroupConflictError(`group ${name} takes no databases`);
+    if (!isInRegion(group, region))
+      throw new GroupConflictError(`group ${name} has a node outside region ${region}`);
+    const needed = featureVersions.placedLoads;
+    for (const each of new Set([0, group.number])) {
+      const version = await this.#links.versionOf(each, deadline);
+      if (version < needed)
+        throw new UpgradeRequiredError(
+          needed,
+          version,
+          'this load',
+          this.#context.nameOfGroup(each),
+        );
+    }
+  }
+
+  #requireGroup(name: string): wire.Group {
+    this.#requireEnlisted();
+    this.#context.requireConnected();
+    const group = this.#context.groups.find((each) => each.name === name);
+    if (group === undefined) throw new GroupNotFoundError(`there is no group "${name}"`);
+    return group;
   }
 
   /** This group owns the database. It stores no keys below their cluster version, whatever the first group does. */
@@ -160,20 +235,22 @@ export class ClusterCatalog {
     if (copy === undefined && machine.catalog.findById(keptId)?.name === keptName) return done;
     if (copy === undefined || copy === database)
       return { ...done, outcome: 'notFound', id: copyId };
-    const { group: owner, region, target } = context.directory.locationOf(database);
-    const other = context.directory.locationOf(copy);
+    const { group: present, region, target } = context.directory.locationOf(database);
+    const { group: owner, target: copyTarget } = context.directory.locationOf(copy);
     const group = context.nameOfGroup(owner);
     const conflict = new GroupConflictError(
-      `the database and its copy must be at rest in one group: wait for their moves, and move "${context.nameOfDatabase(copy)}" to ${group}`,
+      `the database and its copy must be at rest in one group: wait for their moves, and move "${context.nameOfDatabase(copy)}" to ${context.nameOfGroup(present)}`,
     );
-    if (other.group !== owner || (target ?? other.target) !== undefined) throw conflict;
+    if (copyTarget !== undefined) throw conflict;
     const { inspection } = await this.#links.call(owner, { inspect: copy }, deadline);
     if (inspection?.isOwner !== true && numberOf(keptId) === undefined)
       throw new GroupConflictError(
         'no group owns the copy: an earlier replacement may have taken its data. Check the database, and drop the copy',
       );
+    const isAssigned = await this.#assignIfLost(database, group, deadline);
+    if (!isAssigned && (present !== owner || target !== undefined)) throw conflict;
     const created = await this.create({ id: keptId, name: keptName, group, region }, deadline);
-    if (created.kind !== 'catalog' || created.outcome !== 'done') return created;
+    if (!isDone(created)) return created;
     await gateway.readBarrier({ deadline });
     const kept = numberOf(keptId);
     if (kept === undefined) throw new NoLeaderError('this group is behind the first');
@@ -188,6 +265,18 @@ export class ClusterCatalog {
     return done;
   }
 
+  /** Returns true if no group owns the database, and `group` will claim the database in a swap (Z-22). */
+  async #assignIfLost(database: number, group: string, deadline: MonotonicMs): Promise<boolean> {
+    const { directory, groups } = this.#context;
+    const { group: present, target } = directory.locationOf(database);
+    if (groups.some(({ number }) => number === target)) return false;
+    if (groups.some(({ number }) => number === present)) {
+      const { inspection } = await this.#links.call(present, { inspect: database }, deadline);
+      if (inspection?.isOwner === true) return false;
+    }
+    return (await this.administer({ assign: { database, group } }, deadline)).outcome === 'done';
+  }
+
   #ownerOf(database: number): number {
     const found = this.#routing.locate(database);
     return found.kind === 'elsewhere' ? found.group.number : this.#context.directory.ownNumber;
@@ -196,4 +285,8 @@ export class ClusterCatalog {
   #requireEnlisted(): void {
     if (this.#context.awaitsEnlistment) throw notJoinedError();
   }
+}
+
+function isDone(result: CommandResult): boolean {
+  return result.kind === 'catalog' && result.outcome === 'done';
 }

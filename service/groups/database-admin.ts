@@ -3,6 +3,8 @@ import { DatabaseNotFoundError, GroupConflictError, NoLeaderError } from '../../
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import {
+  awaitsRestore,
+  forcedEpochs,
   ownedEpochOf,
   takesDatabases,
   type ClientCommand,
@@ -16,7 +18,7 @@ import { prepareForcedMove } from './forced-move.ts';
 import type { LeaderCall } from './group-admin.ts';
 import type { GroupLinks } from './links.ts';
 import { chooseGroup, type Survey } from './plan.ts';
-import { surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
+import { findOwnerless, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
 
 export class DatabaseAdmin {
   readonly #context: GroupContext;
@@ -56,6 +58,22 @@ export class DatabaseAdmin {
     return result;
   }
 
+  /** Ends a load (Z-21). The first group's own load is listed already, and lacks only its region. */
+  async listLoaded(
+    loaded: wire.LoadedDatabase,
+    { term, deadline }: LeaderCall,
+  ): Promise<CommandResult> {
+    const context = this.#context;
+    const { database, group, region } = loaded;
+    await this.#writer.found(term);
+    const result = await context.change(term, { listLoaded: loaded });
+    if (result.outcome !== 'done') return result;
+    const location = context.directory.locationOf(database);
+    if (location.region !== region) await this.#writer.updateLocation(term, location, { region });
+    await this.#writer.publish(deadline, (number) => number === group);
+    return result;
+  }
+
   /** What takes access away is acknowledged only once every group that could grant it has the change (Z-12). */
   async write(command: ClientCommand, { deadline }: LeaderCall): Promise<CommandResult> {
     const { gateway, machine } = this.#context.deps;
@@ -92,7 +110,7 @@ export class DatabaseAdmin {
   }
 
   async move(
-    { database, group: name, force, takesCopy }: wire.Move,
+    { database, group: name, force, takesCopy, startsEmpty }: wire.Move,
     { term }: LeaderCall,
   ): Promise<void> {
     const context = this.#context;
@@ -103,15 +121,9 @@ export class DatabaseAdmin {
     const { number: to } = this.#writer.requireGroup(name);
     if (force) {
       const request = { location, group: this.#requireTarget(name, region), takesCopy };
-      if (await prepareForcedMove(context, this.#links, await this.survey(), request)) {
-        const epoch = context.countOn(location.epoch);
-        await this.#assign(term, location, {
-          group: to,
-          epoch,
-          ownedEpoch: epoch,
-          forcedEpoch: epoch,
-        });
-      }
+      const found = await prepareForcedMove(context, this.#links, await this.survey(), request);
+      if (found !== 'taken')
+        await this.#force(term, location, to, found === 'noCopy' && !startsEmpty);
       return;
     }
     if (to === from) {
@@ -130,6 +142,24 @@ export class DatabaseAdmin {
       );
     this.#requireTarget(name, region);
     await this.#writer.beginMove(term, location, to);
+  }
+
+  /** Gives a database without an owner to the group that has its restored copy. Returns false if it has an owner. */
+  async assignLost({ database, group }: wire.Move, term: Term): Promise<boolean> {
+    const location = this.#context.directory.locationOf(database);
+    const { number } = this.#requireTarget(group, location.region);
+    const survey = await this.survey();
+    const isMoving = survey.groups.some((each) => each.number === location.target);
+    if (isMoving || !findOwnerless(survey).includes(database)) return false;
+    await this.#force(term, location, number, true);
+    return true;
+  }
+
+  /** With `waits`, the group serves the database only after a swap (Z-22). */
+  async #force(term: Term, location: wire.Residence, group: number, waits: boolean): Promise<void> {
+    if (waits && awaitsRestore(location) && location.group === group) return;
+    const epochs = forcedEpochs(this.#context.countOn(location.epoch), waits);
+    await this.#assign(term, location, { group, ...epochs });
   }
 
   /** An attempt that failed is followed by the next, unless the move is no longer wanted. */

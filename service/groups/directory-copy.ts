@@ -17,6 +17,7 @@ import {
 import type { GroupContext } from './context.ts';
 import { requireDropOrders } from './drop-orders.ts';
 import type { Callee, GroupLinks } from './links.ts';
+import { withoutOwnLoads } from './restores.ts';
 
 const pageLimit = { countMax: 2000, bytesMax: 256 * 1024 };
 const pullMsMax = 10_000;
@@ -144,7 +145,10 @@ export async function* compareDirectory(
       const lacking = [...own.records.keys()].filter((key) => !records.has(key));
       yield {
         page,
-        changes: differing(new Map(lacking.map((key) => [key, undefined]))),
+        changes: withoutOwnLoads(
+          context,
+          differing(new Map(lacking.map((key) => [key, undefined]))),
+        ),
         isLast: false,
       };
       after = own.last;

@@ -10,6 +10,7 @@ import type { GroupContext } from './context.ts';
 import { backupCommandOf, copyDirectory } from './directory-copy.ts';
 import type { LeaderCall } from './group-admin.ts';
 import { addressOf, type GroupLinks } from './links.ts';
+import { findIdleLoads } from './restores.ts';
 import { findVersionObstacle, type VersionCeiling } from './version-ceiling.ts';
 
 const pullIntervalMs = 1000;
@@ -70,6 +71,7 @@ export class DirectoryFollower {
     }
     if (this.#trying?.term !== term)
       this.#trying = { term, since: clock.monotonic(), reason: 'no response from the first group' };
+    const idle = findIdleLoads(context);
     const trying = this.#trying;
     const { backup } = await copyDirectory(context, this.#links, term, 0).catch(
       (error: unknown) => {
@@ -79,6 +81,7 @@ export class DirectoryFollower {
     );
     this.#trying = undefined;
     this.#pulledAt = clock.monotonic();
+    for (const dropLoad of idle) await context.change(term, { dropLoad });
     this.#ceiling.hear(this.#links.knownVersionOf(0));
     await this.#followBackup(term, backup);
     return context.own.isJoining ? joiningMs : pullIntervalMs;

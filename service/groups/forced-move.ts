@@ -12,19 +12,19 @@ type ForcedMove = {
   readonly takesCopy: boolean;
 };
 
-/** Resolves when no group owns the database, and the given group may take it. Returns false if the group has taken it. */
+/** Resolves when no group owns the database, and the given group may take it. `taken`: the group has done so. */
 export async function prepareForcedMove(
   context: GroupContext,
   links: GroupLinks,
   survey: Survey,
   { location, group, takesCopy }: ForcedMove,
-): Promise<boolean> {
+): Promise<'taken' | 'copy' | 'noCopy'> {
   const { database, target, epoch, forcedEpoch } = location;
   const ask = async (number: number, request: wire.IGroupRequest): Promise<wire.GroupResponse> =>
     await links.call(number, request, context.deadlineIn(surveyMsMax));
   const hasOwner = !findOwnerless(survey).includes(database);
   const isThere = hasOwner && location.group === group.number && target === undefined;
-  if (isThere && (forcedEpoch > 0 || takesCopy)) return false;
+  if (isThere && (forcedEpoch > 0 || takesCopy)) return 'taken';
   if (hasOwner && !takesCopy)
     throw new GroupConflictError(
       'only a database that no group owns can be moved by force; if its group is lost for good, remove that by force first',
@@ -53,10 +53,10 @@ export async function prepareForcedMove(
       `group ${newest.name} has a complete copy${time}, and no other is newer; move the database there by force`,
     );
   }
-  if (!hasOwner) return true;
+  if (!hasOwner) return newest === undefined ? 'noCopy' : 'copy';
   const { outcome } = await ask(location.group, {
     step: { database, epoch, surrender: group.number },
   });
   if (outcome !== 'done') throw new NoLeaderError('the database changed groups at the same time');
-  return true;
+  return 'copy';
 }

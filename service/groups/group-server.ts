@@ -21,6 +21,7 @@ import type { GroupAdmin, LeaderCall } from './group-admin.ts';
 import { isRequestCode, type GroupLinks } from './links.ts';
 import type { LoadReporter } from './load-report.ts';
 import { compareCopy, inspect, receiveStep } from './receiver.ts';
+import { commitSwap, describeLoaded, requireSpaceToLoad } from './restores.ts';
 import type { Reconnection } from './reconnection.ts';
 import { checkWitness, findSuccessorOf, publicIdOf } from './fencing.ts';
 import type { VersionCeiling } from './version-ceiling.ts';
@@ -193,10 +194,18 @@ async function serveMember(
       'this group has not applied the latest change of admin tokens; try again',
     );
   if (request.kind === 'swap')
-    return { outcome: (await context.change(call.term, { swap: request.swap })).outcome };
+    return { outcome: await commitSwap(context, call.term, request.swap) };
+  if (request.kind === 'describeLoaded')
+    return { loaded: describeLoaded(context, request.describeLoaded) };
+  if (request.kind === 'abortLoad')
+    return {
+      outcome: (await context.change(call.term, { dropLoad: { id: request.abortLoad } })).outcome,
+    };
   if (request.kind !== 'write') return await administer(parts, request, call);
   const command = decodeForwarded(request.write);
   if (command instanceof KvorumError) throw command;
+  if (command.kind === 'loadDatabase' && command.action.kind !== 'publish')
+    requireSpaceToLoad(context);
   const isOfDirectory =
     context.directory.isAuthority && command.kind !== 'setQuota' && command.kind !== 'setBackup';
   return {
@@ -221,6 +230,10 @@ async function administer(
     await groups.register(request.register, call);
     return {};
   }
+  if (request.kind === 'listLoaded')
+    return { result: encodeCommandResult(await databases.listLoaded(request.listLoaded, call)) };
+  if (request.kind === 'assign')
+    return { outcome: (await databases.assignLost(request.assign, call.term)) ? 'done' : 'exists' };
   let result: Uint8Array | undefined;
   if (request.kind === 'add') await groups.add(request.add, call);
   else if (request.kind === 'remove') await groups.remove(request.remove, call);

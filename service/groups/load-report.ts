@@ -61,6 +61,7 @@ export class LoadReporter {
       isDiskTight: isTight || deps.node.fullDisks.length > 0,
       nowMs: Math.floor(this.#context.logTime),
       clusterVersion: deps.machine.clusterVersion,
+      restoresLost: true,
       redundancy: this.#redundancy(),
       databases: [...new Set([...top('writesPerSecond'), ...top('bytes')])],
       moves: moving.map(({ database }) => ({

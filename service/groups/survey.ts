@@ -2,7 +2,7 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import type { GroupsOverview } from '../../api/index.ts';
-import type { groupWire as wire } from '../../storage/index.ts';
+import { awaitsRestore, type groupWire as wire } from '../../storage/index.ts';
 import { isInRegion, regionOfGroup, type GroupContext } from './context.ts';
 import {
   findConcerns,
@@ -174,6 +174,10 @@ export function describeGroups(
         keptUntilMs: copy.keptUntilMs,
       })),
     ownerless: findOwnerless(survey).map((database) => context.nameOfDatabase(database)),
+    awaitingRestore: findOwnerless(survey)
+      .map((database) => context.directory.locationOf(database))
+      .filter((location) => awaitsRestore(location) && byNumber.has(location.group))
+      .map(({ database }) => context.nameOfDatabase(database)),
     misplaced: locations.flatMap(({ database, group, region }) => {
       const owner = byNumber.get(group);
       return owner === undefined || isInRegion(owner, region)

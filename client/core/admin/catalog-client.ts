@@ -4,6 +4,7 @@ import type * as wire from '../../../protos/gen/admin.ts';
 import { encodeLoadAction } from '../../../api/model/index.ts';
 import type {
   LoadCommand,
+  LoadPlace,
   Quota,
   Replacement,
   TokenKind,
@@ -11,7 +12,8 @@ import type {
   Usage,
 } from '../../../api/model/index.ts';
 import { collect, paginate } from '../pages.ts';
-import { explainUnknownMethod } from '../older-nodes.ts';
+import { KvorumCallError } from '../errors.ts';
+import { explainUnknownMethod, isUnknownMethod } from '../older-nodes.ts';
 import type { TokenRequest } from '../../../api/index.ts';
 import {
   adminMethods,
@@ -74,12 +76,31 @@ export class CatalogClient {
     await call(this.#admin, adminMethods.DropDatabase, { databaseId: id }, 'DATABASE_NOT_FOUND');
   }
 
-  /** Sends one step of a restore into a new database. */
-  async loadDatabase({ id, step, action }: Omit<LoadCommand, 'kind'>): Promise<void> {
-    const request = { databaseId: id, step, ...encodeLoadAction(action) };
-    await call(this.#admin, adminMethods.LoadDatabase, request).catch((error: unknown) => {
+  /** Chooses the group for a restore. Returns undefined if the node or the cluster is too old to choose. */
+  async planRestore(
+    needs: wire.IPlanRestoreRequest,
+  ): Promise<wire.PlanRestoreResponse | undefined> {
+    return await call(this.#admin, adminMethods.PlanRestore, needs).catch((error: unknown) => {
+      if (error instanceof KvorumCallError && error.code === 'UPGRADE_REQUIRED') return undefined;
+      if (isUnknownMethod(error)) return undefined;
+      throw error;
+    });
+  }
+
+  /** Sends one step of a restore into a new database, by default in the first group. */
+  async loadDatabase(
+    { id, step, action }: Omit<LoadCommand, 'kind'>,
+    place?: LoadPlace,
+  ): Promise<void> {
+    const request = { databaseId: id, step, ...encodeLoadAction(action), ...place };
+    const method = place ? adminMethods.LoadPlacedDatabase : adminMethods.LoadDatabase;
+    await call(this.#admin, method, request).catch((error: unknown) => {
       throw explainUnknownMethod(error, 'restore a database');
     });
+  }
+
+  async abortLoad(id: string, { group }: LoadPlace): Promise<void> {
+    await call(this.#admin, adminMethods.AbortLoad, { databaseId: id, group });
   }
 
   /** Gives a database the data of a copy. `keptId` is a random UUID. */

@@ -36,7 +36,8 @@ export class GroupClient {
 
   /** Takes 2 s if a group has no leader. Rejects with `UPGRADE_REQUIRED` on a node of an older release. */
   async list(database = ''): Promise<GroupsOverview> {
-    return await this.#call(adminMethods.ListGroups, { database });
+    const overview = await this.#call(adminMethods.ListGroups, { database });
+    return { ...overview, ownerless: [...overview.ownerless, ...overview.awaitingRestore] };
   }
 
   async add(group: wire.AddGroupRequest): Promise<void> {
@@ -61,9 +62,15 @@ export class GroupClient {
   async move(
     databaseId: string,
     group: string,
-    { force = false, takesCopy = false } = {},
+    { force = false, takesCopy = false, startsEmpty = false } = {},
   ): Promise<void> {
-    await this.#call(adminMethods.MoveDatabase, { databaseId, group, force, takesCopy });
+    await this.#call(adminMethods.MoveDatabase, {
+      databaseId,
+      group,
+      force,
+      takesCopy,
+      startsEmpty,
+    });
   }
 
   /** Returns the group in which the database has come to rest. That is not `group` if the move was cancelled. */
@@ -72,7 +79,7 @@ export class GroupClient {
     group: string,
     wait: GroupWait = {},
   ): Promise<string> {
-    return await this.#poll(wait, async ({ moves, ownerless, ownGroup }) => {
+    return await this.#poll(wait, async ({ moves, ownerless, awaitingRestore, ownGroup }) => {
       if (moves.some(({ database }) => database === name)) return undefined;
       const found = (await new CatalogClient(this.#admin).databases()).find(
         (each) => each.id === id,
@@ -81,7 +88,8 @@ export class GroupClient {
         throw notApplied('DATABASE_NOT_FOUND', `the database "${name}" was dropped`);
       const result = found.group ?? ownGroup;
       // After a move by force, the group has yet to claim it.
-      if (result === group && ownerless.includes(name)) return undefined;
+      if (result === group && ownerless.includes(name) && !awaitingRestore.includes(name))
+        return undefined;
       return { result, isSetback: result !== group };
     });
   }

@@ -21,7 +21,7 @@ import {
   formatUuid,
   tokenLimits,
 } from '../../../api/model/index.ts';
-import type { Quota, Usage } from '../../../api/model/index.ts';
+import type { LoadPlace, Quota, Usage } from '../../../api/model/index.ts';
 import {
   awaitClusterVersion,
   LocalReads,
@@ -123,14 +123,7 @@ export class CatalogService {
     group,
   }: wire.CreateDatabaseRequest): Action<Promise<wire.ICreateDatabaseResponse>> {
     requireDatabaseName(name);
-    requireValid(
-      region === '' || isRegionName(region),
-      `The name of a region must be ${regionNameRule}, in lower case.`,
-    );
-    requireValid(
-      group === '' || isGroupName(group),
-      `The name of a group must be ${groupNameRule}.`,
-    );
+    requirePlace({ group, region });
     const given = databaseId === '' ? undefined : requireUuid(databaseId);
     return {
       describe: () => ({ name, id: given, ...(region && { region }), ...(group && { group }) }),
@@ -198,7 +191,19 @@ export class CatalogService {
   }
 
   loadDatabase(request: wire.LoadDatabaseRequest): Action<Promise<wire.ILoadDatabaseResponse>> {
-    const { databaseId: id, step, begin, publish } = request;
+    requireValid(
+      request.region === '' && request.group === '',
+      'A region or group needs the method LoadPlacedDatabase: in LoadDatabase, an older node would ignore it.',
+    );
+    return this.loadPlacedDatabase(request);
+  }
+
+  loadPlacedDatabase(
+    request: wire.LoadDatabaseRequest,
+  ): Action<Promise<wire.ILoadDatabaseResponse>> {
+    const { databaseId: id, step, begin, publish, group, region } = request;
+    requirePlace(request);
+    requireValid(group !== '' || region === '', 'A load with a region needs a group.');
     // The records of a data step are validated only for an authorized caller.
     const early = begin || publish ? decodeLoadDatabase(request) : undefined;
     return {
@@ -211,7 +216,11 @@ export class CatalogService {
       run: async (deadline) => {
         const command = early ?? decodeLoadDatabase(request);
         this.#requireNotDefault(id);
-        const { outcome } = await this.#write(command, deadline);
+        const placed =
+          group === ''
+            ? undefined
+            : await this.#deps.groups?.load(command, { group, region }, deadline);
+        const { outcome } = placed ? catalogResultOf(placed) : await this.#write(command, deadline);
         if (outcome === 'done') return {};
         if (outcome === 'exists')
           throw new AlreadyExistsError('a database with this name or id already exists');
@@ -220,7 +229,7 @@ export class CatalogService {
             `no load of ${id} expects step ${step}; a load is dropped after a minute without a step`,
           );
         }
-        if (command.action.kind === 'begin') throw tooManyDatabases();
+        if (begin || publish) throw tooManyDatabases();
         if (command.action.kind === 'records')
           throw new InvalidRequestError('Indexes must be loaded in step 1, and must not conflict.');
         throw new InvalidRequestError('The chunks of a blob must be loaded in order.');
@@ -446,6 +455,14 @@ export class CatalogService {
       await (groups?.write(command, deadline) ?? gateway.write(command, { deadline })),
     );
   }
+}
+
+function requirePlace({ group, region }: LoadPlace): void {
+  requireValid(
+    region === '' || isRegionName(region),
+    `The name of a region must be ${regionNameRule}, in lower case.`,
+  );
+  requireValid(group === '' || isGroupName(group), `The name of a group must be ${groupNameRule}.`);
 }
 
 function catalogResultOf(result: CommandResult): CatalogResult {

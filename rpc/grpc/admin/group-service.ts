@@ -4,7 +4,7 @@ import type { MonotonicMs } from '../../../base/brand.ts';
 import { parseEndpoint } from '../../../net/index.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import type { IGroupRequest } from '../../../protos/gen/groups.ts';
-import type { ClusterCatalog } from '../../../service/index.ts';
+import { planRestore, type ClusterCatalog } from '../../../service/index.ts';
 import { requireUuid } from '../../codec/catalog-codec.ts';
 import type { Action } from '../routes.ts';
 import type { CatalogService } from './catalog-service.ts';
@@ -25,7 +25,32 @@ export class GroupService {
     { database }: wire.ListGroupsRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListGroupsResponse> {
-    return await this.#groups.overview(deadline, database);
+    const overview = await this.#groups.overview(deadline, database);
+    const awaiting = new Set(overview.awaitingRestore);
+    return { ...overview, ownerless: overview.ownerless.filter((name) => !awaiting.has(name)) };
+  }
+
+  async planRestore(
+    { databaseId, ...needs }: wire.PlanRestoreRequest,
+    deadline: MonotonicMs,
+  ): Promise<wire.IPlanRestoreResponse> {
+    if (needs.group !== '') requireGroupName(needs.group);
+    const survey = await this.#groups.surveyForRestore(deadline);
+    const database =
+      databaseId === '' ? undefined : this.#catalog.requireNumber(requireUuid(databaseId));
+    return planRestore(survey, { database, ...needs });
+  }
+
+  abortLoad({ databaseId, group }: wire.AbortLoadRequest): Change {
+    const id = requireUuid(databaseId);
+    requireGroupName(group);
+    return {
+      describe: () => ({ id, group }),
+      run: async (deadline) => {
+        await this.#groups.abortLoad(id, group, deadline);
+        return {};
+      },
+    };
   }
 
   addGroup(add: wire.AddGroupRequest): Change {
@@ -47,13 +72,26 @@ export class GroupService {
     return this.#change(reconnect, () => ({ reconnect }));
   }
 
-  moveDatabase({ databaseId, group, force, takesCopy }: wire.MoveDatabaseRequest): Change {
+  moveDatabase({
+    databaseId,
+    group,
+    force,
+    takesCopy,
+    startsEmpty,
+  }: wire.MoveDatabaseRequest): Change {
     const id = requireUuid(databaseId);
     requireGroupName(group);
     return this.#change(
-      { name: this.#catalog.nameOf(id), id, group, force, ...(takesCopy && { takesCopy }) },
+      {
+        name: this.#catalog.nameOf(id),
+        id,
+        group,
+        force,
+        ...(takesCopy && { takesCopy }),
+        ...(startsEmpty && { startsEmpty }),
+      },
       () => ({
-        move: { database: this.#catalog.requireNumber(id), group, force, takesCopy },
+        move: { database: this.#catalog.requireNumber(id), group, force, takesCopy, startsEmpty },
       }),
     );
   }

@@ -66,6 +66,9 @@ export interface CatalogReads {
   readonly slots: Slots;
   readonly directory: DirectoryReads;
   readonly hasHadDatabases: boolean;
+  /** The databases that this group is loading, by number. */
+  readonly staged: ReadonlyMap<number, StagedDatabase>;
+  findStaged(id: string): StagedDatabase | undefined;
   /** Returns true if the database exists, in whichever group. */
   isLive(database: number): boolean;
   /** Returns true if this group may store records in the slot, also of a copy or of a dropped database. */
@@ -232,6 +235,19 @@ export class Catalog implements CatalogReads {
     });
   }
 
+  /** Creates a database under the number with which another group has loaded it. */
+  list(
+    database: Pick<Database, 'id' | 'name' | 'number'>,
+    at: ApplyPosition,
+    stored: Stored,
+  ): Effects {
+    const { id, number } = database;
+    const expected = this.#byId.get(id) ?? this.#nextNumber(id, stored);
+    return expected === number
+      ? this.#createDatabase(database, at, stored)
+      : effectsOf('exists', id);
+  }
+
   countStep(database: StagedDatabase, { now }: ApplyPosition): Writes {
     const { beganAt, nextStep } = database.load;
     return this.#store({ ...database, load: { beganAt, nextStep: nextStep + 1, activeAt: now } });
@@ -287,13 +303,19 @@ export class Catalog implements CatalogReads {
 
   /** Returns a number that no database or slot has had. With groups it follows from `seed`, since a count may repeat. */
   takeNumber(seed: string, stored: Stored): { readonly number: number; readonly writes: Writes } {
+    const number = this.#nextNumber(seed, stored);
+    // The counter is a part of the directory.
+    if (this.directory.ownNumber !== 0) return { number, writes: noWrites };
+    this.#newest = Math.max(this.#newest, number);
+    return { number, writes: new Map([[metaCatalogKey, encodeCounter(this.#newest)]]) };
+  }
+
+  #nextNumber(seed: string, stored: Stored): number {
     const isTaken = (each: number): boolean =>
       this.#databases.has(each) ||
       this.#slots.ownerOf(each) !== each ||
       stored.find(dropOrderKey(each)) !== undefined;
-    const number = this.#isShared(stored) ? deriveNumber(seed, isTaken) : this.#newest + 1;
-    this.#newest = Math.max(this.#newest, number);
-    return { number, writes: new Map([[metaCatalogKey, encodeCounter(this.#newest)]]) };
+    return this.#isShared(stored) ? deriveNumber(seed, isTaken) : this.#newest + 1;
   }
 
   /** Returns true if other groups may outlive a part of this group's log. */

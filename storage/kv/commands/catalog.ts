@@ -11,6 +11,7 @@ import type { CatalogCommand, ClearDatabaseCommand } from '../model/catalog-comm
 import type { TokenKind } from '../../../api/model/index.ts';
 import { bytesOfText, textOfBytes } from '../model/keyspace.ts';
 import { withTimers } from '../queue/queue-timers.ts';
+import { pauseKeptSchedules } from '../schedule/schedules.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { everything, nothing, wholeDatabase } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
@@ -76,7 +77,13 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
       keptName,
     }),
     touches: () => ({ ...everything, movesSlots: true }),
-    apply,
+    apply(command, at, state) {
+      const effects = apply(command, at, state);
+      if (effects.writes.size === 0) return effects;
+      const numberOf = (id: string): number => state.catalog.findById(id)?.number ?? 0;
+      const unreported = pauseKeptSchedules(numberOf(command.id), numberOf(command.keptId), state);
+      return { ...effects, unreported };
+    },
   },
   clearDatabase: {
     encode: ({ term, database, keys, isLast }) => ({

@@ -11,6 +11,7 @@ import {
 import { fenceReplaced, fenceStale } from '../groups/fence.ts';
 import { merge } from '../groups/merge.ts';
 import { ended, executeMoveStep } from '../groups/move-steps.ts';
+import { dropLoad, listLoaded } from '../groups/placed-load.ts';
 import { everything, nothing, wholeDatabase, type Touches } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 
@@ -31,6 +32,10 @@ export const groupCommands: Definitions<'changeGroups'> = {
           return putResidence(change.putResidence, state);
         case 'create':
           return createResident(change.create, at, state);
+        case 'listLoaded':
+          return listLoaded(change.listLoaded, at, state);
+        case 'dropLoad':
+          return dropLoad(change.dropLoad, at, state);
         case 'mirror':
           return mirror(change.mirror, at, state);
         case 'merge':

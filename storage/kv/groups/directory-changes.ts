@@ -4,11 +4,14 @@ import type * as wire from '../../../protos/gen/groups.ts';
 import { joinWrites, noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { kindOf } from '../records/kinds.ts';
+import { pauseKeptSchedules } from '../schedule/schedules.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { Directory } from './directory.ts';
 import { fromStoredRecords, isDirectoryKey } from './group-records.ts';
 import { hasHistories, isNewerGroup, withMerged } from './history.ts';
-import { ended } from './move-steps.ts';
+import { claimBeforeSwap, isAtRest } from './lost-database.ts';
+import { ended, executeMoveStep } from './move-steps.ts';
+import { discardPartialLoads } from './placed-load.ts';
 
 const outdated = ended('notFound');
 
@@ -122,21 +125,21 @@ export function mirror(
     ([key]) =>
       isDirectoryKey(key) && state.version.current >= (mirroredSince[kindOf(key)?.name ?? ''] ?? 0),
   );
+  const staged = [...catalog.staged.values()];
   const stored = given.flatMap(([key, record]) => [...catalog.mirror(key, record, now)]);
   const raised =
     version > identity.version ? directory.putIdentity({ ...identity, version }) : noWrites;
-  return ended('done', new Map([...stored, ...raised]));
+  return ended('done', new Map([...stored, ...raised, ...discardPartialLoads(staged, catalog)]));
 }
 
-export function swapData(
-  { database, copy, kept }: wire.SwapData,
-  at: ApplyPosition,
-  { catalog, usage }: Executor,
-): Effects {
+export function swapData(swap: wire.SwapData, at: ApplyPosition, state: Executor): Effects {
+  const { database, copy, kept } = swap;
+  const { catalog, usage, version } = state;
   if (catalog.slots.of(kept) !== kept) return ended('done');
-  const isAtRest = (each: number): boolean =>
-    catalog.isLive(each) && catalog.directory.ownershipOf(each).state === 'owned';
-  if (![database, copy, kept].every(isAtRest)) return outdated;
+  const claim =
+    version.current >= featureVersions.placedLoads ? claimBeforeSwap(swap, catalog) : undefined;
+  const claimed = (claim && executeMoveStep(claim, at, state).unreported) ?? noWrites;
+  if (![database, copy, kept].every((each) => isAtRest(catalog, each))) return outdated;
   const writes = catalog.swapSlots(database, copy, kept, at);
   usage.onReplaced(at.index);
   // The first group drops the copy later. Until then, nobody may write to it or swap it in again.
@@ -144,7 +147,8 @@ export function swapData(
     ...catalog.directory.ownershipOf(copy),
     state: 'stale',
   });
-  return ended('done', joinWrites(writes, spent));
+  const paused = pauseKeptSchedules(database, kept, state);
+  return ended('done', new Map([...claimed, ...writes, ...spent, ...paused]));
 }
 
 /** The first group always does. */

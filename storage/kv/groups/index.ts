@@ -16,6 +16,7 @@ export {
   locationsIn,
   toStoredRecords,
 } from './group-records.ts';
+export { awaitsRestore, claimBeforeSwap, forcedEpochs } from './lost-database.ts';
 export { provesStale } from './fence.ts';
 export {
   deriveNumber,

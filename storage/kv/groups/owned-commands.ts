@@ -1,4 +1,5 @@
 /** Keeps commands away from what this group does not own (Z-1). */
+import { featureVersions } from '../../../api/model/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { findBlobRecord } from '../blobs/blob-record.ts';
 import { noWrites, type Effects } from '../effects.ts';
@@ -28,7 +29,10 @@ export function isFrozenKey(catalog: Catalog, key: KeyText): boolean {
  * Returns the part of the command that this group may apply. Upkeep is filtered too: the leader may have proposed it
  * before a seal, after which the copy must not change.
  */
-export function ownedPartOf(command: Command, { catalog, find }: Executor): Command | undefined {
+export function ownedPartOf(
+  command: Command,
+  { catalog, find, version }: Executor,
+): Command | undefined {
   const { directory } = catalog;
   const onlyIf = (isAllowed: boolean): Command | undefined => (isAllowed ? command : undefined);
   const isOwn = (key: KeyText): boolean => !isFrozenKey(catalog, key);
@@ -52,8 +56,13 @@ export function ownedPartOf(command: Command, { catalog, find }: Executor): Comm
       return onlyIf(directory.serves(command.database ?? 0));
     case 'createDatabase':
     case 'dropDatabase':
-    case 'loadDatabase':
       return onlyIf(directory.isAuthority);
+    case 'loadDatabase':
+      return onlyIf(
+        version.current >= featureVersions.placedLoads
+          ? !directory.isIsolated
+          : directory.isAuthority,
+      );
     case 'createToken':
     case 'revokeToken':
     case 'addSigningKey':

@@ -17,6 +17,7 @@ import {
 import type { ListedEntry, RangeScan } from '../read/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
+import { withoutPause } from '../schedule/schedule-record.ts';
 import { encodeRecords, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
 import type { KvStateMachine } from '../state-machine.ts';
 import { loadRecordsMax } from './load-checks.ts';
@@ -112,7 +113,10 @@ async function* readQueues({ view, slot }: Source): AsyncGenerator<LoadPart> {
   const queues = { start: queuesPrefix(slot), end: queuesPrefix(slot + 1) };
   for await (const page of pagesOf(view.scanStored(queues))) {
     const chunk = encodeRecords(
-      page.map(({ key, record }) => [queuesPrefix(0) + key.slice(queuesPrefixBytes), record]),
+      page.map(({ key, record }) => [
+        queuesPrefix(0) + key.slice(queuesPrefixBytes),
+        withoutPause(key, record),
+      ]),
     );
     yield { action: { kind: 'records', chunk }, entries: 0 };
   }

@@ -15,7 +15,7 @@ import { decodeDeadLetter, decodeQueueSummary } from '../queue/queue-records.ts'
 import { decodeQueuedMessage, type QueuedMessage } from '../queue/queued-message.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
 import { hasDenoForms } from '../schedule/deno-forms.ts';
-import { decodeSchedule, isScheduleKey } from '../schedule/schedule-record.ts';
+import { decodeSchedule, isScheduleKey, withoutPause } from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
 
 const versionOf: ByKind<'load', 'first' | 'records', (key: KeyText, record: RecordText) => number> =
@@ -68,6 +68,7 @@ function versionOfQueueRecord(key: KeyText, record: RecordText): number {
   if (isHeldKey(key) || isLinkKey(key)) return featureVersions.orderingKeys;
   if (isSummaryKey(key))
     return decodeQueueSummary(record).held === undefined ? 1 : featureVersions.orderingKeys;
+  if (withoutPause(key, record) !== record) return featureVersions.pausedSchedules;
   if (isScheduleKey(key))
     return hasDenoForms(decodeSchedule(key, record).cron) ? featureVersions.denoCronForms : 3;
   if (findTimerTarget(key)?.kind !== 'deadLetter') return 1;

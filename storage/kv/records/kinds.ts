@@ -148,7 +148,7 @@ export const recordKinds = [
   // Without its admin token, a salvaged node would accept anyone.
   { name: 'token', prefix: 'mt', scope: 'cluster', owner: 'content', move: 'stay', backupOfOne: 'custom',
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'stop', export: 'omit' },
-  { name: 'usage', prefix: 'mu', scope: 'group', owner: 'number', move: 'derive', backupOfOne: 'omit',
+  { name: 'usage', prefix: 'mu', scope: 'group', owner: 'number', move: 'derive', backupOfOne: 'custom',
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'clusterVersion', prefix: 'mversion', scope: 'group', owner: 'none', move: 'stay', backupOfOne: 'all',
     restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'stop', export: 'omit' },

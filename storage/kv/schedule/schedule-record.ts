@@ -3,7 +3,7 @@
  * `queuesPrefix`, a key has:
  *
  *     16 name   fromMs skipIfQueued cron timeZone topic message
- *     17        the number of schedules; absent if 0
+ *     17        the number of schedules, and from cluster version 5 maybe "paused"; absent if 0
  *
  * The name is UTF-8. The three texts are base64url, and the message is as in queued-message.ts.
  */
@@ -29,6 +29,25 @@ export function scheduleKey(slot: number, name: string): KeyText {
 
 export function scheduleCountKey(slot: number): KeyText {
   return queuesPrefix(slot) + countType;
+}
+
+/** Paused schedules skip their ticks. */
+type ScheduleCount = { readonly count: number; readonly isPaused: boolean };
+
+export function encodeScheduleCount(count: number, isPaused = false): RecordText {
+  return isPaused ? `${count} paused` : String(count);
+}
+
+export function decodeScheduleCount(record: RecordText = '0'): ScheduleCount {
+  const [count, state] = record.split(' ');
+  return { count: Number(count), isPaused: state === 'paused' };
+}
+
+/** For any queue record. */
+export function withoutPause(key: KeyText, record: RecordText): RecordText {
+  return key.charAt(queuesPrefixBytes) === countType
+    ? encodeScheduleCount(decodeScheduleCount(record).count)
+    : record;
 }
 
 /** `key` must be in the queue key space. */

@@ -1,7 +1,7 @@
 /** Applies the commands of schedules (N-8). It evaluates no expression: nodes may differ in their time zone data. */
-import { versionstampAt } from '../../../api/model/index.ts';
+import { featureVersions, versionstampAt } from '../../../api/model/index.ts';
 import { databaseNotFound, refused, rejected } from '../atomic.ts';
-import type { Effects, FindRecord } from '../effects.ts';
+import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { KeyText } from '../model/keyspace.ts';
@@ -14,7 +14,9 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import type { StoredSchedule } from './schedule-record.ts';
 import {
   decodeSchedule,
+  decodeScheduleCount,
   encodeSchedule,
+  encodeScheduleCount,
   scheduleCountKey,
   scheduleKey,
   schedulesMax,
@@ -31,7 +33,7 @@ export function setSchedule(
   const slot = catalog.slots.of(command.database);
   const key = scheduleKey(slot, command.name);
   const old = findSchedule(key, find);
-  const count = Number(find(scheduleCountKey(slot)) ?? 0);
+  const { count, isPaused } = decodeScheduleCount(find(scheduleCountKey(slot)));
   if (old === undefined && count >= schedulesMax)
     return rejected(`Too many schedules in this database: ${schedulesMax} are allowed.`);
   // A program declares its schedules at every start, and must start in order to delete.
@@ -41,7 +43,9 @@ export function setSchedule(
   // A tick at `now` may have been enqueued already. One that is overdue must not be lost.
   const fromMs = Math.min(now + 1, old?.fromMs ?? Infinity);
   const writes = replace(key, old, { ...command, fromMs });
-  if (old === undefined) writes.set(scheduleCountKey(slot), String(count + 1));
+  // A program that declares a schedule uses the database, so a pause ends.
+  if (old === undefined || isPaused)
+    writes.set(scheduleCountKey(slot), encodeScheduleCount(count + Number(old === undefined)));
   return { result: { kind: 'scheduleChanged', existed: old !== undefined, fromMs }, writes };
 }
 
@@ -56,9 +60,25 @@ export function deleteSchedule(
   const old = findSchedule(key, find);
   const result = { kind: 'scheduleChanged', existed: old !== undefined, fromMs: 0 } as const;
   if (old === undefined) return { result, writes: noWrites };
-  const left = Number(find(scheduleCountKey(slot)) ?? 0) - 1;
-  const count = left > 0 ? String(left) : undefined;
-  return { result, writes: replace(key, old, undefined).set(scheduleCountKey(slot), count) };
+  const { count, isPaused } = decodeScheduleCount(find(scheduleCountKey(slot)));
+  const left = count > 1 ? encodeScheduleCount(count - 1, isPaused) : undefined;
+  return { result, writes: replace(key, old, undefined).set(scheduleCountKey(slot), left) };
+}
+
+/** Call after a swap. Nobody consumes the ticks of the kept data, and an undo would deliver them all. */
+export function pauseKeptSchedules(
+  database: number,
+  kept: number,
+  { catalog, find, version }: Executor,
+): Writes {
+  const writes = new Map<KeyText, RecordText>();
+  if (version.current < featureVersions.pausedSchedules) return writes;
+  for (const each of [database, kept]) {
+    const key = scheduleCountKey(catalog.slots.of(each));
+    const { count } = decodeScheduleCount(find(key));
+    if (count > 0) writes.set(key, encodeScheduleCount(count, each === kept));
+  }
+  return writes;
 }
 
 export function enqueueTicks(
@@ -78,7 +98,8 @@ export function enqueueTicks(
   const writes = replace(key, old, { ...old, fromMs: command.nextMs });
   const database = catalog.slots.ownerOf(slot);
   // A timer that stayed due would hold up those of other databases, so ticks that could pile up are skipped.
-  if (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
+  const { isPaused } = decodeScheduleCount(find(scheduleCountKey(slot)));
+  if (isPaused || (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED'))
     return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
   const { index } = state.stamped(at, database);
   const versionstamp = versionstampAt(index);

@@ -8,6 +8,7 @@ import { recordExpiresAt } from '../model/record.ts';
 import { spanOfPrefix, type Span } from '../read/range-scan.ts';
 import { prefixOf, recordKinds, type ByKind, type RecordKind } from '../records/kinds.ts';
 import { belongsTo, prefixIn } from '../records/owners.ts';
+import { decodeAccount, encodeAccount, newAccount, unmeasuredSize } from '../usage/account.ts';
 import type { SnapshotRecord } from './snapshot-format.ts';
 
 type Batch = readonly SnapshotRecord[];
@@ -64,6 +65,10 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
       },
       token: (kind) =>
         all(kind, (stored) => isOwn(stored) && decodeToken(...stored).tokenKind !== 'admin'),
+      async *usage(kind) {
+        for await (const batch of own(kind))
+          yield batch.flatMap((each) => onlyQuota(database, each));
+      },
     };
 
   for (const kind of recordKinds) {
@@ -71,6 +76,14 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
     else if (kind.backupOfOne === 'all') yield* all(kind);
     else if (kind.backupOfOne === 'custom') yield* custom[kind.name](kind);
   }
+}
+
+/** The counters belong to the old cluster, and the new cluster measures the size. */
+function onlyQuota(database: number, [key, record]: SnapshotRecord): Batch {
+  const { quota } = decodeAccount(database, record);
+  if (Object.values(quota).every((limit) => limit === 0)) return [];
+  const size = quota.bytes === 0 ? undefined : unmeasuredSize(1);
+  return [[key, encodeAccount({ ...newAccount(database), quota, size })]];
 }
 
 /** A count of 0 is not stored. */

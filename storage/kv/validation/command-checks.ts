@@ -27,6 +27,8 @@ const changeVersions: Readonly<Record<NonNullable<wire.GroupChange['kind']>, num
   stale: featureVersions.groupHistories,
   replaced: featureVersions.groupHistories,
   merge: featureVersions.groupHistories,
+  listLoaded: featureVersions.placedLoads,
+  dropLoad: featureVersions.placedLoads,
 };
 
 /** Returns what is wrong with a decoded command, if anything. `clusterVersionOf` takes only a command that has passed. */
@@ -46,6 +48,7 @@ export function findChangeProblem(change: wire.GroupChange): string | undefined 
   if (!hasSafeNumbers(change) || (enlist?.number ?? 0) >= groupNumbersMax)
     return 'a number is too large';
   if (step !== undefined) return findStepProblem(step);
+  if (change.listLoaded !== undefined) return findDatabaseProblem(change.listLoaded);
   if (create !== undefined) return findDatabaseProblem(create);
   if (swap !== undefined && new Set([swap.database, swap.copy, swap.kept]).size < 3)
     return 'the three databases of a swap must differ';

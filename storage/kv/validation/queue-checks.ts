@@ -47,7 +47,7 @@ export function isQueueRecord(key: KeyText, record: RecordText): boolean {
   }
   if (isLinkKey(key)) return Object.values(decodeLink(record)).every((place) => isNeighbor(place));
   const slot = wordAt(key, 1);
-  if (key === scheduleCountKey(slot)) return /^\d{1,3}$/.test(record);
+  if (key === scheduleCountKey(slot)) return /^\d{1,3}(?: paused)?$/.test(record);
   if (isScheduleKey(key)) return isSchedule(key, record);
   const target = findTimerTarget(key);
   const queue = target?.queue ?? { database: slot, topic: key.slice(queuesPrefixBytes + 1) };

@@ -44,7 +44,7 @@ const methods = Object.entries({
   ...backupMethods,
 });
 
-test.each(methods.filter(([name]) => name !== 'LoadDatabase'))(
+test.each(methods.filter(([name]) => !/^Load(?:Placed)?Database$/.test(name)))(
   'the fields of %s are bounded',
   (_, method) => {
     expect(() => decodeRequest<unknown>(method, Buffer.alloc(210_000, hex('9a0600')))).toThrow(

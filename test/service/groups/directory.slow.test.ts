@@ -194,7 +194,7 @@ test('a restored group that lacks a database says so, and serves no empty one', 
   await restore();
   await world.g1.administer({ reconnect: {} });
   expect([(await world.g1.overview()).ownerless, world.ownersOf(database)]).toEqual([['app'], []]);
-  await world.g1.administer({ move: { database, group: 'g2', force: true } });
+  await world.g1.administer({ move: { database, group: 'g2', force: true, startsEmpty: true } });
   await world.until(() => world.g2.apply(set(database)).kind === 'committed');
 });
 

@@ -34,6 +34,7 @@ async function examine({
     detached: false,
     copies: [],
     ownerless: [],
+    awaitingRestore: [],
     misplaced,
   };
   const view = await viewCluster(client, endpoints);

@@ -241,3 +241,27 @@ test('a restored schedule needs version 3, ticks once it is published, and follo
   expect(remove()).toMatchObject({ existed: true });
   expect(await ticksAt(103, 1)).toEqual([101, 102]);
 });
+
+test('the data that a replacement keeps has no ticks, until an undo or a declaration', async () => {
+  const { driven, ticksAt, set } = await open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
+  driven.apply({ kind: 'createDatabase', id: idOf(1), name: 'copy' });
+  const replaceWith = (copy: number) =>
+    driven.apply({
+      kind: 'replaceDatabase',
+      id: '',
+      copyId: idOf(copy),
+      keptId: idOf(copy + 1),
+      keptName: `old${copy}`,
+    });
+  replaceWith(1);
+  expect(await ticksAt(110)).toEqual([]);
+  for await (const { action } of readForLoad(driven.machine, 2))
+    expect(findLoadProblem(action)).toBeUndefined();
+  replaceWith(2);
+  expect(await ticksAt(111)).toEqual([111]);
+  replaceWith(3);
+  expect(await ticksAt(112)).toEqual([111]);
+  set({}, 4);
+  expect(await ticksAt(113)).toEqual([111, 113]);
+});

@@ -67,6 +67,7 @@ async function open(endpoint: string) {
         balancerOn: true,
         detached: false,
         ownerless: [],
+        awaitingRestore: [],
         copies: [],
         misplaced: [],
       };
