@@ -7,6 +7,7 @@ import type { OpenClient } from './common/context.ts';
 import type { NodeConfig } from './config/config.ts';
 import { ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';
+import { memoryBudgetBytesMin } from '../base/memory-budget.ts';
 import { SystemClock, SystemRandom } from '../base/system.ts';
 import { ClusterClient, KvorumClient } from '../client/core/index.ts';
 import { ProcessSpawner } from './up/node-spawner.ts';
@@ -15,7 +16,14 @@ import { readVersion } from './version.ts';
 
 const io = new ProcessIo();
 const clock = new SystemClock();
+const nodeOptions = [...process.execArgv, io.environment['NODE_OPTIONS']].join(' ');
 const openClient: OpenClient = (options) => new ClusterClient(options, { clock });
+
+// A restore may run in the container of a node with the smallest budget.
+if (process.argv.includes('backup') && process.argv.includes('restore')) {
+  const { sizeHeap } = await import('./serve/heap-sizing.ts');
+  sizeHeap(memoryBudgetBytesMin / 2, nodeOptions);
+}
 
 const exitCode = await runProgram(process.argv.slice(2), {
   io,
@@ -88,8 +96,7 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
     clock: new SystemClock({ isBackground: true }),
     activeMs: () => performance.eventLoopUtilization().active,
   });
-  if (memoryBudgetBytes !== undefined)
-    sizeHeap(memoryBudgetBytes, [...process.execArgv, io.environment['NODE_OPTIONS']].join(' '));
+  if (memoryBudgetBytes !== undefined) sizeHeap(memoryBudgetBytes, nodeOptions);
   const sized = Object.freeze({ ...config, memoryBudgetBytes });
   const liveness = { isLive: (): boolean => true };
   startWatchdog(config, { clock, logger, isLive: () => liveness.isLive() });

@@ -13,6 +13,7 @@ import { asLogIndex } from '../base/brand.ts';
 import type { LogIndex } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
+import { sizesWithoutBudget } from '../base/memory-budget.ts';
 import { SystemRandom } from '../base/system.ts';
 import type { Disk, Engine, KvStateMachine } from '../storage/index.ts';
 import {
@@ -104,8 +105,13 @@ export function detachedGroupOf({ catalog }: KvStateMachine): string | undefined
 }
 
 /** Opens the engine of a state directory that no node uses. */
-export async function openEngines(directory: string, deps: SeedDeps): Promise<Generations> {
-  const openEngine = async (path: string): Promise<Engine> => await openDiskEngine({ path }, deps);
+export async function openEngines(
+  directory: string,
+  deps: SeedDeps,
+  { blockCacheBytes: cacheBytes, writeBufferBytes } = sizesWithoutBudget,
+): Promise<Generations> {
+  const openEngine = async (path: string): Promise<Engine> =>
+    await openDiskEngine({ path, cacheBytes, writeBufferBytes }, deps);
   return await Generations.open(
     { directory },
     { openEngine, ...deps, random: new SystemRandom(), logger: silentLogger },

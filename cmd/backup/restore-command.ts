@@ -17,8 +17,12 @@ export function restoreCommand(run: RunBackup): Command {
     .description('restore a backup as a new database, in place of one, or into a new cluster')
     .argument('<source>', 'a file, a directory, s3://BUCKET/PREFIX, or - for standard input')
     .option('--as <name>', 'restore one database into the running cluster, under this new name')
-    .option('--replace <name>', 'restore one database in place of this one, which keeps its tokens')
+    .option(
+      '--replace <name>',
+      'restore one database in place of this one, even if it is dropped or lost',
+    )
     .option('--keep-as <name>', 'with --replace: the database for the old data (default: NAME-old)')
+    .option('--to <group>', 'the group for a new or a lost database (default: a group that fits)')
     .option(
       '--data <directory>',
       'restore everything into this empty data directory of a new cluster',
@@ -42,7 +46,8 @@ export function restoreCommand(run: RunBackup): Command {
       '--force',
       "load a database outside its region, or another cluster's before cluster version 3",
     )
-    .option('--dry-run', 'read and verify the backup, and change nothing')
+    .option('--skip-space-check', 'load a database that seems too large, but compresses well')
+    .option('--dry-run', 'verify the backup, check the cluster, and change nothing')
     .addHelpText('after', examples)
     .action(async (source: string, options: RawRestoreOptions, command: Command) => {
       const { restore } = await import('./restore.ts');

@@ -1,13 +1,12 @@
 /** The option `--expiries` of a restore. */
-import type { RestoredState } from '../../storage/backup/restore/index.ts';
+import {
+  replayOptions,
+  replaySizes,
+  type RestoredState,
+} from '../../storage/backup/restore/index.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { openEngines } from '../../node/index.ts';
-import {
-  KvStateMachine,
-  NodeDisk,
-  shiftDeadlines,
-  stateMachineDefaults,
-} from '../../storage/index.ts';
+import { KvStateMachine, NodeDisk, shiftDeadlines } from '../../storage/index.ts';
 import { parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { UsageError } from '../common/errors.ts';
@@ -34,13 +33,15 @@ export async function changeExpiries(
   if (byMs <= 0) return state;
   const { now } = state.machine;
   await state.machine.close();
-  const directory = await openEngines(path, { disk: new NodeDisk(), clock });
+  const directory = await openEngines(path, { disk: new NodeDisk(), clock }, replaySizes);
   try {
     await shiftDeadlines(directory.engine, { now, byMs, signal });
-    const machine = await KvStateMachine.open(
-      { ...stateMachineDefaults, changeLogBytesMax: 0 },
-      { directory, clock, logger: silentLogger, onFatal: () => undefined },
-    );
+    const machine = await KvStateMachine.open(replayOptions, {
+      directory,
+      clock,
+      logger: silentLogger,
+      onFatal: () => undefined,
+    });
     return { ...state, machine };
   } catch (error) {
     await directory.close();

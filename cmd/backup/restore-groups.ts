@@ -1,10 +1,20 @@
-/** What a restore of one database must do in a cluster of several groups. A load always lands in the first. */
-import type { RestoredState } from '../../storage/backup/restore/index.ts';
-import { UsageError } from '../common/errors.ts';
+/** Where a restore of one database loads its data (Z-21). Everything but the move fails before anything is written. */
+import { UpgradeRequiredError, type NodeStatus } from '../../api/index.ts';
+import { ignoreFailure } from '../../base/errors.ts';
+import type { ClusterClient } from '../../client/core/index.ts';
+import { findLoadShortage, versionToLoad, type LoadPart } from '../../storage/index.ts';
+import { CommandError, UsageError } from '../common/errors.ts';
+import { exitCodes } from '../exit-codes.ts';
 import { followMove } from '../group/moves.ts';
 import type { BackupContext } from './context.ts';
-import { listGroups } from './live-groups.ts';
+import { listGroups, type LiveGroup } from './live-groups.ts';
 import type { OwnerSearch } from './restore-owner.ts';
+import { findStatus, type DatabaseTarget } from './restore-target.ts';
+
+export type LoadPlan = NonNullable<Awaited<ReturnType<ClusterClient['catalog']['planRestore']>>>;
+
+/** Of the database in the backup. */
+type Content = { readonly name: string; readonly bytes?: number; readonly region?: string };
 
 export async function findLiveGroups(
   context: BackupContext,
@@ -19,49 +29,124 @@ export async function findLiveGroups(
   };
 }
 
-/** Throws if the load would take the data out of its region, or of that of the database that it replaces. */
-export async function checkRegion(
+/** `isLost` is about the replaced database, or else the database with the name of the content. */
+export async function planLoad(
   context: BackupContext,
-  { machine, header }: RestoredState,
+  target: DatabaseTarget,
+  { name, bytes = 0, region = '' }: Content,
+): Promise<LoadPlan> {
+  const { catalog } = context.client;
+  const { replaces, to, force } = target;
+  const databases = await catalog.databases();
+  const live = databases.find((each) => each.name === (replaces?.name ?? name));
+  const databaseId = replaces?.id ?? live?.id;
+  const needs = { databaseId, replaces: replaces !== undefined, group: to, bytes, region, force };
+  const plan = await catalog.planRestore(needs).catch((error: unknown) => {
+    throw isOutsideRegion(error) ? new UsageError(error.message) : error;
+  });
+  if (plan !== undefined) return plan;
+  const replaced = replaces && live;
+  const regions = force ? [] : [region, replaced?.region ?? ''].filter((each) => each !== '');
+  const group = replaced?.group ?? to ?? 'g1';
+  const hasGroups = group !== 'g1' || regions.length > 0 || databases.some((each) => each.group);
+  const statuses = hasGroups
+    ? await checkOlderGroups(context, { group, regions, replaced: replaces?.name })
+    : [await findStatus(context)];
+  for (const status of statuses) requireSpace(status, bytes);
+  const clusterVersion = Math.min(...statuses.map((each) => each.clusterVersion ?? 1));
+  return { group, region: replaced?.region ?? '', isDirect: false, isLost: false, clusterVersion };
+}
+
+function isOutsideRegion(error: unknown): error is Error {
+  return error instanceof Error && 'reason' in error && error.reason === 'OUTSIDE_REGION';
+}
+
+/** A node of an older release makes no plan. Returns the status of the nodes that the data passes through. */
+async function checkOlderGroups(
+  context: BackupContext,
   {
-    database,
-    replacedId,
-    force,
+    group,
+    regions,
+    replaced,
   }: {
-    readonly database: number;
-    readonly replacedId: string | undefined;
-    readonly force: boolean;
+    readonly group: string;
+    readonly regions: readonly string[];
+    readonly replaced: string | undefined;
   },
-): Promise<void> {
-  const { client, io } = context;
-  const replaced =
-    replacedId === undefined
-      ? undefined
-      : (await client.catalog.databases()).find(({ id }) => id === replacedId);
-  const own = header.region ?? machine.catalog.directory.locationOf(database).region;
-  for (const region of new Set([own, replaced?.region ?? ''])) {
-    if (region === '') continue;
-    const [first] = await listGroups(context);
-    if (first?.region !== region && !force)
+): Promise<readonly NodeStatus[]> {
+  const groups = await listGroups(context);
+  if (replaced !== undefined && (await context.client.groups.list()).ownerless.includes(replaced))
+    throw conflict(
+      `no group owns ${replaced}, and the node runs an older release. Finish the upgrade, or first run "kvorum db move ${replaced} --to GROUP --empty"`,
+    );
+  const statuses: NodeStatus[] = [];
+  for (const name of new Set(['g1', group])) {
+    const found = groups.find((each) => each.name === name);
+    const left = regions.find((region) => region !== found?.region);
+    if (left !== undefined)
       throw new UsageError(
-        `the database must stay in region ${region}, but a restore loads it into group g1, which has a node outside. Nothing was written. To accept that, pass --force`,
+        `the database must stay in region ${left}, but the restore loads it into group ${name}, which has a node outside. Nothing was written. To accept that, pass --force`,
       );
-    if (replaced?.region !== region)
-      io.writeError(`warning: the restored data is not bound to region ${region}\n`);
+    if (found?.state !== 'active' || found.problem !== '')
+      throw conflict(found?.problem || `group ${name} takes no databases`);
+    statuses.push(...(await askNodes(context, found)));
+  }
+  return statuses;
+}
+
+/** An older node would pass on records that the group cannot apply, so the group's version must be known. */
+async function askNodes(
+  context: BackupContext,
+  { name, endpoints }: LiveGroup,
+): Promise<readonly NodeStatus[]> {
+  const asked = [...new Set([...endpoints, ...context.options.endpoints])].map(
+    async (each) => await context.client.status(each).catch(ignoreFailure),
+  );
+  const statuses = (await Promise.all(asked))
+    .filter((status) => status !== undefined)
+    .filter(({ group }) => (group || 'g1') === name);
+  if (statuses.length > 0) return statuses;
+  throw conflict(
+    `the space and version of group ${name} cannot be checked; add a node of ${name} to --endpoint`,
+  );
+}
+
+/** A status lacks the size of the disk, which is taken to be half full. */
+function requireSpace({ name, diskRoom }: NodeStatus, bytes: number): void {
+  const free = diskRoom?.freeBytes;
+  const shortage = free === undefined ? undefined : findLoadShortage(bytes, free, 2 * free);
+  if (shortage !== undefined)
+    throw conflict(`the restore loads into node ${name}, which ${shortage}`);
+}
+
+function conflict(message: string): CommandError {
+  return new CommandError(message, { exitCode: exitCodes.otherError, code: 'GROUP_CONFLICT' });
+}
+
+export async function requireLoadable(
+  parts: AsyncIterable<LoadPart>,
+  { clusterVersion }: LoadPlan,
+  signal: AbortSignal,
+): Promise<void> {
+  for await (const { action } of parts) {
+    signal.throwIfAborted();
+    const needed = versionToLoad(action);
+    if (needed > clusterVersion) throw new UpgradeRequiredError(needed, clusterVersion);
   }
 }
 
-/** A replacement needs both databases in one group. */
-export async function moveBeside(
+/** Only for a copy that was loaded into the first group below cluster version 5, or whose original has moved since. */
+export async function moveCopy(
   copy: { readonly id: string; readonly name: string },
-  replacedId: string,
+  plan: LoadPlan,
+  group: string,
   context: BackupContext,
 ): Promise<void> {
   const { client, output } = context;
-  const group = (await client.catalog.databases()).find(({ id }) => id === replacedId)?.group;
-  if (!group || group === 'g1') return;
+  const from = plan.isDirect ? plan.group : 'g1';
+  if (from === group) return;
   output.note(`moving the copy to group ${group}`);
   await client.groups.move(copy.id, group);
-  await followMove(context, { ...copy, createdMs: 0, group: 'g1' }, group);
+  await followMove(context, { ...copy, createdMs: 0, group: from }, group);
   context.onSending('catalog');
 }

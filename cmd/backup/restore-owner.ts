@@ -11,6 +11,7 @@ import type {
   Interval,
   Repository,
   RepositoryObject,
+  RestorePlan,
 } from '../../storage/backup/index.ts';
 import {
   chooseOwner,
@@ -46,6 +47,9 @@ type Folder = Omit<GroupLabel, 'rootId'> & {
   readonly objects: readonly RepositoryObject[];
   readonly intervals: readonly Interval[];
 };
+
+/** From a full backup up to the next. `segments` are those of the whole interval. */
+export type Span = RestorePlan & { readonly end: Interval['last'] };
 
 type Seen = Sighting & { readonly folder: Folder; readonly ownerName: string };
 
@@ -95,7 +99,7 @@ export async function requireOwner(
 }
 
 /** Returns the folders of all groups of one cluster, unless the user has chosen a group or a history. */
-function findFolders({ repository, choice, reading }: OwnerSearch): readonly Folder[] {
+export function findFolders({ repository, choice, reading }: OwnerSearch): readonly Folder[] {
   const { objects: all, groups, starts } = repository;
   const rootOf = ({ clusterId }: RepositoryObject): string =>
     groups.get(clusterId)?.rootId ?? clusterId;
@@ -238,15 +242,8 @@ async function findVersionstamp(
   goal: Extract<Goal, { readonly kind: 'versionstamp' }>,
   { repository: { store }, choice: { database }, reading, build }: OwnerSearch,
 ): Promise<RestoredState> {
-  const spans = folders
-    .flatMap(({ intervals }) => intervals)
-    .flatMap(({ fulls: all, segments, last }) => {
-      // A saved backup may be encrypted to another key than the log.
-      const fulls = all.filter(({ isContinuous }, at) => isContinuous || at === 0);
-      return fulls.map((full, at) => ({ full, segments, end: fulls[at + 1]?.last ?? last }));
-    });
   const failures: BackupError[] = [];
-  for (const { full, segments: all, end } of spans.toSorted((a, b) => b.end.time - a.end.time)) {
+  for (const { full, segments: all, end } of findSpans(folders)) {
     if (full.last.index > goal.index) continue;
     const segments = all.filter(
       ({ first, last }) =>
@@ -270,6 +267,18 @@ async function findVersionstamp(
       `the backup does not cover that versionstamp of the database "${database}"; pass one of its own, or a time`,
     )
   );
+}
+
+/** Newest first. */
+export function findSpans(folders: readonly Folder[]): readonly Span[] {
+  return folders
+    .flatMap(({ intervals }) => intervals)
+    .flatMap(({ fulls: all, segments, last }) => {
+      // A saved backup may be encrypted to another key than the log.
+      const fulls = all.filter(({ isContinuous }, at) => isContinuous || at === 0);
+      return fulls.map((full, at) => ({ full, segments, end: fulls[at + 1]?.last ?? last }));
+    })
+    .toSorted((a, b) => b.end.time - a.end.time);
 }
 
 /** Damage in one group's backup must not hide another's. */

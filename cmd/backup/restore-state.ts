@@ -1,6 +1,6 @@
 /** Builds the restored state on disk, from other archives if one of the first choice is damaged or gone. */
 import { BackupError } from '../../storage/backup/index.ts';
-import { replay } from '../../storage/backup/restore/index.ts';
+import { replay, replaySizes } from '../../storage/backup/restore/index.ts';
 import type { Goal, RestoredState } from '../../storage/backup/restore/index.ts';
 import { openEngines } from '../../node/index.ts';
 import { NodeDisk } from '../../storage/index.ts';
@@ -25,7 +25,7 @@ export async function buildState(
   const { clock, signal, io } = context;
   for (const warning of source.warnings ?? []) io.writeError(`warning: ${warning}\n`);
   const disk = new NodeDisk();
-  const directory = await openEngines(job.path, { disk, clock });
+  const directory = await openEngines(job.path, { disk, clock }, replaySizes);
   try {
     return await replay(source, job.goal, { directory, clock, signal });
   } catch (error) {

@@ -15,6 +15,7 @@ import {
 } from '../common/database-names.ts';
 import { UsageError } from '../common/errors.ts';
 import { parseDatabase } from '../common/global-options.ts';
+import { parseGroup } from '../group/group-option.ts';
 import type { BackupContext } from './context.ts';
 
 export type RawTarget = {
@@ -23,11 +24,21 @@ export type RawTarget = {
   readonly replace?: string;
   readonly keepAs?: string;
   readonly force?: boolean;
+  readonly to?: string;
+  readonly skipSpaceCheck?: boolean;
 };
 
 export type DatabaseTarget = {
   /** The database to load. */
   readonly name: string;
+  /** The database to read, if the command names it. */
+  readonly source: string | undefined;
+  /** `--replace` names a database that does not exist. */
+  readonly wasDropped?: boolean;
+  /** The group, if the command names it. */
+  readonly to: string | undefined;
+  readonly force: boolean;
+  readonly skipsSpaceCheck: boolean;
   /** The database that then takes its data. */
   readonly replaces?: { readonly name: string; readonly id: string; readonly keptName: string };
 };
@@ -44,14 +55,23 @@ export async function findTarget(
       'choose one of --as NAME, for a new database in the running cluster, --replace NAME, for an existing one, and --data DIRECTORY, for a new cluster',
     );
   }
-  if (replaced !== undefined) return await planReplacement(context, replaced, keepAs);
+  const how = {
+    source: context.options.database ?? replaced,
+    to: raw.to === undefined ? undefined : valueOf('--to', parseGroup(raw.to)),
+    force: force === true,
+    skipsSpaceCheck: raw.skipSpaceCheck === true,
+  };
+  if (replaced !== undefined)
+    return { ...how, ...(await planReplacement(context, replaced, keepAs)) };
   if (keepAs !== undefined) throw new UsageError('--keep-as needs --replace');
   if (name !== undefined) {
     const advice = ', and a restore overwrites nothing; choose a new name, or use --replace';
     requireFreeName(await context.client.catalog.databases(), name, advice);
-    return { name };
+    return { name, ...how };
   }
   if (data === undefined || data === '') throw new UsageError('--data: must not be empty');
+  if (how.to !== undefined || how.skipsSpaceCheck)
+    throw new UsageError('--to and --skip-space-check need --as or --replace');
   if (force === true)
     throw new UsageError('--force needs --as or --replace: --data overwrites nothing');
   if (context.options.database !== undefined)
@@ -67,8 +87,16 @@ async function planReplacement(
   context: BackupContext,
   name: string,
   keepAs: string | undefined,
-): Promise<DatabaseTarget> {
+): Promise<Pick<DatabaseTarget, 'name' | 'replaces' | 'wasDropped'>> {
   const databases = await context.client.catalog.databases();
+  // With another --db, the name is more likely mistyped.
+  if (
+    (context.options.database ?? name) === name &&
+    databases.every((each) => each.name !== name)
+  ) {
+    context.output.note(`database "${name}" does not exist; looking for it in the backup`);
+    return { name, wasDropped: true };
+  }
   const { id } = requireDatabase(databases, name);
   const keptName = chooseKeptName(databases, name, keepAs);
   await requireVersion(context, featureVersions.replaceDatabase);
@@ -76,7 +104,7 @@ async function planReplacement(
   return { name: copy, replaces: { name, id, keptName } };
 }
 
-export async function requireVersion(context: BackupContext, needed: number): Promise<void> {
+async function requireVersion(context: BackupContext, needed: number): Promise<void> {
   const { clusterVersion = 1 } = await findStatus(context);
   if (clusterVersion < needed) throw new UpgradeRequiredError(needed, clusterVersion);
 }

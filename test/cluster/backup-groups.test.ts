@@ -8,6 +8,8 @@ import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { runCommand } from '../cmd/run-command.ts';
 
 const blob = Buffer.alloc(900_000, 7);
+const quota = { bytes: 10 * 1024 * 1024 };
+const lostNames = ['lost', 'forced', 'empty', 'used'];
 let cluster: GroupCluster;
 let copies = 0;
 const points: Awaited<ReturnType<typeof write>>[] = [];
@@ -36,16 +38,21 @@ async function read(database: string, group = 'g1') {
   return await kv.get(['key']);
 }
 
+async function listed(name: string) {
+  const databases = await cluster.client().catalog.databases({ withUsage: true });
+  return databases.find((each) => each.name === name);
+}
+
 async function restored(args: string) {
   await kvorum(`backup restore ${args} --db shop --as copy${++copies}`);
   return await read(`copy${copies}`);
 }
 
 /** A new database is an entry in every group's log, after all that came before. */
-async function waitForBackups() {
+async function waitForBackups(groups = ['g1', 'g2', 'g3']) {
   const now = Date.now();
   await cluster.createDatabase(`marker${now}`, 'g1');
-  for (const group of ['g1', 'g2', 'g3'])
+  for (const group of groups)
     await waitFor(
       `the backup of ${group}`,
       async () => {
@@ -91,6 +98,12 @@ test('one setting covers every group that a database moves through', async () =>
   points.push(await write('third', 'g1'));
   await cluster.move('shop', 'g2');
   await write('last', 'g2');
+  for (const name of [...lostNames, 'dropped']) {
+    await cluster.createDatabase(name, 'g3');
+    await kvorum(`kv set key "real" --db ${name}`);
+    await kvorum(`db quota ${name} --size 10MiB`, 'g3');
+  }
+  await kvorum('db drop dropped --yes');
   await waitForBackups();
   await cluster.kill('g3');
   await cluster.client().groups.remove('g3', { force: true });
@@ -117,6 +130,22 @@ test('its end is in the last owner, and a replacement goes there', async () => {
     'second',
     'last',
   ]);
+});
+
+test('one command brings back a dropped or a lost database, and never its empty stand-in', async () => {
+  expect(await kvorum('db move forced --to g2 --force --yes')).toContain('is unavailable until');
+  for (const name of ['empty', 'used']) await kvorum(`db move ${name} --to g1 --empty --yes`);
+  await kvorum('kv set key "stray" --db used');
+  await waitForBackups(['g1', 'g2']);
+  expect((await cluster.client().groups.list()).ownerless).toEqual(['lost', 'forced']);
+  await expect(kvorum('backup restore @log/ --as dropped')).rejects.toThrow('--db dropped');
+  const refusal = await kvorum('backup restore @log/ --replace used').catch(String);
+  const [at] = /--at \S+Z/.exec(refusal) ?? [];
+  for (const name of [...lostNames, 'dropped']) {
+    await kvorum(`backup restore @log/ --replace ${name}${name === 'used' ? ` ${at}` : ''}`);
+    expect([(await read(name)).value, await listed(name)]).toMatchObject(['real', { name, quota }]);
+  }
+  expect(await listed('lost-old')).toBeUndefined();
 });
 
 test('a stop on any node reaches every group', async () => {
@@ -153,9 +182,14 @@ test('a database is loaded outside its region only by force', async () => {
   await kvorum('db create bound --region eu');
   await kvorum('export @shop.ndjson --db shop');
   await kvorum('import @shop.ndjson --db bound');
+  await kvorum('db quota bound --size 10MiB');
   await kvorum('backup save @bound.kvbackup --db bound');
-  await expect(kvorum('backup restore @bound.kvbackup --as out')).rejects.toThrow('region eu');
-  await kvorum('backup restore @bound.kvbackup --as out --force');
+  await kvorum('backup restore @bound.kvbackup --as within');
+  expect(await listed('within')).toMatchObject({ group: 'g2', region: 'eu', quota });
+  await expect(kvorum('backup restore @bound.kvbackup --as out --to g1')).rejects.toThrow(
+    /exit 2.*region eu/,
+  );
+  await kvorum('backup restore @bound.kvbackup --as out --to g1 --force');
   expect((await read('out')).value).toBe('alone');
 });
 

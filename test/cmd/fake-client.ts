@@ -263,6 +263,11 @@ export class FakeClient {
     this.databaseList.push({ name, id, createdMs: 1_700_000_000_000 });
   }
 
+  /** Like a node of an older release. */
+  async planRestore(): Promise<void> {
+    await this.#hangOrFail();
+  }
+
   async loadDatabase(): Promise<void> {
     await this.#hangOrFail();
   }

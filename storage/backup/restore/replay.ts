@@ -2,6 +2,7 @@
 import { asLogIndex } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import { memoryBudgetBytesMin, memorySizes } from '../../../base/memory-budget.ts';
 import type { Entry } from '../../../raft/index.ts';
 import {
   collectValueGarbage,
@@ -26,6 +27,16 @@ import type { RestoreSource } from './source.ts';
 
 /** How much the value log may grow between collections. */
 const valueGrowthMax = 1.25;
+
+/** A restore may run in the container of a node, so it takes the sizes of the smallest budget. */
+export const replaySizes = memorySizes(memoryBudgetBytesMin);
+
+export const replayOptions: typeof stateMachineDefaults = {
+  ...stateMachineDefaults,
+  checkpointBytesMax: replaySizes.checkpointBytes,
+  cacheBytesMax: replaySizes.cacheBytes,
+  changeLogBytesMax: 0,
+};
 
 export type ReplayDeps = {
   /** Must be empty. The result owns it, and a failure closes it. */
@@ -55,10 +66,12 @@ export async function replay(
     const { header, batches } = await source.openFull();
     await writeState(directory.engine, header, untilAborted(batches, signal));
     // A failed checkpoint is thrown by the next call, so `onFatal` has nothing to do.
-    machine = await KvStateMachine.open(
-      { ...stateMachineDefaults, changeLogBytesMax: 0 },
-      { directory, clock, logger: silentLogger, onFatal: () => undefined },
-    );
+    machine = await KvStateMachine.open(replayOptions, {
+      directory,
+      clock,
+      logger: silentLogger,
+      onFatal: () => undefined,
+    });
     const commits = await applySegments(machine, source, goal, deps);
     await machine.checkpoint();
     const { lastApplied: index, now: time } = machine;
@@ -81,7 +94,7 @@ async function applySegments(
   let isReached = false;
   let previous: Entry | undefined;
   let collectedBytes = engine.valueBytes ?? 0;
-  for await (const { name, header, batches } of source.openSegments()) {
+  for await (const { name, header, batches } of source.openSegments(machine)) {
     if (!continues(header, machine, previous))
       throw damaged(name, `it does not continue entry ${machine.lastApplied}`);
     for await (const batch of untilAborted(batches, signal)) {

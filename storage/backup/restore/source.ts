@@ -1,4 +1,5 @@
 /** The archives that a restore reads, in order. */
+import type { KvStateMachine } from '../../index.ts';
 import { BackupError, damaged } from '../errors.ts';
 import { watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
@@ -15,7 +16,8 @@ type Segment = Extract<Archive, { readonly kind: 'log' }> & { readonly name: str
 
 export type RestoreSource = {
   openFull(): Promise<FullArchive>;
-  openSegments(): AsyncIterable<Segment> | Iterable<Segment>;
+  /** Gets the state that the segments are applied to. */
+  openSegments(machine: KvStateMachine): AsyncIterable<Segment> | Iterable<Segment>;
 };
 
 export type SourceOptions = {
@@ -71,6 +73,35 @@ export function sourceOfPlan(
           await archive.close();
         }
       }
+    },
+  };
+}
+
+/** Ends the log at `lastIndex`. `onState` sees the state of the full backup, and the state after each entry. */
+export function stepwise(
+  source: RestoreSource,
+  {
+    lastIndex = Infinity,
+    onState,
+  }: {
+    readonly lastIndex?: number;
+    readonly onState?: ((machine: KvStateMachine) => void) | undefined;
+  },
+): RestoreSource {
+  async function* singly({ batches }: Segment, machine: KvStateMachine): Segment['batches'] {
+    for await (const batch of batches) {
+      for (const entry of batch.filter(({ index }) => index <= lastIndex)) {
+        yield [entry];
+        onState?.(machine);
+      }
+    }
+  }
+  return {
+    openFull: async () => await source.openFull(),
+    async *openSegments(machine) {
+      onState?.(machine);
+      for await (const segment of source.openSegments(machine))
+        yield { ...segment, batches: singly(segment, machine) };
     },
   };
 }

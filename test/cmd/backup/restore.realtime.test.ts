@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { serialize } from 'node:v8';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
-import { asLogIndex } from '../../../base/brand.ts';
+import { asLogIndex, asTerm } from '../../../base/brand.ts';
+import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { backUp, clusterId } from '../../storage/backup/restore/history.ts';
 import { flipped, streamOf, temporaryDirectory } from '../../storage/backup/samples.ts';
 import { FakeClient } from '../fake-client.ts';
@@ -200,4 +201,49 @@ test("a time after the end of a group's backup passes silently only up to its wa
     out: containing('completeUntil'),
   });
   expect((await at('00:02')).code).toBe(3);
+});
+
+/** The database `shop` gets an entry at index 9, and is dropped at 10. At 11 it is created again. */
+async function storeDropped(fulls: number[], segments: number[][]) {
+  const id = '11111111-1111-4111-8111-111111111111';
+  const objects = await backUp(fulls, segments, undefined, [
+    { kind: 'raiseClusterVersion', term: asTerm(1), version: 3 },
+    { kind: 'createDatabase', id, name: 'shop' },
+    { ...atomic({ mutations: [setOf(['order'], bytesValue(1))] }), database: 1 },
+    { kind: 'dropDatabase', id },
+    { kind: 'createDatabase', id: id.replace('1', '2'), name: 'shop' },
+  ]);
+  for (const [name, bytes] of objects)
+    await new DirectoryStore(repository).put(name, streamOf(bytes));
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
+}
+
+test.each([
+  [[2], [[3, 10]]],
+  [[8, 10], [[9, 10]]],
+  [[8, 9, 10], []],
+])('a dropped database is found among the full backups %j and the log %j', async (fulls, log) => {
+  await storeDropped(fulls, log);
+  expect(await restore(repository, '--replace', 'shop')).toMatchObject({
+    code: 0,
+    out: containing('"shop" as "shop", with 1 entry'),
+    error: containing('no tokens or signing keys'),
+  });
+  expect((await restore(repository, '--as', 'shop')).error).toContain('--db shop');
+  expect((await restore(repository, '--replace', 'shpo')).code).toBe(3);
+});
+
+test('a database that was created again empty does not pass for the dropped one', async () => {
+  await storeDropped([2], [[3, 11]]);
+  const { code, error } = await restore(repository, '--db', 'shop', '--as', 'copy');
+  expect([code, error]).toEqual([2, containing('before, pass --at 1970-01-01T00:00:01.009Z')]);
+});
+
+test('the dry run checks the space of an older node', async () => {
+  await store([4], []);
+  const diskRoom = { freeBytes: 4, isLow: false };
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, diskRoom }));
+  const args = [repository, '--as', 'copy', '--dry-run'];
+  expect((await restore(...args)).error).toContain('short of disk space');
+  expect((await restore(...args, '--skip-space-check')).code).toBe(0);
 });
