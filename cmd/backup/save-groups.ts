@@ -37,7 +37,7 @@ export async function saveGroups<Saved extends { readonly header: ArchiveHeader 
       ({ header }): GroupHeader | [] => (header.kind === 'full' && header.group) || [],
     );
     // Those that are created during the save do not prolong it.
-    databases ??= new Set(headers[0]?.locations.map(([database = 0]) => database));
+    databases ??= new Set(headers[0]?.residences.map(([database = 0]) => database));
     const unsaved = findUnsaved(headers, databases);
     if (unsaved.length === 0) return [...saved.values()];
     const numbers = new Set(unsaved.flatMap((location) => location.slice(1)));

@@ -14,8 +14,8 @@ export type GroupHeader = GroupLabel & {
   readonly version: number;
   /** By number; empty for a group that is joining or removed. */
   readonly names: readonly string[];
-  /** For each database: its number, its group and, during a move, the target. */
-  readonly locations: readonly (readonly number[])[];
+  /** For each database: its number, its group and, during a move, the target. Backups store the name of this field. */
+  readonly residences: readonly (readonly number[])[];
   /** The databases that this group owns. */
   readonly owned: readonly number[];
 };
@@ -44,7 +44,7 @@ export function groupHeaderOf(catalog: Catalog, only?: number): GroupHeader | un
       const group = directory.groups.get(number);
       return group === undefined || group.isJoining || group.isRemoved ? '' : group.name;
     }),
-    locations: databases.map((database) => {
+    residences: databases.map((database) => {
       const { group, target } = directory.locationOf(database);
       return target === undefined ? [database, group] : [database, group, target];
     }),
@@ -53,14 +53,14 @@ export function groupHeaderOf(catalog: Catalog, only?: number): GroupHeader | un
 }
 
 export function isGroupHeader(value: unknown): value is GroupHeader {
-  const { rootId, number, name, version, names, locations, owned }: Record<string, unknown> =
+  const { rootId, number, name, version, names, residences, owned }: Record<string, unknown> =
     Object.fromEntries(Object.entries(value ?? {}));
   return (
     typeof rootId === 'string' &&
     isClusterId(rootId) &&
     isName(name) &&
     isListOf(names, (each) => each === '' || isName(each)) &&
-    isListOf(locations, areCounts) &&
+    isListOf(residences, areCounts) &&
     areCounts(owned) &&
     areCounts([number, version])
   );
@@ -86,10 +86,10 @@ function isListOf(value: unknown, isItem: (item: unknown) => boolean): boolean {
 export function findUnsaved(
   saved: readonly GroupHeader[],
   databases: ReadonlySet<number>,
-): GroupHeader['locations'] {
+): GroupHeader['residences'] {
   const owned = new Map(saved.map((group) => [group.number, new Set(group.owned)]));
   const [newest] = saved.toSorted((a, b) => b.version - a.version);
-  return (newest?.locations ?? []).filter(
+  return (newest?.residences ?? []).filter(
     ([database = 0, ...groups]) =>
       databases.has(database) && !groups.some((group) => owned.get(group)?.has(database) === true),
   );

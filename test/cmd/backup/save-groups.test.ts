@@ -17,7 +17,7 @@ async function save(ownerAt: (count: number, saved: number) => number) {
       name,
       names,
       version,
-      locations: [[0, owner]],
+      residences: [[0, owner]],
       owned: owner === number ? [0] : [],
     };
     return await Promise.resolve({ header: { ...fullHeader(), group } });
