@@ -15,6 +15,7 @@ import type { CallWrapper } from '../grpc/call-wrapper.ts';
 import type { Caller, Route, RouteOf, Unary } from '../grpc/routes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isPromise } from '../../base/realms.ts';
+import { featureOf } from './features.ts';
 import type { Repetition } from './ports.ts';
 import { PulledCall } from './pulled-call.ts';
 import type { Relay } from './relay.ts';
@@ -55,6 +56,7 @@ export function relayedHandler(path: string, route: Route, { relay, calls }: Dep
     isLongLived,
     isWrite: route.retry !== 'read' && !isLongLived,
     repetitionOf: (request) => repetitionOf(route, request),
+    featureOf: (request) => featureOf(route.path, request, path !== route.path),
     reportsAbsence: absenceTests.get(route.path),
   });
   const { routing } = relay;

@@ -94,6 +94,8 @@ export class Line implements AttemptLine {
   isReady = true;
   /** Its node runs 0.3.0. */
   isOld = true;
+  /** The highest cluster version of its node's release. */
+  latestVersion = 3;
   readonly sessions: Sessions;
   avoidedUntil = 0;
   problem = '';
@@ -227,6 +229,7 @@ export class Line implements AttemptLine {
       this.isOpen = !isStopping;
       this.isReady = isReady;
       this.isOld = message.version === 0;
+      this.latestVersion = message.latestClusterVersion ?? (this.isOld ? 3 : 4);
       this.#newUntil = -Infinity;
       // This is the only sign that an old node is cut off.
       if (this.isOld && leader === '') this.avoid('its node has no leader');

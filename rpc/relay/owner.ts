@@ -8,6 +8,7 @@ import {
   PeerUnreachableError,
   StoppingError,
 } from '../../api/index.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import { FairShare, type Party } from '../../base/fair-share.ts';
 import type { CallFailure, CallHead, RequestSink } from '../../net/index.ts';
@@ -58,6 +59,7 @@ export class RelayOwner {
         isStopping: this.#onDrained !== undefined,
         isReady: isReady(),
         version: 1,
+        latestClusterVersion,
       }),
       onFrame: (frame, data) => {
         if (frame.kind === FrameKind.FRAME_KIND_OPEN) this.#open(entry, frame, data);

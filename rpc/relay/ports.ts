@@ -46,6 +46,9 @@ export interface Failures extends Pick<ServerCall, 'fail'> {
 /** Takes an attempt's responses, and its one ending. */
 export interface Outcomes extends Failures, Pick<ServerCall, 'tryRespond' | 'tryWrite' | 'end'> {}
 
+/** What a request uses, and the cluster version of the first release that understands it. */
+export type Feature = { readonly name: string; readonly version: number };
+
 export type RelayedMethod = {
   readonly path: string;
   /** Authorizes and serves a call on this node. It fails with DATABASE_MOVING only if it has written nothing. */
@@ -55,6 +58,8 @@ export type RelayedMethod = {
   readonly repetitionOf?: (request: Uint8Array) => Repetition | undefined;
   /** Returns true if the response says that something was already gone, which an earlier attempt may have caused. */
   readonly reportsAbsence?: ((response: Uint8Array) => boolean) | undefined;
+  /** Returns the request's newest feature, unless every release with groups understands the request. */
+  readonly featureOf?: (request: Uint8Array) => Feature | undefined;
   /** It has no default deadline, and ends when this node stops. */
   readonly isLongLived: boolean;
   /** The responses of a new call may follow those of an interrupted one. */

@@ -11,7 +11,9 @@ import {
   OutcomeUnknownError,
   OverloadedError,
   StoppingError,
+  UpgradeRequiredError,
 } from '../../api/index.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { FairShare, Party } from '../../base/fair-share.ts';
@@ -238,7 +240,16 @@ export class RoutedCall implements Outcomes, RequestSink {
   }
 
   #runAt(line: Line): void {
-    const { isWrite, repetitionOf } = this.#method;
+    const { isWrite, repetitionOf, featureOf } = this.#method;
+    const { latestVersion } = line;
+    const feature =
+      latestVersion < latestClusterVersion && this.#request
+        ? featureOf?.(this.#request)
+        : undefined;
+    if (feature !== undefined && feature.version > latestVersion) {
+      this.#refuse(UpgradeRequiredError.olderRelease(feature, String(this.#asked.at(-1)?.name)));
+      return;
+    }
     if (isWrite) this.#write ??= new RoutedWrite(this.#request && repetitionOf?.(this.#request));
     const write = this.#write;
     if (!line.isOld && write?.needsSession === true) this.#sendInSession(line, write);

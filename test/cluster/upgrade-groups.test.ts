@@ -12,14 +12,14 @@ import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 
 const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
 
-async function upgrade(cluster, group) {
+async function upgrade(cluster, group, version = latestClusterVersion) {
   await cluster.kill(group);
   await cluster.restart(group);
   await waitFor(
-    'the latest cluster version',
+    `cluster version ${version}`,
     async () =>
       (await cluster.client(group).status(cluster.node(group).endpoint)).clusterVersion ===
-        latestClusterVersion || undefined,
+        version || undefined,
   );
 }
 
@@ -43,7 +43,7 @@ test(
       onTestFinished(() => client.close());
       return client.signingKeys;
     };
-    await upgrade(cluster, 'g2');
+    await upgrade(cluster, 'g2', 3);
     await create('early', 'g3', 'g2');
     await expect(keysOf('default', 'g1').list()).rejects.toMatchObject({
       code: 'UPGRADE_REQUIRED',
@@ -89,11 +89,11 @@ test.for(['0.3.0', '0.4.0'])(
   async (version) => {
     const { program } = await loadReleasedBuild(version);
     await using cluster = await GroupCluster.start(2, { program });
-    await upgrade(cluster, 'g2');
-    const { token } = await cluster.createDatabase('shop', 'g2');
+    await upgrade(cluster, 'g1');
+    const { token } = await cluster.createDatabase('shop', 'g1');
     const increment = async (query, idempotencyKey) => {
       const response = await fetch(
-        `${cluster.node('g2').httpUrl}/v2/json/increment/seats${query}`,
+        `${cluster.node('g1').httpUrl}/v2/json/increment/seats${query}`,
         {
           method: 'POST',
           headers: { authorization: `Bearer ${token}`, 'idempotency-key': idempotencyKey },
@@ -102,7 +102,7 @@ test.for(['0.3.0', '0.4.0'])(
       return (await response.json()).error;
     };
     await using web = await openWebKv({
-      endpoints: [cluster.node('g1').httpUrl],
+      endpoints: [cluster.node('g2').httpUrl],
       token,
       timeoutMs: 30_000,
     });
@@ -110,14 +110,17 @@ test.for(['0.3.0', '0.4.0'])(
     expect(await web.increment(['seats'], 1, { max: 1 })).toBeNull();
     expect(await increment('?max=1', 'first')).toMatchObject({ outOfBounds: [0] });
 
-    await cluster.move('shop', 'g1');
+    await cluster.move('shop', 'g2');
     await expect(web.increment(['seats'], 1, { max: 1 })).rejects.toMatchObject({
       code: 'UPGRADE_REQUIRED',
     });
-    expect(await increment('?max=1', 'second')).toMatchObject({ code: 'INVALID_REQUEST' });
+    expect(await increment('?max=1', 'second')).toMatchObject({
+      code: 'UPGRADE_REQUIRED',
+      message: expect.stringContaining('group g2'),
+    });
     expect(await increment('', 'first')).toMatchObject({ code: 'IDEMPOTENCY_KEY_REUSED' });
 
-    await upgrade(cluster, 'g1');
+    await upgrade(cluster, 'g2');
     expect(await web.increment(['seats'], -1, { min: 0 })).toMatchObject({ value: 0 });
     expect(await increment('?max=1', 'first')).toMatchObject({ outOfBounds: [0] });
   },

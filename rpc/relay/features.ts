@@ -1,0 +1,76 @@
+/** Finds what a node of an older release would misread in a request, so that the entry node can name the cause (N-9). */
+import { indexMethods, kvMethods, queueMethods, signingKeyMethods } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
+import { ignoreFailure } from '../../base/errors.ts';
+import { Indexes } from '../../protos/gen/index_json.ts';
+import { MutationKind } from '../../protos/gen/kv.ts';
+import { KV } from '../../protos/gen/kv_json.ts';
+import { Queue } from '../../protos/gen/queue_json.ts';
+import { parseTiming } from '../../storage/index.ts';
+import { hasDenoForms } from '../../storage/kv/schedule/deno-forms.ts';
+import { decodeRequest } from '../codec/messages.ts';
+import type { Feature } from './ports.ts';
+
+type FindFeature = (request: Uint8Array, isJson: boolean) => Feature | undefined;
+
+const { Atomic, AtomicOnce, Validate, WatchList } = kvMethods;
+const { CreateIndex } = indexMethods;
+const { SetSchedule } = queueMethods;
+
+const inCommit: FindFeature = (request, isJson) => {
+  const { checks, mutations, enqueues } = isJson
+    ? decodeRequest({ ...Atomic, request: KV.Atomic.request }, request)
+    : decodeRequest(Atomic, request);
+  if (mutations.some(({ kind }) => kind === MutationKind.MUTATION_KIND_BOUNDED_INCREMENT))
+    return { name: 'an increment with bounds', version: featureVersions.boundedIncrement };
+  if (checks.some(({ range }) => range !== undefined))
+    return { name: 'a range check', version: featureVersions.rangeChecks };
+  return enqueues.some(({ orderingKey }) => orderingKey !== '')
+    ? { name: 'an ordering key', version: featureVersions.orderingKeys }
+    : undefined;
+};
+
+const inIndex: FindFeature = (request, isJson) => {
+  const { selection } = isJson
+    ? decodeRequest({ ...CreateIndex, request: Indexes.CreateIndex.request }, request)
+    : decodeRequest(CreateIndex, request);
+  return (
+    selection && { name: 'an index with depth or where', version: featureVersions.selectiveIndexes }
+  );
+};
+
+const inSchedule: FindFeature = (request, isJson) => {
+  const { schedule } = isJson
+    ? decodeRequest({ ...SetSchedule, request: Queue.SetSchedule.request }, request)
+    : decodeRequest(SetSchedule, request);
+  const { cron = '' } = schedule ?? {};
+  const isValid = typeof parseTiming({ cron, timeZone: 'UTC' }) !== 'string';
+  return isValid && hasDenoForms(cron)
+    ? { name: 'this cron expression', version: featureVersions.denoCronForms }
+    : undefined;
+};
+
+const signingKey: FindFeature = () => ({
+  name: 'a signing key',
+  version: featureVersions.signingKeys,
+});
+
+/** By the path of the method's binary form. */
+const finders = new Map<string, FindFeature>([
+  [Atomic.path, inCommit],
+  [AtomicOnce.path, inCommit],
+  [CreateIndex.path, inIndex],
+  [SetSchedule.path, inSchedule],
+  [Validate.path, () => ({ name: 'a validation of checks', version: 4 })],
+  [WatchList.path, () => ({ name: 'a live list', version: 4 })],
+  ...Object.values(signingKeyMethods).map(({ path }) => [path, signingKey] as const),
+]);
+
+export function featureOf(path: string, request: Uint8Array, isJson: boolean): Feature | undefined {
+  try {
+    return finders.get(path)?.(request, isJson);
+  } catch (error) {
+    // The owner says what is wrong with the request.
+    return ignoreFailure(error);
+  }
+}
