@@ -190,10 +190,12 @@ export class SessionExpiredError extends defineError('SessionExpiredError', 'SES
   }
 }
 
-/** The client has already acknowledged this write, so its result was discarded. It may have been executed. */
+/** The write's stored result was discarded, or describes replaced data. The write may have been executed. */
 export class SessionStaleError extends defineError('SessionStaleError', 'SESSION_STALE') {
-  constructor() {
-    super('the client has already acknowledged this seq, so its result was discarded');
+  constructor(
+    message = 'the client has already acknowledged this seq, so its result was discarded',
+  ) {
+    super(message);
   }
 }
 

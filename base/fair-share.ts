@@ -4,6 +4,7 @@
  * one owner alone reaches exactly the limit, and leaves a quarter of it for the others.
  *
  * The same rule divides an owner's share between its backend and its users, and again among the users (U-4).
+ * Apply divides stored results by that rule, so changing `userShareBeside` changes the log format (N-6).
  */
 
 const heldPerFree = 4;

@@ -232,3 +232,8 @@ export { repairLog } from './wal/log-repair.ts';
 export type { LogPart } from './wal/outline.ts';
 export { countCrashes, forgetCrashes } from './crash-count.ts';
 export type { RebuildSources } from './repair.ts';
+export { hasAllResults } from './kv/load/load-results.ts';
+export { resultSpaceOf } from './kv/results/old-replacements.ts';
+export { callerOf } from './kv/results/result-record.ts';
+export { keyInSpace, recordsInSpace } from './kv/results/space-change.ts';
+export type { ResultSpace } from './kv/results/spaces.ts';

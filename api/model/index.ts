@@ -11,6 +11,7 @@ export * from './key-codec.ts';
 export * from './load.ts';
 export * from './selector.ts';
 export type * from './usage.ts';
+export { resultAllowanceOf } from './usage.ts';
 export * from './version.ts';
 export * from './versionstamp.ts';
 export * from './index-errors.ts';

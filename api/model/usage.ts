@@ -9,14 +9,24 @@ export type Quota = {
   readonly writesPerSecond: number;
 };
 
+/** So that a tiny database can still be written exactly once. Part of the log format (N-6). */
+const allowanceBytesMin = 1024 * 1024;
+
+/** Returns the bytes for each of these stored results: the backend's, the users' and the sessions' (X-10). */
+export function resultAllowanceOf({ bytes }: Pick<Quota, 'bytes'>): number | undefined {
+  return bytes === 0 ? undefined : Math.max(bytes, allowanceBytesMin);
+}
+
 /** The counts are totals since the database was created, or since cluster version 3. */
 export type Usage = {
   readonly reads: number;
   readonly writes: number;
   /** Those that were enqueued. */
   readonly messages: number;
-  /** Idempotency keys with their results. Absent if there are none, or the size has no limit. */
+  /** Idempotency keys with their results. Absent if there are none. */
   readonly resultBytes?: number;
+  /** The users' part of `resultBytes`. Absent if 0. */
+  readonly userResultBytes?: number;
   /** Undefined until this node has measured the database. */
   readonly size: MeasuredSize | undefined;
 };

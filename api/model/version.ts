@@ -71,6 +71,8 @@ export const featureVersions = {
   tokenShares: 4,
 
   boundedIncrement: 5,
+  /** Stored results stay with their data, and are counted by caller. */
+  resultSpaces: 5,
   /** Any group loads a database, and a swap claims a database that has no owner (Z-21, Z-22). */
   placedLoads: 5,
   /** A replacement pauses the schedules of the old data. */

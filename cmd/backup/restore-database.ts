@@ -8,6 +8,7 @@ import { loadDatabase, type RestoredState } from '../../storage/backup/restore/i
 import {
   countOverdue,
   defaultDatabaseName,
+  hasAllResults,
   measureDatabase,
   readForLoad,
   readSchedules,
@@ -59,10 +60,13 @@ export async function intoDatabase(
   const keepsOld =
     replaces !== undefined && (!plan.isLost || (await mayNeedOld(context, replaces, plan)));
   const overdue = await countOverdue(machine, context.clock.wall(), database);
+  const withResults =
+    plan.clusterVersion >= featureVersions.resultSpaces &&
+    hasAllResults(machine, header.database !== undefined);
   const [copy, keptId] = [{ id: randomUUID(), name }, randomUUID()];
   const entries = isDryRun
     ? undefined
-    : await load(context, { machine, database, floor }, copy, plan);
+    : await load(context, { machine, database, floor, withResults }, copy, plan);
   if (!isDryRun) {
     if (replaces === undefined) await moveCopy(copy, plan, plan.group, context);
     else await replaceWith(copy, { ...replaces, keptId }, plan, context);

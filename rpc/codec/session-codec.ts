@@ -67,6 +67,10 @@ export function toSessionError(reason: SessionRefusal): Error {
       return new SessionExpiredError();
     case 'stale':
       return new SessionStaleError();
+    case 'replaced':
+      return new SessionStaleError(
+        "this request was committed before the database's data was replaced, so its effect may be gone; read the data, and send a new request if the effect is missing",
+      );
     case 'reused':
       return new SessionMisuseError('another write of the session had this seq');
     case 'ahead':

@@ -9,7 +9,9 @@ import {
   fromStoredRecords,
   isCompared,
   isCompleteCopy,
+  keyInSpace,
   placeBlobs,
+  recordsInSpace,
   textOfBytes,
   type groupWire as wire,
 } from '../../storage/index.ts';
@@ -78,13 +80,14 @@ function requirePlaceForBlobs(context: GroupContext, step: wire.MoveStep): void 
 export async function compareCopy(context: GroupContext, request: wire.Compare): Promise<string> {
   const { machine, limits } = context.deps;
   const records = new DatabaseRecords(machine.catalog.slots.addressOf(request.database));
-  const skipped = new Set(request.skipped.map(textOfBytes));
+  const localKey = (key: Uint8Array): string => keyInSpace(textOfBytes(key), records.space);
+  const skipped = new Set(request.skipped.map(localKey));
   const found = new Map<string, string>();
-  let [after, bytes] = [textOfBytes(request.after), 0];
+  let [after, bytes] = [localKey(request.after), 0];
   do {
     const asked = {
       after,
-      upTo: textOfBytes(request.last),
+      upTo: localKey(request.last),
       countMax: 2 * limits.batchRecords,
       bytesMax: 2 * batchBytesMax,
     };
@@ -98,7 +101,8 @@ export async function compareCopy(context: GroupContext, request: wire.Compare):
     if (bytes > 4 * batchBytesMax) return 'differs';
     after = page.last;
   } while (after !== '');
-  return digestPage(found, skipped) === request.digest ? 'done' : 'differs';
+  const asSent = recordsInSpace(found, { to: request.database });
+  return digestPage(asSent, skipped) === request.digest ? 'done' : 'differs';
 }
 
 export function inspect(context: GroupContext, database: number): wire.IInspection {

@@ -13,14 +13,18 @@ import {
   isBlobRecordKey,
   isCompared,
   keyInSlot,
+  keyInSpace,
   neverHeld,
   recordsInSlot,
+  recordsInSpace,
+  resultSpaceOf,
   toStoredRecords,
   userDataPrefix,
   type ChangedKeys,
   type DatabaseRecords,
   type groupWire as wire,
   type RecordPage,
+  type ResultSpace,
   type SlotChange,
   type Writes,
 } from '../../storage/index.ts';
@@ -71,6 +75,7 @@ export class Sender {
   readonly #context: GroupContext;
   readonly #links: GroupLinks;
   readonly #attempt: Attempt;
+  readonly #results: ResultSpace;
   readonly #limit: { readonly countMax: number; readonly bytesMax: number };
   /** Only one of these has calls at a time: a comparison must see all earlier batches, and no later batch. */
   readonly #copies: CallWindow;
@@ -85,6 +90,8 @@ export class Sender {
     this.#context = context;
     this.#links = links;
     this.#attempt = attempt;
+    const { catalog, clusterVersion } = context.deps.machine;
+    this.#results = resultSpaceOf(catalog, attempt.records.database, clusterVersion);
     this.#limit = { countMax: context.deps.limits.batchRecords, bytesMax: batchBytesMax };
     const { clock } = context.deps;
     this.#copies = new CallWindow(clock, aborted);
@@ -133,6 +140,8 @@ export class Sender {
       sealedIndex,
       sealedMs,
       account: context.deps.machine.usage.recordOf(database),
+      replacedAt: this.#results.replacedAt,
+      hasAllResults: this.#results.isComplete,
     };
     requireDone(await this.#call({ step: { database, epoch, activate } }));
   }
@@ -195,8 +204,8 @@ export class Sender {
 
   async #send(writes: Writes): Promise<void> {
     if (writes.size === 0) return;
-    const { records, epoch, slots } = this.#attempt;
-    const batch = recordsInSlot(writes, slots);
+    const { records, epoch } = this.#attempt;
+    const batch = this.#forTarget(writes);
     this.#batches += 1;
     this.#digest = digestWrites(this.#digest, batch);
     const copy = { number: this.#batches, records: toStoredRecords(batch) };
@@ -208,6 +217,15 @@ export class Sender {
     // A whole window of batches would otherwise be made in one turn of the event loop.
     await this.#context.pause(0);
     await this.#copies.makeRoom();
+  }
+
+  #forTarget(writes: Writes): Writes {
+    const { records, slots, targetVersion } = this.#attempt;
+    return recordsInSpace(recordsInSlot(writes, slots), {
+      to: records.database,
+      doubtfulBefore: this.#results.doubtfulBefore,
+      isPlain: targetVersion < featureVersions.resultSpaces,
+    });
   }
 
   /** An older target would refuse every signed token. */
@@ -229,13 +247,13 @@ export class Sender {
     await this.#copies.drain();
     const skipped = [...changed.keys].filter((key) => key > after && (last === '' || key <= last));
     if (this.#hasAliases) skipped.push(...[...found.keys()].filter(isBlobRecordKey));
-    const onTarget = (key: string): string => keyInSlot(key, slots);
+    const onTarget = (key: string): string => keyInSpace(keyInSlot(key, slots), records.database);
     const compare = {
       database: records.database,
       after: bytesOfText(onTarget(after)),
       last: bytesOfText(onTarget(last)),
       skipped: skipped.map(onTarget).map(bytesOfText),
-      digest: digestPage(recordsInSlot(found, slots), new Set(skipped.map(onTarget))),
+      digest: digestPage(this.#forTarget(found), new Set(skipped.map(onTarget))),
     };
     this.#comparisons.add(async () => (await this.#call({ compare })).outcome === 'done');
     await this.#comparisons.makeRoom();

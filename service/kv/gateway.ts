@@ -10,6 +10,7 @@ import { FairShare } from '../../base/fair-share.ts';
 import type { CoreEvent, Entry, ProposalOutcome, RaftNode, ReadTicket } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../storage/index.ts';
 import {
+  callerOf,
   clusterVersionOf,
   changesAccess,
   storesMore,
@@ -28,6 +29,7 @@ import {
   DatabaseMovingError,
 } from '../../api/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import type {
   AppliedWait,
   Gateway,
@@ -169,8 +171,7 @@ export class RequestGateway implements Gateway {
       return Promise.reject(new OverloadedError('too many writes are in flight on this node'));
     }
     const needed = clusterVersionOf(command);
-    if (needed <= this.state.clusterVersion)
-      return this.#sets.of(database, times.user).write(command, times);
+    if (needed <= this.state.clusterVersion) return this.#submit(command, database, times);
     const { clock } = this.#deps;
     const uptimeMs = clock.monotonic() - this.#attachedAt;
     const waitMs = versionWaitMs(needed, this.state.clusterVersion, uptimeMs);
@@ -334,6 +335,19 @@ export class RequestGateway implements Gateway {
 
   #weigh(command: ClientCommand, user: string | undefined): GatedWrite | undefined {
     return this.#leads ? this.#gate.weigh(command, user) : undefined;
+  }
+
+  #submit(command: ClientCommand, database: number, times: RequestTimes): Promise<CommandResult> {
+    if (command.kind !== 'atomic' || command.idempotency === undefined)
+      return this.#sets.of(database, times.user).write(command, times);
+    const { key, deadlineMs } = command.idempotency;
+    const hasSpaces = this.state.clusterVersion >= featureVersions.resultSpaces;
+    if (!hasSpaces && this.state.repeatsReplaced(command, key))
+      return Promise.resolve({ kind: 'sessionRefused', reason: 'replaced' });
+    const named = hasSpaces
+      ? { ...command, idempotency: { key, deadlineMs, caller: callerOf(times.user) } }
+      : command;
+    return this.#sets.of(database, times.user).write(named, times);
   }
 
   #admit(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {

@@ -70,7 +70,9 @@ export interface KeyReads {
 
 /** This node's applied state. */
 export interface KvReads
-  extends KeyReads, Pick<KvStateMachine, 'indexOfKey' | 'indexOfRange' | 'linksOf'> {
+  extends
+    KeyReads,
+    Pick<KvStateMachine, 'indexOfKey' | 'indexOfRange' | 'linksOf' | 'repeatsReplaced'> {
   readonly clusterVersion: number;
   /** Log time. */
   readonly now: number;

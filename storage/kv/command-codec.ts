@@ -18,6 +18,7 @@ import type {
   Command,
   CommandCheck,
   CommandResult,
+  Idempotency,
   SessionRefusal,
 } from './model/command.ts';
 import {
@@ -30,6 +31,7 @@ import type { Counter, SessionRequest, Value } from '../../api/model/index.ts';
 import { asBuffer } from './model/keyspace.ts';
 import { decodeEnqueue, encodeEnqueue } from './queue/queue-codec.ts';
 import type { Origin } from './model/origin.ts';
+import { isCaller } from './results/result-record.ts';
 
 /** The caller owns the returned bytes. */
 export function encodeCommand(command: Command): Uint8Array {
@@ -122,10 +124,7 @@ function decodeAtomic(
     isPartial: atomic.partial || undefined,
     importedIndex: atomic.importedIndex,
     session: session && decodeSessionRequest(session),
-    idempotency: atomic.idempotency && {
-      key: atomic.idempotency.key,
-      deadlineMs: decodeCount(atomic.idempotency.deadlineMs),
-    },
+    idempotency: atomic.idempotency && decodeIdempotency(atomic.idempotency),
     origin,
   };
 }
@@ -138,12 +137,19 @@ function decodeSessionRequest(session: wire.SessionRequest): SessionRequest {
   };
 }
 
+function decodeIdempotency({ key, deadlineMs, caller }: wire.Idempotency): Idempotency {
+  if (caller === '') return { key, deadlineMs: decodeCount(deadlineMs) };
+  if (!isCaller(caller)) throw unknown('a malformed caller');
+  return { key, deadlineMs: decodeCount(deadlineMs), caller };
+}
+
 const wireRefusal = wire.SessionRefusal;
 const numberByRefusal = {
   expired: wireRefusal.SESSION_REFUSAL_EXPIRED,
   stale: wireRefusal.SESSION_REFUSAL_STALE,
   reused: wireRefusal.SESSION_REFUSAL_REUSED,
   ahead: wireRefusal.SESSION_REFUSAL_AHEAD,
+  replaced: wireRefusal.SESSION_REFUSAL_REPLACED,
 } as const satisfies Record<SessionRefusal, number>;
 
 /** The caller owns the returned bytes. */

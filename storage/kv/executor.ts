@@ -17,7 +17,7 @@ import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import { wholeRecord } from './memtable/large-record.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { isUserDataKey, textOfBytes, userDataPrefix } from './model/keyspace.ts';
+import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
 import {
   featureVersions,
   formatVersionstamp,
@@ -36,6 +36,7 @@ import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
 import type { Ledger } from './usage/ledger.ts';
+import { findKeyRefusal, findResultsOverflow } from './results/allowance.ts';
 
 /** What is loaded from the engine on open. */
 export type ExecutorState = {
@@ -49,9 +50,6 @@ export type ExecutorState = {
   readonly idempotencyCount: number;
   readonly blobCount: number;
 };
-
-/** Covers the web client, which cannot delete without a key. Part of the log format (N-6). */
-const briefKeyMsMax = 600_000;
 
 const tooManyRanges = rejected(
   'Too many deleted ranges are still being reclaimed; try again later',
@@ -83,7 +81,11 @@ export class Executor {
     this.deletedRanges = state.deletedRanges;
     this.indexes = state.indexes;
     this.usage = state.usage;
-    this.sessions = new Sessions({ find, index: state.sessionIndex });
+    this.sessions = new Sessions({
+      find,
+      index: state.sessionIndex,
+      replacedAt: (database) => this.catalog.slots.results.of(database).replacedAt,
+    });
     this.expiries = new Expiries({
       find: findHead,
       count: state.expiringCount,
@@ -137,6 +139,10 @@ export class Executor {
     return this.version.current >= featureVersions.fullQuotas;
   }
 
+  get hasResultSpaces(): boolean {
+    return this.version.current >= featureVersions.resultSpaces;
+  }
+
   /** Returns the position with the index that the database's versionstamps carry (Z-6). */
   stamped(at: ApplyPosition, database: number): ApplyPosition {
     const offset = this.catalog.slots.offsetOf(database);
@@ -145,7 +151,9 @@ export class Executor {
 
   /** Returns why a database may store no more, if it is at its limit. */
   findSizeRefusal(database: number): Refusal | undefined {
-    return this.usage.findRefusal(database, this.#isShrinking);
+    return (
+      this.usage.findRefusal(database, this.#isShrinking) ?? findResultsOverflow(database, this)
+    );
   }
 
   readonly #isShrinking = (database: number): boolean => {
@@ -153,27 +161,11 @@ export class Executor {
     return this.deletedRanges.countOf(slot) > 0 || this.indexes.isRemoving(slot);
   };
 
-  /** Deletes may exceed the allowance. In the end each must remove an entry or a message, which bounds them. */
   #commitKeyed(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
-    const { database, mutations, acknowledgements = [] } = command;
-    const over = this.usage.findResultsRefusal(database, 1);
+    const over = findKeyRefusal(command, at.now, this);
     if (over === undefined) return this.#commit(command, at);
-    if (commitStoresMore(command, true)) return refused(over);
-    const deadlineMs = command.idempotency?.deadlineMs ?? 0;
-    const isBrief = deadlineMs > 0 && deadlineMs - at.now <= briefKeyMsMax;
-    const spent = isBrief
-      ? this.usage.findResultsOverflow(database)
-      : this.usage.findResultsRefusal(database, 2);
-    if (spent === undefined) return this.#commit(command, at);
-    const prefix = userDataPrefix(this.catalog.slots.of(database));
-    const removes =
-      acknowledgements.length > 0 ||
-      mutations.some(
-        ({ kind, key }) =>
-          kind === 'delete' && this.findHead(prefix + textOfBytes(key)) !== undefined,
-      );
-    const outcome = removes ? this.#commit(command, at) : undefined;
-    return outcome?.result.kind === 'committed' ? outcome : refused(spent);
+    const outcome = over.mayCommit ? this.#commit(command, at) : undefined;
+    return outcome?.result.kind === 'committed' ? outcome : refused(over.refusal);
   }
 
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {

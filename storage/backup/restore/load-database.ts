@@ -27,6 +27,7 @@ export async function loadDatabase(
     readonly machine: KvStateMachine;
     readonly database: number;
     readonly floor?: number | undefined;
+    readonly withResults?: boolean;
   },
   target: { readonly id: string; readonly name: string },
   deps: LoadDeps,
@@ -37,7 +38,12 @@ export async function loadDatabase(
   let isPublishing = false;
   try {
     await send({ id, step, action: { kind: 'begin', name } }, deps);
-    for await (const part of readForLoad(source.machine, source.database, source.floor)) {
+    for await (const part of readForLoad(
+      source.machine,
+      source.database,
+      source.floor,
+      source.withResults,
+    )) {
       const { action } = part;
       await send({ id, step: ++step, action }, deps);
       entries += part.entries;

@@ -10,7 +10,12 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import type { CatalogCommand, ClearDatabaseCommand } from '../model/catalog-command.ts';
-import { loadIdleMs, tokenLimits, type Replacement } from '../../../api/model/index.ts';
+import {
+  featureVersions,
+  loadIdleMs,
+  tokenLimits,
+  type Replacement,
+} from '../../../api/model/index.ts';
 import { kindOf } from '../records/kinds.ts';
 import { belongsTo } from '../records/owners.ts';
 import {
@@ -51,6 +56,8 @@ import type { Assignment } from './slots.ts';
 import { Directory, type DirectoryReads } from '../groups/directory.ts';
 import { deriveNumber, hasHistories } from '../groups/history.ts';
 import { decodeJumps, encodeJumps, type Jumps } from '../jumps.ts';
+import { decodeSpace, encodeSpace, spaceKey, spacesPrefix } from '../results/spaces.ts';
+import type { ResultSpace, SpaceChanges } from '../results/spaces.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
@@ -131,6 +138,11 @@ export class Catalog implements CatalogReads {
     });
     const jumps = engine.get(metaJumpsKey);
     catalog.#slots = new Slots(assignments, jumps === undefined ? undefined : decodeJumps(jumps));
+    const spaces = new Map<number, ResultSpace>();
+    await forEachRecord(engine, spacesPrefix, (key, text) => {
+      spaces.set(wordAt(key, spacesPrefix.length), decodeSpace(text));
+    });
+    catalog.#slots = catalog.#slots.withResults(spaces);
     await catalog.directory.putStored(engine);
     return catalog;
   }
@@ -314,6 +326,7 @@ export class Catalog implements CatalogReads {
     const isTaken = (each: number): boolean =>
       this.#databases.has(each) ||
       this.#slots.ownerOf(each) !== each ||
+      this.#slots.results.ownerOf(each) !== each ||
       stored.find(dropOrderKey(each)) !== undefined;
     return this.#isShared(stored) ? deriveNumber(seed, isTaken) : this.#newest + 1;
   }
@@ -340,21 +353,44 @@ export class Catalog implements CatalogReads {
     return new Map([[metaJumpsKey, encodeJumps(jumps)]]);
   }
 
+  assignResultSpaces(changes: SpaceChanges): Writes {
+    this.#slots = this.#slots.withResults(changes);
+    return new Map(
+      [...changes].map(([each, space]) => [spaceKey(each), space && encodeSpace(space)]),
+    );
+  }
+
+  /** Undefined removes the database's record, if there is one. */
+  changeResultSpace(database: number, change: Partial<ResultSpace> | undefined): Writes {
+    const { results } = this.#slots;
+    if (change === undefined && !results.has(database)) return noWrites;
+    return this.assignResultSpaces(
+      new Map([[database, change && { ...results.of(database), ...change }]]),
+    );
+  }
+
   /** The copy takes the slot of `kept`, which is empty, so dropping it deletes only its tokens. */
-  swapSlots(target: number, copy: number, kept: number, { index: since }: ApplyPosition): Writes {
+  swapSlots(
+    [target, copy, kept]: readonly [number, number, number],
+    { index: since }: ApplyPosition,
+    clusterVersion: number,
+  ): Writes {
     const offset = Math.max(this.#slots.ownOffsetOf(target), this.#slots.ownOffsetOf(copy));
     const from = (database: number): Assignment => ({
       slot: this.#slots.of(database),
       since,
       offset,
     });
-    return this.assign(
+    const writes = this.assign(
       new Map([
         [target, from(copy)],
         [kept, from(target)],
         [copy, from(kept)],
       ]),
     );
+    if (clusterVersion < featureVersions.resultSpaces) return writes;
+    const spaces = this.#slots.results.swap(target, copy, kept, this.#slots.stampAt(target, since));
+    return joinWrites(writes, this.assignResultSpaces(spaces));
   }
 
   /** Takes a record of another group's directory. That drops a database which it lacks, so the proposer must check Z-15. */
@@ -430,7 +466,7 @@ export class Catalog implements CatalogReads {
     const created = this.#createDatabase({ id: keptId, name: keptName }, at, stored);
     const kept = this.#byId.get(keptId);
     if (kept === undefined) return created;
-    const swapped = this.swapSlots(target, copy, kept, at);
+    const swapped = this.swapSlots([target, copy, kept], at, stored.clusterVersion);
     const writes = new Map([...created.writes, ...this.#dropDatabase(copyId).writes, ...swapped]);
     return effectsOf('done', keptId, writes);
   }
@@ -459,6 +495,8 @@ export class Catalog implements CatalogReads {
       writes.set(databaseKey(database), undefined);
       for (const key of this.#keyRings.forget(database).keys()) writes.set(key, undefined);
       for (const key of this.directory.forget(database).keys()) writes.set(key, undefined);
+      for (const key of this.changeResultSpace(database, undefined).keys())
+        writes.set(key, undefined);
       if (this.#slots.replacedAt(database) > 0 || this.#slots.ownOffsetOf(database) > 0) {
         this.#slots = this.#slots.with(new Map([[database, undefined]]));
         writes.set(slotKey(database), undefined);

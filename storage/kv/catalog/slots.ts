@@ -9,6 +9,7 @@
  */
 import { asDatabaseNumber, asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 import { importJumpsMax, offsetAt, type Jumps, type Step } from '../jumps.ts';
+import { ResultSpaces, type SpaceChanges } from '../results/spaces.ts';
 
 /** `since` is the log index of the replacement, or of the arrival from another group. */
 export type Assignment = {
@@ -19,28 +20,51 @@ export type Assignment = {
   readonly steps?: readonly Step[];
 };
 
-/** Both ways in which a stored record can name its database. */
-export type DatabaseAddress = { readonly database: DatabaseNumber; readonly slot: Slot };
+/** The ways in which a stored record can name its database. */
+export type DatabaseAddress = {
+  readonly database: DatabaseNumber;
+  readonly slot: Slot;
+  readonly space: number;
+};
 
 /** Never assigned, as a slot or as a number. */
 const none = 0xff_ff_ff_fe;
 
 /** Immutable, so a view can keep it. It has at most one assignment per database of the catalog. */
 export class Slots {
+  readonly results: ResultSpaces;
   readonly #assignments = new Map<number, Assignment>();
   readonly #owners = new Map<number, number>();
+  /** The number of assignments with each `since`. */
+  readonly #countsSince = new Map<number, number>();
   /** Undefined until the group's first jump. */
   readonly jumps: Jumps | undefined;
   readonly groupOffset: number;
 
-  constructor(assignments: ReadonlyMap<number, Assignment | undefined> = new Map(), jumps?: Jumps) {
+  constructor(
+    assignments: ReadonlyMap<number, Assignment | undefined> = new Map(),
+    jumps?: Jumps,
+    results = new ResultSpaces(),
+  ) {
+    this.results = results;
     this.jumps = jumps;
     this.groupOffset = jumps?.steps.at(-1)?.offset ?? 0;
     for (const [database, assignment] of assignments) {
       if (assignment === undefined) continue;
       this.#assignments.set(database, assignment);
       this.#owners.set(assignment.slot, database);
+      this.#countsSince.set(assignment.since, (this.#countsSince.get(assignment.since) ?? 0) + 1);
     }
+  }
+
+  /** The databases that have an assignment, in ascending order. */
+  get assigned(): readonly number[] {
+    return [...this.#assignments.keys()].toSorted((a, b) => a - b);
+  }
+
+  /** Returns true if another database got its slot in the same entry, which only a replacement does. */
+  isSwapped(database: number): boolean {
+    return (this.#countsSince.get(this.replacedAt(database)) ?? 0) > 1;
   }
 
   /** A database that no longer exists gets an empty slot, since another may hold its first one. */
@@ -52,7 +76,11 @@ export class Slots {
   }
 
   addressOf(database: number): DatabaseAddress {
-    return { database: asDatabaseNumber(database), slot: this.of(database) };
+    return {
+      database: asDatabaseNumber(database),
+      slot: this.of(database),
+      space: this.results.of(database).space,
+    };
   }
 
   ownerOf(slot: number): DatabaseNumber {
@@ -118,10 +146,14 @@ export class Slots {
 
   /** Undefined removes an assignment. */
   with(changes: ReadonlyMap<number, Assignment | undefined>): Slots {
-    return new Slots(new Map([...this.#assignments, ...changes]), this.jumps);
+    return new Slots(new Map([...this.#assignments, ...changes]), this.jumps, this.results);
+  }
+
+  withResults(changes: SpaceChanges): Slots {
+    return new Slots(this.#assignments, this.jumps, this.results.with(changes));
   }
 
   withJumps(jumps: Jumps): Slots {
-    return new Slots(this.#assignments, jumps);
+    return new Slots(this.#assignments, jumps, this.results);
   }
 }

@@ -5,6 +5,8 @@ import { decodeReclaim, encodeReclaim } from '../ranges/reclaim-codec.ts';
 import { nothing, onlyJumps } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 import { hasJumps, jumpForTerm } from '../apply-jumps.ts';
+import { spacesAtRise } from '../results/old-replacements.ts';
+import { countResults } from '../results/shares.ts';
 
 export const maintenanceCommands: Definitions<
   'raiseClusterVersion' | 'expireEntries' | 'reclaimRanges'
@@ -16,11 +18,16 @@ export const maintenanceCommands: Definitions<
     apply(command, at, state) {
       const reading = hasJumps(state) ? undefined : command.reading;
       const hadFullQuotas = state.hasFullQuotas;
+      const spaces = state.hasResultSpaces
+        ? undefined
+        : spacesAtRise(state.catalog, state.version.current);
       const effects = state.version.raise(command, at);
       // Earlier measurements left out the idempotency keys.
       if (state.hasFullQuotas && !hadFullQuotas) state.usage.measureAgain(at.index);
       const jumped = jumpForTerm(reading, { index: at.index, sinceMs: 0 }, state);
-      return { ...effects, writes: joinWrites(effects.writes, jumped) };
+      const writes = joinWrites(effects.writes, jumped);
+      if (spaces === undefined || !state.hasResultSpaces) return { ...effects, writes };
+      return { ...effects, writes: joinWrites(writes, state.catalog.assignResultSpaces(spaces)) };
     },
   },
   expireEntries: {
@@ -30,7 +37,8 @@ export const maintenanceCommands: Definitions<
     apply(command, at, state) {
       const pointers = state.draftPointers(at.now);
       const { result, writes } = state.expiries.expire(command, at, pointers);
-      const all = joinWrites(writes, state.blobs.track(writes.keys(), at.now));
+      const counted = joinWrites(writes, countResults(writes, state.findUncached));
+      const all = joinWrites(counted, state.blobs.track(writes.keys(), at.now));
       return state.withoutHidden({ result, writes: joinWrites(all, pointers?.writes) });
     },
   },

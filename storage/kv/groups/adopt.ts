@@ -3,7 +3,7 @@
  * each derived record follows from one given record alone.
  */
 import { idOfBlobKey } from '../blobs/blob-record.ts';
-import { noWrites, type FindRecord, type Writes } from '../effects.ts';
+import { joinWrites, noWrites, type FindRecord, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { idOfSessionKey, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -12,6 +12,7 @@ import { kindOf } from '../records/kinds.ts';
 import { belongsTo } from '../records/owners.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { isMoved, type MovedKind } from './database-records.ts';
+import { countResults } from '../results/shares.ts';
 
 type Derive = (
   key: KeyText,
@@ -51,7 +52,7 @@ export function adopt(database: number, given: Writes, at: ApplyPosition, state:
     for (const [other, derived] of derive[kind.name](key, record, state, at))
       writes.set(other, derived);
   }
-  return writes;
+  return joinWrites(writes, countResults(writes, state.findUncached));
 }
 
 function moveTimer(

@@ -30,10 +30,12 @@ export function isMoved(kind: RecordKind | undefined): kind is MovedKind {
 export class DatabaseRecords {
   readonly database: DatabaseNumber;
   readonly slot: Slot;
+  readonly space: number;
 
-  constructor({ database, slot }: DatabaseAddress) {
+  constructor({ database, slot, space }: DatabaseAddress) {
     this.database = database;
     this.slot = slot;
+    this.space = space;
   }
 
   /** The keys of blobs and sessions name no database, so `find` must return their records. */

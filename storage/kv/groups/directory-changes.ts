@@ -140,7 +140,7 @@ export function swapData(swap: wire.SwapData, at: ApplyPosition, state: Executor
     version.current >= featureVersions.placedLoads ? claimBeforeSwap(swap, catalog) : undefined;
   const claimed = (claim && executeMoveStep(claim, at, state).unreported) ?? noWrites;
   if (![database, copy, kept].every((each) => isAtRest(catalog, each))) return outdated;
-  const writes = catalog.swapSlots(database, copy, kept, at);
+  const writes = catalog.swapSlots([database, copy, kept], at, version.current);
   usage.onReplaced(at.index);
   // The first group drops the copy later. Until then, nobody may write to it or swap it in again.
   const spent = catalog.directory.putOwnership(copy, {

@@ -30,6 +30,8 @@ import {
 } from './ownership.ts';
 import { isFrozenSlot } from './owned-commands.ts';
 import { placeBlobs } from './place-blobs.ts';
+import { recordsInSpace } from '../results/space-change.ts';
+import type { ResultSpace } from '../results/spaces.ts';
 
 /** No client can reach a frozen database, so watches and change feeds are not told of these writes. */
 export function ended(outcome: CatalogOutcome, unreported = noWrites): Effects {
@@ -119,7 +121,9 @@ class Move {
     const other = catalog.slots.ownerOf(slot);
     if (catalog.isLive(other) && catalog.directory.serves(other)) return ended('limit');
     const assigned = catalog.assign(new Map([[this.#database, { slot, since: this.#at.index }]]));
-    return this.#become({ ...neverHeld, state: 'arriving' }, assigned);
+    const isUnreplaced = slot === this.#database && catalog.slots.results.of(slot).space === slot;
+    const space = isUnreplaced ? noWrites : this.#takeNewSpace();
+    return this.#become({ ...neverHeld, state: 'arriving' }, joinWrites(assigned, space));
   }
 
   copy({ number, records }: wire.CopiedRecords): Effects {
@@ -133,17 +137,23 @@ class Move {
         ? placeBlobs(catalog.slots.of(this.#database), given, find)
         : { records: given, hasAliases: false };
     if (placed === undefined) return over;
-    const writes = adopt(this.#database, placed.records, this.#at, this.#state);
+    const { space } = catalog.slots.results.of(this.#database);
+    const local =
+      space === this.#database ? placed.records : recordsInSpace(placed.records, { to: space });
+    const writes = adopt(this.#database, local, this.#at, this.#state);
     const done = this.#become({ batches: number, digest: digestWrites(digest, given) }, writes);
     return placed.hasAliases ? ended('exists', done.unreported) : done;
   }
 
-  activate({ digest, sealedIndex, sealedMs, account }: wire.Activation): Effects {
+  activate(activation: wire.Activation): Effects {
+    const { digest, sealedIndex, sealedMs, account } = activation;
     if (this.#is('owned')) return ended('done');
     if (!this.#is('arriving') || digest !== this.#held.digest) return over;
     if (this.#at.now < sealedMs) return ended('limit');
     this.#state.usage.adopt(this.#database, account, this.#at.index);
-    return this.#own(sealedIndex, this.#state.catalog.slots.of(this.#database));
+    const replacedAt = Math.min(activation.replacedAt, sealedIndex);
+    const space = this.#changeSpace({ replacedAt, isComplete: activation.hasAllResults });
+    return this.#own(sealedIndex, this.#state.catalog.slots.of(this.#database), space);
   }
 
   abort(): Effects {
@@ -164,7 +174,11 @@ class Move {
       ? floorAt(this.#at, sealedIndex, this.#state)
       : Math.max(sealedIndex + lostEntriesMax, this.#at.now * 1024);
     if (state !== 'absent') return this.#own(lastIndex, catalog.slots.of(this.#database));
-    return this.#own(lastIndex, catalog.directory.locationOf(this.#database).spareSlot);
+    return this.#own(
+      lastIndex,
+      catalog.directory.locationOf(this.#database).spareSlot,
+      this.#takeNewSpace(),
+    );
   }
 
   surrender(owner: number): Effects {
@@ -195,7 +209,10 @@ class Move {
       );
     return this.#become(
       { state: 'absent' },
-      this.#state.catalog.assign(new Map([[this.#database, undefined]])),
+      joinWrites(
+        this.#state.catalog.assign(new Map([[this.#database, undefined]])),
+        this.#changeSpace(undefined),
+      ),
     );
   }
 
@@ -213,7 +230,7 @@ class Move {
   }
 
   /** From this entry on, the database's versionstamps are above `lastIndex` (Z-6). */
-  #own(lastIndex: number, slot: number): Effects {
+  #own(lastIndex: number, slot: number, writes: Writes = noWrites): Effects {
     const { catalog, expiries } = this.#state;
     const since = this.#at.index;
     const lead = Math.max(0, lastIndex + 1 - since);
@@ -221,8 +238,18 @@ class Move {
     expiries.searchAgain();
     return this.#become(
       { state: 'owned', ownedEpoch: this.#epoch, asideMs: 0 },
-      catalog.assign(new Map([[this.#database, { slot, since, offset }]])),
+      joinWrites(writes, catalog.assign(new Map([[this.#database, { slot, since, offset }]]))),
     );
+  }
+
+  /** The space of the database's number may have stayed in this group with replaced data. */
+  #takeNewSpace(): Writes {
+    return this.#changeSpace(this.#state.catalog.slots.results.findNew(this.#at.index));
+  }
+
+  #changeSpace(change: Partial<ResultSpace> | undefined): Writes {
+    const { catalog, hasResultSpaces } = this.#state;
+    return hasResultSpaces ? catalog.changeResultSpace(this.#database, change) : noWrites;
   }
 
   #become(change: Partial<Ownership>, writes: Writes = noWrites): Effects {

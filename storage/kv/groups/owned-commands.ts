@@ -16,10 +16,12 @@ export function isFrozenSlot({ directory, slots }: Catalog, slot: number): boole
   return directory.isFrozen(slots.ownerOf(slot));
 }
 
-/** For a storage key with a slot or a database number after its prefix. */
+/** For a storage key with a slot, a space or a database number after its prefix. */
 export function isFrozenKey(catalog: Catalog, key: KeyText): boolean {
   const kind = kindOf(key);
   const number = wordAt(key, kind?.prefix.length ?? 1);
+  if (kind?.owner === 'space')
+    return catalog.directory.isFrozen(catalog.slots.results.ownerOf(number));
   return kind?.owner === 'number'
     ? catalog.directory.isFrozen(number)
     : isFrozenSlot(catalog, number);

@@ -9,6 +9,7 @@ import { isKey, isName, numberMax } from '../validation/bounds.ts';
 import { isValidRecord } from '../validation/record-checks.ts';
 import { isFloor } from './load-floor.ts';
 import { isDefinition } from './load-indexes.ts';
+import { isValidResult } from './load-results.ts';
 
 /** Limits of one step, so that it never delays the entries after it. */
 export const loadRecordsMax = 1000;
@@ -20,6 +21,7 @@ const isValid: ByKind<'load', 'first' | 'records', (key: KeyText, record: Record
     entry: (key, record) => key.startsWith(userDataPrefix(0)) && isValidRecord(key, record),
     slot: (key, record) =>
       isFloor([key, record]) && /^\d{1,16}$/.test(record) && Number(record) < numberMax,
+    idempotency: isValidResult,
     index: isValidRecord,
     queue: (key, record) => key.startsWith(queuesPrefix(0)) && isValidRecord(key, record),
   };

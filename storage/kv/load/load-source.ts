@@ -18,11 +18,14 @@ import type { ListedEntry, RangeScan } from '../read/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
 import { withoutPause } from '../schedule/schedule-record.ts';
+import { resultSpaceOf } from '../results/old-replacements.ts';
+import { resultsPrefix } from '../results/result-record.ts';
 import { encodeRecords, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
 import type { KvStateMachine } from '../state-machine.ts';
 import { loadRecordsMax } from './load-checks.ts';
 import { toFloor } from './load-floor.ts';
 import { splitForIndexes, toDefinition } from './load-indexes.ts';
+import { completeResults, toLoadedResult } from './load-results.ts';
 
 /** A page exceeds this by less than its last record. */
 const pageBytes = 256 * 1024;
@@ -35,6 +38,7 @@ type Source = DatabaseAddress & {
   readonly view: ReadView;
   readonly indexes: readonly StoredIndex[];
   readonly floor: number | undefined;
+  readonly withResults: boolean;
 };
 
 /** A load sends the kinds of these two tables in the order in which they stand here. */
@@ -52,18 +56,27 @@ const laterSteps: ByKind<
     for await (const action of readBlobs(source)) yield { action, entries: 0 };
   },
   queue: readQueues,
+  idempotency: readResults,
 };
 
-/** Yields the actions that copy a database into a staged one: its indexes, visible entries, blobs and queues. */
+/** Yields the actions that copy a database into a staged one: its indexes, visible entries, blobs, queues and results. */
 export async function* readForLoad(
   machine: KvStateMachine,
   database: number,
   floor?: number,
+  withResults = false,
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
     const address = machine.catalog.slots.addressOf(database);
-    const source = { machine, view, floor, indexes: machine.indexes.of(address.slot), ...address };
+    const source = {
+      machine,
+      view,
+      floor,
+      withResults,
+      indexes: machine.indexes.of(address.slot),
+      ...address,
+    };
     const first = Object.values(firstStep).flatMap((read) => read(source));
     if (first.length > 0)
       yield { action: { kind: 'records', chunk: encodeRecords(first) }, entries: 0 };
@@ -118,6 +131,26 @@ async function* readQueues({ view, slot }: Source): AsyncGenerator<LoadPart> {
         withoutPause(key, record),
       ]),
     );
+    yield { action: { kind: 'records', chunk }, entries: 0 };
+  }
+}
+
+async function* readResults({
+  machine,
+  view,
+  database,
+  withResults,
+}: Source): AsyncGenerator<LoadPart> {
+  if (!withResults) return;
+  const { space, doubtfulBefore } = resultSpaceOf(
+    machine.catalog,
+    database,
+    machine.clusterVersion,
+  );
+  yield { action: { kind: 'records', chunk: encodeRecords([completeResults]) }, entries: 0 };
+  const results = { start: resultsPrefix(space), end: resultsPrefix(space + 1) };
+  for await (const page of pagesOf(view.scanStored(results))) {
+    const chunk = encodeRecords(page.map((stored) => toLoadedResult(stored, doubtfulBefore)));
     yield { action: { kind: 'records', chunk }, entries: 0 };
   }
 }

@@ -14,6 +14,7 @@ import {
 import { decodeDeadLetter, decodeQueueSummary } from '../queue/queue-records.ts';
 import { decodeQueuedMessage, type QueuedMessage } from '../queue/queued-message.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
+import { isPlainResult } from '../results/result-record.ts';
 import { hasDenoForms } from '../schedule/deno-forms.ts';
 import { decodeSchedule, isScheduleKey, withoutPause } from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
@@ -21,6 +22,7 @@ import { decodeChunk } from '../snapshot/snapshot-format.ts';
 const versionOf: ByKind<'load', 'first' | 'records', (key: KeyText, record: RecordText) => number> =
   {
     entry: () => 1,
+    idempotency: () => featureVersions.resultSpaces,
     slot: () => 3,
     index: (key, record) =>
       isSelective(decodeIndex(key, record)) ? featureVersions.selectiveIndexes : 3,
@@ -48,7 +50,7 @@ const movedVersionOf: Readonly<
   blobChunk: () => 1,
   blobOwner: () => 1,
   entry: () => 1,
-  idempotency: () => 1,
+  idempotency: (_, record) => (isPlainResult(record) ? 1 : featureVersions.resultSpaces),
   // Unlike a load, a move does not build an index anew.
   index: (key, record) => (isIndexOfVersion4(key, record) ? featureVersions.indexedBuffers : 1),
   pointer: () => 1,

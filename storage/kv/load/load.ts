@@ -25,6 +25,7 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import { decodeChunk, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
 import { loadFloor } from './load-floor.ts';
 import { indexBlobHeader, isDefinition, loadDefinitions } from './load-indexes.ts';
+import { loadResults } from './load-results.ts';
 
 /** No entry has this many commits, so no commit of any cluster has a versionstamp that ends like this. */
 const loadedOrder = 0xff_ff;
@@ -115,7 +116,9 @@ function loadRecords(
   const { expiries, blobs, indexes, find } = state;
   const versionstamp = versionstampOf(database, state);
   const writes = new Map<KeyText, RecordText | undefined>();
+  const results: SnapshotRecord[] = [];
   const store: ByKind<'load', 'records', (key: KeyText, record: RecordText) => void> = {
+    idempotency: (key, record) => void results.push([key, record]),
     entry(key, record) {
       writes.set(key, record.charAt(0) + versionstamp + record.slice(1 + versionstamp.length));
     },
@@ -132,10 +135,14 @@ function loadRecords(
     const kind = kindOf(given);
     if (kind?.load !== 'records') throw unknown('a record that cannot be loaded');
     const prefix = kind.prefix + slot;
-    store[kind.name](prefix + given.slice(prefix.length), record);
+    store[kind.name](kind.owner === 'slot' ? prefix + given.slice(prefix.length) : given, record);
   }
   const pointers = indexes.load(database.number, writes, state.sourceAt(now));
-  return joinWrites(joinWrites(expiries.track(writes), blobs.track(writes.keys(), now)), pointers);
+  const tracked = joinWrites(expiries.track(writes), blobs.track(writes.keys(), now));
+  return joinWrites(
+    joinWrites(tracked, pointers),
+    loadResults(results, { database: database.number, now }, state),
+  );
 }
 
 /** Returns undefined if the chunk is not the blob's next. */

@@ -68,7 +68,12 @@ export type AtomicCommand = {
 };
 
 /** `deadlineMs` is the log time from which the command is no longer executed, or 0 for none. */
-export type Idempotency = { readonly key: Uint8Array; readonly deadlineMs: number };
+export type Idempotency = {
+  readonly key: Uint8Array;
+  readonly deadlineMs: number;
+  /** See `callerOf`. Absent before cluster version 5. */
+  readonly caller?: string;
+};
 
 export type ClientCommand =
   | AtomicCommand
@@ -133,8 +138,9 @@ export type Admission = {
  * - `stale`: the client already acknowledged this sequence number.
  * - `reused`: a different request had this sequence number.
  * - `ahead`: the sequence number is too far beyond the acknowledged one.
+ * - `replaced`: the request was committed before a replacement of the data. Also for an idempotency key.
  */
-export type SessionRefusal = 'expired' | 'stale' | 'reused' | 'ahead';
+export type SessionRefusal = 'expired' | 'stale' | 'reused' | 'ahead' | 'replaced';
 
 /** Identical on every node. */
 export type CommandResult =

@@ -26,7 +26,9 @@ import { storageRange } from '../changes/change-range.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { EncodedRange } from './reader.ts';
 import type { StoredEntry } from '../model/record.ts';
-import { idempotencyKey, isResultOf } from '../session/idempotency.ts';
+import { knownReplacementOf } from '../results/old-replacements.ts';
+import { plainSpace } from '../results/spaces.ts';
+import { findFirstResult, idempotencyKey } from '../session/idempotency.ts';
 import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
 import type { Touches } from '../touches/touches.ts';
 import { touchesOf } from '../touches/entry-touches.ts';
@@ -163,8 +165,20 @@ export abstract class StateQueries {
 
   /** With `request`, the key must have been used for that request. */
   hasIdempotencyKey(database: number, key: Uint8Array, request?: AtomicCommand): boolean {
-    const record = this.state.executor.find(idempotencyKey(database, key));
-    return record !== undefined && (request === undefined || isResultOf(request, record));
+    const { catalog, find } = this.state.executor;
+    const results = catalog.slots.results.of(database);
+    if (request === undefined) return find(idempotencyKey(results.space, key)) !== undefined;
+    const first = findFirstResult(request, key, results, find);
+    return first !== undefined && first.kind !== 'keyReused';
+  }
+
+  /** Before cluster version 5, returns true for a repeat to which apply would give a result of replaced data. */
+  repeatsReplaced(request: AtomicCommand, key: Uint8Array): boolean {
+    const { catalog, find } = this.state.executor;
+    const doubtfulBefore = knownReplacementOf(catalog, request.database);
+    if (doubtfulBefore === 0) return false;
+    const results = { ...plainSpace(request.database), doubtfulBefore };
+    return findFirstResult(request, key, results, find)?.kind === 'sessionRefused';
   }
 
   /** The number of uploaded blobs, including unfinished ones and those that await removal. */

@@ -19,10 +19,10 @@ type Columns = {
   readonly scope: 'node' | 'group' | 'cluster';
   /**
    * How a record names its database:
-   * - `slot`, `number`: in the 4 bytes after the prefix (catalog/slots.ts).
+   * - `slot`, `space`, `number`: in the 4 bytes after the prefix (catalog/slots.ts, results/spaces.ts).
    * - `content`: elsewhere in the key, or in a value (owners.ts).
    */
-  readonly owner: 'slot' | 'number' | 'content' | 'none';
+  readonly owner: 'slot' | 'space' | 'number' | 'content' | 'none';
   /**
    * When the database moves to another group (Z-9):
    * - `copy`: sent as it is, and compared before the seal.
@@ -76,7 +76,10 @@ type Row = Columns &
       }
   ) &
   (
-    | { readonly owner: 'slot' | 'number' | 'content'; readonly drop: 'scan' | 'apply' | 'sweep' }
+    | {
+        readonly owner: 'slot' | 'space' | 'number' | 'content';
+        readonly drop: 'scan' | 'apply' | 'sweep';
+      }
     | {
         readonly owner: 'none';
         readonly move: 'derive' | 'stay';
@@ -97,11 +100,11 @@ export const recordKinds = [
     restore: 'keep', load: 'omit', drop: 'sweep', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'entry', prefix: 'd', scope: 'group', owner: 'slot', move: 'copy', backupOfOne: 'custom',
     restore: 'keep', load: 'records', drop: 'scan', size: 'value', salvage: 'skip', export: 'note' },
-  { name: 'expiry', prefix: 'e', scope: 'group', owner: 'content', move: 'derive', backupOfOne: 'custom',
+  { name: 'expiry', prefix: 'e', scope: 'group', owner: 'content', move: 'derive', backupOfOne: 'own',
     restore: 'keep', load: 'derive', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
   // Free, like a session: a deletion stores this record too, and must make a database smaller. X-10 bounds both.
-  { name: 'idempotency', prefix: 'i', scope: 'group', owner: 'number', move: 'copy', backupOfOne: 'omit',
-    restore: 'keep', load: 'omit', drop: 'sweep', size: 'free', salvage: 'skip', export: 'omit' },
+  { name: 'idempotency', prefix: 'i', scope: 'group', owner: 'space', move: 'copy', backupOfOne: 'custom',
+    restore: 'keep', load: 'records', drop: 'sweep', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'journal', prefix: 'j', scope: 'node', owner: 'none', move: 'stay', backupOfOne: 'omit',
     restore: 'delete', load: 'omit', drop: 'keep', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'marker', prefix: 'l', scope: 'node', owner: 'none', move: 'stay', backupOfOne: 'omit',
@@ -127,8 +130,8 @@ export const recordKinds = [
   // Without an ownership, a location or the identity, a salvage could export a partial or empty copy as the database.
   { name: 'ownership', prefix: 'mh', scope: 'group', owner: 'number', move: 'derive', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'stop', export: 'omit' },
-  { name: 'idempotencyCount', prefix: 'midempotency', scope: 'group', owner: 'none', move: 'derive', backupOfOne: 'omit',
-    restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
+  { name: 'idempotencyCount', prefix: 'midempotency', scope: 'group', owner: 'none', move: 'derive', backupOfOne: 'custom',
+    restore: 'keep', load: 'derive', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
   { name: 'newestIndex', prefix: 'mindexes', scope: 'group', owner: 'none', move: 'derive', backupOfOne: 'all',
     restore: 'keep', load: 'derive', drop: 'keep', size: 'free', salvage: 'count', export: 'omit' },
   { name: 'jumps', prefix: 'mjumps', scope: 'group', owner: 'none', move: 'stay', backupOfOne: 'all',
@@ -145,6 +148,8 @@ export const recordKinds = [
     restore: 'edit', load: 'omit', drop: 'keep', size: 'free', salvage: 'stop', export: 'omit' },
   { name: 'slot', prefix: 'mslot', scope: 'group', owner: 'number', move: 'derive', backupOfOne: 'custom',
     restore: 'edit', load: 'first', drop: 'apply', size: 'free', salvage: 'stop', export: 'omit' },
+  { name: 'resultSpace', prefix: 'mspace', scope: 'group', owner: 'number', move: 'derive', backupOfOne: 'custom',
+    restore: 'keep', load: 'derive', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
   // Without its admin token, a salvaged node would accept anyone.
   { name: 'token', prefix: 'mt', scope: 'cluster', owner: 'content', move: 'stay', backupOfOne: 'custom',
     restore: 'keep', load: 'omit', drop: 'apply', size: 'free', salvage: 'stop', export: 'omit' },
@@ -165,6 +170,8 @@ export const recordKinds = [
     restore: 'delete', load: 'omit', drop: 'sweep', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'queueTimer', prefix: 't', scope: 'group', owner: 'content', move: 'derive', backupOfOne: 'own',
     restore: 'keep', load: 'derive', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
+  { name: 'resultBytes', prefix: 'u', scope: 'group', owner: 'space', move: 'derive', backupOfOne: 'own',
+    restore: 'keep', load: 'derive', drop: 'sweep', size: 'free', salvage: 'skip', export: 'omit' },
   // When damage stops the read, the node drops the whole change log and goes on.
   { name: 'changeLog', prefix: 'w', scope: 'node', owner: 'none', move: 'stay', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'keep', size: 'free', salvage: 'stop', export: 'omit' },

@@ -36,15 +36,16 @@ export function belongsTo(address: DatabaseAddress, key: KeyText, find: FindReco
   if (kind === undefined || kind.owner === 'none') return false;
   if (kind.owner === 'content') return byContent[kind.name](address, key, find);
   const { length } = kind.prefix;
-  const word = kind.owner === 'slot' ? address.slot : address.database;
-  return key.length >= length + 4 && wordAt(key, length) === word;
+  return key.length >= length + 4 && wordAt(key, length) === wordOf(address, kind.owner);
 }
 
 /** Returns the longest prefix of all the database's records of that kind. It may cover other databases too. */
-export function prefixIn(
-  { database, slot }: DatabaseAddress,
-  { prefix, owner }: RecordKind,
-): KeyText {
-  if (owner === 'slot') return prefix + textOfWord(slot);
-  return owner === 'number' ? prefix + textOfWord(database) : prefix;
+export function prefixIn(address: DatabaseAddress, { prefix, owner }: RecordKind): KeyText {
+  return owner === 'content' || owner === 'none'
+    ? prefix
+    : prefix + textOfWord(wordOf(address, owner));
+}
+
+function wordOf(address: DatabaseAddress, owner: 'slot' | 'space' | 'number'): number {
+  return owner === 'number' ? address.database : address[owner];
 }

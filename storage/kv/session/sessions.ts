@@ -28,6 +28,7 @@ import {
   encodeResponse,
   encodeSession,
 } from './session-record.ts';
+import { isCommittedBefore } from '../results/result-record.ts';
 
 /** Responses kept per session, and so how far a request may be ahead of `ackedUpTo`. */
 const outstandingMax = 64;
@@ -55,17 +56,23 @@ type DecodedSession = {
 export class Sessions {
   readonly #find: FindRecord;
   readonly #index: SessionIndex;
+  readonly #replacedAt: (database: number) => number;
   readonly #countMax: number;
   /** By id. An entry is used only if its text equals the stored record, so the cache cannot affect results. */
   readonly #decoded = new Map<number, DecodedSession>();
 
   /** `index` must match the state that `find` reads. */
   constructor(
-    state: { readonly find: FindRecord; readonly index: SessionIndex },
+    state: {
+      readonly find: FindRecord;
+      readonly index: SessionIndex;
+      readonly replacedAt?: (database: number) => number;
+    },
     options: { readonly countMax: number } = { countMax: sessionsMax },
   ) {
     this.#find = state.find;
     this.#index = state.index;
+    this.#replacedAt = state.replacedAt ?? (() => 0);
     this.#countMax = options.countMax;
   }
 
@@ -154,6 +161,9 @@ export class Sessions {
       !isSame(known.digest, digestRequest(command))
     )
       return refused('reused');
+    // A session stays with the database's number, so the data may lack this commit.
+    if (known !== undefined && isCommittedBefore(known.result, this.#replacedAt(command.database)))
+      return refused('replaced');
     const { result, writes, deletedRanges } =
       known === undefined ? run() : { ...known, writes: noWrites, deletedRanges: undefined };
     // The client sends the same request again, which must then be executed.

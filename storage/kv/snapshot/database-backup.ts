@@ -2,7 +2,6 @@
 import { chunkKey, findBlobRecord, idOfBlobKey } from '../blobs/blob-record.ts';
 import { decodeToken, encodeAssignment, encodeCounter } from '../catalog/catalog-record.ts';
 import type { Slots } from '../catalog/slots.ts';
-import { isOfIdempotencyRecord } from '../expiry/expiry-key.ts';
 import { slotKey } from '../model/keyspace.ts';
 import { recordExpiresAt } from '../model/record.ts';
 import { spanOfPrefix, type Span } from '../read/range-scan.ts';
@@ -10,6 +9,7 @@ import { prefixOf, recordKinds, type ByKind, type RecordKind } from '../records/
 import { belongsTo, prefixIn } from '../records/owners.ts';
 import { decodeAccount, encodeAccount, newAccount, unmeasuredSize } from '../usage/account.ts';
 import type { SnapshotRecord } from './snapshot-format.ts';
+import { encodeSpace, firstNewSpace, plainSpace, spaceKey } from '../results/spaces.ts';
 
 type Batch = readonly SnapshotRecord[];
 type Keep = (record: SnapshotRecord) => boolean;
@@ -19,7 +19,7 @@ export type Scan = (span: Span, keep?: Keep) => Batches;
 /** Yields the records in key order. Admin tokens, and blobs that no key owns, belong to the old cluster. */
 export async function* databaseRecords(database: number, slots: Slots, scan: Scan): Batches {
   const address = slots.addressOf(database);
-  const { slot } = address;
+  const { slot, space } = address;
   const isOwn: Keep = ([key, record]) => belongsTo(address, key, () => record);
   const all = ({ prefix }: RecordKind, keep?: Keep): Batches => scan(spanOfPrefix(prefix), keep);
   const own = (kind: RecordKind): Batches =>
@@ -29,10 +29,11 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
       const blob = findBlobRecord(idOfBlobKey(key), () => record);
       return blob?.database === slot && blob.state === 'owned';
     });
-  const newest = Math.max(database, slot);
+  const newest = Math.max(database, slot, space < firstNewSpace ? space : 0);
   // A count sorts after the records that it counts.
   let blobCount = 0;
   let expiringCount = 0;
+  let resultCount = 0;
 
   const custom: ByKind<'backupOfOne', 'custom', (kind: RecordKind) => Batches | readonly Batch[]> =
     {
@@ -51,7 +52,13 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
           yield batch;
         }
       },
-      expiry: (kind) => all(kind, (stored) => isOwn(stored) && !isOfIdempotencyRecord(stored[0])),
+      async *idempotency(kind) {
+        for await (const batch of own(kind)) {
+          resultCount += batch.length;
+          yield batch;
+        }
+      },
+      idempotencyCount: (kind) => counted(kind, resultCount),
       blobCount: (kind) => counted(kind, blobCount),
       newestDatabase: (kind) => counted(kind, newest, encodeCounter),
       expiringCount: (kind) => counted(kind, expiringCount),
@@ -61,6 +68,10 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
         // The default database exists in every state, and needs another slot if this one has taken its first.
         if (slot === 0 && database > 0)
           yield [[slotKey(0), encodeAssignment({ slot: database, since: slots.replacedAt(0) })]];
+        yield* own(kind);
+      },
+      async *resultSpace(kind) {
+        if (space === 0 && database > 0) yield [[spaceKey(0), encodeSpace(plainSpace(database))]];
         yield* own(kind);
       },
       token: (kind) =>

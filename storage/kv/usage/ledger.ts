@@ -10,7 +10,7 @@
  *
  * Stored results have an allowance of their own (X-10): a deletion stores a result too, and must make room for data.
  */
-import { featureVersions } from '../../../api/model/index.ts';
+import { featureVersions, resultAllowanceOf } from '../../../api/model/index.ts';
 import type { Quota, Refusal } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { isBlobRecordKey } from '../blobs/blob-record.ts';
@@ -38,8 +38,6 @@ import { sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;
 const measuredFrom = 3 / 4;
-/** So that a tiny database can still be written exactly once. Part of the log format (N-6). */
-const allowanceBytesMin = 1024 * 1024;
 
 const noCounts: Counts = { reads: 0, writes: 0, messages: 0 };
 
@@ -129,7 +127,7 @@ export class Ledger implements UsageReads {
     if (account?.size === undefined) return undefined;
     const { size, quota } = account;
     const bytes = size.base + size.added;
-    if (bytes < quota.bytes) return this.findResultsOverflow(database);
+    if (bytes < quota.bytes) return undefined;
     if (size.measuredAt < size.blindAt || isShrinking(database)) {
       const message = `The database may have reached its limit of ${quota.bytes} bytes, and its size is being determined; try again later`;
       return { message, code: 'OVERLOADED' };
@@ -138,31 +136,8 @@ export class Ledger implements UsageReads {
     return { message, code: 'QUOTA_EXCEEDED' };
   }
 
-  /** Returns the bytes for the results of the database's idempotency keys, and again for those of its sessions. */
   allowanceOf(database: number): number {
-    return Math.max(this.#limited.get(database)?.quota.bytes ?? Infinity, allowanceBytesMin);
-  }
-
-  /** Returns a refusal if the database's idempotency keys take that many `allowances`. */
-  findResultsRefusal(database: number, allowances: number): Refusal | undefined {
-    const [bytes, allowed] = [
-      resultBytesOf(this.trackedSizeOf(database)),
-      this.allowanceOf(database),
-    ];
-    if (bytes < allowances * allowed) return undefined;
-    const message = `The idempotency keys of the database and their results have ${bytes} bytes, and its limit allows ${allowed}; wait until keys expire, which takes up to a day, or have the limit raised`;
-    return { message, code: 'QUOTA_EXCEEDED' };
-  }
-
-  /**
-   * The last bound on idempotency keys, which sets without keys and deletes with keys can reach. It leaves out the keys
-   * from before the limit or the upgrade, so that those never stop a write without a key.
-   */
-  findResultsOverflow(database: number): Refusal | undefined {
-    const added = this.trackedSizeOf(database)?.results?.added ?? 0;
-    return added < 3 * this.allowanceOf(database)
-      ? undefined
-      : this.findResultsRefusal(database, 1);
+    return resultAllowanceOf(this.#limited.get(database)?.quota ?? noQuota) ?? Infinity;
   }
 
   /** Returns a lower bound on the bytes until the limit. */
@@ -313,7 +288,7 @@ export class Ledger implements UsageReads {
   }
 
   #addResult(key: KeyText, record: CutRecord | undefined, findOld: FindCut): void {
-    const database = wordAt(key, idempotencyPrefix.length);
+    const database = this.#catalog.slots.results.ownerOf(wordAt(key, idempotencyPrefix.length));
     const size = this.#limited.get(database)?.size;
     if (size === undefined) return;
     this.#change(database);

@@ -115,7 +115,8 @@ export class QuotaKeeper {
       const mayHaveResults =
         this.#machine.clusterVersion >= featureVersions.fullQuotas &&
         this.#machine.findStored(metaIdempotencyKey) !== undefined;
-      const scan = new SizeScan(catalog.slots.of(database), mayHaveResults ? database : undefined);
+      const { slot, space } = catalog.slots.addressOf(database);
+      const scan = new SizeScan(slot, mayHaveResults ? space : undefined);
       this.#scans.push({
         database,
         scan,

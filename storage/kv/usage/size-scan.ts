@@ -47,7 +47,7 @@ export class SizeScan {
   /** What is left to scan. */
   readonly #parts: Part[];
 
-  /** `resultsOf` is the number of the database, if its idempotency keys are to be measured too. */
+  /** `resultsOf` is the database's space of results, if its idempotency keys are to be measured too. */
   constructor(slot: Slot, resultsOf?: number) {
     this.slot = slot;
     this.#parts = [

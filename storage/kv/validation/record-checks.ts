@@ -18,7 +18,6 @@ import { decodeIndex } from '../indexes/index-record.ts';
 import {
   bytesOfText,
   idOfSessionKey,
-  textOfBytes,
   userDataPrefix,
   userDataPrefixBytes,
   wordAt,
@@ -27,6 +26,7 @@ import {
 import { decodeRecord, type RecordText } from '../model/record.ts';
 import { decodeTombstone } from '../ranges/tombstone.ts';
 import { kindOf, type KindWith } from '../records/kinds.ts';
+import { decodeResult } from '../results/result-record.ts';
 import { decodeResponse, decodeSession } from '../session/session-record.ts';
 import { hasSafeNumbers, isKey, isName, numberMax, valueBytesMax, wordMax } from './bounds.ts';
 import { isQueueRecord } from './queue-checks.ts';
@@ -121,10 +121,10 @@ function isEntry(key: KeyText, record: RecordText): boolean {
   return hasSize && isKey(bytesOfText(key.slice(userDataPrefixBytes)));
 }
 
-function isStoredResult(_: KeyText, record: RecordText): boolean {
-  const { value, expiresAt } = decodeRecord(record);
-  decodeResponse(textOfBytes(value.bytes));
-  return expiresAt !== undefined;
+function isStoredResult(key: KeyText, record: RecordText): boolean {
+  const { response, database } = decodeResult(key, record);
+  decodeResponse(response);
+  return database < 2 ** 32;
 }
 
 function isSession(key: KeyText, record: RecordText): boolean {

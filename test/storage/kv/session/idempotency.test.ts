@@ -97,7 +97,7 @@ test.each([0, -5000, dayMs + 1])(
   },
 );
 
-test('a key belongs to one database, outlives a replacement of its data, and is swept after a drop', async () => {
+test('before cluster version 5, a key belongs to one database, outlives a replacement of its data, and is swept after a drop', async () => {
   driven.apply({ kind: 'createDatabase', id: uuidOf(1), name: 'copy' });
   driven.apply(once());
   driven.apply(once({ database: 1, mutations: [add, add] }));
@@ -111,7 +111,7 @@ test('a key belongs to one database, outlives a replacement of its data, and is 
 
 test.each([
   [undefined, 2],
-  [0, 0],
+  [0, 2],
 ])(
   'a backup of database %s restores %i records, which are not entries and still expire',
   async (database, length) => {

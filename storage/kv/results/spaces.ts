@@ -1,0 +1,109 @@
+/**
+ * Says where the results of each database's idempotency keys are stored. Their storage keys carry a *space*, which is the
+ * database's number at first. From cluster version 5, a space stays with its data through a replacement (X-8). The slot
+ * cannot serve as the space, because earlier versions stored results by number in every slot.
+ *
+ *     "mspace" database  ->  space isComplete replacedAt doubtfulBefore earlier...
+ *
+ * A space means something only in one group: a move sends results under the database's number.
+ */
+import { CorruptionError } from '../../errors.ts';
+import { textOfWord, type KeyText } from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { prefixOf } from '../records/kinds.ts';
+
+export type ResultSpace = {
+  readonly space: number;
+  /** The space is known to have the result of each request that the data reflects. Imported data, for example, has none. */
+  readonly isComplete: boolean;
+  /** The index in the versionstamp of the database's last replacement; 0 if there was none. */
+  readonly replacedAt: number;
+  /** The same for a replacement before cluster version 5, which left the results of the old data in this space. */
+  readonly doubtfulBefore: number;
+  /** The spaces of the data that incomplete copies have replaced. This data may reflect their requests or not. */
+  readonly earlier: readonly number[];
+};
+
+/** By database. Undefined removes a record. */
+export type SpaceChanges = ReadonlyMap<number, ResultSpace | undefined>;
+
+export const spacesPrefix = prefixOf('resultSpace');
+
+/** These are part of the log format (N-6). The new spaces lie above the numbers of all databases. */
+export const firstNewSpace = 0xc0_00_00_00;
+const newSpacesMax = 2 ** 29;
+const earlierMax = 4;
+/** Never assigned, as a space or as a number. */
+const none = 0xff_ff_ff_fe;
+
+/** Immutable, so a view can keep it. It has at most one record per database of the catalog. */
+export class ResultSpaces {
+  readonly #records = new Map<number, ResultSpace>();
+  readonly #owners = new Map<number, number>();
+
+  constructor(records: SpaceChanges = new Map()) {
+    for (const [database, record] of records) {
+      if (record === undefined) continue;
+      this.#records.set(database, record);
+      this.#owners.set(record.space, database);
+    }
+  }
+
+  has(database: number): boolean {
+    return this.#records.has(database);
+  }
+
+  of(database: number): ResultSpace {
+    return this.#records.get(database) ?? plainSpace(this.#owners.has(database) ? none : database);
+  }
+
+  ownerOf(space: number): number {
+    return this.#owners.get(space) ?? (this.#records.has(space) ? none : space);
+  }
+
+  /** Returns a space for the entry at `index` to assign. A dropped database's results may still be in an old space. */
+  findNew(index: number): ResultSpace {
+    let space = firstNewSpace + (index % newSpacesMax);
+    while (this.#owners.has(space)) space += 1;
+    return plainSpace(space);
+  }
+
+  /** Returns the changes that go with `Catalog.swapSlots`. */
+  swap(target: number, copy: number, kept: number, replacedAt: number): SpaceChanges {
+    const [old, next] = [this.of(target), this.of(copy)];
+    const earlier = next.isComplete
+      ? next.earlier
+      : [old.space, ...old.earlier, ...next.earlier].slice(0, earlierMax);
+    return new Map([
+      [target, { ...next, replacedAt, earlier }],
+      [kept, { ...old, isComplete: true }],
+      [copy, this.of(kept)],
+    ]);
+  }
+
+  with(changes: SpaceChanges): ResultSpaces {
+    return new ResultSpaces(new Map([...this.#records, ...changes]));
+  }
+}
+
+export function plainSpace(space: number): ResultSpace {
+  return { space, isComplete: false, replacedAt: 0, doubtfulBefore: 0, earlier: [] };
+}
+
+export function spaceKey(database: number): KeyText {
+  return spacesPrefix + textOfWord(database);
+}
+
+export function encodeSpace(record: ResultSpace): RecordText {
+  const { space, isComplete, replacedAt, doubtfulBefore, earlier } = record;
+  return [space, Number(isComplete), replacedAt, doubtfulBefore, ...earlier].join(' ');
+}
+
+/** Throws `CorruptionError` if the record is malformed. */
+export function decodeSpace(record: RecordText): ResultSpace {
+  if (!/^\d+ [01](?: \d+){2,}$/.test(record))
+    throw new CorruptionError('a stored space of results is malformed');
+  const numbers = record.split(' ').map(Number);
+  const [space = 0, flag, replacedAt = 0, doubtfulBefore = 0, ...earlier] = numbers;
+  return { space, isComplete: flag === 1, replacedAt, doubtfulBefore, earlier };
+}
