@@ -39,6 +39,8 @@ export type SimMutant = {
   readonly stage?: Stage;
   /** The search leaves out the seeds that lack one of these optional workloads. */
   readonly workloads?: readonly string[];
+  /** It also leaves out the seeds for which this is false. */
+  readonly suits?: (seed: number) => boolean;
   /** The search goes on past findings of any other rule. */
   readonly foundAs?: string;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
@@ -46,9 +48,12 @@ export type SimMutant = {
 };
 
 /** The known seed comes first. If it is outdated, the search costs more time but still succeeds. */
-export function seedsOf({ seedsMax, workloads = [] }: SimMutant, knownSeed = 1): readonly number[] {
+export function seedsOf(
+  { seedsMax, suits, workloads = [] }: SimMutant,
+  knownSeed = 1,
+): readonly number[] {
   return [...new Set([knownSeed, ...Array.from({ length: seedsMax }, (_, at) => at + 1)])].filter(
-    (seed) => workloads.every((name) => isWorkloadEnabled(seed, name)),
+    (seed) => suits?.(seed) !== false && workloads.every((name) => isWorkloadEnabled(seed, name)),
   );
 }
 

@@ -1,4 +1,5 @@
 /** Mutants of idempotency keys and increments. */
+import { storesResults } from '../../../verify/sim/usage/quota-user.ts';
 import type { SimMutant } from './apply-mutant.ts';
 
 export const counterMutants: readonly SimMutant[] = [
@@ -15,6 +16,23 @@ export const counterMutants: readonly SimMutant[] = [
     find: `leftMs <= 0 ||`,
     replace: ``,
     seedsMax: 100,
+  },
+  {
+    rule: 'X-8: stored results stay behind when their data is replaced',
+    file: 'storage/kv/results/spaces',
+    find: `[this.of(target), this.of(copy)]`,
+    replace: `[this.of(copy), this.of(target)]`,
+    suits: storesResults,
+    seedsMax: 800,
+  },
+  {
+    rule: 'X-10: all callers have one allowance for stored results',
+    file: 'storage/kv/results/shares',
+    find: `const bytes = this.bytesOf(backendCaller);`,
+    replace: `const bytes = this.bytesOf(backendCaller) + this.users.bytes;`,
+    also: { file: 'storage/kv/results/shares', find: `own < share`, replace: `bytes < allowance` },
+    suits: storesResults,
+    seedsMax: 2000,
   },
   {
     rule: 'counters: an increment renews the expiry',

@@ -300,8 +300,8 @@ export class NodeProcess {
   }
 
   /** Proposes a command as a front end does. */
-  async write(command: ClientCommand, deadline: MonotonicMs): Promise<void> {
-    await this.#parts.gateway.write(command, { deadline });
+  async write(command: ClientCommand, deadline: MonotonicMs, user?: string): Promise<void> {
+    await this.#parts.gateway.write(command, { deadline, user });
   }
 
   /** Damages one record that has a checksum, and starts a scrub. Returns false if there is none. */

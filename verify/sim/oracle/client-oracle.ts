@@ -183,8 +183,12 @@ export class ClientOracle {
     this.usage.onApplied(logged, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     const ofSession = this.sessions.apply(entry, command, stamp);
-    const isKept = this.usage.isKept(applied.result);
-    const verdict = this.model.idempotency.apply(logged, at, result, isKept) ?? ofSession;
+    const ofKey = {
+      result,
+      version: this.#gate.version,
+      ...this.usage.describe(logged, applied.result),
+    };
+    const verdict = this.model.idempotency.apply(logged, at, ofKey) ?? ofSession;
     if (verdict.kind === 'handled') {
       this.#findings.require(
         result === verdict.result,
@@ -218,7 +222,10 @@ export class ClientOracle {
     if (cleared !== undefined) this.model.clear(entry.index, clearedKeys(cleared));
     this.catalog.dropIdleLoad(command, at);
     if (command?.kind === 'replaceDatabase') {
-      const outcome = this.catalog.replace(command, entry.index);
+      const outcome = this.catalog.replace(command, entry.index, (swap) => {
+        this.model.idempotency.onReplaced(swap, entry.index, this.#gate.version);
+        this.usage.onReplaced(swap.target, entry.index);
+      });
       this.#findings.require(
         result.startsWith(`catalog ${outcome} `),
         'I-5',

@@ -1,10 +1,13 @@
-/** Fills and empties a database of its own, sets and lifts its limit, and reports reads. The oracle checks the log. */
+/**
+ * Fills and empties a database of its own, sets and lifts its limit, and reports reads. In some runs, users also fill their
+ * shares of stored results, and requests are repeated across replacements. The oracle checks the log.
+ */
 import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import type { Random } from '../../../base/random.ts';
-import type { ClientCommand } from '../../../storage/index.ts';
+import { callerOf, type ClientCommand } from '../../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
-import { limitedDatabaseId as id } from '../oracle/model/catalog-model.ts';
+import { limitedIdPrefix } from '../oracle/model/catalog-model.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
 import { callOnce, ignoreCallError } from '../workload/single-call.ts';
 
@@ -14,23 +17,39 @@ const callers = 3;
 const restMs = 100;
 const keys = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => encodeKey([name]));
 
+/** Far beyond what a client may send, so that a few keys fill a share. */
+const longKeyBytes = 40_000;
+const longKeysMax = 40;
+
+const idOf = (number: number): string => limitedIdPrefix + String(number).padStart(12, '0');
+const id = idOf(1);
+
+type Request = { readonly command: ClientCommand; readonly user?: string | undefined };
 type Deps = { readonly cluster: Cluster; readonly oracle: ClientOracle };
 
 export function usesQuotas(seed: number): boolean {
   return seed % 10 === 0;
 }
 
+export function storesResults(seed: number): boolean {
+  return seed % 40 === 30;
+}
+
 export class QuotaUser {
   readonly #random: Random;
   readonly #deps: Deps;
   readonly #hasKeys: boolean;
+  readonly #keyed: Request[] = [];
+  #longKeys = 0;
+  /** The number in the id of the database that is swapped in next. */
+  #copy = 2;
   #isStopped = false;
   isIdle = true;
 
   constructor(seed: number, deps: Deps) {
     this.#random = streamOf(seed, 'quota user');
     this.#deps = deps;
-    this.#hasKeys = seed % 40 === 30;
+    this.#hasKeys = storesResults(seed);
   }
 
   start(): void {
@@ -47,13 +66,43 @@ export class QuotaUser {
   async #run(): Promise<void> {
     const { cluster } = this.#deps;
     while (!this.#isStopped) {
-      const command = this.#draw();
+      const { command, user } = this.#hasKeys ? this.#drawWithKeys() : { command: this.#draw() };
       await callOnce(pick(this.#random, cluster.hosts), cluster, async (node, deadline) => {
-        await node.write(command, deadline);
+        await node.write(command, deadline, user);
         return new Uint8Array();
       }).catch(ignoreCallError);
       await cluster.scheduler.sleep(exponential(this.#random, restMs));
     }
+  }
+
+  #drawWithKeys(): Request {
+    const random = this.#random;
+    const write = this.#draw();
+    if (write.kind !== 'atomic' || write.areSeparate === true) return { command: write };
+    if (chance(random, 0.08)) return { command: this.#drawReplacement() };
+    if (this.#keyed.length > 0 && chance(random, 0.3)) return pick(random, this.#keyed);
+    const user = pick(random, [undefined, 'modest', 'greedy', 'greedy']);
+    // Until cluster version 5, all callers have one allowance, which the model does not know.
+    const isLong =
+      user === 'greedy' && this.#longKeys < longKeysMax && this.#deps.oracle.usage.version >= 5;
+    const key = isLong
+      ? new Uint8Array(longKeyBytes).fill((this.#longKeys += 1))
+      : Uint8Array.from({ length: 4 }, () => pick(random, [1, 2, 3]));
+    // A node that lags behind the rise would not name the caller.
+    const idempotency = { key, deadlineMs: 0, ...(isLong && { caller: callerOf(user) }) };
+    const request = { command: { ...write, idempotency }, user };
+    this.#keyed.push(request);
+    return request;
+  }
+
+  /** Each replacement but the first undoes the one before. */
+  #drawReplacement(): ClientCommand {
+    const { catalog } = this.#deps.oracle;
+    if (catalog.numberOf(idOf(this.#copy + 1)) !== undefined) this.#copy += 1;
+    const [copyId, keptId] = [idOf(this.#copy), idOf(this.#copy + 1)];
+    return catalog.numberOf(copyId) === undefined
+      ? { kind: 'createDatabase', id: copyId, name: 'limited-copy' }
+      : { kind: 'replaceDatabase', id, copyId, keptId, keptName: `limited-${this.#copy}` };
   }
 
   #draw(): ClientCommand {
@@ -78,10 +127,6 @@ export class QuotaUser {
       this.#mutation(key),
     );
     const write = { kind: 'atomic', database, checks: [], mutations } as const;
-    if (this.#hasKeys && chance(random, 0.5)) {
-      const key = Uint8Array.from({ length: 4 }, () => pick(random, [1, 2, 3]));
-      return { ...write, idempotency: { key, deadlineMs: 0 } };
-    }
     if (mutations.length === 1 || chance(random, 0.5)) return write;
     return { ...write, areSeparate: true, isPartial: chance(random, 0.5) || undefined };
   }

@@ -34,6 +34,10 @@ export class UsageChecker {
     this.#deps = deps;
   }
 
+  get version(): number {
+    return this.#version;
+  }
+
   /** Takes each entry's command as it is in the log, and the cluster version after it. */
   onApplied(
     command: Command | undefined,
@@ -75,10 +79,23 @@ export class UsageChecker {
     }
   }
 
-  /** Returns false for a refusal that an idempotency key does not remember (X-8). */
-  isKept(result: Applied['result']): boolean {
+  onReplaced(database: number, index: number): void {
+    const bytes = this.#limits.get(database)?.bytes;
+    if (bytes !== undefined) this.#limits.set(database, { bytes, since: index, isMeasured: false });
+  }
+
+  /** For the model of idempotency keys, which do not remember every refusal (X-8). */
+  describe(
+    command: Command | undefined,
+    result: Applied['result'],
+  ): Record<'isKept' | 'isLimited' | 'isOverQuota', boolean> {
     const code = result?.kind === 'rejected' ? result.code : undefined;
-    return code !== 'OVERLOADED' && (code !== 'QUOTA_EXCEEDED' || this.#version < 4);
+    const isOverQuota = code === 'QUOTA_EXCEEDED';
+    return {
+      isKept: code !== 'OVERLOADED' && (!isOverQuota || this.#version < 4),
+      isLimited: command?.kind === 'atomic' && this.#limits.has(command.database),
+      isOverQuota,
+    };
   }
 
   /** Returns the code with which the commit's sets must be refused, if any. `command` has a slot. */

@@ -7,8 +7,10 @@ import type { Command } from '../../../../storage/index.ts';
 import type { LoadCommand, Replacement } from '../../../../api/model/index.ts';
 
 export const loadIdleMs = 60_000;
-/** The only database that gets a limit on its size. */
-export const limitedDatabaseId = '00000000-0000-4000-9000-000000000001';
+/** Begins the ids of the only database that gets a limit on its size, and of the databases that replace it. */
+export const limitedIdPrefix = '00000000-0000-4000-9000-';
+
+export type Swap = { readonly target: number; readonly copy: number; readonly kept: number };
 
 type Load = { readonly beganAt: number; nextStep: number; activeAt: number };
 type Database = { readonly id: string; isDropped: boolean; load?: Load | undefined };
@@ -49,7 +51,11 @@ export class CatalogModel {
   }
 
   /** Applies a replacement, and returns its outcome. */
-  replace({ id, copyId, keptId }: Replacement, index: number): 'done' | 'notFound' {
+  replace(
+    { id, copyId, keptId }: Replacement,
+    index: number,
+    onSwapped?: (swap: Swap) => void,
+  ): 'done' | 'notFound' {
     if (this.numberOf(keptId) !== undefined) return 'done';
     const [target = -1, copy = -1] = [this.numberOf(id), this.numberOf(copyId)];
     if (!this.isLive(target) || !this.isLive(copy)) return 'notFound';
@@ -60,6 +66,7 @@ export class CatalogModel {
       { index, database: this.#newest, slot: this.slotOf(target) },
       { index, database: copy, slot: this.#newest },
     );
+    onSwapped?.({ target, copy, kept: this.#newest });
     return 'done';
   }
 
@@ -138,7 +145,9 @@ export class CatalogModel {
 
   /** Those that any workload may write to. The model of the limit knows only the sizes of plain entries. */
   get sharedNumbers(): readonly number[] {
-    return this.numbers.filter((number) => number !== this.numberOf(limitedDatabaseId));
+    return this.numbers.filter(
+      (number) => this.#databases.get(number)?.id.startsWith(limitedIdPrefix) !== true,
+    );
   }
 
   /** The number of databases that are dropped but not deleted yet. */
