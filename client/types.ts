@@ -195,7 +195,7 @@ export type KvChangesEvent<T> = { versionstamp: string } & (
       /** Changes up to `versionstamp` may be missing. Read the range again, then continue with the following events. */
       kind: 'resync';
       /**
-       * No node retains the changes (`windowPassed`), the cluster never reached `since` (`neverReached`), a diverged
+       * No node retains the changes (`windowPassed`), the cluster lost or never had `since` (`neverReached`), a diverged
        * node sent wrong changes (`diverged`), a range was deleted (`rangeDeleted`), or the database's data was replaced
        * or moved to another group (`replaced`).
        */

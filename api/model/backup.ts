@@ -14,7 +14,12 @@ export type BackupSetting = {
 };
 
 /** The state after a log entry, and its log time. */
-export type BackupPoint = { readonly index: LogIndex; readonly timeMs: number };
+export type BackupPoint = {
+  readonly index: LogIndex;
+  readonly timeMs: number;
+  /** Only in a status: the index in its versionstamp, if that differs (N-10). */
+  readonly stamp?: number | undefined;
+};
 
 /** The points between `after` and `until` cannot be restored. `until` is the full backup that closed the gap. */
 export type BackupGap = { readonly after: BackupPoint; readonly until: BackupPoint | undefined };

@@ -1,6 +1,7 @@
 /** Shows the state of continuous backup, for people and as JSON. */
 import type { BackupStatus } from '../../api/index.ts';
 import { formatVersionstamp, versionstampAt, type BackupPoint } from '../../api/model/index.ts';
+import { asLogIndex } from '../../base/brand.ts';
 
 const units = [
   ['d', 86_400_000],
@@ -78,8 +79,8 @@ function timeOf({ timeMs }: Pick<BackupPoint, 'timeMs'>): string {
   return new Date(timeMs).toISOString();
 }
 
-function versionstampOf({ index }: BackupPoint): string {
-  return formatVersionstamp(versionstampAt(index));
+function versionstampOf({ index, stamp = index }: BackupPoint): string {
+  return formatVersionstamp(versionstampAt(asLogIndex(stamp)));
 }
 
 function formatPeriod(ms: number): string {

@@ -2,14 +2,14 @@
 import type { ArchiveHeader, GroupLabel } from '../../storage/backup/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 
-type Point = { readonly index: number; readonly time: number };
+type Point = { readonly index: number; readonly time: number; readonly stamp?: number | undefined };
 
 /** Returns the versionstamp of the state after an entry, and its time. */
-export function pointToJson({ index, time }: Point): {
+export function pointToJson({ index, time, stamp = index }: Point): {
   readonly versionstamp: string;
   readonly time: string;
 } {
-  return { versionstamp: `${index.toString(16).padStart(16, '0')}0000`, time: formatTime(time) };
+  return { versionstamp: `${stamp.toString(16).padStart(16, '0')}0000`, time: formatTime(time) };
 }
 
 export function pointToText(point: Point): string {
@@ -36,7 +36,7 @@ export function archiveToJson(
   };
   if (header.kind === 'log')
     return { ...common, from: pointToJson(header.first), to: pointToJson(header.last) };
-  const point = pointToJson({ index: header.mark.index, time: header.mark.now });
+  const point = pointToJson({ index: header.stamp ?? header.mark.index, time: header.mark.now });
   return {
     ...common,
     database: header.database?.name ?? null,
@@ -51,7 +51,7 @@ export function archiveToText(header: ArchiveHeader, isEncrypted: boolean): stri
   if (header.kind === 'log')
     return `the log of ${cluster} from ${pointToText(header.first)} to ${pointToText(header.last)}${how}`;
   const what = header.database ? `database "${header.database.name}" of ${cluster}` : cluster;
-  return `${what} as of ${pointToText({ index: header.mark.index, time: header.savedAt })}${how}`;
+  return `${what} as of ${pointToText({ index: header.stamp ?? header.mark.index, time: header.savedAt })}${how}`;
 }
 
 export function counted(count: number, noun: string, plural = `${noun}s`): string {

@@ -25,6 +25,7 @@ import type { ClusterHistories, Result } from './describe-repository.ts';
 import { UsageError } from '../common/errors.ts';
 import { openSource, readIdentities, untilAborted } from './inputs.ts';
 import { Progress } from './progress.ts';
+import { withStamps } from './point-stamps.ts';
 
 const problemsShownMax = 20;
 
@@ -117,7 +118,11 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
         `${location} has ${counted(problems.length, 'problem')}:${lines.join('')}`,
       );
     }
-    const { text, json } = describeRepository(location, clusters, context);
+    const { text, json } = describeRepository(
+      location,
+      await withStamps(clusters, { store, identities, signal }),
+      context,
+    );
     return {
       text: `${text}\n\n${location} is intact: ${formatBytes(progress.bytes)}${replayed}`,
       json,
@@ -133,7 +138,11 @@ export const list: Inspect = async (source, { identities }, context) => {
   if (source.kind === 'repository')
     return describeRepository(
       store.locate(''),
-      clustersOf(await readRepository(store), database),
+      await withStamps(clustersOf(await readRepository(store), database), {
+        store,
+        identities,
+        signal: context.signal,
+      }),
       context,
     );
   const location = store.locate(source.name);

@@ -15,9 +15,10 @@ import type {
 } from '../../storage/backup/index.ts';
 import {
   chooseOwner,
+  findStamp,
+  hasOneLog,
   numberOfDatabase,
   sourceOfPlan,
-  stampedIndexOf,
   withNewestDirectory,
 } from '../../storage/backup/restore/index.ts';
 import type {
@@ -41,6 +42,8 @@ export type OwnerSearch = {
   readonly build: (source: FoundSource, goal: Goal) => Promise<RestoredState>;
 };
 
+type StampSearch = Omit<OwnerSearch, 'choice' | 'live'> & { readonly choice: Choice };
+
 /** A group has a folder for each cluster id that it has had. */
 type Folder = Omit<GroupLabel, 'rootId'> & {
   readonly clusterId: string;
@@ -53,7 +56,7 @@ export type Span = RestorePlan & { readonly end: Interval['last'] };
 
 type Seen = Sighting & { readonly folder: Folder; readonly ownerName: string };
 
-/** A load with an offset puts a database's versionstamps at least this far ahead of the log. */
+/** A jump, or a load with an offset, puts versionstamps at least this far ahead of the log. */
 const offsetMin = 2 ** 31;
 
 export async function buildOwnerState(search: OwnerSearch): Promise<RestoredState> {
@@ -61,20 +64,36 @@ export async function buildOwnerState(search: OwnerSearch): Promise<RestoredStat
   const { goal, database } = choice;
   const folders = findFolders(search);
   if (goal.kind === 'versionstamp') {
-    const hasOffset = ({ clusterId, intervals }: Folder): boolean =>
-      repository.groups.has(clusterId) ||
-      goal.index > (intervals.at(-1)?.last.index ?? Infinity) + offsetMin;
+    const hasOffset = (folder: Folder): boolean =>
+      repository.groups.has(folder.clusterId) || isBeyondLog(goal, folder);
     if (folders.some(hasOffset)) return await findVersionstamp(folders, goal, search);
   } else if (folders.length > 1) return await findMoment(oneForEachGroup(folders, search), search);
   const state = await build(await findInRepository(repository, choice, reading), goal);
   const { machine } = state;
-  if (
-    goal.kind !== 'versionstamp' ||
-    (stampedIndexOf(machine, database) ?? 0) <= machine.lastApplied
-  )
+  const number = numberOfDatabase(machine, database);
+  if (goal.kind !== 'versionstamp' || number === undefined || hasOneLog(machine, number))
     return await requireOwner(state, choice);
   await machine.close();
   return await findVersionstamp(folders, goal, search);
+}
+
+/** Builds the state of a whole group. */
+export async function buildGroupState(search: StampSearch): Promise<RestoredState> {
+  const { repository, choice, reading, build } = search;
+  const { goal } = choice;
+  if (goal.kind === 'versionstamp') {
+    const histories = findHistories(chooseCluster(repository, choice, reading), repository.starts);
+    const folder = { intervals: findIntervals(chooseHistory(histories, choice).objects) };
+    if (isBeyondLog(goal, folder)) return await findVersionstamp([folder], goal, search);
+  }
+  return await build(await findInRepository(repository, choice, reading), goal);
+}
+
+function isBeyondLog(
+  { index }: { readonly index: number },
+  { intervals }: Pick<Folder, 'intervals'>,
+): boolean {
+  return index > (intervals.at(-1)?.last.index ?? Infinity) + offsetMin;
 }
 
 /** For a state that was not chosen among all groups. Closes it if it is refused. */
@@ -83,11 +102,15 @@ export async function requireOwner(
   { database: name, goal }: OwnerSearch['choice'],
 ): Promise<RestoredState> {
   const { machine } = state;
-  const { directory, slots } = machine.catalog;
+  const { directory } = machine.catalog;
   const database = numberOfDatabase(machine, name);
   if (database === undefined) return state;
   const isServed = directory.serves(database);
-  if (isServed && (goal.kind !== 'versionstamp' || slots.offsetOf(database) === 0)) return state;
+  const isAtGoal =
+    goal.kind !== 'versionstamp' ||
+    hasOneLog(machine, database) ||
+    findStamp(machine, goal.index, name) === machine.lastApplied;
+  if (isServed && isAtGoal) return state;
   const group = directory.groups.get(directory.ownNumber)?.name ?? 'g1';
   await machine.close();
   throw new BackupError(
@@ -234,43 +257,53 @@ function explainMissing(seen: readonly Seen[], name: string): string {
 }
 
 /**
- * Only a replay shows a database's offset to a group's log (Z-6). So this replays from each full backup up to the next,
+ * Only a replay shows the offsets of versionstamps to a group's log (N-10, Z-6). So this replays from each full backup up to the next,
  * the newest first, until an owner reaches the versionstamp.
  */
 async function findVersionstamp(
-  folders: readonly Folder[],
+  folders: readonly Pick<Folder, 'intervals'>[],
   goal: Extract<Goal, { readonly kind: 'versionstamp' }>,
-  { repository: { store }, choice: { database }, reading, build }: OwnerSearch,
+  { repository: { store }, choice: { database }, reading, build }: StampSearch,
 ): Promise<RestoredState> {
   const failures: BackupError[] = [];
+  /** By an interval's segments: the goal's log index, once a later state has shown it; and the end of a damaged span. */
+  const [located, unread] = [new Map<unknown, number>(), new Map<unknown, number>()];
   for (const { full, segments: all, end } of findSpans(folders)) {
-    if (full.last.index > goal.index) continue;
+    const indexMax = located.get(all) ?? goal.index;
+    if (full.last.index > indexMax) continue;
+    const endIndex = unread.get(all) ?? end.index;
     const segments = all.filter(
       ({ first, last }) =>
-        last.index > full.last.index && first.index <= Math.min(end.index, goal.index + 1),
+        last.index > full.last.index && first.index <= Math.min(endIndex, indexMax + 1),
     );
-    const source = sourceOfPlan({ full, segments }, { ...reading, store });
-    const state = await noting(failures, build(source, { ...goal, database }));
+    const warnings = unread.has(all)
+      ? [`${failures.at(-1)?.message ?? ''}. Using another full backup and the log instead`]
+      : [];
+    const source = { ...sourceOfPlan({ full, segments }, { ...reading, store }), warnings };
+    unread.set(all, endIndex);
+    const state = await noting(failures, build(source, { ...goal, stampOf: { database } }));
     if (state === undefined) continue;
+    unread.delete(all);
     const { machine, versionstamp } = state;
     // The last entry may be applied in part.
     const whole = Number.parseInt(versionstamp.slice(0, 16), 16);
-    const isReached =
-      stampedIndexOf(machine, database) === goal.index + machine.lastApplied - whole;
-    if (isReached && (goal.order === 0 || whole < end.index)) return state;
+    const index = findStamp(machine, goal.index, database);
+    if (index === whole && (goal.order === 0 || whole < endIndex)) return state;
+    if (index !== undefined && index < whole) located.set(all, index);
     await machine.close();
   }
+  const advice =
+    database === undefined
+      ? '; see kvorum backup list. For a commit of a database that was imported, restored or moved, pass a time'
+      : ` of the database "${database}"; pass one of its own, or a time`;
   throw (
     failures[0] ??
-    new BackupError(
-      'NOT_FOUND',
-      `the backup does not cover that versionstamp of the database "${database}"; pass one of its own, or a time`,
-    )
+    new BackupError('NOT_FOUND', `the backup does not cover that versionstamp${advice}`)
   );
 }
 
 /** Newest first. */
-export function findSpans(folders: readonly Folder[]): readonly Span[] {
+export function findSpans(folders: readonly Pick<Folder, 'intervals'>[]): readonly Span[] {
   return folders
     .flatMap(({ intervals }) => intervals)
     .flatMap(({ fulls: all, segments, last }) => {

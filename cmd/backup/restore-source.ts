@@ -1,16 +1,10 @@
 /** Finds the archives for a restore, or explains what can be restored instead. */
 import type { NodeStatus } from '../../api/index.ts';
-import {
-  BackupError,
-  findHistories,
-  latestTimeOf,
-  readRepository,
-} from '../../storage/backup/index.ts';
+import { BackupError, findHistories, latestTimeOf } from '../../storage/backup/index.ts';
 import type {
   Histories,
   History,
   Interval,
-  Location,
   Repository,
   RepositoryObject,
   RestorePlan,
@@ -54,15 +48,6 @@ export type FoundSource = RestoreSource & {
  * is restored or recovered from another begins at least twice as far ahead (node/seed.ts).
  */
 const leadEntriesMin = 2 ** 31;
-
-export async function findSource(
-  location: Location,
-  choice: Choice,
-  options: SourceOptions,
-): Promise<FoundSource> {
-  if (location.kind === 'archive') return await openOne(location.name, choice, options);
-  return await findInRepository(await readRepository(location.store), choice, options);
-}
 
 export async function findInRepository(
   repository: Repository,
@@ -210,7 +195,7 @@ function requireEnd(plan: RestorePlan, objects: readonly RepositoryObject[], cho
   );
 }
 
-async function openOne(
+export async function openOne(
   name: string,
   choice: Choice,
   options: SourceOptions,
@@ -218,8 +203,8 @@ async function openOne(
   if (choice.history !== undefined)
     throw new UsageError('--history needs a repository, not a single backup');
   const archive = await openFullArchive(name, options);
-  const { clusterId, mark, savedAt, group } = archive.header;
-  const last = { index: mark.index, time: mark.now };
+  const { clusterId, mark, savedAt, group, stamp } = archive.header;
+  const last = { index: mark.index, time: mark.now, stamp };
   const place = { name, bytes: 0, isEncrypted: archive.isEncrypted, database: undefined };
   try {
     const objects = chooseCluster(
@@ -231,7 +216,12 @@ async function openOne(
       options,
     );
     requireLaterVersionstamps(objects, choice);
-    const { plan, intervals } = planGoal(objects, choice.goal);
+    const { goal } = choice;
+    const isItsStamp = goal.kind === 'versionstamp' && goal.index === stamp;
+    const { plan, intervals } = planGoal(
+      objects,
+      isItsStamp ? { ...goal, index: mark.index } : goal,
+    );
     if (plan === undefined) throw outside(choice.goal, intervals);
     return sourceOfArchive(archive);
   } catch (error) {

@@ -2,7 +2,7 @@
 import { readRepository, type BackupError } from '../../storage/backup/index.ts';
 import type { Goal, RestoredState } from '../../storage/backup/restore/index.ts';
 import { detachedGroupOf, seedDataDirectory } from '../../node/index.ts';
-import { countOverdue, defaultDatabaseName, NodeDisk } from '../../storage/index.ts';
+import { countOverdue, defaultDatabaseName, NodeDisk, stampOfPoint } from '../../storage/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { valueOf } from '../input/parsed.ts';
@@ -18,8 +18,8 @@ import { parseGoal } from './restore-goal.ts';
 import { findLiveGroups, planLoad } from './restore-groups.ts';
 import { buildDatabaseState } from './restore-history.ts';
 import { namesakeError, refusingNamesake } from './restore-namesake.ts';
-import { requireOwner, type OwnerSearch } from './restore-owner.ts';
-import { findSource } from './restore-source.ts';
+import { buildGroupState, requireOwner, type OwnerSearch } from './restore-owner.ts';
+import { openOne } from './restore-source.ts';
 import { buildState } from './restore-state.ts';
 import { findStatus, findTarget } from './restore-target.ts';
 import type { DatabaseTarget, RawTarget } from './restore-target.ts';
@@ -104,7 +104,14 @@ export async function restore(
         );
       return found;
     }
-    const state = await build(await findSource(location, choice, reading), goal);
+    if (location.kind === 'repository')
+      return await buildGroupState({
+        repository: await readRepository(store),
+        choice,
+        reading,
+        build,
+      });
+    const state = await build(await openOne(location.name, choice, reading), goal);
     return database === undefined
       ? state
       : await requireOwner(state, { ...choice, database: state.header.database?.name ?? database });
@@ -150,7 +157,8 @@ async function intoDirectory(
   { directory, isDryRun }: { readonly directory: string; readonly isDryRun: boolean },
 ): Promise<Outcome> {
   const build = async (path: string): Promise<Outcome> =>
-    await withState(path, async (state) => {
+    await withState(path, async (built) => {
+      const state = inStamps(built);
       const overdue = await countOverdue(state.machine, clock.wall());
       signal.throwIfAborted();
       const only = state.header.database;
@@ -176,6 +184,14 @@ async function intoDirectory(
   const seed = { directory, build, stopsBackup: true };
   const deps = { disk: new NodeDisk(), clock };
   return (await inDataDirectory(directory, async () => await seedDataDirectory(seed, deps))).built;
+}
+
+/** A replay counts in log indexes. */
+function inStamps(state: RestoredState): RestoredState {
+  const { machine, header, versionstamp } = state;
+  const index = Number.parseInt(versionstamp.slice(0, 16), 16);
+  const { stamp = index } = stampOfPoint(machine.catalog, index, header.database?.number);
+  return { ...state, versionstamp: stamp.toString(16).padStart(16, '0') + versionstamp.slice(16) };
 }
 
 async function report(

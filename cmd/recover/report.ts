@@ -51,7 +51,7 @@ export function describePlan({ source, survivors, running }: Plan): string {
   const { chosen, stateOf, last, committedIndex } = source;
   const time = last.at === undefined ? '' : `, written at ${formatTime(last.at)}`;
   const lines = [
-    `Kept: everything up to versionstamp ${stampOf(last.index)}${time}.`,
+    `Kept: everything up to versionstamp ${stampOf(source)}${time}.`,
     'May be lost: every later write, token change and queue acknowledgement, even if it was acknowledged.',
   ];
   const undecided = last.index - committedIndex;
@@ -104,7 +104,7 @@ export function planToJson({ source, survivors, running, objection }: Plan): obj
       ...survivorToJson(survivor),
       isChosen: survivor === chosen,
     })),
-    versionstamp: stampOf(last.index),
+    versionstamp: stampOf(source),
     lastMs: last.at ?? null,
     undecidedEntries: last.index - committedIndex,
     running: running.map(({ name }) => name),
@@ -160,7 +160,10 @@ function survivorToJson({ name, nodeId, directory, log, state, problems, isSuper
   };
 }
 
-function stampOf(index: number): string {
+/** Too low if the log has an election after the state's last entry. */
+function stampOf({ last, stateOf }: Plan['source']): string {
+  const { index: applied = 0, stamp = applied } = stateOf?.state ?? {};
+  const index = last.index + stamp - applied;
   return formatVersionstamp(versionstampAt(asLogIndex(index)));
 }
 

@@ -7,7 +7,11 @@ import type { LogIndex, NodeId, Term, WallMs } from '../../base/brand.ts';
 import type { EntryId, Membership } from '../../raft/index.ts';
 
 /** An entry and its time; no time if it is not known. */
-export type Position = EntryId & { readonly at: WallMs | undefined };
+export type Position = EntryId & {
+  readonly at: WallMs | undefined;
+  /** For a state: the index in its versionstamp, if that differs. */
+  readonly stamp?: number;
+};
 
 export type RankedLog = {
   readonly base: EntryId;

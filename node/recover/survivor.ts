@@ -16,6 +16,7 @@ import {
   recoveryWorkDirectory,
   requireLevelClosed,
   stateDirectory,
+  stampOfPoint,
 } from '../../storage/index.ts';
 import type { Disk, Identity, ReadOnlyLog, RecoveryRecord } from '../../storage/index.ts';
 import type { OpenResources } from '../open-resources.ts';
@@ -126,7 +127,13 @@ async function inspectState(directory: string, deps: SeedDeps): Promise<Position
       // The tables' checksums do not cover the value log.
       for await (const _ of state.checkRecords(checkBatchBytes));
       const { fence, lastApplied: index, lastAppliedTerm: term, now } = state;
-      if (fence === undefined) return { index, term, at: index === 0 ? undefined : now };
+      if (fence === undefined)
+        return {
+          index,
+          term,
+          at: index === 0 ? undefined : now,
+          ...stampOfPoint(state.catalog, index),
+        };
       const detail = `its state differed from the quorum's at entry ${fence.index}`;
       return { kind: 'state diverged', detail };
     });

@@ -13,6 +13,7 @@ import type {
 import { encodeKeepAlive } from '../codec/watch-codec.ts';
 import { decodeWatchListRequest, encodePage } from '../codec/watch-list-codec.ts';
 import type { LongLivedCall } from './routes.ts';
+import { RewindMarker } from '../codec/rewind-marker.ts';
 
 export type WatchListServiceDeps = LongLivedStreamDeps & {
   readonly lists: ListsPort;
@@ -39,13 +40,17 @@ export class WatchListService {
     const details = { withExpiry: request.withExpiry, withPrimaryKey: request.withPrimaryKey };
     // The keepalive has the same field number as in a watch.
     const keepAlive = (): Uint8Array => encodeKeepAlive(gateway.ageMs());
+    const rewind = new RewindMarker(request.since);
     const options = {
       grant,
       deadline,
-      open: (receiver: Receiver<ListUpdate>) => this.#watch(grant, query, receiver),
+      open: (receiver: Receiver<ListUpdate>, how: { readonly isCaughtUp: boolean }) => {
+        rewind.isCaughtUp = how.isCaughtUp;
+        return this.#watch(grant, query, receiver);
+      },
       encoder: {
         encode: (update: ListUpdate) =>
-          update === 'building' ? keepAlive() : encodePage(update, details),
+          update === 'building' ? keepAlive() : rewind.mark(encodePage(update, details), update),
       },
       encodeKeepAlive: keepAlive,
     };

@@ -17,6 +17,7 @@ import {
 } from '../codec/watch-codec.ts';
 import type { WatchRequest } from '../../protos/gen/kv.ts';
 import type { LongLivedCall } from './routes.ts';
+import { RewindMarker } from '../codec/rewind-marker.ts';
 
 type WatchServiceDeps = LongLivedStreamDeps & {
   readonly watch: WatchPort;
@@ -42,14 +43,23 @@ export class WatchService {
   ): LongLivedStream<WatchedState> {
     const { gateway } = this.#deps;
     const keys = decodeWatchRequest(request);
+    const rewind = new RewindMarker(request.since);
+    const messages = new WatchMessages(
+      keys,
+      request.withPrimaryKey ? this.#lastWithPrimaryKeys : this.#lastMessage,
+    );
+    const encode = (state: WatchedState): Uint8Array | undefined => {
+      const message = messages.encode(state);
+      return message && rewind.mark(message, state);
+    };
     const options = {
       grant,
       deadline,
-      open: (receiver: Receiver<WatchedState>) => this.#watch(grant, { keys }, receiver),
-      encoder: new WatchMessages(
-        keys,
-        request.withPrimaryKey ? this.#lastWithPrimaryKeys : this.#lastMessage,
-      ),
+      open: (receiver: Receiver<WatchedState>, how: { readonly isCaughtUp: boolean }) => {
+        rewind.isCaughtUp = how.isCaughtUp;
+        return this.#watch(grant, { keys }, receiver);
+      },
+      encoder: request.since.length === 0 ? messages : { encode },
       encodeKeepAlive: () => encodeKeepAlive(gateway.ageMs()),
     };
     return new LongLivedStream(this.#deps, options, { sink });

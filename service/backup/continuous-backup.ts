@@ -90,7 +90,9 @@ export class ContinuousBackup implements ContinuousBackupPort {
   /** Undefined while continuous backup is off. */
   get status(): BackupStatus | undefined {
     const { stateMachine, clusterId } = this.#deps;
-    return stateMachine.backup && describeBackup(stateMachine.backup, clusterId);
+    return (
+      stateMachine.backup && describeBackup(stateMachine.backup, clusterId, stateMachine.catalog)
+    );
   }
 
   /** The time up to which the target has every write, as the leader last recorded there. Undefined on other nodes. */

@@ -4,6 +4,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { BackupPoint } from '../../api/model/index.ts';
 import type { BackupProgress, BackupState } from '../../storage/index.ts';
 import type { StoredObject } from '../../storage/backup/continuous/index.ts';
+import { stampOfPoint, type CatalogReads } from '../../storage/index.ts';
 
 /** Older gaps are recorded only in the target. */
 const gapsMax = 16;
@@ -28,7 +29,15 @@ export function noProgress(clusterId: string): BackupProgress {
   };
 }
 
-export function describeBackup(state: BackupState, clusterId: string): BackupStatus {
+export function describeBackup(
+  state: BackupState,
+  clusterId: string,
+  catalog: CatalogReads,
+): BackupStatus {
+  const stamped = (point: BackupPoint): BackupPoint => ({
+    ...point,
+    ...stampOfPoint(catalog, point.index),
+  });
   const { target, everyMs, keepMs, recipients } = state.setting;
   const { shipped, full, gaps, problem, history } = progressOf(state, clusterId);
   const logEnd = shipped ?? gaps.at(-1)?.after ?? beginning;
@@ -38,10 +47,13 @@ export function describeBackup(state: BackupState, clusterId: string): BackupSta
     keepMs,
     isEncrypted: recipients.length > 0,
     recipients,
-    restorable: logEnd.index > (full?.index ?? 0) ? logEnd : full,
-    lastFull: full,
+    restorable: logEnd.index > (full?.index ?? 0) ? stamped(logEnd) : full && stamped(full),
+    lastFull: full && stamped(full),
     problem,
-    gaps,
+    gaps: gaps.map(({ after, until }) => ({
+      after: stamped(after),
+      until: until && stamped(until),
+    })),
     ...(history !== undefined && { history }),
   };
 }

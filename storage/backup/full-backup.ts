@@ -2,7 +2,7 @@
 import type { ClusterId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
-import { defaultDatabaseName } from '../index.ts';
+import { defaultDatabaseName, stampOfPoint } from '../index.ts';
 import type { KvStateMachine } from '../index.ts';
 import { BackupError } from './errors.ts';
 import type { Bytes } from './format/byte-reader.ts';
@@ -51,6 +51,7 @@ export function openFullBackup(
     clusterVersion: machine.clusterVersion,
     savedAt: clock.wall(),
     mark: records.mark,
+    ...stampOfPoint(machine.catalog, records.mark.index, number),
     ...(group && { group }),
     ...(region !== '' && { region }),
     ...(history !== undefined && { history }),

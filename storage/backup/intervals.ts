@@ -104,7 +104,7 @@ export function planRestore(
 function endOf(object: FullObject | LogObject): LogPoint {
   const { last, currentUntil = 0 } = object;
   const savedAt = object.kind === 'full' ? object.savedAt : 0;
-  return { index: last.index, time: asWallMs(Math.max(last.time, savedAt, currentUntil)) };
+  return { ...last, time: asWallMs(Math.max(last.time, savedAt, currentUntil)) };
 }
 
 /**

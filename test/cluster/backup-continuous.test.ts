@@ -53,7 +53,7 @@ describe.skipIf(lacksS3)('continuous backup to S3', () => {
     return (await client.status((await cluster.waitForFollower()).endpoint)).backup;
   }
 
-  /** Returns the log index of the write. */
+  /** Returns the index in the write's versionstamp. */
   async function write(name: string): Promise<number> {
     const { versionstamp } = await kv.set([name], name);
     return Number.parseInt(versionstamp.slice(0, 16), 16);
@@ -62,7 +62,9 @@ describe.skipIf(lacksS3)('continuous backup to S3', () => {
   async function untilRestorable(index: number): Promise<void> {
     await waitFor(`entry ${index} to be restorable`, async () => {
       const { restorable, problem } = (await backupStatus()) ?? {};
-      return (restorable?.index ?? 0) >= index && problem === undefined ? true : undefined;
+      return (restorable?.stamp ?? restorable?.index ?? 0) >= index && problem === undefined
+        ? true
+        : undefined;
     });
   }
 

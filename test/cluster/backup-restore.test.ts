@@ -1,13 +1,13 @@
 /** `kvorum backup restore` from the continuous backup of a real cluster, after a wrong deletion. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findIntervals, listRepository, openLocation } from '../../storage/backup/index.ts';
 import { SystemClock } from '../../base/system.ts';
 import { KvorumClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { runKvorum } from '../support/cluster/command.ts';
+import { hasReached } from '../support/cluster/backup-reach.ts';
 
 const blobs = { inline: Buffer.alloc(100_000, 1), uploaded: Buffer.alloc(900_000, 2) };
 let cluster: TestCluster;
@@ -23,11 +23,7 @@ async function kvorum(...args: string[]) {
 }
 
 async function waitForBackup(versionstamp: string) {
-  const { store } = await openLocation(repository, {});
-  const index = Number.parseInt(versionstamp.slice(0, 16), 16);
-  await waitFor('the backup', async () =>
-    findIntervals(await listRepository(store)).find(({ last }) => last.index >= index),
-  );
+  await waitFor('the backup', async () => await hasReached(repository, versionstamp));
 }
 
 async function expectUsers(kv: Kv) {

@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv, type Kv } from '../../client/index.ts';
-import { findIntervals, listRepository, openLocation } from '../../storage/backup/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { tryKvorum } from '../support/cluster/command.ts';
+import { hasReached } from '../support/cluster/backup-reach.ts';
 
 const count = 8000;
 const byEmail = { on: ['users'], fields: ['email'], unique: true };
@@ -25,11 +25,7 @@ async function run(...args: string[]) {
 }
 
 async function waitForBackup(versionstamp: string) {
-  const { store } = await openLocation(at('backups/'), {});
-  const index = Number.parseInt(versionstamp.slice(0, 16), 16);
-  await waitFor('the backup', async () =>
-    findIntervals(await listRepository(store)).find(({ last }) => last.index >= index),
-  );
+  await waitFor('the backup', async () => await hasReached(at('backups/'), versionstamp));
 }
 
 async function expectIndex(database: Kv) {

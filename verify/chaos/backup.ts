@@ -7,6 +7,7 @@ import type { RepositoryObject, Store } from '../../storage/backup/index.ts';
 import {
   numberOfDatabase,
   planGoal,
+  readHeader,
   replay,
   sourceOfPlan,
   stampedIndexOf,
@@ -108,7 +109,7 @@ export class ChaosBackup {
 
   /**
    * Returns the group's objects. The versionstamps of a database that has moved are no positions in a log (Z-6), so with
-   * several groups the points are random entries.
+   * several groups the points are random entries. So are the points before the jumps that a group remembers (N-10).
    */
   async #checkGroup(
     group: ChaosCluster,
@@ -123,24 +124,27 @@ export class ChaosBackup {
     },
   ): Promise<readonly RepositoryObject[]> {
     const isAlone = this.#groups.length === 1;
-    const last = isAlone
+    const goal = isAlone
       ? pointOf(versionstamps.at(-1) ?? '').index
       : (await group.leader()).status.commitIndex;
-    const objects = await poll(async () => await this.#listUpTo(group, last), {
+    const objects = await poll(async () => await this.#listUpTo(group, goal, isAlone), {
       timeoutMs: waitMsMax,
       intervalMs: 500,
     });
     if (objects === undefined) {
-      this.#findings.push(`the backup of ${group.name} never reached entry ${last}`);
+      this.#findings.push(`the backup of ${group.name} never reached entry ${goal}`);
       return [];
     }
     const intervals = findIntervals(objects);
     if (intervals.length > 1)
       this.#findings.push(`the backup of ${group.name} has ${intervals.length - 1} gaps`);
     const first = intervals[0]?.first.index ?? 0;
+    const last = Math.min(goal, intervals.at(-1)?.last.index ?? 0);
+    const commits = isAlone ? await this.#locate(objects, versionstamps) : [];
     for (let count = 0; count < this.#restoresPerGroup; count += 1) {
-      const point: Point = isAlone
-        ? pointOf(pick(random, versionstamps))
+      const isAtCommit = random.next() < commits.length / versionstamps.length;
+      const point: Point = isAtCommit
+        ? pick(random, commits)
         : { kind: 'versionstamp', index: Math.round(between(random, first, last)), order: 0 };
       await this.#restore(objects, point, writes).catch((error: unknown) =>
         this.#findings.push(
@@ -155,14 +159,39 @@ export class ChaosBackup {
   async #listUpTo(
     group: ChaosCluster,
     index: number,
+    isStamp = false,
   ): Promise<readonly RepositoryObject[] | undefined> {
     const all = await listRepository(this.#store).catch(() => []);
     const objects = upToLogEnd(all.filter(({ clusterId }) => clusterId === group.clusterId));
-    return (findIntervals(objects).at(-1)?.last.index ?? -1) >= index ? objects : undefined;
+    const { last, segments = [] } = findIntervals(objects).at(-1) ?? {};
+    const name = isStamp ? segments.at(-1)?.name : undefined;
+    const reading = { store: this.#store, identities: [], signal: new AbortController().signal };
+    const header = name === undefined ? undefined : await readHeader(name, reading);
+    const stamp = header?.kind === 'log' ? header.last.stamp : undefined;
+    return (stamp ?? last?.index ?? -1) >= index ? objects : undefined;
   }
 
-  /** Compares each database that the group owned at that point. */
-  async #restore(objects: readonly RepositoryObject[], goal: Point, writes: Writes): Promise<void> {
+  /** Returns the positions of the commits in the log, as far as the newest state remembers them. */
+  async #locate(
+    objects: readonly RepositoryObject[],
+    versionstamps: readonly string[],
+  ): Promise<readonly Point[]> {
+    return await this.#withState(objects, { kind: 'end' }, ({ catalog: { slots } }) =>
+      versionstamps
+        .map(pointOf)
+        .map(({ kind, index, order }) => ({ kind, index: slots.indexAt(undefined, index), order }))
+        .filter(({ index }) => index >= slots.knownFrom(undefined)),
+    ).catch((error: unknown) => {
+      this.#findings.push(`the restore of the newest state failed: ${String(error)}`);
+      return [];
+    });
+  }
+
+  async #withState<T>(
+    objects: readonly RepositoryObject[],
+    goal: Parameters<typeof planGoal>[1],
+    use: (machine: KvStateMachine) => T | Promise<T>,
+  ): Promise<T> {
     const { clock } = this.#options;
     const { plan } = planGoal(objects, goal);
     if (plan === undefined) throw new Error('the backup does not cover it');
@@ -173,34 +202,41 @@ export class ChaosBackup {
       const directory = await openEngines(path, { disk: new NodeDisk(), clock });
       const { machine } = await replay(source, goal, { directory, clock, signal });
       try {
-        for (const [name, history] of writes) {
-          const stamped = stampedIndexOf(machine, name);
-          if (stamped === undefined) continue;
-          const versionstamp = stampOf({
-            ...goal,
-            index: goal.index + stamped - machine.lastApplied,
-          });
-          const listStored = async (range: StoredRange): Promise<ClientEntry[]> =>
-            await readAll(machine, name, range);
-          const registers = await listStored(toStoredRange(rangeOf('registers-')));
-          // The workload builds its indexes before it writes any register.
-          const hasIndexes = registers.length > 0;
-          const difference =
-            history.findDifference(versionstamp, registers.flatMap(toEntry)) ??
-            (hasIndexes
-              ? await findRestoredDifference(
-                  storedReader(`the restore at ${versionstamp}`, { listStored }),
-                )
-              : undefined);
-          if (difference !== undefined) this.#findings.push(`${name}: ${difference}`);
-          if (hasIndexes) this.#compared.add(name);
-        }
+        return await use(machine);
       } finally {
         await machine.close();
       }
     } finally {
       rmSync(path, { recursive: true, force: true });
     }
+  }
+
+  /** Compares each database that the group owned at that point. */
+  async #restore(objects: readonly RepositoryObject[], goal: Point, writes: Writes): Promise<void> {
+    await this.#withState(objects, goal, async (machine) => {
+      for (const [name, history] of writes) {
+        const stamped = stampedIndexOf(machine, name);
+        if (stamped === undefined) continue;
+        const versionstamp = stampOf({
+          ...goal,
+          index: goal.index + stamped - machine.lastApplied,
+        });
+        const listStored = async (range: StoredRange): Promise<ClientEntry[]> =>
+          await readAll(machine, name, range);
+        const registers = await listStored(toStoredRange(rangeOf('registers-')));
+        // The workload builds its indexes before it writes any register.
+        const hasIndexes = registers.length > 0;
+        const difference =
+          history.findDifference(versionstamp, registers.flatMap(toEntry)) ??
+          (hasIndexes
+            ? await findRestoredDifference(
+                storedReader(`the restore at ${versionstamp}`, { listStored }),
+              )
+            : undefined);
+        if (difference !== undefined) this.#findings.push(`${name}: ${difference}`);
+        if (hasIndexes) this.#compared.add(name);
+      }
+    });
   }
 }
 

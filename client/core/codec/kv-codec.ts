@@ -175,12 +175,13 @@ export function decodeListResponse(bytes: Uint8Array): ListPage {
 export function encodeWatchRequest(
   keys: readonly Uint8Array[],
   withPrimaryKey?: boolean,
+  since?: Uint8Array,
 ): Uint8Array {
-  return kvWire.WatchRequest.encode({ keys, withPrimaryKey }).finish();
+  return kvWire.WatchRequest.encode({ keys, withPrimaryKey, since }).finish();
 }
 
 type WatchMessage =
-  | ({ readonly kind: 'state' } & WatchState)
+  | ({ readonly kind: 'state'; readonly rewound?: boolean | undefined } & WatchState)
   | { readonly kind: 'keepAlive'; readonly stalenessMs: number | undefined };
 
 /** The tag of `keep_alive` in a watch or a live list, the first byte of such a message. */
@@ -191,12 +192,13 @@ export function isStateMessage(message: Uint8Array): boolean {
 }
 
 export function decodeWatchResponse(bytes: Uint8Array): WatchMessage {
-  const { state, keepAlive } = kvWire.WatchResponse.decode(bytes);
+  const { state, keepAlive, rewound } = kvWire.WatchResponse.decode(bytes);
   if (!state) return { kind: 'keepAlive', stalenessMs: keepAlive?.stalenessMs };
   return {
     kind: 'state',
     entries: state.entries.map(({ entry, changed }) => ({ ...decodeEntry(entry ?? {}), changed })),
     versionstamp: decodeReadAt(state).versionstamp,
+    rewound,
   };
 }
 

@@ -26,16 +26,15 @@ export async function* watchPages(
   deps: ResumableDeps,
 ): AsyncGenerator<WatchedPage, void, undefined> {
   const { path, request, response } = kvMethods.WatchList;
-  const encoded = request.encode(query).finish();
   let newest: Uint8Array = noBytes;
   let digest: string | undefined;
   const read = (message: Uint8Array, node: ServingNode): WatchedPage | undefined => {
-    const { page, keepAlive } = response.decode(message);
+    const { page, keepAlive, rewound } = response.decode(message);
     if (page === undefined) {
       requireFresh(keepAlive?.stalenessMs, node);
       return undefined;
     }
-    const isOld = compareBytes(page.readVersionstamp, newest) < 0;
+    const isOld = rewound !== true && compareBytes(page.readVersionstamp, newest) < 0;
     if (!isOld) newest = Uint8Array.from(page.readVersionstamp);
     if (page.digest === digest) return undefined;
     // Skipping the page is not enough: if the list returns to that page, the node sees no change to send.
@@ -44,7 +43,9 @@ export async function* watchPages(
     seen?.add(newest);
     return { entries: page.entries.map(decodeEntry), versionstamp: page.readVersionstamp };
   };
-  const call = { path, request: () => encoded, read, timeoutMs, signal, isNewest: isStateMessage };
+  const encode = (): Uint8Array =>
+    request.encode({ ...query, since: newest.length > 0 ? newest : undefined }).finish();
+  const call = { path, request: encode, read, timeoutMs, signal, isNewest: isStateMessage };
   try {
     yield* resumableStream(call, deps);
   } catch (error) {

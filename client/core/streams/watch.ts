@@ -23,12 +23,11 @@ export function watchKeys(
   { keys, timeoutMs, signal, seen, withPrimaryKey }: WatchOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<WatchState, void, undefined> {
-  const request = encodeWatchRequest(keys, withPrimaryKey);
   const tracker = new StateTracker();
   return resumableStream(
     {
       path: kvMethods.Watch.path,
-      request: () => request,
+      request: () => encodeWatchRequest(keys, withPrimaryKey, tracker.versionstamp),
       timeoutMs,
       signal,
       // A state has all keys and `StateTracker` finds the changes, so earlier messages can be dropped.
@@ -37,6 +36,7 @@ export function watchKeys(
         const decoded = decodeWatchResponse(message);
         if (decoded.kind === 'state') {
           seen?.addEntries(decoded.entries, decoded.versionstamp);
+          if (decoded.rewound === true) tracker.versionstamp = undefined;
           return tracker.compare(decoded);
         }
         requireFresh(decoded.stalenessMs, node);
@@ -54,7 +54,7 @@ export function watchKeys(
 
 /** Remembers the last state emitted. */
 class StateTracker {
-  #versionstamp: Uint8Array | undefined;
+  versionstamp: Uint8Array | undefined;
   /** Each key's versionstamp in hex, empty if the key is absent. Undefined before the first state. */
   #versions: readonly string[] | undefined;
 
@@ -78,10 +78,10 @@ class StateTracker {
       changed: versions[position] !== before?.[position],
     }));
     const isNew = before === undefined || compared.some(({ changed }) => changed);
-    const isOld = isBefore(versionstamp, this.#versionstamp);
+    const isOld = isBefore(versionstamp, this.versionstamp);
     this.isAheadOfNode = isOld && isNew;
     if (isOld) return undefined;
-    this.#versionstamp = versionstamp;
+    this.versionstamp = versionstamp;
     this.#versions = versions;
     return isNew ? { entries: compared, versionstamp } : undefined;
   }

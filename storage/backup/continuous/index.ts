@@ -33,6 +33,7 @@ import { DirectoryStore } from '../stores/directory-store.ts';
 import { openStore } from '../stores/location.ts';
 import type { Store } from '../stores/store.ts';
 import { inspectTarget } from './inspect-target.ts';
+import { stampOfPoint } from '../../index.ts';
 
 export type * from './port.ts';
 
@@ -118,8 +119,17 @@ class StoreRepository implements BackupRepository {
       clusterId,
       clusterVersion: stateMachine.clusterVersion,
       savedAt: clock.wall(),
-      first: { index: first.index, time: first.stampedAt },
-      last: { index: last.index, term: last.term, time: last.stampedAt },
+      first: {
+        index: first.index,
+        time: first.stampedAt,
+        ...stampOfPoint(stateMachine.catalog, first.index),
+      },
+      last: {
+        index: last.index,
+        term: last.term,
+        time: last.stampedAt,
+        ...stampOfPoint(stateMachine.catalog, last.index),
+      },
       history,
       ...proof,
     };

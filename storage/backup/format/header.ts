@@ -22,6 +22,8 @@ type CommonHeader = {
 export type FullHeader = CommonHeader & {
   readonly kind: 'full';
   readonly mark: CheckpointMark;
+  /** As in `LogPoint`. */
+  readonly stamp?: number | undefined;
   /** Present if the backup holds only this database. Log segments cannot be replayed on it. */
   readonly database?: { readonly name: string; readonly number: number };
   /** The region to which that database is bound. */
@@ -31,7 +33,12 @@ export type FullHeader = CommonHeader & {
 };
 
 /** An entry and its log time. */
-export type LogPoint = { readonly index: LogIndex; readonly time: WallMs };
+export type LogPoint = {
+  readonly index: LogIndex;
+  readonly time: WallMs;
+  /** The index in its versionstamp, if that differs and is known. Names of objects lack it. */
+  readonly stamp?: number | undefined;
+};
 
 /** A log segment: the committed entries from `first` to `last`. */
 export type LogHeader = CommonHeader & {
@@ -65,6 +72,8 @@ export function encodeHeader(header: ArchiveHeader): Uint8Array {
       hash,
       previousCrc,
       previousHash,
+      firstStamp: first.stamp,
+      stamp: last.stamp,
     });
   }
   const { mark, database, region, group } = header;
@@ -79,6 +88,7 @@ export function encodeHeader(header: ArchiveHeader): Uint8Array {
     databaseNumber: database?.number,
     region,
     group,
+    stamp: header.stamp,
   });
 }
 
@@ -98,18 +108,20 @@ export function decodeHeader(payload: Uint8Array, name: string): ArchiveHeader {
   const index = asLogIndex(fields.count('index'));
   const term = asTerm(fields.count('term'));
   const time = asWallMs(fields.count('time'));
+  const stamp = fields.has('stamp') && { stamp: fields.count('stamp') };
 
   if (fields.text('kind', /^(?:full|log)$/) === 'log') {
     const first = {
       index: asLogIndex(fields.count('firstIndex')),
       time: asWallMs(fields.count('firstTime')),
+      ...(fields.has('firstStamp') && { stamp: fields.count('firstStamp') }),
     };
     const hash = fields.has('hash') ? fields.text('hash', hashPattern) : undefined;
     return {
       kind: 'log',
       ...common,
       first,
-      last: { index, term, time },
+      last: { index, term, time, ...stamp },
       hash,
       ...(fields.has('previousCrc') && { previousCrc: fields.count('previousCrc') }),
       ...(fields.has('previousHash') && { previousHash: fields.text('previousHash', hashPattern) }),
@@ -122,6 +134,7 @@ export function decodeHeader(payload: Uint8Array, name: string): ArchiveHeader {
     kind: 'full',
     ...common,
     mark,
+    ...stamp,
     ...(fields.has('group') && { group: fields.checked('group', isGroupHeader) }),
   } as const;
   if (!fields.has('database')) return full;

@@ -11,3 +11,4 @@ export { openFullArchive, readHeader, sourceOfArchive, sourceOfPlan, stepwise } 
 export type { RestoreSource, SourceOptions } from './source.ts';
 export { chooseOwner, numberOfDatabase, stampedIndexOf, withNewestDirectory } from './owner.ts';
 export type { Sighting } from './owner.ts';
+export { findStamp, hasOneLog } from './stamp-search.ts';

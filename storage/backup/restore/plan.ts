@@ -12,8 +12,8 @@ export type Goal =
       readonly kind: 'versionstamp';
       readonly index: number;
       readonly order: number;
-      /** If present, `index` includes this database's offset, and only its owner's replay stops there. */
-      readonly database?: string;
+      /** If present, `index` is a stamp of this database or of the group, and not a log index; see `findStamp`. */
+      readonly stampOf?: { readonly database: string | undefined };
     };
 
 /** `objects` are of one cluster. Backups of only `database` count too. The plan is undefined if `goal` is in no interval. */

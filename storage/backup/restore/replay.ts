@@ -24,6 +24,7 @@ import type { FullHeader, LogHeader } from '../format/header.ts';
 import { stampedIndexOf } from './owner.ts';
 import type { Goal } from './plan.ts';
 import type { RestoreSource } from './source.ts';
+import { findStamp } from './stamp-search.ts';
 
 /** How much the value log may grow between collections. */
 const valueGrowthMax = 1.25;
@@ -126,13 +127,22 @@ function applyUpTo(
   entries: readonly Entry[],
   goal: Goal,
 ): Entry | undefined {
-  if (goal.kind !== 'versionstamp' || goal.database === undefined) {
+  if (goal.kind !== 'versionstamp' || goal.stampOf === undefined) {
     machine.apply(entries.filter((entry) => isWithin(entry, goal)));
     return entries.find((entry) => !isWithin(entry, goal));
   }
-  // Any entry may change the owner or the offset.
+  const { catalog } = machine;
+  const { database } = goal.stampOf;
+  let found: { slots: unknown; version: number; last: number | undefined } | undefined;
   for (const entry of entries) {
-    if ((stampedIndexOf(machine, goal.database) ?? 0) >= goal.index) return entry;
+    // Any entry may change the owner or the offsets.
+    const { slots, version } = catalog;
+    if (found?.slots !== slots || found.version !== version)
+      found = { slots, version, last: findStamp(machine, goal.index, database) };
+    const stamp =
+      (database === undefined ? undefined : stampedIndexOf(machine, database)) ??
+      machine.lastApplied + slots.groupOffset;
+    if (found.last === undefined ? stamp >= goal.index : entry.index > found.last) return entry;
     machine.apply([entry]);
   }
   return undefined;

@@ -25,6 +25,7 @@ import type { ClientReads } from '../../../service/ports/gateway.ts';
 import { readsOf } from '../../../service/kv/state-reads.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
+import { termJumpsMax } from '../../../storage/kv/jumps.ts';
 
 async function setUp(options: Parameters<typeof openMachine>[2] = {}) {
   const clock = new ManualClock();
@@ -371,4 +372,51 @@ test('readers that are far behind read one chunk in a turn between them', async 
   await clock.run();
   expect(readsByTurn.filter((count) => count > 0).length).toBeGreaterThan(10);
   expect(Math.max(...readsByTurn)).toBe(1);
+});
+
+async function setUpJumps() {
+  const parts = await setUp();
+  const { machine } = parts;
+  machine.apply([entryOf(1, { kind: 'raiseClusterVersion', term: asTerm(1), version: 5 })]);
+  const stamp = (): number => machine.lastApplied + machine.catalog.slots.offsetOf(0);
+  const elect = (): void => {
+    const entry = entryOf(machine.lastApplied + 1, atomic({}));
+    machine.apply([{ ...entry, kind: 'leaderStart', command: machine.termPayload() }]);
+  };
+  return { ...parts, stamp, elect };
+}
+
+describe('jumps of versionstamps', () => {
+  test('a reader goes on across an election and an import, and another resumes across them', async () => {
+    const { machine, write, open, stamp, elect } = await setUpJumps();
+    const running = open();
+    await running.next();
+    const importing = () =>
+      machine.apply([entryOf(machine.lastApplied + 1, { ...atomic({}), importedIndex: 2 ** 50 })]);
+    const commits = [() => undefined, elect, importing, elect].map((step) => {
+      step();
+      write('b');
+      return [stamp(), 1];
+    });
+    expect(stamp()).toBeGreaterThan(2 ** 50);
+    expect(machine.catalog.slots.offsetOf(1)).toBeLessThan(2 ** 47);
+    expect(await running.next()).toEqual([stamp(), ...commits]);
+    for (const [at, [since]] of commits.slice(0, -1).entries()) {
+      const { next } = open(since);
+      expect([await next(), await next()]).toEqual([[since], [stamp(), ...commits.slice(at + 1)]]);
+    }
+  });
+
+  test('a position that was jumped over, or is forgotten, gets a resync', async () => {
+    const { write, open, stamp, elect } = await setUpJumps();
+    elect();
+    write('b');
+    const lost = { reason: 'neverReached', newest: stamp() };
+    expect(await open(2).next()).toMatchObject(lost);
+    expect(await open(1, { isWithinEntry: true }).next()).toMatchObject(lost);
+    for (let count = 1; count < termJumpsMax; count += 1) elect();
+    expect(await open(1).next()).toEqual([1]);
+    elect();
+    expect(await open(1).next()).toMatchObject({ reason: 'windowPassed' });
+  });
 });

@@ -1,0 +1,126 @@
+/** After an import, versionstamps are above the source's (N-10). */
+import { Readable } from 'node:stream';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import {
+  encodeKey,
+  formatVersionstamp,
+  importedIndexMax,
+  type KeyPart,
+} from '../../../api/model/index.ts';
+import { SystemClock, SystemRandom } from '../../../base/system.ts';
+import { Channel, KvorumClient, QueueCalls } from '../../../client/core/index.ts';
+import { openEmbeddedNode, openMemoryNode } from '../../../node/index.ts';
+import {
+  encodeItems,
+  importItems,
+  openStream,
+  readDatabase,
+} from '../../../tools/transfer/index.ts';
+import type { Entry, Format } from '../../../tools/transfer/item.ts';
+import { temporaryDirectory } from '../../storage/backup/samples.ts';
+import { bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
+import { collect } from './fixtures.ts';
+
+const clock = new SystemClock();
+const prefix = new Uint8Array();
+const stampOf = (index: number): string => `${index.toString(16).padStart(16, '0')}0000`;
+/** Far ahead of the clock. */
+const high = stampOf(importedIndexMax - 5);
+const hosted = '0100000000c0ffe00000';
+
+function entryOf(part: KeyPart, stamp?: string): Entry {
+  const versionstamp = stamp === undefined ? undefined : Buffer.from(stamp, 'hex');
+  return {
+    kind: 'entry',
+    key: encodeKey(['e', part]),
+    value: bytesValue(1),
+    expireAtMs: undefined,
+    versionstamp,
+  };
+}
+
+async function start(keepsVersion = false) {
+  const deps = { clock, random: new SystemRandom(), keepsVersion };
+  const node = await (keepsVersion
+    ? openEmbeddedNode(temporaryDirectory(), deps)
+    : openMemoryNode(deps));
+  const dial = async () => await Promise.resolve(node.connect());
+  const openChannel = (endpoint: string) => new Channel(endpoint, {}, { clock, dial });
+  const kv = new KvorumClient({ endpoints: ['memory'], timeoutMs: 30_000 }, { clock, openChannel });
+  onTestFinished(async () => {
+    kv.close();
+    await node.close();
+  });
+  const database = { kv, queues: new QueueCalls(kv), close: () => undefined };
+  const notes = new Set<string>();
+  const report = vi.fn<() => Promise<void>>();
+  /** Returns the database's versionstamp afterwards. */
+  const load = async (entries: readonly Entry[], format: Format = 'ndjson') => {
+    const file = Readable.from(encodeItems(Readable.from([entries]), { format, notes }));
+    const source = await openStream('-', file, { prefix, notes });
+    onTestFinished(() => source.close());
+    const options = { prefix, notes, clock, report, isDryRun: false, restarts: false };
+    await importItems(source, database, {
+      ...options,
+      ifExists: 'fail',
+      onProgress: () => undefined,
+    });
+    return formatVersionstamp((await kv.read([])).readAt.versionstamp ?? prefix);
+  };
+  return { kv, database, notes, report, load };
+}
+
+test.each([
+  ['an entry of NDJSON', [entryOf(1, high)], 'ndjson'],
+  ['an entry of SQLite', [entryOf(1), entryOf(2, high)], 'sqlite'],
+  ['a key', [entryOf(high)], 'ndjson'],
+  ['a part of a string', [entryOf(`event:${high}:paid`)], 'sqlite'],
+  [
+    'a late batch',
+    Array.from({ length: 4000 }, (_, at) => entryOf(at < 3999 ? at : high)),
+    'ndjson',
+  ],
+] as const)('an import passes the versionstamp in %s', async (_, entries, format) => {
+  const { load } = await start();
+  expect((await load(entries, format)) > high).toBe(true);
+});
+
+test.each([hosted, stampOf(2 ** 53 - 2), 'f'.repeat(20)])(
+  '%s leaves the range alone',
+  async (stamp) => {
+    const { load, notes } = await start();
+    const before = stampOf((Date.now() - 60_000) * 1024);
+    const after = await load([entryOf(stamp, stamp)]);
+    expect([before < after, after < high]).toEqual([true, true]);
+    expect([...notes].join().includes('sort before')).toBe(stamp.startsWith('0'));
+  },
+);
+
+test('a resumed import passes the entries that an older release has written', async () => {
+  const { kv, load, report } = await start();
+  const atomic = kv.atomic.bind(kv);
+  const older = vi
+    .spyOn(kv, 'atomic')
+    .mockImplementation(({ checks, mutations }) => atomic({ checks, mutations }));
+  report.mockRejectedValueOnce(new Error('killed'));
+  await expect(load([entryOf(1, high)])).rejects.toThrow('killed');
+  older.mockRestore();
+  expect((await load([entryOf(1, high)])) > high).toBe(true);
+});
+
+test('before cluster version 5, only a key that could be overwritten is refused', async () => {
+  const { database, load, notes } = await start(true);
+  await expect(load([entryOf(stampOf(200))])).rejects.toMatchObject({ code: 'ENTRY_REFUSED' });
+  await load([entryOf(1, stampOf(200)), entryOf(hosted)]);
+  expect([...notes].join()).toContain('before cluster version 5');
+  expect(await collect(readDatabase(database, prefix, notes))).toHaveLength(2);
+});
+
+test.each([
+  ['kvorum.import', importedIndexMax + 1, 'at most'],
+  ['other', 1, 'sets a key under'],
+])('a jump with the key %s to %d is refused', async (name, importedIndex, text) => {
+  const { kv } = await start();
+  const mutations = [setOf([name, 1], bytesValue(1))];
+  await expect(kv.atomic({ checks: [], mutations, importedIndex })).rejects.toThrow(text);
+});
