@@ -1,10 +1,7 @@
-/** Checks that no history of a database gives out a versionstamp or an id that another history has given out. */
+/** Checks that no history of a database gives out a versionstamp or an id that another history has given out (N-10). */
 import type { Findings } from '../world/findings.ts';
 
 type Kind = 'versionstamp' | 'session id' | 'upload id' | 'message id';
-
-/** Until versionstamps jump in each term, a cold copy repeats them. */
-const isOn = false;
 
 export class RepeatChecker {
   readonly #findings: Findings;
@@ -20,7 +17,7 @@ export class RepeatChecker {
     const first = this.#holders.get(given) ?? holder;
     this.#holders.set(given, first);
     this.#findings.require(
-      first === holder || !isOn,
+      first === holder,
       `repeated ${kind}`,
       () => `${given} to ${first}, and again to ${holder}`,
     );
