@@ -81,7 +81,7 @@ export class QuotaUser {
     if (write.kind !== 'atomic' || write.areSeparate === true) return { command: write };
     if (chance(random, 0.08)) return { command: this.#drawReplacement() };
     if (this.#keyed.length > 0 && chance(random, 0.3)) return pick(random, this.#keyed);
-    const user = pick(random, [undefined, 'modest', 'greedy', 'greedy']);
+    const user = chance(random, 0.25) ? undefined : pick(random, ['modest', 'greedy', 'greedy']);
     // Until cluster version 5, all callers have one allowance, which the model does not know.
     const isLong =
       user === 'greedy' && this.#longKeys < longKeysMax && this.#deps.oracle.usage.version >= 5;
