@@ -1,5 +1,5 @@
 /** Actions of the `db` commands that show usage and set limits. */
-import type { Quota } from '../../api/model/index.ts';
+import { resultAllowanceOf, type Quota } from '../../api/model/index.ts';
 import { formatBytes } from '../../base/format.ts';
 import type { DatabaseEntry } from '../../client/core/index.ts';
 import type { Context } from '../common/context.ts';
@@ -51,7 +51,7 @@ export async function setQuota(
     });
   }
   const database = requireDatabase(await client.catalog.databases({ withUsage: true }), name);
-  await printDatabases(context, [database], toJson(database));
+  await printDatabases(context, [database], toJson(database), { withResults: true });
   if (database.group !== undefined && database.quota === undefined) {
     // Only its group knows the limits, and showing them was all there was to do.
     if ((size ?? reads ?? writes) === undefined) return exitCodes.unavailable;
@@ -83,6 +83,7 @@ async function printDatabases(
   { output, options, clock }: Context,
   databases: readonly DatabaseEntry[],
   json: object,
+  { withResults = false } = {},
 ): Promise<void> {
   const places = (['group', 'region'] as const).filter((field) =>
     databases.some((each) => each[field] !== undefined),
@@ -90,10 +91,13 @@ async function printDatabases(
   const header = ['NAME', ...places.map((field) => field.toUpperCase()), 'ID', 'CREATED'];
   if (databases.some(({ usage, group }) => (usage ?? group) !== undefined))
     header.push('ENTRIES', 'SIZE', 'READS', 'WRITES', 'MESSAGES', 'LIMITS');
+  const hasResults = withResults && databases.every(({ usage }) => usage !== undefined);
+  if (hasResults) header.push('STORED RESULTS');
   const rows = databases.map((each) => [
     each.name,
     ...places.map((field) => each[field] ?? '–'),
     ...toCells(each),
+    ...(hasResults ? [describeResults(each)] : []),
   ]);
   await output.printResult(formatTable(header, rows, options), json);
   for (const silent of new Set(
@@ -129,6 +133,13 @@ function describeQuota({ bytes, readsPerSecond, writesPerSecond }: Quota): strin
   return limits.filter(Boolean).join(', ') || '–';
 }
 
+function describeResults({ usage, quota }: DatabaseEntry): string {
+  const { resultBytes = 0, userResultBytes = 0 } = usage ?? {};
+  const allowance = quota && resultAllowanceOf(quota);
+  const of = allowance === undefined ? '' : ` of ${formatBytes(allowance)}`;
+  return `backend ${formatBytes(resultBytes - userResultBytes)}${of}, users ${formatBytes(userResultBytes)}${of}`;
+}
+
 /** What is unknown or unlimited is null. */
 function toJson({ usage, quota, ...database }: DatabaseEntry): object {
   const listed = { ...database, createdMs: database.createdMs || null };
@@ -136,5 +147,11 @@ function toJson({ usage, quota, ...database }: DatabaseEntry): object {
     return database.group === undefined ? listed : { ...listed, usage: null, quota: null };
   const { size = { entries: null, bytes: null, measuredMs: null }, ...counts } = usage;
   const limits = Object.entries(quota).map(([name, limit]) => [name, limit || null] as const);
-  return { ...listed, usage: { ...size, ...counts }, quota: Object.fromEntries(limits) };
+  const resultAllowance = resultAllowanceOf(quota);
+  const allowance = resultAllowance === undefined ? {} : { resultAllowance };
+  return {
+    ...listed,
+    usage: { ...size, ...counts, ...allowance },
+    quota: Object.fromEntries(limits),
+  };
 }

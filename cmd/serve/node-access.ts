@@ -58,7 +58,7 @@ export function startAccess(
     catalog: reads,
     usage: {
       usageOf: (database) => {
-        const known = parts.usage.usageOf(database);
+        const known = parts.usage.usageOf(database, { withResults: true });
         return { ...known, reads: known.reads + parts.unreportedReads(database) };
       },
       quotaOf: (database) => parts.stores.stateMachine.usage.quotaOf(database),

@@ -91,7 +91,7 @@ export class LoadReporter {
     return databases
       .filter((database) => this.#context.directory.serves(database))
       .map((database) => {
-        const { size, ...counts } = usage.usageOf(database);
+        const { size, ...counts } = usage.usageOf(database, { withResults: true });
         return {
           database,
           quota: machine.usage.quotaOf(database),

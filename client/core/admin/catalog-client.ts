@@ -173,12 +173,19 @@ function toDatabase(listed: wire.Database): DatabaseEntry {
     ...(region !== '' && { region }),
   };
   if (usage === undefined) return database;
-  const { reads, writes, messages, entries, measuredMs, resultBytes } = usage;
+  const { reads, writes, messages, entries, measuredMs, resultBytes, userResultBytes } = usage;
   const size = measuredMs === 0 ? undefined : { entries, bytes: usage.bytes, measuredMs };
   const { bytes = 0, readsPerSecond = 0, writesPerSecond = 0 } = quota ?? {};
   return {
     ...database,
-    usage: { reads, writes, messages, size, ...(resultBytes > 0 && { resultBytes }) },
+    usage: {
+      reads,
+      writes,
+      messages,
+      size,
+      ...(resultBytes > 0 && { resultBytes }),
+      ...(userResultBytes > 0 && { userResultBytes }),
+    },
     quota: { bytes, readsPerSecond, writesPerSecond },
   };
 }

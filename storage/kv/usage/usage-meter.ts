@@ -9,6 +9,8 @@ import type { Logger } from '../../../base/logger.ts';
 import type { RunningTask, Scheduler, Step } from '../../../base/scheduler.ts';
 import { CorruptionError, ViewEndedError } from '../../errors.ts';
 import type { KvStateMachine } from '../state-machine.ts';
+import { backendCaller } from '../results/result-record.ts';
+import { Shares } from '../results/shares.ts';
 import { resultBytesOf } from './account.ts';
 import { SizeScan } from './size-scan.ts';
 
@@ -56,20 +58,33 @@ export class UsageMeter {
     this.#deps = deps;
   }
 
-  /** Returns what is known now. */
-  usageOf(database: number): Usage {
+  /** Returns what is known now. The stored results cost two lookups. */
+  usageOf(database: number, { withResults = false } = {}): Usage {
     if (!this.#deps.isOnDemand) this.#start();
     const { reads, writes, messages } = this.#machine.usage.countsOf(database);
     const size = this.#measurements.get(database)?.size;
     const isCurrent = size !== undefined && !this.#isStale(database);
     const measuredMs = this.#deps.clock.wall();
-    const resultBytes = resultBytesOf(this.#machine.usage.trackedSizeOf(database));
     return {
       reads,
       writes,
       messages,
-      ...(resultBytes > 0 && { resultBytes }),
+      ...(withResults && this.#resultsOf(database)),
       size: isCurrent ? { ...size, measuredMs } : size,
+    };
+  }
+
+  #resultsOf(database: number): Pick<Usage, 'resultBytes' | 'userResultBytes'> {
+    const { catalog, usage } = this.#machine;
+    const { space } = catalog.slots.results.of(database);
+    const shares = new Shares(space, (key) => this.#machine.findStored(key));
+    const userResultBytes = shares.users.bytes;
+    // Only the ledger counts the results from before cluster version 5.
+    const tracked = resultBytesOf(usage.trackedSizeOf(database));
+    const resultBytes = Math.max(tracked, userResultBytes + shares.bytesOf(backendCaller));
+    return {
+      ...(resultBytes > 0 && { resultBytes }),
+      ...(userResultBytes > 0 && { userResultBytes }),
     };
   }
 

@@ -2,6 +2,7 @@
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { Hono } from 'hono';
 import * as v from 'valibot';
+import { resultAllowanceOf } from '../../../../api/model/index.ts';
 import type { CatalogClient, TokenEntry } from '../../../../client/core/index.ts';
 import { bestInformed, explainPlan } from '../../../doctor/index.ts';
 import { viewAllGroups } from '../all-groups.ts';
@@ -10,7 +11,14 @@ import { describePart, partsOf, pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
 import { refuseReadOnly } from '../read-only.ts';
-import type { Catalog, CreatedToken, Groups, TokenInfo, TokenRequest } from './types.ts';
+import type {
+  Catalog,
+  DatabaseInfo,
+  CreatedToken,
+  Groups,
+  TokenInfo,
+  TokenRequest,
+} from './types.ts';
 
 const trimmed = v.pipe(v.string(), v.trim());
 const databaseBody = v.object({ name: trimmed, region: v.optional(trimmed) });
@@ -32,6 +40,10 @@ const tokenBody = v.variant('kind', [
   }),
 ]);
 
+function withAllowance(database: DatabaseInfo): DatabaseInfo {
+  return { resultAllowance: database.quota && resultAllowanceOf(database.quota), ...database };
+}
+
 export function catalogRoutes(backend: Backend): Hono {
   const catalog = (): CatalogClient => backend.cluster().catalog;
   return new Hono()
@@ -41,7 +53,10 @@ export function catalogRoutes(backend: Backend): Hono {
         catalog().databases({ withUsage: true }),
         catalog().tokens(),
       ]);
-      return c.json<Catalog>({ databases, tokens: tokens.map(describeToken) });
+      return c.json<Catalog>({
+        databases: databases.map(withAllowance),
+        tokens: tokens.map(describeToken),
+      });
     })
     .post('/databases', async (c) => {
       const { name, region } = await readBody(c, databaseBody);

@@ -31,6 +31,8 @@ export type DatabaseInfo = {
   /** These two are absent before cluster version 3, and if its group does not respond. */
   readonly usage?: Usage;
   readonly quota?: Quota;
+  /** The bytes for the backend's stored results, and again for the users'. Absent without a limit on size. */
+  readonly resultAllowance?: number | undefined;
 };
 
 export type TokenKind = 'admin' | 'full' | 'readOnly';

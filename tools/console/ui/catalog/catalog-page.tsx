@@ -13,7 +13,7 @@ import { ConnectDialog } from '../connect/connect.tsx';
 import { Visible } from '../data/text.tsx';
 import { DropDatabaseDialog, NewDatabaseDialog } from './database-dialogs.tsx';
 import { GroupCards, MoveDialog } from './groups.tsx';
-import { QuotaDialog } from './quota-dialog.tsx';
+import { describeResults, QuotaDialog } from './quota-dialog.tsx';
 import { accessNames, NewTokenDialog, RevokeTokenDialog } from './token-dialogs.tsx';
 import { useCatalog } from './use-catalog.ts';
 
@@ -101,7 +101,8 @@ function countColumn(
   return { header, numeric: true, render };
 }
 
-function Size({ database: { usage, quota } }: { database: DatabaseInfo }): ReactNode {
+function Size({ database }: { database: DatabaseInfo }): ReactNode {
+  const { usage, quota } = database;
   const size = usage?.size;
   const bytesMax = quota?.bytes ?? 0;
   return (
@@ -109,6 +110,11 @@ function Size({ database: { usage, quota } }: { database: DatabaseInfo }): React
       {size && bytesMax > 0 && size.bytes >= bytesMax && <Badge tone="danger">Full</Badge>}{' '}
       {size ? formatBytes(size.bytes) : '–'}
       {bytesMax > 0 && <span className="muted"> of {formatBytes(bytesMax)}</span>}
+      {usage?.resultBytes !== undefined && (
+        <div className="muted" title={describeResults(database)}>
+          + {formatBytes(usage.resultBytes)} of results
+        </div>
+      )}
     </span>
   );
 }

@@ -3,15 +3,22 @@ import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { DatabaseInfo } from '../../server/catalog/types.ts';
 import { api } from '../api/index.ts';
-import { FormDialog, TextField, toast } from '../components/index.ts';
+import { formatBytes, FormDialog, TextField, toast } from '../components/index.ts';
 import { useCatalogRefresh } from './use-catalog.ts';
 
 const mib = 1024 * 1024;
 
 type Props = { database: DatabaseInfo; onClose: () => void };
 
+export function describeResults({ usage, resultAllowance }: DatabaseInfo): string {
+  const { resultBytes = 0, userResultBytes = 0 } = usage ?? {};
+  const of = resultAllowance === undefined ? '' : ` of ${formatBytes(resultAllowance)}`;
+  return `Stored results of idempotency keys: backend ${formatBytes(resultBytes - userResultBytes)}${of}, users ${formatBytes(userResultBytes)}${of}.`;
+}
+
 /** An empty field is sent as 0, which means no limit. */
-export function QuotaDialog({ database: { id, name, quota }, onClose }: Props): ReactNode {
+export function QuotaDialog({ database, onClose }: Props): ReactNode {
+  const { id, name, quota } = database;
   const [size, setSize] = useState(String((quota?.bytes ?? 0) / mib || ''));
   const [reads, setReads] = useState(String(quota?.readsPerSecond || ''));
   const [writes, setWrites] = useState(String(quota?.writesPerSecond || ''));
@@ -57,6 +64,7 @@ export function QuotaDialog({ database: { id, name, quota }, onClose }: Props): 
         value={writes}
         onChange={setWrites}
       />
+      <p className="muted">{describeResults(database)}</p>
     </FormDialog>
   );
 }
