@@ -43,7 +43,7 @@ test('a schedule that every instance declares has one message for each tick, alt
   expect(all).toEqual(all.map((_, at) => first + 1000 * at));
 });
 
-test('a restore brings back schedules, message ids and errors, and a whole one idempotency keys', async () => {
+test('a restore brings back schedules, message ids, errors and idempotency keys', async () => {
   const token = 'a-token-for-tests';
   await using cluster = await TestCluster.start(1, { token });
   const node = await cluster.waitForLeader();

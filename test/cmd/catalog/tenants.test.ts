@@ -1,5 +1,8 @@
 /** Usage, quotas and narrowed tokens from the command line, against a real node in this process. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { SingleNode } from '../single-node.ts';
@@ -111,4 +114,40 @@ test.each([
   const result = await kvorum(line);
   expect(result.stderr).toMatch(message);
   expect(result.code).toBe(code);
+});
+
+test('db quota shows the results of the backend and of users, which a restore puts back with the data', async () => {
+  await waitFor('version 5', () => (node.node.status().clusterVersion ?? 0) >= 5 || undefined);
+  const folder = await mkdtemp(join(tmpdir(), 'kvorum-results-'));
+  onTestFinished(async () => await rm(folder, { recursive: true }));
+  await using kv = await createAndOpen('till');
+  const backend = await json('token create --db till');
+  const user = await json('token create --db till --prefix paid/');
+  const pay = async ({ token }, id: string) => {
+    const headers = { authorization: `Bearer ${token}`, 'idempotency-key': id };
+    const response = await fetch(
+      `http://127.0.0.1:${node.config.http.port}/v2/json/increment/paid/${id}`,
+      {
+        method: 'POST',
+        headers,
+      },
+    );
+    expect(await response.json()).toMatchObject({ value: 1 });
+  };
+  await pay(backend, 'a');
+  await pay(user, 'b');
+  expect((await kvorum('db quota till')).stdout).toMatch(/backend [1-9]\d+ B, users [1-9]\d+ B$/m);
+  const { resultBytes, userResultBytes } = (await json('db quota till --size 2MiB')).usage;
+  const file = join(folder, 'till.kvbackup');
+  expect(await kvorum('backup save --db till', file)).toMatchObject({ code: 0 });
+  await pay(user, 'c');
+  expect(await kvorum('backup restore --replace till', file)).toMatchObject({ code: 0 });
+  expect((await json('db quota till')).usage).toMatchObject({
+    resultBytes,
+    userResultBytes,
+    resultAllowance: 2 ** 21,
+  });
+  expect((await kvorum('db quota till')).stdout).toContain(`users ${userResultBytes} B of 2.0 MiB`);
+  await Promise.all([pay(backend, 'a'), pay(user, 'b'), pay(user, 'c')]);
+  expect((await kv.get(['paid', 'c'])).value).toBe(1);
 });

@@ -6,6 +6,7 @@ import { asLogIndex, asWallMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/groups.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import {
+  callerOf,
   directoryPrefixes,
   encodeDelivery,
   readMessages,
@@ -20,7 +21,7 @@ import { atomic, openMachine, setOf } from './kv-fixture.ts';
 import { MemoryDirectory } from './memory-directory.ts';
 
 /** The neighbour's slot is the subject's number, so a job that confuses the two takes the wrong records. */
-export const subject = { database: 1, slot: 2 };
+export const subject = { database: 1, slot: 2, space: 1 };
 export const neighbour = { database: 3, slot: 1 };
 
 export const unlimited = { countMax: 10_000, bytesMax: Infinity };
@@ -83,6 +84,11 @@ export async function openGroups(): Promise<Groups> {
   change(owner, { swap: { database: 1, copy: 2, kept: 3 } });
   change(owner, { step: { database: 1, epoch: 1, leave: 0 } });
   change(owner, { step: { database: 1, epoch: 1, stay: true } });
+  // A group counts its ids only until its first jump.
+  owner.apply({ kind: 'openSession', database: neighbour.database, ttlMs: 10_000 });
+  first.apply({ kind: 'raiseClusterVersion', term, version: 5 });
+  const reading = { clockMs: owner.now, random: 1 };
+  owner.apply({ kind: 'raiseClusterVersion', term, version: 5, reading });
   await fill(owner, neighbour.database);
   return { first, owner };
 }
@@ -120,7 +126,7 @@ export async function fill(driven: DrivenMachine, database: number): Promise<voi
       { ...setOf(['brief'], value), expiry: { kind: 'in', ms: 10_000 } },
       { kind: 'setBlob', key: encodeKey(['blob']), blob: upload(driven, database), bytes: 5 },
     ],
-    idempotency: { key: Buffer.from('once'), deadlineMs: 0 },
+    idempotency: { key: Buffer.from('once'), deadlineMs: 0, caller: callerOf('ada') },
   });
   commit({ mutations: [{ kind: 'deleteRange', key: encodeKey(['h']), end: encodeKey(['i']) }] });
   upload(driven, database);

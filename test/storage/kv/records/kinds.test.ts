@@ -25,7 +25,7 @@ import { kindOf, recordKinds } from '../../../../storage/kv/records/kinds.ts';
 import { belongsTo } from '../../../../storage/kv/records/owners.ts';
 import { SizeScan } from '../../../../storage/kv/usage/size-scan.ts';
 import { noteLoss } from '../../../../tools/transfer/salvage.ts';
-import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
+import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import {
   change,
   copyDirectory,
@@ -53,6 +53,7 @@ const catalogKeys = [
   `mk${number}`,
   `mp${number}`,
   `mslot${number}`,
+  `mspace${number}`,
   token,
 ];
 
@@ -84,15 +85,10 @@ async function openFilled() {
   return { ...groups, unfilled, filled, own: added(unfilled, filled) };
 }
 
-/** Leaves out what belongs to the old cluster: usage, sessions, idempotency keys and the unfinished upload. */
+/** Leaves out what belongs to the old cluster: usage, sessions and the unfinished upload. */
 function portable(own: Store): Store {
   const upload = keysOf(only(own, 'bt')).join('').slice(-8);
-  return where(
-    except(own, 'i mu s'),
-    (key) =>
-      !(key.startsWith('b') && key.includes(upload)) &&
-      !(key.startsWith('e') && key.endsWith('once')),
-  );
+  return where(except(own, 'mu s'), (key) => !(key.startsWith('b') && key.includes(upload)));
 }
 
 /** Writes a backup into a new directory, and checks that it has only replicated records, in key order. */
@@ -138,14 +134,21 @@ async function checkMove(): Promise<void> {
   const source = new DatabaseRecords(owner.machine.catalog.slots.addressOf(database));
   const { records } = await source.readPage(view, { after: '', ...unlimited });
   view.close();
-  expect([...records.keys()]).toEqual(keysOf(except(own, 'bc bt e mu t')));
+  expect([...records.keys()]).toEqual(keysOf(except(own, 'bc bt e mu t u')));
   const chunks = [...records].flatMap(([key, record]) => chunkKeysOf(key, record));
   const sent = new Map([...records, ...where(own, (key) => chunks.includes(key))]);
   step(target, { copy: { number: 1, records: toStoredRecords(sent) } });
   const account = owner.machine.usage.recordOf(database);
   step(target, { activate: { digest: digestWrites(neverHeld.digest, sent), account } });
 
-  const arrived = added(before, await scan(target));
+  // The target stores the results in a space of its own.
+  const space = textOfWord(target.machine.catalog.slots.results.of(database).space);
+  const arrived = new Map(
+    [...added(before, await scan(target))].map(([key, record]) => [
+      key.replace(space, number),
+      record,
+    ]),
+  );
   const derived = [
     'mblobs',
     'mexpiring',
@@ -153,6 +156,7 @@ async function checkMove(): Promise<void> {
     'mindexes',
     `mh${number}`,
     `mslot${number}`,
+    `mspace${number}`,
   ];
   expect(keysOf(arrived)).toEqual(keysOf(own, ...derived));
   expect(except(arrived, 'm s')).toEqual(except(own, 'm s'));
@@ -166,17 +170,23 @@ async function checkMove(): Promise<void> {
   step(owner, { clear: { records: toStoredRecords(deletions) } });
   step(owner, { clear: {} });
   const changed = `mh${number} mindexes mnext`;
-  expect(except(await scan(owner), changed)).toEqual(except(unfilled, `${changed} mslot${number}`));
+  expect(except(await scan(owner), changed)).toEqual(
+    except(unfilled, `${changed} mslot${number} mspace${number}`),
+  );
 }
 
 async function checkBackupOfOne(): Promise<void> {
   const { owner, filled, own } = await openFilled();
   const restored = await DrivenMachine.open(await restore(owner, database));
-  const catalog = only(filled, `md${number} mindexes mk${number} mslot${number} ${token} mversion`);
-  const counts = Object.entries({ mblobs: '1', mcatalog: '2', mexpiring: '1' });
-  expect(await scan(restored)).toEqual(new Map([...portable(own), ...catalog, ...counts]));
+  const catalog = only(
+    filled,
+    `md${number} mindexes mjumps mk${number} mslot${number} mspace${number} ${token} mversion`,
+  );
+  const counts = Object.entries({ mblobs: '1', mcatalog: '2', mexpiring: '1', midempotency: '1' });
+  const quota = [`mu${number}`, expect.stringMatching(/^0 0 0 1000000 /)] as const;
+  expect(await scan(restored)).toEqual(new Map([...portable(own), ...catalog, ...counts, quota]));
   const ofDefault = await DrivenMachine.open(await restore(owner, 0));
-  expect(await scan(ofDefault)).toEqual(only(filled, 'mindexes mr mversion'));
+  expect(await scan(ofDefault)).toEqual(only(filled, 'mindexes mjumps mr mversion'));
 }
 
 async function checkRestore(): Promise<void> {
@@ -189,17 +199,19 @@ async function checkRestore(): Promise<void> {
   const restored = await scan(await DrivenMachine.open(directory));
   expect(keysOf(restored)).toEqual(keysOf(except(filled, 'mbackup s')));
   const changed = keysOf(where(filled, (key) => restored.get(key) !== filled.get(key)));
-  expect(prefixesOf(changed)).toEqual(['mbackup', 'mnext', 'mself', 's', 's']);
+  expect(prefixesOf(changed)).toEqual(['mbackup', 'mjumps', 'mnext', 'mself', 's', 's', 's']);
   expect(changed.filter((key) => kindOf(key)?.restore === 'keep')).toEqual([]);
 }
 
 async function checkLoad(): Promise<void> {
   const [{ owner, own }, target] = [await openFilled(), await openEmpty()];
+  target.apply({ kind: 'raiseClusterVersion', term, version: 5 });
   // So the copy gets the subject's slot, and its keys can be compared.
   target.apply({ kind: 'createDatabase', id: idOf(7), name: 'other' });
   const before = await scan(target);
   const actions: LoadAction[] = [{ kind: 'begin', name: 'copy' }];
-  for await (const { action } of readForLoad(owner.machine, database, 5000)) actions.push(action);
+  for await (const { action } of readForLoad(owner.machine, database, 5000, true))
+    actions.push(action);
   actions.push({ kind: 'publish' });
   for (const [step, action] of actions.entries()) {
     expect(findLoadProblem(action)).toBeUndefined();
@@ -210,7 +222,16 @@ async function checkLoad(): Promise<void> {
   const after = await scan(target);
   const loaded = where(after, (key) => after.get(key) !== before.get(key));
   const visible = where(except(portable(own), 'r'), (key) => !key.includes('hidden'));
-  const derived = ['mblobs', 'mcatalog', 'md', 'mexpiring', 'mindexes', 'mslot'];
+  const derived = [
+    'mblobs',
+    'mcatalog',
+    'md',
+    'mexpiring',
+    'midempotency',
+    'mindexes',
+    'mslot',
+    'mspace',
+  ];
   // Versionstamps and ids are new, and some keys hold them.
   expect(prefixesOf(loaded.keys())).toEqual(prefixesOf(keysOf(visible, ...derived)));
   expect(keysOf(only(loaded, 'bo d'))).toEqual(keysOf(only(visible, 'bo d')));
@@ -235,7 +256,7 @@ async function checkSize(): Promise<void> {
   const { owner, own } = await openFilled();
   // Two blobs of 5 bytes, with 64 more for each.
   let bytes = 2 * (5 + 64);
-  for (const [key, record] of except(own, 'b e i mu n r s t'))
+  for (const [key, record] of except(own, 'b e i mu n r s t u'))
     bytes +=
       key.length - 5 + (key.startsWith('d') ? decodeRecord(record).value.bytes : record).length;
   const sums = new SizeScan(owner.machine.catalog.slots.of(database));
@@ -285,7 +306,7 @@ async function checkExport(): Promise<void> {
       note.startsWith(`lost to damage in database slot ${neighbour.slot}: `),
     );
   });
-  expect(noted).toEqual(except(store, 'b e i j l m p s t w'));
+  expect(noted).toEqual(except(store, 'b e i j l m p s t u w'));
 }
 
 /** One for each column. */
