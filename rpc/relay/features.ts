@@ -6,8 +6,7 @@ import { Indexes } from '../../protos/gen/index_json.ts';
 import { MutationKind } from '../../protos/gen/kv.ts';
 import { KV } from '../../protos/gen/kv_json.ts';
 import { Queue } from '../../protos/gen/queue_json.ts';
-import { parseTiming } from '../../storage/index.ts';
-import { hasDenoForms } from '../../storage/kv/schedule/deno-forms.ts';
+import { hasDenoForms, parseTiming } from '../../storage/index.ts';
 import { decodeRequest } from '../codec/messages.ts';
 import type { Feature } from './ports.ts';
 

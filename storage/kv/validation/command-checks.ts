@@ -7,12 +7,12 @@ import { groupNumbersMax } from '../groups/group-ids.ts';
 import { fromStoredRecords, isDirectoryKey } from '../groups/group-records.ts';
 import { findLoadProblem } from '../load/load-checks.ts';
 import { versionToMove } from '../load/load-version.ts';
-import type { ClientCommand } from '../model/command.ts';
+import type { AtomicCommand, ClientCommand } from '../model/command.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { kindOf } from '../records/kinds.ts';
 import { findScheduleProblem } from '../schedule/cron.ts';
 import { decodeAccount } from '../usage/account.ts';
-import { hasSafeNumbers, isName } from './bounds.ts';
+import { hasSafeNumbers, isName, numberMax } from './bounds.ts';
 import { isValidRecord, passes } from './record-checks.ts';
 
 const changeVersions: Readonly<Record<NonNullable<wire.GroupChange['kind']>, number>> = {
@@ -33,6 +33,7 @@ const changeVersions: Readonly<Record<NonNullable<wire.GroupChange['kind']>, num
 
 /** Returns what is wrong with a decoded command, if anything. `clusterVersionOf` takes only a command that has passed. */
 export function findCommandProblem(command: ClientCommand): string | undefined {
+  if (command.kind === 'atomic') return findCommitProblem(command);
   if (command.kind === 'loadDatabase') return findLoadProblem(command.action);
   if (command.kind === 'createIndex') return validateIndex(command);
   if (command.kind === 'setSchedule') return findScheduleProblem(command, 0);
@@ -68,6 +69,26 @@ export function versionOfChange({ kind = 'step', step }: wire.GroupChange): numb
   for (const [key, record] of fromStoredRecords(step?.copy?.records ?? []))
     version = Math.max(version, versionToMove(key, record));
   return version;
+}
+
+/** Every forwarded write passes here, so this checks only what would stop apply. */
+function findCommitProblem({
+  mutations,
+  enqueues,
+  areSeparate,
+}: AtomicCommand): string | undefined {
+  if (
+    areSeparate === true &&
+    !mutations.every(
+      (each) => each.kind === 'delete' || (each.kind === 'set' && each.expiry === undefined),
+    )
+  )
+    return 'a separate commit must be a deletion, or a set without an expiry';
+  return enqueues?.some(
+    ({ delayMs = 0, deduplication }) => delayMs + (deduplication?.windowMs ?? 0) >= numberMax,
+  ) === true
+    ? 'a time of a message is too large'
+    : undefined;
 }
 
 function findStepProblem({ database, action, copy, activate }: wire.MoveStep): string | undefined {

@@ -5,6 +5,7 @@ import { encodeCommand, readForLoad, toStoredRecords } from '../../../storage/in
 import { GroupRequest } from '../../../protos/gen/groups.ts';
 import { encodeRecords } from '../../../storage/kv/snapshot/snapshot-format.ts';
 import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
+import { atomic, setOf, u64 } from '../../support/storage/kv-fixture.ts';
 import { GroupWorld, uuidOf } from './group-world.ts';
 
 const raise = (group, version) =>
@@ -12,6 +13,7 @@ const raise = (group, version) =>
 const versionsOf = (world) => world.all.map(({ machine }) => machine.clusterVersion);
 const stored = (key, record) => ({ records: toStoredRecords(new Map([[key, record]])) });
 const step = (action) => ({ step: { database: 0, epoch: 1, ...action } });
+const commit = (parts) => ({ write: encodeCommand({ ...atomic({}), ...parts }) });
 const load = (action) => ({ kind: 'loadDatabase', id: uuidOf('copy'), step: 1, action });
 const loadOf = (...record) => load({ kind: 'records', chunk: encodeRecords([record]) });
 /** The summary of a queue with a held message. */
@@ -105,6 +107,11 @@ test('a group that is already above the first group sends it nothing newer', asy
 
 test.each([
   ['an unknown command', { write: Uint8Array.of(0xfa, 0x7f, 0) }],
+  [
+    'a separate maximum',
+    commit({ areSeparate: true, mutations: [{ ...setOf(['a'], u64(1n)), kind: 'max' }] }),
+  ],
+  ['an endless delay', commit({ enqueues: [{ deadlineMs: 0, delayMs: Number.MAX_SAFE_INTEGER }] })],
   ['a malformed load', { write: encodeCommand(loadOf(ofVersion4[0], '2 0 0 0 1 7')) }],
   ['a load with a bad name', { write: encodeCommand(load({ kind: 'begin', name: 'a b' })) }],
   ['a database with a bad id', { create: { id: 'x', name: 'a', group: 'g1' } }],

@@ -469,6 +469,14 @@ describe('a command that a peer forwards', () => {
     expect(proposals).toEqual([]);
   });
 
+  it('is not proposed before its cluster version (N-9)', async () => {
+    const { gateway, proposals } = makeGateway();
+    const bytes = encodeCommand({ kind: 'dropIndex', database: 0, name: 'a' });
+    const outcome = await gateway.proposeForwarded(asTerm(5), bytes);
+    expect(outcome).toMatchObject({ kind: 'refused', code: 'UPGRADE_REQUIRED' });
+    expect(proposals).toEqual([]);
+  });
+
   it('is not proposed if it is an internal command (X-7)', async () => {
     const { gateway, proposals } = makeGateway();
     const term = asTerm(5);
