@@ -26,10 +26,11 @@ export async function inTemporaryDirectory<T>(use: (path: string) => Promise<T>)
       try {
         return await whileLocked(path, async (state) => {
           await mkdir(state);
-          return await use(state);
+          // Once it is unlocked, another restore would take the state for a leftover, and write a lock beside it.
+          return await use(state).finally(() => rm(state, { recursive: true, force: true }));
         });
       } finally {
-        await rm(path, { recursive: true, force: true });
+        await rm(path, { recursive: true, force: true, maxRetries: 3 });
       }
     },
   );

@@ -9,6 +9,7 @@ import {
   signingKeyMethods,
 } from '../../api/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
+import { Consistency, GetRequest } from '../../protos/gen/kv.ts';
 import { AtomicSession } from '../../protos/gen/relay.ts';
 import type { PipelinedRequest } from '../codec/pipeline-codec.ts';
 import type { CallWrapper } from '../grpc/call-wrapper.ts';
@@ -57,6 +58,7 @@ export function relayedHandler(path: string, route: Route, { relay, calls }: Dep
     isWrite: route.retry !== 'read' && !isLongLived,
     repetitionOf: (request) => repetitionOf(route, request),
     featureOf: (request) => featureOf(route.path, request, path !== route.path),
+    isOpening: path === kvMethods.Get.path ? isOpening : undefined,
     reportsAbsence: absenceTests.get(route.path),
   });
   const { routing } = relay;
@@ -77,6 +79,13 @@ export function relayedHandler(path: string, route: Route, { relay, calls }: Dep
       else handler.handle(call, request);
     },
   };
+}
+
+/** `openKv` sends this read of no keys. */
+const opening = GetRequest.encode({ consistency: Consistency.CONSISTENCY_EVENTUAL }).finish();
+
+function isOpening(request: Uint8Array): boolean {
+  return Buffer.compare(request, opening) === 0;
 }
 
 function repetitionOf({ path, retry }: Route, request: Uint8Array): Repetition | undefined {

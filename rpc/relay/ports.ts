@@ -16,6 +16,7 @@ export type RelayDeps = {
   readonly routing: Pick<
     Groups['routing'],
     | 'isNeeded'
+    | 'wasGivenForRestore'
     | 'publicClusterId'
     | 'generations'
     | 'findIdentityRefusal'
@@ -58,6 +59,8 @@ export type RelayedMethod = {
   readonly repetitionOf?: (request: Uint8Array) => Repetition | undefined;
   /** Returns true if the response says that something was already gone, which an earlier attempt may have caused. */
   readonly reportsAbsence?: ((response: Uint8Array) => boolean) | undefined;
+  /** Returns true if the request only checks the connection and the token, so that an empty response will do. */
+  readonly isOpening?: ((request: Uint8Array) => boolean) | undefined;
   /** Returns the request's newest feature, unless every release with groups understands the request. */
   readonly featureOf?: (request: Uint8Array) => Feature | undefined;
   /** It has no default deadline, and ends when this node stops. */

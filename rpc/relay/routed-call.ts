@@ -341,6 +341,15 @@ export class RoutedCall implements Outcomes, RequestSink {
   }
 
   #endRound(error: () => KvorumError): void {
+    // A program may start while its database waits for a restore.
+    const isOpening =
+      this.#request !== undefined && this.#method.isOpening?.(this.#request) === true;
+    if (
+      isOpening &&
+      this.#deps.routing.wasGivenForRestore(this.#database) &&
+      this.tryRespond(new Uint8Array())
+    )
+      return;
     this.#asked.length = 0;
     this.#pause(error);
   }

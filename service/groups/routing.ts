@@ -1,6 +1,6 @@
 /** Says where a request for a database should go (Z-3). It is only a hint: the owner's log decides (Z-1). */
 import { NoLeaderError } from '../../api/index.ts';
-import { generationOf, type groupWire as wire } from '../../storage/index.ts';
+import { awaitsRestore, generationOf, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import { notJoined } from '../../base/pinned-messages.ts';
 import { withFacts } from '../../base/errors.ts';
@@ -116,10 +116,17 @@ export class Routing {
     if (group === undefined || group.number === directory.ownNumber)
       return {
         kind: 'waiting',
-        reason: 'the database is changing groups',
+        reason: awaitsRestore(location)
+          ? 'the database was lost, and waits for "kvorum backup restore --replace"'
+          : 'the database is changing groups',
         group: this.findTarget(database),
       };
     return { kind: 'elsewhere', group };
+  }
+
+  /** Only the database's group knows whether the restore has happened since. */
+  wasGivenForRestore(database: number): boolean {
+    return awaitsRestore(this.#context.directory.locationOf(database));
   }
 
   /** Returns the target of a move in progress, which may own the database while its source is down. */

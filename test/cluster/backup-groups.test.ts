@@ -134,6 +134,11 @@ test('its end is in the last owner, and a replacement goes there', async () => {
 
 test('one command brings back a dropped or a lost database, and never its empty stand-in', async () => {
   expect(await kvorum('db move forced --to g2 --force --yes')).toContain('is unavailable until');
+  for (const group of ['g1', 'g2']) {
+    const endpoints = [cluster.node(group).endpoint];
+    await using kv = await openKv({ endpoints, database: 'forced', timeoutMs: 2000 });
+    await expect(kv.get(['key'])).rejects.toMatchObject({ outcome: 'not-applied' });
+  }
   for (const name of ['empty', 'used']) await kvorum(`db move ${name} --to g1 --empty --yes`);
   await kvorum('kv set key "stray" --db used');
   await waitForBackups(['g1', 'g2']);

@@ -230,7 +230,10 @@ test.each([
     error: containing('no tokens or signing keys'),
   });
   expect((await restore(repository, '--as', 'shop')).error).toContain('--db shop');
-  expect((await restore(repository, '--replace', 'shpo')).code).toBe(3);
+  expect(await restore(repository, '--replace', 'shpo')).toMatchObject({
+    code: 3,
+    error: containing('no database "shpo"'),
+  });
 });
 
 test('a database that was created again empty does not pass for the dropped one', async () => {

@@ -76,6 +76,7 @@ export class RelayNode {
           return leader();
         },
         findOther,
+        wasGivenForRestore: () => false,
         findTarget: () => findOther(this.target),
         locate: () => {
           if (this.owner === undefined) return { kind: 'waiting', reason: 'sealed' };
