@@ -4,6 +4,7 @@ import { fetchRecord, logPartBytes } from '../rpc/index.ts';
 import type { LocalCluster } from '../rpc/index.ts';
 import { otherVoters, RecordRepair, Scrub } from '../storage/index.ts';
 import type { CoreParts, NodePorts } from './ports.ts';
+import { reportLosses } from './salvage.ts';
 
 export function startDamageCare(
   { dataDir, dialer, clock, logger, opened, observer, onFatal, repairs = { count: 0 } }: NodePorts,
@@ -68,6 +69,7 @@ export function startDamageCare(
           isRunning: isRunning && !isSalvaged,
           repairedCount: repairs.count,
           lostKeys,
+          losses: dataDir.losses && reportLosses(dataDir.losses, stateMachine.catalog),
         };
       },
       get pendingCount() {

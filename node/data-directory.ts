@@ -22,8 +22,10 @@ import {
   foundState,
   Generations,
   isSalvaging,
+  isStateSuspect,
   listDamagedStates,
   lockDirectory,
+  Losses,
   makePrivate,
   openDiskEngine,
   openIdentity,
@@ -31,11 +33,13 @@ import {
   requireStartable,
   replaceFile,
   setStateAside,
+  setStateSuspect,
   stateDirectory,
 } from '../storage/index.ts';
 import { systemStats } from './disk-usage.ts';
 import { memorySizes } from '../base/memory-budget.ts';
 import type { OpenResources } from './open-resources.ts';
+import { finishSalvage, salvageDirectory } from './salvage.ts';
 import { isSeeded } from './seed.ts';
 
 /**
@@ -50,6 +54,7 @@ const ownNames: ReadonlySet<string> = new Set([
   'admin-reset',
   'ballast',
   'before-recovery',
+  'before-salvage',
   'damaged',
   'founding',
   'identity',
@@ -59,6 +64,7 @@ const ownNames: ReadonlySet<string> = new Set([
   'recovered',
   'recovery',
   'removed',
+  'salvaging',
   'scrub',
   'second-cluster',
   'set-aside',
@@ -102,6 +108,8 @@ export class DataDirectory {
   readonly damagedStates: readonly string[];
   /** The operator has asked the node to serve what it can still read of a damaged state. */
   readonly isSalvaged: boolean;
+  /** What a salvaged state lacks. */
+  readonly losses: Losses | undefined;
   /** The state came from another cluster; see seed.ts. */
   readonly isSeeded: boolean;
   #identity: Identity;
@@ -115,6 +123,7 @@ export class DataDirectory {
       | 'generations'
       | 'damagedStates'
       | 'isSalvaged'
+      | 'losses'
       | 'isSeeded'
       | 'identity'
     >,
@@ -126,6 +135,7 @@ export class DataDirectory {
     this.generations = parts.generations;
     this.damagedStates = parts.damagedStates;
     this.isSalvaged = parts.isSalvaged;
+    this.losses = parts.losses;
     this.isSeeded = parts.isSeeded;
     this.#identity = parts.identity;
   }
@@ -139,6 +149,8 @@ export class DataDirectory {
       /** Not for an embedded database, which programs often leave open. */
       readonly countsCrashes?: boolean;
       readonly memoryBudgetBytes?: number | undefined;
+      /** Interrupts a salvage. */
+      readonly signal?: AbortSignal | undefined;
     },
     deps: DataDirectoryDeps,
   ): Promise<DataDirectory> {
@@ -153,10 +165,26 @@ export class DataDirectory {
     await requireStartable(directory, disk);
     const paths = await makePrivate(directory, ownNames);
     if (paths.length > 0) logger.warn({ paths }, 'could not make the data directory private');
+    await finishSalvage(directory, disk);
     const isSalvaged = await isSalvaging(directory, disk);
-    if (isSalvaged) logger.warn({}, 'salvaging: this node may serve damaged data');
     await finishDroppingState(directory, disk);
+    const openUnchecked = async (path: string): Promise<Engine> => {
+      const memory = memorySizes(where.memoryBudgetBytes);
+      const writeBufferBytes = Math.min(memory.writeBufferBytes, room.budget.writeBufferBytes);
+      const options = { path, isSalvaged, cacheBytes: memory.blockCacheBytes, writeBufferBytes };
+      // Its writes must fail on a full disk, not wait: the state machine and the snapshot sink decide what follows.
+      const open = async (): Promise<Engine> => await openDiskEngine(options, deps);
+      return await room.retry(open, { isUrgent: false });
+    };
+    if (isSalvaged)
+      await salvageDirectory(directory, {
+        ...deps,
+        signal: where.signal,
+        openEngine: openUnchecked,
+      });
+    const hadDamage = await isStateSuspect(directory, disk);
     const crashCount = where.countsCrashes === true ? await countCrashes(directory, deps.disk) : 0;
+    // A salvage has verified all tables.
     let tableBytesMax = isSalvaged ? 0 : (startTableBytesMax[crashCount] ?? Infinity);
     const verifiesAll = tableBytesMax === Infinity;
     if (verifiesAll)
@@ -164,6 +192,7 @@ export class DataDirectory {
         { waitsFor: 'the check of all its tables' },
         'verifying all tables after repeated crashes',
       );
+    if (hadDamage && !isSalvaged) tableBytesMax = Infinity;
     let isSuspect = crashCount > 0;
     const forgetEarlier = (): Promise<void> =>
       forgetCrashes(directory, deps.disk, { isClosed: false });
@@ -174,17 +203,13 @@ export class DataDirectory {
     });
     const openEngine = async (path: string): Promise<Engine> => {
       await checkEngine({ path, tableBytesMax }, { disk, clock });
+      if (hadDamage) await setStateSuspect(directory, disk, false);
       if (isSuspect && verifiesAll) await forgetEarlier();
       isSuspect = false;
       // Engines that are opened later hold a snapshot, which is verified as it is received.
       tableBytesMax = 0;
-      const memory = memorySizes(where.memoryBudgetBytes);
-      const writeBufferBytes = Math.min(memory.writeBufferBytes, room.budget.writeBufferBytes);
-      const options = { path, isSalvaged, cacheBytes: memory.blockCacheBytes, writeBufferBytes };
-      // Its writes must fail on a full disk, not wait: the state machine and the snapshot sink decide what follows.
-      const open = async (): Promise<Engine> => await openDiskEngine(options, deps);
-      const engine = await room.retry(open, { isUrgent: false });
-      // The scrub and upgrade steps verify the tables that an engine lists, and would stop at the damage.
+      const engine = await openUnchecked(path);
+      // Background work reads the tables that an engine lists, and would stop at a damaged record.
       return isSalvaged ? Object.defineProperty(engine, 'tables', { value: undefined }) : engine;
     };
     return await DataDirectory.load(where, { openEngine, random, isSalvaged, room }, deps);
@@ -213,7 +238,12 @@ export class DataDirectory {
     // A salvage serves the state that is in place, and must not remove the others.
     const damagedStates = isSalvaged ? [] : await listDamagedStates(directory, disk);
     const parts = { room, plainDisk: deps.disk, generations, damagedStates, isSalvaged, identity };
-    return new DataDirectory(directory, { ...parts, isSeeded: await isSeeded(directory, disk) });
+    const losses = isSalvaged ? await Losses.read(stateDirectory(directory), disk) : undefined;
+    return new DataDirectory(directory, {
+      ...parts,
+      losses,
+      isSeeded: await isSeeded(directory, disk),
+    });
   }
 
   /**
@@ -229,6 +259,9 @@ export class DataDirectory {
     try {
       const stateBytes = await systemStats.directoryBytes(stateDirectory(where.directory));
       await setStateAside({ ...where, damage, stateBytes }, deps);
+    } catch (error) {
+      await setStateSuspect(where.directory, deps.disk, true);
+      throw error;
     } finally {
       await unlock();
     }

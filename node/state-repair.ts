@@ -8,6 +8,7 @@ import {
   lockDirectory,
   OutdatedStateError,
   repairTables,
+  setStateSuspect,
   UnrepairableError,
 } from '../storage/index.ts';
 import type { CorruptionError, RebuildSources, RecordCopy } from '../storage/index.ts';
@@ -46,9 +47,13 @@ export async function repairState(options: Options, deps: Deps): Promise<number>
   if (!(await isSalvaging(directory, deps.disk))) {
     const unlock = await lockDirectory(directory, deps.disk);
     try {
+      if (!(damage instanceof OutdatedStateError))
+        await setStateSuspect(directory, deps.disk, true);
       const sources = await findRebuildSources(options, deps);
       const isDamaged = sources !== undefined && !(damage instanceof OutdatedStateError);
       const count = isDamaged ? await restoreOrWait(options, sources, deps) : 0;
+      // A repair in place has verified all tables.
+      if (count > 0) await setStateSuspect(directory, deps.disk, false);
       if (count > 0 || deps.signal.aborted) return count;
       if (options.autoHeal === true && sources !== undefined)
         isDispensable = isHealthyQuorum(await askVoters(sources, '', deps));

@@ -53,6 +53,7 @@ export async function openNodeStores(
       directory: dataDir.generations,
       disk: dataDir.disk,
       repairLog: async (damage, checkpoint) => await logRepair.run(damage, clusterId, checkpoint),
+      onSkip: (key) => dataDir.losses?.add([key, key]),
       room,
       clock,
       random,

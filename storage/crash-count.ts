@@ -4,6 +4,7 @@
  *
  *     lock/running    a node has the directory open
  *     lock/crashed    so had the node before it
+ *     lock/suspect    a run found damage in the state, and no start has verified all tables since
  */
 import type { Disk } from './disk/disk.ts';
 import { IoError } from './errors.ts';
@@ -15,8 +16,7 @@ export async function countCrashes(directory: string, disk: Disk): Promise<numbe
   const present = await disk.list(`${directory}/lock`);
   const next = names.find((name) => !present.includes(name));
   if (next === undefined) return names.length;
-  const file = await disk.open(`${directory}/lock/${next}`, { create: true }).catch(ignoreIo);
-  await file?.close();
+  await createMarker(`${directory}/lock/${next}`, disk);
   return names.indexOf(next);
 }
 
@@ -30,7 +30,26 @@ export async function forgetCrashes(
     await disk.remove(`${directory}/lock/${name}`).catch(ignoreIo);
 }
 
-/** The count only decides how much a start verifies. */
+export async function isStateSuspect(directory: string, disk: Disk): Promise<boolean> {
+  return (await disk.list(`${directory}/lock`)).includes('suspect');
+}
+
+/** The caller holds the lock. */
+export async function setStateSuspect(
+  directory: string,
+  disk: Disk,
+  isSuspect: boolean,
+): Promise<void> {
+  const path = `${directory}/lock/suspect`;
+  await (isSuspect ? createMarker(path, disk) : disk.remove(path).catch(ignoreIo));
+}
+
+async function createMarker(path: string, disk: Disk): Promise<void> {
+  const file = await disk.open(path, { create: true }).catch(ignoreIo);
+  await file?.close();
+}
+
+/** A marker only decides how much a start verifies. */
 function ignoreIo(error: unknown): undefined {
   if (!(error instanceof IoError)) throw error;
 }

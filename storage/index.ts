@@ -6,6 +6,7 @@
  * - wal/     the write-ahead log: segments, frames, recovery
  * - engine/  an ordered byte map: LevelDB, or memory for tests
  * - compaction/  gives back the space of deleted data
+ * - salvage/  builds a new state from what is readable of the last copy
  * - kv/      the state machine; start at state-machine.ts. kv/model has the commands and the stored forms.
  *
  * The files here lock and open a data directory, reconcile log and state machine, scrub them and repair damage.
@@ -46,6 +47,8 @@ export type { PeerStart, PeerStarts } from './peer-starts.ts';
 export { otherVoters } from './reconcile.ts';
 export { RecordRepair } from './kv/record-repair.ts';
 export type { RecordCopy } from './kv/record-repair.ts';
+export { Losses } from './salvage/losses.ts';
+export { salvageState } from './salvage/salvage-state.ts';
 export { repairTables } from './table-repair.ts';
 export {
   findRebuildSources,
@@ -63,6 +66,7 @@ export {
   isSwapping,
   keptDirectory,
   markSuperseded,
+  moveClusterFiles,
   readRecoveryRecord,
   recoveryWorkDirectory,
   requireStartable,
@@ -231,7 +235,7 @@ export type { CatalogResult } from './kv/model/catalog-command.ts';
 export { DamagedLog } from './wal/damaged-log.ts';
 export { repairLog } from './wal/log-repair.ts';
 export type { LogPart } from './wal/outline.ts';
-export { countCrashes, forgetCrashes } from './crash-count.ts';
+export { countCrashes, forgetCrashes, isStateSuspect, setStateSuspect } from './crash-count.ts';
 export type { RebuildSources } from './repair.ts';
 export { hasAllResults } from './kv/load/load-results.ts';
 export { resultSpaceOf } from './kv/results/old-replacements.ts';

@@ -161,9 +161,15 @@ export async function finishSwap(directory: string, disk: Disk): Promise<void> {
   await disk.syncDirectory(directory);
 }
 
-export async function moveClusterFiles(from: string, to: string, disk: Disk): Promise<void> {
+export async function moveClusterFiles(
+  from: string,
+  to: string,
+  disk: Disk,
+  except?: string,
+): Promise<void> {
   for (const name of await disk.list(from)) {
-    if (clusterNames.has(name)) await disk.rename(`${from}/${name}`, `${to}/${name}`);
+    if (clusterNames.has(name) && name !== except)
+      await disk.rename(`${from}/${name}`, `${to}/${name}`);
   }
   await disk.syncDirectory(to);
   await disk.syncDirectory(from);

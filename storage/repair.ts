@@ -23,6 +23,7 @@ import {
 } from './errors.ts';
 import { logDirectory, openIdentity, stateDirectory } from './identity.ts';
 import { otherVoters } from './reconcile.ts';
+import { lossesName } from './salvage/losses.ts';
 import { DamagedLog } from './wal/damaged-log.ts';
 import { openReadOnlyLog } from './wal/read-only-log.ts';
 
@@ -47,10 +48,11 @@ export function isStateDamage(error: unknown): error is CorruptionError {
 
 /**
  * An operator creates the file `salvage` to export the last copy of a damaged state. The node then serves what it can
- * read.
+ * read. A state that a salvage has built stays salvaged without that file.
  */
 export async function isSalvaging(directory: string, disk: Disk): Promise<boolean> {
-  return (await disk.read(`${directory}/salvage`)) !== undefined;
+  if ((await disk.read(`${directory}/salvage`)) !== undefined) return true;
+  return (await disk.list(stateDirectory(directory))).includes(lossesName);
 }
 
 /**

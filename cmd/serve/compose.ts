@@ -28,7 +28,7 @@ import {
   withMetrics,
 } from '../../rpc/index.ts';
 import type { HttpRoutes } from '../../rpc/index.ts';
-import { isUnderRepair, NodeDisk } from '../../storage/index.ts';
+import { isUnderRepair, NodeDisk, UnrepairableError } from '../../storage/index.ts';
 import type { Disk } from '../../storage/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
@@ -102,9 +102,21 @@ async function compose(
   const { memoryBudgetBytes } = config;
   const startedAt = clock.monotonic();
   const dataDir = await DataDirectory.open(
-    { directory: config.dataDirectory, name: config.name, countsCrashes: true, memoryBudgetBytes },
+    {
+      directory: config.dataDirectory,
+      name: config.name,
+      countsCrashes: true,
+      memoryBudgetBytes,
+      signal: deps.signal,
+    },
     { disk: deps.disk ?? new NodeDisk(), clock, random, logger, opened },
   );
+  if (dataDir.losses?.lacksAdminToken === true && config.adminTokenFile === undefined) {
+    throw new UnrepairableError(
+      'the salvage is ready, but the records of tokens may be lost, and without an admin token the node would accept ' +
+        'any client. Start the node again with --admin-token-file, and export with that token.',
+    );
+  }
 
   // At the first scrape, this would stall a node that may lead.
   if (config.metricsTokenFile !== undefined) loadPrometheusFormat();
@@ -132,6 +144,8 @@ async function compose(
       grpcAddress: formatAddress(config.advertised.grpc),
       admission,
       bootstrapBan,
+      // A salvaged state that has lost its records of groups would pass for a new group.
+      ...(dataDir.isSalvaged && { joinsAsGroup: undefined }),
     },
     {
       ...deps,

@@ -115,7 +115,7 @@ async function readVersion(
   for (let count = 1; step.done !== true; count += 1, step = steps.next())
     if (count % editsPerTurn === 0) await new Promise<void>((resolve) => clock.soon(resolve));
   if (step.value === undefined) throw new CorruptionError(`${path}/${name} has an invalid record`);
-  const tables = Array.from(step.value.tables, ([number, sizeBytes]) => ({
+  const tables = Array.from(step.value.tables, ([number, { sizeBytes }]) => ({
     name: fileName(number, 'ldb'),
     sizeBytes,
   }));

@@ -17,7 +17,11 @@ const chunkBytes = 1024 * 1024;
 /** Each log record is a batch that begins with its first sequence number (u64) and its write count (u32). */
 const BATCH_HEADER_BYTES = 12;
 
-type Deps = { readonly disk: Disk; readonly clock: Clock };
+type Deps = {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly onRead?: (bytes: number) => void;
+};
 type Listing = { readonly path: string; readonly names: ReadonlySet<string> };
 
 /**
@@ -99,10 +103,10 @@ async function checkTables(
     tables,
     tableBytesMax,
   }: { readonly tables: Manifest['tables']; readonly tableBytesMax: number },
-  { disk, clock }: Deps,
+  { disk, clock, onRead }: Deps,
 ): Promise<void> {
   let leftBytes = tableBytesMax;
-  for (const [number, sizeBytes] of [...tables].toSorted(([a], [b]) => b - a)) {
+  for (const [number, { sizeBytes }] of [...tables].toSorted(([a], [b]) => b - a)) {
     const name = fileName(number, 'ldb');
     const path = `${listing.path}/${name}`;
     // LevelDB would mmap a short table, and the process would die of SIGBUS.
@@ -111,6 +115,7 @@ async function checkTables(
     if (leftBytes <= 0) continue;
     for await (const bytes of checkTable(path, { disk, chunkBytes })) {
       leftBytes -= bytes;
+      onRead?.(bytes);
       await new Promise<void>((resolve) => clock.soon(resolve));
     }
   }

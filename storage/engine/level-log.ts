@@ -42,6 +42,16 @@ export function* readLevelLog(file: Pick<DiskFile, 'readSync'>): Generator<LogIt
   if (partial !== undefined) yield { kind: 'broken', position: partial.position };
 }
 
+/** Returns a part of a log without the header at the start of each block, which may lie within a record. */
+export function withoutBlockHeaders(log: Buffer, start: number, end: number): Buffer {
+  const parts: Buffer[] = [];
+  for (let block = start - (start % BLOCK_BYTES); block < end; block += BLOCK_BYTES)
+    parts.push(
+      log.subarray(Math.max(start, block + HEADER_BYTES), Math.min(end, block + BLOCK_BYTES)),
+    );
+  return Buffer.concat(parts);
+}
+
 /** A damaged fragment has no `data`. */
 type Fragment = { readonly position: number; readonly type?: number; readonly data?: Uint8Array };
 

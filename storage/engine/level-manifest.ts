@@ -1,14 +1,21 @@
 /** Reads LevelDB's MANIFEST. Each record is a version edit: tagged fields, with all numbers as varints. */
 import type { DiskFile } from '../disk/disk.ts';
 import { readLevelLog } from './level-log.ts';
+import { TAG_BYTES } from './table-reader.ts';
 
 export type Manifest = {
   /** The oldest log with writes that are in no table; 0 until the first open completes. */
   readonly logNumber: number;
   /** The last sequence number as of the last edit. */
   readonly lastSequence: number;
-  /** Size in bytes, by file number. */
-  readonly tables: ReadonlyMap<number, number>;
+  /** By file number. */
+  readonly tables: ReadonlyMap<number, Table>;
+};
+
+type Table = {
+  readonly level: number;
+  readonly sizeBytes: number;
+  readonly bounds: readonly [firstKey: string, lastKey: string];
 };
 
 const tags = {
@@ -35,7 +42,7 @@ export function readManifest(file: Pick<DiskFile, 'readSync'>): Manifest | undef
 export function* readManifestInSteps(
   file: Pick<DiskFile, 'readSync'>,
 ): Generator<void, Manifest | undefined> {
-  const found = { logNumber: -1, lastSequence: -1, tables: new Map<number, number>() };
+  const found = { logNumber: -1, lastSequence: -1, tables: new Map<number, Table>() };
   let isBroken = false;
   for (const item of readLevelLog(file)) {
     if (item.kind === 'broken') isBroken = true;
@@ -47,8 +54,8 @@ export function* readManifestInSteps(
 
 /** Returns false if the edit is malformed. */
 function applyEdit(
-  edit: Uint8Array,
-  to: { logNumber: number; lastSequence: number; readonly tables: Map<number, number> },
+  edit: Buffer,
+  to: { logNumber: number; lastSequence: number; readonly tables: Map<number, Table> },
 ): boolean {
   let at = 0;
   const number = (): number => {
@@ -63,6 +70,11 @@ function applyEdit(
   const skipText = (): void => {
     const length = number();
     at += length;
+  };
+  const key = (): string => {
+    const length = number();
+    at += length;
+    return edit.toString('utf8', at - length, at - TAG_BYTES);
   };
   const skipLevel = number;
   while (at < edit.length) {
@@ -89,12 +101,11 @@ function applyEdit(
         skipLevel();
         to.tables.delete(number());
         break;
-      case tags.newFile:
-        skipLevel();
-        to.tables.set(number(), number());
-        skipText();
-        skipText();
+      case tags.newFile: {
+        const level = number();
+        to.tables.set(number(), { level, sizeBytes: number(), bounds: [key(), key()] });
         break;
+      }
       default:
         return false;
     }

@@ -22,7 +22,7 @@ const TRAILER_BYTES = 5;
 /** The default chunk size. */
 export const stepBytes = 256 * 1024;
 /** Follows a record's key: its type and a 7-byte sequence number. */
-const TAG_BYTES = 8;
+export const TAG_BYTES = 8;
 const DELETION = 0;
 
 export type ReadableFile = Pick<DiskFile, 'path' | 'readSync'>;

@@ -36,11 +36,20 @@ const standIns: ByKind<'salvage', 'standIn', (key: KeyText) => string | undefine
       : undefined,
 };
 
+/** Returns what to read instead of a lost record: nothing, unless intact records depend on it. */
+export function standInFor(key: KeyText): string | undefined {
+  const kind = kindOf(key);
+  if (kind?.salvage === 'count') return String(many);
+  return kind?.salvage === 'standIn' ? standIns[kind.name](key) : undefined;
+}
+
 export class Salvage {
   readonly #lost = new Set<KeyText>();
   readonly #logger: Logger;
+  readonly #onSkip: ((key: KeyText) => void) | undefined;
 
-  constructor(logger: Logger) {
+  constructor(logger: Logger, onSkip?: (key: KeyText) => void) {
+    this.#onSkip = onSkip;
     this.#logger = logger;
   }
 
@@ -48,13 +57,14 @@ export class Salvage {
     return this.#lost;
   }
 
-  /** Returns what to read instead of a damaged record: nothing, unless intact records depend on it. */
+  /** Returns what to read instead of a damaged record. */
   readonly skip = (key: KeyText): string | undefined => {
-    const kind = kindOf(key);
-    if (kind?.salvage === 'stop') throw new DamagedRecordError(key);
-    if (!this.#lost.has(key)) this.#logger.warn({ key }, 'salvaging: skipped a damaged entry');
+    if (kindOf(key)?.salvage === 'stop') throw new DamagedRecordError(key);
+    if (!this.#lost.has(key)) {
+      this.#logger.warn({ key }, 'salvaging: skipped a damaged entry');
+      this.#onSkip?.(key);
+    }
     if (this.#lost.size < lostMax) this.#lost.add(key);
-    if (kind?.salvage === 'count') return String(many);
-    return kind?.salvage === 'standIn' ? standIns[kind.name](key) : undefined;
+    return standInFor(key);
   };
 }

@@ -76,6 +76,8 @@ export type KvStateMachineDeps = {
   readonly random?: Random | undefined;
   /** Makes writes wait for disk space. If absent, a full disk is fatal. */
   readonly room?: DiskRoom | undefined;
+  /** Called for each damaged record that a salvage skips. */
+  readonly onSkip?: (key: KeyText) => void;
   /** Called once if a write to the engine fails (D-6). The node must stop. */
   readonly onFatal: (error: unknown) => void;
 };
@@ -174,7 +176,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     const stateDeps = {
       ...deps,
       repairs: {},
-      salvage: options.isSalvaged === true ? new Salvage(deps.logger) : undefined,
+      salvage: options.isSalvaged === true ? new Salvage(deps.logger, deps.onSkip) : undefined,
       watchedKeys: new WatchedKeys(),
       queueChanges: new QueueChanges(),
       watchedRanges: new WatchedRanges(),

@@ -38,6 +38,8 @@ export class DamagedLog {
   readonly segments: Segment[] = [];
   /** The last frame that `outline` includes. */
   lastFrame: number;
+  /** False if the damage may hide a vote or an acknowledged entry of which nothing else knows. */
+  isProven = false;
   readonly #summary: LogSummary;
   /** By index. Bounded by the length of the log (S-3). */
   readonly #places = new Map<number, Place>();
@@ -53,8 +55,20 @@ export class DamagedLog {
     this.#durableFrame = hintedFrame;
   }
 
-  /** Returns undefined if the damage may hide a vote or an acknowledged entry of which nothing else knows. */
+  /** Returns undefined unless the log `isProven`. */
   static async open(
+    directory: string,
+    owner: LogOwner,
+    deps: Deps,
+  ): Promise<DamagedLog | undefined> {
+    const log = await DamagedLog.scan(directory, owner, deps);
+    if (log?.isProven === true) return log;
+    await log?.close();
+    return undefined;
+  }
+
+  /** Returns undefined if the stored outline is lost. */
+  static async scan(
     directory: string,
     owner: LogOwner,
     deps: Deps,
@@ -63,7 +77,6 @@ export class DamagedLog {
     const summary = await readSummary(disk, directory, owner);
     if (summary === undefined) return undefined;
     const log = new DamagedLog(summary, await readHint(disk, directory, owner));
-    let isProven = false;
     try {
       for (const name of await disk.list(directory)) {
         const number = parseSegmentName(name)?.number;
@@ -73,10 +86,11 @@ export class DamagedLog {
         log.#scan({ number, file }, await file.size(), owner);
         await new Promise<void>((resolve) => clock.soon(resolve));
       }
-      isProven = log.#durableFrame <= log.lastFrame && (await log.#isEndKnown());
-      return isProven ? log : undefined;
-    } finally {
-      if (!isProven) await log.close();
+      log.isProven = log.#durableFrame <= log.lastFrame && (await log.#isEndKnown());
+      return log;
+    } catch (error) {
+      await log.close();
+      throw error;
     }
   }
 

@@ -1,4 +1,5 @@
 /** A Kvorum database, and how to read all of it. */
+import type { ScrubStatus } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isUnknownMethod, ClusterClient, KvorumCallError } from '../../client/core/index.ts';
@@ -29,12 +30,17 @@ export type Database = {
   readonly withIndexes?: boolean;
   /** Default: every blob is read. */
   readonly keepsBlob?: (key: Uint8Array) => Promise<boolean>;
-  /** Asks the first endpoint whether it is being salvaged, and for the storage keys of its damaged records. */
-  readonly salvage?: {
-    readonly isOn: () => Promise<boolean>;
-    readonly lostKeys: () => Promise<readonly Uint8Array[]>;
-  };
+  /** Asks the first endpoint whether it is being salvaged, and what it has lost. */
+  readonly salvage?: Salvage;
   readonly close: () => void;
+};
+
+type Salvage = {
+  /** The name of the database, unless the token decides. */
+  readonly database?: string | undefined;
+  /** Undefined if the node does not respond. */
+  readonly isOn: () => Promise<boolean | undefined>;
+  readonly report: () => Promise<Pick<ScrubStatus, 'lostKeys' | 'losses'>>;
 };
 
 export function openDatabase(
@@ -42,17 +48,21 @@ export function openDatabase(
   deps: { clock: Clock; pin?: ClusterPin },
 ): Database {
   const kv = new ClusterClient(options, deps);
+  return { kv, salvage: salvageOf(kv, options), queues: kv.queues, close: () => kv.close() };
+}
+
+export function salvageOf(kv: ClusterClient, options: KvorumClientOptions): Salvage {
   const [endpoint = ''] = options.endpoints;
-  const salvage: Database['salvage'] = {
+  return {
+    database: options.database,
     isOn: async () => {
       // If the node is down, the reads try the others or report it.
       const timeoutMs = Math.min(options.timeoutMs, statusTimeoutMs);
       const status = await kv.statusNow(endpoint, { timeoutMs }).catch(() => undefined);
-      return status?.warnings?.some(({ code }) => code === 'SALVAGING') === true;
+      return status && status.warnings?.some(({ code }) => code === 'SALVAGING') === true;
     },
-    lostKeys: async () => (await kv.admin.scrub(endpoint, { start: false })).lostKeys,
+    report: async () => await kv.admin.scrub(endpoint, { start: false }),
   };
-  return { kv, salvage, queues: kv.queues, close: () => kv.close() };
 }
 
 /** Yields the entries under `prefix`, the messages, and any index keys. `notes` learns what is not from one snapshot. */

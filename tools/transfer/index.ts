@@ -9,7 +9,7 @@
  *   import/               validates, batches and commits, and resumes where it was stopped
  */
 export { isBlobPart, readHeader } from './blobs.ts';
-export { openDatabase, readDatabase } from './database.ts';
+export { openDatabase, readDatabase, salvageOf } from './database.ts';
 export type { Database } from './database.ts';
 export { TransferError } from './errors.ts';
 export { importItems } from './import/import.ts';

@@ -1,6 +1,7 @@
 /** Exports what is intact on a node that is being salvaged, and names the rest. */
+import type { ScrubStatus } from '../../api/index.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
-import { kindOf, type ByKind } from '../../storage/kv/records/index.ts';
+import { kindOf, recordKinds, type ByKind } from '../../storage/kv/records/index.ts';
 import { readDatabase } from './database.ts';
 import type { Database } from './database.ts';
 import { asBuffer, describe } from './item.ts';
@@ -10,22 +11,57 @@ import type { Notes, Pages } from './item.ts';
 const eventual = { consistency: 'eventual' } as const;
 const slotBytes = 4;
 
-/** `rest` is what follows the slot in the storage key, and `hex` is the whole key. */
-const losses: ByKind<'export', 'note', (key: { rest: Buffer; hex: string }) => string> = {
-  entry: ({ rest }) => describe({ key: rest }),
-  index: ({ hex }) => `the definition of an index (0x${hex})`,
-  queue: ({ hex }) => `a message or another record of a queue (0x${hex})`,
-  tombstone: ({ hex }) => `a range deletion, whose entries may be back (0x${hex})`,
+/** A lost range within one kind of one database, without the prefix and the slot. Undefined is an open end. */
+type Bounds = { readonly first: Buffer | undefined; readonly last: Buffer | undefined };
+
+type Wording = {
+  /** `rest` is what follows the slot in the storage key, and `hex` is the whole key. */
+  readonly record: (key: { rest: Buffer; hex: string }) => string;
+  readonly range: (bounds: Bounds) => string;
 };
+
+const wordings: ByKind<'export', 'note', Wording> = {
+  entry: {
+    record: ({ rest }) => describe({ key: rest }),
+    range: (bounds) => `entries ${describeBounds(bounds)}`,
+  },
+  index: {
+    record: ({ hex }) => `the definition of an index (0x${hex})`,
+    range: () => 'any definitions of indexes',
+  },
+  queue: {
+    record: ({ hex }) => `a message or another record of a queue (0x${hex})`,
+    range: () => 'any queued messages; delivered messages may be back',
+  },
+  tombstone: {
+    record: ({ hex }) => `a range deletion, whose entries may be back (0x${hex})`,
+    range: () => 'any recent range deletions, whose entries may be back',
+  },
+};
+
+const meaningOfLoss =
+  'where keys are named as lost, an entry may be missing, have an older value, or be back after its deletion';
 
 /** Like `readDatabase`, and tolerates damage if the node is being salvaged. */
 export async function* readIntact(database: Database, prefix: Uint8Array, notes: Notes): Pages {
-  const { kv, salvage } = database;
-  if (salvage === undefined || !(await salvage.isOn())) {
-    yield* readDatabase(database, prefix, notes);
-    return;
-  }
+  const { salvage } = database;
+  const isOn = await salvage?.isOn();
+  yield* (isOn === true ? readPastDamage : readDatabase)(database, prefix, notes);
+  // A node that was slow or still starting may have served the reads.
+  if (salvage === undefined || (isOn ?? (await salvage.isOn())) !== true) return;
   notes.add('the node is being salvaged, so the export may lack the last writes');
+  try {
+    noteLosses(await salvage.report(), salvage.database, notes);
+  } catch (error) {
+    if (!(error instanceof KvorumCallError)) throw error;
+    notes.add(
+      `data may be lost to damage, which only an export with an admin token names: ${error.message}`,
+    );
+  }
+}
+
+async function* readPastDamage(database: Database, prefix: Uint8Array, notes: Notes): Pages {
+  const { kv } = database;
   // A blob is read twice, because one that breaks off would make the file invalid.
   const keepsBlob = async (key: Uint8Array): Promise<boolean> => {
     try {
@@ -39,22 +75,64 @@ export async function* readIntact(database: Database, prefix: Uint8Array, notes:
     }
   };
   yield* readDatabase({ ...database, reads: eventual, keepsBlob }, prefix, notes);
-  try {
-    const lost = await salvage.lostKeys();
-    for (const key of lost) noteLoss(asBuffer(key), notes);
-    if (lost.length > 0) notes.add("the node's log names every damaged record that it has met");
-  } catch (error) {
-    if (!(error instanceof KvorumCallError)) throw error;
-    notes.add(`damaged records are named only in the node's log: ${error.message}`);
+}
+
+/** Names the losses of the database `only`, or of all databases. */
+function noteLosses(
+  { lostKeys, losses }: Pick<ScrubStatus, 'lostKeys' | 'losses'>,
+  only: string | undefined,
+  notes: Notes,
+): void {
+  if (losses === undefined) {
+    for (const key of lostKeys) noteLoss(asBuffer(key), notes);
+    if (lostKeys.length > 0) notes.add("the node's log names every damaged record that it has met");
+    return;
+  }
+  for (const note of losses.notes) notes.add(`lost to damage: ${note}`);
+  const ranges = [...lostKeys.map((key) => ({ first: key, last: key })), ...losses.ranges].map(
+    ({ first, last }) => [first, last].map((key) => asBuffer(key).toString('latin1')),
+  );
+  const countBefore = notes.size;
+  for (const { database, slot } of losses.slots) {
+    if (only !== undefined && database !== only) continue;
+    const where = database === 'default' ? '' : ` in database ${database}`;
+    for (const what of describeRanges(ranges, slot)) notes.add(`lost to damage${where}: ${what}`);
+  }
+  if (notes.size > countBefore) notes.add(meaningOfLoss);
+}
+
+function* describeRanges(ranges: readonly (readonly string[])[], slot: number): Generator<string> {
+  const word = Buffer.alloc(slotBytes);
+  word.writeUInt32BE(slot);
+  for (const kind of recordKinds) {
+    // An outdated owner leads to a key's former blob, which a read cannot notice.
+    if (kind.export !== 'note' && kind.name !== 'blobOwner') continue;
+    const prefix = kind.prefix + word.toString('latin1');
+    const restOf = (key: string): Buffer | undefined =>
+      key.startsWith(prefix) ? Buffer.from(key.slice(prefix.length), 'latin1') : undefined;
+    for (const [first = '', last = ''] of ranges) {
+      if (last < prefix || (first > prefix && !first.startsWith(prefix))) continue;
+      const bounds = { first: restOf(first), last: restOf(last) };
+      const hex = Buffer.from(first, 'latin1').toString('hex');
+      if (kind.name === 'blobOwner') yield `any blobs ${describeBounds(bounds)}`;
+      else if (first !== last || bounds.first === undefined)
+        yield wordings[kind.name].range(bounds);
+      else yield wordings[kind.name].record({ rest: bounds.first, hex });
+    }
   }
 }
 
-/** Adds a note if the export lacks something because the record under this storage key is damaged. */
+function describeBounds({ first, last }: Bounds): string {
+  const from = first === undefined ? 'the first key' : describe({ key: first });
+  return `from ${from} to ${last === undefined ? 'the last key' : describe({ key: last })}`;
+}
+
+/** Names a damaged record of a node that reports no names of databases, as releases up to 0.4.0 do. */
 export function noteLoss(key: Buffer, notes: Pick<Notes, 'add'>): void {
   const kind = kindOf(key.toString('latin1'));
   if (kind?.export !== 'note' || key.length < kind.prefix.length + slotBytes) return;
   const slot = key.readUInt32BE(kind.prefix.length);
-  const rest = key.subarray(kind.prefix.length + slotBytes);
   const where = slot === 0 ? '' : ` in database slot ${slot}`;
-  notes.add(`lost to damage${where}: ${losses[kind.name]({ rest, hex: key.toString('hex') })}`);
+  for (const what of describeRanges([[key.toString('latin1'), key.toString('latin1')]], slot))
+    notes.add(`lost to damage${where}: ${what}`);
 }

@@ -7,7 +7,8 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { briefReasonOf } from '../../base/errors.ts';
 import { findRoute, KvorumCallError } from '../../client/core/index.ts';
-import { openDatabase, readDatabase } from './database.ts';
+import { openDatabase } from './database.ts';
+import { readIntact } from './salvage.ts';
 import { invalidSource, TransferError } from './errors.ts';
 import {
   isUnder,
@@ -87,7 +88,7 @@ export async function openUrl(url: URL, options: ConnectOptions): Promise<Source
     );
     const read = async function* (): Pages {
       try {
-        yield* readDatabase(database, prefix, notes);
+        yield* readIntact(database, prefix, notes);
       } catch (error) {
         // Otherwise it would be taken for a failure of the target.
         throw error instanceof KvorumCallError

@@ -14,6 +14,7 @@ import type {
   KvorumClientOptions,
 } from '../../../client/core/index.ts';
 import type { ClientConnection } from '../../../net/index.ts';
+import { salvageOf } from '../../transfer/index.ts';
 import { backupCommand } from './backups/backup-command.ts';
 import type { BackupCommand, BackupSettings } from './backups/backup-command.ts';
 import type { ControlAction, ControlsState } from './cluster/types.ts';
@@ -24,7 +25,11 @@ import type { Target } from './session/types.ts';
 const openDatabasesMax = 32;
 
 /** The clients of one database. They connect on demand, and belong to the backend: do not close or keep them. */
-export type Database = { readonly kv: KvorumClient; readonly queues: QueueCalls };
+export type Database = {
+  readonly kv: KvorumClient;
+  readonly queues: QueueCalls;
+  readonly salvage?: ReturnType<typeof salvageOf>;
+};
 
 /** What only a cluster has. */
 export type Cluster = {
@@ -74,7 +79,7 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
   const databases = new Map<string | undefined, Database>();
   const open = (database: string | undefined): Database => {
     const kv = new ClusterClient({ ...options, database }, deps);
-    return { kv, queues: kv.queues };
+    return { kv, queues: kv.queues, salvage: salvageOf(kv, { ...options, database }) };
   };
   const status: Cluster['status'] = (endpoint, timeoutMs) =>
     cluster.statusNow(endpoint, { timeoutMs, details: true });

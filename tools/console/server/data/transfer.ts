@@ -9,7 +9,7 @@ import {
   isBlobPart,
   messagesLeftOut,
   openFile,
-  readDatabase,
+  readIntact,
   Scratch,
   TransferError,
 } from '../../../transfer/index.ts';
@@ -64,7 +64,7 @@ export class Transfer {
     this.#begin('exporting');
     let end: Partial<TransferStatus> = { state: 'failed', problem: 'the download was cancelled' };
     try {
-      const pages = this.#counted(readDatabase(database, prefix, this.#notes));
+      const pages = this.#counted(readIntact(database, prefix, this.#notes));
       yield* encodeItems(pages, { format, notes: this.#notes });
       end = { state: 'done' };
     } catch (error) {
