@@ -276,7 +276,7 @@ function inVersionstampsOf(
     isInFirstGroup &&
     header.clusterId === into?.clusterId &&
     // A cluster that was put back from copies may not have reached the backup's index again.
-    index <= into.commitIndex &&
+    machine.lastApplied <= into.commitIndex &&
     slots.ownOffsetOf(database) === 0 &&
     (header.group?.number ?? directory.ownNumber) === 0;
   return {

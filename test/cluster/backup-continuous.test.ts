@@ -88,7 +88,7 @@ describe.skipIf(lacksS3)('continuous backup to S3', () => {
       return status?.problem && status;
     });
     expect(problem?.message).toMatch(/^cannot \w+ s3:.*(?:ECONNRE|hang up)/);
-    expect(restorable?.index).toBeLessThan(duringOutage);
+    expect(restorable?.stamp ?? restorable?.index).toBeLessThan(duringOutage);
     await (await cluster.waitForLeader()).kill();
     const last = await write('after the failover');
     const shown = await kvorum('status');

@@ -39,12 +39,11 @@ test.each([
       await node.kill();
       replace(to, from);
       node.start();
-      await cluster.waitForLeader();
       await client.read([]);
     };
     const issue = async (value: string) => {
       const queues = new QueueCalls(client);
-      const { session } = await client.call(kvMethods.OpenSession, {});
+      const { session } = await client.call(kvMethods.OpenSession, { ttlMs: 60_000 });
       const upload = await client.blobs.begin();
       const message = { topic: '', delayMs: 0, deduplicationKey: new Uint8Array() };
       await queues.send({ payload: serialize(value), ...message });
@@ -79,10 +78,12 @@ test.each([
       client.watchList({ prefix: encodeKey(['docs']) }, { signal: end.signal }),
     ];
     const expectShown = async (versionstamp: string) => {
-      for (const stream of streams)
-        expect((await stream.next()).value).toMatchObject({
-          entries: [{ versionstamp: Buffer.from(versionstamp, 'hex') }],
-        });
+      for (const stream of streams) {
+        const { value } = await stream.next();
+        expect(Buffer.from(value?.entries[0]?.versionstamp ?? []).toString('hex')).toBe(
+          versionstamp,
+        );
+      }
     };
     await expectShown(lost.versionstamp);
 

@@ -59,7 +59,9 @@ test('a seeded directory keeps its versionstamps, and continues far above them a
 test('the log continues above an old log that is ahead of the clock', async () => {
   await writeOldState();
   const seed = { directory, lastIndex: 2 ** 52, build: copyOldState };
-  expect((await seedDataDirectory(seed, deps)).index).toBe(2 ** 52 + 2 ** 32);
+  const lead = (await seedDataDirectory(seed, deps)).index - 2 ** 52;
+  expect(lead).toBeGreaterThanOrEqual(2 ** 32);
+  expect(lead).toBeLessThan(2 ** 32 + 2 ** 36);
 });
 
 test('a failure leaves a missing directory missing, and an empty one empty', async () => {

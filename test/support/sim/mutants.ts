@@ -574,6 +574,20 @@ export const simMutants: readonly SimMutant[] = [
     workloads: ['queue users'],
   },
   {
+    rule: 'N-10: a new term continues the versionstamps of the last',
+    file: 'storage/kv/applied-state',
+    find: `jumpForTerm(readingOf(entry),`,
+    replace: `jumpForTerm(undefined,`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'N-10: a feed gives an old commit the offset of the present term',
+    file: 'service/watch/changes-hub',
+    find: `reader.slots.stampAt(database, index)`,
+    replace: `index + reader.slots.offsetOf(database)`,
+    seedsMax: 40,
+  },
+  {
     rule: 'changes: a reader with pending changes is notified that it missed nothing',
     file: 'service/watch/changes-hub',
     find: `const isIdle = callee !== undefined && !isDue`,

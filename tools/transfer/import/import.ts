@@ -153,7 +153,6 @@ class Import {
   async #commit(batch: Batch, isVacant?: Vacancy): Promise<void> {
     const { ifExists, onProgress } = this.#options;
     onProgress('importing', this.#progress);
-    if (!this.#marker.exists) await this.#marker.claim();
     await this.#stamps.pass(this.#marker);
     const [first] = batch.units;
     if (first?.kind === 'chunk') {

@@ -84,11 +84,12 @@ export class Marker {
   }
 
   /** Rewrites the marker, so that a commit that an earlier run still has in flight cannot succeed. */
-  async claim(): Promise<void> {
+  async claim(jump: Pick<AtomicWrite, 'importedIndex'> = {}): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
       const { units } = this.#progress;
       const existed = this.exists;
-      if ((await this.#send({ checks: [], mutations: [] }, this.#progress)) !== undefined) return;
+      if ((await this.#send({ checks: [], mutations: [], ...jump }, this.#progress)) !== undefined)
+        return;
       await this.load();
       if (attempt === attemptsMax || (!existed && this.#progress.units !== units))
         throw superseded();

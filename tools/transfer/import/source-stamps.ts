@@ -39,15 +39,18 @@ export class SourceStamps {
     }
   }
 
-  /** Resolves once the target is above all that was seen. Rejects with `TransferError` if a key would be at risk. */
+  /** Creates the marker, and takes the target above all that was seen. Rejects with `TransferError` if a key is at risk. */
   async pass(marker: Marker): Promise<void> {
     // The source is read on while this waits.
     const [importedIndex, appended] = [this.#highest, this.#appended];
     if (this.#jumps === 'notYet' || (this.#jumps === 'done' && marker.index <= importedIndex)) {
       try {
-        await marker.commit({ checks: [], mutations: [], importedIndex }, marker.progress);
+        if (marker.exists)
+          await marker.commit({ checks: [], mutations: [], importedIndex }, marker.progress);
+        else await marker.claim({ importedIndex });
       } catch (error) {
         if (!(error instanceof KvorumCallError) || error.code !== 'UPGRADE_REQUIRED') throw error;
+        if (!marker.exists) await marker.claim();
       }
       this.#jumps = marker.index > importedIndex ? 'done' : 'unsupported';
     }
