@@ -102,7 +102,7 @@ test('a rehearsal on a copy stops no member of the live cluster, even at the add
   );
   await leader.client.set('key', 'live');
   expect(await copied.client.getText('key')).toBe('copied');
-}, 60_000);
+});
 
 /** Each returns the files of a new credential, by setting. */
 const credentials = {

@@ -15,6 +15,8 @@ import {
 } from '../../../storage/kv/model/record.ts';
 import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
+import { readData, writeData } from '../../support/cluster/drill-data.ts';
+import { drill } from '../../support/cluster/drill.ts';
 import { u64 } from '../../support/storage/kv-fixture.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { KvorumClient } from '../../../client/transport/client.ts';
@@ -162,6 +164,16 @@ test('a node whose state was falsified fences itself and reports it, while the o
   expect((await own.status(victim.endpoint)).divergence.fence).toEqual(fence);
   expect(await readCounter(all)).toBe(311n);
   for (const each of [client, own, all, watcher]) each.close();
+
+  absent?.start();
+  const intact = await cluster.waitForLeader();
+  await writeData(intact, 'default', 'first');
+  const expected = await readData(intact);
+  await drill('runbook.md#a-node-has-diverged', async (run) => {
+    await run(victim);
+    return [victim, expected];
+  });
+  await callDirectly(victim, 'Get', encodeGetRequest([counter], { consistency: 'eventual' }));
 });
 
 test('with auto-heal, a diverged node rebuilds its state', async () => {

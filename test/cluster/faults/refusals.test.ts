@@ -5,6 +5,9 @@ import { expect, test } from 'vitest';
 import { stringKey } from '../../support/cluster/cluster-client.ts';
 import { TestCluster, TestProcess, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
+import { readData, writeData } from '../../support/cluster/drill-data.ts';
+import { rejoin, takeCopy } from '../../support/cluster/drill-steps.ts';
+import { drill } from '../../support/cluster/drill.ts';
 
 const corruptionExitCode = 9;
 const usageExitCode = 2;
@@ -32,7 +35,7 @@ test('a node that cannot repair its log refuses to start and says what to do, wh
   }
   const victim = await cluster.waitForFollower();
   await cluster.waitForCatchUp(victim);
-  await victim.kill();
+  const copy = await takeCopy(victim);
   damageLog(victim, 'value-number-10-');
   rmSync(join(victim.dataDirectory, 'wal/durable.hint'));
   const { exited } = victim.start();
@@ -42,6 +45,13 @@ test('a node that cannot repair its log refuses to start and says what to do, wh
   const leader = await cluster.waitForLeader();
   expect(await leader.client.set('after', 'x')).toMatchObject({ kind: 'committed' });
   expect(await leader.client.getText('k10')).toBe('value-number-10-');
+
+  await writeData(leader, 'default', 'first');
+  const expected = await readData(leader);
+  await drill('runbook.md#the-log-is-damaged', async (run) => {
+    await run(victim, { COPY: copy });
+    return [victim, expected];
+  });
 });
 
 test('a node with the data of another cluster is refused', async () => {
@@ -86,6 +96,7 @@ test('a node restored from an old copy of its data does not count toward a quoru
   witness.start();
   await cluster.waitForLeader();
   expect(await absent.client.getText('k')).toBe('acknowledged');
+  await rejoin(victim, witness, await readData(witness));
 });
 
 test('a node without a quorum fails writes and strong reads, and serves eventual reads', async () => {

@@ -17,6 +17,9 @@ import { RawClient } from '../../rpc/http/support.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { program, TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
+import { readData, writeData } from '../../support/cluster/drill-data.ts';
+import { rejoin } from '../../support/cluster/drill-steps.ts';
+import { drill } from '../../support/cluster/drill.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { KvorumClient } from '../../../client/transport/client.ts';
@@ -173,16 +176,30 @@ test('a live voter is not replaced, and a wiped bootstrap node exits when the in
   await cluster.drop(n4);
 
   expect(await tryWrite(n1)).toBe('committed');
+  await writeData(n1, 'default', 'first');
+  const expected = await readData(n1);
   await Promise.all(cluster.nodes.map(async (node) => await node.kill()));
   rmSync(n1.dataDirectory, { recursive: true });
   n1.start();
   await logs(n1, 'node started');
+  await writeData(n1, 'default', 'second');
+  const inSecond = await readData(n1);
   for (const node of others) node.start();
   expect((await n1.process.exited).code).toBe(2);
   expect(n1.process.output).toContain('bootstrapped a second cluster');
   for (const node of others) expect(await tryWrite(node)).toBe('committed');
   expect((await n1.start().exited).code).toBe(2);
   expect(n1.process.output).toContain('the node cannot start');
+
+  await drill('runbook.md#the-first-node-comes-back-empty', async (run) => {
+    for (const node of others) await node.kill();
+    await run(n1);
+    return [n1, inSecond];
+  });
+  await n1.kill();
+  for (const node of others) node.start();
+  await cluster.waitForLeader(60_000);
+  await rejoin(n1, cluster.node('n2'), expected);
 }, 180_000);
 
 /** Starts one node under `wrapper`, a command that runs its arguments. */

@@ -6,9 +6,13 @@ import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { openKv, type Kv, type KvKey } from '../../../client/index.ts';
 import type { TestNode } from './cluster-process.ts';
 
-/** By the name of the database. It has no versionstamps or ids, because a restore may change those. */
-export type Data = Record<string, Awaited<ReturnType<typeof readDatabase>>>;
-export type Host = Pick<TestNode, 'endpoint'> & { readonly token?: string };
+/** By the name of the database; undefined without an owner. Versionstamps and ids are left out, because a restore may change them. */
+export type Data = Record<string, Awaited<ReturnType<typeof readDatabase>> | undefined>;
+export type Host = Pick<TestNode, 'endpoint'> & {
+  readonly token?: string;
+  /** For a detached group, which cannot reach the other databases. */
+  readonly only?: string;
+};
 
 const dayMs = 86_400_000;
 const optionsOf = ({ endpoint, token }: Host) => ({
@@ -34,10 +38,15 @@ export async function writeData(host: Host, database: string, label: string): Pr
 
 /** Reads every database of the cluster. Fails if a database takes no writes. */
 export async function readData(host: Host): Promise<Data> {
+  if (host.only !== undefined) return { [host.only]: await readDatabase(host, host.only) };
   const client = new ClusterClient(optionsOf(host), { clock: new SystemClock() });
-  const databases = await client.catalog.databases().finally(() => client.close());
+  const [databases, { ownerless }] = await Promise.all([
+    client.catalog.databases(),
+    client.groups.list(),
+  ]).finally(() => client.close());
   const data: Data = {};
-  for (const { name } of databases) data[name] = await readDatabase(host, name);
+  for (const { name } of databases)
+    data[name] = ownerless.includes(name) ? undefined : await readDatabase(host, name);
   return data;
 }
 

@@ -29,7 +29,7 @@ sudo() { if [ "$1" = -u ]; then shift 2; fi; "$@"; }
 const nodeCommand =
   /^(?:sudo )?(?:systemctl (?<action>start|stop) kvorum|kvorum start (?<flags>[^#]+))/;
 /** A path, address or program that would reach beyond the test's own files and nodes. */
-const outside = /(?:^|[\s="'])\/\w|s3:|:451\d\b|\b(?:ssh|scp|systemctl|u?mount)\b/;
+const outside = /(?:^|[\s="'])\/\w|s3:|:\d{4}\b|\b(?:ssh|scp|systemctl|u?mount)\b/;
 
 /** `section` is a link such as `runbook.md#a-group-is-stale`. `follow` must run every block of that section. */
 export async function drill(
@@ -55,8 +55,9 @@ export async function drill(
   await expectData(...outcome);
 }
 
+const isVariable = ([name]: [string, string]) => /^[A-Z][A-Z\d_]*$/.test(name);
+
 async function runBlock(block: readonly string[], host: TestNode, values: Values, cwd: string) {
-  const isVariable = ([name]: [string, string]) => /^[A-Z][A-Z\d_]*$/.test(name);
   const examples = Object.entries(values).filter((entry) => !isVariable(entry));
   const variables = Object.fromEntries(Object.entries(values).filter(isVariable));
   const pending: string[] = [];
