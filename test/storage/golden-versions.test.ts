@@ -16,8 +16,8 @@ import { storeOf } from '../support/storage/every-record.ts';
 
 const bytesOf = (text) => Buffer.from(text, 'base64');
 
-test.each([4, 5])(
-  'a log of cluster version %i gives the same results and records, and repeats get the stored results',
+test.each(['4', '5', '5-results'])(
+  'a log of cluster version %s gives the same results and records, and repeats get the stored results',
   async (version) => {
     const path = join(import.meta.dirname, `golden/cluster-version-${version}.json`);
     const { log, records } = JSON.parse(await readFile(path, 'utf8'));
@@ -37,7 +37,7 @@ test.each([4, 5])(
       if (session ?? idempotency) repeatable.push(entry);
     }
     await driven.restart();
-    expect(driven.machine.clusterVersion).toBe(version);
+    expect(driven.machine.clusterVersion).toBe(Number.parseInt(version, 10));
     const store = await storeOf(driven);
     expect(records.map(([key]) => [key, store.get(key)])).toEqual(records);
     expect(repeatable.length).toBeGreaterThan(5);

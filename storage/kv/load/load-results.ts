@@ -14,7 +14,6 @@ import { keyInSpace, resultInSpace } from '../results/space-change.ts';
 import { keptMsMax } from '../session/idempotency.ts';
 import { decodeResponse, encodeResponse } from '../session/session-record.ts';
 import type { SnapshotRecord } from '../snapshot/snapshot-format.ts';
-import type { KvStateMachine } from '../state-machine.ts';
 import { isValidRecord } from '../validation/record-checks.ts';
 
 const prefix = resultsPrefix(0);
@@ -26,7 +25,10 @@ const keyBytesMax = 256;
 const recordBytesMax = 512 * 1024;
 
 /** Returns false for a backup that may have left the results out, as those of one database did up to release 0.4.0. */
-export function hasAllResults(machine: KvStateMachine, isOfOneDatabase: boolean): boolean {
+export function hasAllResults(
+  machine: { readonly clusterVersion: number; findStored(key: KeyText): RecordText | undefined },
+  isOfOneDatabase: boolean,
+): boolean {
   return (
     !isOfOneDatabase ||
     machine.clusterVersion >= featureVersions.resultSpaces ||
