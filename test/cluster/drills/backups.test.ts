@@ -35,7 +35,7 @@ test('mistakes and a replacement are undone, and the backup becomes a new cluste
   });
   await drill('backup.md#replace-a-database', async (run) => {
     await run(node);
-    return [node, { ...later, 'shop-old': saved['shop'] }];
+    return [node, { ...later, 'shop-old-2': saved['shop'] }];
   });
 
   await using machines = await TestCluster.prepare(2);
