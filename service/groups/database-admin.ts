@@ -1,7 +1,13 @@
 /** Creating and moving databases, and changing tokens and signing keys, on the first group's leader. */
-import { DatabaseNotFoundError, GroupConflictError, NoLeaderError } from '../../api/index.ts';
+import {
+  DatabaseNotFoundError,
+  GroupConflictError,
+  GroupUnavailableError,
+  NoLeaderError,
+} from '../../api/index.ts';
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
+import { changeCommitted } from '../../base/pinned-messages.ts';
 import {
   awaitsRestore,
   forcedEpochs,
@@ -75,12 +81,21 @@ export class DatabaseAdmin {
   }
 
   /** What takes access away is acknowledged only once every group that could grant it has the change (Z-12). */
-  async write(command: ClientCommand, { deadline }: LeaderCall): Promise<CommandResult> {
+  async write(command: ClientCommand, { term, deadline }: LeaderCall): Promise<CommandResult> {
     const { gateway, machine } = this.#context.deps;
     const database = this.#findAffected(command);
     const before = machine.catalog.directory.locationOf(database ?? 0);
     const result = await gateway.write(command, { deadline });
     if (command.kind === 'loadDatabase' && command.action.kind !== 'publish') return result;
+    // A deposed leader forwards the write, and may get the result before its own directory has the change.
+    if (this.#context.term !== term)
+      await gateway.readBarrier({ deadline }).catch((error: unknown) => {
+        ignoreFailure(error);
+        if (command.kind === 'createToken') return;
+        throw GroupUnavailableError.partlyDone(
+          `${changeCommitted}, but other groups may not have applied it; repeat the command to confirm that`,
+        );
+      });
     const after = machine.catalog.directory.locationOf(database ?? 0);
     // A later target takes the directory before the database.
     const holders = [before.group, before.target, after.group, after.target];

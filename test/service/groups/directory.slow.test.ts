@@ -53,6 +53,22 @@ test('a group finds the first group again after all the members it knew are gone
   expect(g2.directory.version).toBe(g1.directory.version);
 });
 
+test('a leader that is deposed during a revocation still waits for the owner (Z-12)', async () => {
+  const world = await GroupWorld.open();
+  const { g1, g2 } = world;
+  const token = tokenOf(1, await world.create('app', 'g2'));
+  await g1.write(token);
+  const { gateway, node } = g1.groups.context.deps;
+  // The next leader commits the write, and responds before this node has applied it.
+  gateway.write = (command) => {
+    node.leaderTerm = g1.driven.term += 1;
+    gateway.readBarrier = () => Promise.resolve(g1.apply(command));
+    return Promise.resolve({ kind: 'catalog', outcome: 'done', id: token.id });
+  };
+  await g1.write(revocationOf(1));
+  expect(g2.machine.catalog.findTokenById(token.id)).toBeUndefined();
+});
+
 test('a revocation names the groups that could still accept the token (Z-12)', async () => {
   const world = await GroupWorld.open(3);
   const { g1, g2, g3 } = world;
