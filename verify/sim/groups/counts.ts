@@ -24,6 +24,8 @@ const totals = [
   'databases created',
   'databases dropped',
   'databases replaced',
+  'databases loaded',
+  'lost databases restored',
   'copies put back',
   'groups restored',
   'groups recovered',

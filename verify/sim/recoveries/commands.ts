@@ -1,9 +1,10 @@
 /** The operator's commands, each sent once to a node of the first group. */
 import { createHash } from 'node:crypto';
+import type { LoadCommand } from '../../../api/model/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { reasonOf } from '../../../base/errors.ts';
 import type { Random } from '../../../base/random.ts';
-import type { ClusterCatalog } from '../../../service/index.ts';
+import { planRestore, type ClusterCatalog } from '../../../service/index.ts';
 import type { CommandResult, groupWire as wire } from '../../../storage/index.ts';
 import { nameOfGroup, type World } from '../groups/world.ts';
 import { peerAddressOf } from '../node/addresses.ts';
@@ -19,9 +20,11 @@ const patientMs = 8000;
 const moveFlags = {
   '': {},
   '--force': { force: true },
+  '--empty': { force: true, startsEmpty: true },
   '--take-copy': { force: true, takesCopy: true },
 };
 
+type RestorePlan = ReturnType<typeof planRestore>;
 type Send = (catalog: ClusterCatalog, deadline: MonotonicMs) => Promise<CommandResult | undefined>;
 
 /** Each command resolves to true if it is acknowledged. */
@@ -100,6 +103,7 @@ export class Commands {
     database.heirs.push(kept);
     copy.heirs.push(database);
     copy.isConsumed = true;
+    this.#model.announceReplacement(database, this.#sites.current);
     return await this.#send(
       `db replace ${database.name} with ${copy.name}, and keep ${kept.name}`,
       write({ kind: 'replaceDatabase', ...ids }),
@@ -108,6 +112,7 @@ export class Commands {
 
   async move(moved: Database, to: Site, flag: keyof typeof moveFlags = ''): Promise<boolean> {
     const [database, group] = [this.numberOf(moved), nameOfGroup(to.group)];
+    if (flag === '--empty') moved.mayStartEmpty = true;
     const line = `db move ${moved.name} --to ${group} ${flag}`.trim();
     return (
       database !== undefined &&
@@ -115,20 +120,50 @@ export class Commands {
     );
   }
 
-  /** Moves each database without an owner to any group that the product accepts, which must have the newest copy. */
-  async forceOwnerless(): Promise<void> {
-    const [model, { current }] = [this.#model, this.#sites];
+  async planRestore(source: Database): Promise<RestorePlan | undefined> {
+    const database = this.numberOf(source);
+    const replaces = database !== undefined;
+    const group = replaces ? '' : nameOfGroup(pick(this.#random, this.#sites.current).group);
+    const needs = { database, replaces, group, region: '', bytes: 0, force: false };
+    let plan: RestorePlan | undefined;
+    await this.#send(`backup restore --replace ${source.name}`, async (catalog, deadline) => {
+      plan = planRestore(await catalog.surveyForRestore(deadline), needs);
+      return undefined;
+    });
+    return plan;
+  }
+
+  async load({ name }: Database, step: Omit<LoadCommand, 'kind'>, group: string): Promise<boolean> {
+    return await this.#send(
+      `load ${name} in ${group}, ${step.action.kind}`,
+      async (catalog, deadline) =>
+        await catalog.load({ kind: 'loadDatabase', ...step }, { group, region: '' }, deadline),
+    );
+  }
+
+  async abortLoad({ id, name }: Database, group: string): Promise<boolean> {
+    return await this.#send(`abort the load of ${name}`, async (catalog, deadline) => {
+      await catalog.abortLoad(id, group, deadline);
+      return undefined;
+    });
+  }
+
+  async listOwnerless(): Promise<readonly Database[]> {
     let ownerless: readonly string[] = [];
     await this.#send('group list', async (catalog, deadline) => {
       ({ ownerless } = await catalog.overview(deadline));
       return undefined;
     });
-    for (const database of model.databases.filter((it) =>
-      ownerless.includes(this.listedNameOf(it)),
-    ))
+    return this.#model.databases.filter((it) => ownerless.includes(this.listedNameOf(it)));
+  }
+
+  /** Moves each database without an owner to any group that the product accepts, which must have the newest copy. */
+  async forceOwnerless(flag: '--force' | '--empty' = '--force'): Promise<void> {
+    const [model, { current }] = [this.#model, this.#sites];
+    for (const database of await this.listOwnerless())
       for (const site of rotated(this.#random, current)) {
         const copies = current.map((each) => model.keptBy(each, database));
-        if (!(await this.move(database, site, '--force'))) continue;
+        if (!(await this.move(database, site, flag))) continue;
         this.#world.count('forced moves');
         model.onForced(database, copies[current.indexOf(site)] ?? [], copies);
         break;

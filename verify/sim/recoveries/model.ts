@@ -35,6 +35,10 @@ export type Database = {
   taken?: readonly Write[] | undefined;
   /** The operator has chosen older data, so the newest copy need not have the most writes. */
   wasSetBack?: true;
+  /** The operator has passed `--empty`. */
+  mayStartEmpty?: true;
+  /** The writes of the backup from which the database is loaded, until a replacement. */
+  loaded?: readonly Write[] | undefined;
   /** When a move or a replacement last changed where its data is. */
   movedAt: number;
   /** Set while a site that has gone back in time may take itself for the owner. Only the commits of these sites are safe. */
@@ -85,6 +89,13 @@ export class LossModel {
     return database;
   }
 
+  addLoaded(source: Database, backup: KvStateMachine): Database {
+    const copy = this.addDatabase();
+    source.heirs.push(copy);
+    copy.loaded = this.#storedIn(backup, source, owning);
+    return copy;
+  }
+
   addWrite(database: Database, kind: Write['kind']): Write {
     const id = `${database.name}-w${this.writes.size}`;
     const key = keyOf('writes', id);
@@ -120,6 +131,7 @@ export class LossModel {
     }
     if (command?.kind !== 'changeGroups' || result?.kind !== 'catalog' || result.outcome !== 'done')
       return;
+    for (const database of this.databases) this.#checkServed(site, state, database);
     const { cluster } = this.#world;
     const { step, swap } = wire.GroupChange.decode(command.change);
     const numbers = swap ? [swap.database, swap.copy, swap.kept] : [step?.database];
@@ -141,6 +153,14 @@ export class LossModel {
       if (site.status !== 'current' && action === 'activate' && database.trusted !== undefined)
         this.#excuse(this.#storedIn(state, database, owning));
     }
+  }
+
+  /** The replacement of a database without an owner passes over the copies that groups have kept. */
+  announceReplacement(database: Database, sites: readonly Site[]): void {
+    database.loaded = undefined;
+    if (sites.some(({ latest }) => holds(latest?.state, database, owning))) return;
+    database.wasSetBack = true;
+    for (const site of sites) this.#excuse(this.keptBy(site, database));
   }
 
   /** The site loses what it owns, except for what `copy` has. `others` are the other current sites. */
@@ -216,6 +236,24 @@ export class LossModel {
       write.isStray = false;
     }
     for (const database of this.databases) database.trusted = database.taken = undefined;
+  }
+
+  #checkServed(site: Site, state: KvStateMachine, database: Database): void {
+    const { findings } = this.#world;
+    const { directory, slots } = state.catalog;
+    const { name, loaded, mayStartEmpty } = database;
+    const number = numberIn(state, database);
+    if (number === undefined || mayStartEmpty || !directory.serves(number)) return;
+    const { forcedEpoch, spareSlot } = directory.locationOf(number);
+    if (forcedEpoch > 0 && slots.of(number) === spareSlot)
+      findings.report('Z-22', `${nameOfSite(site)} serves an empty stand-in for ${name}`);
+    const prefix = userDataPrefix(slots.of(number));
+    const missing = loaded?.find(({ key }) => state.findStored(prefix + key) === undefined);
+    if (missing !== undefined)
+      findings.report(
+        'Z-21',
+        `${nameOfSite(site)} serves the restored ${name} without ${missing.id}`,
+      );
   }
 
   #onCommitted(site: Site, key: string, versionstamp: Uint8Array): void {

@@ -8,11 +8,11 @@ import { clusterIdIn } from '../groups/replay-checker.ts';
 import { GroupSimulation, type GroupRunOptions } from '../groups/simulation.ts';
 import type { RunResult } from '../result.ts';
 import { chance, exponential, pick, pickWeighted, streamOf } from '../seeded-random.ts';
-import { hasBackups } from '../workload/backup-operator.ts';
 import { ignoreCallError } from '../workload/single-call.ts';
 import type { Host } from '../world/host.ts';
 import { Clients } from './clients.ts';
 import { Commands } from './commands.ts';
+import type { StepContext } from './context.ts';
 import { LossModel } from './model.ts';
 import { findTwoOwners, sitesInContact } from './owners.ts';
 import { Sites } from './sites.ts';
@@ -20,11 +20,12 @@ import {
   bootOldSite,
   create,
   drawSteps,
+  hasBackups,
   hasWrongClocks,
   listedDatabases,
+  restoreOwnerless,
   takeCopies,
   type Step,
-  type StepContext,
 } from './steps.ts';
 
 /** A run has one round for this many of its `seconds`. */
@@ -132,6 +133,8 @@ export class RecoveryRun {
     const hosts = sites.current.flatMap((site) => site.hosts);
     await this.#insist(async () => {
       await commands.forceOwnerless();
+      await restoreOwnerless(this.#context);
+      await commands.forceOwnerless('--empty');
       const found = new Set<string>();
       for (const database of listedDatabases(this.#context)) {
         const way = { hosts, name: commands.listedNameOf(database) };

@@ -1,9 +1,7 @@
 /** What an operator does. Any step may follow any other, also before an earlier one was repaired. */
-import type { Random } from '../../../base/random.ts';
 import { diskFaults } from '../faults/disk-faults.ts';
 import { groupCrash, groupPartition } from '../faults/group-faults.ts';
 import { bothWays } from '../faults/network-faults.ts';
-import type { GroupSimulation } from '../groups/simulation.ts';
 import {
   chance,
   exponential,
@@ -12,24 +10,14 @@ import {
   rotated,
   streamOf,
 } from '../seeded-random.ts';
-import type { Clients } from './clients.ts';
-import type { Commands } from './commands.ts';
-import { holds, type Database, type LossModel } from './model.ts';
-import { nameOfSite, type Copy, type Site, type Sites } from './sites.ts';
-
-export type StepContext = {
-  readonly world: GroupSimulation;
-  readonly random: Random;
-  readonly sites: Sites;
-  readonly model: LossModel;
-  readonly commands: Commands;
-  readonly clients: Clients;
-  /** Oldest first. */
-  readonly copies: Copy[];
-};
+import type { StepContext } from './context.ts';
+import { holds, type Database } from './model.ts';
+import { restoreDatabase } from './restore-database.ts';
+import { nameOfSite, type Copy, type Site } from './sites.ts';
 
 export type Step = { readonly weight: number; readonly take: (context: StepContext) => unknown };
 
+const loadFaultShare = 0.2;
 /** A second, a minute, a day and ten years. */
 const clockErrorsMs = [1000, 60_000, 86_400_000, 315_360_000_000];
 /** A node gets over these by itself. */
@@ -51,8 +39,17 @@ const steps: readonly Step[] = [
   { weight: 1, take: async ({ commands }) => await commands.reconnect() },
   { weight: 1, take: async ({ commands }) => await commands.forceOwnerless() },
   { weight: 2, take: takeCopy },
+  {
+    weight: 2,
+    take: async (it) =>
+      await restoreDatabase(it, pick(it.random, it.model.databases), loadFaultShare),
+  },
   { weight: 2, take: injectFault },
 ];
+
+export function hasBackups(seed: number): boolean {
+  return chance(streamOf(seed, 'recovery backups'), 0.6);
+}
 
 export function hasWrongClocks(seed: number): boolean {
   return isWorkloadEnabled(seed, 'wrong clocks');
@@ -196,7 +193,12 @@ async function remove(context: StepContext): Promise<void> {
   lose(context, site, undefined);
   site.status = 'lost';
   context.world.count('groups removed by force');
-  await context.commands.removeLost();
+  if (await context.commands.removeLost()) await restoreOwnerless(context, loadFaultShare);
+}
+
+export async function restoreOwnerless(context: StepContext, faultShare = 0): Promise<void> {
+  for (const database of await context.commands.listOwnerless())
+    if (chance(context.random, 0.5)) await restoreDatabase(context, database, faultShare);
 }
 
 export function bootOldSite(context: StepContext, mayCutOff = true): void {
