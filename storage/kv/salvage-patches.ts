@@ -216,7 +216,8 @@ class Patcher {
     try {
       for (let start = prefix; ;) {
         const iterator = snapshot.iterate({ start, end: `${prefix}\u0100`, reverse: false });
-        const [pair] = await iterator.next(1).finally(async () => await iterator.close());
+        const [pair] = await iterator.next(1);
+        await iterator.close();
         if (pair === undefined) return;
         start = `${visit(pair[0])}\u0100`;
       }

@@ -67,7 +67,8 @@ export async function surveyLevel(path: string, disk: Disk): Promise<LevelSurvey
   let sizeBytes = 0;
   for (const each of names.filter((one) => /^\d+\.(?:ldb|log)$/.test(one))) {
     const opened = await disk.open(`${path}/${each}`, { create: false });
-    sizeBytes += await opened.size().finally(async () => await opened.close());
+    sizeBytes += await opened.size();
+    await opened.close();
   }
   return { tables, logs, manifest, lacksLog: lacksLog && manifest !== undefined, sizeBytes };
 }
