@@ -69,3 +69,16 @@ test('a forced move must take the newest copy', () => {
   model.onForced(shop, copies[0], copies);
   expect(findings.first?.rule).toBe('lost write');
 });
+
+test.each(['versionstamp', 'session id', 'upload id', 'message id'])(
+  'a database may give a %s to only one holder',
+  (kind) => {
+    const { findings, model } = setUp();
+    model.repeats.onGiven('shop', kind, 7, 'w1');
+    model.repeats.onGiven('shop', kind, 7, 'w1');
+    model.repeats.onGiven('blog', kind, 7, 'w2');
+    expect(findings.first).toBeUndefined();
+    model.repeats.onGiven('shop', kind, 7, 'w2');
+    expect(findings.first?.rule).toBe(`repeated ${kind}`);
+  },
+);
