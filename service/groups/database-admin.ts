@@ -5,6 +5,7 @@ import {
   GroupUnavailableError,
   NoLeaderError,
 } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { changeCommitted } from '../../base/pinned-messages.ts';
@@ -137,8 +138,9 @@ export class DatabaseAdmin {
     if (force) {
       const request = { location, group: this.#requireTarget(name, region), takesCopy };
       const found = await prepareForcedMove(context, this.#links, await this.survey(), request);
+      const withoutCopy = startsEmpty ? 'empty' : 'restore';
       if (found !== 'taken')
-        await this.#force(term, location, to, found === 'noCopy' && !startsEmpty);
+        await this.#force(term, location, to, found === 'copy' ? found : withoutCopy);
       return;
     }
     if (to === from) {
@@ -166,15 +168,23 @@ export class DatabaseAdmin {
     const survey = await this.survey();
     const isMoving = survey.groups.some((each) => each.number === location.target);
     if (isMoving || !findOwnerless(survey).includes(database)) return false;
-    await this.#force(term, location, number, true);
+    await this.#force(term, location, number, 'restore');
     return true;
   }
 
-  /** With `waits`, the group serves the database only after a swap (Z-22). */
-  async #force(term: Term, location: wire.Residence, group: number, waits: boolean): Promise<void> {
+  /** `data` says what the group may serve (Z-22). */
+  async #force(
+    term: Term,
+    location: wire.Residence,
+    group: number,
+    data: 'copy' | 'empty' | 'restore',
+  ): Promise<void> {
+    const waits = data === 'restore';
+    const isStorable = this.#context.deps.machine.clusterVersion >= featureVersions.placedLoads;
+    const needsCopy = (isStorable && data === 'copy') || undefined;
     if (waits && awaitsRestore(location) && location.group === group) return;
     const epochs = forcedEpochs(this.#context.countOn(location.epoch), waits);
-    await this.#assign(term, location, { group, ...epochs });
+    await this.#assign(term, location, { group, needsCopy, ...epochs });
   }
 
   /** An attempt that failed is followed by the next, unless the move is no longer wanted. */

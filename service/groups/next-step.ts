@@ -46,7 +46,8 @@ export function findNextStep(
     if (state === 'absent' || isTarget) return undefined;
     return state === 'arriving' ? 'discard' : 'surrender';
   }
-  if (forcedEpoch === epoch && epoch > held.epoch)
+  const lacksCopy = location.needsCopy === true && state === 'absent';
+  if (forcedEpoch === epoch && epoch > held.epoch && !lacksCopy)
     return state === 'arriving' ? 'discard' : 'claim';
   if (target === undefined || epoch > held.epoch) {
     if (state === 'leaving') return 'resolve';

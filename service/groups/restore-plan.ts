@@ -2,18 +2,30 @@
 import { GroupConflictError, GroupNotFoundError, NoLeaderError } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
 import { withFacts } from '../../base/errors.ts';
-import type * as admin from '../../protos/gen/admin.ts';
+import { isError } from '../../base/realms.ts';
 import { awaitsRestore, findLoadShortage } from '../../storage/index.ts';
 import { isInRegion } from './context.ts';
 import { clusterVersionOf, type SurveyedGroup } from './fitness.ts';
 import { chooseGroup, type Survey } from './plan.ts';
 import { findOwnerless } from './survey.ts';
 
-type RestoreNeeds = Omit<admin.PlanRestoreRequest, 'databaseId'> & {
+/** See `PlanRestoreRequest` and its response in admin.proto. */
+type RestoreNeeds = {
   readonly database: number | undefined;
+  readonly replaces: boolean;
+  readonly group: string;
+  readonly region: string;
+  readonly bytes: number;
+  readonly force: boolean;
 };
 
-type RestorePlan = admin.PlanRestoreResponse;
+type RestorePlan = {
+  readonly group: string;
+  readonly region: string;
+  readonly isDirect: boolean;
+  readonly isLost: boolean;
+  readonly clusterVersion: number;
+};
 
 /** Throws a `KvorumError` with the obstacle of the best group, if no group will do. */
 export function planRestore(survey: Survey, needs: RestoreNeeds): RestorePlan {
@@ -41,8 +53,8 @@ export function planRestore(survey: Survey, needs: RestoreNeeds): RestorePlan {
   const plans = candidates.map((group) =>
     planIn(group, survey.groups[0] ?? group, { ...needs, isLost, boundTo: replaced?.region }),
   );
-  const plan = plans.find((each) => !(each instanceof Error)) ?? plans[0] ?? new NoLeaderError();
-  if (plan instanceof Error) throw plan;
+  const plan = plans.find((each) => !isError(each)) ?? plans[0] ?? new NoLeaderError();
+  if (isError(plan)) throw plan;
   return plan;
 }
 

@@ -129,7 +129,7 @@ export function mirror(
   const stored = given.flatMap(([key, record]) => [...catalog.mirror(key, record, now)]);
   const raised =
     version > identity.version ? directory.putIdentity({ ...identity, version }) : noWrites;
-  return ended('done', new Map([...stored, ...raised, ...discardPartialLoads(staged, catalog)]));
+  return ended('done', new Map([...stored, ...raised, ...discardPartialLoads(staged, state)]));
 }
 
 export function swapData(swap: wire.SwapData, at: ApplyPosition, state: Executor): Effects {

@@ -29,6 +29,7 @@ import { kindOf, type ByKind } from '../records/kinds.ts';
 import { decodeMessage, fromStoredRecords } from './group-records.ts';
 import { isNewerGroup, ownedEpochOf } from './history.ts';
 import { ended } from './move-steps.ts';
+import { discardPartialLoads } from './placed-load.ts';
 
 type Obstacle = { readonly outcome: 'exists' | 'limit'; readonly id: string };
 type Rule = (
@@ -84,7 +85,9 @@ const rules: ByKind<'scope', 'cluster', Rule> = {
 };
 
 /** Only a token may be given as a deletion. */
-export function merge({ records }: wire.Merge, { catalog, find }: Executor): Effects {
+export function merge({ records }: wire.Merge, state: Executor): Effects {
+  const { catalog, find } = state;
+  const staged = [...catalog.staged.values()];
   if (catalog.directory.ownNumber !== 0) return ended('notFound');
   const writes = new Map<KeyText, RecordText | undefined>();
   const findLatest: FindRecord = (key) => (writes.has(key) ? writes.get(key) : find(key));
@@ -97,7 +100,7 @@ export function merge({ records }: wire.Merge, { catalog, find }: Executor): Eff
         : rules[kind.name](key, record, catalog, findLatest);
     if ('outcome' in taken)
       return { ...ended(taken.outcome, writes), result: { kind: 'catalog', ...taken } };
-    for (const write of taken) writes.set(...write);
+    for (const write of joinWrites(taken, discardPartialLoads(staged, state))) writes.set(...write);
   }
   return ended('done', writes);
 }

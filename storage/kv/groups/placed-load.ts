@@ -5,6 +5,7 @@
  *     g1          listLoaded: the directory has the database
  *     the group   mirror: the database is live
  */
+import { featureVersions } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { effectsOf } from '../catalog/catalog-effects.ts';
 import type { StagedDatabase } from '../catalog/catalog-record.ts';
@@ -24,15 +25,26 @@ export function isComplete({ number }: StagedDatabase, { directory }: Catalog): 
   return directory.ownerships.has(number);
 }
 
-export function completeLoad(
+/** The first group lists its own load in the same entry. */
+export function publishLoad(
   database: StagedDatabase,
   at: ApplyPosition,
-  catalog: Catalog,
-): Writes {
-  return joinWrites(
-    catalog.countStep(database, at),
-    catalog.directory.putOwnership(database.number, { ...heldFromCreation, ...acquired }),
-  );
+  { catalog, version }: Executor,
+): Effects {
+  const { directory } = catalog;
+  const { id, number } = database;
+  const own = (): Writes => directory.putOwnership(number, { ...heldFromCreation, ...acquired });
+  if (!directory.isAuthority)
+    return effectsOf('done', id, joinWrites(catalog.countStep(database, at), own()));
+  const published = catalog.publish(database);
+  const isShared = directory.groups.size > 1 && version.current >= featureVersions.placedLoads;
+  if (!isShared || !catalog.isLive(number)) return published;
+  return { ...published, unreported: joinWrites(own(), locate(catalog, number, { group: 0 })) };
+}
+
+function locate({ directory }: Catalog, database: number, place: Partial<wire.Residence>): Writes {
+  const first = { revision: 1, home: noHome, ...acquired };
+  return directory.putResidence({ ...directory.locationOf(database), ...first, ...place });
 }
 
 export function listLoaded(
@@ -46,8 +58,7 @@ export function listLoaded(
   const stored = { clusterVersion: version.current, find };
   const listed = catalog.list({ number: database, id, name }, at, stored);
   if (listed.writes.size === 0) return listed;
-  const place = { revision: 1, group, home: noHome, region, ...acquired };
-  const located = directory.putResidence({ ...directory.locationOf(database), ...place });
+  const located = locate(catalog, database, { group, region });
   return { result: listed.result, writes: joinWrites(listed.writes, located) };
 }
 
@@ -64,9 +75,12 @@ export function dropLoad(
 }
 
 /** A group that was set back into a load has only a part of the database that the directory lists. */
-export function discardPartialLoads(staged: readonly StagedDatabase[], catalog: Catalog): Writes {
+export function discardPartialLoads(
+  staged: readonly StagedDatabase[],
+  { catalog, version }: Executor,
+): Writes {
   const { directory } = catalog;
-  if (directory.ownNumber === 0) return noWrites;
+  if (version.current < featureVersions.placedLoads) return noWrites;
   return new Map(
     staged
       .filter((each) => catalog.isLive(each.number) && !isComplete(each, catalog))

@@ -10,7 +10,7 @@ import { joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { isBlobIdTaken } from '../blobs/blob-record.ts';
 import { takeId } from '../groups/group-ids.ts';
-import { completeLoad, isComplete } from '../groups/placed-load.ts';
+import { isComplete, publishLoad } from '../groups/placed-load.ts';
 import { encodeBlobHeader } from '../model/blob.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
 import { formatVersionstamp, versionstampWithin } from '../../../api/model/index.ts';
@@ -70,9 +70,7 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
   if (step < database.load.nextStep && action.kind !== 'publish') return end('done');
   if (isComplete(database, catalog)) return end(action.kind === 'publish' ? 'done' : 'notFound');
   if (step !== database.load.nextStep) return end('notFound');
-  if (action.kind === 'publish' && !catalog.directory.isAuthority)
-    return end('done', completeLoad(database, at, catalog));
-  if (action.kind === 'publish') return catalog.publish(database);
+  if (action.kind === 'publish') return publishLoad(database, at, state);
   // After hundreds of elections, the versionstamp of the earlier steps is forgotten.
   if (database.load.beganAt < catalog.slots.knownFrom(undefined)) return end('notFound');
   const records = action.kind === 'records' ? recordsOf(action.chunk) : [];

@@ -134,6 +134,7 @@ test('every method of the Admin and Backup services is audited, but those that o
     'ListDatabases',
     'ListTokens',
     'ListGroups',
+    'PlanRestore',
   ]);
 });
 

@@ -43,7 +43,7 @@ async function expectNothingLeft({ g2 }) {
   expect(await g2.driven.storedKeys('d')).toEqual([]);
 }
 
-describe('a load in another group', () => {
+describe('a load', () => {
   test('costs the first group one entry, and outlasts a restart and a full copy of the directory', async () => {
     const world = await GroupWorld.open(3, 5);
     const { g1, g2 } = world;
@@ -100,21 +100,39 @@ describe('a load in another group', () => {
     expect(world.g2.machine.get(numberOf(world, 'copy'), key)).toBeDefined();
   });
 
-  test.each(['before', 'within'])(
-    'is not served by a group that is set back to %s it',
-    async (when) => {
-      const world = await GroupWorld.open(2, 5);
-      const before = await world.g2.backUp();
-      const publish = await stage(world, 'g2');
-      const within = await world.g2.backUp();
-      await publish();
-      await { before, within }[when]();
-      await world.g1.administer({ reconnect: {} });
-      await world.pass(3000);
-      expect((await world.g1.overview()).ownerless).toEqual(['copy']);
-      expect(await world.g2.driven.storedKeys('d')).toEqual([]);
-    },
-  );
+  test.each([
+    ['g2', 'before'],
+    ['g2', 'within'],
+    ['g1', 'before'],
+    ['g1', 'within'],
+  ])('is not served if %s is set back to %s it', async (name, when) => {
+    const world = await GroupWorld.open(2, 5);
+    const before = await world[name].copy();
+    const publish = await stage(world, name);
+    const within = await world[name].copy();
+    await publish();
+    const group = await { before, within }[when]({ isRestored: true });
+    await world.pass(11_000);
+    await world.g1.administer({ reconnect: {} });
+    await world.pass(3000);
+    expect((await world.g1.overview()).ownerless).toEqual(['copy']);
+    expect(await group.driven.storedKeys('d')).toEqual([]);
+  });
+});
+
+test('a group that has lost the copy of a forced move serves no empty database', async () => {
+  const world = await GroupWorld.open(3, 5);
+  const database = await world.create('app', 'g1');
+  const restore = await world.g2.backUp();
+  for (const group of ['g2', 'g3']) await world.move(database, group);
+  world.g3.isDown = true;
+  await world.g1.administer({ remove: { name: 'g3', force: true } });
+  await world.g1.administer({ move: { database, group: 'g2', force: true } });
+  await world.until(() => world.g2.directory.serves(database));
+  await restore();
+  await world.g1.administer({ reconnect: {} });
+  await world.pass(3000);
+  expect((await world.g1.overview()).ownerless).toEqual(['app']);
 });
 
 test('a load without a plan ends before the disk is full', async () => {
