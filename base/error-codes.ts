@@ -105,7 +105,7 @@ const requestErrors = {
   BLOB_GONE: ['not-applied', 'final', 'otherError', 'ABORTED', 400, 400, 502],
   /** The session expired, was closed or was evicted. Open a new one. This attempt was not applied, but an earlier one may have been. */
   SESSION_EXPIRED: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 504, 409, 502],
-  /** `acked_up_to` has discarded this write's result. */
+  /** `acked_up_to` has discarded this write's result, or the write was committed before its database was replaced. Read the data before you write again. */
   SESSION_STALE: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 504, 409, 502],
   /** `seq` was reused or is too far ahead. */
   SESSION_MISUSE: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 400, 502],
