@@ -30,7 +30,8 @@ export async function inTemporaryDirectory<T>(use: (path: string) => Promise<T>)
           return await use(state).finally(() => rm(state, { recursive: true, force: true }));
         });
       } finally {
-        await rm(path, { recursive: true, force: true, maxRetries: 3 });
+        // Only the lock is left. Another restore that waited for the lock may be writing it again.
+        await rm(path, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined);
       }
     },
   );
@@ -51,7 +52,7 @@ async function removeIfAbandoned(path: string): Promise<void> {
   const isOwn = found.isDirectory() && found.uid === (process.getuid?.() ?? found.uid);
   // Without a state, its restore may be about to take the lock.
   if (!isOwn || !existsSync(statePath(path))) return;
-  await whileLocked(path, async (state) => await rm(state, { recursive: true }));
+  await whileLocked(path, async (state) => await rm(state, { recursive: true, force: true }));
   await rm(path, { recursive: true, force: true });
 }
 

@@ -53,7 +53,14 @@ export async function planLoad(
     ? await checkOlderGroups(context, { group, regions, replaced: replaces?.name })
     : [await findStatus(context)];
   for (const status of statuses) requireSpace(status, bytes);
-  const clusterVersion = Math.min(...statuses.map((each) => each.clusterVersion ?? 1));
+  const loading = Math.min(...statuses.map((each) => each.clusterVersion ?? 1));
+  // The older node checks each record before it passes the record on.
+  const { clusterVersion: passing = 1 } = await findStatus(context);
+  const clusterVersion = Math.min(loading, passing);
+  if (clusterVersion < loading)
+    context.output.note(
+      `the endpoint runs an older release, and passes on only what cluster version ${passing} has, which excludes stored results; to restore everything, use a node of g1`,
+    );
   return { group, region: replaced?.region ?? '', isDirect: false, isLost: false, clusterVersion };
 }
 
