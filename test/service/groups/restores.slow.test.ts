@@ -83,6 +83,7 @@ describe('a load', () => {
   test('is dropped at once by its sender', async () => {
     const world = await GroupWorld.open(2, 5);
     await stage(world, 'g2');
+    expect(world.g2.machine.catalog.staged.size).toBe(1);
     await world.finish(world.g1.groups.catalog.abortLoad(uuidOf('copy'), 'g2', world.deadline));
     await expectNothingLeft(world);
   });
