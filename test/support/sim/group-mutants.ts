@@ -3,6 +3,7 @@ import type { SimMutant } from './apply-mutant.ts';
 
 const steps = 'storage/kv/groups/move-steps';
 const inRecoveries = { groups: true, recoveries: true, seedsMax: 400 } as const;
+const withBackups = { groups: true, workloads: ['continuous backup'], seedsMax: 100 } as const;
 
 const trustsEveryVersion = {
   file: 'storage/kv/groups/history',
@@ -140,5 +141,64 @@ export const groupMutants: readonly SimMutant[] = [
     also: trustsEveryVersion,
     ...inRecoveries,
     foundAs: 'lost write',
+  },
+  {
+    rule: 'Z-11: the source deletes its copy before the backups have the move',
+    file: 'service/groups/kept-copy',
+    find: `hasShipped && inspection.isBackedUp`,
+    replace: `true`,
+    ...withBackups,
+    foundAs: 'Z-11',
+  },
+  {
+    rule: 'Z-11: the replay of a group loses a record of the full backup',
+    file: 'storage/kv/seeded-state',
+    find: `records.map(([key, value])`,
+    replace: `records.filter(([key]) => key[0] !== 'i').map(([key, value])`,
+    ...withBackups,
+    foundAs: 'replay',
+  },
+  {
+    rule: 'Z-18: a group raises its cluster version above that of the first group',
+    file: 'service/groups/version-ceiling',
+    find: `latestClusterVersion : this.#firstVersion`,
+    replace: `latestClusterVersion : latestClusterVersion`,
+    groups: true,
+    workloads: ['upgrade'],
+    seedsMax: 100,
+    foundAs: 'Z-18',
+  },
+  {
+    rule: 'N-10: a group that is put back gives out its versionstamps again',
+    file: 'storage/kv/apply-jumps',
+    find: `reading === undefined || !hasJumps(state)`,
+    replace: `true`,
+    ...inRecoveries,
+    foundAs: 'repeated versionstamp',
+  },
+  {
+    rule: 'N-10: a jump follows the clock only forwards, although the clock was once ahead',
+    file: 'storage/kv/jumps',
+    find: `const steps = [...before.steps.slice(-termJumpsMax)`,
+    replace: `if (clockMs < before.clockMs - 5000) return before; const steps = [...before.steps.slice(-termJumpsMax)`,
+    ...inRecoveries,
+    workloads: ['wrong clocks'],
+    foundAs: 'repeated versionstamp',
+  },
+  {
+    rule: 'Z-21: a restored database is published without its last records',
+    file: 'storage/backup/restore/load-database',
+    find: `const { action } = part;`,
+    replace: `const { action } = part; if (step > 0) break;`,
+    ...inRecoveries,
+    foundAs: 'Z-21',
+  },
+  {
+    rule: 'Z-22: a forced move serves an empty database unasked',
+    file: 'service/groups/database-admin',
+    find: `startsEmpty ? 'empty' : 'restore'`,
+    replace: `'empty'`,
+    ...inRecoveries,
+    foundAs: 'Z-22',
   },
 ];
