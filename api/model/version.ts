@@ -79,4 +79,6 @@ export const featureVersions = {
   pausedSchedules: 5,
   /** Versionstamps and ids jump in each term, and at an import (N-10). */
   versionstampJumps: 5,
+  /** With groups, a database's account has the time of the last commit (Z-16). */
+  lastCommitTimes: 5,
 } as const;

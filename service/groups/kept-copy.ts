@@ -22,14 +22,14 @@ export function staysAside(
 }
 
 /** Returns the time after which the copy lacks writes. A lost group surrenders only when it returns, which is much later. */
-export function servedUntilMs({ directory }: GroupContext, database: number): number {
+export function servedUntilMs({ directory, deps }: GroupContext, database: number): number {
   const held = directory.ownershipOf(database);
   if (held.asideMs !== held.sealedMs) return held.sealedMs;
   const { forcedEpoch, ownedEpoch = 0 } = directory.locationOf(database);
   const takenMs = [forcedEpoch, ownedEpoch].filter(
     (epoch) => epoch > Math.max(acquiredIn(held), countedEpochMax),
   );
-  return Math.min(held.sealedMs, ...takenMs);
+  return Math.min(deps.machine.usage.committedMsOf(database) ?? held.sealedMs, ...takenMs);
 }
 
 /** Returns the step that the copy is due for, if any. */

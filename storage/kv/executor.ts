@@ -175,6 +175,7 @@ export class Executor {
       const count = command.mutations.length - (result.refusals?.length ?? 0);
       const messages = command.enqueues ? countEnqueued(writes, result.versionstamp) : 0;
       this.usage.countWrites(command.database, count, messages);
+      this.usage.markCommitted(command.database, at.now, this.version.current);
     }
     return outcome;
   }

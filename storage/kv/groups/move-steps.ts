@@ -151,6 +151,7 @@ class Move {
     if (!this.#is('arriving') || digest !== this.#held.digest) return over;
     if (this.#at.now < sealedMs) return ended('limit');
     this.#state.usage.adopt(this.#database, account, this.#at.index);
+    this.#state.usage.markCommitted(this.#database, sealedMs, this.#state.version.current);
     const replacedAt = Math.min(activation.replacedAt, sealedIndex);
     const space = this.#changeSpace({ replacedAt, isComplete: activation.hasAllResults });
     return this.#own(sealedIndex, this.#state.catalog.slots.of(this.#database), space);

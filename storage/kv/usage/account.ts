@@ -1,7 +1,7 @@
 /**
  * What the replicated state knows of one database's usage. The record has decimal numbers, separated by spaces:
  *
- *     "mu" database  ->  reads writes messages  bytes readsPerSecond writesPerSecond  [base added blindAt measuredAt since [base added]]
+ *     "mu" database  ->  reads writes messages  bytes readsPerSecond writesPerSecond  [base added blindAt measuredAt since [base added]] [@committedMs]
  */
 import type { Quota } from '../../../api/model/index.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -28,6 +28,8 @@ export type Account = Counts & {
   quota: Quota;
   /** Present exactly if `quota.bytes` is not 0. */
   size: TrackedSize | undefined;
+  /** The log time of the last commit, or of the arrival in this group. Only with groups, from cluster version 5. */
+  committedMs?: number;
 };
 
 export const noQuota: Quota = { bytes: 0, readsPerSecond: 0, writesPerSecond: 0 };
@@ -44,15 +46,24 @@ export function resultBytesOf(size: Readonly<TrackedSize> | undefined): number {
   return size?.results === undefined ? 0 : size.results.base + size.results.added;
 }
 
-export function encodeAccount({ reads, writes, messages, quota, size }: Account): RecordText {
+export function encodeAccount({
+  reads,
+  writes,
+  messages,
+  quota,
+  size,
+  committedMs,
+}: Account): RecordText {
   const limits = [quota.bytes, quota.readsPerSecond, quota.writesPerSecond];
   const tracked = size ? [size.base, size.added, size.blindAt, size.measuredAt, size.since] : [];
   const results = size?.results ? [size.results.base, size.results.added] : [];
-  return [reads, writes, messages, ...limits, ...tracked, ...results].join(' ');
+  const time = committedMs === undefined ? [] : [`@${committedMs}`];
+  return [reads, writes, messages, ...limits, ...tracked, ...results, ...time].join(' ');
 }
 
 /** Throws `CorruptionError` if the record is malformed. */
-export function decodeAccount(database: number, record: RecordText): Account {
+export function decodeAccount(database: number, stored: RecordText): Account {
+  const [record = '', time] = stored.split(/ @(?=\d+$)/);
   if (
     !/^(?:\d+ ){3}(?:0 \d+ \d+|[1-9]\d* \d+ \d+(?: -?\d+){2}(?: \d+){3}(?: -?\d+ -?\d+)?)$/.test(
       record,
@@ -69,5 +80,13 @@ export function decodeAccount(database: number, record: RecordText): Account {
       ? undefined
       : { base, added, blindAt, measuredAt, since, ...(results && { results }) };
   const quota = { bytes, readsPerSecond, writesPerSecond };
-  return { database, reads, writes, messages, quota, size };
+  return {
+    database,
+    reads,
+    writes,
+    messages,
+    quota,
+    size,
+    ...(time && { committedMs: Number(time) }),
+  };
 }

@@ -46,6 +46,7 @@ export interface UsageReads {
   readonly hasSizeLimits: boolean;
   countsOf(database: number): Readonly<Counts>;
   quotaOf(database: number): Quota;
+  committedMsOf(database: number): number | undefined;
   /** Returns the account for a move, without its results: the target may not know them, and measures again. */
   recordOf(database: number): string;
   /** Undefined unless the database has a limit on its size. */
@@ -152,6 +153,18 @@ export class Ledger implements UsageReads {
     account.messages += messages;
   }
 
+  committedMsOf(database: number): number | undefined {
+    return this.#accounts.get(database)?.committedMs;
+  }
+
+  /** Dates the data, in case the group must set its copy aside. Call only in an entry that has changed the account. */
+  markCommitted(database: number, now: number, version: number): void {
+    if (this.#catalog.directory.identity === undefined || version < featureVersions.lastCommitTimes)
+      return;
+    const account = this.#accounts.get(database);
+    if (account !== undefined) account.committedMs = Math.floor(now);
+  }
+
   countReads(database: number, count: number): void {
     const account = this.#change(database);
     account.reads = Math.min(account.reads + count, Number.MAX_SAFE_INTEGER);
@@ -200,6 +213,7 @@ export class Ledger implements UsageReads {
   recordOf(database: number): string {
     const account = structuredClone(this.#accounts.get(database) ?? newAccount(database));
     delete account.size?.results;
+    delete account.committedMs;
     return encodeAccount(account);
   }
 

@@ -103,7 +103,9 @@ function findStepProblem({ database, action, copy, activate }: wire.MoveStep): s
 function isAccount(database: number, record: string): boolean {
   const { quota, ...counts } = decodeAccount(database, record);
   return (
-    hasSafeNumbers(counts) && Object.values(quota).every((limit) => Number.isSafeInteger(limit))
+    counts.committedMs === undefined &&
+    hasSafeNumbers(counts) &&
+    Object.values(quota).every((limit) => Number.isSafeInteger(limit))
   );
 }
 

@@ -177,6 +177,20 @@ describe('another group that is put back', () => {
     expect(await g2.driven.storedKeys('d')).toHaveLength(left.length);
   });
 
+  test('dates the copy that it sets aside by its last write, not by the later move', async () => {
+    const world = await GroupWorld.open(2, 5);
+    const database = await world.create('app', 'g2');
+    put(world.g2, database, 'kept');
+    const servedUntilMs = world.clock.wall();
+    const putBack = await world.g2.copy();
+    await world.pass(1000);
+    put(world.g2, database, 'lost');
+    await world.move(database, 'g1');
+    await putBack();
+    await world.pass(3000);
+    expect((await world.g1.overview()).copies).toMatchObject([{ group: 'g2', servedUntilMs }]);
+  });
+
   test('takes no write for a database that has left it', async () => {
     const world = await GroupWorld.open();
     const database = await world.create('app', 'g2');

@@ -22,7 +22,7 @@ export const groupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'Z-1: a group applies a write after its seal',
-    file: 'storage/kv/groups/ownership',
+    file: 'storage/kv/groups/owned-commands',
     find: `directory.serves(command.database ?? 0)`,
     replace: `directory.locationOf(command.database ?? 0).group === directory.ownNumber || directory.serves(command.database ?? 0)`,
     groups: true,
