@@ -26,8 +26,12 @@ export async function inTemporaryDirectory<T>(use: (path: string) => Promise<T>)
       try {
         return await whileLocked(path, async (state) => {
           await mkdir(state);
-          // Once it is unlocked, another restore would take the state for a leftover, and write a lock beside it.
-          return await use(state).finally(() => rm(state, { recursive: true, force: true }));
+          try {
+            return await use(state);
+          } finally {
+            // After the unlock, another restore would take the state for a leftover, and write a lock beside it.
+            await rm(state, { recursive: true, force: true });
+          }
         });
       } finally {
         // Only the lock is left. Another restore that waited for the lock may be writing it again.
