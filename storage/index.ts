@@ -110,11 +110,14 @@ export type { ChangeReads, ChangesRead } from './kv/changes/change-log.ts';
 export type { ChangeRange, CommittedChanges } from './kv/changes/change-range.ts';
 export {
   decodeCommand,
+  readingOf,
   decodeCommandResult,
   encodeCommand,
   encodeCommandResult,
 } from './kv/command-codec.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
+export { floorAbove, jump, noJumps, readClock } from './kv/jumps.ts';
+export { stampOfPoint } from './kv/backup/point-stamp.ts';
 export { detachState, foundState, writeState } from './kv/seeded-state.ts';
 export { isNoSpace } from './disk/no-space.ts';
 export { shiftDeadlines } from './kv/load/shift-deadlines.ts';

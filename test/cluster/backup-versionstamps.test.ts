@@ -29,7 +29,7 @@ test('a restore reaches a versionstamp from before and after an election and an 
   await write();
   await node.kill();
   node.start();
-  await cluster.waitForLeader();
+  await kv.get(['n'], { timeoutMs: 120_000 });
   await write();
   writeFileSync(at('one.ndjson'), typedLine(1));
   await kvorum('import', at('one.ndjson'));

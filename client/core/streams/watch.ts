@@ -36,7 +36,7 @@ export function watchKeys(
         const decoded = decodeWatchResponse(message);
         if (decoded.kind === 'state') {
           seen?.addEntries(decoded.entries, decoded.versionstamp);
-          if (decoded.rewound === true) tracker.versionstamp = undefined;
+          if (decoded.rewound === true) tracker.rewind();
           return tracker.compare(decoded);
         }
         requireFresh(decoded.stalenessMs, node);
@@ -54,7 +54,7 @@ export function watchKeys(
 
 /** Remembers the last state emitted. */
 class StateTracker {
-  versionstamp: Uint8Array | undefined;
+  #versionstamp: Uint8Array | undefined;
   /** Each key's versionstamp in hex, empty if the key is absent. Undefined before the first state. */
   #versions: readonly string[] | undefined;
 
@@ -63,6 +63,15 @@ class StateTracker {
    * is deleted by the time the node catches up, the node sends nothing, so the watch must be restarted.
    */
   isAheadOfNode = false;
+
+  get versionstamp(): Uint8Array | undefined {
+    return this.#versionstamp;
+  }
+
+  /** Accepts an older state next, because the cluster has lost the emitted state. */
+  rewind(): void {
+    this.#versionstamp = undefined;
+  }
 
   /** Makes the next state count as all changed, because the emitted values may be wrong despite equal versionstamps. */
   invalidate(): void {
@@ -78,10 +87,10 @@ class StateTracker {
       changed: versions[position] !== before?.[position],
     }));
     const isNew = before === undefined || compared.some(({ changed }) => changed);
-    const isOld = isBefore(versionstamp, this.versionstamp);
+    const isOld = isBefore(versionstamp, this.#versionstamp);
     this.isAheadOfNode = isOld && isNew;
     if (isOld) return undefined;
-    this.versionstamp = versionstamp;
+    this.#versionstamp = versionstamp;
     this.#versions = versions;
     return isNew ? { entries: compared, versionstamp } : undefined;
   }

@@ -34,6 +34,3 @@ export type { Ownership } from './ownership.ts';
 export { placeBlobs } from './place-blobs.ts';
 export { keyInSlot, recordsInSlot } from './slot-change.ts';
 export type { SlotChange } from './slot-change.ts';
-export { floorAbove, jump, noJumps, readClock } from '../jumps.ts';
-export { readingOf } from '../command-codec.ts';
-export { stampOfPoint } from '../backup/point-stamp.ts';

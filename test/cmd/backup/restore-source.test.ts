@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nameOfArchive } from '../../../storage/backup/repository.ts';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
-import { findSource } from '../../../cmd/backup/restore-source.ts';
+import { findInRepository } from '../../../cmd/backup/restore-source.ts';
 import type { SourceOptions } from '../../../storage/backup/restore/index.ts';
 import {
   fullHeader,
@@ -9,6 +9,7 @@ import {
   streamOf,
   temporaryDirectory,
 } from '../../storage/backup/samples.ts';
+import { readRepository } from '../../../storage/backup/index.ts';
 
 test('a restore to the end is refused if a segment in between is missing', async () => {
   const store = new DirectoryStore(temporaryDirectory());
@@ -17,6 +18,6 @@ test('a restore to the end is refused if a segment in between is missing', async
   }
   const choice = { goal: { kind: 'end' }, cluster: undefined, database: undefined } as const;
   await expect(
-    findSource({ kind: 'repository', store }, choice, { store } as unknown as SourceOptions),
+    findInRepository(await readRepository(store), choice, { store } as unknown as SourceOptions),
   ).rejects.toThrow('is missing. To restore up to there, pass --at 000000000000000a0000');
 });

@@ -35,7 +35,12 @@ function setUp(...indexes: readonly number[]) {
   const service = new WatchService({ watch: port, clock, gateway });
   const watch = (keys: readonly Uint8Array[]) =>
     pullMessages(
-      (sink) => service.watch({ keys }, { grant: { ...defaultAccess, database: 5 } }, sink),
+      (sink) =>
+        service.watch(
+          { keys, since: new Uint8Array() },
+          { grant: { ...defaultAccess, database: 5 } },
+          sink,
+        ),
       new AbortController().signal,
     );
   return { clock, received, watch };

@@ -110,11 +110,12 @@ export class SqliteReader {
   /** Fetches many entries as one row, because a buffer from the library costs more than importing an entry. */
   *#entries(prefix: Uint8Array): Generator<readonly Entry[]> {
     const expiry = this.#version < schemaVersion ? '-1' : 'expiration_ms';
+    const stamped = [...this.#rows(`select 1 from pragma_table_info('kv') where name = 'version'`)];
     const query = this.#database.prepare(`
       select
         cast(group_concat(k || v, '') as blob),
         max(k),
-        group_concat(printf('%016x0000', version), ''),
+        group_concat(printf('%016x0000', ${stamped.length > 0 ? 'version' : '0'}), ''),
         json_group_array(length(k)),
         json_group_array(length(v)),
         json_group_array(v_encoding),
