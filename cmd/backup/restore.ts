@@ -17,7 +17,6 @@ import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
 import { parseGoal } from './restore-goal.ts';
 import { findLiveGroups, planLoad } from './restore-groups.ts';
 import { buildDatabaseState } from './restore-history.ts';
-import { namesakeError, refusingNamesake } from './restore-namesake.ts';
 import { buildGroupState, requireOwner, type OwnerSearch } from './restore-owner.ts';
 import { openOne } from './restore-source.ts';
 import { buildState } from './restore-state.ts';
@@ -59,7 +58,6 @@ export async function restore(
   const one = 'name' in target ? target : undefined;
   const database = one && (one.source ?? defaultDatabaseName);
   const isGone = one !== undefined && (await checkTarget(context, one, database ?? ''));
-  const namesake = one?.source === undefined ? one?.name : undefined;
 
   const location = await openSource(sourceText, io);
   const { store } = location;
@@ -84,25 +82,15 @@ export async function restore(
     const build: OwnerSearch['build'] = async (source, point) => {
       ({ completeUntil } = source);
       await new NodeDisk().removeDirectory(path);
-      const checked = namesake === undefined ? source : refusingNamesake(source, namesake);
-      return await buildState(checked, { goal: point, path, onFallback }, context);
+      return await buildState(source, { goal: point, path, onFallback }, context);
     };
     if (database !== undefined && location.kind === 'repository') {
       const [repository, live] = [
         await readRepository(store),
         await findLiveGroups(context, database),
       ];
-      const fulls = repository.objects.filter((each) => each.kind === 'full');
-      if (namesake !== undefined && fulls.some((each) => each.database === namesake))
-        throw namesakeError(namesake);
       const search = { repository, choice: { ...choice, database }, reading, live, build };
-      const found = await buildDatabaseState({ ...search, isGone, warn });
-      // Only a replay of all older backups would show whether they have such a database.
-      if (namesake !== undefined && found.machine.catalog.hasHadDatabases)
-        warn(
-          `this reads the database "default". For a dropped "${namesake}", pass --db ${namesake}`,
-        );
-      return found;
+      return await buildDatabaseState({ ...search, isGone, warn });
     }
     if (location.kind === 'repository')
       return await buildGroupState({
@@ -119,6 +107,12 @@ export async function restore(
   const withState: WithState = async (path, use) => {
     const state = await changeExpiries(await findState(path), { path, change }, context);
     progress.clear();
+    // `--as shop` may be meant for a dropped shop. Scripts that refresh a copy use the same words, so it is not refused.
+    const hasChoice = state.header.database === undefined && state.machine.catalog.hasHadDatabases;
+    if (one !== undefined && one.source === undefined && hasChoice)
+      warn(
+        `this reads the database "default". To bring back a dropped "${one.name}", pass --db ${one.name}; --db default hides this warning`,
+      );
     try {
       return await use(state);
     } finally {
