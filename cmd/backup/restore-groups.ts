@@ -33,8 +33,9 @@ export async function findLiveGroups(
 export async function planLoad(
   context: BackupContext,
   target: DatabaseTarget,
-  { name, bytes = 0, region = '' }: Content,
+  content: Content,
 ): Promise<LoadPlan> {
+  const { name, bytes = 0, region = '' } = content;
   const { catalog } = context.client;
   const { replaces, to, force } = target;
   const databases = await catalog.databases();
@@ -57,7 +58,7 @@ export async function planLoad(
   // The older node checks each record before it passes the record on.
   const { clusterVersion: passing = 1 } = await findStatus(context);
   const clusterVersion = Math.min(loading, passing);
-  if (clusterVersion < loading)
+  if (clusterVersion < loading && content.bytes !== undefined)
     context.output.note(
       `the endpoint runs an older release, and passes on only what cluster version ${passing} has, which excludes stored results; to restore everything, use a node of g1`,
     );
