@@ -51,7 +51,9 @@ export class CheckedCalls {
     if (!(error instanceof KvorumCallError)) throw error;
     const { code, outcome, retryable } = error;
     this.model.require(
-      retryable || transientCodes.has(code),
+      retryable ||
+        transientCodes.has(code) ||
+        (code === 'DISK_FULL' && this.#world.cluster.hasLogRot),
       code.startsWith('SESSION') ? 'Z-8' : 'Z-9',
       `a call fails with ${code}`,
     );
