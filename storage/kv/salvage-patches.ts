@@ -1,5 +1,5 @@
 /** Replaces the lost records that a salvaged state needs to open, and that an export needs to reach the intact data. */
-import { latestClusterVersion } from '../../api/model/index.ts';
+import { latestClusterVersion, logIndexOfVersionstamp } from '../../api/model/index.ts';
 import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Engine } from '../engine/engine.ts';
 import { hostOf } from '../engine/value-log/value-log-engine.ts';
@@ -23,6 +23,7 @@ import {
   wordAt,
   type KeyText,
 } from './model/keyspace.ts';
+import { recordVersionstamp } from './model/record.ts';
 import { decodeQueueKey, isHeldKey, isMessageKey, queueSummaryKey } from './queue/queue-keys.ts';
 import { decodeTombstone, encodeTombstone } from './ranges/tombstone.ts';
 import { forEachRecord } from './read/engine-scan.ts';
@@ -55,6 +56,7 @@ export async function patchState(
     copy?.isMarkCurrent === false || (hadMark && stored.get(metaAppliedKey) === undefined);
   if (isMarkLost) await patcher.patchMark();
   if (!losses.isEmpty && stored.get(metaAppliedKey) !== undefined) await patcher.patchRecords();
+  if (!isMarkLost) await patcher.raiseStamps();
   return { isMarkLost };
 }
 
@@ -120,6 +122,42 @@ class Patcher {
     await this.#flush();
     if (this.#mayLack('newestDatabase', 'database', 'slot')) await this.#nameSlots();
     await this.#flush();
+  }
+
+  /**
+   * Tombstones compare versionstamps, so the replayed commits must be above the stored commits. A suspect offset that is
+   * high enough stays: it is probably current, and the log's checks then pass.
+   */
+  async raiseStamps(): Promise<void> {
+    const mark = this.#mayLack('jumps', 'slot') ? this.#engine.get(metaAppliedKey) : undefined;
+    if (mark === undefined) return;
+    const { index } = decodeCheckpointMark(bytesOfText(mark));
+    const { slots } = await Catalog.read(this.#engine);
+    for (const [slot, versionstamp] of await this.#findLastVersionstamps()) {
+      const database = slots.ownerOf(slot);
+      const stamp = logIndexOfVersionstamp(Buffer.from(versionstamp, 'hex')) ?? 0;
+      if (slots.of(database) === slot && stamp > index + slots.offsetOf(database))
+        this.#writes.set(slotKey(database), encodeAssignment(slots.raised(database, index, stamp)));
+    }
+    await this.#flush();
+  }
+
+  /** By slot. */
+  async #findLastVersionstamps(): Promise<ReadonlyMap<number, string>> {
+    const last = new Map<number, string>();
+    const add = (key: KeyText, versionstamp: string): void => {
+      const slot = wordAt(key, 1);
+      if (versionstamp > (last.get(slot) ?? '')) last.set(slot, versionstamp);
+    };
+    // Damaged records stay, so that the export names each key.
+    const engine = new CheckedEngine(this.#stored, metaAppliedKey, { skip: () => undefined });
+    await forEachRecord(engine, prefixOf('entry'), (key, record) =>
+      add(key, recordVersionstamp(record)),
+    );
+    await forEachRecord(engine, prefixOf('tombstone'), (key, record) =>
+      add(key, decodeTombstone(key, record).versionstamp),
+    );
+    return last;
   }
 
   #mayLack(...names: readonly RecordKind['name'][]): boolean {

@@ -10,8 +10,18 @@ import type { KvStateMachine } from '../kv/state-machine.ts';
 import type { Losses, LostRange } from './losses.ts';
 import type { SalvagedLog } from './salvaged-log.ts';
 
-/** Besides entries, these records decide whether a commit is applied. */
-const decidingKinds = ['idempotency', 'index', 'pointer', 'queue', 'tombstone', 'session'] as const;
+/** Besides entries, these records decide whether a commit is applied, and with which versionstamp. */
+const decidingKinds = [
+  'idempotency',
+  'index',
+  'pointer',
+  'queue',
+  'tombstone',
+  'session',
+  'jumps',
+  'slot',
+  'resultSpace',
+] as const;
 
 type Deps = {
   readonly clock: Clock;

@@ -93,6 +93,7 @@ test.each([
 test.each([
   ['md', { name: 'salvaged-1', lacksAdminToken: false }],
   ['mapplied', { losses: [expect.stringContaining('the applied log index')] }],
+  ['mjumps', { losses: expect.arrayContaining([expect.stringContaining('the key [0]')]) }],
   ['mversion', { losses: [] }],
   ['q\0\0\0\0\x02', { hasMessage: true }],
 ])('the data outlives a damaged record %j', async (prefix, expected) => {

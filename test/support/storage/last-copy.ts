@@ -67,7 +67,8 @@ export async function writeLastCopy(directory: string, logBase: number): Promise
     });
     if (isApplied) machine.apply(entries);
   };
-  await write({ kind: 'raiseClusterVersion', term: 1, version: latestClusterVersion });
+  const reading = { clockMs: 2 ** 41, random: 1 };
+  await write({ kind: 'raiseClusterVersion', term: 1, version: latestClusterVersion, reading });
   await machine.checkpoint();
   while (machine.format !== 'checked') await new Promise((resolve) => clock.soon(resolve));
   await write({ kind: 'createDatabase', id: idOf(1), name: 'shop' });
