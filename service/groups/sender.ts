@@ -10,11 +10,14 @@ import {
   bytesOfText,
   chunkKeysOf,
   digestWrites,
+  inheritResults,
   isBlobRecordKey,
   isCompared,
   keyInSlot,
   keyInSpace,
+  knownReplacementOf,
   neverHeld,
+  readEarlierResults,
   recordsInSlot,
   recordsInSpace,
   resultSpaceOf,
@@ -91,7 +94,13 @@ export class Sender {
     this.#links = links;
     this.#attempt = attempt;
     const { catalog, clusterVersion } = context.deps.machine;
-    this.#results = resultSpaceOf(catalog, attempt.records.database, clusterVersion);
+    const { database } = attempt.records;
+    const results = resultSpaceOf(catalog, database, clusterVersion);
+    // Between two older groups, the target refuses only what the source refuses.
+    const areOlder = Math.max(clusterVersion, attempt.targetVersion) < featureVersions.resultSpaces;
+    this.#results = areOlder
+      ? { ...results, doubtfulBefore: knownReplacementOf(catalog, database) }
+      : results;
     this.#limit = { countMax: context.deps.limits.batchRecords, bytesMax: batchBytesMax };
     const { clock } = context.deps;
     this.#copies = new CallWindow(clock, aborted);
@@ -124,6 +133,7 @@ export class Sender {
     });
     this.phase = 'verifying';
     await this.#eachPage(async (page, after) => await this.#compare(page, after));
+    if (this.#results.earlier.length > 0) await this.#sendInherited();
     await this.#requireClock();
     await this.#comparisons.drain();
     await this.#catchUp();
@@ -168,6 +178,25 @@ export class Sender {
       deficit = Math.max(0, deficit + leadMin * aheadCount - page.records.size);
       if (deficit > vainBatchesMax * this.#limit.countMax) this.#holdWrites();
       if (aheadCount <= page.records.size) this.#advance();
+      after = page.last;
+    } while (after !== '');
+  }
+
+  /** The source has no such records, so they follow the comparison. The activation's digest covers them. */
+  async #sendInherited(): Promise<void> {
+    const { machine } = this.#context.deps;
+    await this.#comparisons.drain();
+    let after = '';
+    do {
+      const request = { ...this.#limit, after };
+      const page = await this.#context.read(
+        async (view) => await readEarlierResults(view, this.#results, request),
+      );
+      await this.#send(
+        inheritResults(page.records, this.#results, (key) => machine.findStored(key)),
+      );
+      this.#advance();
+      await this.#catchUp();
       after = page.last;
     } while (after !== '');
   }

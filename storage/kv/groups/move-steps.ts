@@ -14,6 +14,7 @@ import { unknown } from '../codec-fields.ts';
 import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
+import type { KeyText } from '../model/keyspace.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { adopt } from './adopt.ts';
 import { floorAt, hasJumps } from '../apply-jumps.ts';
@@ -30,6 +31,8 @@ import {
 } from './ownership.ts';
 import { isFrozenSlot } from './owned-commands.ts';
 import { placeBlobs } from './place-blobs.ts';
+import { inheritResults } from '../results/inherited.ts';
+import { resultsPrefix } from '../results/result-record.ts';
 import { recordsInSpace } from '../results/space-change.ts';
 import type { ResultSpace } from '../results/spaces.ts';
 
@@ -203,11 +206,14 @@ class Move {
 
   clear({ records }: wire.CopiedRecords): Effects {
     if (!this.#is('stale')) return over;
-    if (records.length > 0)
+    if (records.length > 0) {
+      const deletions = fromStoredRecords(records);
+      const inherited = this.#passOnResults([...deletions.keys()]);
       return ended(
         'done',
-        adopt(this.#database, fromStoredRecords(records), this.#at, this.#state),
+        joinWrites(inherited, adopt(this.#database, deletions, this.#at, this.#state)),
       );
+    }
     return this.#become(
       { state: 'absent' },
       joinWrites(
@@ -241,6 +247,24 @@ class Move {
       { state: 'owned', ownedEpoch: this.#epoch, asideMs: 0 },
       joinWrites(writes, catalog.assign(new Map([[this.#database, { slot, since, offset }]]))),
     );
+  }
+
+  /** The databases that have replaced this data must go on refusing its requests. */
+  #passOnResults(deleted: readonly KeyText[]): Writes {
+    const { catalog, findUncached } = this.#state;
+    const spaces = catalog.slots.results;
+    const { space } = spaces.of(this.#database);
+    const prefix = resultsPrefix(space);
+    const keys = deleted.filter((key) => key.startsWith(prefix));
+    let writes = noWrites;
+    for (const successor of keys.length === 0 ? [] : spaces.successorsOf(space)) {
+      const ownership = catalog.directory.ownershipOf(successor);
+      if (!isServed(ownership) && !isCompleteCopy(ownership)) continue;
+      const results = keys.map((key) => [key, findUncached(key)] as const);
+      const inherited = inheritResults(results, spaces.of(successor), findUncached);
+      writes = joinWrites(writes, adopt(successor, inherited, this.#at, this.#state));
+    }
+    return writes;
   }
 
   /** The space of the database's number may have stayed in this group with replaced data. */

@@ -2,17 +2,16 @@
  * Stored results in a load, from cluster version 5 (X-8). They travel in space 0, after a record with an empty key, which
  * says that the copy gets all results of its data.
  */
-import { conflictOf, featureVersions } from '../../../api/model/index.ts';
+import { featureVersions } from '../../../api/model/index.ts';
 import { joinWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { metaIdempotencyKey, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { ListedEntry } from '../read/range-scan.ts';
-import { decodeResult, encodeResult, resultsPrefix } from '../results/result-record.ts';
+import { asRefusal, decodeResult, encodeResult, resultsPrefix } from '../results/result-record.ts';
 import { countResults } from '../results/shares.ts';
 import { keyInSpace, resultInSpace } from '../results/space-change.ts';
 import { keptMsMax } from '../session/idempotency.ts';
-import { decodeResponse, encodeResponse } from '../session/session-record.ts';
 import type { SnapshotRecord } from '../snapshot/snapshot-format.ts';
 import { isValidRecord } from '../validation/record-checks.ts';
 
@@ -41,10 +40,7 @@ export function toLoadedResult(stored: ListedEntry, doubtfulBefore: number): Sna
   const key = keyInSpace(stored.key, 0);
   const record = resultInSpace(stored.key, stored.record, { to: 0, doubtfulBefore });
   if (record.length <= recordBytesMax) return [key, record];
-  const huge = decodeResult(key, record);
-  const { digest } = decodeResponse(huge.response);
-  const response = encodeResponse(0, { digest, result: conflictOf({ failedChecks: [0] }) });
-  return [key, encodeResult(key, { ...huge, response, isDoubtful: true })];
+  return [key, encodeResult(key, asRefusal(decodeResult(key, record)))];
 }
 
 export function isValidResult(key: KeyText, record: RecordText): boolean {

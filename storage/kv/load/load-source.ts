@@ -18,6 +18,7 @@ import type { ListedEntry, RangeScan } from '../read/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
 import { withoutPause } from '../schedule/schedule-record.ts';
+import { inheritResults } from '../results/inherited.ts';
 import { resultSpaceOf } from '../results/old-replacements.ts';
 import { resultsPrefix } from '../results/result-record.ts';
 import { encodeRecords, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
@@ -142,16 +143,22 @@ async function* readResults({
   withResults,
 }: Source): AsyncGenerator<LoadPart> {
   if (!withResults) return;
-  const { space, doubtfulBefore } = resultSpaceOf(
-    machine.catalog,
-    database,
-    machine.clusterVersion,
-  );
+  const own = resultSpaceOf(machine.catalog, database, machine.clusterVersion);
   yield { action: { kind: 'records', chunk: encodeRecords([completeResults]) }, entries: 0 };
-  const results = { start: resultsPrefix(space), end: resultsPrefix(space + 1) };
-  for await (const page of pagesOf(view.scanStored(results))) {
-    const chunk = encodeRecords(page.map((stored) => toLoadedResult(stored, doubtfulBefore)));
-    yield { action: { kind: 'records', chunk }, entries: 0 };
+  for (const space of new Set([own.space, ...own.earlier])) {
+    const span = { start: resultsPrefix(space), end: resultsPrefix(space + 1) };
+    for await (const page of pagesOf(view.scanStored(span))) {
+      const stored = page.map(({ key, record }) => [key, record] as const);
+      const results =
+        space === own.space
+          ? stored
+          : inheritResults(stored, own, (key) => machine.findStored(key));
+      const loaded = [...results].map(([key, record]) =>
+        toLoadedResult({ key, record }, own.doubtfulBefore),
+      );
+      if (loaded.length > 0)
+        yield { action: { kind: 'records', chunk: encodeRecords(loaded) }, entries: 0 };
+    }
   }
 }
 

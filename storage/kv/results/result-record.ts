@@ -6,7 +6,7 @@
  * The part in brackets needs cluster version 5. Without that part, the database is the space.
  */
 import { createHash } from 'node:crypto';
-import type { AtomicResult } from '../../../api/model/index.ts';
+import { conflictOf, type AtomicResult } from '../../../api/model/index.ts';
 import { CorruptionError } from '../../errors.ts';
 import {
   bytesOfText,
@@ -18,7 +18,7 @@ import {
 } from '../model/keyspace.ts';
 import { decodeRecord, encodeRecord, recordVersionstamp } from '../model/record.ts';
 import type { RecordText } from '../model/record.ts';
-import type { ResponseText } from '../session/session-record.ts';
+import { decodeResponse, encodeResponse, type ResponseText } from '../session/session-record.ts';
 
 export type StoredResult = {
   /** The number that the request named, which its digest covers. */
@@ -76,6 +76,13 @@ export function decodeResult(key: KeyText, record: RecordText): StoredResult {
     versionstamp: recordVersionstamp(record),
     expiresAt,
   };
+}
+
+/** Keeps only what is needed to refuse a repeat. */
+export function asRefusal(stored: StoredResult): StoredResult {
+  const { digest } = decodeResponse(stored.response);
+  const response = encodeResponse(0, { digest, result: conflictOf({ failedChecks: [0] }) });
+  return { ...stored, response, isDoubtful: true };
 }
 
 /** Returns true if earlier cluster versions can read the record. */

@@ -2,7 +2,7 @@
 import type { Writes } from '../effects.ts';
 import { idempotencyPrefix, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { decodeResponse } from '../session/session-record.ts';
+import { decodeResponse, encodeResponse } from '../session/session-record.ts';
 import { decodeResult, encodeResult, isCommittedBefore, resultsPrefix } from './result-record.ts';
 
 export type SpaceChange = {
@@ -12,6 +12,9 @@ export type SpaceChange = {
   /** For a group below cluster version 5. That group refuses the repeat of a request that named another number. */
   readonly isPlain?: boolean;
 };
+
+/** A plain record cannot be doubtful. With this digest, a repeat is refused as another request with the same key. */
+const noDigest = { high: 0, low: 0 };
 
 export function keyInSpace(key: KeyText, space: number): KeyText {
   if (!key.startsWith(idempotencyPrefix)) return key;
@@ -27,7 +30,11 @@ export function resultInSpace(key: KeyText, record: RecordText, change: SpaceCha
     (doubtfulBefore > 0 &&
       isCommittedBefore(decodeResponse(stored.response).result, doubtfulBefore));
   const head = isPlain ? { database: to, caller: '', isDoubtful: false } : { isDoubtful };
-  return encodeResult(resultsPrefix(to), { ...stored, ...head });
+  const response =
+    isPlain && isDoubtful
+      ? encodeResponse(0, { ...decodeResponse(stored.response), digest: noDigest })
+      : stored.response;
+  return encodeResult(resultsPrefix(to), { ...stored, ...head, response });
 }
 
 export function recordsInSpace(records: Writes, change: SpaceChange): Writes {

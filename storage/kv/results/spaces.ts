@@ -61,6 +61,13 @@ export class ResultSpaces {
     return this.#owners.get(space) ?? (this.#records.has(space) ? none : space);
   }
 
+  /** Returns the databases that have `space` among their earlier spaces, in ascending order. */
+  successorsOf(space: number): readonly number[] {
+    return [...this.#records]
+      .flatMap(([database, { earlier }]) => (earlier.includes(space) ? [database] : []))
+      .toSorted((a, b) => a - b);
+  }
+
   /** Returns a space for the entry at `index` to assign. A dropped database's results may still be in an old space. */
   findNew(index: number): ResultSpace {
     let space = firstNewSpace + (index % newSpacesMax);

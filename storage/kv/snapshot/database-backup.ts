@@ -20,16 +20,22 @@ export type Scan = (span: Span, keep?: Keep) => Batches;
 export async function* databaseRecords(database: number, slots: Slots, scan: Scan): Batches {
   const address = slots.addressOf(database);
   const { slot, space } = address;
-  const isOwn: Keep = ([key, record]) => belongsTo(address, key, () => record);
+  // The results in the earlier spaces keep a repeat from being applied twice.
+  const spaces = [space, ...slots.results.of(database).earlier].toSorted((a, b) => a - b);
+  const addresses = spaces.map((each) => ({ ...address, space: each }));
+  const isOwn: Keep = ([key, record]) =>
+    addresses.some((each) => belongsTo(each, key, () => record));
   const all = ({ prefix }: RecordKind, keep?: Keep): Batches => scan(spanOfPrefix(prefix), keep);
-  const own = (kind: RecordKind): Batches =>
-    kind.owner === 'content' ? all(kind, isOwn) : scan(spanOfPrefix(prefixIn(address, kind)));
+  async function* own(kind: RecordKind): Batches {
+    for (const prefix of new Set(addresses.map((each) => prefixIn(each, kind))))
+      yield* scan(spanOfPrefix(prefix), kind.owner === 'content' ? isOwn : undefined);
+  }
   const blobs = (): Batches =>
     scan(spanOfPrefix(prefixOf('blob')), ([key, record]) => {
       const blob = findBlobRecord(idOfBlobKey(key), () => record);
       return blob?.database === slot && blob.state === 'owned';
     });
-  const newest = Math.max(database, slot, space < firstNewSpace ? space : 0);
+  const newest = Math.max(database, slot, ...spaces.filter((each) => each < firstNewSpace));
   // A count sorts after the records that it counts.
   let blobCount = 0;
   let expiringCount = 0;
@@ -71,7 +77,11 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
         yield* own(kind);
       },
       async *resultSpace(kind) {
-        if (space === 0 && database > 0) yield [[spaceKey(0), encodeSpace(plainSpace(database))]];
+        const unused = spaces.includes(database)
+          ? Math.max(firstNewSpace, ...spaces) + 1
+          : database;
+        if (spaces.includes(0) && database > 0)
+          yield [[spaceKey(0), encodeSpace(plainSpace(unused))]];
         yield* own(kind);
       },
       token: (kind) =>

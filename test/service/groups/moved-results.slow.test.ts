@@ -71,3 +71,39 @@ test('a replaced database moves to a group of cluster version 4 and back with it
   // Version 4 knows only that the replacement was before the arrival.
   expect([g1.apply(pay('new', app)), countOf(g1.driven, 'new', app)]).toEqual([replaced, 1]);
 });
+
+test.each(['app', 'kept', 'kept app'])(
+  'after a copy without results, an earlier commit is still refused once these have moved: %s',
+  async (names) => {
+    const { world, app, g1, g2 } = await open(5);
+    await g1.write(replacement('copy', 'kept'));
+    const numberOf = (name) => g1.machine.catalog.findByName(name).number;
+    g1.apply(pay('later', numberOf('kept')));
+    for (const name of names.split(' ')) {
+      await world.move(numberOf(name), 'g2');
+      await world.pass(3000);
+    }
+    const owner = names === 'kept' ? g1 : g2;
+    await owner.restart();
+    expect(owner.apply(pay('old', app))).toEqual(replaced);
+    expect(owner.apply(pay('later', app)).kind).toBe('committed');
+    const { size } = await owner.records('i');
+    expect(owner.machine.findStored('midempotency')).toBe(String(size));
+  },
+);
+
+test.each([4, 5])(
+  'a result that version %i refuses is no success in a group of version 4',
+  async (version) => {
+    const { world, app, g1, g2 } = await open(4);
+    await g1.write(replacement('copy', 'kept'));
+    const second = g1.apply(pay('new', app));
+    raise(g1.driven, version);
+    const route = version === 4 ? ['g2', 'g1', 'g2'] : ['g2'];
+    for (const group of route) await world.move(app, group);
+    expect(['old', 'new'].map((name) => g2.apply(pay(name, app)))).toEqual([
+      { kind: 'keyReused' },
+      second,
+    ]);
+  },
+);

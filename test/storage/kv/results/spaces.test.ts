@@ -97,6 +97,32 @@ test('after copies without results, earlier commits are refused, since a copy ma
   expect([driven.apply(pay('new'))?.kind, countOf(driven, 'new')]).toEqual(['committed', 1]);
 });
 
+test.each([undefined, 0])(
+  'such a refusal outlasts a backup of database %s and its restores',
+  async (only) => {
+    const driven = await open();
+    driven.apply(pay('early'));
+    await load(driven, await backUp(driven), 1, false);
+    replace(driven, 1);
+    driven.apply({ kind: 'dropDatabase', id: uuidOf(2) });
+    await driven.cleanUp();
+    const backup = await backUp(driven, only);
+    driven.apply(pay('late'));
+    await load(driven, backup, 3);
+    replace(driven, 3);
+    for (const restored of [driven, backup]) {
+      expect([restored.apply(pay('early')), countOf(restored, 'early')]).toEqual([replaced, 1]);
+      expect([restored.apply(pay('late'))?.kind, countOf(restored, 'late')]).toEqual([
+        'committed',
+        1,
+      ]);
+      restored.now = driven.now + 86_400_000;
+      await restored.cleanUp();
+      expect(await restored.storedKeys('eiu')).toEqual([]);
+    }
+  },
+);
+
 test("a backup of the default database's old data keeps its results from the new default database", async () => {
   const driven = await open();
   const first = driven.apply(pay('a'));
@@ -201,10 +227,9 @@ test('the record of a space survives its encoding', () => {
     earlier: fc.array(fc.nat()),
   };
   fc.assert(
-    fc.property(
-      fc.record(fields),
-      (space) => void expect(decodeSpace(encodeSpace(space))).toEqual(space),
-    ),
+    fc.property(fc.record(fields), (space) => {
+      expect(decodeSpace(encodeSpace(space))).toEqual(space);
+    }),
     { seed: 1 },
   );
   expect(() => decodeSpace('1 2 0 0')).toThrow('malformed');
