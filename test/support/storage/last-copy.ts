@@ -22,7 +22,7 @@ import { CLUSTER_ID } from '../wal/log-fixtures.ts';
 import { idOf } from './every-record.ts';
 import { atomic, entryOf, setOf, u64 } from './kv-fixture.ts';
 
-export const keyCount = 500;
+const keyCount = 500;
 /** By database, then by the number in the key `[number]`: the value in hex, and the log time of the last change. */
 type Model = Map<number, { value: string | undefined; at: number }>[];
 
