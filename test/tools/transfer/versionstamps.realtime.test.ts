@@ -124,3 +124,11 @@ test.each([
   const mutations = [setOf([name, 1], bytesValue(1))];
   await expect(kv.atomic({ checks: [], mutations, importedIndex })).rejects.toThrow(text);
 });
+
+test.each([stampOf(7), undefined])(
+  'a random id in a key is no versionstamp, if its entry has %s',
+  async (stamp) => {
+    const { load } = await start();
+    expect((await load([entryOf(`${high.slice(0, 16)}9c4e`, stamp)])) < high).toBe(true);
+  },
+);

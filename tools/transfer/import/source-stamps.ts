@@ -13,8 +13,11 @@ import { asBuffer, describe, type Entry, type Notes, type Pages } from '../item.
 import type { Marker } from './marker.ts';
 
 const digits = 20;
-/** A program may put a versionstamp anywhere in a key. Those of Deno's hosted database begin with 01. */
-const inKey = /(?<![\da-f])0[01][\da-f]{18}(?![\da-f])/g;
+/**
+ * A program may put a versionstamp anywhere in a key. Those of Deno's hosted database begin with 01. Digits with another
+ * ending than 0000 may be a random id. If they are a versionstamp, that of their entry, or else the clock, covers them.
+ */
+const inKey = /(?<![\da-f])0[01][\da-f]{14}0000(?![\da-f])/g;
 
 const unreachableNote =
   'some keys end in versionstamps above all that Kvorum gives out, as those of Deno Deploy do; new keys from commitVersionstamp() never overwrite these keys, but sort before them';
@@ -72,7 +75,7 @@ export class SourceStamps {
     for (const found of text.match(inKey) ?? []) {
       const index = Number.parseInt(found.slice(0, 16), 16);
       this.#raise(index);
-      if (!found.endsWith('0000') || !text.endsWith(`\x02${found}\0`)) continue;
+      if (!text.endsWith(`\x02${found}\0`)) continue;
       if (index > importedIndexMax) this.#notes?.add(unreachableNote);
       else if (index > (this.#appended?.index ?? 0)) this.#appended = { index, entry };
     }
