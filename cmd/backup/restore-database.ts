@@ -9,7 +9,10 @@ import {
   countOverdue,
   defaultDatabaseName,
   hasAllResults,
+  jump,
   measureDatabase,
+  noJumps,
+  readClock,
   readForLoad,
   readSchedules,
 } from '../../storage/index.ts';
@@ -50,7 +53,10 @@ export async function intoDatabase(
   const database = findDatabase(built, from);
   const plan = await planFor(context, built, { from, database }, job);
   const isInFirst = !plan.isDirect || plan.group === 'g1';
-  const { state, floor } = inVersionstampsOf(database, built, job.status, isInFirst);
+  const { state, floor } = inVersionstampsOf(database, built, job.status, {
+    isInFirstGroup: isInFirst,
+    jumped: jumpedSince(built, context),
+  });
   if (plan.clusterVersion < machine.clusterVersion)
     await requireLoadable(readForLoad(machine, database, floor), plan, context.signal);
   const served = plan.isLost ? undefined : replaces;
@@ -258,12 +264,20 @@ async function definitionsOf({ machine }: RestoredState, database: number): Prom
   }
 }
 
+/** Returns how far the source's elections until now can have moved its stamps (N-10). */
+function jumpedSince({ machine, time }: RestoredState, { clock }: BackupContext): number {
+  if (machine.clusterVersion < featureVersions.versionstampJumps) return 0;
+  const { jumps = noJumps(machine.lastApplied, time), groupOffset } = machine.catalog.slots;
+  const { steps } = jump(jumps, machine.lastApplied, readClock(clock, undefined));
+  return (steps.at(-1)?.offset ?? groupOffset) - groupOffset;
+}
+
 /** Adds the database's offset to the state's versionstamp. The copy needs a `floor` unless it stays in one log (Z-6). */
 function inVersionstampsOf(
   database: number,
   state: RestoredState,
   into: NodeStatus | undefined,
-  isInFirstGroup: boolean,
+  { isInFirstGroup, jumped }: { readonly isInFirstGroup: boolean; readonly jumped: number },
 ): { readonly state: RestoredState; readonly floor: number | undefined } {
   const { machine, header, versionstamp } = state;
   const { slots, directory } = machine.catalog;
@@ -284,7 +298,7 @@ function inVersionstampsOf(
       ...state,
       versionstamp: index.toString(16).padStart(16, '0') + versionstamp.slice(16),
     },
-    floor: isSameLog || !hasOffsets(into) ? undefined : index + laterEntriesMax,
+    floor: isSameLog || !hasOffsets(into) ? undefined : index + jumped + laterEntriesMax,
   };
 }
 

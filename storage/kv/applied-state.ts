@@ -566,7 +566,7 @@ export class AppliedState {
   }
 
   #applyRaftEntry(entry: Entry, now: WallMs): Effects {
-    const at = { index: entry.index, sinceMs: now };
+    const at = { index: entry.index, now, sinceMs: now };
     const unreported = jumpForTerm(readingOf(entry), at, this.executor);
     return { result: undefined, writes: noWrites, unreported };
   }

@@ -29,6 +29,11 @@ const firstJumpMin = 2 ** 40;
 /** More entries than the lost part of a log has. */
 export const lostEntriesMax = 2 ** 32;
 const spreadMax = 2 ** 36;
+/** Bounds how many of the remembered jumps a series of imports or moves uses. */
+const catchUpMsMin = 3_600_000;
+/** More than a database gains on the clock in one group: by the group's first jump, and by a few floors. */
+const leadMsPerEpoch = (2 * firstJumpMin) / stampsPerMs;
+const leadEpochsMax = 32;
 
 /** A change feed can resume across this many terms, and across this many imports into its database. */
 export const termJumpsMax = 256;
@@ -40,6 +45,8 @@ export type Step = { readonly index: number; readonly offset: number };
 /** A group's jumps. `anchor` is the stamp that stands for `clockMs`, the reading at the last jump. */
 export type Jumps = {
   readonly clockMs: number;
+  /** How far log time was ahead of that reading, if it was. */
+  readonly skewMs?: number;
   readonly anchor: number;
   readonly steps: readonly Step[];
 };
@@ -80,6 +87,21 @@ export function jump(before: Jumps, index: number, { clockMs, random }: ClockRea
 }
 
 /**
+ * Returns the state after a jump within a term, or undefined if too little time has passed. It counts only what log time
+ * has advanced since the last jump, because a log time that stalls is the same in every start of a copy.
+ */
+export function catchUp(before: Jumps, index: number, now: number): Jumps | undefined {
+  const clockMs = Math.floor(now) - (before.skewMs ?? 0);
+  if (clockMs - before.clockMs < catchUpMsMin) return undefined;
+  return { ...before, ...jump(before, index, { clockMs, random: 0 }) };
+}
+
+/** Returns how far ahead of the clock a forced move assumes the stamps of the lost owner to be. */
+export function leadMsAt(epoch: number): number {
+  return Math.min(epoch, leadEpochsMax) * leadMsPerEpoch;
+}
+
+/**
  * Returns the first stamp for data that comes from another log, in which `known` is the highest stamp known. That log may
  * have gone on, and the same data may have arrived before, so the result depends on the time even if `known` is ahead.
  */
@@ -107,15 +129,18 @@ export function decodeStep(text: string): Step {
   return { index: decodeNumber(index), offset: decodeNumber(offset) };
 }
 
-export function encodeJumps({ clockMs, anchor, steps }: Jumps): RecordText {
-  return [clockMs, anchor, ...steps.map(encodeStep)].join(' ');
+export function encodeJumps({ clockMs, skewMs, anchor, steps }: Jumps): RecordText {
+  const time = skewMs === undefined ? clockMs : `${clockMs}+${skewMs}`;
+  return [time, anchor, ...steps.map(encodeStep)].join(' ');
 }
 
 /** Throws `CorruptionError`. */
 export function decodeJumps(text: RecordText): Jumps {
-  const [clockMs, anchor, ...steps] = text.split(' ');
+  const [time = '', anchor, ...steps] = text.split(' ');
+  const [, clockMs, skewMs] = /^(\d+)(?:\+(\d+))?$/.exec(time) ?? [];
   return {
     clockMs: decodeNumber(clockMs),
+    ...(skewMs !== undefined && { skewMs: decodeNumber(skewMs) }),
     anchor: decodeNumber(anchor),
     steps: steps.map(decodeStep),
   };

@@ -13,7 +13,8 @@ import { bytesOfText, textOfBytes } from '../model/keyspace.ts';
 import { withTimers } from '../queue/queue-timers.ts';
 import { pauseKeptSchedules } from '../schedule/schedules.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { everything, nothing, wholeDatabase } from '../touches/touches.ts';
+import { hasFloor } from '../load/load-floor.ts';
+import { everything, nothing, onlyJumps, wholeDatabase } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 
 const wireKinds = wire.TokenKind;
@@ -44,7 +45,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     encode: encodeLoad,
     decode: decodeLoad,
     // The database is not live yet.
-    touches: () => nothing,
+    touches: (command) => (hasFloor(command) ? onlyJumps : nothing),
     apply: executeLoad,
   },
   dropDatabase: {

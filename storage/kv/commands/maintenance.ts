@@ -24,7 +24,7 @@ export const maintenanceCommands: Definitions<
       const effects = state.version.raise(command, at);
       // Earlier measurements left out the idempotency keys.
       if (state.hasFullQuotas && !hadFullQuotas) state.usage.measureAgain(at.index);
-      const jumped = jumpForTerm(reading, { index: at.index, sinceMs: 0 }, state);
+      const jumped = jumpForTerm(reading, { ...at, sinceMs: 0 }, state);
       const writes = joinWrites(effects.writes, jumped);
       if (spaces === undefined || !state.hasResultSpaces) return { ...effects, writes };
       return { ...effects, writes: joinWrites(writes, state.catalog.assignResultSpaces(spaces)) };

@@ -250,3 +250,19 @@ test('the dry run checks the space of an older node', async () => {
   expect((await restore(...args)).error).toContain('short of disk space');
   expect((await restore(...args, '--skip-space-check')).code).toBe(0);
 });
+
+test('a floor passes the elections that the source can have had since its backup', async () => {
+  const [monthMs, imported] = [30 * 86_400_000, 2 ** 51];
+  const reading = { clockMs: Date.now() - monthMs, random: 0 };
+  const commands = [
+    { kind: 'raiseClusterVersion', term: asTerm(1), version: 5, reading },
+    { ...atomic({}), importedIndex: imported },
+  ] as const;
+  for (const [name, bytes] of await backUp([8], [], undefined, commands))
+    await new DirectoryStore(repository).put(name, streamOf(bytes));
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 5 }));
+  const load = vi.spyOn(client, 'loadDatabase');
+  await restore(repository, '--as', 'copy');
+  const floor = /\d{16}/.exec(serialize(load.mock.calls.at(1)?.at(0)).toString('latin1'));
+  expect(Number(floor?.[0])).toBeGreaterThan(imported + monthMs * 1024);
+});
