@@ -7,7 +7,7 @@ import { readManifest } from '../engine/level-manifest.ts';
 import type { Manifest } from '../engine/level-manifest.ts';
 import type { LostRange } from './losses.ts';
 
-export type SurveyedTable = {
+type SurveyedTable = {
   readonly path: string;
   /** 0 if unknown. */
   readonly level: number;

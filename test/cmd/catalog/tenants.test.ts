@@ -116,6 +116,18 @@ test.each([
   expect(result.code).toBe(code);
 });
 
+const pay = async ({ token }, id: string) => {
+  const headers = { authorization: `Bearer ${token}`, 'idempotency-key': id };
+  const response = await fetch(
+    `http://127.0.0.1:${node.config.http.port}/v2/json/increment/paid/${id}`,
+    {
+      method: 'POST',
+      headers,
+    },
+  );
+  expect(await response.json()).toMatchObject({ value: 1 });
+};
+
 test('db quota shows the results of the backend and of users, which a restore puts back with the data', async () => {
   await waitFor('version 5', () => (node.node.status().clusterVersion ?? 0) >= 5 || undefined);
   const folder = await mkdtemp(join(tmpdir(), 'kvorum-results-'));
@@ -123,17 +135,6 @@ test('db quota shows the results of the backend and of users, which a restore pu
   await using kv = await createAndOpen('till');
   const backend = await json('token create --db till');
   const user = await json('token create --db till --prefix paid/');
-  const pay = async ({ token }, id: string) => {
-    const headers = { authorization: `Bearer ${token}`, 'idempotency-key': id };
-    const response = await fetch(
-      `http://127.0.0.1:${node.config.http.port}/v2/json/increment/paid/${id}`,
-      {
-        method: 'POST',
-        headers,
-      },
-    );
-    expect(await response.json()).toMatchObject({ value: 1 });
-  };
   await pay(backend, 'a');
   await pay(user, 'b');
   expect((await kvorum('db quota till')).stdout).toMatch(/backend [1-9]\d+ B, users [1-9]\d+ B$/m);

@@ -338,17 +338,17 @@ test('clients see a new cluster only if every group was restored, and a rehearsa
   expect(world.all.filter((group) => isolationOf(group))).toEqual([]);
 });
 
-describe('a rehearsal', () => {
-  /** Production's g2 is stopped, and a restored copy of g2 has its address. */
-  async function rehearseInPlace() {
-    const world = await GroupWorld.open();
-    const [first, second] = [await world.g1.copy(), await world.g2.copy()];
-    const copy = await first({ address: 'copy', isRestored: true });
-    await second({ isRestored: true });
-    await reconnect(copy);
-    return { world, endRehearsal: second };
-  }
+/** Production's g2 is stopped, and a restored copy of g2 has its address. */
+async function rehearseInPlace() {
+  const world = await GroupWorld.open();
+  const [first, second] = [await world.g1.copy(), await world.g2.copy()];
+  const copy = await first({ address: 'copy', isRestored: true });
+  await second({ isRestored: true });
+  await reconnect(copy);
+  return { world, endRehearsal: second };
+}
 
+describe('a rehearsal', () => {
   test.each([
     ['this release', (serve) => serve],
     ['0.4.0 in production', (serve) => (request) => serve({ ...request, publicId: undefined })],

@@ -38,7 +38,7 @@ export function drawBackupLimits(seed: number): BackupLimits {
 
 export const backupSetting = { target: 'the store', everyMs: everyMsMax, keepMs, recipients: [] };
 
-export function hasBackups(seed: number): boolean {
+function hasBackups(seed: number): boolean {
   return isWorkloadEnabled(seed, 'continuous backup');
 }
 

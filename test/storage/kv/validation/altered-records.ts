@@ -86,7 +86,7 @@ async function prepare(carrier, { first, owner }, store) {
             findCommandProblem(command) === undefined &&
             clusterVersionOf(command) <= first.machine.clusterVersion,
         ),
-      send(driven, record) {
+      send: (driven, record) => {
         driven.apply(loadOf(0, { kind: 'begin', name: 'copy' }));
         for (const command of commandsWith(record)) driven.apply(command);
         driven.apply(loadOf(steps.length + 1, { kind: 'publish' }));
@@ -108,7 +108,7 @@ async function prepare(carrier, { first, owner }, store) {
     valid,
     target: carrier === 'mirror' ? owner : first,
     accepts: (record) => accepts(changeWith(record)),
-    send(driven, record) {
+    send: (driven, record) => {
       if (carrier === 'move') change(driven, stepOf({ arrive: subject.slot }));
       apply(driven, changeWith(record));
       if (carrier !== 'move') return database;
@@ -131,7 +131,7 @@ function prepareForward({ owner }, commands) {
     ]),
     target: owner,
     accepts: (record) => !(decodeForwarded(commandIn(record)) instanceof Error),
-    send(driven, record) {
+    send: (driven, record) => {
       const { machine, now: stampedAt } = driven;
       machine.apply([
         { ...entryOf(machine.lastApplied + 1, commands[0]), stampedAt, command: commandIn(record) },
@@ -208,5 +208,5 @@ export async function checkCarrier(carrier, { numRuns, isTrusted = false }) {
     await use(driven, send(driven, altered));
     await driven.machine.close();
   });
-  await fc.assert(property, { seed: 1, numRuns, endOnFailure: true, unbiased: true });
+  await fc.assert(property, { seed: 1, numRuns, endOnFailure: true, plugins: [fc.unbiased()] });
 }
