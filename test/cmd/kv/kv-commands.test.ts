@@ -161,9 +161,11 @@ describe('blob', () => {
 
   test('an interrupted get leaves no partial file', async () => {
     const end = new AbortController();
+    // The abort may come before the write has returned, and the file would then stay open.
+    const ended = once(end.signal, 'abort');
     client.blobs.read = async function* () {
       yield { data: Buffer.from('ne') };
-      await once(end.signal, 'abort');
+      await ended;
     };
     const running = kv('blob', 'get', 'a', file);
     await vi.waitFor(() => expect(contents()).toContain('ne'), { interval: 1, timeout: 30_000 });
