@@ -39,7 +39,11 @@ export function catchUpGroup({ index, now }: ApplyPosition, { catalog }: State):
 }
 
 /** Like `floorAbove`. Log time stalls after a wrong clock, so the group's offset keeps two histories apart. */
-export function floorAt({ now }: ApplyPosition, known: number, { catalog }: State): number {
+export function floorAt(
+  { now }: { readonly now: number },
+  known: number,
+  { catalog }: State,
+): number {
   return floorAbove(known, now) + (catalog.slots.groupOffset % lostEntriesMax);
 }
 

@@ -32,8 +32,8 @@ const spreadMax = 2 ** 36;
 /** Bounds how many of the remembered jumps a series of imports or moves uses. */
 const catchUpMsMin = 3_600_000;
 /** More than a database gains on the clock in one group: by the group's first jump, and by a few floors. */
-const leadMsPerEpoch = (2 * firstJumpMin) / stampsPerMs;
-const leadEpochsMax = 32;
+const leadMsPerRevision = (2 * firstJumpMin) / stampsPerMs;
+const leadRevisionsMax = 128;
 
 /** A change feed can resume across this many terms, and across this many imports into its database. */
 export const termJumpsMax = 256;
@@ -96,9 +96,9 @@ export function catchUp(before: Jumps, index: number, now: number): Jumps | unde
   return { ...before, ...jump(before, index, { clockMs, random: 0 }) };
 }
 
-/** Returns how far ahead of the clock a forced move assumes the stamps of the lost owner to be. */
-export function leadMsAt(epoch: number): number {
-  return Math.min(epoch, leadEpochsMax) * leadMsPerEpoch;
+/** Returns how far ahead of the clock a forced move assumes the stamps of the lost owner to be. The location's revision counts the moves. */
+export function leadMsAt(revision: number): number {
+  return Math.min(revision, leadRevisionsMax) * leadMsPerRevision;
 }
 
 /**

@@ -13,12 +13,6 @@ import { merge } from '../groups/merge.ts';
 import { ended, executeMoveStep } from '../groups/move-steps.ts';
 import { dropLoad, listLoaded } from '../groups/placed-load.ts';
 import { everything, nothing, wholeDatabase, type Touches } from '../touches/touches.ts';
-import { asWallMs } from '../../../base/brand.ts';
-import { catchUpGroup, hasJumps } from '../apply-jumps.ts';
-import { joinWrites, type Effects } from '../effects.ts';
-import type { Executor } from '../executor.ts';
-import { leadMsAt } from '../jumps.ts';
-import type { ApplyPosition } from '../session/sessions.ts';
 import type { Definitions } from './definition.ts';
 
 export const groupCommands: Definitions<'changeGroups'> = {
@@ -53,24 +47,13 @@ export const groupCommands: Definitions<'changeGroups'> = {
         case 'swap':
           return swapData(change.swap, at, state);
         case 'step':
-          return applyStep(change.step, at, state);
+          return executeMoveStep(change.step, at, state);
         case undefined:
           throw unknown('an unknown change of groups');
       }
     },
   },
 };
-
-/** Adds the jumps of the steps that acquire a database (N-10). */
-function applyStep(step: wire.MoveStep, at: ApplyPosition, state: Executor): Effects {
-  const acquires = step.action === 'activate' || step.action === 'claim';
-  if (!acquires || !hasJumps(state)) return executeMoveStep(step, at, state);
-  const caughtUp = catchUpGroup(at, state);
-  // A claim uses the time only for its floor.
-  const now = step.action === 'claim' ? asWallMs(at.now + leadMsAt(step.epoch)) : at.now;
-  const effects = executeMoveStep(step, { ...at, now }, state);
-  return { ...effects, unreported: joinWrites(caughtUp, effects.unreported) };
-}
 
 function touchesOf({ kind, step }: wire.GroupChange): Touches {
   if (kind === 'swap' || step?.action === 'activate' || step?.action === 'claim')

@@ -139,7 +139,9 @@ export function swapData(swap: wire.SwapData, at: ApplyPosition, state: Executor
   const claim =
     version.current >= featureVersions.placedLoads ? claimBeforeSwap(swap, catalog) : undefined;
   const claimed = (claim && executeMoveStep(claim, at, state).unreported) ?? noWrites;
-  if (![database, copy, kept].every((each) => isAtRest(catalog, each))) return outdated;
+  // A claim that fails may still have made the group's versionstamps jump.
+  if (![database, copy, kept].every((each) => isAtRest(catalog, each)))
+    return ended('notFound', claimed);
   const writes = catalog.swapSlots([database, copy, kept], at, version.current);
   usage.onReplaced(at.index);
   // The first group drops the copy later. Until then, nobody may write to it or swap it in again.

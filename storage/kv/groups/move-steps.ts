@@ -17,8 +17,8 @@ import type { CatalogOutcome } from '../model/catalog-command.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { adopt } from './adopt.ts';
-import { floorAt, hasJumps } from '../apply-jumps.ts';
-import { lostEntriesMax } from '../jumps.ts';
+import { catchUpGroup, floorAt, hasJumps } from '../apply-jumps.ts';
+import { leadMsAt, lostEntriesMax } from '../jumps.ts';
 import { digestWrites, fromStoredRecords } from './group-records.ts';
 import { hasHistories } from './history.ts';
 import {
@@ -61,11 +61,11 @@ export function executeMoveStep(step: wire.MoveStep, at: ApplyPosition, state: E
     case 'copy':
       return move.copy(step.copy);
     case 'activate':
-      return move.activate(step.activate);
+      return afterCatchUp(at, state, () => move.activate(step.activate));
     case 'abort':
       return move.abort();
     case 'claim':
-      return move.claim();
+      return afterCatchUp(at, state, () => move.claim());
     case 'surrender':
       return move.surrender(step.surrender);
     case 'setAside':
@@ -77,6 +77,12 @@ export function executeMoveStep(step: wire.MoveStep, at: ApplyPosition, state: E
     case undefined:
       throw unknown('an unknown step of a move');
   }
+}
+
+function afterCatchUp(at: ApplyPosition, state: Executor, acquire: () => Effects): Effects {
+  const caughtUp = catchUpGroup(at, state);
+  const effects = acquire();
+  return { ...effects, unreported: joinWrites(caughtUp, effects.unreported) };
 }
 
 class Move {
@@ -174,15 +180,12 @@ class Move {
     if (state === 'arriving' || state === 'stale') return ended('limit');
     // Like a restore, it passes every versionstamp that the lost group can have given out.
     const { sealedIndex } = this.#seal;
+    const { revision, spareSlot } = catalog.directory.locationOf(this.#database);
     const lastIndex = hasJumps(this.#state)
-      ? floorAt(this.#at, sealedIndex, this.#state)
+      ? floorAt({ now: this.#at.now + leadMsAt(revision) }, sealedIndex, this.#state)
       : Math.max(sealedIndex + lostEntriesMax, this.#at.now * 1024);
     if (state !== 'absent') return this.#own(lastIndex, catalog.slots.of(this.#database));
-    return this.#own(
-      lastIndex,
-      catalog.directory.locationOf(this.#database).spareSlot,
-      this.#takeNewSpace(),
-    );
+    return this.#own(lastIndex, spareSlot, this.#takeNewSpace());
   }
 
   surrender(owner: number): Effects {

@@ -70,8 +70,11 @@ const arrivals = {
     });
     return 0;
   },
-  claim(group: DrivenMachine, epoch = 1): number {
-    change(group, { step: { epoch, claim: true } });
+  claim(group: DrivenMachine, revision = 1): number {
+    change(group, { enlist: { groups: [{ number: 0, revision: 1, name: 'g1' }] } });
+    for (let each = 1; each <= revision; each += 1)
+      change(group, { putResidence: { revision: each } });
+    change(group, { step: { epoch: group.now, claim: true } });
     return 0;
   },
 };
