@@ -47,6 +47,7 @@ test.each([
     await using cluster = await GroupCluster.start(2);
     const { g1, g2 } = await fill(cluster, 'g2');
     const [old, isFirst] = [cluster.node(group), group === 'g1'];
+    const skipped = isFirst ? {} : { 'sleep 10': ':' };
     const backups = await startBackup(g1);
     await writeData(old, database, 'second');
     const shipped = await readData(g1);
@@ -61,6 +62,7 @@ test.each([
     const [restored, practice] = [machines.node('n1'), machines.node('n2')];
     await drill('backup.md#restore-groups', async (run) => {
       await run(restored, {
+        ...skipped,
         KVORUM_ENDPOINT: (isFirst ? restored : g1).endpoint,
         's3://backups/kv': repository,
         '--group g2': `--group ${group}`,
@@ -85,7 +87,7 @@ test.each([
     await drill('runbook.md#go-back-to-a-replaced-group', async (run) => {
       await restored.kill();
       await cluster.restart(group);
-      await run(g1, { 'g2=db4.internal:4514': isFirst ? '' : `g2=${g2.peerAddress}` });
+      await run(g1, { ...skipped, 'g2=db4.internal:4514': isFirst ? '' : `g2=${g2.peerAddress}` });
       return [isFirst ? g2 : g1, newest];
     });
   },
