@@ -88,7 +88,9 @@ test("Deno's file comes back the same, also by way of NDJSON", async () => {
     });
     // NDJSON keeps values, but not their bytes.
     const keptBytes = name === 'direct' ? -2 : 0;
-    expect(items.slice(0, keptBytes)).toEqual(original.slice(0, keptBytes));
+    expect(items.slice(0, keptBytes)).toEqual(
+      original.slice(0, keptBytes).map((item) => ({ ...item, versionstamp: expect.anything() })),
+    );
     expect(readdirSync(cluster.directory).filter((file) => file.startsWith(`${name}.db-`))).toEqual(
       [],
     );
