@@ -73,7 +73,7 @@ export const featureVersions = {
   boundedIncrement: 5,
   /** Stored results stay with their data, and are counted by caller. */
   resultSpaces: 5,
-  /** Any group loads a database, and a swap claims a database that has no owner (Z-21, Z-22). */
+  /** Any group loads a database, and a swap claims a database that has no owner (Z-19, Z-20). */
   placedLoads: 5,
   /** A replacement pauses the schedules of the old data. */
   pausedSchedules: 5,

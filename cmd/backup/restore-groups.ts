@@ -1,4 +1,4 @@
-/** Where a restore of one database loads its data (Z-21). Everything but the move fails before anything is written. */
+/** Where a restore of one database loads its data (Z-19). Everything but the move fails before anything is written. */
 import { UpgradeRequiredError, type NodeStatus } from '../../api/index.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import type { ClusterClient } from '../../client/core/index.ts';

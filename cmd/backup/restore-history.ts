@@ -1,4 +1,4 @@
-/** Finds a database that the end of the backup lacks, or has only as a stand-in (Z-22). */
+/** Finds a database that the end of the backup lacks, or has only as a stand-in (Z-20). */
 import { BackupError } from '../../storage/backup/index.ts';
 import { numberOfDatabase, sourceOfPlan, stepwise } from '../../storage/backup/restore/index.ts';
 import type { RestoredState } from '../../storage/backup/restore/index.ts';

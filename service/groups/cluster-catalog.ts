@@ -101,7 +101,7 @@ export class ClusterCatalog {
     return await this.#writeIn(group, command, deadline);
   }
 
-  /** Commits a step of a load in the group that will serve the database. The first group only lists the result (Z-21). */
+  /** Commits a step of a load in the group that will serve the database. The first group only lists the result (Z-19). */
   async load(
     command: LoadCommand,
     place: LoadPlace,
@@ -265,7 +265,7 @@ export class ClusterCatalog {
     return done;
   }
 
-  /** Returns true if no group owns the database, and `group` will claim the database in a swap (Z-22). */
+  /** Returns true if no group owns the database, and `group` will claim the database in a swap (Z-20). */
   async #assignIfLost(database: number, group: string, deadline: MonotonicMs): Promise<boolean> {
     const { directory, groups } = this.#context;
     const { group: present, target } = directory.locationOf(database);

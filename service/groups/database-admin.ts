@@ -65,7 +65,7 @@ export class DatabaseAdmin {
     return result;
   }
 
-  /** Ends a load (Z-21). The first group's own load is listed already, and lacks only its region. */
+  /** Ends a load (Z-19). The first group's own load is listed already, and lacks only its region. */
   async listLoaded(
     loaded: wire.LoadedDatabase,
     { term, deadline }: LeaderCall,
@@ -172,7 +172,7 @@ export class DatabaseAdmin {
     return true;
   }
 
-  /** `data` says what the group may serve (Z-22). */
+  /** `data` says what the group may serve (Z-20). */
   async #force(
     term: Term,
     location: wire.Residence,

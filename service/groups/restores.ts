@@ -1,4 +1,4 @@
-/** What the leader of a group does for a restore into that group (Z-21, Z-22). */
+/** What the leader of a group does for a restore into that group (Z-19, Z-20). */
 import { GroupConflictError, GroupUnavailableError } from '../../api/index.ts';
 import { featureVersions, loadIdleMs } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';

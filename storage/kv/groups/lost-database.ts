@@ -1,4 +1,4 @@
-/** A database of which no group has a copy stays unavailable until a replacement gives it data (Z-22). */
+/** A database of which no group has a copy stays unavailable until a replacement gives it data (Z-20). */
 import * as wire from '../../../protos/gen/groups.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
 import { isServed } from './ownership.ts';

@@ -1,5 +1,5 @@
 /**
- * A load in another group than the first (Z-21). The database is staged only in that group's catalog:
+ * A load in another group than the first (Z-19). The database is staged only in that group's catalog:
  *
  *     the group   begin --> records --> publish: the load is complete, and the group owns the database
  *     g1          listLoaded: the directory has the database

@@ -1,4 +1,4 @@
-/** A restore loads into the group that will serve the data (Z-21), and no empty database stands in for a lost one (Z-22). */
+/** A restore loads into the group that will serve the data (Z-19), and no empty database stands in for a lost one (Z-20). */
 import { describe, expect, test } from 'vitest';
 import { encodeKey, loadIdleMs } from '../../../api/model/index.ts';
 import { copyDirectory } from '../../../service/groups/directory-copy.ts';

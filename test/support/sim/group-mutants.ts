@@ -186,19 +186,19 @@ export const groupMutants: readonly SimMutant[] = [
     foundAs: 'repeated versionstamp',
   },
   {
-    rule: 'Z-21: a restored database is published without its last records',
+    rule: 'Z-19: a restored database is published without its last records',
     file: 'storage/backup/restore/load-database',
     find: `const { action } = part;`,
     replace: `const { action } = part; if (step > 0) break;`,
     ...inRecoveries,
-    foundAs: 'Z-21',
+    foundAs: 'Z-19',
   },
   {
-    rule: 'Z-22: a forced move serves an empty database unasked',
+    rule: 'Z-20: a forced move serves an empty database unasked',
     file: 'service/groups/database-admin',
     find: `startsEmpty ? 'empty' : 'restore'`,
     replace: `'empty'`,
     ...inRecoveries,
-    foundAs: 'Z-22',
+    foundAs: 'Z-20',
   },
 ];

@@ -246,12 +246,12 @@ export class LossModel {
     if (number === undefined || mayStartEmpty || !directory.serves(number)) return;
     const { forcedEpoch, spareSlot } = directory.locationOf(number);
     if (forcedEpoch > 0 && slots.of(number) === spareSlot)
-      findings.report('Z-22', `${nameOfSite(site)} serves an empty stand-in for ${name}`);
+      findings.report('Z-20', `${nameOfSite(site)} serves an empty stand-in for ${name}`);
     const prefix = userDataPrefix(slots.of(number));
     const missing = loaded?.find(({ key }) => state.findStored(prefix + key) === undefined);
     if (missing !== undefined)
       findings.report(
-        'Z-21',
+        'Z-19',
         `${nameOfSite(site)} serves the restored ${name} without ${missing.id}`,
       );
   }

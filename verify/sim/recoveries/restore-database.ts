@@ -1,4 +1,4 @@
-/** Restores one database from a group's backup into the running cluster, as `kvorum backup restore` does (Z-21, Z-22). */
+/** Restores one database from a group's backup into the running cluster, as `kvorum backup restore` does (Z-19, Z-20). */
 import { GroupConflictError } from '../../../api/index.ts';
 import { loadDatabase } from '../../../storage/backup/restore/index.ts';
 import type { KvStateMachine } from '../../../storage/index.ts';
