@@ -97,8 +97,9 @@ function* scanDamaged(
   function* closeGap(next: string): Generator<FoundRecord> {
     if (isBroken) onLoss([(firstBreak ??= lastKey()), next]);
     else if (unproven.length > 0) onLoss([lastKey(), next]);
+    // A record with the key `next` is that key's newer version.
     for (const { record } of unproven)
-      if (lastKey() < record.key && record.key < next) yield { ...record, isUnproven: true };
+      if (lastKey() < record.key && record.key <= next) yield { ...record, isUnproven: true };
   }
   for (let at = 0; at < bytes.length;) {
     const entry = parser.entryAt(at, (unproven.at(-1) ?? proven)?.tagged);

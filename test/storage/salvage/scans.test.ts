@@ -48,6 +48,20 @@ test('a damaged table yields each record, or a lost range with its key', () => {
   );
 });
 
+test('the damaged newest version of a key stays ahead of its intact older version', () => {
+  const entries = [
+    [2, 'bad'],
+    [1, 'old'],
+  ].map(
+    ([sequence, value]) => `\0\x09\x03k\x01${String.fromCharCode(sequence)}\0\0\0\0\0\0${value}`,
+  );
+  const found = scanTable(Buffer.from(entries.join('')), ['a', 'z'], {
+    isProven: ({ value }) => String(value) === 'old',
+    onLoss: () => {},
+  });
+  expect([...found]).toMatchObject([{ sequence: 2, isUnproven: true }, { sequence: 1 }]);
+});
+
 test('a damaged log of LevelDB yields a prefix of its writes up to the first hole, and invents none', () => {
   const log = golden('state-5-values/0000000000000001/000003.log');
   const writes = writesOf([...new BatchScan(0, () => true).read(log)]);
