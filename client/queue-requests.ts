@@ -265,9 +265,13 @@ export class QueueRequests<T> {
         Infinity,
       ),
     );
+    const ids = chosen.map((letter) =>
+      typeof letter === 'object' && 'id' in letter ? String(letter.id) : '',
+    );
+    const knownIds = ids.every((id) => messageIdPattern.test(id)) ? ids : [];
     return await this.#run(
       options,
-      (queues) => queues.changeDeadLetters(change, this.#topic, numbers),
+      (queues) => queues.changeDeadLetters(change, this.#topic, numbers, knownIds),
       true,
     );
   }

@@ -294,9 +294,8 @@ export async function changeDeadLetters(
   const { kind, topic, yes, dryRun } = change;
   const wanted = new Set(change.numbers.map(parseNumber));
   const letters = await client.queues.deadLetters(topic);
-  const numbers = letters
-    .map(({ number }) => number)
-    .filter((number) => wanted.size === 0 || wanted.has(number));
+  const chosen = letters.filter(({ number }) => wanted.size === 0 || wanted.has(number));
+  const numbers = chosen.map(({ number }) => number);
   const missing = [...wanted].filter((number) => !numbers.includes(number));
   if (missing.length > 0) {
     throw new CommandError(`there is no dead letter ${missing.join(', ')} in this queue`, {
@@ -314,7 +313,8 @@ export async function changeDeadLetters(
     await requireConfirmation(io, { preview, effect: 'permanently deletes messages' });
   }
   onSending('queues');
-  const count = await client.queues.changeDeadLetters(kind, topic, numbers);
+  const ids = chosen.map(({ id }) => id);
+  const count = await client.queues.changeDeadLetters(kind, topic, numbers, ids);
   if (kind === 'retry' && count < numbers.length)
     output.note(
       `not enqueued: ${numbers.length - count}; a schedule with --skip-if-queued has one message at a time, so retry later`,

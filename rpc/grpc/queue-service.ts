@@ -379,6 +379,8 @@ export class QueueService {
     requireAtMost(request.numbers.length, queueLimits.queuePageMax, 'dead letters');
     const topic = requireTopic(request.topic);
     const requested = request.numbers.map(requireNumber);
+    requireAtMost(request.ids.length, queueLimits.queuePageMax, 'ids');
+    const ids = new Set(request.ids.map((id) => hexOf(requireMessageId(id))));
     const run: DeadLettersAction['run'] = async (deadline, access) => {
       const { database } = access;
       let left = requested.toSorted((one, other) => one - other);
@@ -387,8 +389,14 @@ export class QueueService {
         const first = left[0] ?? 0;
         const isFirst = left.length === requested.length;
         const result = await runStep(isFirst, async () => {
-          const last = await this.#endOfDeadLetters(access, topic, first, deadline);
-          const numbers = left.filter((number) => number <= last);
+          const { items, hasMore } = await this.#pageOfDeadLetters(access, topic, first, deadline);
+          const last = hasMore ? (items.at(-1)?.number ?? Infinity) : Infinity;
+          const named = new Set(
+            items.filter(({ id }) => ids.has(hexOf(idBytes(id)))).map(({ number }) => number),
+          );
+          const numbers = left.filter((number) =>
+            ids.size === 0 ? number <= last : named.has(number),
+          );
           left = left.filter((number) => number > last);
           const command = { kind: 'changeDeadLetters', database, topic, numbers, isRetry } as const;
           return await this.#write(access, command, deadline);
@@ -404,22 +412,21 @@ export class QueueService {
     return { describe: (database) => ({ database, topic, count: requested.length }), run };
   }
 
-  /** Returns the last dead letter number of the page that starts at `first`. This bounds the work of one log entry. */
-  async #endOfDeadLetters(
+  /** Reads the page that starts at `first`. The page bounds the work of one log entry. */
+  async #pageOfDeadLetters(
     access: Grant,
     topic: string,
     first: number,
     deadline: MonotonicMs,
-  ): Promise<number> {
+  ): ReturnType<typeof readDeadLetters> {
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
     const after = Math.max(0, first - 1);
-    const { items, hasMore } = await this.read(
+    return await this.read(
       access,
       deadline,
       async (view, slot) =>
         await readDeadLetters(view, { queue: { database: slot, topic }, after }, page),
     );
-    return hasMore ? (items.at(-1)?.number ?? Infinity) : Infinity;
   }
 
   /** Uses one log entry, or several if it would write too much. */

@@ -12,7 +12,7 @@ const forms = {
   text: /^(?:idempotency|deduplication)_key$/,
 };
 /** The `bytes` fields that stay bytes: cursors, ids of messages and deliveries, and the chunks of blobs. */
-const opaque = /^(?:cursor|id|delivery|deliveries|acknowledge|reject|held|after|data)$/;
+const opaque = /^(?:cursor|ids?|delivery|deliveries|acknowledge|reject|held|after|data)$/;
 const notes = { key: 'path', prefix: 'path', bound: 'path', versionstamp: 'hex', text: 'any text' };
 
 /** Returns the schema, and the form of each converted field by its name in JavaScript. Throws for an unclassified field. */

@@ -175,6 +175,9 @@ test('dead letters keep the last error, and are retried or purged', async () => 
     { error: 'no' },
   ]);
   expect(await queue.purgeDeadLetters([])).toBe(0);
+  // A list from before a restore can have the same numbers for other messages.
+  const lost = letters.map(({ number }) => ({ number, id: String(number).padStart(24, '0') }));
+  expect([await queue.purgeDeadLetters(lost), await queue.retryDeadLetters(lost)]).toEqual([0, 0]);
   expect(await queue.retryDeadLetters(letters.slice(1))).toBe(1);
   expect(await queue.purgeDeadLetters()).toBe(1);
   expect(await queue.peek()).toMatchObject([{ value: 'b', attempt: 1 }]);

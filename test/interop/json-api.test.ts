@@ -348,6 +348,7 @@ test('a message is received, extended, rejected, retried and acknowledged', asyn
   expect(await bodyOf('GET dead-letters/jobs/a')).toMatchObject({
     deadLetters: [{ number: 1, id, error: 'no ink' }],
   });
+  expect(await bodyOf(`POST retry/jobs/a?numbers=1&ids=${'0'.repeat(24)}`)).toEqual({ count: 0 });
   expect(await bodyOf('POST retry/jobs/a?numbers=1,2')).toEqual({ count: 1 });
   expect(await bodyOf('DELETE dead-letters/jobs/a?numbers=1')).toEqual({ count: 0 });
   const acknowledge = (await bodyOf('POST receive/jobs/a?waitMs=20000')).messages.map(

@@ -157,17 +157,22 @@ export class QueueCalls {
     return (await this.#client.call(queueMethods.ListSchedules, {})).schedules;
   }
 
-  /** Requeues or deletes dead letters, and returns how many were affected. */
+  /** Requeues or deletes dead letters, and returns how many were affected. `ids` is empty, or has the id for each number. */
   async changeDeadLetters(
     change: 'retry' | 'purge',
     topic: string,
     numbers: readonly number[],
+    ids: readonly string[] = [],
   ): Promise<number> {
     const method =
       change === 'retry' ? queueMethods.RetryDeadLetters : queueMethods.PurgeDeadLetters;
     let count = 0;
     for (let start = 0; start < numbers.length; start += pageSize) {
-      const request = { topic, numbers: numbers.slice(start, start + pageSize) };
+      const request = {
+        topic,
+        numbers: numbers.slice(start, start + pageSize),
+        ids: ids.slice(start, start + pageSize).map((id) => bytesOfHex(id)),
+      };
       count += (await afterChanges(count, this.#client.call(method, request))).count;
     }
     return count;

@@ -184,7 +184,11 @@ function changeDeadLetters(
   return route({
     ...where,
     method: queueMethods[name],
-    query: { numbers: input.list(input.integer(1)), topic },
+    query: {
+      numbers: input.list(input.integer(1)),
+      ids: input.optional(input.list(input.messageId)),
+      topic,
+    },
     rest: 'topic',
     request: (query) => query,
     output: output.object({ count: output.integer }),

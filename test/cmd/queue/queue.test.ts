@@ -143,9 +143,10 @@ test('dead letters can be listed and retried, and are purged only after confirma
   expect(await run.program('dlq', 'purge', '--dry-run')).toBe(exitCodes.done);
   expect(await run.program('dlq', 'purge', '4', '--yes')).toBe(exitCodes.notFound);
   expect(await run.program('dlq', 'purge', '5', '--yes')).toBe(exitCodes.done);
+  const ids = run.client.letters.map(({ id }) => id);
   expect(run.client.letterChanges).toEqual([
-    ['retry', 'mail', [3, 5]],
-    ['purge', '', [5]],
+    ['retry', 'mail', [3, 5], ids],
+    ['purge', '', [5], ids.slice(1)],
   ]);
 });
 

@@ -29,17 +29,16 @@ const sendBody = v.object({
   delayMs: v.pipe(wholeNumber, v.maxValue(queueLimits.delayMsMax, 'must be at most 30 days')),
   orderingKey: v.optional(v.custom<string>(isOrderingKey, `must be ${orderingKeyRule}`)),
 });
+const messageId = v.pipe(v.string(), v.regex(messageIdPattern, 'must have 24 hex digits'));
 const deleteBody = v.union([
-  v.strictObject({
-    topic,
-    id: v.pipe(v.string(), v.regex(messageIdPattern, 'must have 24 hex digits')),
-  }),
+  v.strictObject({ topic, id: messageId }),
   v.strictObject({ topic, all: v.literal(true) }),
 ]);
 const changeBody = v.object({
   change: v.picklist(['retry', 'purge']),
   topic,
   numbers: v.pipe(v.array(wholeNumber), v.maxLength(messagesMax)),
+  ids: v.optional(v.pipe(v.array(messageId), v.maxLength(messagesMax))),
 });
 
 export function queueRoutes(backend: Backend): Hono {
@@ -65,7 +64,12 @@ export function queueRoutes(backend: Backend): Hono {
     })
     .post('/dead-letters', async (c) => {
       const body = await readBody(c, changeBody);
-      const count = await queuesOf(c).changeDeadLetters(body.change, body.topic, body.numbers);
+      const count = await queuesOf(c).changeDeadLetters(
+        body.change,
+        body.topic,
+        body.numbers,
+        body.ids,
+      );
       return c.json<Changed>({ count });
     });
 }
@@ -86,15 +90,18 @@ async function listMessages(client: QueueCalls, name: string): Promise<Messages>
       tickMs,
       value: describePayload(payload),
     })),
-    deadLetters: dead.map(({ number, attempts, diedMs, tickMs, orderingKey, error, payload }) => ({
-      number,
-      attempts,
-      diedMs,
-      orderingKey,
-      tickMs,
-      error,
-      value: describePayload(payload),
-    })),
+    deadLetters: dead.map(
+      ({ number, id, attempts, diedMs, tickMs, orderingKey, error, payload }) => ({
+        number,
+        id,
+        attempts,
+        diedMs,
+        orderingKey,
+        tickMs,
+        error,
+        value: describePayload(payload),
+      }),
+    ),
   };
 }
 

@@ -49,6 +49,7 @@ export type Message = {
 
 export type DeadLetter = {
   readonly number: number;
+  readonly id: string;
   readonly attempts: number;
   readonly diedMs: number;
   readonly orderingKey: string | undefined;
@@ -69,6 +70,7 @@ export type DeadLetterChange = {
   readonly change: 'retry' | 'purge';
   readonly topic: string;
   readonly numbers: readonly number[];
+  readonly ids: readonly string[];
 };
 
 /** Cancels one message, or purges the queue. */

@@ -73,7 +73,12 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
         icon={kind === 'retry' ? 'refresh' : 'trash'}
         disabled={isReadOnly}
         onClick={() =>
-          setChange({ change: kind, topic, numbers: letters.map(({ number }) => number) })
+          setChange({
+            change: kind,
+            topic,
+            numbers: letters.map(({ number }) => number),
+            ids: letters.map(({ id }) => id),
+          })
         }
       >
         {`${kind === 'retry' ? 'Retry' : 'Delete'}${suffix}`}
