@@ -14,6 +14,7 @@ import {
   offsetAt,
   termJumpsMax,
 } from '../../../storage/kv/jumps.ts';
+import { encodeAccount, newAccount } from '../../../storage/kv/usage/account.ts';
 import { slotKey } from '../../../storage/kv/model/keyspace.ts';
 import { seededRandom } from '../../../verify/sim/seeded-random.ts';
 
@@ -131,6 +132,8 @@ test('the stored forms and the sizes of jumps never change', async () => {
     `reading ${Buffer.from(encodeReading({ clockMs: now, random: 258 })).toString('hex')}`,
     `mjumps ${encodeJumps(jumps)}`,
     `mslot ${encodeAssignment(new Slots().raised(7, 258, floorAbove(5, now)))}`,
+    `mjumps ${encodeJumps({ ...noJumps(258, now), skewMs: hour })}`,
+    `mu ${encodeAccount({ ...newAccount(7), writes: 3, committedMs: now })}`,
   ];
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('../golden/jumps.txt');
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { carriers, checkCarrier } from './altered-records.ts';
 
 test.each(carriers)(
-  'a %s refuses each of many altered records, or stores it without harm',
+  'a %s refuses each of many altered records, or stores the record and keeps working',
   async (carrier) => {
     await expect(
       checkCarrier(carrier, { numRuns: carrier === 'move' ? 1500 : 400 }),
