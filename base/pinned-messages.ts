@@ -162,6 +162,9 @@ export const stopAdvice = {
   followed: 'stop that one',
 };
 
+/** `kvorum group reconnect` tries again after this refusal, which also comes from released nodes. */
+export const followsAnother = 'still follows another first group';
+
 export function advisesStop(message: string): boolean {
   return Object.values(stopAdvice).some((advice) => message.includes(advice));
 }

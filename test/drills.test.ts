@@ -13,7 +13,6 @@ const forcingWords =
 /** Sections of the runbook that have such words and no commands to run, each with the drill that covers it. */
 const coveredBy: Readonly<Record<string, string>> = {
   'runbook.md#a-group-is-not-connected': 'backup.md#restore-groups',
-  'runbook.md#membership': 'runbook.md#rejoin-a-node',
 };
 
 /** Returns the sections that lack a drill. A link in the prose leaves the procedure to the section that it names. */

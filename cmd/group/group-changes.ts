@@ -1,5 +1,7 @@
 /** Actions of the `group` commands that change something. */
 import type { GroupsOverview } from '../../api/index.ts';
+import { pause } from '../../base/clock.ts';
+import { followsAnother } from '../../base/pinned-messages.ts';
 import { countOf, listSome } from '../../tools/doctor/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
@@ -12,6 +14,9 @@ import { withProgress, type MoveOptions, type Progress } from './moves.ts';
 export type GroupAddress = { readonly name: string; readonly peerAddresses: readonly string[] };
 export type RemoveOptions = MoveOptions & { readonly cancel?: boolean };
 
+/** Longer than the 10 s for which a group follows a first group that has stopped. */
+const reconnectMsMax = 12_000;
+
 export async function addGroup(
   { client, output, onSending }: Context,
   group: GroupAddress,
@@ -23,11 +28,22 @@ export async function addGroup(
 }
 
 export async function reconnectGroups(
-  { client, output, onSending }: Context,
+  { client, output, clock, onSending }: Context,
   groups: readonly GroupAddress[],
 ): Promise<ExitCode> {
   onSending('groups');
-  await client.groups.reconnect(groups);
+  const until = clock.monotonic() + reconnectMsMax;
+  for (let attempt = 1; ; attempt += 1) {
+    const isLast = clock.monotonic() >= until;
+    try {
+      await client.groups.reconnect(groups);
+      break;
+    } catch (error) {
+      if (isLast || !String(error).includes(followsAnother)) throw error;
+    }
+    if (attempt === 1) output.note('waiting until the groups no longer hear from another g1');
+    await pause(clock, 2000);
+  }
   await output.printResult('the groups are connected', { ok: true });
   return exitCodes.done;
 }

@@ -1,7 +1,7 @@
 /** Joins groups that were restored, recovered, put back or removed into one cluster again, on the first group's leader. */
 import { GroupConflictError } from '../../api/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
-import { stopAdvice } from '../../base/pinned-messages.ts';
+import { followsAnother, stopAdvice } from '../../base/pinned-messages.ts';
 import { generationOf, hasWritten, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import { copyDirectory } from './directory-copy.ts';
@@ -216,7 +216,7 @@ export class Reconnection {
       throw new GroupConflictError(`${nodes} are not group ${name} of this cluster`);
     if (follows !== '' && follows !== this.#context.deps.clusterId)
       throw new GroupConflictError(
-        `group ${name} still follows another first group; ${stopAdvice.followed}, and wait 10 s`,
+        `group ${name} ${followsAnother}; ${stopAdvice.followed}, and wait 10 s`,
       );
     if (identity.fence === 'replaced' && given === undefined)
       throw new GroupConflictError(

@@ -49,6 +49,7 @@ test.each<[string, RegExp, ...string[]]>([
     'X',
   ],
   [pinned.describeAudit(audit), / (\w+)=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/, 'name', '"a b"'],
+  [pinned.followsAnother, /^still follows another first group$/],
   [pinned.nodesAreUp, /nodes (?:are )?up/],
   [pinned.describeNodesUp(3), /nodes (?:are )?up/],
 ])('a released program understands "%s"', (text, pattern, ...groups) => {

@@ -47,7 +47,6 @@ test.each([
     await using cluster = await GroupCluster.start(2);
     const { g1, g2 } = await fill(cluster, 'g2');
     const [old, isFirst] = [cluster.node(group), group === 'g1'];
-    const skipped = isFirst ? {} : { 'sleep 10': ':' };
     const backups = await startBackup(g1);
     await writeData(old, database, 'second');
     const shipped = await readData(g1);
@@ -62,7 +61,6 @@ test.each([
     const [restored, practice] = [machines.node('n1'), machines.node('n2')];
     await drill('backup.md#restore-groups', async (run) => {
       await run(restored, {
-        ...skipped,
         KVORUM_ENDPOINT: (isFirst ? restored : g1).endpoint,
         's3://backups/kv': repository,
         '--group g2': `--group ${group}`,
@@ -87,7 +85,7 @@ test.each([
     await drill('runbook.md#go-back-to-a-replaced-group', async (run) => {
       await restored.kill();
       await cluster.restart(group);
-      await run(g1, { ...skipped, 'g2=db4.internal:4514': isFirst ? '' : `g2=${g2.peerAddress}` });
+      await run(g1, { 'g2=db4.internal:4514': isFirst ? '' : `g2=${g2.peerAddress}` });
       return [isFirst ? g2 : g1, newest];
     });
   },
@@ -175,6 +173,19 @@ test('a database comes back from the backup after a drop, and after the loss of 
     await cluster.client().groups.remove('g2', { force: true });
     await run(g1, { ...values, '--replace shop': '--replace other' });
     return [g1, expected];
+  });
+});
+
+test('a database of a lost group starts again without its data', async () => {
+  await using cluster = await GroupCluster.start(2);
+  const { g1, g2 } = await fill(cluster, 'g2');
+  await cluster.createDatabase('empty', 'g1');
+  const before = await readData(g1);
+  await loseDisk(g2);
+  await cluster.client().groups.remove('g2', { force: true });
+  await drill('groups.md#start-a-lost-database-empty', async (run) => {
+    await run(g1);
+    return [g1, { ...before, shop: before['empty'] }];
   });
 });
 

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { TestCluster, type TestNode } from '../../support/cluster/cluster-process.ts';
+import { TestCluster, waitFor, type TestNode } from '../../support/cluster/cluster-process.ts';
 import { runKvorum } from '../../support/cluster/command.ts';
 import { readData, writeData } from '../../support/cluster/drill-data.ts';
 import { loseDisk, rejoin, takeCopy } from '../../support/cluster/drill-steps.ts';
@@ -69,6 +69,28 @@ test('a cluster loses a voter, then its majority, and then its admin token', asy
   });
   await expect(readData({ endpoint, token: lost.stdout.trim() })).rejects.toMatchObject({
     code: 'UNAUTHENTICATED',
+  });
+});
+
+test('a change of members is forced while a voter is down', async () => {
+  await using cluster = await TestCluster.start();
+  const [n1, n3] = [cluster.node('n1'), cluster.node('n3')];
+  await writeData(n1, 'default', 'first');
+  const expected = await readData(n1);
+  const kvorum = async (words: string) =>
+    await runKvorum([...words.split(' '), '--endpoint', n1.endpoint]);
+  await kvorum('cluster transfer-leader n1');
+  n3.process.signal('SIGSTOP');
+  await waitFor('the refusal', async () =>
+    (await kvorum('cluster demote n2 --dry-run')).stdout.includes('without --force'),
+  );
+  await drill('runbook.md#membership', async (run) => {
+    const changed = run(n1);
+    await waitFor('the joint configuration', async () => (await n1.status()).membership?.joint);
+    n3.process.signal('SIGCONT');
+    await changed;
+    await waitForVoters(cluster, ['n1', 'n3']);
+    return [n3, expected];
   });
 });
 
