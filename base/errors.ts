@@ -15,6 +15,7 @@ export type ErrorReason =
   | 'GROUP_NOT_JOINED'
   | 'PARTLY_DONE'
   | 'OUTSIDE_REGION'
+  | 'FOLLOWS_ANOTHER'
   // Of a refused handshake.
   | 'MISDIRECTED'
   | 'REMOVED'

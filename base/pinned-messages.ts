@@ -13,6 +13,7 @@ export const wasRemoved = ' was removed from cluster ';
 export const wasSetBack = ' was set back to an older copy';
 export const withoutVote = '; but this node has no vote, so the voters decide';
 export const notJoined = 'has not joined its cluster';
+export const followsAnother = 'still follows another first group';
 export const changeCommitted = 'the change is committed';
 export const dataReplaced = 'the data is replaced';
 
@@ -24,6 +25,7 @@ export function hasReason({ reason, message }: Failure, wanted: ErrorReason): bo
 function parseReason(message: string): ErrorReason | undefined {
   if (message.startsWith(changeCommitted) || message.startsWith(dataReplaced)) return 'PARTLY_DONE';
   if (message.includes(notJoined)) return 'GROUP_NOT_JOINED';
+  if (message.includes(followsAnother)) return 'FOLLOWS_ANOTHER';
   if (message.includes(callerWants)) return 'MISDIRECTED';
   if (message.includes(withoutVote)) return 'UNCONFIRMED';
   if (message.includes(wasRemoved)) return 'REMOVED';
@@ -161,9 +163,6 @@ export const stopAdvice = {
   removed: 'stop its nodes first',
   followed: 'stop that one',
 };
-
-/** `kvorum group reconnect` tries again after this refusal, which also comes from released nodes. */
-export const followsAnother = 'still follows another first group';
 
 export function advisesStop(message: string): boolean {
   return Object.values(stopAdvice).some((advice) => message.includes(advice));

@@ -1,7 +1,7 @@
 /** Actions of the `group` commands that change something. */
 import type { GroupsOverview } from '../../api/index.ts';
 import { pause } from '../../base/clock.ts';
-import { followsAnother } from '../../base/pinned-messages.ts';
+import { hasReason } from '../../base/pinned-messages.ts';
 import { countOf, listSome } from '../../tools/doctor/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
@@ -39,7 +39,7 @@ export async function reconnectGroups(
       await client.groups.reconnect(groups);
       break;
     } catch (error) {
-      if (isLast || !String(error).includes(followsAnother)) throw error;
+      if (isLast || !(error instanceof Error && hasReason(error, 'FOLLOWS_ANOTHER'))) throw error;
     }
     if (attempt === 1) output.note('waiting until the groups no longer hear from another g1');
     await pause(clock, 2000);

@@ -1,6 +1,7 @@
 /** Joins groups that were restored, recovered, put back or removed into one cluster again, on the first group's leader. */
 import { GroupConflictError } from '../../api/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { withFacts } from '../../base/errors.ts';
 import { followsAnother, stopAdvice } from '../../base/pinned-messages.ts';
 import { generationOf, hasWritten, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
@@ -215,8 +216,11 @@ export class Reconnection {
     )
       throw new GroupConflictError(`${nodes} are not group ${name} of this cluster`);
     if (follows !== '' && follows !== this.#context.deps.clusterId)
-      throw new GroupConflictError(
-        `group ${name} ${followsAnother}; ${stopAdvice.followed}, and wait 10 s`,
+      throw withFacts(
+        new GroupConflictError(
+          `group ${name} ${followsAnother}; ${stopAdvice.followed}, and wait 10 s`,
+        ),
+        { reason: 'FOLLOWS_ANOTHER' },
       );
     if (identity.fence === 'replaced' && given === undefined)
       throw new GroupConflictError(

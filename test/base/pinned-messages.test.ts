@@ -49,7 +49,6 @@ test.each<[string, RegExp, ...string[]]>([
     'X',
   ],
   [pinned.describeAudit(audit), / (\w+)=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/, 'name', '"a b"'],
-  [pinned.followsAnother, /^still follows another first group$/],
   [pinned.nodesAreUp, /nodes (?:are )?up/],
   [pinned.describeNodesUp(3), /nodes (?:are )?up/],
 ])('a released program understands "%s"', (text, pattern, ...groups) => {
@@ -77,6 +76,7 @@ test('the log lines are those of released nodes', () => {
 
 test.each([
   ['MISDIRECTED', 'this node is a, the caller wants b'],
+  ['FOLLOWS_ANOTHER', 'group g2 still follows another first group; stop that one, and wait 10 s'],
   ['GROUP_NOT_JOINED', 'this group has not joined its cluster yet'],
   ['PARTLY_DONE', 'the change is committed, but these groups have not applied it: g2'],
   ['PARTLY_DONE', 'the data is replaced, but the emptied copy may still exist'],
