@@ -86,7 +86,7 @@ export class Sites {
     return { site, at, latest, images: new Map(hosts.map((host) => [host, host.disk.image()])) };
   }
 
-  /** Replays the newest history up to its end or a random entry. Returns undefined if the site has no backup. */
+  /** Replays the newest history up to its end or a random entry. Returns undefined if that gives no usable state. */
   async replay(site: Site, random: Random): Promise<Copy | undefined> {
     const { cluster, findings, count } = this.#world;
     const objects = [...cluster.backupStore.folderOf(site.clusterId ?? '').objects.values()];
@@ -103,6 +103,8 @@ export class Sites {
       () => `${nameOfSite(site)} never had the state of its backup at entry ${index}`,
     );
     count('backups replayed');
+    // `group reconnect` refuses a first group from before the other groups, and advises a later point.
+    if (state.catalog.directory.groups.size <= 1) return undefined;
     return {
       site,
       at: Math.min(at ?? 0, site.rewoundTo),
