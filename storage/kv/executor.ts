@@ -5,7 +5,7 @@ import { databaseNotFound, executeAtomic, refused, rejected } from './atomic.ts'
 import { BackupRecord } from './backup/backup-record.ts';
 import { Blobs } from './blobs/blobs.ts';
 import type { Catalog } from './catalog/catalog.ts';
-import type { ClusterVersion } from './cluster-version.ts';
+import { ClusterVersion } from './cluster-version.ts';
 import { commitStoresMore } from './commands/mutations.ts';
 import type { Effects, FindRecord, Writes } from './effects.ts';
 import { joinWrites, noWrites } from './effects.ts';
@@ -27,7 +27,7 @@ import {
 import type { RecordText } from './model/record.ts';
 import { commitBulkOfSets, isBulkOfSets } from './load/bulk-sets.ts';
 import { countEnqueued } from './queue/queue-changes.ts';
-import type { DeletedRanges } from './ranges/deleted-ranges.ts';
+import { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
 import type { Span } from './read/range-scan.ts';
 import { commitSeparately, findRefusals, refusalOfBatch } from './separate-commits.ts';
@@ -51,6 +51,8 @@ export type ExecutorState = {
   readonly blobCount: number;
 };
 
+type Finders = Record<'find' | 'findHead' | 'findUncached', FindRecord>;
+
 const tooManyRanges = rejected(
   'Too many deleted ranges are still being reclaimed; try again later',
 );
@@ -69,11 +71,12 @@ export class Executor {
   readonly findHead: FindRecord;
   readonly findUncached: FindRecord;
   readonly #separateWrites: EncodedWrites;
+  readonly #sessionIndex: SessionIndex;
 
   /** `find` also returns hidden records. Separate commits go straight into `separateWrites`, before their effects. */
   constructor(
     state: ExecutorState,
-    { find, findHead, findUncached }: Record<'find' | 'findHead' | 'findUncached', FindRecord>,
+    { find, findHead, findUncached }: Finders,
     separateWrites: EncodedWrites,
   ) {
     this.version = state.version;
@@ -97,6 +100,27 @@ export class Executor {
     this.findHead = findHead;
     this.findUncached = findUncached;
     this.#separateWrites = separateWrites;
+    this.#sessionIndex = state.sessionIndex;
+  }
+
+  /**
+   * Returns a copy on which one command can be rehearsed, to learn what the command looks up. Takes constant time. Each
+   * part's `fork` must share nothing mutable with the original, and may leave out what decides no lookup.
+   */
+  fork(finders: Finders, separateWrites: EncodedWrites): Executor {
+    const catalog = this.catalog.fork();
+    const state = {
+      version: new ClusterVersion(() => String(this.version.current)),
+      catalog,
+      deletedRanges: new DeletedRanges(this.deletedRanges.tombstones),
+      indexes: this.indexes.fork(),
+      usage: this.usage.fork(catalog),
+      sessionIndex: this.#sessionIndex.fork(),
+      expiringCount: this.expiries.count,
+      idempotencyCount: this.expiries.idempotencyCount,
+      blobCount: this.blobs.count,
+    };
+    return new Executor(state, finders, separateWrites);
   }
 
   /** Returns the record under a storage key, unless a range tombstone hides it. */

@@ -58,6 +58,7 @@ import { deriveNumber, hasHistories } from '../groups/history.ts';
 import { decodeJumps, encodeJumps, type Jumps } from '../jumps.ts';
 import { decodeSpace, encodeSpace, spaceKey, spacesPrefix } from '../results/spaces.ts';
 import type { ResultSpace, SpaceChanges } from '../results/spaces.ts';
+import { MapFork } from '../prefetch/map-fork.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
@@ -104,21 +105,25 @@ export interface CatalogReads {
 }
 
 export class Catalog implements CatalogReads {
-  readonly directory = new Directory();
+  readonly directory: Directory;
   /** By number, including dropped ones. */
-  readonly #databases = new Map<number, Database>();
-  readonly #byId = new Map<string, number>();
-  readonly #live = new Map<string, Database>();
+  #databases = new Map<number, Database>();
+  #byId = new Map<string, number>();
+  #live = new Map<string, Database>();
   /** By number. */
-  readonly #staged = new Map<number, StagedDatabase>();
-  readonly #tokens: Tokens;
+  #staged = new Map<number, StagedDatabase>();
+  #tokens: Tokens;
   readonly #keyRings = new KeyRings((database) => this.isLive(database));
   readonly #databasesMax: number;
   #slots = new Slots();
   #newest = 0;
   #version = 0;
 
-  constructor(limits: Partial<TokenLimits & { readonly databasesMax: number }> = {}) {
+  constructor(
+    limits: Partial<TokenLimits & { readonly databasesMax: number }> = {},
+    directory = new Directory(),
+  ) {
+    this.directory = directory;
     this.#databasesMax = limits.databasesMax ?? databasesMax;
     this.#tokens = new Tokens(this, { ...tokenLimits, ...limits });
   }
@@ -145,6 +150,19 @@ export class Catalog implements CatalogReads {
     catalog.#slots = catalog.#slots.withResults(spaces);
     await catalog.directory.putStored(engine);
     return catalog;
+  }
+
+  /** See `Executor.fork`. */
+  fork(): Catalog {
+    const fork = new Catalog({ databasesMax: this.#databasesMax }, this.directory.fork());
+    fork.#databases = new MapFork(this.#databases);
+    fork.#byId = new MapFork(this.#byId);
+    fork.#live = new MapFork(this.#live);
+    fork.#staged = new MapFork(this.#staged);
+    fork.#slots = this.#slots;
+    fork.#newest = this.#newest;
+    fork.#tokens = this.#tokens.fork(fork);
+    return fork;
   }
 
   get slots(): Slots {

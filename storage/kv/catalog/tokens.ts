@@ -36,6 +36,7 @@ import {
   type Token,
 } from './catalog-record.ts';
 import { TokenShares, type TokenLimits } from './token-shares.ts';
+import { MapFork } from '../prefetch/map-fork.ts';
 
 /** Expired tokens that one creation removes. */
 const expiredPerCreationMax = 16;
@@ -49,8 +50,8 @@ type Host = {
 
 export class Tokens {
   /** By id. Apply must not depend on the iteration order, which differs after a restart. */
-  readonly #tokens = new Map<string, Token>();
-  readonly #tokenByHash = new Map<string, Token>();
+  #tokens = new Map<string, Token>();
+  #tokenByHash = new Map<string, Token>();
   /** The tokens with an expiry, and the revoked tokens among them, both sorted by `byExpiry`. */
   readonly #expiring: Token[] = [];
   readonly #revoked: Token[] = [];
@@ -72,6 +73,14 @@ export class Tokens {
       tokens.push(decodeToken(key, text));
     });
     for (const token of tokens.toSorted(byExpiry)) this.#putToken(token);
+  }
+
+  /** See `Executor.fork`. */
+  fork(host: Host): Tokens {
+    const fork = new Tokens(host, this.#limits);
+    fork.#tokens = new MapFork(this.#tokens);
+    fork.#tokenByHash = new MapFork(this.#tokenByHash);
+    return fork;
   }
 
   /** See `CatalogReads.version`. */

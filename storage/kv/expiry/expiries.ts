@@ -63,6 +63,10 @@ export class Expiries {
     return this.#count;
   }
 
+  get idempotencyCount(): number {
+    return this.#idempotencyCount;
+  }
+
   /** Returns `writes` plus the resulting index updates. The caller must apply them. */
   track(writes: Writes): Writes {
     let changes: Map<KeyText, RecordText | undefined> | undefined;

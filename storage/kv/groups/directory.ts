@@ -34,6 +34,7 @@ import {
   neverHeld,
   type Ownership,
 } from './ownership.ts';
+import { MapFork } from '../prefetch/map-fork.ts';
 
 /** The changed keys that are remembered. A group that is further behind compares the whole directory. */
 const changedKeysMax = 2048;
@@ -42,14 +43,14 @@ const inFirstGroup = wire.Residence.decode(new Uint8Array());
 
 export type DirectoryReads = Omit<
   Directory,
-  `put${string}` | 'forget' | 'count' | 'markAdminsChanged'
+  `put${string}` | 'fork' | 'forget' | 'count' | 'markAdminsChanged'
 >;
 
 export class Directory {
   #identity: wire.GroupIdentity | undefined;
-  readonly #groups = new Map<number, wire.Group>();
-  readonly #locations = new Map<number, wire.Residence>();
-  readonly #ownerships = new Map<number, Ownership>();
+  #groups = new Map<number, wire.Group>();
+  #locations = new Map<number, wire.Residence>();
+  #ownerships = new Map<number, Ownership>();
   #changeCount = 0;
   /** Not replicated: the version at which each key last changed, oldest first, complete above `#changedSince`. */
   readonly #changed = new Map<KeyText, number>();
@@ -63,6 +64,16 @@ export class Directory {
     this.putRecord(metaIdentityKey, identity);
     for (const prefix of [groupsPrefix, ownershipsPrefix, locationsPrefix])
       await forEachRecord(engine, prefix, (key, record) => void this.putRecord(key, record));
+  }
+
+  /** See `Executor.fork`. */
+  fork(): Directory {
+    const fork = new Directory();
+    fork.#groups = new MapFork(this.#groups);
+    fork.#locations = new MapFork(this.#locations);
+    fork.#ownerships = new MapFork(this.#ownerships);
+    fork.#identity = this.#identity;
+    return fork;
   }
 
   /** Undefined unless the cluster has used groups. */

@@ -28,6 +28,7 @@ import type { DraftSource, Violation } from './pointer-draft.ts';
 import { PointerDraft } from './pointer-draft.ts';
 import type { RecordText } from '../model/record.ts';
 import { indexRefusals } from '../../../base/pinned-messages.ts';
+import { MapFork } from '../prefetch/map-fork.ts';
 
 /** A database gets no new index while this many of its dropped ones have pointers. Part of the log format (N-6). */
 const droppedMax = 256;
@@ -35,7 +36,7 @@ const droppedMax = 256;
 export class Indexes {
   #set = new IndexSet();
   /** By key: indexes from two groups may share an id. Apply must not depend on the order, which differs after a restart. */
-  readonly #unfinished = new Map<KeyText, StoredIndex>();
+  #unfinished = new Map<KeyText, StoredIndex>();
   #newestId = 0;
 
   static async read(engine: Engine): Promise<Indexes> {
@@ -50,6 +51,15 @@ export class Indexes {
     });
     indexes.#set = new IndexSet(bySlot);
     return indexes;
+  }
+
+  /** See `Executor.fork`. */
+  fork(): Indexes {
+    const fork = new Indexes();
+    fork.#unfinished = new MapFork(this.#unfinished);
+    fork.#set = this.#set;
+    fork.#newestId = this.#newestId;
+    return fork;
   }
 
   /** Excludes dropped indexes. It is replaced at every change, including each step of a build. */

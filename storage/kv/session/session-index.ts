@@ -4,6 +4,7 @@
  */
 import type { LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
+import { MapFork } from '../prefetch/map-fork.ts';
 
 /** `database` defaults to 0. */
 export type Use = {
@@ -16,7 +17,7 @@ export type Use = {
 
 export class SessionIndex {
   /** By id, least recently used first. */
-  readonly #uses = new Map<number, Use>();
+  #uses = new Map<number, Use>();
   /** The ids of each database, in the same order. No set is empty. */
   readonly #byDatabase = new Map<number, Set<number>>();
   /** The sum of `Use.bytes` for each of those databases. */
@@ -24,6 +25,14 @@ export class SessionIndex {
   #newestUse = 0;
   /** A lower bound on expiry times. Only `isDue` raises it. */
   #earliest = Infinity;
+
+  /** See `Executor.fork`. */
+  fork(): SessionIndex {
+    const fork = new SessionIndex();
+    fork.#uses = new MapFork(this.#uses);
+    fork.#earliest = this.#earliest;
+    return fork;
+  }
 
   get size(): number {
     return this.#uses.size;

@@ -34,6 +34,7 @@ import {
 } from './account.ts';
 import type { CutRecord } from './record-size.ts';
 import { sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
+import { MapFork } from '../prefetch/map-fork.ts';
 
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;
@@ -59,9 +60,9 @@ export interface UsageReads {
 
 export class Ledger implements UsageReads {
   readonly #catalog: Catalog;
-  readonly #accounts = new Map<number, Account>();
+  #accounts = new Map<number, Account>();
   /** Those with a `size`. Apply must not depend on the order, which differs after a restart. */
-  readonly #limited = new Map<number, Account>();
+  #limited = new Map<number, Account>();
   /** The databases whose records are out of date. */
   readonly #unstored = new Set<number>();
   /** What the current entry has changed. */
@@ -80,6 +81,17 @@ export class Ledger implements UsageReads {
       if (account.size !== undefined) ledger.#limited.set(account.database, account);
     });
     return ledger;
+  }
+
+  /** See `Executor.fork`. */
+  fork(catalog: Catalog): Ledger {
+    const fork = new Ledger(catalog);
+    fork.#accounts = new MapFork(this.#accounts, copyOf);
+    fork.#limited = new MapFork(
+      this.#limited,
+      (account) => fork.#accounts.get(account.database) ?? copyOf(account),
+    );
+    return fork;
   }
 
   get hasSizeLimits(): boolean {
@@ -321,6 +333,10 @@ export class Ledger implements UsageReads {
     this.#changed.push(account);
     return account;
   }
+}
+
+function copyOf(account: Account): Account {
+  return account.size === undefined ? { ...account } : structuredClone(account);
 }
 
 function carriedOver({ base, added }: TrackedSize, index: number): TrackedSize {
