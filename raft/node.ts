@@ -23,6 +23,7 @@ import { Requests } from './requests/requests.ts';
 import type { CompactionConfig } from './snapshot/compaction.ts';
 import { LogCompactor } from './snapshot/log-compactor.ts';
 import { prefersSnapshot } from './snapshot/log-or-snapshot.ts';
+import { OutgoingSnapshots } from './snapshot/outgoing-snapshots.ts';
 import { untilFenced } from './snapshot/shared-state.ts';
 import type { SharedState } from './snapshot/shared-state.ts';
 import { SnapshotInstaller } from './snapshot/snapshot-installer.ts';
@@ -36,6 +37,7 @@ export class RaftNode<Result> {
   readonly #core: RaftCore;
   readonly #requests: Requests<Result>;
   readonly #loop: NodeLoop<Result>;
+  readonly #outgoing: OutgoingSnapshots;
   readonly #sending: SnapshotSending;
   readonly #installer: SnapshotInstaller;
   readonly #compactor: LogCompactor;
@@ -80,8 +82,18 @@ export class RaftNode<Result> {
       () => stateMachine.lastApplied,
       electionTimeoutMs,
     );
+    this.#outgoing = new OutgoingSnapshots(
+      {
+        clock,
+        isShortOfSpace: () => stateMachine.isShortOfSpace === true,
+        isReplicating: (peer) =>
+          this.status().peers.some((it) => it.peer === peer && it.state === 'replicate'),
+      },
+      stateMachine.keptSnapshots,
+    );
     const sending = new SnapshotSending({
-      logBase: () => log.base.index,
+      outgoing: this.#outgoing,
+      minIndex: () => log.base.index,
       sender: deps.snapshots,
       clock,
       logger,
@@ -98,7 +110,7 @@ export class RaftNode<Result> {
       electionTimeoutMs,
       logger,
       peers: () => this.status().peers,
-      sendingIndex: () => sending.index,
+      sendingIndex: () => [...sending.indexes.values()].toSorted((a, b) => a - b)[0],
       keptIndex: () => deps.keptIndex?.(),
       membershipAt: (index) => core.membershipAt(index),
       onCompacted: (index) => core.onCompacted(index),
@@ -342,6 +354,7 @@ export class RaftNode<Result> {
   async stop(): Promise<void> {
     this.#loop.stop();
     this.#sending.stop();
+    this.#outgoing.stop();
     await this.#installer.stop();
     await this.#compactor.whenIdle();
     await this.#loop.whenWritesIdle();

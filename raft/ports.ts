@@ -81,6 +81,10 @@ export interface StateMachine<Result> {
   findFiles?(): StateFiles | undefined;
   /** Opens that snapshot, or else a view of the state at `lastApplied`, without copying it (S-4). */
   openSnapshot(meta: SnapshotMeta): SnapshotSource;
+  /** The snapshots that an earlier process kept (`SnapshotSource.keep`). The caller closes them. */
+  readonly keptSnapshots?: readonly SnapshotSource[];
+  /** If true, a snapshot that nobody reads is soon closed. */
+  readonly isShortOfSpace?: boolean;
   /** Starts receiving, or resumes after a crash or a broken stream (S-5). Discards any other staged snapshot (S-10). */
   receiveSnapshot(meta: SnapshotMeta): Promise<SnapshotSink>;
 }
@@ -124,6 +128,8 @@ export interface SnapshotSource {
   readonly lastApplied?: (() => LogIndex) | undefined;
   /** A receiver cannot use these files. The source ends, and the next one has records. */
   onRejected?(reason: string): void;
+  /** Makes the snapshot outlive this process, until it is closed. Works in the background. Idempotent. */
+  keep?(): void;
   close(): void;
 }
 
@@ -131,6 +137,10 @@ export interface SnapshotSource {
 export interface SnapshotSink {
   /** The next chunk number; all earlier chunks are durably staged. */
   readonly next: number;
+  /** The size of those chunks, and of all chunks if the sender has announced it. */
+  readonly bytes?: { readonly received: number; readonly total?: number | undefined };
+  /** Does a bounded part of the work of `finish`, after the last chunk. Returns false if no such part is left. */
+  verifyMore?(): Promise<boolean>;
   /** Verifies and stages a chunk. A bad one throws a `KvorumError` and leaves the earlier chunks staged. */
   write(chunk: SnapshotChunk): Promise<void>;
   /** Verifies the whole snapshot (S-6) and makes it durable. A bad one throws and is discarded. */
@@ -147,18 +157,21 @@ export interface SnapshotSink {
 export type SnapshotOutcome =
   /** The peer installed it, or its log already covered it. */
   | { readonly kind: 'installed' }
-  /** The peer is a replica that is fetching a snapshot from a nearer member (S-13). */
+  /** The peer is fetching a snapshot from another member (S-5, S-13). */
   | { readonly kind: 'deferred' }
   | { readonly kind: 'failed'; readonly reason: string };
+
+export type SnapshotTarget = {
+  readonly peer: NodeId;
+  readonly term: Term;
+  /** The leader's log can continue any snapshot of the peer that includes this entry. */
+  readonly minIndex?: LogIndex | undefined;
+};
 
 /** Streams snapshots separately from Raft messages, at lower priority (R-8). */
 export interface SnapshotSender {
   /** Resolves when the peer has installed it or the transfer has failed; never rejects. */
-  send(
-    to: { readonly peer: NodeId; readonly term: Term },
-    source: SnapshotSource,
-    signal: AbortSignal,
-  ): Promise<SnapshotOutcome>;
+  send(to: SnapshotTarget, source: SnapshotSource, signal: AbortSignal): Promise<SnapshotOutcome>;
 }
 
 /** May lose, duplicate, delay and reorder messages, but never alters them. */

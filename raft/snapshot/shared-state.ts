@@ -15,13 +15,17 @@ export function untilFenced(
   source: SnapshotSource,
   node: { readonly isFenced: boolean },
 ): SnapshotSource {
+  return withReader(source, async (number) => {
+    const chunk = await source.read(number);
+    if (node.isFenced) throw new SenderFencedError("the sender's state has diverged");
+    return chunk;
+  });
+}
+
+export function withReader(source: SnapshotSource, read: SnapshotSource['read']): SnapshotSource {
   return {
     meta: source.meta,
-    read: async (number) => {
-      const chunk = await source.read(number);
-      if (node.isFenced) throw new SenderFencedError("the sender's state has diverged");
-      return chunk;
-    },
+    read,
     get hasEnded() {
       return source.hasEnded;
     },

@@ -1,54 +1,65 @@
 /**
- * The leader's outgoing snapshots, which share one view of the state machine (S-4). At most two go to replicas and two
- * to other members at a time, so that a voter never waits behind replicas.
+ * The leader's offers and transfers of snapshots (S-4). At most two go to replicas and two to other members at a time, so
+ * that a voter never waits behind replicas. After a failure, a peer is offered the same snapshot again (S-5).
  *
- * A replica may defer the offer while it fetches from a nearer member (S-13). The offer is then repeated, which keeps
- * the view open, and with it the log that the replica will need.
- *
- * An unused view lingers, so that a receiver whose stream broke can resume (S-5). A view has a maximum age, because it
- * keeps LevelDB from dropping old versions. The age doubles after each expiry, or a very large state would never
- * arrive. If the state machine drops a view, the next attempt opens a new one.
+ * A peer may defer the offer while it fetches from another member (S-5, S-13). The offer is then repeated, which keeps
+ * the log that the peer will need.
  */
 import { Backoff } from '../../base/backoff.ts';
 import type { LogIndex, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { defineError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { logLines } from '../../base/pinned-messages.ts';
 import type { Member } from '../core/types.ts';
-import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../ports.ts';
+import type { SnapshotMeta, SnapshotOutcome, SnapshotSender, SnapshotSource } from '../ports.ts';
+import type { OutgoingSnapshots } from './outgoing-snapshots.ts';
 
 const sendingMax = 2;
-const lingerMs = 30_000;
 const offerAgainMs = 1000;
 /** The pause after a repeated failure doubles between these. */
 const retryMs = { first: 100, max: 3000 };
-/** Unless a transfer failed, only long enough for the next offer: the view pins the log and old values. */
-const shortLingerMs = 3 * offerAgainMs;
-/** The initial maximum age of a view, and the cap on its doubling. */
-const viewAgeMs = { first: 15 * 60_000, max: 4 * 60 * 60_000 };
+/** From then on the offer is a `Placeholder`. */
+const deferralsMax = 30;
 
 export type SnapshotSendingDeps = {
   readonly sender: SnapshotSender;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The log begins after this index. */
-  readonly logBase: () => LogIndex;
+  readonly outgoing: OutgoingSnapshots;
+  /** The lowest index of a snapshot from which this leader can bring the peer up to date. */
+  readonly minIndex: (peer: NodeId) => LogIndex;
   /** Opens a view at or shortly before the applied index. */
   readonly open: () => SnapshotSource;
   /** Called once per request, with the installed index, or undefined if it failed or was deferred. */
   readonly onSent: (peer: NodeId, index: LogIndex | undefined) => void;
 };
 
-type View = {
-  readonly source: SnapshotSource;
-  readonly closesAt: number;
-  /** The peers that have installed it, or are past it. */
-  readonly served: Set<NodeId>;
-  users: number;
-  /** When it closes if it stays unused. */
-  lingersUntil: number;
-  timer: Timer | undefined;
-};
+class OfferLapsedError extends defineError('OfferLapsedError', 'SNAPSHOT_SUPERSEDED') {}
+
+/** An offer that holds no disk space, for a peer that may defer for hours. If the peer accepts, the next offer is real. */
+class Placeholder implements SnapshotSource {
+  readonly meta: SnapshotMeta;
+  hasEnded = false;
+
+  constructor(meta: SnapshotMeta) {
+    this.meta = meta;
+  }
+
+  async read(): Promise<never> {
+    this.close();
+    return await Promise.reject(
+      new OfferLapsedError('the offer lapsed while the peer deferred it'),
+    );
+  }
+
+  close(): void {
+    this.hasEnded = true;
+  }
+}
+
+/** `deferrals` counts the peer's latest responses that deferred an offer. */
+type Offer = { readonly source: SnapshotSource; deferrals: number };
 
 type Request = { readonly peer: NodeId; readonly term: Term; readonly isReplica: boolean };
 
@@ -59,16 +70,25 @@ export class SnapshotSending {
   readonly #deferred = new Set<Timer>();
   /** The pause after each peer's next failure. */
   readonly #backoffs = new Map<NodeId, Backoff>();
-  #view: View | undefined;
-  readonly #viewAge = new Backoff(viewAgeMs);
+  /** The latest offer to each peer. */
+  readonly #offers = new Map<NodeId, Offer>();
 
   constructor(deps: SnapshotSendingDeps) {
     this.#deps = deps;
   }
 
-  /** The last index of the open view, if any. */
-  get index(): LogIndex | undefined {
-    return this.#view?.source.meta.last.index;
+  /** The last index of the snapshot of each peer that is receiving, is deferring or may resume. */
+  get indexes(): ReadonlyMap<NodeId, LogIndex> {
+    return new Map(
+      [...this.#offers]
+        .filter(([peer, { source }]) => this.#deps.outgoing.isHeld(source, peer))
+        .map(([peer, { source }]) => [peer, source.meta.last.index]),
+    );
+  }
+
+  /** Cancels the peer's running attempt, which is reported as failed. */
+  restart(peer: NodeId): void {
+    this.#running.get(peer)?.controller.abort();
   }
 
   request(peer: NodeId, term: Term, member?: Pick<Member, 'isReplica'>): void {
@@ -82,15 +102,18 @@ export class SnapshotSending {
     this.#waiting = this.#waiting.filter(({ peer }) => members.has(peer));
     for (const peer of this.#backoffs.keys()) if (!members.has(peer)) this.#backoffs.delete(peer);
     for (const [peer, { controller }] of this.#running) if (!members.has(peer)) controller.abort();
+    for (const peer of this.#offers.keys()) if (!members.has(peer)) this.#offers.delete(peer);
+    this.#deps.outgoing.keepOnly(members);
   }
 
-  /** Cancels everything, when the node steps down or stops. */
+  /** Cancels everything, when the node steps down or stops. A peer may still fetch the rest of its snapshot. */
   stop(): void {
     this.#waiting = [];
     for (const { controller } of this.#running.values()) controller.abort();
     for (const timer of this.#deferred) timer.cancel();
     this.#deferred.clear();
-    this.#closeView();
+    for (const [peer, { source }] of this.#offers) this.#deps.outgoing.withdraw(source, peer);
+    this.#offers.clear();
   }
 
   #next(): void {
@@ -104,23 +127,22 @@ export class SnapshotSending {
 
   async #send(request: Request): Promise<void> {
     const { peer, term, isReplica } = request;
-    const { sender, logger, clock, onSent } = this.#deps;
+    const { sender, logger, clock, outgoing, onSent } = this.#deps;
     const controller = new AbortController();
     this.#running.set(peer, { ...request, controller });
-    const view = this.#join(peer);
-    const { id, last, isFiles } = view.source.meta;
+    const minIndex = this.#deps.minIndex(peer);
+    const offer = this.#prepareOffer(peer, minIndex);
+    const { source, end } = outgoing.use(offer.source, peer);
+    const { id, last, isFiles } = source.meta;
     const startedAt = clock.monotonic();
     const fields = { peer, snapshot: id, index: last.index, ...(isFiles === true && { isFiles }) };
     if (isReplica) logger.debug(fields, 'offering a snapshot to a replica');
-    else logger.info(fields, logLines.sendingSnapshot);
-    const outcome = await sender.send({ peer, term }, view.source, controller.signal);
+    else if (offer.deferrals === 0) logger.info(fields, logLines.sendingSnapshot);
+    const outcome = await sender.send({ peer, term, minIndex }, source, controller.signal);
     this.#report(request, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
     this.#running.delete(peer);
-    this.#leave(view, outcome.kind === 'failed' ? lingerMs : shortLingerMs);
-    if (outcome.kind === 'installed') {
-      view.served.add(peer);
-      this.#viewAge.reset();
-    }
+    end(outcome.kind);
+    offer.deferrals = outcome.kind === 'deferred' ? offer.deferrals + 1 : 0;
     const hasFailed = outcome.kind === 'failed' && !controller.signal.aborted;
     const backoff = this.#backoffs.get(peer);
     if (hasFailed) this.#backoffs.set(peer, backoff ?? new Backoff(retryMs));
@@ -158,53 +180,18 @@ export class SnapshotSending {
     }
   }
 
-  #join(peer: NodeId): View {
-    const { clock, open, logBase } = this.#deps;
-    const now = clock.monotonic();
-    const last = this.#view;
-    if (last !== undefined && (now >= last.closesAt || last.source.hasEnded)) this.#closeView();
-    // Neither the leader's log nor the peer's may begin after the snapshot. A peer that asks again needs a newer one.
-    if (last?.users === 0 && (last.source.meta.last.index < logBase() || last.served.has(peer)))
-      this.#closeView();
-    const closesAt = now + this.#viewAge.ms;
-    this.#view ??= {
-      source: open(),
-      closesAt,
-      served: new Set(),
-      users: 0,
-      lingersUntil: now,
-      timer: undefined,
-    };
-    const view = this.#view;
-    view.users += 1;
-    view.timer?.cancel();
-    view.timer = clock.after(view.closesAt - now, () => {
-      this.#viewAge.next();
-      for (const { controller } of this.#running.values()) controller.abort();
-      this.#closeView();
-    });
-    return view;
-  }
-
-  #leave(view: View, keepMs: number): void {
-    const { clock } = this.#deps;
-    const now = clock.monotonic();
-    view.users -= 1;
-    view.lingersUntil = Math.max(view.lingersUntil, now + keepMs);
-    if (view !== this.#view || view.users > 0) return;
-    view.timer?.cancel();
-    if (view.source.hasEnded) {
-      this.#closeView();
-      return;
-    }
-    view.timer = clock.after(view.lingersUntil - now, () => {
-      this.#closeView();
-    });
-  }
-
-  #closeView(): void {
-    this.#view?.timer?.cancel();
-    this.#view?.source.close();
-    this.#view = undefined;
+  #prepareOffer(peer: NodeId, minIndex: LogIndex): Offer {
+    const { outgoing, open } = this.#deps;
+    const usable = outgoing.usableBy(peer, minIndex);
+    const last = this.#offers.get(peer);
+    const deferrals = last !== undefined && usable.includes(last.source) ? last.deferrals : 0;
+    if (last !== undefined && deferrals > deferralsMax) return last;
+    const source =
+      last !== undefined && deferrals === deferralsMax
+        ? new Placeholder(last.source.meta)
+        : (usable.find((it) => !(it instanceof Placeholder)) ?? open());
+    const offer = { source, deferrals };
+    this.#offers.set(peer, offer);
+    return offer;
   }
 }

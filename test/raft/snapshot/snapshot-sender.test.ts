@@ -3,6 +3,10 @@ import { asLogIndex, asNodeId, asTerm } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import type { SnapshotOutcome, SnapshotSource } from '../../../raft/index.ts';
+import {
+  OutgoingSnapshots,
+  snapshotPauseMsMax,
+} from '../../../raft/snapshot/outgoing-snapshots.ts';
 import { SnapshotSending } from '../../../raft/snapshot/snapshot-sender.ts';
 import { alone, startNode } from '../../support/raft/lone-node.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -30,10 +34,21 @@ function startSending(logBase = 0) {
   const results: (readonly [NodeId, number | undefined])[] = [];
   const ended = new Set<string>();
   let opened = 0;
+  const node = {
+    isShortOfSpace: false,
+    isReplicating: false,
+    minIndex: (_peer: NodeId) => logBase,
+  };
+  const outgoing = new OutgoingSnapshots({
+    clock,
+    isShortOfSpace: () => node.isShortOfSpace,
+    isReplicating: () => node.isReplicating,
+  });
   const sending = new SnapshotSending({
     clock,
     logger: silentLogger,
-    logBase: () => asLogIndex(logBase),
+    outgoing,
+    minIndex: (peer) => asLogIndex(node.minIndex(peer)),
     sender: {
       send: async ({ peer }, source, signal) =>
         await new Promise((resolve) => {
@@ -63,7 +78,7 @@ function startSending(logBase = 0) {
     },
     onSent: (peer, index) => results.push([peer, index]),
   });
-  return { clock, running, closed, ended, results, sending };
+  return { clock, running, closed, ended, results, sending, outgoing, node };
 }
 
 function need(peer: NodeId | undefined): NodeId {
@@ -87,7 +102,7 @@ it('sends to two peers at a time from one view; a third waits (S-4)', async () =
   const { running, sending } = startSending();
   for (const peer of [a, need(b), need(c)]) sending.request(peer, term);
   expect(running.map(({ peer }) => peer)).toEqual([a, b]);
-  expect(running[0]?.source).toBe(running[1]?.source);
+  expect(running[0]?.source.meta).toBe(running[1]?.source.meta);
   await running[0]?.end({ kind: 'installed' });
   expect(running.map(({ peer }) => peer)).toEqual([a, b, c]);
 });
@@ -108,10 +123,10 @@ it('keeps the log while a replica defers the offer, and not long after (S-13)', 
     expect(results).toHaveLength(offer);
     await clock.advance(1000);
     expect(results.at(-1)).toEqual([a, undefined]);
-    expect(sending.index).toBe(101);
+    expect(sending.indexes.get(a)).toBe(101);
   }
   await clock.advance(2000);
-  expect(sending.index).toBeUndefined();
+  expect(sending.indexes.get(a)).toBeUndefined();
 });
 
 it.each([
@@ -140,10 +155,10 @@ it('a receiver that comes back soon gets the same snapshot, later a new one (S-5
   sending.request(a, term);
   expect(running[1]?.source.meta.id).toBe('s-1');
   await running[1]?.end({ kind: 'failed', reason: 'broken' });
-  expect(sending.index).toBe(101);
+  expect(sending.indexes.get(a)).toBe(101);
   await clock.advance(31_000);
   expect(closed).toEqual(['s-1']);
-  expect(sending.index).toBeUndefined();
+  expect(sending.indexes.get(a)).toBeUndefined();
   sending.request(a, term);
   expect(running[2]?.source.meta.id).toBe('s-2');
 });
@@ -153,7 +168,7 @@ it('the next attempt opens a new view after one has ended (S-4)', async () => {
   sending.request(a, term);
   ended.add('s-1');
   await running[0]?.end({ kind: 'failed', reason: 'the view has ended' });
-  expect([closed, sending.index]).toEqual([['s-1'], undefined]);
+  expect([closed, [...sending.indexes.values()][0]]).toEqual([['s-1'], undefined]);
   sending.request(a, term);
   expect(running[1]?.source.meta.id).toBe('s-2');
   ended.add('s-2');
@@ -161,7 +176,7 @@ it('the next attempt opens a new view after one has ended (S-4)', async () => {
   sending.request(need(b), term);
   expect(running[2]?.source.meta.id).toBe('s-3');
   await running[1]?.end({ kind: 'failed', reason: 'the view has ended' });
-  expect([closed, sending.index]).toEqual([['s-1', 's-2'], 103]);
+  expect([closed, [...sending.indexes.values()][0]]).toEqual([['s-1', 's-2'], 103]);
   await running[2]?.end({ kind: 'installed' });
   expect(results.at(-1)).toEqual([b, 103]);
 });
@@ -182,31 +197,61 @@ it('running and queued transfers to a removed member are cancelled', async () =>
   expect(closed).toEqual(['s-1']);
 });
 
-it('an expired view is closed even while in use (S-4)', async () => {
+it('a snapshot has no maximum age (S-4)', async () => {
   const { clock, running, closed, sending } = startSending();
   sending.request(a, term);
-  await clock.advance(15 * 60_000 + 1);
-  expect(running[0]?.signal.aborted).toBe(true);
+  await clock.advance(48 * 3_600_000);
+  expect([running[0]?.signal.aborted, closed]).toEqual([false, []]);
+});
+
+/** Peer `a` reads up to chunk 100, and then its stream breaks. */
+async function breakTransfer(started = startSending()) {
+  started.sending.request(a, term);
+  await started.running.at(-1)?.source.read(100);
+  await started.running.at(-1)?.end({ kind: 'failed', reason: 'broken' });
+  return started;
+}
+
+it('a long transfer is kept for half an hour without progress, also by a former leader (S-5)', async () => {
+  const started = await breakTransfer();
+  const { clock, running, closed, sending, outgoing } = started;
+  await clock.advance(snapshotPauseMsMax - 2000);
+  await breakTransfer(started);
+  expect(running[1]?.source.meta.id).toBe('s-1');
+  sending.stop();
+  expect(outgoing.usableBy(a, asLogIndex(101))).toHaveLength(1);
+  await clock.advance(2000);
   expect(closed).toEqual(['s-1']);
 });
 
-it('the maximum age of a view doubles after each expiry, up to a limit', async () => {
-  const { clock, running, closed, sending } = startSending();
-  for (const minutes of [15, 30, 60, 120, 240, 240]) {
-    const views = closed.length;
-    sending.request(a, term);
-    await clock.advance(minutes * 60_000 - 1);
-    expect(closed).toHaveLength(views);
-    await clock.advance(2);
-    expect(closed).toHaveLength(views + 1);
-    await running.at(-1)?.end({ kind: 'failed', reason: 'cancelled' });
-  }
-  sending.request(a, term);
-  await running.at(-1)?.end({ kind: 'installed' });
+it.each(['isShortOfSpace', 'isReplicating'] as const)('%s shortens that time', async (fact) => {
+  const { clock, closed, node } = await breakTransfer();
+  node[fact] = true;
   await clock.advance(31_000);
+  expect(closed).toEqual(['s-1']);
+});
+
+it('a peer keeps its snapshot when another peer needs a newer snapshot', async () => {
+  const { running, sending, node } = await breakTransfer();
+  node.minIndex = (peer) => (peer === a ? 101 : 102);
+  sending.request(need(b), term);
   sending.request(a, term);
-  await clock.advance(15 * 60_000 + 1);
-  expect(closed).toHaveLength(8);
+  expect(running.map(({ source }) => source.meta.id)).toEqual(['s-1', 's-2', 's-1']);
+});
+
+it('an offer that is deferred for long keeps the log, but not the files', async () => {
+  const { clock, running, closed, sending } = startSending();
+  for (let offer = 0; offer < 40; offer++) {
+    sending.request(a, term);
+    await running[offer]?.end({ kind: 'deferred' });
+    await clock.advance(1000);
+  }
+  expect([closed, sending.indexes.get(a)]).toEqual([['s-1'], 101]);
+  sending.request(a, term);
+  await expect(running[40]?.source.read(0)).rejects.toThrow('lapsed');
+  await running[40]?.end({ kind: 'failed', reason: 'lapsed' });
+  sending.request(a, term);
+  expect(running[41]?.source.meta.id).toBe('s-2');
 });
 
 it('cancels everything when the node steps down', async () => {

@@ -1,0 +1,167 @@
+/**
+ * The snapshots that this node has open for other members, as the leader or not. A snapshot has no maximum age: it stays
+ * while a peer reads it, and for a while after a break, so that the peer can resume (S-5).
+ */
+import type { LogIndex, NodeId } from '../../base/brand.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
+import type { SnapshotSource } from '../ports.ts';
+import { withReader } from './shared-state.ts';
+
+/** How long both sides keep a transfer that makes no progress. */
+export const snapshotPauseMsMax = 30 * 60_000;
+/** Fewer chunks are soon sent again, so their snapshot is kept only for `shortPauseMs`. */
+const keptChunksMin = 16;
+const shortPauseMs = 30_000;
+/** Long enough for the next offer. */
+const lingerMs = 3000;
+const sweepMs = 1000;
+
+type Deps = {
+  readonly clock: Clock;
+  /** An open snapshot keeps the space of replaced files. */
+  readonly isShortOfSpace: () => boolean;
+  /** True if the peer follows this leader's log, and so will hardly resume. */
+  readonly isReplicating: (peer: NodeId) => boolean;
+};
+
+/** One peer's claim on a snapshot. Without users, the claim ends at `endsAt`. */
+type Hold = { users: number; chunkCount: number; progressAt: number; endsAt: number };
+
+type Open = {
+  /** After a restart, the receiver is unknown. */
+  readonly holds: Map<NodeId | 'unknown', Hold>;
+  /** The peers that have installed the snapshot, or are past it. */
+  readonly served: Set<NodeId>;
+};
+
+/** One attempt to send. The caller calls `end` once, and does not close `source`. */
+export type SnapshotUse = {
+  readonly source: SnapshotSource;
+  /** Only after `failed` may the peer resume. */
+  readonly end: (outcome: 'installed' | 'deferred' | 'failed' | 'abandoned') => void;
+};
+
+export class OutgoingSnapshots {
+  readonly #deps: Deps;
+  /** Oldest first. A peer's progress on one snapshot ends its claims on the others. */
+  readonly #open = new Map<SnapshotSource, Open>();
+  #timer: Timer | undefined;
+
+  /** `kept` are the snapshots that the previous process left. */
+  constructor(deps: Deps, kept: readonly SnapshotSource[] = []) {
+    this.#deps = deps;
+    for (const source of kept) this.#hold(source, 'unknown').endsAt += snapshotPauseMsMax;
+    this.#sweep();
+  }
+
+  /** Returns the snapshots that include `minIndex` and may help `peer`: first those that it holds, and the newest first. */
+  usableBy(peer: NodeId, minIndex: LogIndex): readonly SnapshotSource[] {
+    const rank = ({ holds }: Open): number => holds.get(peer)?.chunkCount ?? -1;
+    return [...this.#open]
+      .filter(([{ meta, hasEnded }]) => meta.last.index >= minIndex && !hasEnded)
+      .filter(([, { served }]) => !served.has(peer))
+      .toReversed()
+      .toSorted(([, a], [, b]) => rank(b) - rank(a))
+      .map(([source]) => source);
+  }
+
+  isHeld(source: SnapshotSource, peer: NodeId): boolean {
+    return this.#open.get(source)?.holds.has(peer) === true;
+  }
+
+  /** Takes ownership of a new source. */
+  use(source: SnapshotSource, peer: NodeId): SnapshotUse {
+    const hold = this.#hold(source, peer);
+    const countBefore = hold.chunkCount;
+    hold.users += 1;
+    const read: SnapshotSource['read'] = async (number) => {
+      // The peer stages one snapshot at a time (S-10).
+      if (hold.chunkCount === 0) this.#release(peer, source);
+      hold.chunkCount = Math.max(hold.chunkCount, number + 1);
+      if (hold.chunkCount >= keptChunksMin) source.keep?.();
+      return await source.read(number);
+    };
+    const end: SnapshotUse['end'] = (outcome) => {
+      invariant(hold.users > 0, 'an attempt to send a snapshot ended twice');
+      const now = this.#deps.clock.monotonic();
+      hold.users -= 1;
+      if (hold.chunkCount > countBefore) hold.progressAt = now;
+      if (outcome === 'installed') this.#onInstalled(source, peer);
+      if (outcome === 'failed') {
+        const pauseMs = hold.chunkCount >= keptChunksMin ? Infinity : shortPauseMs;
+        hold.endsAt = Math.min(now + pauseMs, hold.progressAt + snapshotPauseMsMax);
+      } else hold.endsAt = Math.max(now + lingerMs, outcome === 'deferred' ? hold.endsAt : now);
+      this.#sweep();
+    };
+    return { source: withReader(source, read), end };
+  }
+
+  /** Ends the claims of non-members. */
+  keepOnly(members: { has(peer: NodeId): boolean }): void {
+    this.#dropHolds((peer) => peer !== 'unknown' && !members.has(peer));
+  }
+
+  /** Ends the claim of a peer that has read nothing. */
+  withdraw(source: SnapshotSource, peer: NodeId): void {
+    this.#dropHolds((id, hold, held) => id === peer && held === source && hold.chunkCount === 0);
+  }
+
+  /** Leaves the snapshots that can outlive this process to the state machine, unless nobody will resume them. */
+  stop(): void {
+    this.#timer?.cancel();
+    for (const [source, { holds, served }] of this.#open) {
+      const isAwaited = [...holds.keys()].some((peer) => peer === 'unknown' || !served.has(peer));
+      if (source.keep === undefined || !isAwaited) source.close();
+    }
+    this.#open.clear();
+  }
+
+  #hold(source: SnapshotSource, peer: NodeId | 'unknown'): Hold {
+    const now = this.#deps.clock.monotonic();
+    const open: Open = this.#open.get(source) ?? { holds: new Map(), served: new Set() };
+    const hold = open.holds.get(peer) ?? { users: 0, chunkCount: 0, progressAt: now, endsAt: now };
+    open.holds.set(peer, hold);
+    this.#open.set(source, open);
+    return hold;
+  }
+
+  #onInstalled(source: SnapshotSource, peer: NodeId): void {
+    const open = this.#open.get(source);
+    open?.served.add(peer);
+    open?.holds.delete('unknown');
+    this.#release(peer, source);
+  }
+
+  #release(peer: NodeId, except: SnapshotSource): void {
+    this.#dropHolds((id, { users }, source) => id === peer && source !== except && users === 0);
+  }
+
+  #sweep(): void {
+    const { clock, isShortOfSpace, isReplicating } = this.#deps;
+    const now = clock.monotonic();
+    for (const { holds } of this.#open.values()) {
+      for (const [peer, hold] of holds) {
+        if (hold.endsAt <= now + shortPauseMs) continue;
+        if (isShortOfSpace() || (peer !== 'unknown' && isReplicating(peer)))
+          hold.endsAt = now + shortPauseMs;
+      }
+    }
+    this.#dropHolds(
+      (_, hold, source) => source.hasEnded || (hold.users === 0 && now >= hold.endsAt),
+    );
+    this.#timer?.cancel();
+    if (this.#open.size > 0) this.#timer = clock.after(sweepMs, () => this.#sweep());
+  }
+
+  #dropHolds(
+    isOver: (peer: NodeId | 'unknown', hold: Hold, source: SnapshotSource) => boolean,
+  ): void {
+    for (const [source, { holds }] of this.#open) {
+      for (const [peer, hold] of holds) if (isOver(peer, hold, source)) holds.delete(peer);
+      if (holds.size > 0) continue;
+      this.#open.delete(source);
+      source.close();
+    }
+  }
+}
