@@ -81,4 +81,6 @@ export const featureVersions = {
   versionstampJumps: 5,
   /** With groups, a database's account has the time of the last commit (Z-16). */
   lastCommitTimes: 5,
+  /** The target of a move stores how far the copy has come, and another sender continues there (Z-21). */
+  resumedMoves: 5,
 } as const;

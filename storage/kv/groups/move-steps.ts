@@ -9,7 +9,7 @@
  */
 import { featureVersions } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
-import type * as wire from '../../../protos/gen/groups.ts';
+import * as wire from '../../../protos/gen/groups.ts';
 import { unknown } from '../codec-fields.ts';
 import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -19,7 +19,7 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import { adopt } from './adopt.ts';
 import { catchUpGroup, floorAt, hasJumps } from '../apply-jumps.ts';
 import { leadMsAt, lostEntriesMax } from '../jumps.ts';
-import { digestWrites, fromStoredRecords } from './group-records.ts';
+import { digestWrites, encodeMessage, fromStoredRecords } from './group-records.ts';
 import { hasHistories } from './history.ts';
 import {
   acquiredIn,
@@ -100,7 +100,7 @@ class Move {
     this.#state = state;
   }
 
-  /** Succeeds once, so an attempt has one sender. */
+  /** Succeeds once, so only the first sender of an attempt takes the target for empty (Z-21). */
   leave(target: number): Effects {
     if (this.#held.state !== 'owned' || !this.#isNew) return over;
     return this.#become({ state: 'leaving', peer: target });
@@ -135,7 +135,7 @@ class Move {
     return this.#become({ ...neverHeld, state: 'arriving' }, joinWrites(assigned, space));
   }
 
-  copy({ number, records }: wire.CopiedRecords): Effects {
+  copy({ number, records, position }: wire.CopiedRecords): Effects {
     const { batches, digest } = this.#held;
     if (!this.#is('arriving') || number > batches + 1) return over;
     if (number <= batches) return ended('done');
@@ -150,7 +150,12 @@ class Move {
     const local =
       space === this.#database ? placed.records : recordsInSpace(placed.records, { to: space });
     const writes = adopt(this.#database, local, this.#at, this.#state);
-    const done = this.#become({ batches: number, digest: digestWrites(digest, given) }, writes);
+    const scanned = position !== undefined &&
+      version.current >= featureVersions.resumedMoves && {
+        position: encodeMessage(wire.ScanPosition, position),
+      };
+    const received = { batches: number, digest: digestWrites(digest, given), ...scanned };
+    const done = this.#become(received, writes);
     return placed.hasAliases ? ended('exists', done.unreported) : done;
   }
 

@@ -7,6 +7,7 @@
  *                             +-------> stale
  *
  * The record is `state epoch peer batches digest index timeMs`, and from cluster version 4 also `ownedEpoch asideMs`.
+ * From version 5, the record of an arriving database may end with `position`.
  */
 import { CorruptionError } from '../../errors.ts';
 import type { RecordText } from '../model/record.ts';
@@ -31,6 +32,8 @@ export type Ownership = {
   readonly ownedEpoch?: number;
   /** If not 0, the log time at which the departed copy was set aside: it may have writes that the owner lacks (Z-16). */
   readonly asideMs: number;
+  /** While the database arrives: the sender's last `ScanPosition`, in base64url (Z-21). */
+  readonly position?: string | undefined;
 };
 
 export const neverHeld: Ownership = {
@@ -68,14 +71,18 @@ export function acquiredIn({ ownedEpoch, state, epoch }: Ownership): number {
 export function encodeOwnership(ownership: Ownership): RecordText {
   const { state, epoch, peer, batches, digest, sealedIndex, sealedMs, ownedEpoch } = ownership;
   const history = ownedEpoch === undefined ? [] : [ownedEpoch, ownership.asideMs];
-  return [state, epoch, peer, batches, digest, sealedIndex, sealedMs, ...history].join(' ');
+  const fields = [state, epoch, peer, batches, digest, sealedIndex, sealedMs, ...history];
+  if (state === 'arriving' && ownership.position) fields.push(ownership.position);
+  return fields.join(' ');
 }
+
+const recordPattern = /^\w+(?: \d+){3} [\da-f]+ \d+ \d+(?: \d+ \d+(?: [\w-]+)?)?$/;
 
 /** Throws `CorruptionError` if the record is malformed. */
 export function decodeOwnership(record: RecordText): Ownership {
   const fields = record.split(' ');
   const state = states.find((known) => known === fields[0]);
-  if (state === undefined || !/^\w+(?: \d+){3} [\da-f]+(?: \d+ \d+){1,2}$/.test(record))
+  if (state === undefined || !recordPattern.test(record))
     throw new CorruptionError('the stored state of a move is malformed');
   const [, epoch = 0, peer = 0, batches = 0, , sealedIndex = 0, sealedMs = 0] = fields.map(Number);
   const [ownedEpoch, asideMs = 0] = fields.slice(7).map(Number);
@@ -89,5 +96,6 @@ export function decodeOwnership(record: RecordText): Ownership {
     sealedIndex,
     sealedMs,
     ...history,
+    ...(fields[9] !== undefined && { position: fields[9] }),
   };
 }

@@ -66,6 +66,7 @@ export function findDirectoryProblem(records: readonly wire.StoredRecord[]): str
 /** Returns the lowest cluster version at which a valid change may be proposed. */
 export function versionOfChange({ kind = 'step', step }: wire.GroupChange): number {
   let version = step?.action === 'setAside' ? featureVersions.groupHistories : changeVersions[kind];
+  if (step?.copy?.position !== undefined) version = featureVersions.resumedMoves;
   for (const [key, record] of fromStoredRecords(step?.copy?.records ?? []))
     version = Math.max(version, versionToMove(key, record));
   return version;
