@@ -16,6 +16,7 @@ import {
   mkdir,
   open,
   openSync,
+  read,
   readFile,
   readSync,
   readdir,
@@ -33,6 +34,7 @@ import { codeOf, reasonOf } from '../../base/errors.ts';
 import { IoError, UnreadableError } from '../errors.ts';
 import type { Disk, DiskFile, DiskSpace } from './disk.ts';
 import { findFragmentBytes } from './fragment-size.ts';
+import { readThreads } from './read-threads.ts';
 
 export class NodeDisk implements Disk {
   readonly #platform: string;
@@ -76,6 +78,30 @@ export class NodeDisk implements Disk {
     } finally {
       closeSync(descriptor);
     }
+  }
+
+  async fetch(path: string, position: number, length: number): Promise<Uint8Array | undefined> {
+    return await readThreads.run(async () => {
+      let descriptor: number;
+      try {
+        descriptor = await openDescriptor(path, constants.O_RDONLY);
+      } catch (error) {
+        if (error instanceof IoError && codeOf(error.cause) === 'ENOENT') return undefined;
+        throw error;
+      }
+      try {
+        const bytes = new Uint8Array(length);
+        for (let count = 0; count < length;) {
+          const more = await readSome(path, descriptor, bytes.subarray(count), position + count);
+          if (more === 0) return bytes.subarray(0, count);
+          count += more;
+        }
+        return bytes;
+      } finally {
+        // Closing after a read needs no disk.
+        closeSync(descriptor);
+      }
+    });
   }
 
   async list(directory: string): Promise<readonly string[]> {
@@ -213,11 +239,11 @@ class NodeFile implements DiskFile {
     let count = 0;
     try {
       while (count < length) {
-        const read = readSync(this.#descriptor, bytes, count, length - count, position + count);
-        if (read === 0) {
+        const more = readSync(this.#descriptor, bytes, count, length - count, position + count);
+        if (more === 0) {
           break;
         }
-        count += read;
+        count += more;
       }
     } catch (error) {
       throw readError(this.path, error);
@@ -273,6 +299,21 @@ async function isDirectory(path: string): Promise<boolean> {
       } else {
         reject(ioError('create directory', path, error ?? new Error('it is not a directory')));
       }
+    });
+  });
+}
+
+/** Returns the number of bytes read. */
+async function readSome(
+  path: string,
+  descriptor: number,
+  bytes: Uint8Array,
+  position: number,
+): Promise<number> {
+  return await new Promise((resolve, reject) => {
+    read(descriptor, bytes, 0, bytes.length, position, (error, count) => {
+      if (isFailure(error)) reject(readError(path, error));
+      else resolve(count);
     });
   });
 }

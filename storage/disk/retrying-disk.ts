@@ -15,6 +15,7 @@ export function retryingDisk(disk: Disk, retry: Retry): Disk {
     rename: (source, target) => retry(target, () => disk.rename(source, target)),
     read: (path) => disk.read(path),
     ...(disk.readSync && { readSync: disk.readSync.bind(disk) }),
+    ...(disk.fetch && { fetch: disk.fetch.bind(disk) }),
     list: (directory) => disk.list(directory),
     remove: (path) => disk.remove(path),
     removeDirectory: (path) => disk.removeDirectory(path),

@@ -73,11 +73,28 @@ export type LinkedFile = { readonly name: string; readonly sizeBytes: number };
 /** `release` reports that the links are gone. */
 export type EngineLinks = { readonly files: readonly LinkedFile[]; readonly release?: () => void };
 
+/** The fetches that one scan or background job has in flight. */
+export const fetchesAtOnceMax = 16;
+
+/** Looks a key up in the cheaper way that D-9 allows. */
+export async function lookUp(engine: Engine, key: string): Promise<string | undefined> {
+  return engine.mayBlock() ? engine.get(key) : await engine.fetch(key);
+}
+
 export interface Engine {
   /** Returns the value as of the last completed write. Blocks for one lookup. */
   get(key: string): string | undefined;
   /** Looks a key up as a scan with `headsOnly` would return it. */
   findHead?(key: string): readonly [key: string, value: string] | undefined;
+  /**
+   * Like `get`, off the main thread. The value is that of some moment between the call and its result. May reject if
+   * the engine closes meanwhile.
+   */
+  fetch(key: string): Promise<string | undefined>;
+  /** Like `findHead`, as `fetch` is like `get`. */
+  fetchHead?(key: string): Promise<readonly [key: string, value: string] | undefined>;
+  /** Returns false while callers should use `fetch`, because `get` was slow. A true holds for one lookup (D-9). */
+  mayBlock(): boolean;
   snapshot(): EngineSnapshot;
   /**
    * Writes one atomic, durable batch, in which the last write to a key wins. Calls must not overlap. After a rejection
@@ -93,6 +110,8 @@ export interface Engine {
   readonly deadValueBytes?: number;
   /** Between two writes, links the files that hold the engine's contents into the new directory `target`. */
   linkFiles?(target: string): Promise<EngineLinks>;
+  /** Estimates the bytes that LevelDB's tables hold for the range, without a scan. */
+  tableBytesIn?(range: Pick<EngineRange, 'start' | 'end'>): Promise<number>;
   /** Lists LevelDB's current tables, for the scrub. */
   tables?(): readonly EngineFile[];
   /**

@@ -7,7 +7,7 @@
  *
  * LevelDB accepts writes after a failed append, so this class rejects them itself (D-6).
  *
- * No LevelDB snapshot may be registered when a write starts; see `level-snapshot.ts`.
+ * When a write starts, every registered LevelDB snapshot must see all earlier writes; see `level-snapshot.ts`.
  */
 import type { ChainedBatch, ClassicLevel as Level } from 'classic-level';
 import { pause } from '../../base/clock.ts';
@@ -16,8 +16,17 @@ import { invariant } from '../../base/invariant.ts';
 import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
 import type { Disk } from '../disk/disk.ts';
+import { readThreads } from '../disk/read-threads.ts';
 import { IoError } from '../errors.ts';
-import type { Engine, EngineFile, EngineLinks, EngineSnapshot, EngineWrite } from './engine.ts';
+import { BlockingBudget } from './blocking-budget.ts';
+import type {
+  Engine,
+  EngineFile,
+  EngineLinks,
+  EngineRange,
+  EngineSnapshot,
+  EngineWrite,
+} from './engine.ts';
 import { openFailure, readFailure } from './level-errors.ts';
 import { ReadSample, WriteSample } from './level-samples.ts';
 import { LevelSnapshot } from './level-snapshot.ts';
@@ -72,6 +81,7 @@ const asBuffer = { keyEncoding: 'utf8', valueEncoding: 'buffer' };
 export class LevelEngine implements Engine {
   readonly readSample: ReadSample;
   readonly writeSample = new WriteSample();
+  readonly budget: BlockingBudget;
   #level: Level;
   /** `#level` is the copy that serves reads during `reopen`. */
   #isOnStandby = false;
@@ -83,6 +93,8 @@ export class LevelEngine implements Engine {
   readonly #values = new Utf8Scratch();
   /** The snapshots that are registered with LevelDB. */
   readonly #snapshots = new Set<LevelSnapshot>();
+  /** The fetches in the thread pool. The binding registers a snapshot for each. */
+  readonly #fetches = new Set<Promise<unknown>>();
   readonly #getMode = new ReadMode();
   readonly #scanMode = new ReadMode();
   /** Scratch buffer for one raw value; grows as needed. */
@@ -99,6 +111,7 @@ export class LevelEngine implements Engine {
     this.#clock = clock;
     this.#disk = disk;
     this.readSample = new ReadSample(clock);
+    this.budget = new BlockingBudget(clock);
   }
 
   /**
@@ -113,8 +126,34 @@ export class LevelEngine implements Engine {
 
   get(key: string): string | undefined {
     requireKey(key);
+    const startedAt = this.#clock.monotonic();
+    const value = this.#read(key);
+    this.budget.charge(startedAt, value?.length);
+    return value;
+  }
+
+  async fetch(key: string): Promise<string | undefined> {
+    requireKey(key);
+    return await readThreads.run(async () => {
+      const fetching = this.#level.get<string, Buffer>(key, asBuffer);
+      this.#fetches.add(fetching);
+      try {
+        const stored: Buffer | undefined = await fetching;
+        return stored === undefined ? undefined : this.#getMode.decode(stored);
+      } catch (error) {
+        throw readFailure(error, this.#path);
+      } finally {
+        this.#fetches.delete(fetching);
+      }
+    });
+  }
+
+  mayBlock(): boolean {
+    return this.budget.mayBlock();
+  }
+
+  #read(key: string): string | undefined {
     try {
-      // `getSync` is the binding's only lookup that registers no snapshot.
       if (!this.#getMode.prefersBuffers) {
         const value = this.#level.getSync(key);
         if (value === undefined || !isMangled(value)) return value;
@@ -128,7 +167,14 @@ export class LevelEngine implements Engine {
 
   snapshot(): EngineSnapshot {
     return new LevelSnapshot(
-      { level: this.#level, path: this.#path, mode: this.#scanMode, sample: this.readSample },
+      {
+        level: this.#level,
+        path: this.#path,
+        mode: this.#scanMode,
+        sample: this.readSample,
+        budget: this.budget,
+        clock: this.#clock,
+      },
       this.#snapshots,
     );
   }
@@ -165,6 +211,7 @@ export class LevelEngine implements Engine {
       if (marker < last) await level.del(marker, { sync: true });
       const log = await findNewestLog(this.#path);
       // Snapshots may have been registered since the turn began.
+      await Promise.allSettled(this.#fetches);
       this.#unregisterSnapshots();
       this.writeSample.clear();
       const progress = { isDone: false };
@@ -196,6 +243,14 @@ export class LevelEngine implements Engine {
     });
   }
 
+  async tableBytesIn({ start, end }: Pick<EngineRange, 'start' | 'end'>): Promise<number> {
+    try {
+      return await readThreads.run(() => this.#level.approximateSize(start, end));
+    } catch (error) {
+      throw readFailure(error, this.#path);
+    }
+  }
+
   async hasObsoleteTables(): Promise<boolean> {
     const count = this.tables().length;
     return (await countTableFiles(this.#path)) > count;
@@ -224,6 +279,7 @@ export class LevelEngine implements Engine {
 
   async endTable(): Promise<void> {
     invariant(this.#state === 'open', () => `endTable on an engine that is ${this.#state}`);
+    if (this.#fetches.size > 0) await Promise.allSettled(this.#fetches);
     this.#disk?.requireInPlace?.();
     this.#unregisterSnapshots();
     // A manual compaction first flushes the memtable, and this range holds no key. If it fails, so does the next write.
@@ -257,6 +313,8 @@ export class LevelEngine implements Engine {
     const before = this.#lastTurn;
     const run = async (): Promise<void> => {
       if (before !== undefined) await before;
+      // Later fetches see every earlier write, so they neither wait nor delay this write.
+      if (this.#fetches.size > 0) await Promise.allSettled(this.#fetches);
       if (this.#failure !== undefined) throw this.#failure.error;
       this.#disk?.requireInPlace?.();
       this.#unregisterSnapshots();

@@ -12,8 +12,11 @@
  * a write, a view opens one iterator per direction and releases its snapshot. Later scans share these two.
  */
 import type { ClassicLevel, Iterator, Snapshot } from 'classic-level';
+import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
+import { readThreads } from '../disk/read-threads.ts';
 import { ViewEndedError } from '../errors.ts';
+import type { BlockingBudget } from './blocking-budget.ts';
 import type { EngineIterator, EngineRange, EngineSnapshot } from './engine.ts';
 import { readFailure } from './level-errors.ts';
 import { rangeAfter, type ReadSample } from './level-samples.ts';
@@ -26,6 +29,8 @@ type Source = {
   readonly path: string;
   readonly mode: ReadMode;
   readonly sample: ReadSample;
+  readonly budget: BlockingBudget;
+  readonly clock: Clock;
 };
 type Pair = readonly [key: string, value: string];
 
@@ -43,11 +48,7 @@ export class LevelSnapshot implements EngineSnapshot {
   constructor(source: Source, registry: Set<LevelSnapshot>) {
     this.#source = source;
     this.#registry = registry;
-    const snapshot = source.level.snapshot();
-    // abstract-level counts a reference per iterator read, which would delay the release and throw after it.
-    snapshot.ref = doNothing;
-    snapshot.unref = doNothing;
-    this.#state = { kind: 'registered', snapshot };
+    this.#state = { kind: 'registered', snapshot: register(source.level) };
     registry.add(this);
   }
 
@@ -107,6 +108,14 @@ export class LevelSnapshot implements EngineSnapshot {
   }
 }
 
+function register(level: ClassicLevel): Snapshot {
+  const snapshot = level.snapshot();
+  // abstract-level counts a reference per iterator read, which would delay the release and throw after it.
+  snapshot.ref = doNothing;
+  snapshot.unref = doNothing;
+  return snapshot;
+}
+
 /** Reads from `strings` up to the first raw value, then from the iterator that `reopen` returns. */
 function switchingAtRawValue(
   strings: EngineIterator,
@@ -156,7 +165,7 @@ class SharedIterator {
     const read = async (countMax: number): Promise<readonly Pair[]> => {
       while (rest !== undefined) {
         const { start, end, reverse } = rest;
-        if (this.#position !== rest) this.#iterator.seek(reverse ? end : start);
+        if (this.#position !== rest) await this.#iterator.seek(rest);
         this.#position = undefined;
         const pairs = await this.#iterator.next(countMax);
         const last = pairs.at(-1)?.[0];
@@ -189,6 +198,7 @@ class LevelIterator implements EngineIterator {
   readonly #iterator: Iterator<ClassicLevel, string, string | Buffer>;
   readonly #source: Source;
   #keptBytes = 0;
+  #isOpen = true;
 
   constructor(
     source: Source,
@@ -211,14 +221,26 @@ class LevelIterator implements EngineIterator {
     });
   }
 
-  /** Blocks until it has passed the deletion markers at `key`. */
-  seek(key: string): void {
-    this.#iterator.seek(key);
+  /**
+   * Moves to the beginning of `range`, past any deletion markers. The binding does that on the calling thread, except
+   * for a new iterator. So a new iterator first brings the blocks into the cache, unless a compaction has replaced them.
+   */
+  async seek(range: EngineRange): Promise<void> {
+    const { level, budget, clock } = this.#source;
+    if (this.#isOpen && !budget.mayBlock()) {
+      const snapshot = register(level);
+      const ahead = new LevelIterator(this.#source, { snapshot, range, valueEncoding: 'buffer' });
+      void snapshot.close();
+      await ahead.next(1).finally(async () => await ahead.close());
+    }
+    const startedAt = clock.monotonic();
+    this.#iterator.seek(range.reverse ? range.end : range.start);
+    budget.charge(startedAt);
   }
 
   async next(countMax: number): Promise<readonly Pair[]> {
     try {
-      const stored = await this.#iterator.nextv(countMax);
+      const stored = await readThreads.run(() => this.#iterator.nextv(countMax));
       const records = areStrings(stored)
         ? stored
         : stored.map(([key, value]): Pair => [
@@ -228,11 +250,13 @@ class LevelIterator implements EngineIterator {
       this.#keptBytes = Math.max(this.#keptBytes, keptBytesOf(records));
       return records;
     } catch (error) {
+      if (!this.#isOpen) throw new ViewEndedError('the scan was closed while it was read');
       throw readFailure(error, this.#source.path);
     }
   }
 
   async close(): Promise<void> {
+    this.#isOpen = false;
     addGcPressure(this.#iterator, this.#keptBytes);
     await this.#iterator.close();
   }

@@ -28,6 +28,14 @@ export class MemoryEngine implements Engine {
     return this.#contents.current.get(key);
   }
 
+  async fetch(key: string): Promise<string | undefined> {
+    return await Promise.resolve(this.#contents.current.get(key));
+  }
+
+  mayBlock(): boolean {
+    return true;
+  }
+
   snapshot(): EngineSnapshot {
     invariant(this.#isOpen, 'snapshot of a closed engine');
     const current = this.#contents.current;

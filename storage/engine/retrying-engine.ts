@@ -39,7 +39,10 @@ export function retryingEngine(engine: Engine, { room, clock, endViews }: Deps):
   return {
     write: engine.reopen === undefined ? (writes) => engine.write(writes) : write,
     ...(engine.findHead && { findHead: engine.findHead.bind(engine) }),
+    ...(engine.fetchHead && { fetchHead: engine.fetchHead.bind(engine) }),
     get: (key) => engine.get(key),
+    fetch: (key) => engine.fetch(key),
+    mayBlock: () => engine.mayBlock(),
     snapshot: () => engine.snapshot(),
     tables: () => engine.tables?.() ?? [],
     close: () => engine.close(),

@@ -100,6 +100,36 @@ export class CheckedEngine implements Engine {
     return record === undefined ? undefined : { record, cutBytes: 0 };
   }
 
+  /** After damage or a change of the format, a direct lookup decides. Its data is cached by then. */
+  async fetch(key: string): Promise<string | undefined> {
+    const stored = await this.#engine.fetch(key);
+    if (stored === undefined || this.#format === 'plain') return stored;
+    const pair: Pair = [key, stored];
+    return areValid([pair], this.#format) ? unwrap(pair)[1] : this.get(key);
+  }
+
+  /** Like `getCut`, off the main thread. */
+  async fetchCut(key: string): Promise<ReturnType<CheckedEngine['getCut']>> {
+    if (this.#format !== 'plain' && this.#engine.fetchHead !== undefined) {
+      const pair = await this.#engine.fetchHead(key);
+      if (pair === undefined) return undefined;
+      if (areIntact([pair])) return { record: unwrap(pair)[1], cutBytes: cutBytesOf(pair) };
+    }
+    const record = await this.fetch(key);
+    return record === undefined ? undefined : { record, cutBytes: 0 };
+  }
+
+  /** Like `getHead`, off the main thread. */
+  async fetchRecordHead(key: string): Promise<string | undefined> {
+    const cut = await this.fetchCut(key);
+    const isEnough = cut === undefined || cut.cutBytes === 0 || hasLargeValue(cut.record);
+    return isEnough ? cut?.record : await this.fetch(key);
+  }
+
+  mayBlock(): boolean {
+    return this.#engine.mayBlock();
+  }
+
   /** Returns false if the key no longer holds `damaged`. Both records include their checksums. Must not overlap a write. */
   async replace(key: KeyText, damaged: string, copy: string): Promise<boolean> {
     if (this.#engine.get(key) !== damaged) return false;

@@ -12,11 +12,18 @@
 import type { Clock } from '../../../base/clock.ts';
 import { TimeSlice } from '../../../base/time-slice.ts';
 import { CorruptionError, IoError } from '../../errors.ts';
+import { fetchesAtOnceMax, lookUp } from '../engine.ts';
 import type { Engine, EngineWrite } from '../engine.ts';
 import { AliasPut } from './alias-put.ts';
 import type { ValueFiles } from './value-files.ts';
 import type { ValuePut } from './value-head.ts';
-import { deleteRecords, findHeadCheck, isAliased, isLive, readValues } from './value-index.ts';
+import {
+  deleteRecords,
+  findLiveAlias,
+  isLive,
+  keyOfHeadRecord,
+  readValues,
+} from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 import type { ValueReaders } from './value-readers.ts';
 import type { ValueSpace } from './value-space.ts';
@@ -66,6 +73,8 @@ type Deps = {
   readonly readers: ValueReaders;
   readonly space: ValueSpace;
   readonly clock: Clock;
+  /** See `ValueFiles.readToMove`. */
+  readonly readToMove: (value: PlacedValue) => Promise<string>;
   /** Returns false on a full disk. */
   readonly commit: (writes: Iterable<EngineWrite>) => Promise<boolean>;
   readonly onDamage: (error: Error) => void;
@@ -223,32 +232,40 @@ export class ValueCollector {
   }
 
   async #takeLive(job: Job): Promise<readonly EngineWrite[]> {
-    const { host, files } = this.#deps;
     const puts: ValuePut[] = [];
+    const end = Math.min(job.values.length, job.next + stepValuesMax);
     let bytes = 0;
-    for (const value of job.values.slice(job.next, job.next + stepValuesMax)) {
-      if (bytes >= stepBytesMax) break;
-      job.next += 1;
-      this.#passedBytes += value.length;
+    while (job.next < end && bytes < stepBytesMax) {
       await this.#slice.yieldIfOver();
-      const isCurrent = isLive(host, value);
-      const alias = isAliased(host, value) ? value.alias : undefined;
-      if (!isCurrent && alias === undefined) {
-        this.#droppedBytes += value.length;
-        continue;
+      const count = this.#deps.host.mayBlock() ? 1 : fetchesAtOnceMax;
+      const values = job.values.slice(job.next, Math.min(end, job.next + count));
+      job.next += values.length;
+      const moves = await Promise.all(values.map((value) => this.#putsToMove(value)));
+      for (const [at, { length }] of values.entries()) {
+        this.#passedBytes += length;
+        if (moves[at]?.length === 0) this.#droppedBytes += length;
+        else bytes += length;
       }
-      const headCheck = findHeadCheck(host, value) ?? '';
-      const put: ValuePut = {
-        kind: 'put',
-        key: value.key,
-        value: files.readToMove(value),
-        isRaw: true,
-        headCheck,
-      };
-      if (isCurrent) puts.push(put);
-      if (alias !== undefined) puts.push(new AliasPut(alias, put));
-      bytes += value.length;
+      puts.push(...moves.flat());
     }
+    return puts;
+  }
+
+  /** Returns none for garbage. */
+  async #putsToMove(value: PlacedValue): Promise<readonly ValuePut[]> {
+    const { host, readToMove } = this.#deps;
+    const isCurrent = await isLive(host, value);
+    const alias = await findLiveAlias(host, value);
+    if (!isCurrent && alias === undefined) return [];
+    const put: ValuePut = {
+      kind: 'put',
+      key: value.key,
+      value: await readToMove(value),
+      isRaw: true,
+      headCheck: (await lookUp(host, keyOfHeadRecord(value))) ?? '',
+    };
+    const puts = isCurrent ? [put] : [];
+    if (alias !== undefined) puts.push(new AliasPut(alias, put));
     return puts;
   }
 

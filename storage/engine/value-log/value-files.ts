@@ -104,6 +104,16 @@ export class ValueFiles {
     return this.#textOf(readPastBadSectors({ readSync }, place.position, place.length), place);
   }
 
+  /** Like `read`, off the main thread. Returns undefined on any failure: the caller then reads directly, to learn why. */
+  async tryFetch(place: ValuePlace | undefined): Promise<string | undefined> {
+    if (place === undefined) return undefined;
+    const { file, position, length } = place;
+    const bytes = await this.#disk
+      .fetch?.(this.#pathOf(file), position, length)
+      .catch(() => undefined);
+    return bytes?.length === length ? this.#textOf(bytes, place) : undefined;
+  }
+
   /** Like `read`, but throws at a bad sector: the sector may recover, and a copy of wrong bytes would not. */
   readToMove(place: ValuePlace): string {
     return this.#textOf(this.#readBytes(place), place);

@@ -12,6 +12,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { CorruptionError, damage } from '../../errors.ts';
+import { lookUp } from '../engine.ts';
 import type { Engine, EngineRange, EngineSnapshot, EngineWrite } from '../engine.ts';
 
 export type ValuePlace = {
@@ -49,17 +50,18 @@ export function pointerTo({ file, position, length }: ValuePlace): string {
   return String.fromCharCode(pointerByte) + hex(file) + hex(position) + hex(length) + check;
 }
 
-/** Returns false if the value was replaced or deleted. Blocks for one lookup. Throws `CorruptionError`. */
-export function isLive(engine: Engine, value: PlacedValue): boolean {
-  return pointsAt(engine.get(value.key), value);
+/** Returns false if the value was replaced or deleted. Throws `CorruptionError`. */
+export async function isLive(engine: Engine, value: PlacedValue): Promise<boolean> {
+  return pointsAt(await lookUp(engine, value.key), value);
 }
 
-/** Like `isLive`, for the value's alias. */
-export function isAliased(
+/** Returns the value's alias, if that still leads to the value. Throws like `isLive`. */
+export async function findLiveAlias(
   engine: Engine,
   value: PlacedValue,
-): value is PlacedValue & { readonly alias: string } {
-  return value.alias !== undefined && pointsAt(engine.get(value.alias), value);
+): Promise<string | undefined> {
+  const { alias } = value;
+  return alias !== undefined && pointsAt(await lookUp(engine, alias), value) ? alias : undefined;
 }
 
 function pointsAt(stored: string | undefined, value: ValuePlace): boolean {
@@ -90,10 +92,6 @@ export function putValueRecord(value: PlacedValue): EngineWrite {
 
 export function putHeadRecord(place: ValuePlace, check: string): EngineWrite {
   return { kind: 'put', key: keyOfHeadRecord(place), value: check };
-}
-
-export function findHeadCheck(engine: Engine, place: ValuePlace): string | undefined {
-  return engine.get(keyOfHeadRecord(place));
 }
 
 /** Deletes the records of a file, all of whose values are given. */
@@ -177,7 +175,7 @@ function keyOfValueRecord({ file, position, length }: ValuePlace): string {
   return valuePrefix + hex(file) + hex(position + length);
 }
 
-function keyOfHeadRecord({ file, position, length }: ValuePlace): string {
+export function keyOfHeadRecord({ file, position, length }: ValuePlace): string {
   return headPrefix + hex(file) + hex(position + length);
 }
 

@@ -20,17 +20,17 @@ import { ValueCollector } from './value-collector.ts';
 import type { StepOutcome, ValueGarbage } from './value-collector.ts';
 import { ValueFiles } from './value-files.ts';
 import type { ValueFilesOptions } from './value-files.ts';
-import { checkOfHead, headBytes } from './value-head.ts';
-import { findHeadCheck, isPointer, placeOf } from './value-index.ts';
+import { isPointer, placeOf } from './value-index.ts';
 import { resolvingIterator } from './value-iterator.ts';
 import { ValueReaders } from './value-readers.ts';
+import { ValueResolver } from './value-resolver.ts';
 import { ValueSpace } from './value-space.ts';
 import type { ValueSpaceOptions } from './value-space.ts';
 
 /** The engine that holds the pointers and all small values. */
 export type HostEngine = Pick<
   LevelEngine,
-  Exclude<keyof Engine, 'valueBytes' | 'deadValueBytes' | 'findHead'>
+  Exclude<keyof Engine, 'valueBytes' | 'deadValueBytes' | 'findHead' | 'fetchHead'> | 'budget'
 >;
 
 type Pair = readonly [key: string, value: string];
@@ -60,6 +60,7 @@ export class ValueLogEngine implements Engine {
   readonly #isSalvaged: boolean;
   readonly #space: ValueSpace;
   readonly #readers: ValueReaders;
+  readonly #values: ValueResolver;
   readonly #collector: ValueCollector;
   /** Never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
@@ -76,12 +77,19 @@ export class ValueLogEngine implements Engine {
     this.#space = new ValueSpace(options, disk);
     this.#readers = new ValueReaders(clock);
     this.#isSalvaged = options.isSalvaged === true;
+    this.#values = new ValueResolver({
+      host,
+      files: this.#files,
+      clock,
+      isSalvaged: this.#isSalvaged,
+    });
     this.#collector = new ValueCollector({
       host,
       files: this.#files,
       readers: this.#readers,
       space: this.#space,
       clock,
+      readToMove: async (value) => await this.#values.readToMove(value),
       commit: async (writes) => await this.#tryCommit(writes),
       onDamage: ({ message }) => logger?.warn({ reason: message }, 'cannot collect a value file'),
     });
@@ -119,14 +127,32 @@ export class ValueLogEngine implements Engine {
 
   get(key: string): string | undefined {
     const stored = this.host.get(key);
-    return stored !== undefined && isPointer(stored) ? this.#files.read(placeOf(stored)) : stored;
+    return stored !== undefined && isPointer(stored) ? this.#values.read(stored) : stored;
   }
 
   findHead(key: string): Pair | undefined {
     const stored = this.host.get(key);
     if (stored === undefined) return undefined;
     if (!isPointer(stored)) return [key, stored];
-    return this.#findHead([key, stored]) ?? [key, this.#files.read(placeOf(stored))];
+    return this.#values.resolve([key, stored], true);
+  }
+
+  async fetch(key: string): Promise<string | undefined> {
+    const stored = await this.host.fetch(key);
+    if (stored === undefined || !isPointer(stored)) return stored;
+    // The file may have been collected since, so a direct read must look the pointer up again.
+    return (await this.#files.tryFetch(placeOf(stored))) ?? this.get(key);
+  }
+
+  async fetchHead(key: string): Promise<Pair | undefined> {
+    const stored = await this.host.fetch(key);
+    if (stored === undefined) return undefined;
+    if (!isPointer(stored)) return [key, stored];
+    return (await this.#values.tryFetch([key, stored], true)) ?? this.findHead(key);
+  }
+
+  mayBlock(): boolean {
+    return this.host.mayBlock();
   }
 
   snapshot(): EngineSnapshot {
@@ -135,15 +161,23 @@ export class ValueLogEngine implements Engine {
     const reader = this.#readers.open(this.#files.newest);
     return {
       iterate: (range) => {
+        const headsOnly = range.headsOnly === true;
+        const findOmitted = ([key, pointer]: Pair): Pair | undefined =>
+          range.omitsValue?.(key) === true && placeOf(pointer) !== undefined
+            ? Object.assign([key, ''] as const, { isHead: true })
+            : undefined;
         const read = (pair: Pair): Pair => {
           if (!this.#readers.isOpen(reader))
             throw new ViewEndedError('the view was closed while it was read');
-          if (range.omitsValue?.(pair[0]) === true && placeOf(pair[1]) !== undefined)
-            return Object.assign([pair[0], ''] as const, { isHead: true });
-          const head = range.headsOnly === true ? this.#findHead(pair) : undefined;
-          return head ?? [pair[0], this.#files.read(placeOf(pair[1]))];
+          return findOmitted(pair) ?? this.#values.resolve(pair, headsOnly);
         };
-        return resolvingIterator(snapshot.iterate(range), { read, clock: this.#clock });
+        return resolvingIterator(snapshot.iterate(range), {
+          read,
+          fetch: async (pair) =>
+            findOmitted(pair) ?? (await this.#values.tryFetch(pair, headsOnly)) ?? read(pair),
+          mayBlock: () => this.mayBlock(),
+          clock: this.#clock,
+        });
       },
       close: () => {
         this.#readers.close(reader);
@@ -256,21 +290,6 @@ export class ValueLogEngine implements Engine {
     await this.#lastTurn;
     await this.host.close();
     await this.#files.close();
-  }
-
-  /** A salvage gets none, so that it lists only the keys whose values are intact. */
-  #findHead([key, pointer]: Pair): Pair | undefined {
-    const place = this.#isSalvaged ? undefined : placeOf(pointer);
-    const check = place && findHeadCheck(this.host, place);
-    if (place === undefined || check === undefined) return undefined;
-    const head = this.#files.read({
-      file: place.file,
-      position: place.position,
-      length: headBytes,
-    });
-    return check === checkOfHead(key, head)
-      ? Object.assign([key, head] as const, { isHead: true, cutBytes: place.length - headBytes })
-      : undefined;
   }
 
   /** Returns false on a full disk. That fails the next `write` too, whose caller knows how to recover. */

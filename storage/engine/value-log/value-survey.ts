@@ -1,7 +1,7 @@
 /** Estimates how much of each value file is garbage, by looking up a sample of its values. */
 import type { Engine } from '../engine.ts';
 import { samplePositions } from '../table-sample.ts';
-import { findValueAt, isAliased, isLive } from './value-index.ts';
+import { findLiveAlias, findValueAt, isLive } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 
 const valuesPerFile = 32;
@@ -56,9 +56,13 @@ export class ValueSurvey {
       known?.sizeBytes === sizeBytes
         ? known
         : { live: await this.#draw(file, sizeBytes), history: [] };
-    const live = before.live.filter((each) => isLive(this.#host, each));
+    const areLive = await Promise.all(before.live.map((each) => isLive(this.#host, each)));
+    const live = before.live.filter((_, at) => areLive[at] === true);
     const replaced = [...before.history, ...before.live.filter((each) => !live.includes(each))];
-    const history = replaced.filter((each) => isAliased(this.#host, each));
+    const aliases = await Promise.all(replaced.map((each) => findLiveAlias(this.#host, each)));
+    const history = replaced.filter(
+      (_, at): _ is Required<PlacedValue> => aliases[at] !== undefined,
+    );
     this.#samples.set(file, { sizeBytes, live, history });
   }
 

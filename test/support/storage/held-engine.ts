@@ -18,6 +18,14 @@ export class HeldEngine implements Engine {
     return this.#engine.get(key);
   }
 
+  async fetch(key: string): Promise<string | undefined> {
+    return await this.#engine.fetch(key);
+  }
+
+  mayBlock(): boolean {
+    return this.#engine.mayBlock();
+  }
+
   snapshot(): ReturnType<Engine['snapshot']> {
     return this.#engine.snapshot();
   }

@@ -26,6 +26,9 @@ export async function openSimValueLog(
   const sim = await SimEngine.open({ directory: '/host', isBarrierOn: true }, disk);
   const host = {
     get: (key: string) => sim.get(key),
+    fetch: async (key: string) => await sim.fetch(key),
+    mayBlock: () => sim.mayBlock(),
+    budget: { charge: () => undefined },
     snapshot: () => sim.snapshot(),
     write: async (writes: Iterable<EngineWrite>, beforeCommit?: () => Promise<void>) => {
       const batch = [...writes];

@@ -85,6 +85,14 @@ export class SimEngine implements Engine {
     return this.#memory.get(key);
   }
 
+  async fetch(key: string): Promise<string | undefined> {
+    return await this.#memory.fetch(key);
+  }
+
+  mayBlock(): boolean {
+    return this.#memory.mayBlock();
+  }
+
   snapshot(): EngineSnapshot {
     return this.#memory.snapshot();
   }

@@ -39,6 +39,8 @@ test('the last view to leave closes the snapshot', async () => {
   let open = 0;
   const counting = {
     get: (key: string) => engine.get(key),
+    fetch: engine.fetch.bind(engine),
+    mayBlock: () => true,
     write: engine.write.bind(engine),
     close: engine.close.bind(engine),
     snapshot: () => {

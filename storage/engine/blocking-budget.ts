@@ -1,0 +1,60 @@
+/**
+ * Decides whether a read may block the main thread (D-9). Nothing says in advance whether a read will hit the page
+ * cache, and a hit costs several times more through the thread pool. So direct reads are timed, and what they lose
+ * comes out of a budget that refills with time.
+ */
+import type { Clock } from '../../base/clock.ts';
+
+/** A read of cached data takes less than this, plus the time to copy its bytes. */
+const cachedMsMax = 0.05;
+const copiedBytesPerMs = 512 * 1024;
+/** The part of its time that the main thread may lose, and how much it may lose at once. */
+const lostShareMax = 0.02;
+const lostMsMax = 4;
+/** However long a read took, direct reads are tried again after this. */
+const pauseMsMax = 2000;
+/** The share of slow reads is averaged over about this many. */
+const recentReads = 32;
+
+export class BlockingBudget {
+  readonly #clock: Clock;
+  readonly #countDiskReads: () => number;
+  #diskReads: number;
+  #slowShare = 0;
+  /** When the budget stops being overdrawn, or when it did. */
+  #repaidAt = -Infinity;
+  #isOverdrawn = false;
+
+  constructor(clock: Clock, countDiskReads: () => number = diskReadsOfProcess) {
+    this.#clock = clock;
+    this.#countDiskReads = countDiskReads;
+    this.#diskReads = countDiskReads();
+  }
+
+  mayBlock(): boolean {
+    this.#isOverdrawn &&= this.#clock.monotonic() < this.#repaidAt;
+    return !this.#isOverdrawn;
+  }
+
+  /** Call after each direct read. */
+  charge(startedAt: number, bytes = 0): void {
+    const now = this.#clock.monotonic();
+    const lostMs = now - startedAt - cachedMsMax - bytes / copiedBytesPerMs;
+    this.#slowShare += ((lostMs > 0 ? 1 : 0) - this.#slowShare) / recentReads;
+    if (lostMs <= 0) return;
+    const before = this.#diskReads;
+    this.#diskReads = this.#countDiskReads();
+    // Without a disk read, a rare slow call was preempted or collected garbage. But some file systems count no reads.
+    const chargedMs = this.#diskReads === before ? this.#slowShare * lostMs : lostMs;
+    const from = Math.max(this.#repaidAt, now - lostMsMax / lostShareMax);
+    this.#repaidAt = Math.min(from + chargedMs / lostShareMax, now + pauseMsMax);
+    this.#isOverdrawn = true;
+  }
+}
+
+function diskReadsOfProcess(): number {
+  // Other runtimes may lack the call, or ask for a permission.
+  if ('Deno' in globalThis || !('resourceUsage' in process)) return 0;
+  const { majorPageFault, fsRead } = process.resourceUsage();
+  return majorPageFault + fsRead;
+}
