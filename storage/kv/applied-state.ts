@@ -47,7 +47,7 @@ import { pointerKeyOfName, targetOf } from './indexes/pointers.ts';
 import { TrackedRanges } from './range-checks/tracked-ranges.ts';
 import { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { readCount } from './read/engine-scan.ts';
-import { beginMigration, FormatMigration } from './format-migration.ts';
+import { FormatMigration } from './format-migration.ts';
 import type { KeyText } from './model/keyspace.ts';
 import {
   bytesOfText,
@@ -177,7 +177,11 @@ export class AppliedState {
     this.#deps = deps;
     this.#views = stored.views;
     this.engine = stored.engine;
-    this.migration = new FormatMigration(stored.engine, () => this.checkTables());
+    this.migration = new FormatMigration({
+      engine: stored.engine,
+      stored: deps.directory.engine,
+      checkTables: () => this.checkTables(),
+    });
     this.#journal = stored.journal;
     this.executor = new Executor(
       stored,
@@ -451,8 +455,8 @@ export class AppliedState {
     return { frozen, after: this.#checkpointed, target, hasFormat5: this.hasFormat5 };
   }
 
-  /** Makes the checkpoint durable. A failure is fatal (D-6). */
-  async write(checkpoint: Checkpoint): Promise<void> {
+  /** Makes the checkpoint durable, and switches to format 5 when due. A failure is fatal (D-6). */
+  async write(checkpoint: Checkpoint, migrationBytes: number): Promise<void> {
     const first = asLogIndex(checkpoint.after + 1);
     const journal = this.#journal.record({ first, last: checkpoint.target.index });
     // Apply stops if the next memtable fills up meanwhile.
@@ -461,10 +465,14 @@ export class AppliedState {
     const mayBeStored = this.#isSalvaged ? undefined : this.#mayBeStored;
     const { yieldIfOver } = new TimeSlice(this.#deps.clock);
     const newest = await checkpoint.frozen.newest(yieldIfOver, mayBeStored);
-    const metadata = [...changes, ...journal, ...this.#formatMarkers(checkpoint)];
-    await this.engine.write({
-      [Symbol.iterator]: () => checkpointWrites(newest, checkpoint.target, metadata),
-    });
+    const { target, hasFormat5 } = checkpoint;
+    const isPlain = this.engine.format === 'plain';
+    const metadata = [...changes, ...journal];
+    if (isPlain && !hasFormat5) metadata.push(putLookupMarker(target.index));
+    const writes = { [Symbol.iterator]: () => checkpointWrites(newest, target, metadata) };
+    await (isPlain && hasFormat5
+      ? this.migration.begin(writes, this.#isSalvaged ? 0 : migrationBytes)
+      : this.engine.write(writes));
     await this.#deps.directory.syncNames();
     await this.changeLog.removeFiles();
   }
@@ -498,12 +506,6 @@ export class AppliedState {
     this.#checkpointed = target.index;
     this.changeLog.onWritten();
     this.#setMemtables([this.#memtables[0]]);
-  }
-
-  /** Returns the format markers for the checkpoint's batch, and switches to format 5 when due. */
-  #formatMarkers({ hasFormat5, target }: Checkpoint): readonly EngineWrite[] {
-    if (this.engine.format !== 'plain') return [];
-    return hasFormat5 ? beginMigration(this.engine) : [putLookupMarker(target.index)];
   }
 
   /** Returns an empty memtable, reusing the last one if possible. */

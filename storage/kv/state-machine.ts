@@ -437,8 +437,16 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     else this.#timing.wait();
   }
 
+  get #migrationBytes(): number {
+    return migrationStepFraction * this.#options.checkpointBytesMax;
+  }
+
   async #migrate(): Promise<void> {
-    await this.state.migration.step(migrationStepFraction * this.#options.checkpointBytesMax);
+    await this.state.migration.step(this.#migrationBytes);
+    this.#logIfMigrated();
+  }
+
+  #logIfMigrated(): void {
     if (this.format === 'checked')
       this.#deps.logger.info({}, 'every stored record has a checksum now');
   }
@@ -549,7 +557,9 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     const state = this.state;
     try {
       if (!this.#fileSources.isEmpty) await this.#fileSources.whenLinked();
-      await state.write(checkpoint);
+      const wasPlain = this.format === 'plain';
+      await state.write(checkpoint, this.#migrationBytes);
+      if (wasPlain) this.#logIfMigrated();
     } catch (error) {
       this.#writing = undefined;
       this.#fail(error);

@@ -103,6 +103,34 @@ test('version 2 checksums every record and stores large values raw, despite writ
   expect(decodeRecord(old?.record ?? '').value.bytes).toEqual(Buffer.from(valueAt(4)));
 });
 
+test.each([0, 3])(
+  'a new state needs no migration, with %i entries stored before the version rose',
+  async (stored) => {
+    const contents = { current: new Map<string, string>() };
+    const machine = await openMachine(new MemoryDirectory(contents), new TurningClock());
+    for (const last of [stored, LAST]) {
+      applyHistory(machine, last);
+      await machine.checkpoint();
+    }
+    expect([machine.format, countRaw(contents.current)]).toEqual(['checked', 10]);
+    expect([...contents.current].filter((pair) => !areIntact([pair]))).toEqual([]);
+    await machine.close();
+    const again = await openMachine(new MemoryDirectory(contents), new TurningClock());
+    expect([again.format, await resultOf(again)]).toEqual(['checked', await expectedAt(LAST)]);
+  },
+);
+
+test('the migration rewrites only the records without a checksum', async () => {
+  const { contents, engineDirectory, clock, machine } = await openOld();
+  applyHistory(machine, LAST);
+  await machine.checkpoint();
+  const old = [...contents.current].filter((pair) => !areIntact([pair])).map(([key]) => key);
+  const write = vi.spyOn(engineDirectory.engine, 'write');
+  await finishMigration(machine, clock);
+  const keys = write.mock.calls.flatMap(([writes]) => Array.from(writes, ({ key }) => key));
+  expect(keys.filter((key) => key !== 'lmigration')).toEqual(old.toSorted());
+});
+
 test('a power loss at any disk operation loses nothing, and the migration resumes', async () => {
   const expected = await expectedAt(LAST);
   const formats = new Set<string>();

@@ -226,8 +226,11 @@ test('a restarted receiver resumes in the middle of a file; a state of garbage i
 });
 
 test('a state that is still migrating has no files to send', async () => {
-  const { machine } = await open();
-  machine.apply([entryOf(1, raise)]);
+  const { machine, engine } = await open();
+  set(machine, 'old', 'value');
+  await machine.checkpoint();
+  await engine.endTable();
+  machine.apply([entryOf(2, raise)]);
   await machine.checkpoint();
   expect([machine.format, machine.findFiles()]).toEqual(['migrating', undefined]);
 });
