@@ -104,6 +104,7 @@ export type { Token } from './kv/catalog/catalog-record.ts';
 export type { SigningKey } from './kv/catalog/key-ring.ts';
 export { changesAccess } from './kv/model/catalog-command.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
+export { ChangeCursor, type ChangeSource } from './kv/catalog/change-journal.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
 export type { Slots } from './kv/catalog/slots.ts';
 export type { ChangeReads, ChangesRead } from './kv/changes/change-log.ts';

@@ -115,7 +115,7 @@ export function startAccess(
       ...otherClusters.flatMap(({ warning }) => warning ?? []),
       ...open,
       ...findDamage(parts),
-      ...findFailedIndexes(parts.stores.stateMachine.indexes.all),
+      ...findFailedIndexes(parts.stores.stateMachine.indexes.failedCount),
       ...findOutdatedAddresses(config, listed),
     ];
   };

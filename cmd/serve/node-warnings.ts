@@ -3,7 +3,6 @@ import { BlockList, isIP } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { NodeWarning } from '../../api/index.ts';
-import type { IndexStatus } from '../../api/model/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 
@@ -72,10 +71,9 @@ export function findDamage(node: {
 }
 
 /** Names none, because the token of any database can read the status. */
-export function findFailedIndexes(indexes: readonly IndexStatus[]): NodeWarning[] {
-  const { length } = indexes.filter(({ state }) => state === 'failed');
-  const message = `indexes whose build has failed: ${length}. Correct the entries that kvorum index list names, and create each index again, or drop it`;
-  return length === 0 ? [] : [{ code: 'INDEX_FAILED', message }];
+export function findFailedIndexes(count: number): NodeWarning[] {
+  const message = `indexes whose build has failed: ${count}. Correct the entries that kvorum index list names, and create each index again, or drop it`;
+  return count === 0 ? [] : [{ code: 'INDEX_FAILED', message }];
 }
 
 /** Logs each warning when it appears and when it clears. Returns a function that stops the checks. */

@@ -101,10 +101,7 @@ export class Dispatcher {
 
   #findFrozen(): Set<number> {
     const { directory, slots } = this.#deps.catalog();
-    const frozen = new Set<number>();
-    for (const database of directory.ownerships.keys())
-      if (directory.isFrozen(database)) frozen.add(slots.of(database));
-    return frozen;
+    return new Set(Array.from(directory.frozen, (database) => slots.of(database)));
   }
 
   onChanged(changes: readonly QueueChange[]): void {

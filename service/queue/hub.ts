@@ -9,7 +9,9 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
-import type { CatalogReads, Delivery, QueueChange, QueueChanges } from '../../storage/index.ts';
+import { SetMap } from '../../base/set-map.ts';
+import { ChangeCursor } from '../../storage/index.ts';
+import type { ChangeSource, Delivery, QueueChange, QueueChanges } from '../../storage/index.ts';
 import { decodeDelivery, encodeDelivery } from '../../storage/index.ts';
 import type {
   Activity,
@@ -50,7 +52,7 @@ export type QueueHubDeps = {
     readonly term: Term;
     readonly leader: NodeId | undefined;
   };
-  readonly catalog: () => Pick<CatalogReads, 'version'>;
+  readonly catalog: () => ChangeSource;
 };
 
 type HandOut = Extract<DispatchEvent, { readonly kind: 'handOut' }>;
@@ -66,6 +68,7 @@ export class QueueHub {
   readonly acks: AckBatcher;
   readonly #deps: QueueHubDeps;
   readonly #consumers = new Map<number, QueueConsumer>();
+  readonly #byDatabase = new SetMap<number, QueueConsumer>();
   /** By message key. A message has one holder, or briefly two after a leader change. */
   readonly #holders = new Map<string, Set<QueueConsumer>>();
   readonly #extensions = new Map<number, Extension>();
@@ -77,7 +80,7 @@ export class QueueHub {
   #link: { readonly term: Term; readonly link: DispatchLink } | undefined;
   #retry: Timer | undefined;
   readonly #backoff = new Backoff(retryMs);
-  #catalog: { readonly catalog: object; readonly version: number };
+  readonly #catalogCursor = new ChangeCursor();
   #isStopped = false;
   /** On the monotonic clock; undefined while this node knows a leader. */
   #leaderlessSince: number | undefined;
@@ -87,7 +90,7 @@ export class QueueHub {
     this.#deps = deps;
     this.acks = new AckBatcher(deps.clock);
     this.#leaderlessSince = deps.clock.monotonic();
-    this.#catalog = { catalog: deps.catalog(), version: deps.catalog().version };
+    this.#catalogCursor.take(deps.catalog());
     deps.changes.listen({
       onChanged: (changes) => this.#onChanged(changes),
       onReplaced: () => this.#onReplaced(),
@@ -128,6 +131,7 @@ export class QueueHub {
     this.#nextId += 1;
     this.#count(options, 1);
     this.#consumers.set(consumer.id, consumer);
+    this.#byDatabase.add(database, consumer);
     for (const bytes of options.held.slice(0, inFlightMax)) {
       const delivery = this.#find(consumer, bytes);
       if (delivery === undefined) continue;
@@ -145,6 +149,7 @@ export class QueueHub {
    */
   end(consumer: QueueConsumer, isMoving: boolean): void {
     if (!this.#consumers.delete(consumer.id)) return;
+    this.#byDatabase.delete(consumer.options.database, consumer);
     this.acks.flush(consumer.options.database);
     this.#count(consumer.options, -1);
     for (const key of consumer.keys) this.#release(consumer, key);
@@ -231,11 +236,12 @@ export class QueueHub {
 
   /** Call after each apply. Cheap unless the catalog has changed. */
   onApplied(): void {
-    const catalog = this.#deps.catalog();
-    if (catalog === this.#catalog.catalog && catalog.version === this.#catalog.version) return;
-    this.#catalog = { catalog, version: catalog.version };
+    const changed = this.#catalogCursor.take(this.#deps.catalog());
+    if (changed?.size === 0) return;
     this.#deps.dispatcher.onCatalogChanged();
-    this.#wakeAll();
+    if (changed === undefined) this.#wakeAll();
+    for (const database of changed ?? [])
+      for (const { options } of this.#byDatabase.of(database)) options.onUpdate();
   }
 
   /** Call when this node's role or leader may have changed, or a node has diverged. */

@@ -10,7 +10,8 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { partyKeyOf } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
-import type { CatalogReads } from '../../storage/index.ts';
+import { SetMap } from '../../base/set-map.ts';
+import { ChangeCursor, type ChangeSource } from '../../storage/index.ts';
 import type { ClientReads } from '../ports/gateway.ts';
 
 /** The work units after which a turn yields. */
@@ -47,7 +48,7 @@ type Hold = { readonly waiters: Set<Waiter>; readonly timer: Timer };
 export type WaitQueueDeps = {
   readonly reads: Pick<ClientReads, 'streamDelayMs'>;
   readonly clock: Clock;
-  readonly catalog: () => Pick<CatalogReads, 'version'>;
+  readonly catalog: () => ChangeSource;
   /** Called at the start of each turn, to mark waiters as due. */
   readonly onTurn: () => void;
 };
@@ -58,16 +59,14 @@ export class WaitQueue {
   readonly #queue = new Turns<Waiter>();
   /** By `partyKeyOf`. */
   readonly #holds = new Map<number | string, Hold>();
-  /** The catalog, and its version, at the last `onApplied`. */
-  #catalog: Pick<CatalogReads, 'version'>;
-  #catalogVersion: number;
+  readonly #byDatabase = new SetMap<number, Waiter>();
+  readonly #catalogCursor = new ChangeCursor();
   #isTurnDue = false;
   #isStopped = false;
 
   constructor(deps: WaitQueueDeps) {
     this.#deps = deps;
-    this.#catalog = deps.catalog();
-    this.#catalogVersion = this.#catalog.version;
+    this.#catalogCursor.take(deps.catalog());
   }
 
   get size(): number {
@@ -88,12 +87,14 @@ export class WaitQueue {
       callee: undefined,
     };
     this.#waiters.add(waiter);
+    this.#byDatabase.add(database, waiter);
     return waiter;
   }
 
   /** Removes the waiter and ends its wait. Returns false if it was already removed. */
   leave(waiter: Waiter): boolean {
     if (!this.#waiters.delete(waiter)) return false;
+    this.#byDatabase.delete(waiter.database, waiter);
     waiter.timer?.cancel();
     this.#queue.delete(waiter.database, waiter, waiter.user);
     this.#holdOf(waiter)?.waiters.delete(waiter);
@@ -140,11 +141,13 @@ export class WaitQueue {
 
   /** Call after each apply. Cheap unless tokens or databases have changed. */
   onApplied(): void {
-    const catalog = this.#deps.catalog();
-    if (catalog === this.#catalog && catalog.version === this.#catalogVersion) return;
-    this.#catalog = catalog;
-    this.#catalogVersion = catalog.version;
-    for (const waiter of this.#waiters) {
+    const changed = this.#catalogCursor.take(this.#deps.catalog());
+    if (changed === undefined) this.#recheck(this.#waiters);
+    else for (const database of changed) this.#recheck(this.#byDatabase.of(database));
+  }
+
+  #recheck(waiters: Iterable<Waiter>): void {
+    for (const waiter of waiters) {
       waiter.isUrgent = true;
       waiter.needsAccessCheck = true;
       if (waiter.callee !== undefined) this.#enqueue(waiter);

@@ -7,7 +7,7 @@ import { laterOf } from './applied-state.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
 import { DatabaseClearing } from './catalog/database-clearing.ts';
 import { deadlineOfExpiryKey, wireOfExpiryKey, decodeExpiryKey } from './expiry/expiry-key.ts';
-import { isMaintained } from './indexes/index-record.ts';
+import { isMaintained, type StoredIndex } from './indexes/index-record.ts';
 import { findIndexStep } from './indexes/index-steps.ts';
 import type { InternalCommand } from './model/command.ts';
 import { type KeyText, userDataPrefix } from './model/keyspace.ts';
@@ -21,9 +21,19 @@ import type { SweepWork } from './sweeper.ts';
 import { isFrozenKey, isFrozenSlot } from './groups/owned-commands.ts';
 import { skipping, type RangeScan } from './read/range-scan.ts';
 import { dueTimers, findBlobRecord, idOfTimerKey } from './blobs/blob-record.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 
 /** Each takes a command, and evaluating it blocks the event loop. */
 const schedulesPerStepMax = 16;
+/** One step advances this many indexes, or dropped databases, so that small ones do not queue up. */
+export const indexesPerStepMax = 256;
+const droppedPerStepMax = 32;
+/** A scan spends most turns of a busy event loop waiting, and clients create indexes concurrently. */
+const indexScansAtOnceMax = 64;
+/** Indexes share the keys of a step, but each may list this many. */
+const indexKeysMin = 16;
+/** A step takes no further dropped database once it has this many keys. */
+const clearedKeysEnough = 256;
 const warningIntervalMs = 60_000;
 
 type Deps = {
@@ -191,27 +201,36 @@ export class SweepSearches {
     return { commands: [{ kind: 'reclaimRanges', term, steps }], count, isLast };
   }
 
-  /** Finds the next step of an index's build or removal. Builds wait while `isDiskFull`, and for the end of a load. */
+  /** Finds the next steps of builds and removals. Builds wait while `isDiskFull`, and for the end of a load. */
   async findIndexing(term: Term, isDiskFull = false): Promise<SweepWork | undefined> {
     const { indexes, catalog } = this.#executor;
+    const due: StoredIndex[] = [];
     for (const index of indexes.unfinished.values()) {
-      if (isFrozenSlot(catalog, index.slot)) continue;
-      const isBuild = isMaintained(index);
-      if (isBuild && (isDiskFull || !catalog.isLive(catalog.slots.ownerOf(index.slot)))) continue;
+      const mayBuild = !isDiskFull && catalog.isLive(catalog.slots.ownerOf(index.slot));
+      if (!isFrozenSlot(catalog, index.slot) && (mayBuild || !isMaintained(index))) due.push(index);
+      if (due.length === indexesPerStepMax) break;
+    }
+    if (due.length === 0) return undefined;
+    const share = Math.max(
+      Math.ceil(this.#reclaimKeysMax / due.length),
+      Math.min(this.#reclaimKeysMax, indexKeysMin),
+    );
+    const found = await mapConcurrently(due, indexScansAtOnceMax, async (index) => {
       const source = this.#executor.sourceAt(this.#deps.state().applied.now);
       // A removal needs no lookups.
-      const keysMax = this.#reclaimKeysMax * (isBuild ? 1 : 4);
+      const keysMax = share * (isMaintained(index) ? 1 : 4);
       const step = await this.#search(
         async (view) => await findIndexStep(index, view, { ...source, keysMax }),
       );
-      if (step === undefined) return undefined;
-      const commands = [
-        { kind: 'advanceIndex', term, id: index.id, from: index.next, ...step } as const,
-      ];
-      // Never late, so the task keeps resting for as long as it works.
-      return { commands, count: step.keys.length, isLast: false, lateMs: 0 };
-    }
-    return undefined;
+      return (
+        step && ({ kind: 'advanceIndex', term, id: index.id, from: index.next, ...step } as const)
+      );
+    });
+    const commands = found.filter((command) => command !== undefined);
+    if (commands.length === 0) return undefined;
+    const count = commands.reduce((sum, { keys }) => sum + keys.length, 0);
+    // Never late, so a long build keeps resting for as long as it works.
+    return { commands, count, isLast: false, lateMs: 0 };
   }
 
   /** Returns the next keys to delete from a dropped database, if there is one. */
@@ -230,15 +249,20 @@ export class SweepSearches {
     );
   }
 
-  /** Returns that step as a command. */
+  /** Returns such steps as commands, at most one for each database. */
   async findClearing(term: Term): Promise<SweepWork | undefined> {
-    const step = await this.findClearingStep();
-    if (step === undefined) return undefined;
-    return {
-      commands: [{ kind: 'clearDatabase', term, ...step }],
-      count: step.keys.length,
-      isLast: false,
-    };
+    const commands = new Map<number, InternalCommand>();
+    let count = 0;
+    while (commands.size < droppedPerStepMax && count < clearedKeysEnough) {
+      if (commands.has(this.#executor.catalog.findDropped(this.#lastDropped) ?? 0)) break;
+      const step = await this.findClearingStep();
+      if (step === undefined) break;
+      commands.set(step.database, { kind: 'clearDatabase', term, ...step });
+      count += step.keys.length;
+    }
+    return commands.size === 0
+      ? undefined
+      : { commands: [...commands.values()], count, isLast: false };
   }
 
   /** Returns a command that drops a staged database whose loader is silent at `wall`, if there is one. */

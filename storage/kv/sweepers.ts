@@ -5,6 +5,7 @@ import type { KvStateMachine } from './state-machine.ts';
 import { Sweeper } from './sweeper.ts';
 import type { Sweep, SweeperDeps } from './sweeper.ts';
 import { QuotaKeeper, type QuotaKeeperDeps } from './usage/quota-keeper.ts';
+import { indexesPerStepMax } from './sweep-searches.ts';
 
 /** For work that no client waits for. */
 const unhurried = { intervalMs: 1000, lateMsMax: 30_000 };
@@ -81,7 +82,11 @@ function indexingOf({ sweeps }: KvStateMachine, { isDiskFull }: DiskDeps): Sweep
     intervalMs: 100,
     lateMsMax: Infinity,
     find: async (_, term) => await sweeps.findIndexing(term, isDiskFull?.()),
-    backlog: () => ({ amount: sweeps.unfinishedIndexCount, ratio: 0 }),
+    // At one half the task no longer rests. It never slows writes.
+    backlog: () => ({
+      amount: sweeps.unfinishedIndexCount,
+      ratio: sweeps.unfinishedIndexCount > indexesPerStepMax ? 0.5 : 0,
+    }),
   };
 }
 

@@ -45,12 +45,13 @@ import {
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { pageAfter } from '../search.ts';
+import { SortedMap } from '../sorted-map.ts';
+import { ChangeJournal, type ChangeSource } from './change-journal.ts';
 import { effectsOf, type Stored } from './catalog-effects.ts';
 import type { SigningKey } from './key-ring.ts';
 import { KeyRings } from './key-rings.ts';
 import type { TokenLimits } from './token-shares.ts';
-import { Tokens } from './tokens.ts';
+import { Tokens, type TokenOwner } from './tokens.ts';
 import { Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
 import { Directory, type DirectoryReads } from '../groups/directory.ts';
@@ -70,6 +71,12 @@ export const defaultDatabaseName = 'default';
 export interface CatalogReads {
   /** Increases with every change, except that a token with an expiry is added or has expired: neither takes access away. */
   readonly version: number;
+  /** Returns the databases whose callers a change after `version` concerns; undefined for all. */
+  changedSince(version: number): ReadonlySet<number> | undefined;
+  /** Has the changes of `version`, and those of counts, sizes, quotas and the number of tokens. */
+  readonly usageChanges: ChangeSource;
+  /** Of the live databases, without the default database. */
+  readonly databaseCount: number;
   readonly hasAdminToken: boolean;
   readonly slots: Slots;
   readonly directory: DirectoryReads;
@@ -91,7 +98,7 @@ export interface CatalogReads {
   /** Finds a live database other than the default. */
   findById(id: string): Database | undefined;
   /** Returns up to `countMax` tokens after `id`, sorted by id. Excludes those of dropped databases, and those expired at `now`. */
-  tokensAfter(id: string, countMax: number, now?: number): readonly Token[];
+  tokensAfter(id: string, countMax: number, now?: number, owner?: TokenOwner): readonly Token[];
   /** `hash` is the SHA-256 in hex. The token may have expired. */
   findToken(hash: string): Token | undefined;
   /** Counts the tokens in the database's share. An expired token counts until a creation removes it. */
@@ -106,24 +113,30 @@ export interface CatalogReads {
 
 export class Catalog implements CatalogReads {
   readonly directory: Directory;
+  readonly usageChanges = new ChangeJournal();
+  readonly #changes = new ChangeJournal();
   /** By number, including dropped ones. */
   #databases = new Map<number, Database>();
   #byId = new Map<string, number>();
+  /** Both by name. */
   #live = new Map<string, Database>();
+  #sorted = new SortedMap<string, Database>();
+  /** By number. */
+  #dropped = new SortedMap<number, Database>();
   /** By number. */
   #staged = new Map<number, StagedDatabase>();
   #tokens: Tokens;
-  readonly #keyRings = new KeyRings((database) => this.isLive(database));
+  readonly #keyRings = new KeyRings(this);
   readonly #databasesMax: number;
   #slots = new Slots();
   #newest = 0;
-  #version = 0;
 
   constructor(
     limits: Partial<TokenLimits & { readonly databasesMax: number }> = {},
     directory = new Directory(),
   ) {
     this.directory = directory;
+    directory.onChange = (database) => this.markChanged(database);
     this.#databasesMax = limits.databasesMax ?? databasesMax;
     this.#tokens = new Tokens(this, { ...tokenLimits, ...limits });
   }
@@ -170,9 +183,32 @@ export class Catalog implements CatalogReads {
   }
 
   get version(): number {
-    return (
-      this.#version + this.#tokens.version + this.#keyRings.version + this.directory.changeCount
-    );
+    return this.#changes.version;
+  }
+
+  changedSince(version: number): ReadonlySet<number> | undefined {
+    return this.#changes.changedSince(version);
+  }
+
+  /** Raises `version`. Undefined stands for every database. */
+  markChanged(database: number | undefined): void {
+    this.#changes.add(database);
+    this.usageChanges.add(database);
+  }
+
+  /** Like `markChanged`, if a token of the database ends. On an open gRPC port, a token reaches every database. */
+  markRevoked(database: number): void {
+    this.#changes.add(this.hasAdminToken ? database : undefined);
+    this.usageChanges.add(database);
+  }
+
+  get databaseCount(): number {
+    return this.#live.size;
+  }
+
+  /** Includes the default database, and staged and dropped databases. */
+  get numbers(): readonly number[] {
+    return [0, ...this.#databases.keys()];
   }
 
   get hasHadDatabases(): boolean {
@@ -188,11 +224,7 @@ export class Catalog implements CatalogReads {
   }
 
   databasesAfter(name: string, countMax: number): readonly Database[] {
-    return pageAfter(this.#live.values(), {
-      after: name,
-      countMax,
-      keyOf: (database) => database.name,
-    });
+    return this.#sorted.page(name, countMax);
   }
 
   findByName(name: string): Database | undefined {
@@ -208,8 +240,8 @@ export class Catalog implements CatalogReads {
     return this.find(this.#byId.get(id) ?? 0);
   }
 
-  tokensAfter(id: string, countMax: number, now = 0): readonly Token[] {
-    return this.#tokens.after(id, countMax, now);
+  tokensAfter(id: string, countMax: number, now = 0, owner?: TokenOwner): readonly Token[] {
+    return this.#tokens.after(id, countMax, now, owner);
   }
 
   findToken(hash: string): Token | undefined {
@@ -229,7 +261,7 @@ export class Catalog implements CatalogReads {
   }
 
   countKeyRings(): number {
-    return this.#keyRings.count();
+    return this.#keyRings.count;
   }
 
   isLive(database: number): boolean {
@@ -291,13 +323,9 @@ export class Catalog implements CatalogReads {
 
   /** Returns the number of the next dropped database above `after`, or else of the first. */
   findDropped(after: number): number | undefined {
-    if (this.#databases.size === this.#live.size) return undefined;
-    const dropped = [...this.#databases.values()]
-      .flatMap(({ number, isDropped }) =>
-        isDropped && !this.directory.isFrozen(number) ? [number] : [],
-      )
-      .toSorted((a, b) => a - b);
-    return dropped.find((number) => number > after) ?? dropped[0];
+    const next = (from: number): number | undefined =>
+      this.#dropped.page(from, 1, ({ number }) => !this.directory.isFrozen(number))[0]?.number;
+    return next(after) ?? next(0);
   }
 
   /** Returns the storage keys of up to `countMax` of the database's tokens. */
@@ -357,7 +385,7 @@ export class Catalog implements CatalogReads {
   /** Undefined removes an assignment. */
   assign(changes: ReadonlyMap<number, Assignment | undefined>): Writes {
     this.#slots = this.#slots.with(changes);
-    this.#version += 1;
+    for (const database of changes.keys()) this.markChanged(database);
     return new Map(
       [...changes].map(([database, moved]) => [
         slotKey(database),
@@ -509,6 +537,7 @@ export class Catalog implements CatalogReads {
     }
     if (isLast) {
       this.#databases.delete(database);
+      this.#dropped = this.#dropped.with(database, undefined);
       this.#byId.delete(found.id);
       writes.set(databaseKey(database), undefined);
       for (const key of this.#keyRings.forget(database).keys()) writes.set(key, undefined);
@@ -532,18 +561,29 @@ export class Catalog implements CatalogReads {
     const { number, load } = database;
     const before = this.#databases.get(number);
     if (before !== undefined) {
-      if (this.#live.get(before.name) === before) this.#live.delete(before.name);
+      if (this.#live.get(before.name) === before) {
+        this.#live.delete(before.name);
+        this.#sorted = this.#sorted.with(before.name, undefined);
+      }
       this.#byId.delete(before.id);
     }
     this.#databases.set(number, database);
     this.#byId.set(database.id, number);
+    this.#keyRings.recount(number);
+    this.directory.changes.add(number);
     if (load !== undefined) {
       this.#staged.set(number, { ...database, load });
       return;
     }
     this.#staged.delete(number);
-    if (!database.isDropped) this.#live.set(database.name, database);
-    this.#version += 1;
+    if (database.isDropped) {
+      this.#dropped = this.#dropped.with(number, database);
+      this.markRevoked(number);
+      return;
+    }
+    this.#live.set(database.name, database);
+    this.#sorted = this.#sorted.with(database.name, database);
+    this.markChanged(number);
   }
 }
 

@@ -16,36 +16,44 @@ import {
   type KeyRing,
 } from './key-ring.ts';
 
+type Host = {
+  isLive(database: number): boolean;
+  markRevoked(database: number): void;
+  markChanged(database: number): void;
+};
+
 export class KeyRings {
   /** By database, including dropped databases. */
   readonly #rings = new Map<number, KeyRing>();
-  readonly #isLive: (database: number) => boolean;
-  #version = 0;
+  /** The live databases among those. */
+  readonly #live = new Set<number>();
+  readonly #host: Host;
 
-  constructor(isLive: (database: number) => boolean) {
-    this.#isLive = isLive;
+  constructor(host: Host) {
+    this.#host = host;
   }
 
   async putStored(engine: Engine): Promise<void> {
     await forEachRecord(engine, keyRingsPrefix, (key, record) => void this.putRecord(key, record));
   }
 
-  /** Increases when a key is added or removed. */
-  get version(): number {
-    return this.#version;
-  }
-
   find(database: number): KeyRing | undefined {
-    return this.#isLive(database) ? this.#rings.get(database) : undefined;
+    return this.#host.isLive(database) ? this.#rings.get(database) : undefined;
   }
 
-  count(): number {
-    return [...this.#rings.keys()].filter(this.#isLive).length;
+  get count(): number {
+    return this.#live.size;
+  }
+
+  /** Call when the database has been created or dropped. */
+  recount(database: number): void {
+    if (this.find(database) === undefined) this.#live.delete(database);
+    else this.#live.add(database);
   }
 
   add(command: AddSigningKeyCommand, now: number): Effects {
     const { database, requestId, id, algorithm, publicKey, label, secret } = command;
-    if (!this.#isLive(database)) return effectsOf('notFound', '');
+    if (!this.#host.isLive(database)) return effectsOf('notFound', '');
     const ring = this.#rings.get(database) ?? { secret, keys: [], retired: [] };
     const rival = ring.keys.find((key) => areRivals(key, command));
     if (rival !== undefined) {
@@ -80,10 +88,15 @@ export class KeyRings {
   putRecord(key: KeyText, record: RecordText | undefined): Writes {
     const database = wordAt(key, keyRingsPrefix.length);
     const ring = record === undefined ? undefined : decodeKeyRing(key, record);
+    const before = this.#rings.get(database);
     // A backend may add its key at every start, which must not end the cached decisions of all databases.
-    if (accessOf(ring) !== accessOf(this.#rings.get(database))) this.#version += 1;
+    if (accessOf(ring) !== accessOf(before)) {
+      if (before === undefined) this.#host.markChanged(database);
+      else this.#host.markRevoked(database);
+    }
     if (ring === undefined) this.#rings.delete(database);
     else this.#rings.set(database, ring);
+    this.recount(database);
     return new Map([[key, record]]);
   }
 

@@ -10,6 +10,7 @@
 import { asDatabaseNumber, asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 import { importJumpsMax, offsetAt, type Jumps, type Step } from '../jumps.ts';
 import { ResultSpaces, type SpaceChanges } from '../results/spaces.ts';
+import { SortedMap } from '../sorted-map.ts';
 
 /** `since` is the log index of the replacement, or of the arrival from another group. */
 export type Assignment = {
@@ -33,10 +34,10 @@ const none = 0xff_ff_ff_fe;
 /** Immutable, so a view can keep it. It has at most one assignment per database of the catalog. */
 export class Slots {
   readonly results: ResultSpaces;
-  readonly #assignments = new Map<number, Assignment>();
-  readonly #owners = new Map<number, number>();
+  #assignments = new SortedMap<number, Assignment>();
+  #owners = new SortedMap<number, number>();
   /** The number of assignments with each `since`. */
-  readonly #countsSince = new Map<number, number>();
+  #countsSince = new SortedMap<number, number>();
   /** Undefined until the group's first jump. */
   readonly jumps: Jumps | undefined;
   readonly groupOffset: number;
@@ -49,17 +50,12 @@ export class Slots {
     this.results = results;
     this.jumps = jumps;
     this.groupOffset = jumps?.steps.at(-1)?.offset ?? 0;
-    for (const [database, assignment] of assignments) {
-      if (assignment === undefined) continue;
-      this.#assignments.set(database, assignment);
-      this.#owners.set(assignment.slot, database);
-      this.#countsSince.set(assignment.since, (this.#countsSince.get(assignment.since) ?? 0) + 1);
-    }
+    this.#assign(assignments);
   }
 
   /** The databases that have an assignment, in ascending order. */
   get assigned(): readonly number[] {
-    return [...this.#assignments.keys()].toSorted((a, b) => a - b);
+    return Array.from(this.#assignments.entries(), ({ key }) => key);
   }
 
   /** Returns true if another database got its slot in the same entry, which only a replacement does. */
@@ -69,7 +65,6 @@ export class Slots {
 
   /** A database that no longer exists gets an empty slot, since another may hold its first one. */
   of(database: number): Slot {
-    if (this.#owners.size === 0) return asSlot(database);
     return asSlot(
       this.#assignments.get(database)?.slot ?? (this.#owners.has(database) ? none : database),
     );
@@ -98,7 +93,7 @@ export class Slots {
   }
 
   ownOffsetOf(database: number): number {
-    return this.#assignments.size === 0 ? 0 : (this.#assignments.get(database)?.offset ?? 0);
+    return this.#assignments.get(database)?.offset ?? 0;
   }
 
   /** Returns an entry's stamp in the database, or else in the group. Exact from `knownFrom` and `replacedAt` on. */
@@ -146,14 +141,45 @@ export class Slots {
 
   /** Undefined removes an assignment. */
   with(changes: ReadonlyMap<number, Assignment | undefined>): Slots {
-    return new Slots(new Map([...this.#assignments, ...changes]), this.jumps, this.results);
+    const changed = this.#copy(this.jumps, this.results);
+    changed.#assign(changes);
+    return changed;
   }
 
   withResults(changes: SpaceChanges): Slots {
-    return new Slots(this.#assignments, this.jumps, this.results.with(changes));
+    return this.#copy(this.jumps, this.results.with(changes));
   }
 
   withJumps(jumps: Jumps): Slots {
-    return new Slots(this.#assignments, jumps, this.results);
+    return this.#copy(jumps, this.results);
+  }
+
+  #copy(jumps: Jumps | undefined, results: ResultSpaces): Slots {
+    const copy = new Slots(undefined, jumps, results);
+    copy.#assignments = this.#assignments;
+    copy.#owners = this.#owners;
+    copy.#countsSince = this.#countsSince;
+    return copy;
+  }
+
+  #assign(changes: ReadonlyMap<number, Assignment | undefined>): void {
+    for (const [database, assignment] of changes) {
+      const before = this.#assignments.get(database);
+      this.#assignments = this.#assignments.with(database, assignment);
+      if (before !== undefined) {
+        // In a swap, another database may have taken the slot already.
+        if (this.#owners.get(before.slot) === database)
+          this.#owners = this.#owners.with(before.slot, undefined);
+        this.#count(before, -1);
+      }
+      if (assignment === undefined) continue;
+      this.#owners = this.#owners.with(assignment.slot, database);
+      this.#count(assignment, 1);
+    }
+  }
+
+  #count({ since }: Assignment, change: 1 | -1): void {
+    const count = (this.#countsSince.get(since) ?? 0) + change;
+    this.#countsSince = this.#countsSince.with(since, count || undefined);
   }
 }

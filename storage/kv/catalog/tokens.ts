@@ -37,20 +37,32 @@ import {
 } from './catalog-record.ts';
 import { TokenShares, type TokenLimits } from './token-shares.ts';
 import { MapFork } from '../prefetch/map-fork.ts';
+import { SortedMap } from '../sorted-map.ts';
+import { SetMap } from '../../../base/set-map.ts';
+import type { ChangeJournal } from './change-journal.ts';
 
 /** Expired tokens that one creation removes. */
 const expiredPerCreationMax = 16;
 
 type Creation = Extract<CatalogCommand, { kind: 'createToken' }>;
 
+/** Admin tokens belong to no database. */
+export type TokenOwner = number | 'admins';
+
 type Host = {
+  readonly usageChanges: ChangeJournal;
   readonly directory: Pick<Directory, 'markAdminsChanged'>;
   isLive(database: number): boolean;
+  markChanged(database: number | undefined): void;
+  markRevoked(database: number): void;
 };
 
 export class Tokens {
-  /** By id. Apply must not depend on the iteration order, which differs after a restart. */
-  #tokens = new Map<string, Token>();
+  /** By id. */
+  #tokens = new SortedMap<string, Token>();
+  #count = 0;
+  /** Apply must not depend on the order, which differs after a restart. */
+  readonly #byOwner = new SetMap<TokenOwner, Token>();
   #tokenByHash = new Map<string, Token>();
   /** The tokens with an expiry, and the revoked tokens among them, both sorted by `byExpiry`. */
   readonly #expiring: Token[] = [];
@@ -58,8 +70,6 @@ export class Tokens {
   readonly #host: Host;
   readonly #limits: TokenLimits;
   readonly #shares: TokenShares;
-  #adminCount = 0;
-  #version = 0;
 
   constructor(host: Host, limits: TokenLimits) {
     this.#host = host;
@@ -78,30 +88,28 @@ export class Tokens {
   /** See `Executor.fork`. */
   fork(host: Host): Tokens {
     const fork = new Tokens(host, this.#limits);
-    fork.#tokens = new MapFork(this.#tokens);
+    fork.#tokens = this.#tokens;
+    fork.#count = this.#count;
     fork.#tokenByHash = new MapFork(this.#tokenByHash);
     return fork;
   }
 
-  /** See `CatalogReads.version`. */
-  get version(): number {
-    return this.#version;
-  }
-
   get hasAdmin(): boolean {
-    return this.#adminCount > 0;
+    return this.#byOwner.of('admins').size > 0;
   }
 
   countOf(database: number): number {
     return this.#shares.countOf(database);
   }
 
-  after(id: string, countMax: number, now: number): readonly Token[] {
-    return pageAfter(this.#tokens.values(), {
+  after(id: string, countMax: number, now: number, owner?: TokenOwner): readonly Token[] {
+    const filter = (token: Token): boolean => this.#isInForce(token) && expiryOf(token) > now;
+    if (owner === undefined) return this.#tokens.page(id, countMax, filter);
+    return pageAfter(this.#byOwner.of(owner), {
       after: id,
       countMax,
       keyOf: (token) => token.id,
-      filter: (token) => this.#isInForce(token) && expiryOf(token) > now,
+      filter,
     });
   }
 
@@ -120,8 +128,7 @@ export class Tokens {
 
   keysOf(database: number, countMax: number): readonly KeyText[] {
     const keys: KeyText[] = [];
-    for (const token of this.#tokens.values()) {
-      if (token.database !== database) continue;
+    for (const token of this.#byOwner.of(database)) {
       if (keys.length === countMax) break;
       keys.push(tokenKey(token.id));
     }
@@ -217,9 +224,7 @@ export class Tokens {
   }
 
   #hasRoom(command: Creation, stored: Stored): boolean {
-    return hasShares(stored)
-      ? this.#shares.hasRoom(command)
-      : this.#tokens.size < this.#limits.tokensMax;
+    return hasShares(stored) ? this.#shares.hasRoom(command) : this.#count < this.#limits.tokensMax;
   }
 
   revoke(id: string, at: ApplyPosition, stored: Stored): Effects {
@@ -247,32 +252,40 @@ export class Tokens {
 
   remove(token: Token): void {
     this.#forgetToken(token);
-    this.#version += 1;
+    if (token.tokenKind === 'admin') this.#host.markChanged(undefined);
+    else this.#host.markRevoked(token.database);
   }
 
   #putToken(token: Token): void {
-    this.#tokens.set(token.id, token);
+    this.#tokens = this.#tokens.with(token.id, token);
+    this.#byOwner.add(ownerOf(token), token);
     this.#tokenByHash.set(token.hash, token);
-    if (token.tokenKind === 'admin') this.#countAdmins(1);
+    this.#countChange(token, 1);
     if (token.isRevoked) this.#revoked.splice(placeIn(this.#revoked, token), 0, token);
     else this.#shares.count(token, 1);
     if (expires(token)) this.#expiring.splice(placeIn(this.#expiring, token), 0, token);
-    else this.#version += 1;
+    else this.#host.markChanged(token.tokenKind === 'admin' ? undefined : token.database);
   }
 
   #forgetToken(token: Token): void {
-    this.#tokens.delete(token.id);
+    this.#tokens = this.#tokens.with(token.id, undefined);
+    this.#byOwner.delete(ownerOf(token), token);
     this.#tokenByHash.delete(token.hash);
-    if (token.tokenKind === 'admin') this.#countAdmins(-1);
+    this.#countChange(token, -1);
     if (token.isRevoked) this.#revoked.splice(placeIn(this.#revoked, token), 1);
     else this.#shares.count(token, -1);
     if (expires(token)) this.#expiring.splice(placeIn(this.#expiring, token), 1);
   }
 
-  #countAdmins(change: number): void {
-    this.#adminCount += change;
-    this.#host.directory.markAdminsChanged();
+  #countChange({ tokenKind, database }: Token, change: 1 | -1): void {
+    this.#count += change;
+    this.#host.usageChanges.add(database);
+    if (tokenKind === 'admin') this.#host.directory.markAdminsChanged();
   }
+}
+
+function ownerOf({ tokenKind, database }: Token): TokenOwner {
+  return tokenKind === 'admin' ? 'admins' : database;
 }
 
 function hasShares({ clusterVersion }: Stored): boolean {

@@ -7,9 +7,10 @@
  */
 import { invariant } from '../../../base/invariant.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { textOfBytes, userDataPrefix, wordAt } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
 import type { Span } from '../read/range-scan.ts';
+import { SetMap } from '../../../base/set-map.ts';
 
 export interface KeyWatch {
   /** Safe to call twice. */
@@ -20,6 +21,7 @@ type WatchedKey = { readonly onWritten: Set<() => void>; isWritten: boolean };
 
 export class WatchedKeys {
   readonly #byKey = new Map<KeyText, WatchedKey>();
+  readonly #bySlot = new SetMap<number, KeyText>();
   #written: WatchedKey[] = [];
   #onFirst: (() => void) | undefined;
 
@@ -50,6 +52,7 @@ export class WatchedKeys {
       const known = this.#byKey.get(text);
       if (known === undefined) {
         this.#byKey.set(text, { onWritten: new Set([onWritten]), isWritten: false });
+        this.#bySlot.add(wordAt(text, 1), text);
       } else known.onWritten.add(onWritten);
     }
     return {
@@ -57,7 +60,9 @@ export class WatchedKeys {
         for (const text of texts) {
           const watched = this.#byKey.get(text);
           watched?.onWritten.delete(onWritten);
-          if (watched?.onWritten.size === 0) this.#byKey.delete(text);
+          if (watched?.onWritten.size !== 0) continue;
+          this.#byKey.delete(text);
+          this.#bySlot.delete(wordAt(text, 1), text);
         }
         texts.clear();
       },
@@ -72,8 +77,11 @@ export class WatchedKeys {
     }
   }
 
+  /** The range lies in one database. */
   onRangeDeleted(range: Span): void {
-    for (const [key, watched] of this.#byKey) if (contains(range, key)) this.#mark(watched);
+    this.onApplied(
+      [...this.#bySlot.of(wordAt(range.start, 1))].filter((key) => contains(range, key)),
+    );
   }
 
   /** Marks every key, because a snapshot replaced the state. */

@@ -8,9 +8,10 @@ import { invariant } from '../../../base/invariant.ts';
 import type { ChangeRange, KeyTextRange } from './change-range.ts';
 import { storageRange } from './change-range.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { isUserDataKey } from '../model/keyspace.ts';
+import { isUserDataKey, wordAt } from '../model/keyspace.ts';
 import { intersection } from '../ranges/tombstone.ts';
 import { partitionPoint } from '../search.ts';
+import { SetMap } from '../../../base/set-map.ts';
 
 export interface RangeWatch {
   /** Safe to call twice. */
@@ -24,6 +25,7 @@ type WatchedRange = KeyTextRange & { readonly onWritten: () => void };
 
 export class WatchedRanges {
   readonly #ranges = new Set<WatchedRange>();
+  readonly #bySlot = new SetMap<number, WatchedRange>();
   #written: KeyText[] = [];
   #isMarked = false;
   #onFirst: (() => void) | undefined;
@@ -38,9 +40,11 @@ export class WatchedRanges {
   watch(range: ChangeRange, onWritten: () => void): RangeWatch {
     const watched = { ...storageRange(range), onWritten };
     this.#ranges.add(watched);
+    this.#bySlot.add(range.database, watched);
     return {
       close: () => {
         this.#ranges.delete(watched);
+        this.#bySlot.delete(range.database, watched);
       },
     };
   }
@@ -58,7 +62,8 @@ export class WatchedRanges {
 
   /** Records one deleted key for each watched range that the deletion touches. */
   onRangeDeleted(deleted: KeyTextRange): void {
-    this.onApplied([...this.#ranges].flatMap((range) => intersection(range, deleted)?.start ?? []));
+    const ranges = this.#bySlot.of(wordAt(deleted.start, 1));
+    this.onApplied([...ranges].flatMap((range) => intersection(range, deleted)?.start ?? []));
   }
 
   /** Marks every range, because a snapshot replaced the state. */

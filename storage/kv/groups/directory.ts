@@ -35,6 +35,7 @@ import {
   type Ownership,
 } from './ownership.ts';
 import { MapFork } from '../prefetch/map-fork.ts';
+import { ChangeJournal } from '../catalog/change-journal.ts';
 
 /** The changed keys that are remembered. A group that is further behind compares the whole directory. */
 const changedKeysMax = 2048;
@@ -43,14 +44,19 @@ const inFirstGroup = wire.Residence.decode(new Uint8Array());
 
 export type DirectoryReads = Omit<
   Directory,
-  `put${string}` | 'fork' | 'forget' | 'count' | 'markAdminsChanged'
+  `put${string}` | 'fork' | 'onChange' | 'forget' | 'count' | 'markAdminsChanged'
 >;
 
 export class Directory {
+  /** Called whenever `changeCount` rises, with the database if the change concerns only one. */
+  onChange: ((database: number | undefined) => void) | undefined;
+  /** Has every write of a location or an ownership, and the creation and drop of each database. */
+  readonly changes = new ChangeJournal();
   #identity: wire.GroupIdentity | undefined;
   #groups = new Map<number, wire.Group>();
   #locations = new Map<number, wire.Residence>();
   #ownerships = new Map<number, Ownership>();
+  readonly #frozen = new Set<number>();
   #changeCount = 0;
   /** Not replicated: the version at which each key last changed, oldest first, complete above `#changedSince`. */
   readonly #changed = new Map<KeyText, number>();
@@ -112,6 +118,11 @@ export class Directory {
     return this.#ownerships;
   }
 
+  /** The databases for which `isFrozen` holds. */
+  get frozen(): ReadonlySet<number> {
+    return this.#frozen;
+  }
+
   /** Not replicated. It increases whenever the way to a database may have changed. */
   get changeCount(): number {
     return this.#changeCount;
@@ -151,6 +162,7 @@ export class Directory {
   /** Returns the keys that changed after `version`; undefined if that is too long ago. */
   changedAfter(version: number): readonly KeyText[] | undefined {
     if (version < this.#changedSince) return undefined;
+    if (version >= this.version) return [];
     return [...this.#changed].flatMap(([key, at]) => (at > version ? [key] : []));
   }
 
@@ -167,7 +179,7 @@ export class Directory {
   }
 
   putOwnership(database: number, ownership: Ownership): Writes {
-    if (ownership.state !== this.ownershipOf(database).state) this.#changeCount += 1;
+    if (ownership.state !== this.ownershipOf(database).state) this.#countChange(database);
     return this.putRecord(ownershipsPrefix + textOfWord(database), encodeOwnership(ownership));
   }
 
@@ -184,26 +196,37 @@ export class Directory {
   }
 
   putRecord(key: KeyText, record: RecordText | undefined): Writes {
+    const number = wordAt(key, key.length - 4);
     const put = <Value>(map: Map<number, Value>, decode: (text: RecordText) => Value): void => {
-      const number = wordAt(key, key.length - 4);
       if (record === undefined) map.delete(number);
       else map.set(number, decode(record));
     };
     if (key === metaIdentityKey) {
       const fence = this.#identity?.fence;
       this.#identity = record === undefined ? undefined : decodeMessage(wire.GroupIdentity, record);
-      if (this.#identity?.fence !== fence) this.#changeCount += 1;
+      if (this.#identity?.fence !== fence) this.#countChange(undefined);
       this.#changed.clear();
       this.#changedSince = this.version;
       this.#adminsChangedAt = this.version;
-    } else if (key.startsWith(ownershipsPrefix)) put(this.#ownerships, decodeOwnership);
-    else {
-      if (key.startsWith(groupsPrefix))
-        put(this.#groups, (text) => decodeMessage(wire.Group, text));
-      else put(this.#locations, (text) => decodeMessage(wire.Residence, text));
-      this.#changeCount += 1;
+    } else if (key.startsWith(ownershipsPrefix)) {
+      put(this.#ownerships, decodeOwnership);
+      this.changes.add(number);
+      if (this.isFrozen(number)) this.#frozen.add(number);
+      else this.#frozen.delete(number);
+    } else if (key.startsWith(groupsPrefix)) {
+      put(this.#groups, (text) => decodeMessage(wire.Group, text));
+      this.#countChange(undefined);
+    } else {
+      put(this.#locations, (text) => decodeMessage(wire.Residence, text));
+      this.#countChange(number);
     }
     return new Map([[key, record]]);
+  }
+
+  #countChange(database: number | undefined): void {
+    this.#changeCount += 1;
+    this.changes.add(database);
+    this.onChange?.(database);
   }
 
   /** Call before `count`, in an entry that creates or revokes an admin token. */

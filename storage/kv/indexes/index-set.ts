@@ -3,23 +3,29 @@ import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
 import type { StoredIndex } from './index-record.ts';
+import { SortedMap } from '../sorted-map.ts';
 
 const none: readonly StoredIndex[] = [];
 
 export class IndexSet {
   /** No list is empty. */
-  readonly #bySlot: ReadonlyMap<number, readonly StoredIndex[]>;
+  #bySlot = new SortedMap<number, readonly StoredIndex[]>();
+  #failedCount = 0;
 
   constructor(bySlot: ReadonlyMap<number, readonly StoredIndex[]> = new Map()) {
-    this.#bySlot = bySlot;
+    for (const [slot, indexes] of bySlot) this.#put(slot, indexes);
   }
 
   get isEmpty(): boolean {
-    return this.#bySlot.size === 0;
+    return this.#bySlot.isEmpty;
+  }
+
+  get failedCount(): number {
+    return this.#failedCount;
   }
 
   get all(): readonly StoredIndex[] {
-    return [...this.#bySlot.values()].flat();
+    return [...this.#bySlot.entries()].flatMap(({ value }) => value);
   }
 
   /** Returns a database's indexes in the order of their creation. */
@@ -50,10 +56,21 @@ export class IndexSet {
   with(index: StoredIndex): IndexSet {
     const others = this.of(index.slot).filter(({ id }) => id !== index.id);
     const all = index.isDropped ? others : [...others, index].toSorted((a, b) => a.id - b.id);
-    const bySlot = new Map(this.#bySlot).set(index.slot, all);
-    if (all.length === 0) bySlot.delete(index.slot);
-    return new IndexSet(bySlot);
+    const changed = new IndexSet();
+    changed.#bySlot = this.#bySlot;
+    changed.#failedCount = this.#failedCount;
+    changed.#put(index.slot, all);
+    return changed;
   }
+
+  #put(slot: number, indexes: readonly StoredIndex[]): void {
+    this.#failedCount += countFailed(indexes) - countFailed(this.of(slot));
+    this.#bySlot = this.#bySlot.with(slot, indexes.length === 0 ? undefined : indexes);
+  }
+}
+
+function countFailed(indexes: readonly StoredIndex[]): number {
+  return indexes.filter(({ state }) => state === 'failed').length;
 }
 
 /** An index that failed on an entry under its own name must not hide that entry. */

@@ -29,6 +29,7 @@ import { PointerDraft } from './pointer-draft.ts';
 import type { RecordText } from '../model/record.ts';
 import { indexRefusals } from '../../../base/pinned-messages.ts';
 import { MapFork } from '../prefetch/map-fork.ts';
+import { SetMap } from '../../../base/set-map.ts';
 
 /** A database gets no new index while this many of its dropped ones have pointers. Part of the log format (N-6). */
 const droppedMax = 256;
@@ -37,6 +38,8 @@ export class Indexes {
   #set = new IndexSet();
   /** By key: indexes from two groups may share an id. Apply must not depend on the order, which differs after a restart. */
   #unfinished = new Map<KeyText, StoredIndex>();
+  /** By slot: the dropped and failed indexes among those. */
+  readonly #removing = new SetMap<number, StoredIndex>();
   #newestId = 0;
 
   static async read(engine: Engine): Promise<Indexes> {
@@ -47,7 +50,7 @@ export class Indexes {
     await forEachRecord(engine, indexesPrefix, (key, record) => {
       const index = decodeIndex(key, record);
       if (!index.isDropped) bySlot.set(index.slot, [...(bySlot.get(index.slot) ?? []), index]);
-      if (index.next !== '') indexes.#unfinished.set(indexKey(index), index);
+      indexes.#enqueue(index);
     });
     indexes.#set = new IndexSet(bySlot);
     return indexes;
@@ -88,9 +91,7 @@ export class Indexes {
 
   /** Returns true while the pointers of a dropped or failed index of the slot are being removed. */
   isRemoving(slot: number): boolean {
-    for (const index of this.#unfinished.values())
-      if (index.slot === slot && !isMaintained(index)) return true;
-    return false;
+    return this.#removing.of(slot).size > 0;
   }
 
   /** Replaces a failed index of that name. Only a load into an empty slot may pass a `status`. */
@@ -225,18 +226,25 @@ export class Indexes {
       if (intersection(index.entries, other.names) !== undefined)
         return `its prefix lies under the name of index "${other.name}"`;
     }
-    const dropped = [...this.#unfinished.values()].filter(
-      ({ slot, isDropped }) => isDropped && slot === index.slot,
-    );
+    const dropped = [...this.#removing.of(index.slot)].filter(({ isDropped }) => isDropped);
     return dropped.length < droppedMax
       ? undefined
       : `${droppedMax} dropped indexes are still being removed; try again later`;
   }
 
+  #enqueue(index: StoredIndex): void {
+    const key = indexKey(index);
+    const before = this.#unfinished.get(key);
+    this.#unfinished.delete(key);
+    if (before !== undefined) this.#removing.delete(index.slot, before);
+    if (index.next === '') return;
+    this.#unfinished.set(key, index);
+    if (!isMaintained(index)) this.#removing.add(index.slot, index);
+  }
+
   #store(index: StoredIndex): Writes {
     this.#set = this.#set.with(index);
-    this.#unfinished.delete(indexKey(index));
-    if (index.next !== '') this.#unfinished.set(indexKey(index), index);
+    this.#enqueue(index);
     const isGone = index.isDropped && index.next === '';
     return new Map([[indexKey(index), isGone ? undefined : encodeIndex(index)]]);
   }

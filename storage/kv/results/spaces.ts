@@ -11,6 +11,7 @@ import { CorruptionError } from '../../errors.ts';
 import { textOfWord, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { prefixOf } from '../records/kinds.ts';
+import { SortedMap } from '../sorted-map.ts';
 
 export type ResultSpace = {
   readonly space: number;
@@ -38,16 +39,8 @@ const none = 0xff_ff_ff_fe;
 
 /** Immutable, so a view can keep it. It has at most one record per database of the catalog. */
 export class ResultSpaces {
-  readonly #records = new Map<number, ResultSpace>();
-  readonly #owners = new Map<number, number>();
-
-  constructor(records: SpaceChanges = new Map()) {
-    for (const [database, record] of records) {
-      if (record === undefined) continue;
-      this.#records.set(database, record);
-      this.#owners.set(record.space, database);
-    }
-  }
+  #records = new SortedMap<number, ResultSpace>();
+  #owners = new SortedMap<number, number>();
 
   has(database: number): boolean {
     return this.#records.has(database);
@@ -63,9 +56,9 @@ export class ResultSpaces {
 
   /** Returns the databases that have `space` among their earlier spaces, in ascending order. */
   successorsOf(space: number): readonly number[] {
-    return [...this.#records]
-      .flatMap(([database, { earlier }]) => (earlier.includes(space) ? [database] : []))
-      .toSorted((a, b) => a - b);
+    return [...this.#records.entries()].flatMap(({ key, value }) =>
+      value.earlier.includes(space) ? [key] : [],
+    );
   }
 
   /** Returns a space for the entry at `index` to assign. A dropped database's results may still be in an old space. */
@@ -89,7 +82,19 @@ export class ResultSpaces {
   }
 
   with(changes: SpaceChanges): ResultSpaces {
-    return new ResultSpaces(new Map([...this.#records, ...changes]));
+    let [records, owners] = [this.#records, this.#owners];
+    for (const [database, record] of changes) {
+      const before = records.get(database)?.space;
+      // In a swap, another database may have taken the space already.
+      if (before !== undefined && owners.get(before) === database)
+        owners = owners.with(before, undefined);
+      if (record !== undefined) owners = owners.with(record.space, database);
+      records = records.with(database, record);
+    }
+    const changed = new ResultSpaces();
+    changed.#records = records;
+    changed.#owners = owners;
+    return changed;
   }
 }
 

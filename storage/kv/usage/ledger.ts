@@ -39,6 +39,10 @@ import { MapFork } from '../prefetch/map-fork.ts';
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;
 const measuredFrom = 3 / 4;
+/** A database that was this full would soon be back at half, so another scan would spare few lookups. */
+const overestimatedBelow = 3 / 8;
+/** More than the leader measures at a time. */
+const unmeasuredMax = 128;
 
 const noCounts: Counts = { reads: 0, writes: 0, messages: 0 };
 
@@ -52,7 +56,7 @@ export interface UsageReads {
   recordOf(database: number): string;
   /** Undefined unless the database has a limit on its size. */
   trackedSizeOf(database: number): Readonly<TrackedSize> | undefined;
-  /** Returns the databases whose size the leader must measure. */
+  /** Returns the next databases whose size the leader must measure. */
   findUnmeasured(): readonly number[];
   /** Returns a database that pays for lookups on an estimate, which a measurement may show to be far too high. */
   findOverestimated(): number | undefined;
@@ -63,6 +67,10 @@ export class Ledger implements UsageReads {
   #accounts = new Map<number, Account>();
   /** Those with a `size`. Apply must not depend on the order, which differs after a restart. */
   #limited = new Map<number, Account>();
+  /** Not replicated: the databases that await a scan, the longest first, and those last measured near half or above. */
+  readonly #unmeasured = new Set<number>();
+  readonly #overestimated = new Set<number>();
+  readonly #nearHalf = new Set<number>();
   /** The databases whose records are out of date. */
   readonly #unstored = new Set<number>();
   /** What the current entry has changed. */
@@ -79,6 +87,7 @@ export class Ledger implements UsageReads {
       const account = decodeAccount(wordAt(key, usagePrefix.length), record);
       ledger.#accounts.set(account.database, account);
       if (account.size !== undefined) ledger.#limited.set(account.database, account);
+      ledger.#review(account.database);
     });
     return ledger;
   }
@@ -113,25 +122,16 @@ export class Ledger implements UsageReads {
 
   findUnmeasured(): readonly number[] {
     const databases: number[] = [];
-    for (const { database, quota, size } of this.#limited.values()) {
-      if (size === undefined || size.measuredAt >= size.blindAt) continue;
-      const isDue = size.measuredAt === 0 || size.base + size.added >= measuredFrom * quota.bytes;
-      if (isDue && this.#isServed(database)) databases.push(database);
+    for (const database of this.#unmeasured) {
+      if (this.#isServed(database)) databases.push(database);
+      if (databases.length === unmeasuredMax) break;
     }
     return databases;
   }
 
   findOverestimated(): number | undefined {
-    let oldest: { readonly database?: number; readonly measuredAt: number } = {
-      measuredAt: Infinity,
-    };
-    for (const { database, quota, size } of this.#limited.values()) {
-      if (size === undefined || size.measuredAt >= Math.min(size.blindAt, oldest.measuredAt))
-        continue;
-      if (size.base + size.added >= exactFrom * quota.bytes && this.#isServed(database))
-        oldest = { database, measuredAt: size.measuredAt };
-    }
-    return oldest.database;
+    for (const database of this.#overestimated) if (this.#isServed(database)) return database;
+    return undefined;
   }
 
   /** Returns why the database may store no more, if so. `isShrinking` says whether deleted data is still counted. */
@@ -193,13 +193,17 @@ export class Ledger implements UsageReads {
     account.size = account.quota.bytes === 0 ? undefined : (account.size ?? unmeasuredSize(index));
     if (account.size === undefined) this.#limited.delete(database);
     else this.#limited.set(database, account);
+    this.#nearHalf.delete(database);
+    this.#review(database);
   }
 
   /** Ignores a measurement of other data, or one older than the last. */
   recordSize({ database, index, bytes, added, results }: RecordSizeCommand): void {
     const size = this.#limited.get(database)?.size;
     if (size === undefined || index < size.since || index <= size.measuredAt) return;
-    this.#change(database);
+    const { quota } = this.#change(database);
+    include(this.#nearHalf, database, bytes >= overestimatedBelow * quota.bytes);
+    this.#overestimated.delete(database);
     size.base = bytes - added;
     size.measuredAt = index;
     const base = results === undefined ? 0 : results.bytes - results.added;
@@ -239,6 +243,8 @@ export class Ledger implements UsageReads {
 
   remove(database: number): void {
     this.#limited.delete(database);
+    this.#nearHalf.delete(database);
+    this.#review(database);
     if (this.#accounts.delete(database)) this.#unstored.add(database);
   }
 
@@ -277,6 +283,7 @@ export class Ledger implements UsageReads {
   /** Must be called once after each entry. */
   addChangesTo(digest: Digest): void {
     for (let account = this.#changed.pop(); account !== undefined; account = this.#changed.pop()) {
+      if (account.size !== undefined) this.#review(account.database);
       digest.addNumber(account.reads);
       digest.addNumber(account.writes);
       digest.addNumber(account.messages);
@@ -322,6 +329,19 @@ export class Ledger implements UsageReads {
     size.results.added += sizeOfResult(key, record) - sizeOfResult(key, findOld(key));
   }
 
+  /** Notes whether the database awaits a scan, so that the leader's polls need not visit every account. */
+  #review(database: number): void {
+    const { quota = noQuota, size } = this.#limited.get(database) ?? {};
+    const isBlind = size !== undefined && size.measuredAt < size.blindAt;
+    const share = isBlind ? (size.base + size.added) / quota.bytes : 0;
+    include(
+      this.#unmeasured,
+      database,
+      isBlind && (size.measuredAt === 0 || share >= measuredFrom),
+    );
+    include(this.#overestimated, database, share >= exactFrom && !this.#nearHalf.has(database));
+  }
+
   #isServed(database: number): boolean {
     return this.#catalog.isLive(database) && this.#catalog.directory.serves(database);
   }
@@ -331,8 +351,14 @@ export class Ledger implements UsageReads {
     if (account === undefined) this.#accounts.set(database, (account = newAccount(database)));
     this.#unstored.add(database);
     this.#changed.push(account);
+    this.#catalog.usageChanges.add(database);
     return account;
   }
+}
+
+function include(databases: Set<number>, database: number, isIncluded: boolean): void {
+  if (isIncluded) databases.add(database);
+  else databases.delete(database);
 }
 
 function copyOf(account: Account): Account {

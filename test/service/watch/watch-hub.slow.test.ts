@@ -247,7 +247,7 @@ describe("a watch's access", () => {
     return { ...world, change, requests, checkAccess };
   }
 
-  test('is checked at the start and after catalog changes, not on each write', async () => {
+  test('is checked at the start and after catalog changes of its database, not on each write', async () => {
     const { hub, write, change, requests, checkAccess, open, settled } = await setUpToken();
     const { states } = open([a], { checkAccess });
     expect(indexes(await settled(states.next()))).toEqual([1, undefined]);
@@ -257,10 +257,12 @@ describe("a watch's access", () => {
     const next = states.next();
     expect([await settled(next), requests.count]).toEqual(['nothing', 1]);
     change({ kind: 'createDatabase', id: uuidOf(1), name: 'shop' });
+    expect([await settled(next), requests.count]).toEqual(['nothing', 1]);
+    change({ ...create, id: tokenIdOf(2), hash: hashOf('another token') });
     // The watch continues, and gets no message.
     expect([await settled(next), requests.count]).toEqual(['nothing', 2]);
     write([setOf(['a'], one)]);
-    expect(indexes(await settled(next))).toEqual([4, 4]);
+    expect(indexes(await settled(next))).toEqual([5, 5]);
   });
 
   test('ends an idle watch immediately when it is revoked', async () => {
