@@ -61,7 +61,8 @@ export class Applier<Result> {
     const { stateMachine, clock } = this.#deps;
     const { core, requests, compactor, meters } = this.#parts;
     const startedAt = clock.monotonic();
-    const results = stateMachine.apply(offered, mayContinue);
+    const results = stateMachine.apply(offered, mayContinue, true);
+    if (results.length === 0 && stateMachine.isFull) return 0;
     const entries = results.length === offered.length ? offered : offered.slice(0, results.length);
     const last = entries.at(-1);
     invariant(

@@ -22,9 +22,9 @@ const sliceEntries = 64;
 const sliceBytes = 64 * 1024;
 
 type Deps = {
-  readonly stateMachine: Pick<StateMachine<unknown>, 'isFull' | 'whenDrained'>;
+  readonly stateMachine: Pick<StateMachine<unknown>, 'isFull' | 'whenDrained' | 'lookAhead'>;
   readonly clock: Clock;
-  /** Applies entries while `mayContinue` returns true. Returns how many it applied, at least one. */
+  /** Applies entries while `mayContinue` returns true. Returns how many it applied: none only if it became full. */
   readonly apply: (entries: readonly Entry[], mayContinue: () => boolean) => number;
   /** The state machine is no longer full. */
   readonly onDrained: () => void;
@@ -35,6 +35,8 @@ export class ApplyQueue {
   readonly #deps: Deps;
   #entries: Entry[] = [];
   #next = 0;
+  /** The index of the last entry that `lookAhead` took. */
+  #shown = 0;
   #isAwaitingDrain = false;
   #hasSkipped = false;
   /** The first turn since the queue was last empty. */
@@ -81,6 +83,7 @@ export class ApplyQueue {
     while (this.#next < this.#entries.length) {
       if (stateMachine.isFull) {
         this.#awaitDrain();
+        this.#lookAhead(until + budgetMsMin);
         break;
       }
       this.#next += apply(this.#nextSlice(), mayContinue);
@@ -92,6 +95,7 @@ export class ApplyQueue {
 
   /** Drops the queued entries, which a snapshot has superseded. */
   clear(): void {
+    this.#shown = 0;
     this.#entries = [];
     this.#next = 0;
   }
@@ -101,6 +105,16 @@ export class ApplyQueue {
     const otherMs = now - this.#lastTurnEndedAt;
     if (otherMs > budgetMsMax) return Math.min(otherMs, matchedMsMax);
     return Math.max(budgetMsMin, Math.min(budgetPerAge * (now - this.#busySince), budgetMsMax));
+  }
+
+  #lookAhead(until: number): void {
+    const { stateMachine, clock } = this.#deps;
+    const unshown = this.#shown + 1 - (this.#entries[0]?.index ?? 0);
+    for (let at = Math.max(this.#next, unshown); clock.monotonic() <= until; at += 1) {
+      const entry = this.#entries[at];
+      if (entry === undefined || stateMachine.lookAhead?.(entry) !== true) return;
+      this.#shown = entry.index;
+    }
   }
 
   #nextSlice(): readonly Entry[] {

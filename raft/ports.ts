@@ -54,12 +54,21 @@ export interface StateMachine<Result> {
   /**
    * Applies entries in order and returns one result per applied entry. Synchronous and deterministic (N-1); an
    * exception stops the node. May stop after any entry once `mayContinue` returns false, because entries vary widely in
-   * cost (K-4).
+   * cost (K-4). With `mayDefer`, it may also stop before any entry that needs data from a slow disk, and is then full
+   * (K-9).
    */
-  apply(entries: readonly Entry[], mayContinue: () => boolean): readonly Result[];
+  apply(
+    entries: readonly Entry[],
+    mayContinue: () => boolean,
+    mayDefer: boolean,
+  ): readonly Result[];
+  /** Shows a full state machine the committed entries, in order. After false, the entry is shown again later. */
+  lookAhead?(entry: Entry): boolean;
+  /** Returns how long a leader should hold proposals back before it asks again; 0 unless storage is behind (K-11). */
+  proposalDelayMs?(): number;
   /** Returns the payload for the first entry of a term that this node leads. */
   termPayload?(): Uint8Array;
-  /** True while too many effects are not yet durable; `apply` must then wait. */
+  /** True while too many effects are not yet durable, or an entry is deferred; `apply` must then wait. */
   readonly isFull: boolean;
   /** Resolves when `isFull` may have become false. */
   whenDrained(): Promise<void>;

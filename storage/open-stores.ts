@@ -19,6 +19,7 @@ import type { KvStateMachineDeps, KvStateMachineOptions } from './kv/state-machi
 import { KvStateMachine } from './kv/state-machine.ts';
 import { canRebuildState, reconcile } from './reconcile.ts';
 import { Wal } from './wal/wal.ts';
+import { replayEntries } from './kv/prefetch/replay.ts';
 
 /** Bytes replayed per event loop turn. */
 const replayBytesMax = 256 * 1024;
@@ -98,8 +99,7 @@ async function replay(log: Wal, stateMachine: KvStateMachine, clock: Clock): Pro
   const end = asLogIndex((log.stored.hardState?.commitIndex ?? 0) + 1);
   while (stateMachine.lastApplied + 1 < end) {
     const start = asLogIndex(stateMachine.lastApplied + 1);
-    stateMachine.apply(log.entries({ start, end, bytesMax: replayBytesMax }));
-    if (stateMachine.isFull) await stateMachine.whenDrained();
+    await replayEntries(stateMachine, log.entries({ start, end, bytesMax: replayBytesMax }));
     await new Promise<void>((resolve) => clock.soon(resolve));
   }
 }

@@ -20,6 +20,7 @@ export class IncomingProposals<Result> {
   readonly #pending: PendingProposals<Result>;
   #proposals: Proposal<Result>[] = [];
   #observers: (() => void)[] = [];
+  #isHeld = false;
 
   /** Accepted proposals move to `pending`. */
   constructor(pending: PendingProposals<Result>) {
@@ -27,7 +28,7 @@ export class IncomingProposals<Result> {
   }
 
   get isWaiting(): boolean {
-    return this.#proposals.length > 0 || this.#observers.length > 0;
+    return (this.#proposals.length > 0 && !this.#isHeld) || this.#observers.length > 0;
   }
 
   get commands(): readonly Uint8Array[] {
@@ -47,8 +48,19 @@ export class IncomingProposals<Result> {
     this.#observers.push(observer);
   }
 
+  /** True if there are proposals, and no observer waits for them. */
+  get mayHold(): boolean {
+    return this.#proposals.length > 0 && this.#observers.length === 0;
+  }
+
+  /** Replaces `run`, and leaves the proposals to a turn that the caller schedules (K-11). */
+  hold(): void {
+    this.#isHeld = true;
+  }
+
   /** Called once per turn. */
   run(core: Pick<RaftCore, 'propose' | 'term'>, now: NodeClock): void {
+    this.#isHeld = false;
     this.#run(core, now);
     if (this.#observers.length > 0) this.#notifyObservers();
   }

@@ -104,6 +104,8 @@ export interface Engine {
   write(writes: Iterable<EngineWrite>): Promise<void>;
   /** Flushes the memtable, so that later writes go to a new table. Must not overlap a write. */
   endTable?(): Promise<void>;
+  /** Counts the tables that wait for their first compaction, in constant time. */
+  countLevel0?(): number;
   /** The size of the value log. */
   readonly valueBytes?: number;
   /** An estimate of the garbage in it, and of what only the change log keeps. */

@@ -148,6 +148,11 @@ export class LevelEngine implements Engine {
     });
   }
 
+  countLevel0(): number {
+    if (this.#isOnStandby || this.#level.status !== 'open') return 0;
+    return Number(this.#level.getProperty('leveldb.num-files-at-level0'));
+  }
+
   mayBlock(): boolean {
     return this.budget.mayBlock();
   }

@@ -31,7 +31,7 @@ import type { Salvage } from './salvage.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import { ClusterVersion } from './cluster-version.ts';
-import { commandOf, readingOf } from './command-codec.ts';
+import { readingOf } from './command-codec.ts';
 import { executeCommand } from './commands/table.ts';
 import type { Applied, Command } from './model/command.ts';
 import type { Effects } from './effects.ts';
@@ -85,6 +85,7 @@ import { Ledger } from './usage/ledger.ts';
 import type { CutRecord } from './usage/record-size.ts';
 import type { ChangedKeys } from './groups/changed-keys.ts';
 import { jumpForTerm } from './apply-jumps.ts';
+import { Prefetcher } from './prefetch/prefetcher.ts';
 
 export type AppliedStateOptions = ChangeLogOptions & {
   /** Approximate size limit of each read cache: the row cache, and one list cache per encoding. */
@@ -144,6 +145,7 @@ export class AppliedState {
   readonly engine: CheckedEngine;
   readonly migration: FormatMigration;
   readonly executor: Executor;
+  readonly prefetcher: Prefetcher;
   readonly changeLog: ChangeLog;
   readonly lastWrites: LastWrites;
   readonly trackedRanges: TrackedRanges;
@@ -173,7 +175,13 @@ export class AppliedState {
   private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: Stored) {
     this.#cacheBytesMax = options.cacheBytesMax;
     this.#isSalvaged = options.isSalvaged === true;
-    this.#rows = new RowCache((key) => stored.engine.get(key), options.cacheBytesMax);
+    this.#rows = new RowCache((key) => this.prefetcher.get(key), options.cacheBytesMax);
+    this.prefetcher = new Prefetcher(options.cacheBytesMax, {
+      state: this,
+      engine: stored.engine,
+      rows: this.#rows,
+      findInMemtables: (key) => findInMemtables(this.#memtables, key, this.#applied.index),
+    });
     this.#deps = deps;
     this.#views = stored.views;
     this.engine = stored.engine;
@@ -302,7 +310,7 @@ export class AppliedState {
   }
 
   /** Must be called once per entry, in log order. */
-  apply(entry: Entry): Applied {
+  apply(entry: Entry, command: Command | undefined): Applied {
     const { index, term, stampedAt } = entry;
     invariant(
       index === this.#applied.index + 1,
@@ -310,7 +318,6 @@ export class AppliedState {
     );
     const { watchedKeys, watchedRanges, watchedPages, queueChanges } = this.#deps;
     const now = laterOf(stampedAt, this.#applied.now);
-    const command = commandOf(entry);
     const writes = this.#writes;
     const hasStubs = this.clusterVersion >= featureVersions.valueStubs;
     writes.clear(this.hasFormat5, hasStubs ? new ValueChecksums(entry) : undefined);
@@ -338,6 +345,7 @@ export class AppliedState {
     }
     this.#hash.onApplied(entry, { result, writes }, this.executor.usage);
     this.#applied = { index, term, now };
+    this.prefetcher.onApplied(index);
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
     if (command !== undefined) this.trackedRanges.onApplied(command, writes.keys, deletedRanges);
     // A reclaim removes only what a tombstone already hides.
@@ -357,18 +365,18 @@ export class AppliedState {
   readonly #findHead = (key: KeyText): RecordText | undefined => {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
     if (found !== undefined) return found.record;
-    return this.#rows.has(key) ? this.#rows.get(key) : this.engine.getHead(key);
+    return this.#rows.has(key) ? this.#rows.get(key) : this.prefetcher.getHead(key);
   };
 
   /** Like `find`, for a record that is read once and should not fill the row cache. */
   readonly findUncached = (key: KeyText): RecordText | undefined => {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
-    return found === undefined ? this.engine.get(key) : found.record;
+    return found === undefined ? this.prefetcher.get(key) : found.record;
   };
 
   readonly #findCut = (key: KeyText): CutRecord | undefined => {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
-    if (found === undefined) return this.engine.getCut(key);
+    if (found === undefined) return this.prefetcher.getCut(key);
     return found.record === undefined ? undefined : { record: found.record };
   };
 
@@ -483,7 +491,7 @@ export class AppliedState {
    */
   readonly #mayBeStored = (key: KeyText): boolean => {
     try {
-      return hostOf(this.#deps.directory.engine).get(key) !== undefined;
+      return !this.engine.mayBlock() || hostOf(this.#deps.directory.engine).get(key) !== undefined;
     } catch (error) {
       if (error instanceof CorruptionError || error instanceof IoError) return true;
       throw error;
@@ -502,6 +510,7 @@ export class AppliedState {
   /** Drops the frozen memtable once its checkpoint is durable. */
   onWritten({ target, frozen }: Checkpoint): void {
     this.#written = frozen;
+    this.prefetcher.onCheckpoint((key) => frozen.find(key, target.index) !== undefined);
     this.#shadowedRuns = this.#shadowedRuns.after(frozen);
     this.#checkpointed = target.index;
     this.changeLog.onWritten();

@@ -54,8 +54,10 @@ import { WatchedKeys } from './changes/watched-keys.ts';
 import { WatchedPages } from './changes/watched-pages.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
 import type { SizeView } from './usage/size-scan.ts';
-import { encodeReading } from './command-codec.ts';
+import { commandOf, encodeReading } from './command-codec.ts';
 import { readClock } from './jumps.ts';
+import { WritePace } from './memtable/write-pace.ts';
+import { hostOf } from '../engine/value-log/value-log-engine.ts';
 
 export type KvStateMachineOptions = AppliedStateOptions &
   CheckpointBounds & {
@@ -116,6 +118,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   readonly #stateDeps: AppliedStateDeps;
   protected state: AppliedState;
   readonly #timing: CheckpointTiming;
+  readonly #pace: WritePace;
   /** The engine write in progress. This and the promises below never reject. */
   #writing: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -151,6 +154,13 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
       random: deps.random,
       waiting: () => this.state.active,
       onInterval: () => this.#schedule(),
+    });
+    this.#pace = new WritePace({
+      clock: deps.clock,
+      countLevel0: () => hostOf(deps.directory.engine).countLevel0?.() ?? 0,
+      fullness: () => this.#timing.fullness,
+      // On a full disk, writes that free space must pass.
+      writing: () => (deps.room?.isWaiting === true ? undefined : this.#writing),
     });
     this.watchedKeys = stateDeps.watchedKeys;
     this.queueChanges = stateDeps.queueChanges;
@@ -197,7 +207,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   }
 
   get isFull(): boolean {
-    if (this.#installing !== undefined) return true;
+    if (this.#installing !== undefined || this.state.prefetcher.isFetching) return true;
     if (this.#writing === undefined || !this.#timing.isFull) return false;
     return (
       this.#deps.room?.isWaiting !== true ||
@@ -205,7 +215,16 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     );
   }
 
+  lookAhead(entry: Entry): boolean {
+    return this.state.prefetcher.lookAhead(entry);
+  }
+
+  proposalDelayMs(): number {
+    return this.#pace.delayMs();
+  }
+
   async whenDrained(): Promise<void> {
+    if (this.state.prefetcher.isFetching) return await this.state.prefetcher.whenFetched();
     await this.#installing;
     const shortage = new Promise<void>((resolve) => {
       this.#onShortage = resolve;
@@ -222,15 +241,23 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     await this.#writing;
   }
 
-  apply(entries: readonly Entry[], shouldContinue = (): boolean => true): readonly Applied[] {
+  apply(
+    entries: readonly Entry[],
+    shouldContinue = (): boolean => true,
+    mayDefer = false,
+  ): readonly Applied[] {
     invariant(this.#closing === undefined, 'apply on a closed state machine');
     invariant(this.#installing === undefined, 'apply during a snapshot install');
     if (this.#failure !== undefined) throw this.#failure.error;
     const applied: Applied[] = [];
+    const { fullness } = this.#timing;
     for (const entry of entries) {
-      applied.push(this.state.apply(entry));
+      const command = commandOf(entry);
+      if (mayDefer && command && !this.state.prefetcher.prepare(entry, command)) break;
+      applied.push(this.state.apply(entry, command));
       if (!shouldContinue()) break;
     }
+    this.#pace.onApplied(this.#timing.fullness - fullness);
     this.#schedule();
     return applied;
   }
@@ -393,6 +420,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   }
 
   async #close(): Promise<void> {
+    this.state.prefetcher.stop();
     this.#leftoversTimer.cancel();
     await this.#clearing;
     await this.#sink?.stop();
@@ -534,6 +562,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     const state = await AppliedState.open(this.#options, this.#stateDeps);
     const before = this.state;
     // The swap happens in one turn, so no reader sees a mix of old and new state.
+    before.prefetcher.stop();
     before.endAllViews('a snapshot was installed while the view was read');
     this.#timing.reset();
     this.state = state;

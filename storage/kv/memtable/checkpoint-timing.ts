@@ -46,12 +46,12 @@ export class CheckpointTiming {
   }
 
   get isDue(): boolean {
-    return this.#isOverdue || this.#fullness >= this.#share;
+    return this.#isOverdue || this.fullness >= this.#share;
   }
 
   /** True if the memtable has reached the full bounds. */
   get isFull(): boolean {
-    return this.#fullness >= 1;
+    return this.fullness >= 1;
   }
 
   /** Starts an interval unless one is running. Call it when there are pending writes but no checkpoint is due. */
@@ -70,7 +70,8 @@ export class CheckpointTiming {
     this.#share = drawShare(this.#deps.random);
   }
 
-  get #fullness(): number {
+  /** The share of the bounds that the memtable has reached. */
+  get fullness(): number {
     const { bytes, keyCount } = this.#deps.waiting();
     return Math.max(bytes / this.#bounds.checkpointBytesMax, keyCount / keysMax);
   }
