@@ -9,8 +9,8 @@ import type { NodeSettings } from './ports.ts';
 const logIntervalMs = 250;
 const historyIntervalMs = 1000;
 /**
- * While the log is behind, writes may fill its limit in this time. Without that, a member that needs a snapshot of a
- * small, busy volume would never find the log that follows it.
+ * While the log is behind, writes may fill its limit in this time. That gives a member of a small, busy cluster the
+ * time to restart during a snapshot, and lets a member without a spool (S-30) receive a small snapshot.
  */
 const pinnedSecondsMin = 120;
 /** Under pressure the history loses this share in a step, so that a large one gives up only what is needed. */

@@ -51,7 +51,7 @@ import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
 import { startReplica, startSnapshotSharing } from './replica/wiring.ts';
 import { statusOf } from './status.ts';
-import { openNodeStores } from './stores.ts';
+import { openNodeStores, openSpool } from './stores.ts';
 import { coreConfigOf, recallPromise } from './timing.ts';
 import { findVersionCeiling, startGroups } from './groups.ts';
 
@@ -119,6 +119,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     onStep: (task, allowed) => gateway.throttle.allow(task, allowed),
   });
   const isRebuilding = dataDir.damagedStates.length > 0;
+  const spool = await openSpool(settings, ports, { clusterId, nodeId });
   const stores = await openNodeStores(
     settings,
     { ...ports, onFatal },
@@ -217,6 +218,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       stateMachine,
       transport,
       snapshots: snapshotClient,
+      spool,
       clock,
       random,
       checksum: entryChecksum,

@@ -1,10 +1,25 @@
 /** The part of `startNode` that opens the log and the state machine, with sizes that fit the volume and the memory. */
-import type { ClusterId } from '../base/brand.ts';
-import { logDirectory, openStores, stateMachineDefaults } from '../storage/index.ts';
+import type { ClusterId, NodeId } from '../base/brand.ts';
+import {
+  logDirectory,
+  openStores,
+  SpoolFiles,
+  stateDirectory,
+  stateMachineDefaults,
+} from '../storage/index.ts';
 import type { OpenStores } from '../storage/index.ts';
 import type { LogRepair } from './log-repair.ts';
 import { memorySizes } from '../base/memory-budget.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
+
+export async function openSpool(
+  { limits }: NodeSettings,
+  { dataDir }: NodePorts,
+  owner: { readonly clusterId: ClusterId; readonly nodeId: NodeId },
+): Promise<SpoolFiles> {
+  const directory = `${stateDirectory(dataDir.directory)}/spool`;
+  return await SpoolFiles.open({ directory, owner, fileBytes: limits?.wal?.segmentBytes }, dataDir);
+}
 
 export async function openNodeStores(
   settings: NodeSettings,

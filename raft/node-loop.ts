@@ -21,6 +21,7 @@ import type { NodeDeps } from './node-options.ts';
 import type { Requests } from './requests/requests.ts';
 import type { LogCompactor } from './snapshot/log-compactor.ts';
 import type { SnapshotSending } from './snapshot/snapshot-sender.ts';
+import type { Spooler } from './snapshot/spooler.ts';
 import { WakeTimer } from './wake-timer.ts';
 
 /** Messages that may wait for a turn. Further ones are dropped, which Raft tolerates. */
@@ -33,6 +34,7 @@ type Parts<Result> = {
   readonly requests: Requests<Result>;
   readonly applyQueue: ApplyQueue;
   readonly sending: SnapshotSending;
+  readonly spooler: Spooler | undefined;
   readonly meters: RaftMeters;
 };
 
@@ -198,6 +200,7 @@ export class NodeLoop<Result> {
     else applyQueue.run();
     requests.reads.expire(clock.monotonic());
     requests.operator.observe(core, nodeClock);
+    this.#parts.spooler?.onTurn();
     if (core.hasReady() || this.#hasInput()) this.schedule();
     this.#timer.arm();
   }
@@ -221,7 +224,11 @@ export class NodeLoop<Result> {
     if (this.#core.role === 'follower') this.#reportStall(clock.monotonic());
     const messages = this.#messages;
     this.#messages = [];
-    for (const envelope of messages) this.#core.step(envelope, clock.monotonic());
+    for (const envelope of messages) {
+      const { message, term } = envelope;
+      if (message.kind === 'spool') this.#parts.spooler?.receive(message, term);
+      else this.#core.step(envelope, clock.monotonic());
+    }
   }
 
   #reportDurable(): void {

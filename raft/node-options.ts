@@ -8,6 +8,7 @@ import type { Entry, EntryChecksum, EntryId } from './core/types.ts';
 import type { LogStore, SnapshotSender, StateMachine, Transport } from './ports.ts';
 import type { CompactionConfig } from './snapshot/compaction.ts';
 import type { LogSkipLimits } from './snapshot/log-or-snapshot.ts';
+import type { SpoolStore } from './snapshot/spool-store.ts';
 
 export type NodeOptions = {
   readonly nodeId: NodeId;
@@ -23,6 +24,8 @@ export type NodeOptions = {
 export type NodeDeps<Result> = {
   readonly log: LogStore;
   readonly stateMachine: StateMachine<Result>;
+  /** Without it, the leader's log must keep all entries that follow a snapshot. */
+  readonly spool?: SpoolStore | undefined;
   readonly transport: Transport;
   readonly snapshots: SnapshotSender;
   readonly clock: Clock;

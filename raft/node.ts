@@ -24,11 +24,17 @@ import type { CompactionConfig } from './snapshot/compaction.ts';
 import { LogCompactor } from './snapshot/log-compactor.ts';
 import { prefersSnapshot } from './snapshot/log-or-snapshot.ts';
 import { OutgoingSnapshots } from './snapshot/outgoing-snapshots.ts';
+import { findPinnedIndex, findStranded, minSnapshotIndex } from './snapshot/receiver-needs.ts';
+import type { Receivers } from './snapshot/receiver-needs.ts';
 import { untilFenced } from './snapshot/shared-state.ts';
 import type { SharedState } from './snapshot/shared-state.ts';
 import { SnapshotInstaller } from './snapshot/snapshot-installer.ts';
 import type { SnapshotOfferResult, SnapshotOffer } from './snapshot/snapshot-installer.ts';
 import { SnapshotSending } from './snapshot/snapshot-sender.ts';
+import { Spooler } from './snapshot/spooler.ts';
+
+/** The share of the pinned log by which a spool may lag. Writes are slowed only at several times as much. */
+const spoolLagShare = 1 / 16;
 
 export class RaftNode<Result> {
   readonly meters = new RaftMeters();
@@ -41,6 +47,7 @@ export class RaftNode<Result> {
   readonly #sending: SnapshotSending;
   readonly #installer: SnapshotInstaller;
   readonly #compactor: LogCompactor;
+  readonly #spooler: Spooler | undefined;
   #snapshotCount = 0;
 
   /** Takes ownership of an open log and state machine, and starts the loop. */
@@ -74,6 +81,8 @@ export class RaftNode<Result> {
         checksum: deps.checksum,
         termPayload: () => stateMachine.termPayload?.(),
         prefersSnapshot: (matchIndex) => prefersSnapshot(matchIndex, deps, options.logSkip),
+        spoolReport: () => this.#spooler?.report,
+        spoolLagBytesMax: () => spoolLagShare * options.compaction.pinBytesMax,
       },
       clock.monotonic(),
     );
@@ -93,7 +102,7 @@ export class RaftNode<Result> {
     );
     const sending = new SnapshotSending({
       outgoing: this.#outgoing,
-      minIndex: () => log.base.index,
+      minIndex: (peer) => minSnapshotIndex(peer, this.#receivers),
       sender: deps.snapshots,
       clock,
       logger,
@@ -110,22 +119,30 @@ export class RaftNode<Result> {
       electionTimeoutMs,
       logger,
       peers: () => this.status().peers,
-      sendingIndex: () => [...sending.indexes.values()].toSorted((a, b) => a - b)[0],
+      sendingIndex: () => findPinnedIndex(this.#receivers),
       keptIndex: () => deps.keptIndex?.(),
       membershipAt: (index) => core.membershipAt(index),
-      onCompacted: (index) => core.onCompacted(index),
+      onCompacted: (index) => this.#onCompacted(index),
       onFailed,
     });
     const { meters } = this;
     const applier = new Applier(deps, { core, requests, compactor, meters, wake, onFailed });
     const applyQueue = applier.queue;
-    const parts = { nodeId, core, nodeClock, requests, applyQueue, sending, meters };
+    const spooler = deps.spool && new Spooler(deps, { store: deps.spool, core, wake, onFailed });
+    const parts = { nodeId, core, nodeClock, requests, applyQueue, sending, spooler, meters };
     this.#loop = new NodeLoop(deps, parts);
-    this.#installer = new SnapshotInstaller(deps, { core, loop: this.#loop, applier, compactor });
+    this.#installer = new SnapshotInstaller(deps, {
+      core,
+      loop: this.#loop,
+      applier,
+      compactor,
+      spooler,
+    });
     this.#core = core;
     this.#requests = requests;
     this.#sending = sending;
     this.#compactor = compactor;
+    this.#spooler = spooler;
     wake();
   }
 
@@ -355,10 +372,30 @@ export class RaftNode<Result> {
     this.#loop.stop();
     this.#sending.stop();
     this.#outgoing.stop();
-    await this.#installer.stop();
+    await Promise.all([this.#installer.stop(), this.#spooler?.stop()]);
     await this.#compactor.whenIdle();
     await this.#loop.whenWritesIdle();
     this.#requests.abandon();
+  }
+
+  get #receivers(): Receivers {
+    return {
+      base: this.#deps.log.base.index,
+      peers: this.status().peers,
+      spools: this.#core.spools,
+      offered: this.#sending.indexes,
+    };
+  }
+
+  #onCompacted(index: LogIndex): void {
+    this.#core.onCompacted(index);
+    for (const peer of findStranded(this.#receivers)) {
+      this.#deps.logger.warn(
+        { peer },
+        'the log has outgrown its limit, so the peer needs a newer snapshot',
+      );
+      this.#sending.restart(peer);
+    }
   }
 
   #enqueue(proposal: Parameters<IncomingProposals<Result>['add']>[0]): void {

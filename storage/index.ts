@@ -40,6 +40,7 @@ export {
 export { readBootstrapRecord, storeBootstrapRecord } from './bootstrap-record.ts';
 export { adoptCluster, findOwner, logDirectory, openIdentity, stateDirectory } from './identity.ts';
 export type { Identity } from './identity.ts';
+export { SpoolFiles } from './wal/spool-files.ts';
 export { openStores } from './open-stores.ts';
 export type { OpenStores } from './open-stores.ts';
 export { readPeerStarts, storePeerStarts } from './peer-starts.ts';

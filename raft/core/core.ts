@@ -13,7 +13,7 @@ import { Election } from './election/election.ts';
 import type { LogReader } from './log-reader.ts';
 import type { IndexedMembership } from './membership/membership.ts';
 import type { MembershipRequest } from './membership/reconfiguration.ts';
-import type { Envelope } from './message.ts';
+import type { Envelope, SpoolNotice } from './message.ts';
 import { ReadyBuilder } from './ready-builder.ts';
 import type { ReadTicket, Ready } from './ready.ts';
 import type { HashReport, Role } from '../../base/node-state.ts';
@@ -67,6 +67,10 @@ export class RaftCore {
     return this.#shared.persistence.term;
   }
 
+  get commitIndex(): LogIndex {
+    return this.#shared.persistence.commitIndex;
+  }
+
   get leader(): NodeId | undefined {
     return this.#election.leader;
   }
@@ -94,6 +98,18 @@ export class RaftCore {
   /** The state machine is behind the start of the log and needs a snapshot (S-12). */
   get lacksState(): boolean {
     return this.#shared.apply.isBlocked;
+  }
+
+  /** The members' spools, for which the log must keep entries (S-3). */
+  get spools(): readonly SpoolNotice[] {
+    const { role } = this.#election;
+    return (role.kind === 'leader' ? role.spools : this.#shared.spools.notices) ?? [];
+  }
+
+  /** The leader says that entries reach this node's spool too slowly (S-32). */
+  get isSpoolBehind(): boolean {
+    const own = this.spools.find(({ peer }) => peer === this.#shared.nodeId);
+    return this.leader !== undefined && own?.isBehind === true;
   }
 
   /** Handles a peer's message, which may be delayed, duplicated or invalid. */
@@ -132,6 +148,9 @@ export class RaftCore {
         return;
       case 'timeoutNow':
         if (term === this.term) election.onTimeoutNow(message, now);
+        return;
+      case 'spool':
+        // The driver stores these entries.
         return;
       default:
         assertNever(message);
@@ -383,6 +402,17 @@ export class RaftCore {
     if (this.role !== 'follower') election.follow(undefined, 'a snapshot was installed', now);
     if (election.role.kind === 'follower') election.role.onSnapshotInstalled(snapshot.last.index);
     this.#shared.events.push({ kind: 'membershipChanged', ...snapshot.membership });
+  }
+
+  /**
+   * Appends entries that were committed in `term` or earlier. Returns false unless this node is a follower in that term
+   * or a later one: the leader of an earlier term may lack the entries (S-31).
+   */
+  appendCommitted(entries: readonly Entry[], term: Term): boolean {
+    const { role } = this.#election;
+    if (role.kind !== 'follower' || term > this.term) return false;
+    role.appendCommitted(entries);
+    return true;
   }
 
   /** Detects a process pause from the gap between inputs (T-6). */

@@ -1,6 +1,7 @@
 /** The follower role. It acknowledges all appends of a turn in one message, withheld until they are durable (P-3). */
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex, MonotonicMs, NodeId } from '../../base/brand.ts';
+import { invariant } from '../../base/invariant.ts';
 import { decodeMembership, MembershipDecodeError } from './membership/membership.ts';
 import type { IndexedMembership } from './membership/membership.ts';
 import type { MessageOf } from './message.ts';
@@ -53,6 +54,16 @@ export class Follower {
     this.#matchIndex = asLogIndex(Math.max(this.#matchIndex ?? 0, matchIndex));
   }
 
+  /** Appends committed entries that follow or overlap the committed part of the log (S-31). */
+  appendCommitted(committed: readonly Entry[]): void {
+    const { log, commitIndex: index } = this.#shared.persistence;
+    const term = log.termAt(index);
+    invariant(term !== undefined, 'the log reaches back to the commit index');
+    const entries = committed.filter((entry) => entry.index > index);
+    const commitIndex = entries.at(-1)?.index ?? index;
+    this.onAppend({ kind: 'append', prev: { index, term }, entries, commitIndex, round: 0 });
+  }
+
   onHeartbeat(message: MessageOf<'heartbeat'>, now: MonotonicMs): void {
     this.#round = Math.max(this.#round, message.round);
     const { persistence } = this.#shared;
@@ -62,6 +73,7 @@ export class Follower {
     }
     const { divergence, freshness, clock, nextId } = this.#shared;
     if (message.diverged !== undefined) divergence.onNotice(message.diverged);
+    this.#shared.spools.notices = message.spools;
     const stateHash = divergence.report;
     if (message.clockSkewMs === undefined) clock.onUnknown();
     else clock.onMeasured(message.clockSkewMs, now);
@@ -81,6 +93,7 @@ export class Follower {
       isDiskLow: this.#shared.disk.isLow || undefined,
       disk: this.#shared.disk.speed,
       wantsReadLease: this.holder.onHeartbeat(message, stamp, now) || undefined,
+      spool: this.#shared.deps.spoolReport?.(),
     });
   }
 
@@ -193,6 +206,7 @@ export class Follower {
       hint: log.conflictHint(prev, persistence.commitIndex),
       lastIndex: log.last.index,
       round: this.#round,
+      spool: this.#shared.deps.spoolReport?.(),
     });
   }
 }

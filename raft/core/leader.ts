@@ -11,7 +11,7 @@ import { DiskSpeeds } from './health/disk-speeds.ts';
 import { encodeMembership } from './membership/membership.ts';
 import { Reconfiguration } from './membership/reconfiguration.ts';
 import type { MembershipChanged, MembershipRequest } from './membership/reconfiguration.ts';
-import type { Envelope, MessageOf } from './message.ts';
+import type { Envelope, MessageOf, SpoolNotice } from './message.ts';
 import { ReadLeaseGrantor } from './reads/grantor.ts';
 import { LeaderReads } from './reads/leader-reads.ts';
 import type { Reader } from './reads/reads.ts';
@@ -112,6 +112,20 @@ export class Leader {
 
   get progress(): ReadonlyMap<NodeId, Progress> {
     return this.#peers.all;
+  }
+
+  /** Undefined if there is none. The previous leader's notice stands until its peer responds. */
+  get spools(): readonly SpoolNotice[] | undefined {
+    const { persistence, spools } = this.#shared;
+    let notices: SpoolNotice[] | undefined;
+    for (const [peer, { spool, lastContact }] of this.#peers.all) {
+      const notice =
+        lastContact === undefined
+          ? spools.notices?.find((it) => it.peer === peer)
+          : spool.noticeFor(peer, persistence.log.base.index);
+      if (notice !== undefined) (notices ??= []).push(notice);
+    }
+    return notices;
   }
 
   get transferTarget(): NodeId | undefined {
@@ -259,6 +273,12 @@ export class Leader {
     const progress = this.#peers.get(peer);
     if (index === undefined) progress?.onSnapshotFailed();
     else progress?.onSnapshotInstalled(index);
+    if (index !== undefined)
+      progress?.spool.onSnapshotInstalled(
+        index,
+        this.#shared.persistence.log.base.index,
+        this.#rounds.current,
+      );
   }
 
   onUnreachable(peer: NodeId): void {
@@ -287,6 +307,7 @@ export class Leader {
 
   buildMessages(): void {
     const position = this.#logPosition();
+    if (this.#isHeartbeatDue) this.#shared.spools.notices = this.spools;
     for (const [peer, progress] of this.#peers.all) {
       if (this.#isHeartbeatDue) this.#sendHeartbeat(peer, progress);
       sendAppends(this.#shared, { peer, progress, position, round: this.#rounds.current });
@@ -328,6 +349,7 @@ export class Leader {
   #onAppendRejected(from: NodeId, message: MessageOf<'appendRejected'>, now: MonotonicMs): void {
     if (this.#detectLoss(from, message)) return;
     const progress = this.#recordContact(from, message.round, now);
+    progress?.onSpoolReport(message.spool, message.round, this.#shared.persistence.log.last.index);
     if (progress === undefined || !progress.isRejectionCurrent(message.rejectedIndex)) return;
     progress.probeFrom(nextProbeIndex(this.#shared.persistence.log, message, progress.matchIndex));
   }
@@ -343,6 +365,8 @@ export class Leader {
     const { persistence, peerClocks, peerDisks, divergence } = this.#shared;
     if (stamp > 0) progress.stamp = stamp;
     progress.onHeartbeatResponse(persistence.log.last.index);
+    progress.onSpoolReport(message.spool, round, persistence.log.last.index);
+    progress.spool.send(this.#shared, from, now);
     this.reconfiguration.onContact(from, message.appliedIndex, now);
     const sentAt = round < this.reads.firstTrustedRound ? undefined : this.#rounds.sentAt(round);
     if (wall !== undefined && sentAt !== undefined) {
@@ -453,6 +477,7 @@ export class Leader {
       diverged: divergence.noticeFor(peer),
       clockSkewMs: peerClocks.skewOf(peer),
       readLease: this.grantor.orderFor(peer, this.#now),
+      spools: this.#shared.spools.notices,
     });
   }
 

@@ -19,6 +19,23 @@ export type Envelope = {
   readonly timeoutMs?: number | undefined;
 };
 
+/** The sender has stored the committed entries in (after, last] outside its log (S-30). */
+export type SpoolReport = {
+  readonly after: LogIndex;
+  readonly last: LogIndex;
+  /** A new value asks for all entries after `last` again. */
+  readonly requestId: number;
+  /** The sender is moving the entries into its log, and needs neither appends nor a snapshot. */
+  readonly isReplaying: boolean;
+};
+
+/** The spool of `peer` needs the entries after `index`. `isBehind`: they arrive too slowly (S-32). */
+export type SpoolNotice = {
+  readonly peer: NodeId;
+  readonly index: LogIndex;
+  readonly isBehind: boolean;
+};
+
 export type RaftMessage =
   /** Asks "would you vote for me in this term?" and changes no term and no vote on either side (E-1). */
   | { readonly kind: 'preVote'; readonly last: EntryId; readonly nonce: number }
@@ -50,6 +67,8 @@ export type RaftMessage =
       readonly hint: EntryId;
       readonly lastIndex: LogIndex;
       readonly round: number;
+      /** A new leader must know this before it offers a snapshot. */
+      readonly spool?: SpoolReport | undefined;
     }
   /**
    * `commitIndex` is clamped to the receiver's match index (P-11). `leaseHeld`: the leader could serve lease reads when
@@ -66,6 +85,8 @@ export type RaftMessage =
       /** How far the receiver's wall clock is ahead of the median, if known (N-2). */
       readonly clockSkewMs?: number | undefined;
       readonly readLease?: ReadLeaseOrder | undefined;
+      /** Of all members, because the receiver may be the next leader. */
+      readonly spools?: readonly SpoolNotice[] | undefined;
     }
   /**
    * `stamp` identifies this response, even across restarts; 0 means "do not echo". `appliedIndex` keeps a learner that
@@ -85,6 +106,14 @@ export type RaftMessage =
       readonly disk?: DiskSpeed | undefined;
       /** Asks for a read lease, or its renewal (G-1). Without it, the response releases any lease. */
       readonly wantsReadLease?: true | undefined;
+      readonly spool?: SpoolReport | undefined;
+    }
+  /** Committed entries for the receiver's spool, possibly none. Echoes the `requestId` of its report. */
+  | {
+      readonly kind: 'spool';
+      readonly requestId: number;
+      readonly after: LogIndex;
+      readonly entries: readonly Entry[];
     }
   /** The leader asks the receiver to campaign at once, if its log holds `last` (thesis 3.10). */
   | { readonly kind: 'timeoutNow'; readonly last: EntryId }

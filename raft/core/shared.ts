@@ -8,7 +8,7 @@ import type { CoreConfig } from './config.ts';
 import type { Divergence } from './health/divergence.ts';
 import type { Freshness } from './reads/freshness.ts';
 import type { MembershipHistory } from './membership/membership.ts';
-import type { RaftMessage } from './message.ts';
+import type { RaftMessage, SpoolNotice, SpoolReport } from './message.ts';
 import type { Outbox } from './outbox.ts';
 import type { OwnDisk } from './health/own-disk.ts';
 import type { TransferBackoff } from './health/transfer-backoff.ts';
@@ -28,6 +28,10 @@ export type CoreDeps = {
   readonly termPayload?: () => Uint8Array | undefined;
   /** True if a peer with this match index catches up sooner from a snapshot than from the log (S-17). */
   readonly prefersSnapshot?: (matchIndex: LogIndex) => boolean;
+  /** Describes this node's spool, if it has one (S-30). */
+  readonly spoolReport?: () => SpoolReport | undefined;
+  /** A peer's spool that lacks more is behind (S-32). */
+  readonly spoolLagBytesMax?: () => number;
 };
 
 export type Shared = {
@@ -44,6 +48,8 @@ export type Shared = {
   readonly disk: OwnDisk;
   /** The election timeout of the current or last leader; at first, this node's. */
   readonly lastLeader: { timeoutMs: number };
+  /** From the latest heartbeat that this node sent or received. */
+  readonly spools: { notices: readonly SpoolNotice[] | undefined };
   /** `hasBegun`: the node is about to stop, and takes no more read leases. Set by the driver. */
   readonly shutdown: { hasBegun: boolean };
   /** Used only by a leader, but kept here because the same node may lead the next term (Q-8). */

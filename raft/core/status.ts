@@ -4,6 +4,7 @@ import type { RoleState } from './election/election.ts';
 import type { ClockStatus, DivergenceStatus, Role } from '../../base/node-state.ts';
 import type { DiskSpeed } from './health/own-disk.ts';
 import type { Leader } from './leader.ts';
+import type { SpoolReport } from './message.ts';
 import type { ProgressState } from './replication/progress.ts';
 import type { LearnerStatus } from './membership/reconfiguration.ts';
 import type { Shared } from './shared.ts';
@@ -16,6 +17,9 @@ export type PeerStatus = {
   readonly state: ProgressState;
   /** It awaits a snapshot although the log has what it lacks (S-17). */
   readonly isSkippingLog?: true;
+  readonly spool?: SpoolReport;
+  /** Entries are committed faster than the peer receives them, so it cannot catch up (S-33). */
+  readonly isOutrun?: true;
   /** Time since the peer last responded; undefined if it has not in this term. */
   readonly silentMs: number | undefined;
   /** How long ago the leader committed the oldest entry that the peer has not acknowledged; 0 if there is none. */
@@ -101,6 +105,8 @@ function peersOf(shared: Shared, leader: Leader, now: MonotonicMs): readonly Pee
       nextIndex,
       state,
       ...(progress.isSkippingLog && { isSkippingLog: true }),
+      ...(progress.spool.report && { spool: progress.spool.report }),
+      ...(progress.spool.trend.isOutrun && { isOutrun: true }),
       silentMs,
       lagMs,
       disk,

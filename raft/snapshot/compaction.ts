@@ -33,7 +33,7 @@ export type LogUse = {
   readonly applied: LogIndex;
   /** The state machine's durable index. */
   readonly durable: LogIndex;
-  /** The last index of the snapshot being sent; its receiver continues from there. */
+  /** The receivers of snapshots need the entries after this index. */
   readonly sending: LogIndex | undefined;
   /** The entries after this index must stay, however large the log is. The caller bounds that. */
   readonly kept?: LogIndex | undefined;

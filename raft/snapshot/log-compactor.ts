@@ -18,7 +18,7 @@ type Deps = {
   readonly electionTimeoutMs: number;
   readonly logger: Logger;
   readonly peers: () => readonly PeerStatus[];
-  /** The last index of the snapshot being sent. */
+  /** See `LogUse.sending`. */
   readonly sendingIndex: () => LogIndex | undefined;
   readonly keptIndex: () => LogIndex | undefined;
   readonly membershipAt: (index: LogIndex) => IndexedMembership;
@@ -83,8 +83,11 @@ export class LogCompactor {
   #pinningPeers(): readonly PeerStatus[] {
     const { peers, electionTimeoutMs } = this.#deps;
     return peers().filter(
-      ({ state, silentMs }) =>
-        state !== 'snapshot' && silentMs !== undefined && silentMs < electionTimeoutMs,
+      ({ state, spool, silentMs }) =>
+        state !== 'snapshot' &&
+        spool === undefined &&
+        silentMs !== undefined &&
+        silentMs < electionTimeoutMs,
     );
   }
 }

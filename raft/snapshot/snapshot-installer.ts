@@ -8,6 +8,7 @@ import type { SnapshotMeta, SnapshotSink } from '../ports.ts';
 import type { LogCompactor } from './log-compactor.ts';
 import { SnapshotReceiving, SnapshotSupersededError } from './snapshot-receiver.ts';
 import type { IncomingSnapshot } from './snapshot-receiver.ts';
+import type { Spooler } from './spooler.ts';
 
 export type SnapshotOffer = {
   readonly from: NodeId;
@@ -19,7 +20,7 @@ export type SnapshotOfferResult =
   | { readonly kind: 'wanted'; readonly snapshot: IncomingSnapshot }
   /** This node already has everything in the snapshot. */
   | { readonly kind: 'held' }
-  /** This node fetches a snapshot from a nearer member instead (S-13). */
+  /** This node fetches a snapshot from a nearer member instead (S-13), or replays its spool (S-31). */
   | { readonly kind: 'deferred' }
   /** The sender is not the current leader, or this node is stopping or installing another snapshot. */
   | { readonly kind: 'refused'; readonly term: Term };
@@ -31,6 +32,7 @@ type Parts = {
   readonly loop: Pick<NodeLoop<unknown>, 'isRunning' | 'isPaused' | 'schedule' | 'drain' | 'fail'>;
   readonly applier: Pick<Applier<unknown>, 'onSnapshotInstalled'>;
   readonly compactor: Pick<LogCompactor, 'whenIdle'>;
+  readonly spooler: Pick<Spooler, 'isReplaying' | 'begin' | 'yieldLink'> | undefined;
 };
 
 export class SnapshotInstaller {
@@ -43,6 +45,7 @@ export class SnapshotInstaller {
     this.#parts = parts;
     this.#receiving = new SnapshotReceiving({
       receive: async (meta) => await deps.stateMachine.receiveSnapshot(meta),
+      beforeChunk: async () => await parts.spooler?.yieldLink(),
       install: async (sink, meta) => {
         await this.#install(sink, meta);
       },
@@ -65,8 +68,9 @@ export class SnapshotInstaller {
       case 'held':
         return { kind: 'held' };
       case 'wanted':
+        if (this.#parts.spooler?.isReplaying === true) return { kind: 'deferred' };
         if (defers?.() === true) return { kind: 'deferred' };
-        return { kind: 'wanted', snapshot: await this.#receiving.accept(meta) };
+        return { kind: 'wanted', snapshot: await this.#accept(meta) };
     }
   }
 
@@ -81,11 +85,19 @@ export class SnapshotInstaller {
     const isNeeded = core.needsSnapshot(meta.last);
     loop.schedule();
     if (!isNeeded) return { kind: 'held' };
-    return { kind: 'wanted', snapshot: await this.#receiving.accept(meta) };
+    return { kind: 'wanted', snapshot: await this.#accept(meta) };
   }
 
   stop(): Promise<void> {
     return this.#receiving.stop();
+  }
+
+  async #accept(meta: SnapshotMeta): Promise<IncomingSnapshot> {
+    const [snapshot] = await Promise.all([
+      this.#receiving.accept(meta),
+      this.#parts.spooler?.begin(meta.last.index),
+    ]);
+    return snapshot;
   }
 
   /**

@@ -19,6 +19,8 @@ export interface IncomingSnapshot {
 
 export type SnapshotReceivingDeps = {
   readonly receive: (meta: SnapshotMeta) => Promise<SnapshotSink>;
+  /** May delay a chunk, and so slow the sender. */
+  readonly beforeChunk?: () => Promise<void>;
   readonly install: (sink: SnapshotSink, meta: SnapshotMeta) => Promise<void>;
 };
 
@@ -50,6 +52,7 @@ export class SnapshotReceiving {
         return sink.next;
       },
       write: async (chunk) => {
+        await this.#deps.beforeChunk?.();
         await this.#serialize(offer, async () => {
           try {
             await sink.write(chunk);

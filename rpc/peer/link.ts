@@ -233,6 +233,6 @@ export class PeerLink {
 /** Estimates the encoded size, for the queue and batch limits. */
 function messageBytes(message: RaftMessage): number {
   const overhead = 64;
-  if (message.kind !== 'append') return overhead;
+  if (message.kind !== 'append' && message.kind !== 'spool') return overhead;
   return message.entries.reduce((sum, entry) => sum + entry.command.length + overhead, overhead);
 }

@@ -213,6 +213,7 @@ function laneOf(message: RaftMessage): Lane {
     case 'append':
     case 'appendAccepted':
     case 'appendRejected':
+    case 'spool':
       return 'bulk';
     case 'preVote':
     case 'preVoteResponse':

@@ -9,6 +9,8 @@
  *    v  | sent or failed
  *   snapshot                           lost: the peer lost acknowledged entries and gets no more appends
  *
+ * In any state, a peer that replays its spool gets no appends and no snapshot (S-31).
+ *
  * `matchIndex < nextIndex` always holds, and `matchIndex` never decreases within a term (R-1).
  *
  * A follower is *spare* if the last commit did not need it. Its entries are batched until the pending commit notice or
@@ -18,7 +20,9 @@
 import { asLogIndex } from '../../../base/brand.ts';
 import type { LogIndex, MonotonicMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
+import type { SpoolReport } from '../message.ts';
 import { InflightWindow } from './inflight.ts';
+import { SpoolFeed } from './spool-feed.ts';
 
 export type ProgressState = 'probe' | 'replicate' | 'snapshot' | 'lost';
 
@@ -38,6 +42,7 @@ const skipsMax = 3;
 
 export class Progress {
   readonly inflight: InflightWindow;
+  readonly spool: SpoolFeed;
   #state: ProgressState = 'probe';
   #matchIndex: LogIndex = asLogIndex(0);
   #nextIndex: LogIndex;
@@ -66,6 +71,7 @@ export class Progress {
   }) {
     this.#nextIndex = options.nextIndex;
     this.inflight = new InflightWindow(options);
+    this.spool = new SpoolFeed(options.bytesMax);
   }
 
   get state(): ProgressState {
@@ -145,6 +151,17 @@ export class Progress {
 
   onCaughtUp(): void {
     this.#skipsLeft = skipsMax;
+    this.spool.trend.onCaughtUp();
+  }
+
+  /** `lastIndex` is the end of the leader's log. */
+  onSpoolReport(report: SpoolReport | undefined, round: number, lastIndex: LogIndex): void {
+    const before = this.spool.report;
+    this.spool.onReport(report, round);
+    if (this.spool.report?.isReplaying === true) this.#skipsLeft = 0;
+    // The replay has ended, but its last acknowledgements may be late or lost.
+    else if (before?.isReplaying === true && this.#state !== 'snapshot')
+      this.probeFrom(asLogIndex(Math.min(before.last, lastIndex) + 1));
   }
 
   awaitSnapshot(): void {
@@ -193,6 +210,7 @@ export class Progress {
   /** Returns which kind of append may be sent now. */
   due(log: LogPosition): 'entries' | 'empty' | undefined {
     if (this.#state === 'snapshot' || this.#state === 'lost') return undefined;
+    if (this.spool.report?.isReplaying === true) return undefined;
     const hasEntries = this.#nextIndex <= log.lastIndex;
     if (this.#state === 'probe') {
       if (this.#isAwaitingProbe) return undefined;

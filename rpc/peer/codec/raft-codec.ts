@@ -6,7 +6,7 @@
  * Entry commands are views of their message, so they share one allocation and never pin a network buffer.
  */
 import type { LogIndex, NodeId, Term } from '../../../base/brand.ts';
-import { asLogIndex, asTerm, asWallMs, isCount } from '../../../base/brand.ts';
+import { asLogIndex, asTerm, asWallMs, isCount, isNodeId } from '../../../base/brand.ts';
 import { assertNever, invariant } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/raft.ts';
 import type {
@@ -19,6 +19,8 @@ import type {
   HashReport,
   RaftMessage,
   ReadLeaseOrder,
+  SpoolNotice,
+  SpoolReport,
 } from '../../../raft/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
@@ -147,6 +149,7 @@ function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
           hintTerm: toU64(message.hint.term),
           lastIndex: toU64(message.lastIndex),
           round: toU64(message.round),
+          spool: message.spool,
         },
       };
     case 'heartbeat':
@@ -161,6 +164,7 @@ function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
           clockSkewMs: message.clockSkewMs,
           readLeaseGrant: grantToWire(message.readLease),
           readLeaseRevoked: message.readLease === 'revoked' ? true : undefined,
+          spools: message.spools?.slice(),
         },
       };
     case 'heartbeatResponse':
@@ -175,8 +179,13 @@ function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
           diskLow: message.isDiskLow,
           disk: message.disk && diskToWire(message.disk),
           wantsReadLease: message.wantsReadLease,
+          spool: message.spool,
         },
       };
+    case 'spool': {
+      const { requestId, after, entries } = message;
+      return { term, spool: { requestId, after, entries: entries.map(entryToWire) } };
+    }
     case 'timeoutNow':
       return {
         term,
@@ -237,6 +246,23 @@ function readLeaseFromWire(heartbeat: wire.Heartbeat): ReadLeaseOrder | undefine
   return { stamp: fromU64(stamp), durationMs: fromU64(durationMs), floor: logIndex(floor) };
 }
 
+function spoolFromWire({ after, last, requestId, isReplaying }: wire.SpoolReport): SpoolReport {
+  return {
+    after: logIndex(after),
+    last: logIndex(last),
+    requestId: fromU64(requestId),
+    isReplaying,
+  };
+}
+
+function noticesFromWire({ spools }: wire.Heartbeat): readonly SpoolNotice[] | undefined {
+  if (spools.length === 0) return undefined;
+  return spools.map(({ peer, index, isBehind }) => {
+    if (!isNodeId(peer)) throw new PeerProtocolError('malformed node id in a heartbeat');
+    return { peer, index: logIndex(index), isBehind };
+  });
+}
+
 function hashToWire({ index, hash }: HashReport): wire.IStateHash {
   return { index: toU64(index), hash: Buffer.from(hash, 'hex') };
 }
@@ -273,13 +299,14 @@ function kindFromWire(message: wire.RaftMessage, term: Term): RaftMessage {
     return { kind: 'appendAccepted', matchIndex: logIndex(matchIndex), round: fromU64(round) };
   }
   if (message.appendRejected) {
-    const { rejectedIndex, hintIndex, hintTerm, lastIndex, round } = message.appendRejected;
+    const { rejectedIndex, hintIndex, hintTerm, lastIndex, round, spool } = message.appendRejected;
     return {
       kind: 'appendRejected',
       rejectedIndex: logIndex(rejectedIndex),
       hint: entryId(hintIndex, hintTerm),
       lastIndex: logIndex(lastIndex),
       round: fromU64(round),
+      spool: spool && spoolFromWire(spool),
     };
   }
   if (message.heartbeat) {
@@ -293,10 +320,11 @@ function kindFromWire(message: wire.RaftMessage, term: Term): RaftMessage {
       diverged: diverged && hashFromWire(diverged),
       clockSkewMs: typeof clockSkewMs === 'number' ? fromS64(clockSkewMs) : undefined,
       readLease: readLeaseFromWire(message.heartbeat),
+      spools: noticesFromWire(message.heartbeat),
     };
   }
   if (message.heartbeatResponse) {
-    const { round, stamp, appliedIndex, stateHash, wallMs, diskLow, disk } =
+    const { round, stamp, appliedIndex, stateHash, wallMs, diskLow, disk, spool } =
       message.heartbeatResponse;
     return {
       kind: 'heartbeatResponse',
@@ -308,6 +336,7 @@ function kindFromWire(message: wire.RaftMessage, term: Term): RaftMessage {
       disk: disk && diskFromWire(disk),
       isDiskLow: diskLow || undefined,
       wantsReadLease: message.heartbeatResponse.wantsReadLease || undefined,
+      spool: spool && spoolFromWire(spool),
     };
   }
   return rareKindFromWire(message);
@@ -345,6 +374,15 @@ function rareKindFromWire(message: wire.RaftMessage): RaftMessage {
       kind: 'readIndexResponse',
       requestId: fromU64(requestId),
       index: typeof index === 'number' ? logIndex(index) : undefined,
+    };
+  }
+  if (message.spool) {
+    const { requestId, after, entries } = message.spool;
+    return {
+      kind: 'spool',
+      requestId: fromU64(requestId),
+      after: logIndex(after),
+      entries: entries.map(entryFromWire),
     };
   }
   if (message.snapshotRequest) return { kind: 'snapshotRequest' };

@@ -187,6 +187,7 @@ export class Invariants {
       case 'heartbeat':
       case 'timeoutNow':
       case 'snapshotRequest':
+      case 'spool':
       case 'readIndexRequest':
       case 'readIndexResponse':
     }

@@ -44,6 +44,7 @@ const topicOfMessage = {
   heartbeatResponse: 'heartbeat',
   timeoutNow: 'transfer',
   snapshotRequest: 'snapshot',
+  spool: 'snapshot',
   readIndexRequest: 'read',
   readIndexResponse: 'read',
 } as const satisfies Record<RaftMessage['kind'], Topic>;
@@ -185,6 +186,8 @@ export class Transcript {
         return `heartbeat  term ${term}  commit ${message.commitIndex}${round(message.round)}${this.#describeEcho(message)}${describeOrder(message)}`;
       case 'heartbeatResponse':
         return `heartbeat response  term ${term}${round(message.round)}${this.#shown.has('echo') ? `  stamp ${this.#stampNumber(message.stamp)}` : ''}${message.wantsReadLease ? '  wants a read lease' : ''}`;
+      case 'spool':
+        return `spool  ${message.entries.length} after ${message.after}`;
       case 'snapshotRequest':
         return 'needs a snapshot';
       case 'timeoutNow':

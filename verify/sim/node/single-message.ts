@@ -7,7 +7,7 @@ const messageBytes = 40;
 const entryBytes = 40;
 
 export function sizeOf({ message }: Envelope): number {
-  const entries = message.kind === 'append' ? message.entries : [];
+  const entries = 'entries' in message ? message.entries : [];
   return entries.reduce((sum, { command }) => sum + entryBytes + command.length, messageBytes);
 }
 
@@ -17,7 +17,7 @@ export function sizeOf({ message }: Envelope): number {
  */
 export function maybeCorrupt(envelope: Envelope, network: Network): Envelope {
   const { message } = envelope;
-  if (network.rates.corruptShare === 0 || message.kind !== 'append') return envelope;
+  if (network.rates.corruptShare === 0 || !('entries' in message)) return envelope;
   const entries = message.entries.map((entry) => ({
     ...entry,
     command: network.maybeCorruptCommand(entry.command),

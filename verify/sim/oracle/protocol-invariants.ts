@@ -271,6 +271,13 @@ export class ProtocolInvariants implements Omit<
         // Check now: the leader may crash in this turn, and only it knows which membership it counted the majority in.
         if (message.commitIndex > this.committedIndex) this.check(host);
         return;
+      case 'spool':
+        this.#findings.require(
+          (message.entries.at(-1)?.index ?? 0) <= (node.status?.().commitIndex ?? Infinity),
+          'S-30',
+          () => `${host.name} sends uncommitted entries to a spool`,
+        );
+        return;
       case 'appendRejected':
       case 'preVote':
       case 'preVoteResponse':

@@ -8,6 +8,8 @@ export function formatEnvelope({ term, message }: Envelope, to: string): string 
       const { prev, entries, commitIndex } = message;
       return `${head} ${entries.length} after ${prev.index}/${prev.term} commit ${commitIndex}`;
     }
+    case 'spool':
+      return `${head} ${message.entries.length} after ${message.after}`;
     case 'appendAccepted':
       return `${head} ${message.matchIndex}`;
     case 'appendRejected':
