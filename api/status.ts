@@ -138,6 +138,7 @@ export type NodeDetails = With<
     events: readonly NodeEvent[];
     backupSavedAtMs: number | undefined;
     runtimeVersion?: string;
+    overload?: wire.Overload | undefined;
   },
   'reads' | 'writes'
 >;

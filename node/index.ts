@@ -26,3 +26,4 @@ export { reseedFrom } from './recover/reseed.ts';
 export { inspectSurvivor, lockSurvivor } from './recover/survivor.ts';
 export type { Survivor } from './recover/survivor.ts';
 export { repairState } from './state-repair.ts';
+export { OverloadWatch } from './health/overload-watch.ts';

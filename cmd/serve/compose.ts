@@ -11,7 +11,13 @@ import type { Logger } from '../../base/logger.ts';
 import { memorySizes } from '../../base/memory-budget.ts';
 import type { Random } from '../../base/random.ts';
 import { loadPrometheusFormat } from '../../node/metrics/index.ts';
-import { DataDirectory, OpenResources, startNode, systemStats } from '../../node/index.ts';
+import {
+  DataDirectory,
+  OpenResources,
+  OverloadWatch,
+  startNode,
+  systemStats,
+} from '../../node/index.ts';
 import type { Admission } from '../../node/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import {
@@ -231,6 +237,13 @@ async function openClientPorts(
   const { parts, access, catalog, warnings, audit, gate, onBodyDropped, clock, opened } = deps;
   const { clusterId, gateway, requests, streams, admin, relay } = parts;
   const { watches, lists, changes, queues } = streams;
+  const load = new OverloadWatch({
+    clock,
+    node: parts.node,
+    machine: parts.stores.stateMachine,
+    activeMs: () => performance.eventLoopUtilization().active,
+  });
+  opened.add(load.stop);
   const onBug = (error: unknown): void => {
     if (!isUnderRepair(error)) deps.onFatal(error);
   };
@@ -271,6 +284,7 @@ async function openClientPorts(
         events: parts.events.list({ isAdmin: access.mayAdminister(head) }),
         backupSavedAtMs: parts.audit.backupSavedAtMs,
         runtimeVersion: process.versions.node,
+        overload: access.mayAdminister(head) ? load.overload : undefined,
       }),
       audit,
       admin,

@@ -8,6 +8,7 @@ import {
   checkVersions,
   responding,
 } from './checks/nodes.ts';
+import { checkOverload } from './checks/overload.ts';
 import {
   checkChanges,
   checkElections,
@@ -33,6 +34,7 @@ const checks = [
   checkReachability,
   checkWaiting,
   checkNodes,
+  checkOverload,
   checkBacklogs,
   checkWarnings,
   checkCertificates,

@@ -65,6 +65,10 @@ export class SessionIndex {
     this.#uses.delete(id);
   }
 
+  idsOf(database: number): ReadonlySet<number> {
+    return this.#byDatabase.get(database) ?? new Set();
+  }
+
   bytesOf(database: number): number {
     return this.#bytes.get(database) ?? 0;
   }

@@ -85,6 +85,10 @@ export class Sessions {
     return this.#index.size;
   }
 
+  idsOf(database: number): ReadonlySet<number> {
+    return this.#index.idsOf(database);
+  }
+
   /** The session's id is the entry's log index, or as in groups/group-ids.ts. */
   open(
     { ttlMs, database = 0 }: { readonly ttlMs: number; readonly database?: number },
