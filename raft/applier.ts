@@ -39,6 +39,7 @@ export class Applier<Result> {
       stateMachine: deps.stateMachine,
       clock: deps.clock,
       apply: (entries, mayContinue) => this.#apply(entries, mayContinue),
+      onBlocked: (last) => parts.requests.reads.onApplyBlocked(last),
       onDrained: parts.wake,
       onFailed: parts.onFailed,
     });

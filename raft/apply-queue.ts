@@ -26,6 +26,8 @@ type Deps = {
   readonly clock: Clock;
   /** Applies entries while `mayContinue` returns true. Returns how many it applied: none only if it became full. */
   readonly apply: (entries: readonly Entry[], mayContinue: () => boolean) => number;
+  /** The committed entries up to `last` wait for a full state machine. Called in each turn. */
+  readonly onBlocked?: (last: number) => void;
   /** The state machine is no longer full. */
   readonly onDrained: () => void;
   readonly onFailed: (error: unknown) => void;
@@ -83,6 +85,7 @@ export class ApplyQueue {
     while (this.#next < this.#entries.length) {
       if (stateMachine.isFull) {
         this.#awaitDrain();
+        this.#deps.onBlocked?.(this.#entries.at(-1)?.index ?? 0);
         this.#lookAhead(until + budgetMsMin);
         break;
       }

@@ -7,6 +7,7 @@
  *
  * Any unexpected error (a failed write or apply, a broken invariant) ends the node through `onFatal` (C-4, W-12, D-6).
  */
+import { asMonotonicMs } from '../base/brand.ts';
 import type { MonotonicMs, NodeId } from '../base/brand.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import type { RaftCore } from './core/core.ts';
@@ -52,6 +53,8 @@ export class NodeLoop<Result> {
   #unreachable: NodeId[] = [];
   #state: 'running' | 'stopping' | 'failed' = 'running';
   #isTurnScheduled = false;
+  /** When the proposals that are held back need a turn. */
+  #heldUntil = Infinity;
 
   constructor(deps: NodeDeps<Result>, parts: Parts<Result>) {
     const { log, clock } = deps;
@@ -60,7 +63,7 @@ export class NodeLoop<Result> {
     this.#core = parts.core;
     this.#timer = new WakeTimer({
       clock,
-      nextDeadline: () => this.#core.nextDeadline(),
+      nextDeadline: () => asMonotonicMs(Math.min(this.#core.nextDeadline(), this.#heldUntil)),
       onDue: () => this.schedule(),
     });
     this.#writes = new LogWrites({
@@ -188,7 +191,7 @@ export class NodeLoop<Result> {
     this.#reportStall(now);
     if (now >= core.nextDeadline()) core.tick(now);
     requests.reads.failUnleased(core, now);
-    requests.incoming.run(core, nodeClock);
+    this.#propose(now);
     requests.operator.run(core, nodeClock);
     requests.reads.request(core, clock.monotonic());
     const wasIdle = this.#writes.isIdle && applyQueue.isEmpty && !requests.reads.mayNeedApply;
@@ -203,6 +206,16 @@ export class NodeLoop<Result> {
     this.#parts.spooler?.onTurn();
     if (core.hasReady() || this.#hasInput()) this.schedule();
     this.#timer.arm();
+  }
+
+  /** Writers wait here while storage is behind, so that no committed entry has to, and no read behind it (K-11). */
+  #propose(now: MonotonicMs): void {
+    const { core, nodeClock, requests } = this.#parts;
+    const mayHold = requests.incoming.mayHold && core.role === 'leader';
+    const delayMs = mayHold ? (this.#deps.stateMachine.proposalDelayMs?.() ?? 0) : 0;
+    this.#heldUntil = delayMs > 0 ? now + delayMs : Infinity;
+    if (delayMs > 0) requests.incoming.hold();
+    else requests.incoming.run(core, nodeClock);
   }
 
   #hasInput(): boolean {

@@ -10,7 +10,11 @@ import type { ReadResult, ReadTicket } from '../core/ready.ts';
 const readersMax = 50_000;
 
 /** Receives a ticket under which the read may be served now, or undefined if it failed and may be retried. */
-export type SettleRead = (ticket: ReadTicket | undefined) => void;
+export type SettleRead = {
+  (ticket: ReadTicket | undefined): void;
+  /** While apply waits, the ticket may come before its index is applied. The reader then checks those entries (Q-14). */
+  mayPass?: boolean;
+};
 
 type Waiting = { readonly ticket: ReadTicket; readonly readers: SettleRead[] };
 
@@ -82,6 +86,17 @@ export class PendingReads {
     const isDue = ({ ticket }: Waiting): boolean => ticket.readIndex <= applied;
     for (const { ticket, readers } of this.#take(isDue)) {
       for (const settle of readers) settle(ticket);
+    }
+  }
+
+  /** The entries up to `committed` are in this node's log for good, and wait for storage. */
+  onApplyBlocked(committed: number): void {
+    const isDue = ({ ticket, readers }: Waiting): boolean =>
+      ticket.readIndex <= committed && readers.some(({ mayPass }) => mayPass === true);
+    for (const { ticket, readers } of this.#take(isDue)) {
+      const others = readers.filter(({ mayPass }) => mayPass !== true);
+      if (others.length > 0) this.serveWhenApplied(ticket, others);
+      for (const settle of readers) if (settle.mayPass === true) settle(ticket);
     }
   }
 

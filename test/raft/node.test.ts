@@ -132,6 +132,42 @@ describe('the node loop', () => {
     expect(outcomes).toEqual([{ kind: 'committed', result: 'a' }]);
   });
 
+  it('holds proposals back for as long as the state machine asks, but no reads (K-11)', async () => {
+    const { clock, machine, node } = startNode([alone]);
+    await clock.advance(2_000);
+    let until = clock.monotonic() + 333;
+    Object.assign(machine, { proposalDelayMs: () => Math.max(0, until - clock.monotonic()) });
+    node.propose(bytes('a'), () => undefined);
+    await clock.advance(332);
+    expect(machine.applied).not.toContain('a');
+    expect(node.tryReadTicket()).toBeDefined();
+    await clock.advance(1);
+    expect(machine.applied).toContain('a');
+
+    // A peer takes its forwarded write for lost unless the end of the log includes it.
+    until += 1000;
+    node.propose(bytes('b'), () => undefined);
+    await clock.run();
+    const [end] = await Promise.all([node.logEnd(), clock.run()]);
+    expect([machine.applied.at(-1), machine.lastApplied]).toEqual(['b', end?.index]);
+  });
+
+  it('gives a ticket ahead of a full state machine only to a read that may pass (Q-14)', async () => {
+    const { clock, machine, node } = startNode([alone]);
+    await clock.advance(2_000);
+    machine.isFull = true;
+    node.propose(bytes('a'), () => undefined);
+    await clock.run();
+    const served: string[] = [];
+    node.requestRead(() => served.push('waits'));
+    node.requestRead(Object.assign(() => served.push('passes'), { mayPass: true }));
+    await clock.run();
+    expect(served).toEqual(['passes']);
+    machine.drain();
+    await clock.run();
+    expect(served).toEqual(['passes', 'waits']);
+  });
+
   it('issues a read ticket only as a leader that has applied its commit index', async () => {
     const { clock, node } = startNode([alone]);
     expect(node.tryReadTicket()).toBeUndefined();

@@ -25,7 +25,7 @@ const pollMs = 20;
 const gapMsMax = 1000;
 
 type Deps = {
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'monotonic'>;
   readonly countLevel0: () => number;
   /** Of the active memtable; 1 if it is full. */
   readonly fullness: () => number;
