@@ -8,6 +8,7 @@ import { usesQuotas } from './usage/quota-user.ts';
 import { drawBackupLimits } from './workload/backup-operator.ts';
 import type { SessionWriterOptions } from './workload/session-writer.ts';
 import type { Geography } from './world/geography.ts';
+import { drawSlowReads } from './disk/slow-reads.ts';
 
 export type Plan = {
   /** Rate of each host's monotonic clock, including spare hosts. */
@@ -111,6 +112,7 @@ export function drawPlan(seed: number): Plan {
       raftTransport: chance(random, 0.65) ? ('datagrams' as const) : ('streams' as const),
       hasLogRot: [18, 19, 23].includes(seed % 32),
       readReportMs: usesQuotas(seed) ? 500 : undefined,
+      slowReads: drawSlowReads(seed),
       backup: drawBackupLimits(seed),
       // Short enough that spares also replace some voters that are only away.
       replaceDeadAfterMs: chance(healing, 0.5) ? pick(healing, [2000, 5000]) : undefined,

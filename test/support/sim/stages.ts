@@ -10,14 +10,14 @@ type Changes = Partial<Omit<Plan, 'node' | 'regions'>> & {
   readonly regions?: Partial<Plan['regions']>;
 };
 
-/** Three voters at the latest cluster version, with `changes`. */
+/** Three voters with fast reads at the latest cluster version, with `changes`. */
 export function planWith({ node, regions, ...changes }: Changes = {}): (drawn: Plan) => Plan {
   return (drawn) => ({
     ...drawn,
     initialCount: 3,
     upgradeAtMs: 0,
     ...changes,
-    node: { ...drawn.node, ...node },
+    node: { ...drawn.node, slowReads: undefined, ...node },
     ...(drawn.regions && { regions: { ...drawn.regions, ...regions } }),
   });
 }

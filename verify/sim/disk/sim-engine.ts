@@ -17,6 +17,7 @@ import type {
   EngineSnapshot,
   EngineWrite,
 } from '../../../storage/index.ts';
+import type { SlowReads } from './slow-reads.ts';
 
 /** Two sectors, so that a single block can be damaged even when batches are small. */
 const BLOCK_BYTES = 1024;
@@ -34,6 +35,7 @@ export type SimEngineOptions = {
   readonly isBarrierOn: boolean;
   /** A longer log is replaced by a table of everything, which is slow for a large state. */
   readonly logBytesMax?: number;
+  readonly slowReads?: SlowReads | undefined;
 };
 
 export class SimEngine implements Engine {
@@ -82,15 +84,21 @@ export class SimEngine implements Engine {
   }
 
   get(key: string): string | undefined {
+    this.#options.slowReads?.onDirectLookup(key);
     return this.#memory.get(key);
   }
 
   async fetch(key: string): Promise<string | undefined> {
-    return await this.#memory.fetch(key);
+    const slow = this.#options.slowReads?.fetch(() => this.#contents.current.get(key));
+    return await (slow ?? this.#memory.fetch(key));
   }
 
   mayBlock(): boolean {
-    return this.#memory.mayBlock();
+    return this.#options.slowReads?.mayBlock() ?? true;
+  }
+
+  countLevel0(): number {
+    return this.#options.slowReads?.countLevel0() ?? 0;
   }
 
   snapshot(): EngineSnapshot {
@@ -113,6 +121,7 @@ export class SimEngine implements Engine {
     const records = [...this.#contents.current].filter(([key]) => /^[bdenpqst]/.test(key));
     const [key, value] = records[Math.floor(which * records.length)] ?? [];
     if (key === undefined || value === undefined) return false;
+    this.#options.slowReads?.onDamaged();
     const bytes = Buffer.from(value, 'latin1');
     const bit = Math.floor(where * 8 * bytes.length);
     bytes.writeUInt8(bytes.readUInt8(bit >>> 3) ^ (1 << (bit & 7)), bit >>> 3);

@@ -43,7 +43,7 @@ function drawGroupPlan(seed: number, shapes: readonly string[]): GroupPlan {
   const random = streamOf(seed, 'group plan');
   const sizes = Array.from(pick(random, shapes), Number);
   const groupOfHost = sizes.flatMap((length, group) => Array.from({ length }, () => group));
-  const { compaction, backup, raftTransport } = drawPlan(seed).node;
+  const { compaction, backup, raftTransport, slowReads } = drawPlan(seed).node;
   const hasSnapshots = sizes.includes(3) && chance(random, 0.5);
   return {
     seed,
@@ -61,6 +61,7 @@ function drawGroupPlan(seed: number, shapes: readonly string[]): GroupPlan {
       },
       backup,
       raftTransport,
+      slowReads,
       segmentBytes: 16 * 1024,
       checkpointBytesMax: 32 * 1024,
       checkpointIntervalMs: hasSnapshots ? 300 : 2000,

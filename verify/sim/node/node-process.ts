@@ -42,6 +42,7 @@ import { SimEngine } from '../disk/sim-engine.ts';
 import { chance, pick } from '../seeded-random.ts';
 import type { BackupStore } from '../world/backup-store.ts';
 import type { Findings } from '../world/findings.ts';
+import { SlowReads, type SlowReadOptions } from '../disk/slow-reads.ts';
 import type { Host } from '../world/host.ts';
 import type { Network } from '../world/network.ts';
 import type { Scheduler } from '../world/scheduler.ts';
@@ -80,6 +81,7 @@ export type NodeProcessOptions = {
   readonly hasLogRot?: boolean;
   /** Limits at which a short run reaches S-17. `failureShare` of those transfers break, whatever the faults. */
   readonly logSkip?: LogSkipLimits & { readonly failureShare: number };
+  readonly slowReads?: SlowReadOptions | undefined;
   readonly checkpointBytesMax: number;
   readonly checkpointIntervalMs: number;
   /** Datagrams can be lost, duplicated and reordered one by one; streams use the production transport. */
@@ -165,11 +167,12 @@ export class NodeProcess {
     const { host, random, logger, admission, onFatal } = deps;
     const { clock, disk } = host;
     const shared = { clock, random, logger, opened: new OpenResources() };
+    const slowReads = options.slowReads && new SlowReads(options.slowReads, deps);
     const dataDir = await DataDirectory.load(
       { directory: nodeDirectory, name: deps.namesake.name },
       {
         openEngine: async (directory) =>
-          await SimEngine.open({ directory, isBarrierOn: true }, disk),
+          await SimEngine.open({ directory, isBarrierOn: true, slowReads }, disk),
         isSalvaged: false,
       },
       { ...shared, disk },
@@ -214,6 +217,7 @@ export class NodeProcess {
       onReplicaEnded: deps.onReplicaEnded,
       onFatal,
     });
+    slowReads?.watch(parts.stores.stateMachine);
     // As `cmd/serve` does with its client ports. Otherwise a relayed call could reach the closed state.
     if (options.groups) shared.opened.add(async () => await parts.relay.drain(relayDrainMs));
     return new NodeProcess(parts, { dataDir, peerSide }, deps);
