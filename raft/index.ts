@@ -50,6 +50,7 @@ export type {
   SnapshotSender,
   SnapshotSink,
   SnapshotSource,
+  SnapshotTarget,
   StateFiles,
   StateMachine,
   StoredState,
@@ -58,7 +59,8 @@ export type {
 export { defaultCompactionConfig } from './snapshot/compaction.ts';
 export type { CompactionConfig } from './snapshot/compaction.ts';
 export type { LogSkipLimits } from './snapshot/log-or-snapshot.ts';
-export type { SharedState } from './snapshot/shared-state.ts';
+export { snapshotPauseMsMax } from './snapshot/outgoing-snapshots.ts';
+export type { Resumer, SharedState } from './snapshot/shared-state.ts';
 export type { SnapshotOfferResult } from './snapshot/snapshot-installer.ts';
 export type { IncomingSnapshot } from './snapshot/snapshot-receiver.ts';
 export type { SpoolBatch, SpoolStore } from './snapshot/spool-store.ts';

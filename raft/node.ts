@@ -13,7 +13,7 @@ import { RaftMeters } from './meters.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeLoop } from './node-loop.ts';
 import type { NodeDeps, NodeOptions } from './node-options.ts';
-import type { SnapshotMeta } from './ports.ts';
+import type { SnapshotMeta, SnapshotSource } from './ports.ts';
 import type { IncomingProposals } from './requests/incoming-proposals.ts';
 import type { MembershipOutcome } from './requests/pending-membership.ts';
 import type { Settle } from './requests/pending-proposals.ts';
@@ -27,7 +27,7 @@ import { OutgoingSnapshots } from './snapshot/outgoing-snapshots.ts';
 import { findPinnedIndex, findStranded, minSnapshotIndex } from './snapshot/receiver-needs.ts';
 import type { Receivers } from './snapshot/receiver-needs.ts';
 import { untilFenced } from './snapshot/shared-state.ts';
-import type { SharedState } from './snapshot/shared-state.ts';
+import type { Resumer, SharedState } from './snapshot/shared-state.ts';
 import { SnapshotInstaller } from './snapshot/snapshot-installer.ts';
 import type { SnapshotOfferResult, SnapshotOffer } from './snapshot/snapshot-installer.ts';
 import { SnapshotSending } from './snapshot/snapshot-sender.ts';
@@ -211,15 +211,25 @@ export class RaftNode<Result> {
     return this.#installer.offerFetched(offer);
   }
 
-  /** Opens a snapshot for a replica, unless the state is unfit or lacks entry `minIndex` (S-13). The caller closes it. */
-  shareSnapshot(minIndex: LogIndex): SharedState | undefined {
+  /**
+   * Opens a snapshot for a replica, unless the state is unfit or lacks entry `minIndex` (S-13); or returns the snapshot
+   * that a peer has begun (S-5).
+   */
+  shareSnapshot(minIndex: LogIndex, resumer?: Resumer): SharedState | undefined {
     const { stateMachine } = this.#deps;
     const core = this.#core;
     const isUsable = this.#loop.isRunning && !this.#loop.isPaused && !core.lacksState;
-    if (!isUsable || core.isFenced || stateMachine.lastApplied < Math.max(1, minIndex))
-      return undefined;
-    const source = stateMachine.openSnapshot(this.#describeSnapshot(minIndex));
-    return { term: core.term, source: untilFenced(source, core) };
+    if (!isUsable || core.isFenced) return undefined;
+    const open = (): SnapshotSource | undefined =>
+      stateMachine.lastApplied < Math.max(1, minIndex)
+        ? undefined
+        : stateMachine.openSnapshot(this.#describeSnapshot(minIndex));
+    const source = resumer?.id
+      ? this.#outgoing.usableBy(resumer.peer, minIndex).find(({ meta }) => meta.id === resumer.id)
+      : open();
+    if (source === undefined) return undefined;
+    const use = resumer === undefined ? { source } : this.#outgoing.use(source, resumer.peer);
+    return { ...use, term: core.term, source: untilFenced(use.source, core) };
   }
 
   /**

@@ -146,8 +146,8 @@ export interface SnapshotSource {
 export interface SnapshotSink {
   /** The next chunk number; all earlier chunks are durably staged. */
   readonly next: number;
-  /** The size of those chunks, and of all chunks if the sender has announced it. */
-  readonly bytes?: { readonly received: number; readonly total?: number | undefined };
+  /** False once the state machine has discarded the chunks, because no more arrived. */
+  readonly isUsable?: boolean;
   /** Does a bounded part of the work of `finish`, after the last chunk. Returns false if no such part is left. */
   verifyMore?(): Promise<boolean>;
   /** Verifies and stages a chunk. A bad one throws a `KvorumError` and leaves the earlier chunks staged. */

@@ -67,6 +67,7 @@ export { SnapshotClient } from './peer/snapshot-client.ts';
 export { fetchRecord } from './peer/record-fetch.ts';
 export { fetchSnapshot } from './peer/snapshot-fetch.ts';
 export type { FetchOutcome, FetchRequest } from './peer/snapshot-fetch.ts';
+export type { OfferSnapshot } from './peer/snapshot-service.ts';
 export { SnapshotSharing } from './peer/snapshot-sharing.ts';
 export { PeerTransport } from './peer/transport.ts';
 export { Relay } from './relay/relay.ts';

@@ -83,4 +83,6 @@ export const featureVersions = {
   lastCommitTimes: 5,
   /** The target of a move stores how far the copy has come, and another sender continues there (Z-21). */
   resumedMoves: 5,
+  /** A snapshot's list of files may span several chunks (S-16). */
+  dividedFileLists: 5,
 } as const;

@@ -5,7 +5,7 @@
 import type { LogIndex, NodeId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { SnapshotSource } from '../ports.ts';
+import type { SnapshotOutcome, SnapshotSource } from '../ports.ts';
 import { withReader } from './shared-state.ts';
 
 /** How long both sides keep a transfer that makes no progress. */
@@ -36,10 +36,10 @@ type Open = {
 };
 
 /** One attempt to send. The caller calls `end` once, and does not close `source`. */
-export type SnapshotUse = {
+type SnapshotUse = {
   readonly source: SnapshotSource;
   /** Only after `failed` may the peer resume. */
-  readonly end: (outcome: 'installed' | 'deferred' | 'failed' | 'abandoned') => void;
+  readonly end: (outcome: SnapshotOutcome['kind']) => void;
 };
 
 export class OutgoingSnapshots {
@@ -76,11 +76,12 @@ export class OutgoingSnapshots {
     const countBefore = hold.chunkCount;
     hold.users += 1;
     const read: SnapshotSource['read'] = async (number) => {
+      const chunk = await source.read(number);
       // The peer stages one snapshot at a time (S-10).
       if (hold.chunkCount === 0) this.#release(peer, source);
       hold.chunkCount = Math.max(hold.chunkCount, number + 1);
       if (hold.chunkCount >= keptChunksMin) source.keep?.();
-      return await source.read(number);
+      return chunk;
     };
     const end: SnapshotUse['end'] = (outcome) => {
       invariant(hold.users > 0, 'an attempt to send a snapshot ended twice');

@@ -1,10 +1,18 @@
 /** A snapshot that any member may send to a replica (S-13). */
-import type { Term } from '../../base/brand.ts';
+import type { NodeId, Term } from '../../base/brand.ts';
 import { defineError } from '../../base/errors.ts';
-import type { SnapshotSource } from '../ports.ts';
+import type { SnapshotOutcome, SnapshotSource } from '../ports.ts';
 
 /** `term` is the member's current one, so every entry of the snapshot was committed in it or before. */
-export type SharedState = { readonly term: Term; readonly source: SnapshotSource };
+export type SharedState = {
+  readonly term: Term;
+  readonly source: SnapshotSource;
+  /** For a `Resumer`. The caller calls it instead of closing the source. */
+  readonly end?: (outcome: SnapshotOutcome['kind']) => void;
+};
+
+/** A peer that resumes after a break (S-5). `id` names the snapshot that it has begun, or is empty. */
+export type Resumer = { readonly peer: NodeId; readonly id: string };
 
 class SenderFencedError extends defineError('SenderFencedError', 'DIVERGED') {
   override readonly retryable = true;

@@ -14,7 +14,7 @@ export interface IncomingSnapshot {
   /** Stages a chunk durably. Rejects with a `KvorumError` for a bad one. */
   write(chunk: SnapshotChunk): Promise<void>;
   /** Verifies and installs the complete snapshot. */
-  finish(): Promise<void>;
+  finish(onProgress?: () => void): Promise<void>;
 }
 
 export type SnapshotReceivingDeps = {
@@ -29,6 +29,7 @@ export class SnapshotReceiving {
   #current: { readonly meta: SnapshotMeta; readonly sink: SnapshotSink } | undefined;
   /** The number of the latest offer, the only one that may continue. */
   #offers = 0;
+  #installCount = 0;
   /** The last queued call; never rejects. */
   #busy: Promise<unknown> = Promise.resolve();
 
@@ -40,8 +41,12 @@ export class SnapshotReceiving {
   async accept(meta: SnapshotMeta): Promise<IncomingSnapshot> {
     this.#offers += 1;
     const offer = this.#offers;
+    const installCount = this.#installCount;
     const sink = await this.#serialize(offer, async () => {
-      if (this.#current?.meta.id !== meta.id) {
+      // Otherwise a sender whose stream broke during a long install would send everything again.
+      if (installCount !== this.#installCount)
+        throw new SnapshotSupersededError('a snapshot was installed since this offer');
+      if (this.#current?.meta.id !== meta.id || this.#current.sink.isUsable === false) {
         this.#current = undefined;
         this.#current = { meta, sink: await this.#deps.receive(meta) };
       }
@@ -52,7 +57,7 @@ export class SnapshotReceiving {
         return sink.next;
       },
       write: async (chunk) => {
-        await this.#deps.beforeChunk?.();
+        if (this.#deps.beforeChunk !== undefined) await this.#deps.beforeChunk();
         await this.#serialize(offer, async () => {
           try {
             await sink.write(chunk);
@@ -63,11 +68,15 @@ export class SnapshotReceiving {
           }
         });
       },
-      finish: async () => {
+      finish: async (onProgress) => {
+        const verifyMore = sink.verifyMore?.bind(sink);
+        if (verifyMore !== undefined)
+          while (await this.#serialize(offer, verifyMore)) onProgress?.();
         await this.#serialize(offer, async () => {
           this.#current = undefined;
           await sink.finish();
           await this.#deps.install(sink, meta);
+          this.#installCount += 1;
         });
       },
     };

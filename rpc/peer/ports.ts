@@ -57,7 +57,12 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   readonly acceptRelay?: (sink: StreamSink) => RelaySession;
   readonly offerSnapshot: OfferSnapshot;
   /** See `SnapshotSharing.share`. If absent, every fetch is rejected. */
-  readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
+  readonly shareSnapshot?: (
+    to: NodeId,
+    minIndex: LogIndex,
+    sink: StreamSink,
+    id?: string,
+  ) => SharedSnapshot;
   /** Reads a stored record for a damaged peer. Undefined rejects the call. */
   readonly readRecord?: (from: NodeId, key: string) => RecordCopy | undefined;
   /** Reads the log from `index` on, for a peer that repairs its own. Undefined rejects the call. */

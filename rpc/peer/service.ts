@@ -298,7 +298,7 @@ export class PeerService {
     });
   }
 
-  /** Opens a stream that sends a snapshot to a read replica. */
+  /** Opens a stream that sends a snapshot to a read replica, or to a member that resumes it. */
   fetchSnapshot(sink: StreamSink): StreamSession {
     let shared: SharedSnapshot | undefined;
     let isClosed = false;
@@ -309,10 +309,10 @@ export class PeerService {
           shared.receive(bytes);
           return undefined;
         }
-        const { handshake, minIndex } = decodeFetchRequest(bytes);
+        const { handshake, minIndex, id } = decodeFetchRequest(bytes);
         return this.#admit(handshake, ({ shareSnapshot }) => {
           if (isClosed) return;
-          shared = shareSnapshot?.(handshake.from, minIndex, sink);
+          shared = shareSnapshot?.(handshake.from, minIndex, sink, id);
           if (shared === undefined) throw new PeerUnreachableError('this node serves no replicas');
         });
       },

@@ -2,12 +2,17 @@
  * Sends snapshots, each on its own stream (R-8). The sender stays a few chunks ahead of what the receiver has made
  * durable, and limits its rate so that replication and clients are not starved (S-4).
  */
-import type { NodeId, Term } from '../../base/brand.ts';
+import type { LogIndex, NodeId, Term } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { startTimeout } from '../../base/timeouts.ts';
-import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../../raft/index.ts';
+import type {
+  SnapshotOutcome,
+  SnapshotSender,
+  SnapshotSource,
+  SnapshotTarget,
+} from '../../raft/index.ts';
 import { createHandshake } from './handshake.ts';
 import type { Handshake, PeerIdentity } from './handshake.ts';
 import { peerMethods } from './channel.ts';
@@ -15,6 +20,7 @@ import type { Dial, DialPeer, PeerStream } from './channel.ts';
 import type { MembershipCodec } from './ports.ts';
 import { decodeSnapshotResponse, encodeSnapshotRequest } from './codec/snapshot-codec.ts';
 import type { SnapshotRequest } from './codec/snapshot-codec.ts';
+import { SnapshotPace } from './snapshot-pace.ts';
 
 export type SnapshotClientDeps = {
   readonly clock: Clock;
@@ -28,17 +34,10 @@ export type SnapshotClientDeps = {
 
 /** Unacknowledged chunks: 6 MiB of memory on each side, which sustains 20 MiB/s over a round trip of 300 ms. */
 const chunksAheadMax = 12;
-/**
- * Reading takes at most `readingShare` of the time, so a slow or busy node sends more slowly. The rates are in MiB/s.
- * They have a floor, because the leader retains only a bounded amount of log for the receiver meanwhile.
- */
-const paces = {
-  records: { readingShare: 1 / 8, slowest: 6, fastest: 16 },
-  files: { readingShare: 1 / 4, slowest: 12, fastest: 256 },
-  filesBesideWrites: { readingShare: 1 / 4, slowest: 12, fastest: 24 },
-};
-/** Long, because the receiver is silent while it verifies and installs a large state. */
+/** A chunk may wait for a slow link, for the log that shares the link, and for disk space. */
 const responseTimeoutMs = 60_000;
+/** Added after the last chunk, because the receiver is silent while it opens and syncs all files. */
+const installMsPerChunk = 1;
 
 export class SnapshotClient implements SnapshotSender {
   readonly #options: PeerIdentity;
@@ -50,7 +49,7 @@ export class SnapshotClient implements SnapshotSender {
   }
 
   async send(
-    to: { readonly peer: NodeId; readonly term: Term },
+    to: SnapshotTarget,
     source: SnapshotSource,
     signal: AbortSignal,
   ): Promise<SnapshotOutcome> {
@@ -59,7 +58,7 @@ export class SnapshotClient implements SnapshotSender {
     if (address === undefined) return { kind: 'failed', reason: `${to.peer} is not a member` };
     const handshake = createHandshake(this.#options, to.peer);
     const transfer = new SnapshotTransfer(
-      { handshake, term: to.term, source },
+      { handshake, term: to.term, minIndex: to.minIndex, source },
       { ...this.#deps, dial: dial(address, peerMethods.snapshot, clock) },
     );
     return await transfer.run(signal);
@@ -70,6 +69,7 @@ type Transfer = {
   /** Absent if the receiver opened the stream. */
   readonly handshake?: Handshake;
   readonly term: Term;
+  readonly minIndex?: LogIndex | undefined;
   readonly source: SnapshotSource;
 };
 
@@ -88,12 +88,13 @@ export class SnapshotTransfer {
   #wanted: number | undefined;
   #next = 0;
   #isSending = false;
-  /** As of the previous chunk. */
-  #lastApplied: number | undefined;
+  readonly #pace: SnapshotPace;
+  #timeoutMs = responseTimeoutMs;
   #timeout: Timer | undefined;
 
   constructor(transfer: Transfer, deps: TransferDeps) {
     this.#transfer = transfer;
+    this.#pace = new SnapshotPace(transfer.source);
     this.#deps = deps;
   }
 
@@ -107,7 +108,7 @@ export class SnapshotTransfer {
         this.#fail('the transfer was cancelled');
         return;
       }
-      const { handshake, term, source } = this.#transfer;
+      const { handshake, term, minIndex, source } = this.#transfer;
       this.#stream = this.#deps.dial({
         onMessage: (bytes) => {
           this.#receive(bytes);
@@ -118,7 +119,7 @@ export class SnapshotTransfer {
       });
       this.#resetTimeout();
       if (handshake !== undefined) this.#write({ kind: 'handshake', handshake });
-      this.#write({ kind: 'offer', offer: { term, meta: source.meta } });
+      this.#write({ kind: 'offer', offer: { term, minIndex, meta: source.meta } });
     });
   }
 
@@ -153,6 +154,7 @@ export class SnapshotTransfer {
   #onWanted(next: number): void {
     if (this.#wanted === undefined) this.#next = next;
     this.#wanted = next;
+    this.#pace.onAcknowledged(next - 1, this.#deps.clock.monotonic());
     if (!this.#isSending) void this.#sendChunks();
   }
 
@@ -168,6 +170,7 @@ export class SnapshotTransfer {
         const chunk = await source.read(this.#next);
         // oxlint-disable-next-line typescript/no-unnecessary-condition -- it may have ended during the read.
         if (this.#isEnded) return;
+        if (chunk === undefined) this.#timeoutMs += this.#next * installMsPerChunk;
         // The peer cannot acknowledge what this node's disk has not delivered.
         this.#resetTimeout();
         if (chunk === undefined) {
@@ -178,7 +181,7 @@ export class SnapshotTransfer {
         }
         this.#write({ kind: 'chunk', chunk });
         this.#next += 1;
-        dueAt += paceMs(chunk.bytes.length, clock.monotonic() - readAt, this.#choosePace());
+        dueAt += this.#pace.onSent(chunk.number, chunk.bytes.length, readAt, clock.monotonic());
         await this.#pauseUntil(dueAt);
       }
     } catch (error) {
@@ -191,14 +194,6 @@ export class SnapshotTransfer {
     }
   }
 
-  #choosePace(): keyof typeof paces {
-    const { meta, lastApplied } = this.#transfer.source;
-    if (meta.isFiles !== true) return 'records';
-    const before = this.#lastApplied;
-    this.#lastApplied = lastApplied?.();
-    return this.#lastApplied === before ? 'files' : 'filesBesideWrites';
-  }
-
   async #pauseUntil(dueAt: number): Promise<void> {
     const { clock } = this.#deps;
     const pauseMs = dueAt - clock.monotonic();
@@ -208,8 +203,10 @@ export class SnapshotTransfer {
 
   #resetTimeout(): void {
     this.#timeout?.cancel();
-    this.#timeout = startTimeout(this.#deps.clock, responseTimeoutMs, () => {
-      this.#fail('the peer does not respond');
+    this.#timeout = startTimeout(this.#deps.clock, this.#timeoutMs, () => {
+      // This node may still be linking its files.
+      if (this.#isSending) this.#resetTimeout();
+      else this.#fail('the peer does not respond');
     });
   }
 
@@ -229,15 +226,4 @@ export class SnapshotTransfer {
     this.#stream?.close();
     this.#settle?.(outcome);
   }
-}
-
-/** Returns the time from the start of a chunk, which took `readMs` to read, to the start of the next. */
-export function paceMs(
-  bytes: number,
-  readMs: number,
-  pace: keyof typeof paces = 'records',
-): number {
-  const { readingShare, slowest, fastest } = paces[pace];
-  const msAt = (rate: number): number => (bytes / (rate * 1024 * 1024)) * 1000;
-  return Math.min(Math.max(readMs / readingShare, msAt(fastest)), msAt(slowest));
 }

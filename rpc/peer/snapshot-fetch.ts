@@ -1,5 +1,5 @@
 /**
- * Fetches a snapshot from a member that need not lead (S-13). Once the member has made its offer, the stream carries
+ * Fetches a snapshot from a member that need not lead (S-5, S-13). Once the member has made its offer, the stream carries
  * the same messages as one that the leader opens, so `SnapshotSession` does the receiving.
  */
 import type { LogIndex, NodeId } from '../../base/brand.ts';
@@ -32,6 +32,8 @@ export type FetchRequest = {
   readonly address: string;
   /** The snapshot must include this entry. */
   readonly minIndex: LogIndex;
+  /** Asks for the rest of this snapshot, and for no other. */
+  readonly id?: string;
   readonly signal: AbortSignal;
 };
 
@@ -40,7 +42,7 @@ export type FetchOutcome =
   | { readonly kind: 'installed' }
   /** The member is sending to others. */
   | { readonly kind: 'busy' }
-  /** The member has no state that it may send, or none that is new enough. */
+  /** The member has no state that it may send, none that is new enough, or not the requested snapshot. */
   | { readonly kind: 'unable' }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -73,12 +75,15 @@ class Fetch {
   readonly #stream: PeerStream;
   readonly #session: SnapshotSession;
   readonly #waiting: Uint8Array[] = [];
+  readonly #id: string;
+  #isInstalled = false;
   #wake: (() => void) | undefined;
   #outcome: FetchOutcome | undefined;
 
-  constructor({ from, address, minIndex }: FetchRequest, deps: FetchDeps) {
+  constructor({ from, address, minIndex, id = '' }: FetchRequest, deps: FetchDeps) {
     const { self, clock, dialPeer, offerSnapshot } = deps;
     this.#deps = deps;
+    this.#id = id;
     this.#session = new SnapshotSession(from, {
       offerSnapshot,
       write: (bytes) => this.#respond(bytes),
@@ -93,7 +98,7 @@ class Fetch {
       onEnd: ({ reason }) => this.#fail(reason),
     });
     const handshake = createHandshake(self, from);
-    this.#stream.write(encodeFetchRequest({ handshake, minIndex }), () => undefined);
+    this.#stream.write(encodeFetchRequest({ handshake, minIndex, id }), () => undefined);
   }
 
   /** Handles the member's messages one at a time. */
@@ -107,7 +112,7 @@ class Fetch {
 
   /** The first outcome counts. */
   end(outcome: FetchOutcome): void {
-    this.#outcome ??= outcome;
+    this.#outcome ??= this.#isInstalled ? { kind: 'installed' } : outcome;
     this.#stream.close();
     this.#wake?.();
   }
@@ -127,6 +132,9 @@ class Fetch {
       const reply = decodeFetchReply(bytes, this.#deps.membershipCodec.decode);
       if (reply.kind === 'handshake') throw new PeerProtocolError('received a handshake');
       if (reply.kind === 'declined') this.end({ kind: reply.isBusy ? 'busy' : 'unable' });
+      // A released member ignores the id.
+      else if (reply.kind === 'offer' && this.#id !== '' && reply.offer.meta.id !== this.#id)
+        this.end({ kind: 'unable' });
       else await this.#session.receive(reply);
     } catch (error) {
       if (!(error instanceof KvorumError)) throw error;
@@ -134,11 +142,13 @@ class Fetch {
     }
   }
 
-  /** Closing the stream takes the place of the last response. */
+  /** After `done` the member ends the stream, and drops its snapshot. */
   #respond(bytes: Uint8Array): void {
     const { kind } = decodeSnapshotResponse(bytes);
-    if (kind === 'wanted' || kind === 'rejected') this.#stream.write(bytes, () => undefined);
-    else this.end({ kind: kind === 'done' ? 'installed' : 'unable' });
+    this.#isInstalled ||= kind === 'done';
+    if (kind !== 'refused') this.#stream.write(bytes, () => undefined);
+    else if (this.#id === '') this.end({ kind: 'unable' });
+    else this.#fail('this node cannot accept the snapshot now');
   }
 
   #fail(reason: string): void {

@@ -2,9 +2,9 @@
  * Receives a snapshot: offers it to the Raft node, stages its chunks, and acknowledges each once it is durable. The
  * stream is paused while a message is being handled, except for chunks of files.
  */
-import type { NodeId, Term } from '../../base/brand.ts';
+import type { NodeId } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
-import type { IncomingSnapshot, SnapshotOfferResult, SnapshotMeta } from '../../raft/index.ts';
+import type { IncomingSnapshot, SnapshotOfferResult } from '../../raft/index.ts';
 import { PeerProtocolError } from '../../api/index.ts';
 import { encodeSnapshotResponse } from './codec/snapshot-codec.ts';
 import type { SnapshotOffer, SnapshotRequest, SnapshotResponse } from './codec/snapshot-codec.ts';
@@ -15,11 +15,9 @@ const queuedMax = 16;
 type Request = Exclude<SnapshotRequest, { readonly kind: 'handshake' }>;
 
 /** Asks the Raft node whether it wants the snapshot. */
-export type OfferSnapshot = (offer: {
-  readonly from: NodeId;
-  readonly term: Term;
-  readonly meta: SnapshotMeta;
-}) => Promise<SnapshotOfferResult>;
+export type OfferSnapshot = (
+  offer: SnapshotOffer & { readonly from: NodeId },
+) => Promise<SnapshotOfferResult>;
 
 export type SnapshotSessionDeps = {
   readonly offerSnapshot: OfferSnapshot;
@@ -75,17 +73,19 @@ export class SnapshotSession {
     if (snapshot === undefined)
       throw new PeerProtocolError('received snapshot data before the offer');
     if (request.kind === 'end') {
-      await snapshot.finish();
+      // Repeating the last acknowledgement shows the sender that the verification advances.
+      const wanted = encodeSnapshotResponse({ kind: 'wanted', next: snapshot.next });
+      await snapshot.finish(() => this.#deps.write(wanted));
       return { kind: 'done' };
     }
     await snapshot.write(request.chunk);
     return { kind: 'wanted', next: snapshot.next };
   }
 
-  async #onOffer({ term, meta }: SnapshotOffer): Promise<SnapshotResponse> {
+  async #onOffer(offer: SnapshotOffer): Promise<SnapshotResponse> {
     if (this.#snapshot !== undefined) throw new PeerProtocolError('received a second offer');
-    this.#isFiles = meta.isFiles === true;
-    const result = await this.#deps.offerSnapshot({ from: this.#from, term, meta });
+    this.#isFiles = offer.meta.isFiles === true;
+    const result = await this.#deps.offerSnapshot({ from: this.#from, ...offer });
     switch (result.kind) {
       case 'held':
         return { kind: 'done' };

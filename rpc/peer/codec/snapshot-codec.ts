@@ -9,7 +9,12 @@ import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 import { decodeCopy, decodeWire, fromU64, toU64 } from './raft-codec.ts';
 
-export type SnapshotOffer = { readonly term: Term; readonly meta: SnapshotMeta };
+export type SnapshotOffer = {
+  readonly term: Term;
+  readonly meta: SnapshotMeta;
+  /** See `SnapshotTarget`. Released leaders omit it. */
+  readonly minIndex?: LogIndex | undefined;
+};
 
 export type SnapshotRequest =
   | { readonly kind: 'handshake'; readonly handshake: Handshake }
@@ -26,7 +31,12 @@ export type SnapshotResponse =
   | { readonly kind: 'deferred' };
 
 /** The first message of a FetchSnapshot stream. */
-export type FetchStart = { readonly handshake: Handshake; readonly minIndex: LogIndex };
+export type FetchStart = {
+  readonly handshake: Handshake;
+  readonly minIndex: LogIndex;
+  /** The snapshot to resume, or empty for a new snapshot. Released replicas omit it, and never resume. */
+  readonly id?: string | undefined;
+};
 
 type FetchReply = SnapshotRequest | { readonly kind: 'declined'; readonly isBusy: boolean };
 
@@ -42,7 +52,7 @@ export function encodeSnapshotRequest(
     case 'handshake':
       return wire.SnapshotRequest.encode({ handshake: request.handshake }).finish();
     case 'offer': {
-      const { term, meta } = request.offer;
+      const { term, meta, minIndex } = request.offer;
       const offer = {
         term: toU64(term),
         id: meta.id,
@@ -50,6 +60,7 @@ export function encodeSnapshotRequest(
         lastTerm: toU64(meta.last.term),
         membership: encodeMembership(meta.membership.membership),
         membershipIndex: toU64(meta.membership.index),
+        ...(minIndex !== undefined && { minIndex: toU64(minIndex) }),
         ...(meta.isFiles === true && { isFiles: true }),
       };
       return wire.SnapshotRequest.encode({ offer }).finish();
@@ -131,8 +142,10 @@ export function decodeSnapshotResponse(bytes: Uint8Array): SnapshotResponse {
   return { kind: 'wanted', next: fromU64(response.wanted) };
 }
 
-export function encodeFetchRequest({ handshake, minIndex }: FetchStart): Uint8Array {
-  return wire.SnapshotResponse.encode({ fetch: { handshake, minIndex: toU64(minIndex) } }).finish();
+export function encodeFetchRequest({ handshake, minIndex, id }: FetchStart): Uint8Array {
+  return wire.SnapshotResponse.encode({
+    fetch: { handshake, id, minIndex: toU64(minIndex) },
+  }).finish();
 }
 
 /** Throws `PeerProtocolError`. */
@@ -140,7 +153,7 @@ export function decodeFetchRequest(bytes: Uint8Array): FetchStart {
   const { fetch } = decodeCopy(wire.SnapshotResponse, bytes);
   if (!fetch?.handshake) throw new PeerProtocolError('expected a handshake');
   const minIndex = asLogIndex(fromU64(fetch.minIndex));
-  return { handshake: handshakeFromWire(fetch.handshake), minIndex };
+  return { handshake: handshakeFromWire(fetch.handshake), minIndex, id: fetch.id ?? undefined };
 }
 
 export function encodeFetchDeclined(isBusy: boolean): Uint8Array {
@@ -163,6 +176,7 @@ function offerFromWire(
     throw new PeerProtocolError('the membership index of the snapshot exceeds its last index');
   return {
     term: asTerm(fromU64(offer.term)),
+    ...(typeof offer.minIndex === 'number' && { minIndex: asLogIndex(fromU64(offer.minIndex)) }),
     meta: {
       id,
       last,

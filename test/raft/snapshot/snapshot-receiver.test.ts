@@ -104,3 +104,13 @@ it('rejects every call after stop', async () => {
   await receiving.stop();
   await expect(snapshot.write(chunkOf(0, 'x'))).rejects.toThrow(SnapshotSupersededError);
 });
+
+it('an offer that waited for the install does not start the snapshot again', async () => {
+  let again: Promise<unknown> | undefined;
+  const { receiving } = startReceiving(async () => {
+    again = receiving.accept(metaOf('a-1-1')).catch((error: unknown) => error);
+    await Promise.resolve();
+  });
+  await (await receiving.accept(metaOf('a-1-1'))).finish();
+  expect(await again).toBeInstanceOf(SnapshotSupersededError);
+});

@@ -3,7 +3,8 @@ import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import type { SnapshotOfferResult, SnapshotOutcome, SnapshotSource } from '../../../raft/index.ts';
 import type { StreamHandlers } from '../../../rpc/peer/channel.ts';
 import type { PeerServer } from '../../../rpc/peer/server.ts';
-import { paceMs, SnapshotClient, SnapshotTransfer } from '../../../rpc/peer/snapshot-client.ts';
+import { paceMs } from '../../../rpc/peer/snapshot-pace.ts';
+import { SnapshotClient, SnapshotTransfer } from '../../../rpc/peer/snapshot-client.ts';
 import {
   decodeSnapshotRequest,
   encodeSnapshotResponse,
@@ -111,6 +112,16 @@ describe('a transfer', () => {
     const { respond, outcome } = startTransfer(eight);
     await respond({ kind: 'done' });
     expect(await outcome).toEqual({ kind: 'installed' });
+  });
+
+  it.each([
+    ['this node links its files', { read: async () => await new Promise<never>(() => undefined) }],
+    ['the receiver installs a terabyte', {}],
+  ])('goes on while %s', async (_, source) => {
+    const { clock, respond, isClosed } = startTransfer([], source);
+    await respond({ kind: 'wanted', next: 2_000_000 });
+    await clock.advance(600_000);
+    expect(isClosed()).toBe(false);
   });
 
   it('respects its rate limit (S-4)', async () => {

@@ -50,11 +50,11 @@ async function startMember(source: SnapshotSource) {
     cluster: { shareSnapshot: (...args) => sharing.share(...args) },
   });
   onTestFinished(() => server.close());
-  const fetch = async (minIndex: number, signal = new AbortController().signal) => {
+  const fetch = async (minIndex: number, signal = new AbortController().signal, id = '') => {
     const snapshot = new KeepingReceiver();
     const address = `127.0.0.1:${server.port}`;
     const outcome = await fetchSnapshot(
-      { from: nodeId(1), address, minIndex: asLogIndex(minIndex), signal },
+      { from: nodeId(1), address, minIndex: asLogIndex(minIndex), signal, id },
       {
         self: identity(nodeId(2)),
         clock,
@@ -72,6 +72,16 @@ test('a replica gets every chunk, and the member then closes its view', async ()
   const { fetch, closed } = await startMember(sourceOf(texts));
   expect(await fetch(70)).toMatchObject({ kind: 'installed', snapshot: { texts, isWhole: true } });
   await closed.atLeast(1);
+});
+
+test('a node that resumes takes no other snapshot (S-5)', async () => {
+  const source = sourceOf(['a']);
+  const { fetch } = await startMember(source);
+  expect(await fetch(70, undefined, 'other-1-1')).toMatchObject({
+    kind: 'unable',
+    snapshot: { texts: [] },
+  });
+  expect(await fetch(70, undefined, source.meta.id)).toMatchObject({ kind: 'installed' });
 });
 
 test('a member that lags declines', async () => {
