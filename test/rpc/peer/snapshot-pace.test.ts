@@ -3,7 +3,8 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { SnapshotPace } from '../../../rpc/peer/snapshot-pace.ts';
 import { snapshotMeta } from '../../support/raft/snapshot-fixtures.ts';
 
-const chunkCount = 4000;
+/** Ten gigabytes. */
+const chunkCount = 20_000;
 
 /** Sends files beside writes, twelve chunks ahead. Returns the rate in MiB/s, and the mean wait in the link's queue. */
 function send(linkRate: number, readMs: number) {
