@@ -1,16 +1,16 @@
 #!/usr/bin/env node
 /**
  * Launcher of the `kvorum` command. It lives outside `dist/` because npx links a command only on its first run, and
- * would never find one that was not built yet.
+ * would never find one that was not built yet. It is CommonJS for the reason given in scripts/bundle.mjs.
  */
-import { existsSync } from 'node:fs';
-import module from 'node:module';
-import { isAbsolute, join } from 'node:path';
+const { existsSync } = require('node:fs');
+const { enableCompileCache } = require('node:module');
+const { isAbsolute, join } = require('node:path');
 
 // V8's memory reducer discards a node's optimized code (cmd/serve/v8-tuning.ts). Node.js 20 can only postpone it, by
 // 24 days, and only before the heap has grown.
 if (process.argv[2] === 'start' && process.versions.v8.startsWith('11.3.')) {
-  const { setFlagsFromString } = await import('node:v8');
+  const { setFlagsFromString } = require('node:v8');
   setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${2 ** 31 - 1}`);
 }
 
@@ -21,10 +21,10 @@ const { XDG_CACHE_HOME = '', HOME = '' } = process.env;
 const caches = [XDG_CACHE_HOME, join(HOME, '.cache')].find(
   (path) => isAbsolute(path) && existsSync(path),
 );
-if (caches !== undefined) module.enableCompileCache?.(join(caches, 'kvorum'));
+if (caches !== undefined) enableCompileCache?.(join(caches, 'kvorum'));
 
-const program = new URL('../dist/bundle/kvorum.js', import.meta.url);
-if (existsSync(program)) await import(program.href);
+const program = join(__dirname, '../dist/bundle/kvorum.js');
+if (existsSync(program)) require(program);
 else {
   process.stderr.write(
     'error: Kvorum is not built yet; run `npm run build`, or `npm start` to build and start it\n',

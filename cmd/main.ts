@@ -8,10 +8,12 @@ import type { NodeConfig } from './config/config.ts';
 import { ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';
 import { memoryBudgetBytesMin } from '../base/memory-budget.ts';
+import { readThreads } from '../base/read-threads.ts';
 import { SystemClock, SystemRandom } from '../base/system.ts';
 import { ClusterClient, KvorumClient } from '../client/core/index.ts';
 import { ProcessSpawner } from './up/node-spawner.ts';
 import { onTerminalKey } from './up/terminal-keys.ts';
+import { countProcessThreads, findPoolSize } from './thread-pool.ts';
 import { readVersion } from './version.ts';
 
 const io = new ProcessIo();
@@ -23,6 +25,7 @@ const openClient: OpenClient = (options) => new ClusterClient(options, { clock }
 if (process.argv.includes('backup') && process.argv.includes('restore')) {
   const { sizeHeap } = await import('./serve/heap-sizing.ts');
   sizeHeap(memoryBudgetBytesMin / 2, nodeOptions);
+  await sizeReadThreads();
 }
 
 const exitCode = await runProgram(process.argv.slice(2), {
@@ -41,7 +44,10 @@ const exitCode = await runProgram(process.argv.slice(2), {
       openLoadClient: (how) => new KvorumClient(how, { clock }),
       version: readVersion(),
       randomBytes: randomBytes,
-      spawner: new ProcessSpawner({ entryPath: fileURLToPath(import.meta.url) }),
+      // A node needs the bundle's launcher.
+      spawner: new ProcessSpawner({
+        entryPath: fileURLToPath(import.meta.url).replace(/main\.mjs$/, 'kvorum.js'),
+      }),
       onKey: onTerminalKey,
     });
   },
@@ -66,6 +72,12 @@ if (exitCode === 0 && io.wasStdinEmpty)
   );
 process.exit(exitCode);
 
+async function sizeReadThreads(): Promise<void> {
+  const setting = io.environment['UV_THREADPOOL_SIZE'];
+  const size = findPoolSize({ setting, nodeOptions, processThreads: await countProcessThreads() });
+  if (size !== undefined) readThreads.setPoolSize(size);
+}
+
 async function serveUntilStopped(config: NodeConfig): Promise<number> {
   const stopping = new AbortController();
   io.onInterrupt(() => stopping.abort());
@@ -82,6 +94,7 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   const { chooseBudget } = await import('./serve/choose-budget.ts');
   const { sizeHeap } = await import('./serve/heap-sizing.ts');
   pinGlobals(globalThis);
+  await sizeReadThreads();
   const logger = createLogger({ level: config.logLevel });
   const memoryBudgetBytes = chooseBudget(
     {

@@ -2,7 +2,7 @@
 // Each dynamic import gets a chunk, and each module is in one chunk only. Nothing is minified, so stack traces stay readable.
 //
 //     node scripts/bundle.mjs [COMPILED_TREE]
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { build } from 'esbuild';
 import { writeLicenses } from './lib/licenses.mjs';
@@ -58,8 +58,9 @@ function keepErrorNames(source) {
 rmSync(outdir, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: tree,
-  entryPoints: { kvorum: entry, 'proxies-main': proxies },
+  entryPoints: { main: entry, 'proxies-main': proxies },
   outdir,
+  outExtension: { '.js': '.mjs' },
   bundle: true,
   splitting: true,
   format: 'esm',
@@ -79,3 +80,16 @@ const require = $createRequire(import.meta.url);`,
   plugins: [{ name: 'kvorum', setup }],
 });
 writeLicenses(metafile, { workingDirectory: tree, outdir });
+
+// libuv sizes its thread pool at the first use, and Node.js may use the pool to load an ES module. So the entry point is CommonJS.
+writeFileSync(join(outdir, 'package.json'), '{ "type": "commonjs" }\n');
+const launcher = `#!/usr/bin/env node
+const readsState = process.argv.includes('start') || process.argv.includes('restore');
+// On Linux the program checks that the size took effect. On Windows, libuv may not see a changed variable.
+const maySize = process.platform === 'linux' || (process.platform !== 'win32' && require.main !== undefined);
+if (readsState && maySize) process.env.UV_THREADPOOL_SIZE ||= '40';
+// The program exits by itself. This is the code of Node.js for a program that waits for nothing.
+process.exitCode = 13;
+import('./main.mjs');
+`;
+writeFileSync(join(outdir, 'kvorum.js'), launcher, { mode: 0o755 });

@@ -34,7 +34,7 @@ import { codeOf, reasonOf } from '../../base/errors.ts';
 import { IoError, UnreadableError } from '../errors.ts';
 import type { Disk, DiskFile, DiskSpace } from './disk.ts';
 import { findFragmentBytes } from './fragment-size.ts';
-import { readThreads } from './read-threads.ts';
+import { readThreads } from '../../base/read-threads.ts';
 
 export class NodeDisk implements Disk {
   readonly #platform: string;

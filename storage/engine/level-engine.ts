@@ -16,7 +16,7 @@ import { invariant } from '../../base/invariant.ts';
 import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
 import type { Disk } from '../disk/disk.ts';
-import { readThreads } from '../disk/read-threads.ts';
+import { readThreads } from '../../base/read-threads.ts';
 import { IoError } from '../errors.ts';
 import { BlockingBudget } from './blocking-budget.ts';
 import type {

@@ -14,7 +14,7 @@
 import type { ClassicLevel, Iterator, Snapshot } from 'classic-level';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import { readThreads } from '../disk/read-threads.ts';
+import { readThreads } from '../../base/read-threads.ts';
 import { ViewEndedError } from '../errors.ts';
 import type { BlockingBudget } from './blocking-budget.ts';
 import type { EngineIterator, EngineRange, EngineSnapshot } from './engine.ts';

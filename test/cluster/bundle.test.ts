@@ -7,7 +7,7 @@ import { buildRoot } from '../../tools/launcher/index.ts';
 import { TestProcess } from '../support/cluster/cluster-process.ts';
 
 const read = (name: string) => readFileSync(join(buildRoot, 'bundle', name), 'utf8');
-const chunks = readdirSync(join(buildRoot, 'bundle')).filter((name) => name.endsWith('.js'));
+const chunks = readdirSync(join(buildRoot, 'bundle')).filter((name) => name.endsWith('.mjs'));
 
 /** esbuild puts the path of each module in a comment above its code. */
 const modulesIn = (chunk: string) => [...new Set(read(chunk).match(/(?<=^\/\/ )\S+\.c?js$/gm))];
@@ -27,7 +27,7 @@ test('each module is in one chunk, so a process has one copy of each class', () 
 });
 
 test('a client command loads neither the server nor the simulator', () => {
-  const modules = [...loadedWith('kvorum.js')].flatMap(modulesIn);
+  const modules = [...loadedWith('main.mjs')].flatMap(modulesIn);
   expect(modules).toContain('client/core/client.js');
   const unwanted = /^(?:sim|chaos|node|service|console\/server)\/|classic-level|\/pino\//;
   expect(modules.filter((path) => unwanted.test(path))).toEqual([]);

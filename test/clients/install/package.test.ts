@@ -85,7 +85,8 @@ test('the package has the command only as a bundle, and no types of the server',
   const files = readdirSync(join(installed, 'dist'), { recursive: true, encoding: 'utf8' });
   const needed = [
     'bundle/licenses.txt',
-    'bundle/proxies-main.js',
+    'bundle/package.json',
+    'bundle/proxies-main.mjs',
     'client/preload.d.ts',
     'cmd/init/chart-secrets-main.js',
     'protos/kv.proto',
@@ -105,7 +106,7 @@ test('the package has the command only as a bundle, and no types of the server',
 test('every relative import of a shipped module or declaration is shipped', () => {
   const dist = join(installed, 'dist');
   const missing = readdirSync(dist, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /\.[jt]s$/.test(path))
+    .filter((path) => /\.m?[jt]s$/.test(path))
     .flatMap((path) =>
       importsOf(readFileSync(join(dist, path), 'utf8'))
         .filter((name) => name.startsWith('.'))

@@ -52,7 +52,7 @@ export class Network {
 
   constructor({ seed, directory, onStall, onFailure }: NetworkOptions) {
     this.#seed = seed;
-    const program = join(buildRoot, 'bundle', 'proxies-main.js');
+    const program = join(buildRoot, 'bundle', 'proxies-main.mjs');
     const logPath = join(directory, 'proxies.log');
     this.#proxies = new LocalProcess(nodeCommand([], { program }), {
       kind: 'supervised',
