@@ -185,6 +185,7 @@ export {
 export type { EncodedList, ListLimit } from './kv/read/list-cache.ts';
 export type { ListEncoding } from './kv/read/list-page.ts';
 export type { EncodedRange, KeyRange, ReadView } from './kv/read/reader.ts';
+export { Miss } from './kv/read/cold-reads.ts';
 export type { VerifiedPage } from './kv/indexes/verify.ts';
 export type { StoredIndex } from './kv/indexes/index-record.ts';
 export type { CommandCheck } from './kv/model/command.ts';

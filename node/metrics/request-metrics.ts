@@ -1,4 +1,5 @@
 /** The metrics of clients' requests. Their labels come from fixed sets. */
+import { readThreads } from '../../base/read-threads.ts';
 import type { Labels } from '../../base/metrics.ts';
 import type { OperationMeter } from '../../rpc/index.ts';
 import { counter, gauge, histogram } from './node-sample.ts';
@@ -44,6 +45,16 @@ export const requestMetrics: readonly Definition[] = [
       [{ path: 'read_index' }, requests.reads.readIndex],
       [{ path: 'eventual' }, requests.reads.eventual],
     ],
+  ),
+  counter(
+    'kvorum_cold_reads_total',
+    'Times that a read of keys waited for the disk, off the main thread.',
+    ({ requests }) => requests.reads.cold,
+  ),
+  gauge(
+    'kvorum_read_threads',
+    'How many reads of the disk may run at once.',
+    () => readThreads.countMax,
   ),
   gauge(
     'kvorum_writes_in_flight',

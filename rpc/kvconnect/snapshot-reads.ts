@@ -303,6 +303,7 @@ function findPoints(
   ranges: readonly WireRange[],
 ): readonly (FoundEntry | undefined)[] | undefined {
   const found: (FoundEntry | undefined)[] = [];
+  let needsScan = false;
   for (const range of ranges) {
     if (Buffer.compare(range.start, range.end) >= 0) {
       found.push(undefined);
@@ -312,11 +313,11 @@ function findPoints(
     if (!isExact && !isKeyOrNext(range)) return undefined;
     const key = range.start;
     const entry: StoredEntry | undefined = state.get(database, key);
-    // The key is missing, so the response must contain the next one.
-    if (entry === undefined && !isExact) return undefined;
+    // The key is missing, so the response must contain the next one. Or it is on disk, like the keys that follow (D-10).
+    needsScan ||= entry === undefined && !isExact;
     found.push(entry && { key, entry });
   }
-  return found;
+  return needsScan ? undefined : found;
 }
 
 /** Returns undefined unless all ranges are in memory. */

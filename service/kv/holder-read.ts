@@ -4,10 +4,11 @@
  */
 import type { LogIndex } from '../../base/brand.ts';
 import { AnswerTooLargeError, IndexNotReadyError } from '../../api/index.ts';
+import { Miss } from '../../storage/index.ts';
 import type { HolderPermit, KeyReads, KvReads } from '../ports/gateway.ts';
 import { RecordedReads } from './recorded-reads.ts';
 
-/** One attempt to read. `read` is synchronous; `discard` releases a result that must not be returned. */
+/** One attempt to read. `read` is synchronous, and may run again (D-10); `discard` releases a result that must not be returned. */
 export type Reading<T> = {
   readonly read: (state: KeyReads) => T;
   readonly discard?: ((result: T) => void) | undefined;
@@ -29,21 +30,25 @@ export function attemptHolderRead<T>(
   holder: HolderPermit,
   state: KvReads,
   reading: Reading<T>,
-): Attempt<T> | Promise<Attempt<T>> {
+): Miss | Attempt<T> | Promise<Attempt<T>> {
   const { logEnd } = holder;
-  if (state.appliedIndex >= logEnd) return { result: reading.read(state) };
+  if (state.appliedIndex >= logEnd) {
+    const result = state.attempt(() => reading.read(state), reading.discard);
+    return result instanceof Miss ? result : { result };
+  }
   const unapplied = holder.findUnapplied();
   if (unapplied === undefined) return { waitFor: logEnd };
   const recorded = new RecordedReads(state);
-  let result: T;
+  let result: T | Miss;
   try {
-    result = reading.read(recorded);
+    result = state.attempt(() => reading.read(recorded), reading.discard);
   } catch (error) {
     // The values may have shrunk since, or the build may have ended.
     if (error instanceof AnswerTooLargeError || error instanceof IndexNotReadyError)
       return { waitFor: logEnd };
     throw error;
   }
+  if (result instanceof Miss) return result;
   const conclude = (waitFor: LogIndex | undefined): Attempt<T> => {
     if (waitFor === undefined) return { result };
     reading.discard?.(result);

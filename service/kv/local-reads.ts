@@ -8,12 +8,15 @@
  *   bounded    immediately if the state's age, also sampled after the read, is within the bound; otherwise as a
  *              strong read, which meets any bound
  *
+ * A read that misses the caches waits for its records, and then makes all its checks again (D-10).
+ *
  * A diverged node serves no reads (H-2). A node that has lost its state waits for a snapshot first (S-12).
  */
 import { asLogIndex, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isPromise } from '../../base/realms.ts';
-import { DivergedError, NoLeaderError, TooStaleError } from '../../api/index.ts';
+import { DivergedError, NoLeaderError, OverloadedError, TooStaleError } from '../../api/index.ts';
+import { Miss } from '../../storage/index.ts';
 import type {
   Gateway,
   HolderPermit,
@@ -36,6 +39,8 @@ export class ReadCounts {
   readLeaseWaited = 0;
   readIndex = 0;
   eventual = 0;
+  /** The waits for the disk, on any path. */
+  cold = 0;
 }
 
 const pathAfterBarrier: Readonly<Record<ReadPermit['kind'], keyof ReadCounts>> = {
@@ -116,6 +121,26 @@ export class LocalReads {
     return state;
   }
 
+  #attempt<T>(reading: Reading<T>): T | Miss {
+    const state = this.#stateFor(reading);
+    return state.attempt(() => reading.read(state), reading.discard);
+  }
+
+  #retry<Result>(
+    miss: Miss,
+    deadline: MonotonicMs,
+    { database = 0, user }: Pick<Reading<unknown>, 'database' | 'user'>,
+    again: () => Result | Promise<Result>,
+  ): Promise<Result> {
+    const reader = { database, user, deadline };
+    if (this.#clock.monotonic() >= deadline || !miss.hasRoom(reader))
+      throw new OverloadedError(
+        'too many reads are waiting for the disk of this node; retry later',
+      );
+    this.#counts.cold += 1;
+    return miss.retry(reader, again);
+  }
+
   #eventual<T>(
     maxStalenessMs: number | undefined,
     deadline: MonotonicMs,
@@ -123,7 +148,11 @@ export class LocalReads {
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
     if (this.#gateway.isFenced) throw new DivergedError();
     if (this.#gateway.lacksState) return this.#confirmed(deadline, reading);
-    const result = reading.read(this.#stateFor(reading));
+    const result = this.#attempt(reading);
+    if (result instanceof Miss)
+      return this.#retry(result, deadline, reading, () =>
+        this.#eventual(maxStalenessMs, deadline, reading),
+      );
     const stalenessMs = this.#gateway.ageMs();
     if (
       maxStalenessMs === undefined ||
@@ -147,7 +176,9 @@ export class LocalReads {
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
     const permit = this.#gateway.tryLeaseRead();
     if (permit !== undefined) {
-      const result = reading.read(this.#stateFor(reading));
+      const result = this.#attempt(reading);
+      if (result instanceof Miss)
+        return this.#retry(result, deadline, reading, () => this.#strong(deadline, reading));
       if (permit.confirm()) return this.#served(reading, result, permit.kind);
       reading.discard?.(result);
     }
@@ -181,18 +212,41 @@ export class LocalReads {
       return this.#confirmed(deadline, reading);
     };
     const attempt = attemptHolderRead(holder, this.#stateFor(reading), reading);
+    if (attempt instanceof Miss) {
+      return this.#retry(attempt, deadline, reading, () =>
+        holder.confirm()
+          ? this.#underReadLease(holder, deadline, reading, path)
+          : this.#strong(deadline, reading),
+      );
+    }
     return isPromise(attempt) ? attempt.then(finish) : finish(attempt);
   }
 
   async #confirmed<T>(deadline: MonotonicMs, reading: Reading<T>): Promise<WithStaleness<T>> {
     for (let attempt = 0; attempt < permitAttemptsMax; attempt++) {
       const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs });
-      const result = reading.read(this.#stateFor(reading));
-      if (permit.confirm()) return this.#served(reading, result, pathAfterBarrier[permit.kind]);
-      reading.discard?.(result);
+      const reached = this.#underPermit(permit, deadline, reading);
+      const served = isPromise(reached) ? await reached : reached;
+      if (served !== undefined) return served;
       if (this.#clock.monotonic() >= deadline) break;
     }
     throw new NoLeaderError();
+  }
+
+  /** Returns undefined if the permit has ended. It outlasts a wait for the disk, since the state only gets newer. */
+  #underPermit<T>(
+    permit: ReadPermit,
+    deadline: MonotonicMs,
+    reading: Reading<T>,
+  ): WithStaleness<T> | undefined | Promise<WithStaleness<T> | undefined> {
+    const result = this.#attempt(reading);
+    if (result instanceof Miss)
+      return this.#retry(result, deadline, reading, () =>
+        this.#underPermit(permit, deadline, reading),
+      );
+    if (permit.confirm()) return this.#served(reading, result, pathAfterBarrier[permit.kind]);
+    reading.discard?.(result);
+    return undefined;
   }
 
   #served<T>(reading: Reading<T>, result: T, path: keyof ReadCounts): WithStaleness<T> {

@@ -28,6 +28,7 @@ export function readsOf(
     serves: (database) => machine.catalog.directory.serves(database),
     offsetOf: (database) => machine.catalog.slots.offsetOf(database),
     quotaOf: (database) => machine.usage.quotaOf(database),
+    attempt: (read, discard) => machine.attempt(read, discard),
     get: (database, key) => machine.get(database, key),
     hasIdempotencyKey: (database, key, request) =>
       machine.hasIdempotencyKey(database, key, request),

@@ -72,7 +72,10 @@ export interface KeyReads {
 export interface KvReads
   extends
     KeyReads,
-    Pick<KvStateMachine, 'indexOfKey' | 'indexOfRange' | 'linksOf' | 'repeatsReplaced'> {
+    Pick<
+      KvStateMachine,
+      'attempt' | 'indexOfKey' | 'indexOfRange' | 'linksOf' | 'repeatsReplaced'
+    > {
   readonly clusterVersion: number;
   /** Log time. */
   readonly now: number;

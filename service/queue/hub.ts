@@ -12,7 +12,7 @@ import { FairShare } from '../../base/fair-share.ts';
 import { SetMap } from '../../base/set-map.ts';
 import { ChangeCursor } from '../../storage/index.ts';
 import type { ChangeSource, Delivery, QueueChange, QueueChanges } from '../../storage/index.ts';
-import { decodeDelivery, encodeDelivery } from '../../storage/index.ts';
+import { decodeDelivery, encodeDelivery, Miss, ViewEndedError } from '../../storage/index.ts';
 import type {
   Activity,
   DispatchEvent,
@@ -71,6 +71,8 @@ export class QueueHub {
   readonly #byDatabase = new SetMap<number, QueueConsumer>();
   /** By message key. A message has one holder, or briefly two after a leader change. */
   readonly #holders = new Map<string, Set<QueueConsumer>>();
+  /** By consumer, while the first of these waits for the disk. The credit of the consumer bounds them. */
+  readonly #coldHandOuts = new Map<number, (readonly [HandOut, from: object])[]>();
   readonly #extensions = new Map<number, Extension>();
   readonly #consumerShares = new FairShare(queueLimits.consumersMax);
   /** Counts each consumer's `inFlightMax`. */
@@ -346,7 +348,7 @@ export class QueueHub {
   #acceptWhenApplied(event: HandOut, from: object): void {
     const { gateway, clock } = this.#deps;
     if (gateway.state.appliedIndex >= event.appliedIndex) {
-      this.#accept(event);
+      this.#acceptWhenCached(event, from);
       return;
     }
     const deadline = asMonotonicMs(clock.monotonic() + applyMsMax);
@@ -360,14 +362,42 @@ export class QueueHub {
     );
   }
 
-  #accept({ consumer: id, deliveries }: HandOut): void {
-    const consumer = this.#consumers.get(id);
+  /** A backlog may be on disk. Once its messages are fetched, direct lookups find them in a cache (D-9). */
+  #acceptWhenCached(event: HandOut, from: object): void {
+    const consumer = this.#consumers.get(event.consumer);
     // The consumer has ended, and the leader is being notified.
     if (consumer === undefined) return;
+    const earlier = this.#coldHandOuts.get(consumer.id);
+    earlier?.push([event, from]);
+    if (earlier !== undefined) return;
+    const found = this.#deps.gateway.state.attempt(() =>
+      event.deliveries.map((bytes) => this.#find(consumer, bytes)),
+    );
+    if (!(found instanceof Miss)) {
+      this.#accept(consumer, event, found);
+      return;
+    }
+    const waiting = [[event, from] as const];
+    this.#coldHandOuts.set(consumer.id, waiting);
+    const again = (): void => {
+      this.#coldHandOuts.delete(consumer.id);
+      for (const [each, link] of waiting)
+        if (this.#link === link) this.#acceptWhenCached(each, link);
+    };
+    void found.retry(consumer.options, again).catch((error: unknown) => {
+      if (!(error instanceof ViewEndedError)) throw error;
+    });
+  }
+
+  #accept(
+    consumer: QueueConsumer,
+    { deliveries }: HandOut,
+    found: readonly (Delivery | undefined)[],
+  ): void {
     consumer.onHandOut(deliveries.length);
     const unwanted: Delivery[] = [];
-    for (const bytes of deliveries) {
-      const delivery = this.#find(consumer, bytes);
+    for (const [at, bytes] of deliveries.entries()) {
+      const delivery = found[at];
       if (delivery === undefined) continue;
       // The message was in transit when the consumer cancelled its request.
       if (!consumer.wantsMore) unwanted.push(delivery);

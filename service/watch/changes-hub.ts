@@ -249,13 +249,18 @@ export class ChangesHub implements ChangesPort {
 
   /** Reads about one message of commits from the reader's position. The reader stays due if more remain. */
   async #readBatch(
-    { range, signal }: ChangesParams,
+    { range, signal, checkAccess }: ChangesParams,
     reader: Reader,
   ): Promise<Extract<ChangeStreamEvent, { kind: 'commits' | 'resync' }>> {
     const { clock } = this.#deps;
     const commits: CommittedChanges[] = [];
     let characters = 0;
     for (;;) {
+      const fetching = this.#deps.changes().fetch(range, reader.position);
+      if (fetching !== undefined) {
+        await fetching;
+        checkAccess?.();
+      }
       const changes = this.#requireChangeLog(reader.database);
       if (reader.position > changes.newest) throw TooStaleError.stateIsLost();
       if (this.#isReplaced(reader)) return this.#resync('replaced', reader.database);

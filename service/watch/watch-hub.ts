@@ -5,6 +5,7 @@
  *   log time reaches an entry's expiry  likewise, because the leader's deletion comes later (N-3)
  *   a due watch has a ready reader      it waits for its turn (wait-queue.ts)
  *   its turn comes                      it reads all its keys from one state, and is no longer due
+ *   its keys are on disk                it stays due, and reads when they are fetched (D-10)
  *
  * A watch is a flag, not a queue of changes, which would need a bound and a rule for what to drop. A slow reader gets
  * the latest state, and never misses the final one, because a watch stays due until it has read after the write. Apply
@@ -21,6 +22,7 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
+import { Miss, ViewEndedError } from '../../storage/index.ts';
 import type { CatalogReads, KeyWatch, WatchedKeys } from '../../storage/index.ts';
 import { DivergedError, OverloadedError, TooStaleError, limits } from '../../api/index.ts';
 import type { Gateway } from '../ports/gateway.ts';
@@ -50,6 +52,8 @@ type WatchGroup = {
   marks: KeyWatch;
   /** Undefined unless it has index keys. */
   linkMarks: KeyWatch | undefined;
+  /** Set while its keys are fetched: the watches whose turns have come since. */
+  parked: Set<Watch> | undefined;
 };
 
 /** A read made for one watch, which the rest of its group may reuse. */
@@ -64,7 +68,9 @@ type Read = {
 type Shared = {
   readonly queue: WaitQueue;
   /** Throws if this node's state must not be served. */
-  readonly read: (group: WatchGroup, user: string | undefined) => Read;
+  readonly read: (group: WatchGroup, user: string | undefined) => Read | Miss;
+  /** Must precede the reads of a turn. */
+  readonly onTurn: () => void;
   readonly requireServed: (group: WatchGroup) => void;
   readonly leave: (group: WatchGroup, waiter: Waiter) => void;
   readonly clock: Clock;
@@ -103,6 +109,7 @@ export class WatchHub implements WatchPort {
     this.#queue = new WaitQueue({ clock, catalog, onTurn, reads: gateway.reads });
     this.#shared = {
       clock,
+      onTurn,
       queue: this.#queue,
       read: (group, user) => this.#read(group, user),
       requireServed: ({ database }) => requireServed(gateway.state, database),
@@ -167,23 +174,34 @@ export class WatchHub implements WatchPort {
   }
 
   /** The watches of a group run consecutively and share one read, because nothing is applied during a turn. */
-  #read(group: WatchGroup, user: string | undefined): Read {
+  #read(group: WatchGroup, user: string | undefined): Read | Miss {
     const { gateway } = this.#deps;
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
     const { database, keys } = group;
     requireServed(gateway.state, database);
-    gateway.reads.add(database, keys.length, user);
-    if (this.#lastRead?.group === group) return this.#lastRead;
-    const state = readKeys(gateway.state, database, keys);
-    const linkCount = this.#markLinks(group);
+    const read = this.#lastRead?.group === group ? this.#lastRead : this.#readAnew(group);
+    if (!(read instanceof Miss)) gateway.reads.add(database, keys.length, user);
+    return read;
+  }
+
+  #readAnew(group: WatchGroup): Read | Miss {
+    const { gateway } = this.#deps;
+    const { database, keys } = group;
+    const found = gateway.state.attempt(() => ({
+      state: readKeys(gateway.state, database, keys),
+      links: gateway.state.linksOf(database, keys),
+    }));
+    if (found instanceof Miss) return found;
+    const { state, links } = found;
+    this.#markLinks(group, links);
     this.#expiries.set(group, earliestExpiryOf(state));
     const bytes = state.entries.reduce((sum, entry) => sum + (entry?.value.bytes.length ?? 0), 0);
     const workToSend = workOfMessage + Math.floor(bytes / bytesPerWork);
     this.#lastRead = {
       group,
       state,
-      workToRead: workOfKey * (keys.length + linkCount),
+      workToRead: workOfKey * (keys.length + links.length),
       workToSend,
     };
     return this.#lastRead;
@@ -195,7 +213,16 @@ export class WatchHub implements WatchPort {
     if (known !== undefined) return known;
     const waiters = new Set<Waiter>();
     const marks = this.#mark({ database, keys, waiters });
-    const group = { name, database, keys, keyBytes, waiters, marks, linkMarks: undefined };
+    const group = {
+      name,
+      database,
+      keys,
+      keyBytes,
+      waiters,
+      marks,
+      linkMarks: undefined,
+      parked: undefined,
+    };
     this.#groups.set(name, group);
     return group;
   }
@@ -204,16 +231,14 @@ export class WatchHub implements WatchPort {
     return this.#deps.watchedKeys.watch(this.#slots.of(database), keys, () => this.#wake(waiters));
   }
 
-  /** Returns their number. No mark is lost with the old links, because this turn has taken them all. */
-  #markLinks(group: WatchGroup): number {
-    const { gateway, watchedKeys } = this.#deps;
-    const links = gateway.state.linksOf(group.database, group.keys);
+  /** No mark is lost with the old links, because this turn has taken them all. */
+  #markLinks(group: WatchGroup, links: readonly string[]): void {
+    const { watchedKeys } = this.#deps;
     group.linkMarks?.close();
     group.linkMarks =
       links.length === 0
         ? undefined
         : watchedKeys.watchStored(links, () => this.#wake(group.waiters));
-    return links.length;
   }
 
   #wake(waiters: ReadonlySet<Waiter>): void {
@@ -293,6 +318,7 @@ class Watch implements Source, Callee {
 
   close(): void {
     this.#isClosed = true;
+    this.#group.parked?.delete(this);
     this.#shared.leave(this.#group, this.#waiter);
   }
 
@@ -302,7 +328,11 @@ class Watch implements Source, Callee {
       this.#end();
       return 0;
     }
-    let read: Read | undefined;
+    if (this.#group.parked !== undefined) {
+      this.#group.parked.add(this);
+      return 1;
+    }
+    let read: Read | Miss | undefined;
     try {
       read = this.#readIfDue();
     } catch (error) {
@@ -313,6 +343,10 @@ class Watch implements Source, Callee {
       this.pull();
       return 1;
     }
+    if (read instanceof Miss) {
+      void this.#awaitRecords(read);
+      return workOfKey * this.#group.keys.length;
+    }
     this.#receiver.onNext(read.state);
     const work = read.workToRead + read.workToSend;
     // Other watches that reuse this read in the same turn are not charged for it.
@@ -320,8 +354,28 @@ class Watch implements Source, Callee {
     return work;
   }
 
+  /** One watch reads while the records are held, so the group advances even if no cache keeps them. */
+  async #awaitRecords(miss: Miss): Promise<void> {
+    const group = this.#group;
+    const parked = new Set<Watch>([this]);
+    group.parked = parked;
+    this.#waiter.isDue = true;
+    try {
+      await miss.retry(this.#waiter, () => {
+        const [first, ...others] = parked;
+        group.parked = undefined;
+        this.#shared.onTurn();
+        first?.onCalled(true);
+        for (const watch of others) watch.pull();
+      });
+    } catch (error) {
+      if (!(error instanceof ViewEndedError)) throw error;
+      for (const watch of parked) watch.onCalled(false);
+    }
+  }
+
   /** Returns undefined if the turn only rechecked access and nothing was written. */
-  #readIfDue(): Read | undefined {
+  #readIfDue(): Read | Miss | undefined {
     const waiter = this.#waiter;
     if (waiter.needsAccessCheck) {
       waiter.needsAccessCheck = false;

@@ -6,18 +6,38 @@ import type { Disk } from '../disk/disk.ts';
 import type { EngineFile } from './engine.ts';
 import { openIfThere, recordsIn, stepBytes, TableReader } from './table-reader.ts';
 
+type TableDisk = Pick<Disk, 'open' | 'fetch'>;
+
+/** Covers the index and the filter of a table of usual size. */
+const aheadBytes = 256 * 1024;
+
 /**
- * Checks a table with blocking reads and yields the length of each chunk. Yields nothing if the file is gone. Throws
+ * Checks a table and yields the length of each chunk. Yields nothing if the file is gone. Throws
  * `CorruptionError` (S-12). A table deleted meanwhile keeps its disk space until the generator ends.
  */
 export async function* checkTable(
   path: string,
-  { disk, chunkBytes }: { readonly disk: Pick<Disk, 'open'>; readonly chunkBytes: number },
+  { disk, chunkBytes }: { readonly disk: TableDisk; readonly chunkBytes: number },
 ): AsyncGenerator<number, void, undefined> {
   const file = await openIfThere(disk, path);
   if (file === undefined) return;
   try {
-    yield* new TableReader(file, await file.size(), chunkBytes).run();
+    const size = await file.size();
+    // The reader blocks, so its bytes are first brought into the page cache (D-9). It reports any failure itself.
+    const fetchAt = async (position: number): Promise<unknown> =>
+      await disk.fetch?.(path, position, aheadBytes).catch(() => undefined);
+    await fetchAt(Math.max(0, size - aheadBytes));
+    let [readBytes, fetchedBytes] = [0, 0];
+    for (const length of new TableReader(file, size, chunkBytes).run()) {
+      yield length;
+      readBytes += length;
+      for (
+        ;
+        fetchedBytes < Math.min(readBytes + chunkBytes, size - aheadBytes);
+        fetchedBytes += aheadBytes
+      )
+        await fetchAt(fetchedBytes);
+    }
   } finally {
     await file.close();
   }
@@ -30,7 +50,7 @@ export class TablesCheck {
   #failure: { readonly error: unknown } | undefined;
 
   /** `pause` lets other work run. */
-  constructor(tables: readonly EngineFile[], disk: Pick<Disk, 'open'>, pause: () => Promise<void>) {
+  constructor(tables: readonly EngineFile[], disk: TableDisk, pause: () => Promise<void>) {
     this.#chunks = this.#check(tables, disk);
     this.#pause = pause;
   }
@@ -54,7 +74,7 @@ export class TablesCheck {
 
   async *#check(
     tables: readonly EngineFile[],
-    disk: Pick<Disk, 'open'>,
+    disk: TableDisk,
   ): AsyncGenerator<number, void, undefined> {
     try {
       for (const { path } of tables) yield* checkTable(path, { disk, chunkBytes: stepBytes });

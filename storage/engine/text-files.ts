@@ -149,6 +149,14 @@ export class TextFiles {
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
   }
 
+  /** Like `read`, off the main thread. Returns undefined on any failure, and if the file has been removed. */
+  async tryFetch({ file, position, characters, crc }: TextPlace): Promise<string | undefined> {
+    const path = `${this.#options.directory}/${file}`;
+    const bytes = await this.#disk.fetch?.(path, position, characters).catch(() => undefined);
+    if (bytes?.length !== characters || crc32(bytes) !== crc) return undefined;
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+  }
+
   /** Removes the files numbered below `number`. The engine must no longer reference them. */
   async removeBefore(number: number): Promise<void> {
     if (number > this.#end.file) this.#end = { file: this.#end.file, position: Infinity };

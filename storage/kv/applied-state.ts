@@ -11,6 +11,7 @@ import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
+import { readThreads } from '../../base/read-threads.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
 import type { Entry } from '../../raft/index.ts';
 import type { DiskRoom } from '../disk-room.ts';
@@ -37,6 +38,7 @@ import type { Applied, Command } from './model/command.ts';
 import type { Effects } from './effects.ts';
 import { noWrites } from './effects.ts';
 import { EncodedWrites } from './memtable/encoded-writes.ts';
+import { ColdReads } from './read/cold-reads.ts';
 import { EngineEpoch } from './read/engine-epoch.ts';
 import type { ExecutorState } from './executor.ts';
 import { Executor } from './executor.ts';
@@ -63,7 +65,7 @@ import { ListCache } from './read/list-cache.ts';
 import type { ListEncoding } from './read/list-page.ts';
 import { putLookupMarker } from './lookup-marker.ts';
 import { ValueChecksums } from './memtable/value-checksums.ts';
-import { Memtable } from './memtable/memtable.ts';
+import { Memtable, type Version } from './memtable/memtable.ts';
 import type { CacheWriter } from './read/caching-scan.ts';
 import { OpenViews } from './read/open-views.ts';
 import type { QueueChanges } from './queue/queue-changes.ts';
@@ -145,6 +147,7 @@ export class AppliedState {
   readonly engine: CheckedEngine;
   readonly migration: FormatMigration;
   readonly executor: Executor;
+  readonly coldReads: ColdReads;
   readonly prefetcher: Prefetcher;
   readonly changeLog: ChangeLog;
   readonly lastWrites: LastWrites;
@@ -175,12 +178,16 @@ export class AppliedState {
   private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: Stored) {
     this.#cacheBytesMax = options.cacheBytesMax;
     this.#isSalvaged = options.isSalvaged === true;
-    this.#rows = new RowCache((key) => this.prefetcher.get(key), options.cacheBytesMax);
+    this.coldReads = new ColdReads(
+      { fetchesMax: readThreads.countMax, heldBytesMax: options.cacheBytesMax },
+      { engine: stored.engine, findRecent: this.findRecent, clock: deps.clock },
+    );
+    this.#rows = new RowCache(this.#findStored, options.cacheBytesMax);
     this.prefetcher = new Prefetcher(options.cacheBytesMax, {
       state: this,
       engine: stored.engine,
       rows: this.#rows,
-      findInMemtables: (key) => findInMemtables(this.#memtables, key, this.#applied.index),
+      findInMemtables: this.findRecent,
     });
     this.#deps = deps;
     this.#views = stored.views;
@@ -345,6 +352,7 @@ export class AppliedState {
     }
     this.#hash.onApplied(entry, { result, writes }, this.executor.usage);
     this.#applied = { index, term, now };
+    this.coldReads.onWritten(writes.keys);
     this.prefetcher.onApplied(index);
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
     if (command !== undefined) this.trackedRanges.onApplied(command, writes.keys, deletedRanges);
@@ -355,27 +363,37 @@ export class AppliedState {
     return from === undefined ? { result } : { result, origin: from };
   }
 
+  readonly findRecent = (key: KeyText): Version | undefined =>
+    findInMemtables(this.#memtables, key, this.#applied.index);
+
+  readonly #findStored = (key: KeyText): RecordText | undefined => {
+    const held = this.coldReads.find(key);
+    return held === undefined ? this.prefetcher.get(key) : held.record;
+  };
+
   /** Returns the current record under a storage key, even if expired or hidden. Blocks for one lookup. */
   readonly find = (key: KeyText): RecordText | undefined => {
-    const found = findInMemtables(this.#memtables, key, this.#applied.index);
-    return found === undefined ? this.#rows.get(key) : found.record;
+    const found = this.findRecent(key);
+    if (found !== undefined) return found.record;
+    return this.coldReads.defers(key, this.#rows) ? undefined : this.#rows.get(key);
   };
 
   /** Like `find`, for a caller that needs only the versionstamp and the deadline. */
   readonly #findHead = (key: KeyText): RecordText | undefined => {
-    const found = findInMemtables(this.#memtables, key, this.#applied.index);
+    const found = this.findRecent(key);
     if (found !== undefined) return found.record;
     return this.#rows.has(key) ? this.#rows.get(key) : this.prefetcher.getHead(key);
   };
 
   /** Like `find`, for a record that is read once and should not fill the row cache. */
   readonly findUncached = (key: KeyText): RecordText | undefined => {
-    const found = findInMemtables(this.#memtables, key, this.#applied.index);
-    return found === undefined ? this.prefetcher.get(key) : found.record;
+    const found = this.findRecent(key);
+    if (found !== undefined) return found.record;
+    return this.coldReads.defers(key) ? undefined : this.#findStored(key);
   };
 
   readonly #findCut = (key: KeyText): CutRecord | undefined => {
-    const found = findInMemtables(this.#memtables, key, this.#applied.index);
+    const found = this.findRecent(key);
     if (found === undefined) return this.prefetcher.getCut(key);
     return found.record === undefined ? undefined : { record: found.record };
   };
@@ -537,14 +555,11 @@ export class AppliedState {
       indexes: this.executor.indexes.set,
       epoch: this.#epoch,
       shadowedRuns: this.#shadowedRuns,
-      findLatest: this.#findLatest,
+      latest: this.engine,
       cacheWriterFor: this.#cacheWriterFor,
       pause: this.#pause,
     };
   }
-
-  readonly #findLatest: ViewSource['findLatest'] = (key, { headsOnly }) =>
-    headsOnly === true ? this.engine.getHead(key) : this.engine.get(key);
 
   readonly #pause = async (): Promise<void> => {
     await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));

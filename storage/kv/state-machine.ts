@@ -438,6 +438,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.#timing.reset();
     // End the views first, so that readers get this reason instead of a closed-engine error.
     this.state.endAllViews('the node is stopping');
+    this.state.coldReads.close();
     await this.state.changeLog.close();
     await this.#deps.directory.close();
   }

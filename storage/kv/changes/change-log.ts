@@ -32,7 +32,9 @@ import { RangeCommits } from './change-range.ts';
 import type { EncodedEffects } from '../effects.ts';
 import { ChunkBuilder } from './chunk-builder.ts';
 import {
+  aliasOf,
   deleteValues,
+  fetchLoggedValues,
   findLoggedValue,
   logValues,
   sumOf,
@@ -70,6 +72,8 @@ export interface ChangeReads {
   readonly newest: LogIndex;
   /** Returns the next changes in `range` after `after` (at most `newest`). Blocks for about a millisecond at most. */
   read(range: ChangeRange, after: LogIndex): ChangesRead;
+  /** Gets from the disk what that `read` needs, off the main thread (D-9). Undefined if it needs nothing. Never rejects. */
+  fetch(range: ChangeRange, after: LogIndex): Promise<void> | undefined;
 }
 
 export type ChangeHistory = Pick<ChangeLog, 'sizeBytes' | 'excessBytes' | 'shrink' | 'shrinkTo'>;
@@ -99,6 +103,13 @@ type FrozenChunk = Pick<Chunk, 'first' | 'last' | 'at' | 'values'> & {
   readonly length: number;
   /** The prefix that is already durable. */
   readonly before: Chunk | undefined;
+};
+
+/** `values` has some of the chunk's large values, by alias. */
+type ReadChunk = {
+  readonly chunk: Chunk;
+  readonly text: string;
+  readonly values: Map<string, string>;
 };
 
 /** The change log's share of a checkpoint. */
@@ -133,7 +144,7 @@ export class ChangeLog implements ChangeReads {
   /** Deletes of legacy records, for the first checkpoint. */
   #legacyDeletes: readonly EngineWrite[];
   /** The chunk read last. Readers tend to be at similar positions. */
-  #cached: { readonly chunk: Chunk; readonly text: string } | undefined;
+  #cached: ReadChunk | undefined;
 
   private constructor(
     options: ChangeLogOptions,
@@ -325,11 +336,13 @@ export class ChangeLog implements ChangeReads {
     );
     if (after < this.oldest) return { kind: 'compacted' };
     const found = new RangeCommits(range, (index, key, stub) =>
-      findLoggedValue(this.#sources, index, key, stub),
+      findLoggedValue(this.#sources, { index, key, stub }, this.#cached?.values),
     );
     const chunk = this.#findChunk(after);
     const upTo =
-      chunk === undefined ? this.#readMemory(found, after) : this.#readChunk(found, after, chunk);
+      chunk === undefined
+        ? this.#readMemory(found, after)
+        : walkChunk(found, after, this.#load(chunk));
     if (found.lostAt !== undefined) {
       this.#lostAt = found.lostAt;
       return { kind: 'compacted' };
@@ -337,29 +350,43 @@ export class ChangeLog implements ChangeReads {
     return { kind: 'changes', commits: found.finish(), upTo, characters: found.characters };
   }
 
+  fetch(range: ChangeRange, after: LogIndex): Promise<void> | undefined {
+    const chunk = after < this.oldest ? undefined : this.#findChunk(after);
+    if (chunk === undefined || (chunk === this.#cached?.chunk && chunk.values === undefined))
+      return undefined;
+    return this.#fetchChunk(chunk, range, after);
+  }
+
+  async #fetchChunk(chunk: Chunk, range: ChangeRange, after: LogIndex): Promise<void> {
+    const cached = this.#cached?.chunk === chunk ? this.#cached : undefined;
+    const text = cached?.text ?? (await this.#files.tryFetch(chunk));
+    if (text === undefined) return;
+    const read = cached ?? { chunk, text, values: new Map<string, string>() };
+    if (chunk.values !== undefined) {
+      const aliases: string[] = [];
+      walkChunk(
+        new RangeCommits(range, (index, _, stub) => void aliases.push(aliasOf(index, stub))),
+        after,
+        read,
+      );
+      await fetchLoggedValues(
+        this.#sources,
+        aliases.filter((alias) => !read.values.has(alias)),
+        read.values,
+      );
+    }
+    this.#cached = read;
+  }
+
   /** Returns the first durable chunk with a commit after `after`. */
   #findChunk(after: LogIndex): Chunk | undefined {
     return this.#chunks[partitionPoint(this.#chunks, ({ last }) => last > after)];
   }
 
-  #readChunk(found: RangeCommits, after: LogIndex, chunk: Chunk): LogIndex {
-    walkCommits(
-      this.#textOf(chunk),
-      (index) => {
-        if (index <= after) return undefined;
-        found.enter(index);
-        return found.onChange;
-      },
-      found.onRange,
-    );
-    return chunk.last;
-  }
-
-  #textOf(chunk: Chunk): string {
-    if (this.#cached?.chunk !== chunk) {
-      this.#cached = { chunk, text: this.#files.read(chunk) };
-    }
-    return this.#cached.text;
+  #load(chunk: Chunk): ReadChunk {
+    if (this.#cached?.chunk !== chunk)
+      this.#cached = { chunk, text: this.#files.read(chunk), values: new Map() };
+    return this.#cached;
   }
 
   #readMemory(found: RangeCommits, after: LogIndex): LogIndex {
@@ -441,6 +468,19 @@ export class ChangeLog implements ChangeReads {
     invariant(this.#freeze !== undefined, 'no checkpoint of the change log is in progress');
     return this.#freeze;
   }
+}
+
+function walkChunk(found: RangeCommits, after: LogIndex, { chunk, text }: ReadChunk): LogIndex {
+  walkCommits(
+    text,
+    (index) => {
+      if (index <= after) return undefined;
+      found.enter(index);
+      return found.onChange;
+    },
+    found.onRange,
+  );
+  return chunk.last;
 }
 
 function totalBytesOf(chunks: readonly Chunk[]): number {

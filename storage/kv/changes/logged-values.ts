@@ -4,7 +4,7 @@
  */
 import type { LogIndex } from '../../../base/brand.ts';
 import type { Logger } from '../../../base/logger.ts';
-import type { Engine, EngineWrite } from '../../engine/engine.ts';
+import { fetchesAtOnceMax, lookUp, type Engine, type EngineWrite } from '../../engine/engine.ts';
 import { ordinalOfStub, type LargeRecord } from '../memtable/large-record.ts';
 import { changeValueKey, isUserDataKey, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -21,7 +21,7 @@ export type ValueSources = {
   /** Looks an alias up in the memtables. */
   readonly findRecent: (alias: KeyText) => RecordText | undefined;
   /** Its records include their envelopes. */
-  readonly stored: Pick<Engine, 'get'>;
+  readonly stored: Engine;
   /** Verifies what it reads, and starts the repair of a damaged record. */
   readonly checked: Pick<Engine, 'get'>;
   readonly logger: Logger;
@@ -57,18 +57,36 @@ export function sumOf(field: 'count' | 'bytes', values: readonly LoggedValues[] 
   return values.reduce((sum, each) => sum + each[field], 0);
 }
 
+export function aliasOf(index: LogIndex, stub: string): KeyText {
+  return changeValueKey(index, ordinalOfStub(stub));
+}
+
+/** Adds the stored values of `aliases` to `fetched`. It leaves out failures, which `findLoggedValue` then reports. */
+export async function fetchLoggedValues(
+  { stored }: ValueSources,
+  aliases: readonly KeyText[],
+  fetched: Map<KeyText, string>,
+): Promise<void> {
+  for (let at = 0; at < aliases.length; at += fetchesAtOnceMax) {
+    const fetches = aliases.slice(at, at + fetchesAtOnceMax).map(async (alias) => {
+      const value = await lookUp(stored, alias);
+      if (value !== undefined) fetched.set(alias, value);
+    });
+    await Promise.allSettled(fetches);
+  }
+}
+
 /** Returns the record that the entry at `index` wrote, or undefined if it is lost. Throws like a read of `key`. */
 export function findLoggedValue(
   { findRecent, stored, checked, logger }: ValueSources,
-  index: LogIndex,
-  key: KeyText,
-  stub: string,
+  { index, key, stub }: { readonly index: LogIndex; readonly key: KeyText; readonly stub: string },
+  fetched?: ReadonlyMap<KeyText, string>,
 ): RecordText | undefined {
-  const alias = changeValueKey(index, ordinalOfStub(stub));
+  const alias = aliasOf(index, stub);
   const recent = findRecent(alias);
   if (recent !== undefined) return recent;
   const envelope = stub.slice(0, envelopeLength);
-  const kept = stored.get(alias) ?? '';
+  const kept = fetched?.get(alias) ?? stored.get(alias) ?? '';
   if (kept.startsWith(envelope) && areIntact([[key, kept]])) return kept.slice(envelopeLength);
   // A repair replaces the value only under its own key.
   const current = checked.get(key);

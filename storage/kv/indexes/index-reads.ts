@@ -6,6 +6,7 @@ import type { WallMs } from '../../../base/brand.ts';
 import { indexRefusals } from '../../../base/pinned-messages.ts';
 import { withFacts } from '../../../base/errors.ts';
 import { IndexNotReadyError } from '../../../api/model/index.ts';
+import { fetchesAtOnceMax } from '../../engine/engine.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -26,6 +27,8 @@ export type ViewRecords = {
   readonly scan: (selection: Selection) => RangeScan;
   /** Yields to the event loop periodically. */
   readonly find: (key: KeyText) => Promise<RecordText | undefined>;
+  /** While false, `find` waits for the disk, so several calls should overlap. */
+  readonly mayBlock: () => boolean;
   /** Lets a count skip `find`, and return an empty record. */
   readonly isKnownLive: ((key: KeyText) => boolean) | undefined;
   /** A checkpoint has passed the view, so that `find` needs a scan for each pointer. */
@@ -72,6 +75,8 @@ export class IndexScan implements RangeScan {
   readonly #pointers: RangeScan;
   /** The pointers that were read and not yet followed, the next one last. */
   #pending: ListedEntry[] = [];
+  /** The live records of the last pointers in `#pending`, in the same order. */
+  #ahead: (RecordText | undefined)[] = [];
 
   /** The selection lies under the index's name. Throws `IndexNotReadyError`. */
   constructor(index: StoredIndex, { start, end, reverse }: Selection, records: ViewRecords) {
@@ -94,11 +99,14 @@ export class IndexScan implements RangeScan {
     while (entries.length < countMax && bytes < bytesMax) {
       // The reads grow with a run of dead pointers.
       if (this.#pending.length === 0) await this.#fetch(countMax - entries.length + skipped);
+      if (this.#ahead.length === 0 && !this.#records.mayBlock()) await this.#followAhead();
       const pointer = this.#pending.pop();
       if (pointer === undefined) break;
       const target = targetOf(this.#index, pointer.record);
       const record =
-        this.#records.isKnownLive?.(target) === true ? '' : await this.#findLive(target);
+        this.#ahead.length > 0
+          ? this.#ahead.pop()
+          : (this.#findKnown(target) ?? (await this.#findLive(target)));
       if (record === undefined) {
         skipped += 1;
         if (skipped % pointersMax === 0) await this.#records.pause().then(requeue);
@@ -119,6 +127,20 @@ export class IndexScan implements RangeScan {
   async #fetch(wanted: number): Promise<void> {
     const limit = { countMax: Math.min(wanted, pointersMax), bytesMax: pointerBytesMax };
     this.#pending = (await this.#pointers.next(limit)).toReversed();
+  }
+
+  async #followAhead(): Promise<void> {
+    const finds = this.#pending.slice(-fetchesAtOnceMax).map(async ({ record }) => {
+      const target = targetOf(this.#index, record);
+      return this.#findKnown(target) ?? (await this.#findLive(target));
+    });
+    // No lookup may outlast a failed scan, whose view then closes.
+    await Promise.allSettled(finds);
+    this.#ahead = await Promise.all(finds);
+  }
+
+  #findKnown(key: KeyText): RecordText | undefined {
+    return this.#records.isKnownLive?.(key) === true ? '' : undefined;
   }
 
   async #findLive(key: KeyText): Promise<RecordText | undefined> {

@@ -7,6 +7,7 @@ import { type LogIndex, type WallMs, asLogIndex } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ViewEndedError } from '../../errors.ts';
 import { cutBytesOf, type EngineIterator, type EngineRange } from '../../engine/engine.ts';
+import type { CheckedEngine } from '../checked-engine.ts';
 import type { EngineEpoch } from './engine-epoch.ts';
 import { type KeyText, wordAt } from '../model/keyspace.ts';
 import {
@@ -112,8 +113,11 @@ export type ViewSource = {
   readonly memtables: readonly Memtable[];
   readonly epoch: EngineEpoch;
   readonly shadowedRuns?: ShadowedRuns;
-  /** Looks a key up in the engine as it is now. */
-  readonly findLatest: (key: KeyText, detail: Detail) => RecordText | undefined;
+  /** The engine as it is now. */
+  readonly latest: Pick<
+    CheckedEngine,
+    'get' | 'getHead' | 'fetch' | 'fetchRecordHead' | 'mayBlock'
+  >;
   /** Returns the callback, if any, that caches the results of one scan. */
   readonly cacheWriterFor?: (
     encoding: ListEncoding,
@@ -243,11 +247,12 @@ class OpenView implements StateView {
   }
 
   #recordsFor(detail: ScanDetail): ViewRecords {
-    const { now, tombstones = noTombstones, pause } = this.#requireSource();
+    const { now, tombstones = noTombstones, pause, latest } = this.#requireSource();
     return {
       now,
       tombstones,
       pause,
+      mayBlock: () => latest.mayBlock(),
       isKnownLive: detail.omitsValue,
       isOutdated: () => !this.#requireSource().epoch.isCurrent,
       scan: (selection) => this.#openScan({ ...wholeKeys, ...selection }),
@@ -256,22 +261,36 @@ class OpenView implements StateView {
           this.#lookups = 0;
           await pause();
         }
-        const { record } = this.#tryLookup(key, detail) ?? (await this.#scanOne(key, detail));
+        const found =
+          this.#findRecent(key) ??
+          (latest.mayBlock() ? this.#tryLookup(key, detail) : await this.#tryFetch(key, detail));
+        const { record } = found ?? (await this.#scanOne(key, detail));
         this.#lookups += 1 + ((record?.length ?? 0) >> 12);
         return record;
       },
     };
   }
 
-  /**
-   * An engine snapshot has only scans, which cost far more than a lookup. So this reads the current engine, and returns
-   * undefined if that may differ. An entry does not if its versionstamp is at most the view's.
-   */
-  #tryLookup(key: KeyText, detail: Detail): Version | undefined {
-    const { memtables, epoch, findLatest, slots } = this.#requireOpenSource();
-    const found = findInMemtables(memtables, key, this.appliedIndex);
-    if (found !== undefined) return found;
-    const record = findLatest(key, detail);
+  #findRecent(key: KeyText): Version | undefined {
+    return findInMemtables(this.#requireOpenSource().memtables, key, this.appliedIndex);
+  }
+
+  /** An engine snapshot has only scans, which cost far more than a lookup. So this reads the current engine. */
+  #tryLookup(key: KeyText, { headsOnly }: Detail): Version | undefined {
+    const { latest } = this.#requireOpenSource();
+    return this.#ifUnchanged(key, headsOnly === true ? latest.getHead(key) : latest.get(key));
+  }
+
+  async #tryFetch(key: KeyText, { headsOnly }: Detail): Promise<Version | undefined> {
+    const { latest } = this.#requireOpenSource();
+    const fetching = headsOnly === true ? latest.fetchRecordHead(key) : latest.fetch(key);
+    // If the view has ended, report that instead of the closed engine.
+    return this.#ifUnchanged(key, await fetching.finally(() => this.#requireOpenSource()));
+  }
+
+  /** Returns undefined if the view's record may differ. An entry does not if its versionstamp is at most the view's. */
+  #ifUnchanged(key: KeyText, record: RecordText | undefined): Version | undefined {
+    const { epoch, slots } = this.#requireOpenSource();
     if (epoch.isCurrent) return { record };
     const offset = slots?.offsetOf(slots.ownerOf(wordAt(key, 1))) ?? 0;
     const newest = formatVersionstamp(versionstampAt(asLogIndex(this.appliedIndex + offset)));

@@ -13,6 +13,8 @@ import { findFence } from '../fence-marker.ts';
 import { chunkKey, findBlobIn, findOwnedBlob } from '../blobs/blob-record.ts';
 import { readUploadedBlobSize } from '../model/blob.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { lookUp } from '../../engine/engine.ts';
+import type { Miss } from './cold-reads.ts';
 import type { EncodedList, ListLimit } from './list-cache.ts';
 import { releaseSize } from '../queue/ordering.ts';
 import { isHeldKey, type Delivery } from '../queue/queue-keys.ts';
@@ -145,6 +147,17 @@ export abstract class StateQueries {
   /** Returns a log index after which the database has not changed. */
   lastWriteOf(database: number): number {
     return this.state.lastWrites.of(database);
+  }
+
+  /** Runs queries that must not wait for the disk. See `ColdReads.attempt`. */
+  attempt<T>(read: () => T, discard?: (result: T) => void): T | Miss {
+    return this.state.coldReads.attempt(read, discard);
+  }
+
+  /** Like `findStored`, without waiting for the disk. The record is that of some moment between the call and its result. */
+  async fetchStored(key: KeyText): Promise<string | undefined> {
+    const recent = this.state.findRecent(key);
+    return recent === undefined ? await lookUp(this.state.engine, key) : recent.record;
   }
 
   /** Returns the record under a storage key. Blocks for one lookup. */

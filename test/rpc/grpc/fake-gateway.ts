@@ -178,6 +178,10 @@ class FakeState implements KvReads {
     return undefined;
   }
 
+  attempt<T>(read: () => T): T {
+    return read();
+  }
+
   linksOf(): readonly string[] {
     return [];
   }

@@ -56,6 +56,7 @@ beforeEach(() => {
         get appliedIndex() {
           return asLogIndex(applied);
         },
+        attempt: (read) => read(),
         clusterVersion: 2,
         mustAwaitReclaim: () => false,
         findBlob: () => undefined,

@@ -199,3 +199,21 @@ describe.each([false, true])('a scan of parts, reverse: %s', (reverse) => {
     await fc.assert(property, { seed: 3, numRuns: 15 });
   });
 });
+
+test('a write waits for the fetches before it, whose snapshots may be old, and for no later fetch', async () => {
+  const { engine, level } = await openEngine();
+  const ends: (() => void)[] = [];
+  vi.spyOn(level, 'get').mockImplementation(() => new Promise<void>((end) => void ends.push(end)));
+  const flush = vi.spyOn(level, 'compactRange');
+  const early = engine.fetch('a');
+  const flushing = engine.endTable();
+  const writing = engine.write([writeOf('a', '1')]);
+  await level.put('b', '2', { sync: true });
+  const late = engine.fetch('a');
+  await level.put('b', '3', { sync: true });
+  expect([flush.mock.calls.length, engine.get('a')]).toEqual([0, undefined]);
+  ends[0]?.();
+  await Promise.all([early, flushing, writing]);
+  ends[1]?.();
+  await late;
+});

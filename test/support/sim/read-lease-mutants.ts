@@ -119,8 +119,8 @@ const mutants: readonly SimMutant[] = [
   {
     rule: 'G-8: a holder does not check its lease after the read',
     file: 'service/kv/local-reads',
-    find: `holder.confirm()`,
-    replace: `true`,
+    find: `if (holder.confirm())`,
+    replace: `if (true)`,
     seedsMax: 200,
   },
   {

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as fc from 'fast-check';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Disk } from '../../../../storage/disk/disk.ts';
 import { isNoSpace } from '../../../../storage/disk/no-space.ts';
 import { NodeDisk } from '../../../../storage/disk/node-disk.ts';
@@ -230,4 +230,32 @@ test('any flipped bit in a pointer is reported, unless it keeps the meaning', as
     }
   });
   expect(new Set(outcomes)).toEqual(new Set([true, 'reported']));
+});
+
+test('on a slow disk, lookups, scans and the collection make no direct read', async () => {
+  const { engine } = (await setUp()).world;
+  const keys = ['a', 'e', 'f', 'missing'];
+  const [values, heads] = [
+    keys.map((key) => engine.get(key)),
+    keys.map((key) => engine.findHead(key)),
+  ];
+  vi.spyOn(engine.host.budget, 'mayBlock').mockReturnValue(false);
+  const charge = vi.spyOn(engine.host.budget, 'charge');
+  expect(await engine.collect(1)).toBe(true);
+  expect(await Promise.all(keys.map((key) => engine.fetch(key)))).toEqual(values);
+  expect(await Promise.all(keys.map((key) => engine.fetchHead(key)))).toEqual(heads);
+  const snapshot = engine.snapshot();
+  expect((await pagesOf(snapshot)).flat()).toEqual(contents);
+  expect(charge).not.toHaveBeenCalled();
+  await engine.write([large('a', valueOf(9))]);
+  expect((await pagesOf(snapshot, { reverse: true })).flat()).toEqual(contents.toReversed());
+  snapshot.close();
+});
+
+test('a fetch finds a value whose file is collected meanwhile', async () => {
+  const { engine } = (await setUp()).world;
+  vi.spyOn(engine.host, 'fetch').mockResolvedValue(engine.host.get('a'));
+  await engine.collect(1);
+  expect(await engine.fetch('a')).toBe(valueOf(0));
+  expect(await engine.fetchHead('a')).toEqual(engine.findHead('a'));
 });

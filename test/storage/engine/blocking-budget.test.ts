@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { asMonotonicMs } from '../../../base/brand.ts';
+import { BlockingBudget } from '../../../storage/engine/blocking-budget.ts';
+import { immediateClock } from '../../support/immediate-clock.ts';
+
+/** Serves requests of 50 µs for ten seconds. One in `period` direct reads takes `slowMs`. */
+function serve(period: number, slowMs: number, isCounted: boolean) {
+  let [now, diskReads, lostMs, direct, requests] = [0, 0, 0, 0, 0];
+  const clock = { ...immediateClock, monotonic: () => asMonotonicMs(now) };
+  const budget = new BlockingBudget(clock, () => diskReads);
+  for (; now < 10_000; now += 0.05) {
+    requests += 1;
+    if (!budget.mayBlock()) continue;
+    const startedAt = now;
+    if (direct++ % period === 0) {
+      now += slowMs;
+      lostMs += slowMs;
+      diskReads += Number(isCounted);
+    }
+    budget.charge(startedAt);
+  }
+  return { lostShare: lostMs / now, directShare: direct / requests };
+}
+
+test.each([
+  [1, 1, true],
+  [100, 1, true],
+  [1, 0.15, true],
+  [1, 20, true],
+  [1, 1, false],
+])('the main thread loses little if one in %d reads takes %d ms; counted: %s', (...load) => {
+  expect(serve(...load).lostShare).toBeLessThan(0.035);
+});
+
+test('preemption and garbage collection leave reads direct', () => {
+  expect(serve(200, 4, false).directShare).toBe(1);
+  expect(serve(20_000, 100, false).directShare).toBe(1);
+});
+
+test('reads are direct again soon after one long stall', () => {
+  expect(serve(Infinity, 1000, true).directShare).toBeGreaterThan(0.75);
+});
