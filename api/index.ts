@@ -3,6 +3,7 @@
  * has no I/O, and runs in any runtime. Each subfolder has its own index.
  */
 export type * from './admin.ts';
+export * from './catalog-search.ts';
 export * from './continuous-backup.ts';
 export * from './errors.ts';
 export * from './groups.ts';

@@ -36,4 +36,6 @@ export type MeasuredSize = {
   readonly bytes: number;
   /** The Unix time at which the figures last held: now, if nothing was written since they were measured. */
   readonly measuredMs: number;
+  /** The database is large, and a sample of its writes has carried the figures forward from its last scan. */
+  readonly isEstimate?: boolean | undefined;
 };

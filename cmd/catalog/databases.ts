@@ -36,12 +36,10 @@ export async function dropDatabase(
   { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
 ): Promise<ExitCode> {
   const { client, output, io, onSending } = context;
-  const databases = await client.catalog.databases();
-  if (databases[0]?.group !== undefined && databases.every((each) => each.name !== name))
-    await noteSilentGroups(context);
+  const databases = await client.catalog.databasesFrom(name, { withTokenCounts: true });
+  if (databases[0]?.name !== name) await noteSilentGroups(context);
   const database = requireDatabase(databases, name);
-  const tokens = await client.catalog.tokens();
-  const tokenCount = tokens.filter((token) => token.database === name).length;
+  const { tokenCount = 0 } = database;
   const preview = `permanently drop database ${name} (${database.id}) with all its data and ${tokenCount} ${tokenCount === 1 ? 'token' : 'tokens'}`;
   if (dryRun) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
@@ -60,6 +58,7 @@ export async function dropDatabase(
 
 /** Otherwise "does not exist" would seem to confirm an earlier drop (Z-12). */
 async function noteSilentGroups({ client, output }: Context): Promise<void> {
+  if ((await client.catalog.databases({ limit: 1 }))[0]?.group === undefined) return;
   for (const { name, problem } of (await client.groups.list()).groups)
     if (problem !== '')
       output.note(`group ${name} does not respond, and may not have applied an earlier drop`);
@@ -86,7 +85,7 @@ export async function replaceDatabase(
   const { id, group } = requireDatabase(databases, name);
   const copy = requireDatabase(databases, raw.with);
   const keptName = chooseKeptName(databases, name, raw.keepAs);
-  const hasTokens = (await client.catalog.tokens()).some(({ database }) => database === copy.name);
+  const hasTokens = (await client.catalog.tokens({ database: copy.name, limit: 1 })).length > 0;
   const isApart = group !== undefined && copy.group !== group;
   const preview = `${isApart ? `move ${copy.name} to group ${group}, ` : ''}move the data of ${name} to ${keptName}, move that of ${copy.name} to ${name}, and drop ${copy.name}${hasTokens ? ' with its tokens' : ''}`;
   const dropped = await warnOfDropped(context, name, copy.name);

@@ -81,9 +81,8 @@ export async function createToken(
 
 export async function listTokens({ client, output, options }: Context): Promise<ExitCode> {
   const { database: only } = options;
-  if (only !== undefined) requireDatabase(await client.catalog.databases(), only);
-  const all = await client.catalog.tokens();
-  const tokens = all.filter(({ database }) => only === undefined || database === only);
+  if (only !== undefined) requireDatabase(await client.catalog.databasesFrom(only), only);
+  const tokens = await client.catalog.tokens({ database: only });
   if (options.format === 'raw') {
     for (const { id } of tokens) await output.printResult(id, id);
     return exitCodes.done;
@@ -130,7 +129,7 @@ export async function revokeToken(
   }
   const isLast =
     token?.kind === 'admin' &&
-    (await client.catalog.tokens()).filter(({ kind }) => kind === 'admin').length === 1;
+    (await client.catalog.tokens({ database: '', limit: 2 })).length === 1;
   const preview = isLast
     ? `revoke the last admin token ${id}, giving full access to anyone who can reach the gRPC port`
     : `revoke token ${id}`;

@@ -42,7 +42,7 @@ export async function setQuota(
     writes: parseLimit(raw.writes?.replace(perSecond, ''), parseInteger),
   });
   if ((size ?? reads ?? writes) !== undefined) {
-    const { id } = requireDatabase(await client.catalog.databases(), name);
+    const { id } = requireDatabase(await client.catalog.databasesFrom(name), name);
     onSending('catalog');
     await client.catalog.setQuota(id, {
       ...(size !== undefined && { bytes: size }),
@@ -50,7 +50,10 @@ export async function setQuota(
       ...(writes !== undefined && { writesPerSecond: writes }),
     });
   }
-  const database = requireDatabase(await client.catalog.databases({ withUsage: true }), name);
+  const database = requireDatabase(
+    await client.catalog.databasesFrom(name, { withUsage: true }),
+    name,
+  );
   await printDatabases(context, [database], toJson(database), { withResults: true });
   if (database.group !== undefined && database.quota === undefined) {
     // Only its group knows the limits, and showing them was all there was to do.
@@ -58,9 +61,9 @@ export async function setQuota(
     output.note(`the limits of ${name} were changed`);
   }
   const bytesMax = database.quota?.bytes ?? 0;
-  const { bytes = 0, measuredMs = 0 } = database.usage?.size ?? {};
+  const { bytes = 0, measuredMs = 0, isEstimate = false } = database.usage?.size ?? {};
   // Deletes may have made room since an earlier measurement.
-  if (bytesMax > 0 && bytes >= bytesMax && measuredMs >= startedMs)
+  if (bytesMax > 0 && bytes >= bytesMax && measuredMs >= startedMs && !isEstimate)
     output.note(`${name} has reached its limit on size, so writes that store more are refused`);
   return exitCodes.done;
 }
@@ -120,7 +123,8 @@ function toCells({ group, id, createdMs, usage, quota }: DatabaseEntry): readonl
   if (usage === undefined || quota === undefined)
     return group === undefined ? row : [...row, '?', '?', '?', '?', '?', '?'];
   const { size, reads, writes, messages } = usage;
-  const sizes = size ? [String(size.entries), formatBytes(size.bytes)] : ['–', '–'];
+  const about = size?.isEstimate === true ? '~' : '';
+  const sizes = size ? [`${about}${size.entries}`, about + formatBytes(size.bytes)] : ['–', '–'];
   return [...row, ...sizes, ...[reads, writes, messages].map(String), describeQuota(quota)];
 }
 

@@ -34,7 +34,7 @@ export async function moveDatabase(
   }: MoveOptions,
 ): Promise<ExitCode> {
   const { client, output, io, onSending } = context;
-  const database = requireDatabase(await client.catalog.databases(), name);
+  const database = requireDatabase(await client.catalog.databasesFrom(name), name);
   const { id, group: from = 'g1' } = database;
   const stays = from === to && !force;
   const usual = stays

@@ -85,6 +85,10 @@ export function encodeUsage({ size, ...counts }: Usage): wire.IUsage {
   return { ...counts, ...(size && { ...size, measuredMs: Math.floor(size.measuredMs) }) };
 }
 
+export function pageSizeOf(limit: number | undefined, countMax: number): number {
+  return limit === undefined || limit === 0 ? countMax : Math.min(limit, countMax);
+}
+
 export function requireDatabaseName(name: string): void {
   requireValid(
     /^[a-z0-9._-]{1,64}$/.test(name),

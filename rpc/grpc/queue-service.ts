@@ -65,6 +65,7 @@ import { poll, receive } from './queue-poll.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from '../codec/enqueue-codec.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import type { Action, Caller, DuplexCall } from './routes.ts';
+import { pageSizeOf } from '../codec/catalog-codec.ts';
 
 export type QueueServiceDeps = {
   readonly clock: Clock;
@@ -221,7 +222,10 @@ export class QueueService {
   ): Promise<wire.IStatsResponse> {
     const after = request.after === undefined ? undefined : requireTopic(request.after);
     const only = request.topic === undefined ? undefined : requireTopic(request.topic);
-    const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
+    const page = {
+      countMax: pageSizeOf(request.limit, queueLimits.queuePageMax),
+      bytesMax: queueLimits.queuePageBytesMax,
+    };
     const found = await this.read(access, deadline, async (view, slot) => {
       const summaries = await readSummaries(view, { database: slot, after, only }, page);
       const stats: (wire.IQueueStats & { topic: string })[] = [];

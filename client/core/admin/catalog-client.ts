@@ -11,12 +11,13 @@ import type {
   TokenScope,
   Usage,
 } from '../../../api/model/index.ts';
-import { collect, paginate } from '../pages.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainUnknownMethod, isUnknownMethod } from '../older-nodes.ts';
 import type { TokenRequest } from '../../../api/index.ts';
 import {
   adminMethods,
+  matchesDatabase,
+  matchesToken,
   numberByTokenKind,
   requireCount,
   tokenKindByNumber,
@@ -35,7 +36,13 @@ export type DatabaseEntry = {
   /** These two are present if they were asked for and the database's group responded, from cluster version 3. */
   readonly usage?: Usage;
   readonly quota?: Quota;
+  /** Present if it was asked for. */
+  readonly tokenCount?: number;
 };
+
+/** The fields are those of the requests in admin.proto, but `limit` may span pages. */
+type Listing = { readonly after?: string; readonly limit?: number; readonly search?: string };
+type Details = { readonly withUsage?: boolean; readonly withTokenCounts?: boolean };
 
 type NewDatabase = Pick<DatabaseEntry, 'name' | 'id'> & {
   readonly group?: string | undefined;
@@ -119,14 +126,29 @@ export class CatalogClient {
     });
   }
 
-  /** Lists all databases, including the default one, by name. Their usage can take a few seconds. */
-  async databases({ withUsage = false } = {}): Promise<readonly DatabaseEntry[]> {
-    const pages = paginate<DatabaseEntry>(async (last) => {
-      const request = { after: last?.name ?? '', ...(withUsage && { withUsage }) };
-      const page = await call(this.#admin, adminMethods.ListDatabases, request);
-      return [page.databases.map(toDatabase), page.more];
+  /** Lists the databases, including the default one, by name. Their usage can take a few seconds. */
+  async databases(listing: Listing & Details = {}): Promise<readonly DatabaseEntry[]> {
+    const found = await listPages(listing, async (after) => {
+      const page = await call(this.#admin, adminMethods.ListDatabases, { ...listing, after });
+      const items = page.databases
+        .map(toDatabase)
+        .filter((each) => matchesDatabase(each, listing.search ?? ''));
+      return { items, next: page.more ? page.databases.at(-1)?.name : undefined };
     });
-    return await collect(pages);
+    if (listing.withTokenCounts !== true || found.every((each) => 'tokenCount' in each))
+      return found;
+    // An older node does not count.
+    const counts = new Map<string | undefined, number>();
+    for (const { database } of await this.tokens())
+      counts.set(database, (counts.get(database) ?? 0) + 1);
+    return found.map((each) => Object.assign(each, { tokenCount: counts.get(each.name) ?? 0 }));
+  }
+
+  /** Lists only the first database whose name is at least `name`. */
+  async databasesFrom(name: string, details: Details = {}): Promise<readonly DatabaseEntry[]> {
+    // No name has a character above "~".
+    const after = `${name.slice(0, -1)}${String.fromCharCode(name.charCodeAt(name.length - 1) - 1)}~`;
+    return await this.databases({ after, limit: 1, ...details });
   }
 
   /** Returns the token's id, which differs from `id` if the same token already exists. */
@@ -145,36 +167,70 @@ export class CatalogClient {
     await call(this.#admin, adminMethods.RevokeToken, { tokenId: id }, 'TOKEN_NOT_FOUND');
   }
 
-  /** Lists all tokens by id. */
-  async tokens(): Promise<readonly TokenEntry[]> {
-    const pages = paginate<TokenEntry>(async (last) => {
-      const page = await call(this.#admin, adminMethods.ListTokens, { after: last?.id ?? '' });
-      return [page.tokens.map(toToken), page.more];
+  /** Lists the tokens by id. An empty `database` selects the admin tokens. */
+  async tokens(
+    listing: Listing & { readonly database?: string | undefined } = {},
+  ): Promise<readonly TokenEntry[]> {
+    const { database: only, search = '' } = listing;
+    return await listPages(listing, async (after) => {
+      const page = await call(this.#admin, adminMethods.ListTokens, { ...listing, after });
+      const items = page.tokens
+        .filter(({ database }) => database === (only ?? database))
+        .map(toToken)
+        .filter((each) => matchesToken(each, search));
+      return {
+        items,
+        next: page.more ? (page.searchedTo ?? page.tokens.at(-1)?.tokenId) : undefined,
+      };
     });
-    return await collect(pages);
   }
 
-  /** Reads only the page that begins with `id`. */
+  /** Reads only the token at `id`. */
   async findToken(id: string): Promise<TokenEntry | undefined> {
     const number = BigInt(`0x${id}`);
     const after = number === 0n ? '' : (number - 1n).toString(16).padStart(id.length, '0');
-    const [first] = (await call(this.#admin, adminMethods.ListTokens, { after })).tokens;
+    const [first] = (await call(this.#admin, adminMethods.ListTokens, { after, limit: 1 })).tokens;
     return first?.tokenId === id ? toToken(first) : undefined;
   }
 }
 
+/** A page of a search may be empty although more follow. */
+async function listPages<Item>(
+  { after = '', limit = Infinity }: Listing,
+  read: (
+    after: string,
+  ) => Promise<{ readonly items: readonly Item[]; readonly next: string | undefined }>,
+): Promise<readonly Item[]> {
+  const all: Item[] = [];
+  for (let next: string | undefined = after; next !== undefined && all.length < limit;) {
+    const page = await read(next);
+    all.push(...page.items);
+    ({ next } = page);
+  }
+  return all.slice(0, limit);
+}
+
 function toDatabase(listed: wire.Database): DatabaseEntry {
-  const { name, databaseId, createdMs, usage, quota, group, region } = listed;
+  const { name, databaseId, createdMs, usage, quota, group, region, tokenCount } = listed;
   const database = {
     name,
     id: databaseId,
     createdMs: requireCount(createdMs),
     ...(group !== '' && { group }),
     ...(region !== '' && { region }),
+    ...(tokenCount !== undefined && { tokenCount }),
   };
   if (usage === undefined) return database;
   const { reads, writes, messages, entries, measuredMs, resultBytes, userResultBytes } = usage;
-  const size = measuredMs === 0 ? undefined : { entries, bytes: usage.bytes, measuredMs };
+  const size =
+    measuredMs === 0
+      ? undefined
+      : {
+          entries,
+          bytes: usage.bytes,
+          measuredMs,
+          ...(usage.isEstimate === true && { isEstimate: true }),
+        };
   const { bytes = 0, readsPerSecond = 0, writesPerSecond = 0 } = quota ?? {};
   return {
     ...database,

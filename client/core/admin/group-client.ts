@@ -81,7 +81,7 @@ export class GroupClient {
   ): Promise<string> {
     return await this.#poll(wait, async ({ moves, ownerless, awaitingRestore, ownGroup }) => {
       if (moves.some(({ database }) => database === name)) return undefined;
-      const found = (await new CatalogClient(this.#admin).databases()).find(
+      const found = (await new CatalogClient(this.#admin).databasesFrom(name)).find(
         (each) => each.id === id,
       );
       if (found === undefined)

@@ -14,7 +14,7 @@ import {
   type CatalogResult,
   type CommandResult,
 } from '../../../storage/index.ts';
-import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
+import type { CatalogReads, ClientCommand, Token } from '../../../storage/index.ts';
 import {
   featureVersions,
   defaultDatabaseId,
@@ -34,6 +34,7 @@ import {
   decodeQuota,
   decodeReplaceDatabase,
   encodeUsage,
+  pageSizeOf,
   requireDatabaseName,
   requireTokenId,
   requireUuid,
@@ -49,6 +50,8 @@ import {
   numberByTokenKind,
   groupNameRule,
   isGroupName,
+  matchesDatabase,
+  matchesToken,
 } from '../../../api/index.ts';
 import type { TokenRequest } from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
@@ -84,6 +87,10 @@ type DatabaseUsage = {
 
 /** The longest that a call waits for a measurement. A listing then has the previous size. */
 const measureMsMax = 2000;
+/** The tokens that one call searches, which takes a few milliseconds. */
+const searchedMax = 10_000;
+/** Longer than any name or label. */
+const searchCharactersMax = 256;
 
 /** All calls reject with a `KvorumError`. */
 export class CatalogService {
@@ -272,17 +279,22 @@ export class CatalogService {
   }
 
   async listDatabases(
-    { after, withUsage }: wire.ListDatabasesRequest,
+    { after, withUsage, withTokenCounts, limit, search = '' }: wire.ListDatabasesRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListDatabasesResponse> {
     const { gateway, groups } = this.#deps;
     const own = { number: 0, name: defaultDatabaseName, id: this.#defaultId, createdAt: 0 };
+    requireSearch(search);
+    const countMax = pageSizeOf(limit, catalogPageMax);
     const found = await this.#read(deadline, (catalog) =>
-      catalog.databasesAfter(after, catalogPageMax + 1),
+      catalog.databasesAfter(after, search === '' ? countMax + 1 : Infinity),
     );
-    const all = own.name > after ? [...found, own] : [...found];
-    all.sort((left, right) => (left.name < right.name ? -1 : 1));
-    const page = all.slice(0, catalogPageMax);
+    const all = (own.name > after ? [...found, own] : found)
+      .filter(({ name, id, number }) =>
+        matchesDatabase({ name, id, group: groups?.placeOf(number).group }, search),
+      )
+      .toSorted((left, right) => (left.name < right.name ? -1 : 1));
+    const page = all.slice(0, countMax);
     const hasUsage = withUsage && gateway.state.clusterVersion >= featureVersions.usage;
     const usage = hasUsage ? this.#deps.usage : undefined;
     const [numbers, waitMs] = [page.map(({ number }) => number), this.#measureMs(deadline)];
@@ -300,10 +312,14 @@ export class CatalogService {
       name,
       databaseId: id,
       createdMs: createdAt,
+      tokenCount:
+        withTokenCounts === true
+          ? this.#deps.catalog().countListedTokens(number, this.#now)
+          : undefined,
       ...usageOf(number),
       ...groups?.placeOf(number),
     }));
-    return { databases, more: all.length > catalogPageMax };
+    return { databases, more: all.length > countMax };
   }
 
   createToken(request: wire.CreateTokenRequest): Action<Promise<wire.ICreateTokenResponse>> {
@@ -394,30 +410,52 @@ export class CatalogService {
   }
 
   async adminTokenIds(deadline: MonotonicMs): Promise<readonly string[]> {
-    const tokens = await this.#read(deadline, (catalog) => catalog.tokensAfter('', Infinity));
-    return tokens.filter(({ tokenKind }) => tokenKind === 'admin').map(({ id }) => id);
+    const tokens = await this.#read(deadline, (catalog) =>
+      catalog.tokensAfter('', Infinity, 0, 'admins'),
+    );
+    return tokens.map(({ id }) => id);
   }
 
   /** Never includes a token's hash. */
   async listTokens(
-    { after }: wire.ListTokensRequest,
+    { after, limit, database: only, search = '' }: wire.ListTokensRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListTokensResponse> {
+    requireSearch(search);
+    const countMax = pageSizeOf(limit, catalogPageMax);
     return await this.#read(deadline, (catalog) => {
-      const nameOf = (database: number): string =>
-        database === 0 ? defaultDatabaseName : (catalog.find(database)?.name ?? '');
-      const now = Math.max(this.#deps.clock.wall(), this.#deps.gateway.state.now);
-      const found = catalog.tokensAfter(after, catalogPageMax + 1, now);
-      const tokens = found.slice(0, catalogPageMax).map((token) => ({
+      const nameOf = ({ tokenKind, database }: Token): string => {
+        if (tokenKind === 'admin') return '';
+        return database === 0 ? defaultDatabaseName : (catalog.find(database)?.name ?? '');
+      };
+      const number = only === defaultDatabaseName ? 0 : catalog.findByName(only ?? '')?.number;
+      const owner = only === '' ? 'admins' : number;
+      if (only !== undefined && owner === undefined) return {};
+      const read = catalog.tokensAfter(
+        after,
+        search === '' ? countMax + 1 : searchedMax,
+        this.#now,
+        owner,
+      );
+      const found = read.filter((token) =>
+        matchesToken({ id: token.id, label: token.label, database: nameOf(token) }, search),
+      );
+      const tokens = found.slice(0, countMax).map((token) => ({
         tokenId: token.id,
         kind: numberByTokenKind[token.tokenKind],
-        database: token.tokenKind === 'admin' ? '' : nameOf(token.database),
+        database: nameOf(token),
         label: token.label,
         createdMs: token.createdAt,
         ...token.scope,
       }));
-      return { tokens, more: found.length > catalogPageMax };
+      if (found.length > countMax) return { tokens, more: true };
+      const searchedTo = read[searchedMax - 1]?.id;
+      return { tokens, more: searchedTo !== undefined, searchedTo };
     });
+  }
+
+  get #now(): number {
+    return Math.max(this.#deps.clock.wall(), this.#deps.gateway.state.now);
   }
 
   #requireNotDefault(id: string): void {
@@ -455,6 +493,13 @@ export class CatalogService {
       await (groups?.write(command, deadline) ?? gateway.write(command, { deadline })),
     );
   }
+}
+
+function requireSearch(search: string): void {
+  requireValid(
+    search.length <= searchCharactersMax,
+    `A search may have up to ${searchCharactersMax} characters.`,
+  );
 }
 
 function requirePlace({ group, region }: LoadPlace): void {

@@ -77,6 +77,8 @@ export interface CatalogReads {
   readonly usageChanges: ChangeSource;
   /** Of the live databases, without the default database. */
   readonly databaseCount: number;
+  /** Includes the default database, and staged and dropped databases. */
+  readonly numbers: readonly number[];
   readonly hasAdminToken: boolean;
   readonly slots: Slots;
   readonly directory: DirectoryReads;
@@ -99,6 +101,8 @@ export interface CatalogReads {
   findById(id: string): Database | undefined;
   /** Returns up to `countMax` tokens after `id`, sorted by id. Excludes those of dropped databases, and those expired at `now`. */
   tokensAfter(id: string, countMax: number, now?: number, owner?: TokenOwner): readonly Token[];
+  /** Counts what `tokensAfter` has for the database. */
+  countListedTokens(database: number, now: number): number;
   /** `hash` is the SHA-256 in hex. The token may have expired. */
   findToken(hash: string): Token | undefined;
   /** Counts the tokens in the database's share. An expired token counts until a creation removes it. */
@@ -206,7 +210,6 @@ export class Catalog implements CatalogReads {
     return this.#live.size;
   }
 
-  /** Includes the default database, and staged and dropped databases. */
   get numbers(): readonly number[] {
     return [0, ...this.#databases.keys()];
   }
@@ -242,6 +245,10 @@ export class Catalog implements CatalogReads {
 
   tokensAfter(id: string, countMax: number, now = 0, owner?: TokenOwner): readonly Token[] {
     return this.#tokens.after(id, countMax, now, owner);
+  }
+
+  countListedTokens(database: number, now: number): number {
+    return this.#tokens.countListed(database, now);
   }
 
   findToken(hash: string): Token | undefined {

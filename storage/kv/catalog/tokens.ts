@@ -102,8 +102,18 @@ export class Tokens {
     return this.#shares.countOf(database);
   }
 
+  countListed(database: number, now: number): number {
+    let count = 0;
+    for (const token of this.#byOwner.of(database)) count += Number(this.#isListed(token, now));
+    return count;
+  }
+
+  #isListed(token: Token, now: number): boolean {
+    return this.#isInForce(token) && expiryOf(token) > now;
+  }
+
   after(id: string, countMax: number, now: number, owner?: TokenOwner): readonly Token[] {
-    const filter = (token: Token): boolean => this.#isInForce(token) && expiryOf(token) > now;
+    const filter = (token: Token): boolean => this.#isListed(token, now);
     if (owner === undefined) return this.#tokens.page(id, countMax, filter);
     return pageAfter(this.#byOwner.of(owner), {
       after: id,

@@ -132,5 +132,7 @@ test.each([
   const page = { tokens: [{ tokenId: tokenIdOf(10), kind: 1 }], more: true };
   const { client, calls } = clientOf(wire.ListTokensResponse.encode(page).finish());
   expect((await client.findToken(tokenIdOf(n)))?.kind).toBe(n === 10 ? 'admin' : undefined);
-  expect(calls.map(({ request }) => wire.ListTokensRequest.decode(request))).toEqual([{ after }]);
+  expect(calls.map(({ request }) => wire.ListTokensRequest.decode(request))).toEqual([
+    { after, limit: 1 },
+  ]);
 });
