@@ -8,6 +8,14 @@ await runScenario('bench', {
     () => import('./bench/scenarios/json.ts'),
   ],
   scale: ['cost of ten times the keys', () => import('./bench/scenarios/scale.ts')],
+  size: [
+    'an interrupted join, backup and restore, at 1 GB and at 10 GB',
+    () => import('./bench/scenarios/size.ts'),
+  ],
+  cold: [
+    'gets and compare-and-sets on data beyond memory, compared with etcd',
+    () => import('./bench/scenarios/cold.ts'),
+  ],
   memory: [
     'peak memory of nodes under load, against their budget',
     () => import('./bench/scenarios/memory.ts'),

@@ -20,7 +20,7 @@ import {
 } from '../../tools/launcher/index.ts';
 import type { LocalProcess, NodePlan } from '../../tools/launcher/index.ts';
 import { ConnectError } from '../../net/socket/errors.ts';
-import { findEtcdLeader, planEtcdNodes } from './etcd-nodes.ts';
+import { fetchEtcdStatus, findEtcdLeader, planEtcdNodes } from './etcd-nodes.ts';
 import { etcdDialect } from './load/etcd-dialect.ts';
 import { clock, loadAt, random, tryAt } from './load/grpc-load.ts';
 import { makeMixedValues, valueBytes } from './load/workloads.ts';
@@ -59,12 +59,13 @@ export async function fillThrough(
     readonly keys: number;
     readonly dialect: Dialect;
     readonly concurrency: number;
+    readonly valueBytes?: number;
     readonly hasMixedSizes?: boolean;
   },
 ): Promise<void> {
-  const { keys, dialect, concurrency } = fill;
+  const { dialect, concurrency } = fill;
   const nextValue = fill.hasMixedSizes === true ? makeMixedValues(random) : undefined;
-  const next = startFill({ keys, valueBytes }, { dialect, random, nextValue });
+  const next = startFill({ valueBytes, ...fill }, { dialect, random, nextValue });
   const options = { concurrency, warmupMs: 0, durationMs: fillMsMax };
   // An election fails some commits, which are then sent again.
   const unconfirmed = new Set<Operation>();
@@ -204,6 +205,14 @@ export class BenchCluster {
   /** Waits for a leader and returns its endpoint. */
   async findLeader(): Promise<string> {
     return await waitFor(`a leader of ${this.name}`, async () => await this.#tryFindLeader());
+  }
+
+  /** Waits for a leader and returns its term. */
+  async term(): Promise<number> {
+    return await waitFor(`the term of ${this.name}`, async () => {
+      const leader = await this.findLeader();
+      return (await (this.name === 'etcd' ? fetchEtcdStatus(leader) : this.statusOf(leader)))?.term;
+    });
   }
 
   /** Writes each of `keys` keys once. */

@@ -105,7 +105,7 @@ type EtcdStatus = {
 };
 
 /** Returns undefined if the node does not respond. Ids keep 53 of their 64 random bits. */
-async function fetchEtcdStatus(endpoint: string): Promise<EtcdStatus | undefined> {
+export async function fetchEtcdStatus(endpoint: string): Promise<EtcdStatus | undefined> {
   const result = await call(endpoint, 'Maintenance/Status', noFields);
   if (result?.kind !== 'ok') return undefined;
   const type = etcdSchema.lookupType('Status');

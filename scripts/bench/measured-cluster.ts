@@ -220,7 +220,7 @@ export class MeasuredCluster extends BenchCluster {
     const { dialect } = this;
     const { keys } = this.#options;
     const setIfUnchanged = this.name === 'etcd' ? etcdSetIfUnchanged : kvorumSetIfUnchanged;
-    return startCompareAndSet(keys, { dialect, setIfUnchanged, random });
+    return startCompareAndSet({ keys, valueBytes }, { dialect, setIfUnchanged, random });
   }
 
   /** The client gets all endpoints and finds the leader itself. */

@@ -77,6 +77,7 @@ export class Link {
   readonly port: number;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
+  #bytesOfClosed = 0;
 
   /** Listens on a free port of 127.0.0.1. */
   static async open(options: LinkOptions): Promise<Link> {
@@ -117,7 +118,15 @@ export class Link {
     this.#sockets.add(socket);
     // Errors are passed on by 'close'.
     socket.on('error', () => undefined);
-    socket.once('close', () => this.#sockets.delete(socket));
+    socket.once('close', () => {
+      this.#bytesOfClosed += socket.bytesRead;
+      this.#sockets.delete(socket);
+    });
+  }
+
+  /** The bytes that have entered the link, in both directions. */
+  get bytes(): number {
+    return [...this.#sockets].reduce((sum, { bytesRead }) => sum + bytesRead, this.#bytesOfClosed);
   }
 
   /** Resets every connection, like a firewall that lost its state. */

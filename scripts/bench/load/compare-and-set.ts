@@ -4,7 +4,6 @@ import type { Random } from '../../../base/random.ts';
 import { encodeBenchKey, makeValues } from '../../../cmd/bench/index.ts';
 import type { Dialect, NextOperation, Operation } from '../../../cmd/bench/index.ts';
 import * as wire from '../../../protos/gen/kv.ts';
-import { valueBytes } from './workloads.ts';
 
 /** `read` is the response to a get of `key`. A conflict must not be accepted. */
 export type SetIfUnchanged = (key: Uint8Array, value: Uint8Array, read: Uint8Array) => Operation;
@@ -29,11 +28,12 @@ export const kvorumSetIfUnchanged: SetIfUnchanged = (key, data, read) => ({
 });
 
 export function startCompareAndSet(
-  keys: number,
+  shape: { readonly keys: number; readonly valueBytes: number },
   deps: { dialect: Dialect; setIfUnchanged: SetIfUnchanged; random: Random },
 ): NextOperation {
   const { dialect, setIfUnchanged, random } = deps;
-  const nextValue = makeValues({ keys, valueBytes }, random);
+  const { keys } = shape;
+  const nextValue = makeValues(shape, random);
   let count = Math.floor(random.next() * keys);
   return () => {
     const key = (count++ * keyStride) % keys;
