@@ -249,3 +249,4 @@ export { knownReplacementOf, resultSpaceOf } from './kv/results/old-replacements
 export { callerOf } from './kv/results/result-record.ts';
 export { keyInSpace, recordsInSpace } from './kv/results/space-change.ts';
 export type { ResultSpace } from './kv/results/spaces.ts';
+export { replayEntries } from './kv/prefetch/replay.ts';

@@ -5,6 +5,7 @@ import {
   finishSwap,
   recoveryWorkDirectory,
   storeRecoveryRecord,
+  replayEntries,
 } from '../../storage/index.ts';
 import type { RecoveryRecord } from '../../storage/index.ts';
 import { detachedGroupOf, seedDataDirectory } from '../seed.ts';
@@ -72,8 +73,10 @@ async function buildState(
   if (stateOf !== undefined) await copyState(stateOf.directory, path, deps.disk);
   return await withState(path, deps, async (state) => {
     while (chosen.log !== undefined && state.lastApplied < last.index) {
-      state.apply(chosen.log.entriesFrom(asLogIndex(state.lastApplied + 1), applyBytesMax));
-      if (state.isFull) await state.whenDrained();
+      await replayEntries(
+        state,
+        chosen.log.entriesFrom(asLogIndex(state.lastApplied + 1), applyBytesMax),
+      );
     }
     await state.checkpoint();
     return detachedGroupOf(state);

@@ -10,7 +10,7 @@ import { deadlineOfExpiryKey, wireOfExpiryKey, decodeExpiryKey } from './expiry/
 import { isMaintained, type StoredIndex } from './indexes/index-record.ts';
 import { findIndexStep } from './indexes/index-steps.ts';
 import type { InternalCommand } from './model/command.ts';
-import { type KeyText, userDataPrefix } from './model/keyspace.ts';
+import { type KeyText } from './model/keyspace.ts';
 import { decodeTimerKey, findDueTimers, wireOfTimerKey } from './queue/queue-timers.ts';
 import { findReclaimSteps } from './ranges/reclaim.ts';
 import type { StateView } from './read/reader.ts';
@@ -20,8 +20,10 @@ import { sweptMax } from './session/sessions.ts';
 import type { SweepWork } from './sweeper.ts';
 import { isFrozenKey, isFrozenSlot } from './groups/owned-commands.ts';
 import { skipping, type RangeScan } from './read/range-scan.ts';
-import { dueTimers, findBlobRecord, idOfTimerKey } from './blobs/blob-record.ts';
+import { dueTimers } from './blobs/blob-record.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { removedBlobsMax } from './blobs/blobs.ts';
+import { Miss } from './read/cold-reads.ts';
 
 /** Each takes a command, and evaluating it blocks the event loop. */
 const schedulesPerStepMax = 16;
@@ -133,7 +135,9 @@ export class SweepSearches {
           if (isFrozenKey(this.#executor.catalog, decodeTimerKey(timer).key)) continue;
           if (!isScheduleKey(decodeTimerKey(timer).key)) ended.push(timer);
           else if (!isDiskFull && commands.length < schedulesPerStepMax) {
-            const ticks = planTicks(timer, { now, term }, this.#executor);
+            const ticks = await this.#lookUp(view, () =>
+              planTicks(timer, { now, term }, this.#executor),
+            );
             if (typeof ticks === 'string') this.#warnOfSchedule(ticks, now);
             else if (ticks !== undefined) commands.push(ticks);
           }
@@ -171,13 +175,23 @@ export class SweepSearches {
   /** Finds the next blobs that are due for removal at `wall`. Their count is in bytes. */
   async findBlobRemoval(wall: WallMs, term: Term): Promise<SweepWork | undefined> {
     const now = this.#logTimeAt(wall);
-    const { blobs, find } = this.#executor;
+    const { blobs, catalog } = this.#executor;
     if (blobs.count === 0) return undefined;
-    const ownerOf = (timer: KeyText): KeyText =>
-      userDataPrefix(findBlobRecord(idOfTimerKey(timer), find)?.database ?? 0);
-    const due = await this.#search(
-      async (view) => await blobs.findDue(this.#unfrozen(view.scanStored(dueTimers(now)), ownerOf)),
-    );
+    const isFrozen = (slot: number): boolean => isFrozenSlot(catalog, slot);
+    const due = await this.#search(async (view) => {
+      const scan = view.scanStored(dueTimers(now));
+      try {
+        // A page may hold only the blobs of frozen databases.
+        for (;;) {
+          const page = await scan.next({ countMax: removedBlobsMax, bytesMax: Infinity });
+          const timers = page.map(({ key }) => key);
+          const found = await this.#lookUp(view, () => blobs.findDue(timers, isFrozen));
+          if (found.length > 0 || page.length === 0) return found;
+        }
+      } finally {
+        await scan.close();
+      }
+    });
     if (due?.[0] === undefined) return undefined;
     return {
       commands: [{ kind: 'removeBlobs', term, blobs: due.map(({ id }) => id) }],
@@ -276,11 +290,19 @@ export class SweepSearches {
     };
   }
 
+  /** Runs lookups without waiting for the disk on the main thread (D-10). */
+  async #lookUp<Found>(view: StateView, read: () => Found): Promise<Found> {
+    if (view.hasEnded) throw new ViewEndedError('the state was replaced during a search');
+    const found = this.#deps.state().coldReads.attempt(read);
+    if (!(found instanceof Miss)) return found;
+    return await found.retry({ database: 0 }, async () => await this.#lookUp(view, read));
+  }
+
   /** Leaves out the due timers of frozen databases, which would hold up the others. */
   #unfrozen(
     scan: RangeScan,
     targetOf: (timer: KeyText) => KeyText,
-    isDue: (timer: KeyText) => boolean = () => true,
+    isDue: (timer: KeyText) => boolean,
   ): RangeScan {
     const { catalog } = this.#executor;
     if (catalog.directory.ownerships.size === 0) return scan;

@@ -15,7 +15,6 @@ import { featureVersions, uploadedBlob } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey, metaBlobsKey, textOfBytes, wordAt } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import type { RangeScan } from '../read/range-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { BlobRecord } from './blob-record.ts';
 import {
@@ -31,7 +30,7 @@ import {
 } from './blob-record.ts';
 
 /** A removal command ends at this many blobs, or with the blob that takes it to this many chunks. */
-const removedBlobsMax = 100;
+export const removedBlobsMax = 100;
 const removedChunksMax = 500;
 
 type Changes = Map<KeyText, RecordText | undefined>;
@@ -148,22 +147,18 @@ export class Blobs {
     return writes;
   }
 
-  /** Returns the next blobs of a scan of `dueTimers`, and closes it. */
-  async findDue(scan: RangeScan): Promise<readonly BlobRecord[]> {
-    try {
-      const due: BlobRecord[] = [];
-      let chunks = 0;
-      for (const { key } of await scan.next({ countMax: removedBlobsMax, bytesMax: Infinity })) {
-        if (chunks >= removedChunksMax) break;
-        const blob = findBlobRecord(idOfTimerKey(key), this.#find);
-        if (blob === undefined) continue;
-        due.push(blob);
-        chunks += blob.chunkEnd;
-      }
-      return due;
-    } finally {
-      await scan.close();
+  /** Returns the blobs for one command, from at most `removedBlobsMax` keys of `dueTimers`. */
+  findDue(timers: readonly KeyText[], isFrozen: (slot: number) => boolean): readonly BlobRecord[] {
+    const due: BlobRecord[] = [];
+    let chunks = 0;
+    for (const key of timers) {
+      if (chunks >= removedChunksMax) break;
+      const blob = findBlobRecord(idOfTimerKey(key), this.#find);
+      if (blob === undefined || isFrozen(blob.database)) continue;
+      due.push(blob);
+      chunks += blob.chunkEnd;
     }
+    return due;
   }
 
   /** Removes the listed blobs that are due by log time. Does nothing in another term (X-7). */
