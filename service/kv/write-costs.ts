@@ -22,7 +22,7 @@ export const writeCosts: Record<TaskName, Cost> = {
   values: storedBytes,
   log: storedBytes,
   held_files: storedBytes,
-  // LevelDB slows its own writes, and each checkpoint trims more history than it adds.
+  // The Raft node paces writes for LevelDB (K-11), and each checkpoint trims more history than it adds.
   tables: none,
   history: none,
   scrub: none,
