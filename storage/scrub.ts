@@ -1,7 +1,7 @@
 /**
  * Slowly and continuously rereads the tables, the log and the records to find bit rot before the data is needed (H-4).
  * This file paces the reads; `engine/table-check.ts` and `wal/segment-check.ts` verify them. The pace follows the current
- * size, and a pass that is behind its time does not pause.
+ * size, and a pass that is behind its time catches up at a bounded rate.
  *
  * It skips LevelDB's own log, which is short, and the change log and metadata files, which are verified on every read.
  * Recently used data comes from the page cache, not the device.
@@ -12,6 +12,7 @@ import type { Backlog, Step, Task } from '../base/scheduler.ts';
 import type { Disk } from './disk/disk.ts';
 import { replaceFile } from './disk/replace-file.ts';
 import type { Engine } from './engine/engine.ts';
+import { fileName } from './engine/level-directory.ts';
 import { checkTable } from './engine/table-check.ts';
 import { IoError, isUnderRepair } from './errors.ts';
 import { decodeScrubProgress, encodeScrubProgress, newPass } from './scrub-progress.ts';
@@ -22,11 +23,16 @@ import { readUnlessUnreadable } from './disk/unreadable.ts';
 
 /** Half a week, so that data written just after a pass begins is still checked within a week. */
 const passMs = 3.5 * 24 * 60 * 60 * 1000;
-/** Bytes read per step. This blocks about as long as an uncached LevelDB lookup. */
-const chunkBytes = 64 * 1024;
+/** Bytes per read. They grow with the state, because a busy node has time for only a few steps a second. */
+const chunkBytesMin = 64 * 1024;
+const chunkBytesMax = 1024 * 1024;
+const stepMs = 100;
+/** Unless it was requested, a pass reads at most this many times its even pace, or the rate below if that is more. */
+const hurryFactor = 4;
+const hurryBytesPerMs = (4 * 1024 * 1024) / 1000;
+const hurryPauseMsMin = 250;
 /** Shorter pauses are added up. The progress is stored before each pause, and this often without one. */
 const pauseMsMin = 2 * 60_000;
-/** Listing the tables takes time in proportion to their number. */
 const stepsPerMeasurement = 256;
 /** As a file's number: every file of its kind is checked. */
 const allFiles = Number.MAX_SAFE_INTEGER;
@@ -38,7 +44,7 @@ type ScrubDeps = {
   readonly directory: string;
   readonly log: Pick<Wal, 'segments' | 'sizeBytes'>;
   /** Returns the current engine, which a snapshot install replaces. */
-  readonly engine: () => Pick<Engine, 'tables' | 'valueBytes'>;
+  readonly engine: () => Pick<Engine, 'tables' | 'tableBytes' | 'valueBytes'>;
   /** See `KvStateMachine.checkRecords`. */
   readonly checkRecords: (chunkBytes: number, cursor: { after: string }) => Chunks;
   /** Its writes must fail on a full disk, not wait. */
@@ -61,6 +67,8 @@ export class Scrub implements Task {
   #totalBytes = 1;
   #stepsSincePause = 0;
   #earnedMs = 0;
+  /** When the bytes that were read so far are within the highest rate. */
+  #allowedAt = -Infinity;
   #storedAt: number;
   #lastPass = { checkedBytes: 0, damagedCount: 0 };
 
@@ -112,7 +120,20 @@ export class Scrub implements Task {
     const idleMs = Math.min(this.#earnedMs, this.#aheadMs);
     if (progress.requested === 0 && idleMs >= pauseMsMin) return await this.#pause(done, idleMs);
     if (clock.monotonic() - this.#storedAt >= pauseMsMin) await this.#store();
-    return { done };
+    return progress.requested === 0 ? this.#limitRate(done) : { done };
+  }
+
+  #limitRate(done: number): Step {
+    const now = this.#deps.clock.monotonic();
+    const bytesPerMs = Math.max(hurryBytesPerMs, (hurryFactor * this.#totalBytes) / passMs);
+    this.#allowedAt = Math.max(this.#allowedAt, now) + done / bytesPerMs;
+    const idleMs = this.#allowedAt - now;
+    return idleMs < hurryPauseMsMin ? { done } : { done, idleMs };
+  }
+
+  get #chunkBytes(): number {
+    const bytes = Math.round((this.#totalBytes * stepMs) / passMs);
+    return Math.min(chunkBytesMax, Math.max(chunkBytesMin, bytes));
   }
 
   /** The task must be stopped. Idempotent. */
@@ -177,37 +198,41 @@ export class Scrub implements Task {
   /** The records are about as large as the tables and the value log. */
   #measure(): void {
     const { engine, log } = this.#deps;
-    const tableBytes = (engine().tables?.() ?? []).reduce(
-      (sum, { sizeBytes }) => sum + sizeBytes,
-      0,
-    );
-    this.#totalBytes = Math.max(1, log.sizeBytes + 2 * tableBytes + (engine().valueBytes ?? 0));
+    const { tableBytes = 0, valueBytes = 0 } = engine();
+    this.#totalBytes = Math.max(1, log.sizeBytes + 2 * tableBytes + valueBytes);
   }
 
   /** Tables come first, because a compaction gives a damaged block a valid checksum. Only its records then show it. */
   async *#pass(progress: ScrubProgress): Chunks {
-    const { log, engine, disk } = this.#deps;
-    const tables = (engine().tables?.() ?? []).map(({ path }) => ({
-      number: Number(/(\d+)\.\w+$/.exec(path)?.[1]),
-      chunks: checkTable(path, { disk, chunkBytes }),
-    }));
-    yield* this.#checkFiles(progress, 'table', tables);
-    const segments = log.segments.map(({ number }) => ({
-      number,
-      chunks: checkSegment(() => log.segments.find((each) => each.number === number), chunkBytes),
-    }));
-    yield* this.#checkFiles(progress, 'segment', segments);
+    const { log, disk } = this.#deps;
+    const { directory, numbers } = this.#listTables();
+    yield* this.#checkFiles(progress, { kind: 'table', numbers }, (number) =>
+      checkTable(`${directory}/${fileName(number, 'ldb')}`, { disk, chunkBytes: this.#chunkBytes }),
+    );
+    const segments = log.segments.map(({ number }) => number);
+    yield* this.#checkFiles(progress, { kind: 'segment', numbers: segments }, (number) =>
+      checkSegment(() => log.segments.find((each) => each.number === number), chunkBytesMin),
+    );
     yield* this.#checkRecords(progress);
+  }
+
+  /** A pass keeps the list for days, so the list has only numbers. */
+  #listTables(): { readonly directory: string; readonly numbers: readonly number[] } {
+    const tables = this.#deps.engine().tables?.() ?? [];
+    return {
+      directory: tables[0]?.path.replace(/\/[^/]+$/, '') ?? '',
+      numbers: tables.map(({ path }) => Number.parseInt(path.slice(path.lastIndexOf('/') + 1), 10)),
+    };
   }
 
   async *#checkFiles(
     progress: ScrubProgress,
-    kind: 'table' | 'segment',
-    files: readonly { readonly number: number; readonly chunks: Chunks | Iterable<number> }[],
+    { kind, numbers }: { readonly kind: 'table' | 'segment'; readonly numbers: readonly number[] },
+    check: (number: number) => Chunks | Iterable<number>,
   ): Chunks {
-    for (const { number, chunks } of files.toSorted((a, b) => a.number - b.number)) {
+    for (const number of Float64Array.from(numbers).toSorted()) {
       if (number <= progress[kind]) continue;
-      for await (const bytes of chunks) {
+      for await (const bytes of check(number)) {
         this.#fileBytes += bytes;
         yield bytes;
       }
@@ -221,7 +246,7 @@ export class Scrub implements Task {
   async *#checkRecords(progress: ScrubProgress): Chunks {
     for (;;) {
       try {
-        for await (const bytes of this.#deps.checkRecords(chunkBytes, progress)) {
+        for await (const bytes of this.#deps.checkRecords(this.#chunkBytes, progress)) {
           progress.bytes += bytes;
           yield bytes;
         }

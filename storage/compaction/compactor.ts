@@ -6,18 +6,19 @@
  */
 import { crc32 } from 'node:zlib';
 import type { Clock } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Backlog, RunningTask, Scheduler, Step } from '../../base/scheduler.ts';
 import type { DiskRoom } from '../disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
-import { LevelEngine } from '../engine/level-engine.ts';
 import { checkTable } from '../engine/table-check.ts';
-import { hostOf, ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
+import type { KeyRange, Table } from '../engine/table-set.ts';
+import { levelOf, ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
+import { ViewEndedError } from '../errors.ts';
 import { DeadRecords, RepeatFailed } from './dead-records.ts';
-import { bytesOf, garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
+import { bytesOf, garbageBytesOf, worthBytes } from './garbage-share.ts';
 import { planStep } from './step-plan.ts';
 import { TableSurvey } from './table-survey.ts';
-import type { KeyRange, SurveyedTable } from './table-survey.ts';
 import { collectValueGarbage } from './value-garbage.ts';
 import { ValueTask } from './value-task.ts';
 
@@ -29,7 +30,11 @@ const surveyRestFactor = 20;
 const examineRestFactor = 100;
 /** Compactions for reads take at most one part in this many of the time. */
 const rewriteRestFactor = 10;
-const dueShare = 0.25;
+/** On a busy machine a survey is slow although it costs little, so the number of its tables bounds the rest too. */
+const surveyRestMsPerTable = 200;
+const surveyedPerTickMax = 128;
+/** Between two attempts to delete pinned tables. LevelDB lists its whole directory for each. */
+const tidyRestMsPerTable = 5;
 /** A compactor that closes before this many ticks may never have seen a pause in the writes. */
 const shortLifeTicks = 3;
 /** It then compacts tables up to this size before it closes. Beyond it, LevelDB's own compactions have to do. */
@@ -83,14 +88,14 @@ class Interrupted extends Error {}
 export class Compactor {
   readonly #deps: CompactorDeps;
   #engine: Engine;
-  #survey: TableSurvey;
+  #surveyOfEngine: TableSurvey | undefined;
   readonly #values: ValueTask;
   readonly #tasks: readonly RunningTask[];
   #sizes = { garbageBytes: 0, liveBytes: 0 };
   #progress = { isRunning: false, beforeBytes: 0, afterBytes: 0, lacksSpace: false };
-  /** The write marks at the last tick, and at the last survey that left nothing to do. */
+  /** The write marks at the last tick, and at the last survey. */
   #tickMark: string | undefined;
-  #settledMark: string | undefined;
+  #surveyedMark: string | undefined;
   #tickCount = 0;
   #nextSurveyAt = 0;
   readonly #deadRecords = new DeadRecords();
@@ -100,6 +105,7 @@ export class Compactor {
   #compactedAt: number;
   /** Views may still pin tables that were compacted. */
   #mayHaveLeftovers = false;
+  #nextTidyAt = 0;
   #mergedAt = -Infinity;
   #turnEndsAt = 0;
   #isInterrupted = false;
@@ -110,7 +116,6 @@ export class Compactor {
   constructor(deps: CompactorDeps) {
     this.#deps = deps;
     this.#engine = deps.engine();
-    this.#survey = this.#newSurvey();
     this.#compactedAt = deps.clock.monotonic();
     this.#values = new ValueTask(deps);
     const steps = this.#run();
@@ -144,7 +149,7 @@ export class Compactor {
 
   /** False in memory, and during a salvage. */
   get #canCompact(): boolean {
-    return this.#engine.compact !== undefined && this.#engine.tables !== undefined;
+    return levelOf(this.#engine) !== undefined && this.#engine.tables !== undefined;
   }
 
   get #backlog(): Backlog {
@@ -174,7 +179,8 @@ export class Compactor {
         else if (earlyMs <= 0) yield* this.#tick();
         yield* this.#speedUpReads();
       } catch (error) {
-        if (error instanceof Interrupted || error instanceof RepeatFailed) continue;
+        if ([Interrupted, RepeatFailed, ViewEndedError].some((kind) => error instanceof kind))
+          continue;
         this.#hasFailed = true;
         this.#deps.onFatal(error);
       }
@@ -184,13 +190,13 @@ export class Compactor {
   #followEngine(): void {
     if (this.#engine === this.#deps.engine()) return;
     this.#engine = this.#deps.engine();
-    this.#survey = this.#newSurvey();
+    this.#surveyOfEngine = undefined;
     this.#followReads();
   }
 
   #followReads(): void {
-    const host = hostOf(this.#engine);
-    if (!(host instanceof LevelEngine)) return;
+    const host = levelOf(this.#engine);
+    if (host === undefined) return;
     host.readSample.onReady = () => {
       if (this.#rest?.isCutShort !== false || this.#deps.clock.monotonic() < this.#nextExamineAt)
         return;
@@ -201,15 +207,15 @@ export class Compactor {
 
   async *#speedUpReads(): Steps {
     const { clock, room, logger } = this.#deps;
-    const host = hostOf(this.#engine);
+    const host = levelOf(this.#engine);
     const startedAt = clock.monotonic();
-    if (!(host instanceof LevelEngine) || startedAt < this.#nextExamineAt) return;
+    if (host === undefined || startedAt < this.#nextExamineAt) return;
     const read = host.readSample.ready;
     if (read === undefined) return;
     const flush = async (): Promise<void> => {
       if (await room.hasRoom(0)) await host.compact(noKeys);
     };
-    const deps = { survey: this.#survey, disk: room.disk, breathe: this.#breathe, flush };
+    const deps = { disk: room.disk, breathe: this.#breathe, flush };
     let restMs = tickMs;
     try {
       const rewrite = await this.#deadRecords.plan(host, read, deps);
@@ -235,7 +241,7 @@ export class Compactor {
     this.#followEngine();
     if (isThorough) await this.#engine.compact?.(noKeys);
     await this.#compactBeforeClose().catch((error: unknown) => {
-      if (!(error instanceof Interrupted)) throw error;
+      if (!(error instanceof Interrupted || error instanceof ViewEndedError)) throw error;
     });
   }
 
@@ -248,7 +254,9 @@ export class Compactor {
     );
     await this.#breathe();
     if (this.#tableBytes < worthBytes || this.#tableBytes > shortLifeBytesMax) return;
-    const due = withGarbage(await this.#survey.estimate(), dueShare);
+    this.#survey.onWrite();
+    for (const table of this.#listTables()) await this.#survey.estimate(table);
+    const due = this.#survey.listDue();
     if (garbageBytesOf(due) < worthBytes) return;
     for await (const _ of this.#compact(due)) await this.#breathe();
   }
@@ -263,20 +271,26 @@ export class Compactor {
     this.#tickCount += 1;
     if (room.budget.pressure === 'full') yield* this.#mergeLevels();
     const startedAt = clock.monotonic();
-    if (mark === this.#settledMark || startedAt < this.#nextSurveyAt) return;
-    const tables = await this.#survey.estimate();
-    this.#measure(tables);
+    if (startedAt < this.#nextSurveyAt) return;
+    const survey = this.#survey;
+    // Where space is short, garbage is worth a wider search.
+    const credit = room.budget.pressure === 'none' ? 0 : surveyedPerTickMax;
+    if (mark !== this.#surveyedMark) survey.onWrite(credit);
+    this.#surveyedMark = mark;
+    let count = 0;
+    while (count < surveyedPerTickMax && (await survey.advance())) count += 1;
+    this.#measure();
     const now = clock.monotonic();
     const isTime = isQuiet || now - this.#compactedAt >= patienceMs;
-    const due = withGarbage(tables, dueShare);
-    const dueBytes = garbageBytesOf(due);
-    if (dueBytes < worthBytes) this.#settledMark = mark;
-    else if (isTime || dueBytes >= Math.min(urgentBytesMax, room.budget.garbageBytes)) {
+    const due = survey.listDue();
+    const urgentBytes = isTime ? 0 : Math.min(urgentBytesMax, room.budget.garbageBytes);
+    if (garbageBytesOf(due) >= Math.max(worthBytes, urgentBytes)) {
       const { isChanged, lacksSpace } = yield* this.#compact(due);
       if (isChanged) return;
-      if (!lacksSpace) this.#settledMark = mark;
+      if (!lacksSpace) survey.giveUp();
     }
-    this.#nextSurveyAt = now + Math.min(surveyRestFactor * (now - startedAt), this.#restMsMax);
+    this.#nextSurveyAt =
+      now + Math.min(surveyRestFactor * (now - startedAt), surveyRestMsPerTable * count);
   }
 
   /** Drops overwritten records. A survey leaves them to later writes, which a full disk does not get. */
@@ -286,20 +300,18 @@ export class Compactor {
     this.#mergedAt = now;
     await this.#breathe();
     await this.#engine.compact?.(noKeys);
-    const tables = await this.#survey.list();
+    const tables = this.#listTables();
     const deepest = tables.reduce((max, { level }) => Math.max(max, level), 1);
     yield* this.#compact(tables.filter(({ level }) => level < deepest));
   }
 
-  #measure(tables: readonly SurveyedTable[]): void {
-    const garbageBytes = garbageBytesOf(tables);
-    this.#sizes = { garbageBytes, liveBytes: bytesOf(tables) - garbageBytes };
+  #measure(): void {
+    const garbageBytes = garbageBytesOf(this.#survey.listDue());
+    this.#sizes = { garbageBytes, liveBytes: this.#tableBytes - garbageBytes };
   }
 
-  /** On a busy machine a survey is slow although it costs little, so the size of the state bounds the rest too. */
-  get #restMsMax(): number {
-    const restMsPerTable = 200;
-    return restMsPerTable * (this.#engine.tables?.().length ?? 0);
+  #listTables(): readonly Table[] {
+    return [...this.#survey.tables.byNumber.values()];
   }
 
   async *#compactAll(): Steps {
@@ -313,7 +325,9 @@ export class Compactor {
     const canFlush = await room.hasRoom(0);
     await this.#breathe();
     if (canFlush) await this.#engine.compact?.(noKeys);
-    const { lacksSpace } = yield* this.#compact(await this.#survey.estimate());
+    this.#survey.onWrite();
+    const { lacksSpace } = yield* this.#compact(this.#listTables());
+    this.#nextTidyAt = 0;
     await this.#tidy({ isQuiet: true });
     const afterBytes = await measureState();
     this.#progress = {
@@ -324,7 +338,7 @@ export class Compactor {
     };
   }
 
-  async *#compact(due: readonly SurveyedTable[]): Steps<Outcome> {
+  async *#compact(due: readonly Table[]): Steps<Outcome> {
     const { clock, logger } = this.#deps;
     const beforeBytes = this.#stateBytes;
     const outcome = yield* this.#rewrite(due);
@@ -336,31 +350,43 @@ export class Compactor {
   }
 
   /** Starts with the deepest tables: they are narrow, and take the markers above them along. */
-  async *#rewrite(due: readonly SurveyedTable[], within?: KeyRange): Steps<Outcome> {
-    const { room } = this.#deps;
-    const verified = new Set<string>();
+  async *#rewrite(due: readonly Table[], within?: KeyRange): Steps<Outcome> {
+    const verified = new Set<number>();
     let lacksSpace = false;
-    for (const { path } of due.toSorted((a, b) => b.level - a.level)) {
-      const tables = await this.#survey.list();
-      this.#measure(tables);
-      const table = tables.find((each) => each.path === path);
+    for (const { number } of due.toSorted((a, b) => b.level - a.level)) {
+      await this.#breathe();
+      const { tables } = this.#survey;
+      const table = tables.byNumber.get(number);
       if (table === undefined) continue;
       const { range, inputs } = planStep(table, tables, within);
-      if (!(await room.hasRoom(bytesOf(inputs) - garbageBytesOf(inputs)))) {
+      if (!(await this.#hasRoomFor(inputs))) {
         lacksSpace = true;
         continue;
       }
       // A compaction would give a damaged block a valid checksum.
-      for (const input of inputs) if (!verified.has(input.path)) await this.#verify(input.path);
-      for (const input of inputs) verified.add(input.path);
+      for (const input of inputs)
+        if (!verified.has(input.number)) await this.#verify(tables.pathOf(input));
+      for (const input of inputs) verified.add(input.number);
+      const beforeBytes = this.#tableBytes;
       await this.#engine.compact?.(range);
       this.#mayHaveLeftovers = true;
-      yield { done: garbageBytesOf(inputs) };
+      this.#measure();
+      yield { done: Math.max(0, beforeBytes - this.#tableBytes) };
     }
-    const left = await this.#survey.list();
-    this.#measure(left);
-    const paths = new Set(left.map(({ path }) => path));
-    return { isChanged: due.some(({ path }) => !paths.has(path)), lacksSpace };
+    const left = this.#survey.tables.byNumber;
+    const isChanged = due.some(({ number }) => !left.has(number));
+    if (isChanged) this.#surveyedMark = undefined;
+    return { isChanged, lacksSpace };
+  }
+
+  /** Surveys the tables only if their garbage decides. */
+  async #hasRoomFor(inputs: readonly Table[]): Promise<boolean> {
+    const { room } = this.#deps;
+    let bytes = bytesOf(inputs);
+    if (await room.hasRoom(bytes)) return true;
+    if (!(await room.hasRoom(0))) return false;
+    for (const input of inputs) bytes -= await this.#survey.estimate(input);
+    return await room.hasRoom(bytes);
   }
 
   async #verify(path: string): Promise<void> {
@@ -373,32 +399,41 @@ export class Compactor {
    * compacts on its own, even after mere lookups.
    */
   async #tidy({ isQuiet }: { readonly isQuiet: boolean }): Promise<void> {
-    const { room, onTableBytes } = this.#deps;
+    const { room, onTableBytes, clock } = this.#deps;
     await this.#breathe();
     const engine = this.#engine;
     const valueBytes =
       engine instanceof ValueLogEngine ? await engine.measureLive(this.#breathe) : 0;
     await this.#breathe();
     await onTableBytes(this.#tableBytes + valueBytes);
-    if (!(isQuiet || this.#mayHaveLeftovers) || !(await room.hasRoom(0))) return;
+    const { tables } = this.#survey;
+    const hasObsolete = await tables.hasObsoleteFiles();
+    this.#mayHaveLeftovers = hasObsolete && (isQuiet || this.#mayHaveLeftovers);
+    if (!this.#mayHaveLeftovers || clock.monotonic() < this.#nextTidyAt) return;
+    if (!(await room.hasRoom(0))) return;
     await this.#breathe();
-    this.#mayHaveLeftovers = (await this.#engine.hasObsoleteTables?.()) ?? false;
-    if (this.#mayHaveLeftovers) await this.#engine.compact?.(noKeys);
+    await this.#engine.compact?.(noKeys);
+    this.#nextTidyAt = clock.monotonic() + tidyRestMsPerTable * tables.byNumber.size;
   }
 
   get #tableBytes(): number {
-    return bytesOf(this.#engine.tables?.() ?? []);
+    return this.#engine.tableBytes ?? 0;
   }
 
   get #stateBytes(): number {
     return this.#tableBytes + (this.#engine.valueBytes ?? 0);
   }
 
-  #newSurvey(): TableSurvey {
-    return new TableSurvey(hostOf(this.#engine), {
-      disk: this.#deps.room.disk,
+  get #survey(): TableSurvey {
+    const { room, clock } = this.#deps;
+    const host = levelOf(this.#engine);
+    invariant(host !== undefined, 'surveying an engine without tables');
+    this.#surveyOfEngine ??= new TableSurvey(host, {
+      disk: room.disk,
+      clock,
       breathe: this.#breathe,
     });
+    return this.#surveyOfEngine;
   }
 
   /** Yields to the event loop if the turn is used up. Throws `Interrupted` unless the engine may still be used. */

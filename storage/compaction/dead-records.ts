@@ -9,9 +9,9 @@ import type { Engine, EngineRange } from '../engine/engine.ts';
 import type { LevelEngine } from '../engine/level-engine.ts';
 import type { SampledRead } from '../engine/level-samples.ts';
 import { countRecords } from '../engine/table-sample.ts';
+import type { KeyRange, Table, TableSet } from '../engine/table-set.ts';
 import { bytesOf, worthBytes } from './garbage-share.ts';
 import { planStep } from './step-plan.ts';
-import type { KeyRange, SurveyedTable, TableSurvey } from './table-survey.ts';
 
 /** A read is slowed if it passes this many dead records, and this many more for each live record. */
 const deadMin = 128;
@@ -24,8 +24,7 @@ const bytesPerDeadMax = 16 * 1024;
 const keysEnd = '\u0100';
 
 type Deps = {
-  readonly survey: TableSurvey;
-  readonly disk: Pick<Disk, 'open'>;
+  readonly disk: Pick<Disk, 'open' | 'fetch'>;
   /** Lets other work run. Throws to end the search. */
   readonly breathe: () => Promise<void>;
   /** Flushes LevelDB's memtable if the disk has room. */
@@ -36,7 +35,7 @@ type Deps = {
 type Passed = { readonly start: string; readonly end: string; readonly liveCount: number };
 
 /** The tables to rewrite, and the keys that matter in them. */
-type Rewrite = { readonly due: readonly SurveyedTable[]; readonly within: KeyRange };
+type Rewrite = { readonly due: readonly Table[]; readonly within: KeyRange };
 
 export class DeadRecords {
   /** What dead records have cost reads since the last compaction, as bytes that could have been rewritten instead. */
@@ -76,24 +75,25 @@ function isSlowed({ liveCount }: Passed, recordCount: number): boolean {
 
 type Examined = Rewrite & {
   readonly passed: Passed;
-  readonly tables: readonly SurveyedTable[];
+  readonly tables: TableSet;
   /** The records of all tables among the passed keys. */
   readonly storedCount: number;
 };
 
-async function examine(engine: Engine, read: SampledRead, deps: Deps): Promise<Examined> {
-  // Listed first, so that records that are written meanwhile do not look dead.
-  const tables = await deps.survey.list();
+async function examine(engine: LevelEngine, read: SampledRead, deps: Deps): Promise<Examined> {
+  // Later tables are left out, so that records that are written meanwhile do not look dead.
+  const { newestNumber } = engine.tableSet;
   const passed = await repeatRead(engine, read, deps);
-  const due: SurveyedTable[] = [];
+  const [tables, within] = [engine.tableSet, { first: passed.start, last: passed.end }];
+  const due: Table[] = [];
   let storedCount = 0;
-  for (const table of tables) {
-    if (table.last < passed.start || table.first >= passed.end) continue;
-    const count = await countRecords(table.path, passed, deps);
+  for (const table of tables.overlapping(within)) {
+    if (table.number > newestNumber || table.first >= passed.end) continue;
+    const count = await countRecords(tables.pathOf(table), passed, deps);
     if (count > 0) due.push(table);
     storedCount += count;
   }
-  return { passed, tables, due, within: { first: passed.start, last: passed.end }, storedCount };
+  return { passed, tables, due, within, storedCount };
 }
 
 /** An iterator knows no bounds, and stops only at a live key. In reverse it goes on to such a key on both sides. */

@@ -11,10 +11,7 @@ export async function collectValueGarbage(
   if (!(engine instanceof ValueLogEngine) || engine.valueBytes < worthBytes) return;
   const chosen = choose([...engine.fileLengths.keys()]);
   await engine.survey(chosen);
-  const { files, expiring } = engine.garbage;
-  const due = withGarbage([...files, ...expiring], cheapShare).filter(({ number }) =>
-    chosen.includes(number),
-  );
+  const due = withGarbage(engine.garbageIn(chosen), cheapShare);
   if (garbageBytesOf(due) < worthBytes) return;
   for (const { number } of due) await engine.collect(number);
 }

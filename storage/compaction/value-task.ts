@@ -6,12 +6,11 @@ import type { Engine } from '../engine/engine.ts';
 import type { SurveyedValueFile } from '../engine/value-log/value-collector.ts';
 import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
 import { cheapShare, garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
+import { filesPerStep, ValueSearch } from './value-search.ts';
 
 const idleMs = 1000;
 /** Writes have paused after this long. */
 const quietMs = 3000;
-const filesPerStep = 16;
-const surveyRestMsPerFile = 50;
 /** The share of garbage from which a file is collected. While writes go on, waiting makes it cheaper. */
 const dueShares = { busy: 0.75, quiet: 0.25, full: 1 / 16 };
 /** From this part of the limit at which writes collect, any file is due. */
@@ -32,10 +31,9 @@ export class ValueTask implements Task {
   readonly #deps: Deps;
   #backlog: Backlog = { amount: 0, ratio: 0 };
   #lastWrite = { mark: -1, seenAt: 0 };
-  /** `files` are yet to be surveyed. */
-  #pass: { log: ValueLogEngine; mark: number; files: number[]; restsUntil: number } | undefined;
+  #search: ValueSearch | undefined;
   /** Later files are left out, so that the request ends although writes go on. */
-  #request: (ValueRequest & { lastFile?: number }) | undefined;
+  #request: (ValueRequest & { lastFile?: number; unsurveyed?: number[] }) | undefined;
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -43,7 +41,6 @@ export class ValueTask implements Task {
 
   /** Later steps update the result. */
   request(): Readonly<ValueRequest> {
-    this.#pass = undefined;
     this.#request = { isDone: false, lacksSpace: false };
     return this.#request;
   }
@@ -59,9 +56,12 @@ export class ValueTask implements Task {
       if (request !== undefined) request.isDone = true;
       return { done: 0, idleMs };
     }
-    if (request !== undefined) request.lastFile ??= [...log.fileLengths.keys()].at(-1) ?? 0;
+    if (request !== undefined) {
+      request.unsurveyed ??= [...log.fileLengths.keys()];
+      request.lastFile ??= request.unsurveyed.at(-1) ?? 0;
+    }
     log.setPressure(this.#deps.room.budget.pressure);
-    const isSurveyed = await this.#surveySome(log);
+    const isSurveyed = await this.#surveySome(log, request?.unsurveyed);
     const due = this.#findDue(log, request?.lastFile ?? 0);
     const done = await collectSome(log, due);
     if (done !== undefined || !isSurveyed) return { done: done ?? 0 };
@@ -70,34 +70,31 @@ export class ValueTask implements Task {
     return { done: 0, idleMs };
   }
 
-  /** Returns true unless a pass is unfinished. */
-  async #surveySome(log: ValueLogEngine): Promise<boolean> {
+  /** Returns true unless more files are due at once. */
+  async #surveySome(log: ValueLogEngine, requested: number[] | undefined): Promise<boolean> {
     const [written, now] = [this.#deps.writeMark(), this.#deps.clock.monotonic()];
     if (written !== this.#lastWrite.mark) this.#lastWrite = { mark: written, seenAt: now };
-    // Trimming the change log makes garbage without a checkpoint.
-    const mark = written + log.writeCount;
-    let pass = this.#pass;
-    if (
-      pass?.log !== log ||
-      (pass.files.length === 0 && pass.mark !== mark && now >= pass.restsUntil)
-    ) {
-      const files = [...log.fileLengths.keys()];
-      pass = { log, mark, files, restsUntil: now + idleMs + surveyRestMsPerFile * files.length };
-      this.#pass = pass;
+    if (requested !== undefined) {
+      await log.survey(requested.splice(0, filesPerStep));
+      return requested.length === 0;
     }
-    if (pass.files.length > 0) await log.survey(pass.files.splice(0, filesPerStep));
-    return pass.files.length === 0;
+    if (this.#search?.log !== log) this.#search = new ValueSearch(log, this.#deps.clock);
+    return !(await this.#search.step(this.#load, this.#deps.room.budget.pressure !== 'none'));
+  }
+
+  get #load(): 'quiet' | 'busy' {
+    return this.#deps.clock.monotonic() - this.#lastWrite.seenAt >= quietMs ? 'quiet' : 'busy';
   }
 
   #findDue(log: ValueLogEngine, lastRequested: number): readonly SurveyedValueFile[] {
-    const { room, clock } = this.#deps;
+    const { room } = this.#deps;
     const { bytes, limitBytes, files, expiring } = log.garbage;
     // At `limitBytes` the writes pay their own way, so the task is behind only well above it.
     this.#backlog = { amount: Math.round(bytes), ratio: bytes / (2 * limitBytes) };
     if (lastRequested > 0)
       return [...files, ...expiring].filter(({ number }) => number <= lastRequested);
     if (bytes > leadFraction * limitBytes) return files;
-    const load = clock.monotonic() - this.#lastWrite.seenAt >= quietMs ? 'quiet' : 'busy';
+    const load = this.#load;
     const due = withGarbage(files, dueShares[room.budget.pressure === 'full' ? 'full' : load]);
     // A small database has a single file, whose history never expires as a whole.
     const sparedBytesMax = Math.max(room.budget.garbageBytes, cheapShare * log.valueBytes);

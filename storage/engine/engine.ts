@@ -114,15 +114,15 @@ export interface Engine {
   linkFiles?(target: string): Promise<EngineLinks>;
   /** Estimates the bytes that LevelDB's tables hold for the range, without a scan. */
   tableBytesIn?(range: Pick<EngineRange, 'start' | 'end'>): Promise<number>;
-  /** Lists LevelDB's current tables, for the scrub. */
+  /** The size of LevelDB's current tables. */
+  readonly tableBytes?: number;
+  /** Lists LevelDB's current tables. There may be very many, so no periodic job but the scrub calls it. */
   tables?(): readonly EngineFile[];
   /**
    * Rewrites the tables that hold keys from `first` to `last`, without what was deleted or overwritten. May overlap
    * writes, but not itself. Never rejects: a failure fails the next write.
    */
   compact?(range: { readonly first: string; readonly last: string }): Promise<void>;
-  /** Returns true if files of replaced tables still take space. */
-  hasObsoleteTables?(): Promise<boolean>;
   /**
    * Recovers from a failed write as from a crash, and serves reads throughout, even if it rejects. Calls `endViews`
    * whenever all snapshots must close.

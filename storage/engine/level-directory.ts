@@ -131,11 +131,6 @@ async function measure(path: string, name: string): Promise<LinkedFile> {
   }
 }
 
-/** Includes obsolete and unfinished tables. */
-export async function countTableFiles(path: string): Promise<number> {
-  return (await disk.list(path)).filter((name) => name.endsWith('.ldb')).length;
-}
-
 /** Returns the number of LevelDB's newest log, which rises when its memtable is flushed. */
 export async function findNewestLog(path: string): Promise<number> {
   const logs = (await disk.list(path)).filter((name) => /^\d+\.log$/.test(name));

@@ -17,7 +17,7 @@ import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
 import type { Disk } from '../disk/disk.ts';
 import { readThreads } from '../../base/read-threads.ts';
-import { IoError } from '../errors.ts';
+import { IoError, ViewEndedError } from '../errors.ts';
 import { BlockingBudget } from './blocking-budget.ts';
 import type {
   Engine,
@@ -29,9 +29,11 @@ import type {
 } from './engine.ts';
 import { openFailure, readFailure } from './level-errors.ts';
 import { ReadSample, WriteSample } from './level-samples.ts';
-import { LevelSnapshot } from './level-snapshot.ts';
+import { makeProbe } from './level-probe.ts';
+import type { FindValues } from './level-probe.ts';
+import { LevelSnapshot, readFirst } from './level-snapshot.ts';
+import type { Source } from './level-snapshot.ts';
 import {
-  countTableFiles,
   findNewestLog,
   linkLevelFiles,
   makeStandby,
@@ -41,6 +43,7 @@ import {
 import { loadLevel } from './load-level.ts';
 import { PutOfBytes } from './put-of-bytes.ts';
 import { isMangled, rawMarker, ReadMode } from './raw-values.ts';
+import { TableSet } from './table-set.ts';
 import { scratchedBytesMax, Utf8Scratch } from './utf8-scratch.ts';
 
 export type LevelEngineOptions = {
@@ -48,6 +51,8 @@ export type LevelEngineOptions = {
   readonly path: string;
   /** Size of the block cache. */
   readonly cacheBytes?: number;
+  /** The tables that stay open, each with its index and filter. */
+  readonly openTablesMax?: number;
   /** At least 64 KiB. Tests lower it to get many tables and levels from little data. */
   readonly writeBufferBytes?: number;
   /** At least 1 MiB. */
@@ -57,6 +62,7 @@ export type LevelEngineOptions = {
 };
 
 type Deps = { readonly clock: Clock; readonly disk?: Disk };
+type Opened = { readonly level: Level; readonly tables: TableSet };
 type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
 
 const cacheBytesDefault = sizesWithoutBudget.blockCacheBytes;
@@ -83,6 +89,8 @@ export class LevelEngine implements Engine {
   readonly writeSample = new WriteSample();
   readonly budget: BlockingBudget;
   #level: Level;
+  #tables: TableSet;
+  readonly #probe: FindValues;
   /** `#level` is the copy that serves reads during `reopen`. */
   #isOnStandby = false;
   readonly #options: LevelEngineOptions;
@@ -104,8 +112,18 @@ export class LevelEngine implements Engine {
   #lastTurn: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  private constructor(level: Level, options: LevelEngineOptions, { clock, disk }: Deps) {
+  private constructor(
+    { level, tables }: Opened,
+    options: LevelEngineOptions,
+    { clock, disk }: Deps,
+  ) {
     this.#level = level;
+    this.#tables = tables;
+    this.#probe = makeProbe({
+      seek: (start) => readFirst(this.#source, { start, end: '\u0100', reverse: false }),
+      fetch: (key) => this.fetch(key),
+      clock,
+    });
     this.#options = options;
     this.#path = options.path;
     this.#clock = clock;
@@ -170,18 +188,30 @@ export class LevelEngine implements Engine {
     }
   }
 
+  /** See `level-probe.ts`. Rejects with `ViewEndedError` if the engine is closed or reopened meanwhile. */
+  async probe(keys: readonly string[]): ReturnType<FindValues> {
+    const level = this.#level;
+    try {
+      return await this.#probe(keys);
+    } catch (error) {
+      if (level.status === 'open') throw error;
+      throw new ViewEndedError('the state was closed during a survey');
+    }
+  }
+
   snapshot(): EngineSnapshot {
-    return new LevelSnapshot(
-      {
-        level: this.#level,
-        path: this.#path,
-        mode: this.#scanMode,
-        sample: this.readSample,
-        budget: this.budget,
-        clock: this.#clock,
-      },
-      this.#snapshots,
-    );
+    return new LevelSnapshot(this.#source, this.#snapshots);
+  }
+
+  get #source(): Source {
+    return {
+      level: this.#level,
+      path: this.#path,
+      mode: this.#scanMode,
+      sample: this.readSample,
+      budget: this.budget,
+      clock: this.#clock,
+    };
   }
 
   /** `beforeCommit` runs when `writes` has been iterated. If it rejects, so does the write. */
@@ -256,18 +286,17 @@ export class LevelEngine implements Engine {
     }
   }
 
-  async hasObsoleteTables(): Promise<boolean> {
-    const count = this.tables().length;
-    return (await countTableFiles(this.#path)) > count;
-  }
-
   async reopen(endViews: () => void): Promise<void> {
     invariant(this.#state === 'failed', () => `reopening an engine that is ${this.#state}`);
     const switchTo = async (path: string): Promise<void> => {
-      const [before, level] = [this.#level, await openLevel({ ...this.#options, path })];
+      const [before, { level, tables }] = [
+        this.#level,
+        await openLevel({ ...this.#options, path }),
+      ];
       endViews();
       this.#level = level;
       this.#isOnStandby = path !== this.#path;
+      if (!this.#isOnStandby) this.#tables = tables;
       await before.close();
     };
     await this.#lastTurn;
@@ -291,18 +320,32 @@ export class LevelEngine implements Engine {
     await this.#level.compactRange('\u0100', '\u0100');
   }
 
+  /** Up to date as of this call. */
+  get tableSet(): TableSet {
+    return this.#tables.update();
+  }
+
+  get tableBytes(): number {
+    return this.tableSet.sizeBytes;
+  }
+
   tables(): readonly EngineFile[] {
     if (this.#isOnStandby) return [];
-    // Under a heading for each level, one line per table: ` 17:8388608['first key' @ 12 : 1 .. 'last key' @ 9 : 1]`;
-    // keys are escaped. A directory listing would include unfinished tables.
-    const [, ...levels] = this.#level.getProperty('leveldb.sstables').split(/^--- level.*$/mu);
-    return levels.flatMap((lines, level) =>
-      Array.from(lines.matchAll(/^ (\d+):(\d+)\[/gmu), ([, number = '', size]) => ({
-        path: `${this.#path}/${number.padStart(6, '0')}.ldb`,
-        sizeBytes: Number(size),
-        level,
-      })),
-    );
+    const set = this.tableSet;
+    return set
+      .overlapping({ first: '', last: '\uffff' })
+      .map((table) => ({
+        path: set.pathOf(table),
+        sizeBytes: table.sizeBytes,
+        level: table.level,
+      }));
+  }
+
+  /** The paths of exactly the tables that an iterator would pin now. Slow for a large state. */
+  listPinnablePaths(): readonly string[] {
+    // One line per table: ` 17:8388608['first key' @ 12 : 1 .. 'last key' @ 9 : 1]`; keys are escaped.
+    const lines = this.#level.getProperty('leveldb.sstables').matchAll(/^ (\d+):\d+\[/gmu);
+    return Array.from(lines, ([, number]) => this.#tables.pathOf({ number: Number(number) }));
   }
 
   async close(): Promise<void> {
@@ -399,7 +442,7 @@ export class LevelEngine implements Engine {
   }
 }
 
-async function openLevel(options: LevelEngineOptions): Promise<Level> {
+async function openLevel(options: LevelEngineOptions): Promise<Opened> {
   const ClassicLevel = await loadLevel();
   const level: Level = new ClassicLevel(options.path, {
     keyEncoding: 'utf8',
@@ -408,6 +451,7 @@ async function openLevel(options: LevelEngineOptions): Promise<Level> {
     cacheSize: options.cacheBytes ?? cacheBytesDefault,
     writeBufferSize: options.writeBufferBytes ?? writeBufferBytes,
     blockSize: options.blockBytes ?? blockBytes,
+    ...(options.openTablesMax !== undefined && { maxOpenFiles: options.openTablesMax }),
     maxFileSize: options.tableBytesMax ?? tableBytesMax,
   });
   try {
@@ -418,7 +462,12 @@ async function openLevel(options: LevelEngineOptions): Promise<Level> {
   // `getSync` reuses a key buffer, and silently truncates a key whose two-byte character straddles the buffer's end.
   // This lookup grows the buffer to fit every key.
   level.getSync('k'.repeat(2 * keyCharactersMax));
-  return level;
+  try {
+    return { level, tables: await TableSet.open(options.path) };
+  } catch (error) {
+    await level.close();
+    throw error;
+  }
 }
 
 type BareBatch = { _put(key: string | Buffer, value: string | Buffer): void };

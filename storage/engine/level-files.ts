@@ -5,6 +5,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
+import { measureFiles } from '../disk/file-sizes.ts';
 import { damage } from '../errors.ts';
 import { fileName } from './level-directory.ts';
 import { readLevelLog } from './level-log.ts';
@@ -106,11 +107,19 @@ async function checkTables(
   { disk, clock, onRead }: Deps,
 ): Promise<void> {
   let leftBytes = tableBytesMax;
-  for (const [number, { sizeBytes }] of [...tables].toSorted(([a], [b]) => b - a)) {
-    const name = fileName(number, 'ldb');
-    const path = `${listing.path}/${name}`;
+  const newestFirst = [...tables]
+    .toSorted(([a], [b]) => b - a)
+    .map(([number, { sizeBytes }]) => ({
+      path: pathIn(listing, fileName(number, 'ldb')),
+      sizeBytes,
+    }));
+  const sizes = await measureFiles(
+    disk,
+    newestFirst.map(({ path }) => path),
+  );
+  for (const [at, { path, sizeBytes }] of newestFirst.entries()) {
     // LevelDB would mmap a short table, and the process would die of SIGBUS.
-    const found = await withFile(listing, name, disk, async (file) => await file.size());
+    const found = sizes[at] ?? 0;
     if (found !== sizeBytes) throw damage(`${path} has ${found} bytes instead of ${sizeBytes}`);
     if (leftBytes <= 0) continue;
     for await (const bytes of checkTable(path, { disk, chunkBytes })) {
@@ -121,14 +130,18 @@ async function checkTables(
   }
 }
 
+function pathIn({ path, names }: Listing, name: string): string {
+  if (!names.has(name)) throw damage(`${path}/${name} is missing`);
+  return `${path}/${name}`;
+}
+
 async function withFile<Result>(
-  { path, names }: Listing,
+  listing: Listing,
   name: string,
   disk: Disk,
   use: (file: DiskFile) => Result | Promise<Result>,
 ): Promise<Result> {
-  if (!names.has(name)) throw damage(`${path}/${name} is missing`);
-  const file = await disk.open(`${path}/${name}`, { create: false });
+  const file = await disk.open(pathIn(listing, name), { create: false });
   try {
     return await use(file);
   } finally {

@@ -16,16 +16,21 @@ const LAST = 4;
 
 /** `position` is where the record begins, intact or broken. */
 export type LogItem =
-  | { readonly kind: 'record'; readonly position: number; readonly bytes: Buffer }
+  | {
+      readonly kind: 'record';
+      readonly position: number;
+      readonly end: number;
+      readonly bytes: Buffer;
+    }
   | { readonly kind: 'broken'; readonly position: number };
 
 /**
  * Yields the records that LevelDB would read and the places it would skip. Like LevelDB, skips the rest of a block
- * after a bad fragment.
+ * after a bad fragment. `from` is 0, or the `end` of a record.
  */
-export function* readLevelLog(file: Pick<DiskFile, 'readSync'>): Generator<LogItem> {
+export function* readLevelLog(file: Pick<DiskFile, 'readSync'>, from = 0): Generator<LogItem> {
   let partial: { readonly position: number; readonly parts: Uint8Array[] } | undefined;
-  for (const { position, type, data } of readFragments(file)) {
+  for (const { position, type, data } of readFragments(file, from)) {
     const begins = type === FULL || type === FIRST;
     if (data === undefined || begins === (partial !== undefined)) {
       yield { kind: 'broken', position: partial?.position ?? position };
@@ -35,7 +40,13 @@ export function* readLevelLog(file: Pick<DiskFile, 'readSync'>): Generator<LogIt
     if (begins) partial = { position, parts: [] };
     partial?.parts.push(data);
     if (partial !== undefined && (type === FULL || type === LAST)) {
-      yield { kind: 'record', position: partial.position, bytes: Buffer.concat(partial.parts) };
+      const end = position + HEADER_BYTES + data.length;
+      yield {
+        kind: 'record',
+        position: partial.position,
+        end,
+        bytes: Buffer.concat(partial.parts),
+      };
       partial = undefined;
     }
   }
@@ -55,9 +66,10 @@ export function withoutBlockHeaders(log: Buffer, start: number, end: number): Bu
 /** A damaged fragment has no `data`. */
 type Fragment = { readonly position: number; readonly type?: number; readonly data?: Uint8Array };
 
-function* readFragments(file: Pick<DiskFile, 'readSync'>): Generator<Fragment> {
-  for (let start = 0; ; start += BLOCK_BYTES) {
-    const block = file.readSync(start, BLOCK_BYTES);
+function* readFragments(file: Pick<DiskFile, 'readSync'>, from: number): Generator<Fragment> {
+  for (let start = from; ;) {
+    const length = BLOCK_BYTES - (start % BLOCK_BYTES);
+    const block = file.readSync(start, length);
     const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
     for (let at = 0; at + HEADER_BYTES <= block.length;) {
       const end = at + HEADER_BYTES + view.getUint16(at + 4, true);
@@ -69,6 +81,7 @@ function* readFragments(file: Pick<DiskFile, 'readSync'>): Generator<Fragment> {
       yield { position: start + at, type: view.getUint8(at + 6), data: checked.subarray(1) };
       at = end;
     }
-    if (block.length < BLOCK_BYTES) return;
+    if (block.length < length) return;
+    start += length;
   }
 }

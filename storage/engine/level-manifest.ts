@@ -9,10 +9,10 @@ export type Manifest = {
   /** The last sequence number as of the last edit. */
   readonly lastSequence: number;
   /** By file number. */
-  readonly tables: ReadonlyMap<number, Table>;
+  readonly tables: ReadonlyMap<number, ManifestTable>;
 };
 
-type Table = {
+export type ManifestTable = {
   readonly level: number;
   readonly sizeBytes: number;
   readonly bounds: readonly [firstKey: string, lastKey: string];
@@ -42,7 +42,7 @@ export function readManifest(file: Pick<DiskFile, 'readSync'>): Manifest | undef
 export function* readManifestInSteps(
   file: Pick<DiskFile, 'readSync'>,
 ): Generator<void, Manifest | undefined> {
-  const found = { logNumber: -1, lastSequence: -1, tables: new Map<number, Table>() };
+  const found = { logNumber: -1, lastSequence: -1, tables: new Map<number, ManifestTable>() };
   let isBroken = false;
   for (const item of readLevelLog(file)) {
     if (item.kind === 'broken') isBroken = true;
@@ -53,9 +53,16 @@ export function* readManifestInSteps(
 }
 
 /** Returns false if the edit is malformed. */
-function applyEdit(
+export function applyEdit(
   edit: Buffer,
-  to: { logNumber: number; lastSequence: number; readonly tables: Map<number, Table> },
+  to: {
+    logNumber: number;
+    lastSequence: number;
+    readonly tables: {
+      set(number: number, table: ManifestTable): void;
+      delete(number: number): void;
+    };
+  },
 ): boolean {
   let at = 0;
   const number = (): number => {

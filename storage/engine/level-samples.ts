@@ -1,9 +1,9 @@
 /**
- * Samples of LevelDB's reads and writes, for `compaction/dead-records.ts`. LevelDB tells neither how many dead records
+ * Samples of LevelDB's reads and writes, for `compaction/`. LevelDB tells neither how many dead records
  * an iterator has passed, nor what its memtable holds.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { EngineIterator, EngineRange } from './engine.ts';
+import type { EngineIterator, EngineRange, EngineWrite } from './engine.ts';
 
 /** A sample is ready once reads have taken this long. */
 const readyMs = 30;
@@ -12,6 +12,11 @@ const readMsMin = 0.01;
 const writesPerSample = 32;
 /** Stands for about as many small records as fit in LevelDB's memtable. */
 const keysMax = 4096;
+/**
+ * One in so many sampled keys becomes a hint, and so many hints are kept. It takes about a thousand deletions to make a
+ * table worth a rewrite. A put rarely shrinks its value.
+ */
+const hintRules = { delete: { gap: 4, countMax: 256 }, put: { gap: 32, countMax: 16 } };
 
 /** One call of `next` on the rest of a range. It stands for `weight` reads. */
 export type SampledRead = {
@@ -68,14 +73,29 @@ export class ReadSample {
 
 /** The keys of some recent puts and deletions. LevelDB may have flushed these on its own since. */
 export class WriteSample {
+  /** All writes since the engine was opened. */
+  deleteCount = 0;
+  putCount = 0;
+  readonly #hints: Record<EngineWrite['kind'], string[]> = { delete: [], put: [] };
   #keys: string[] = [];
   #count = 0;
   #gap = 0;
 
-  add(write: { readonly key: string }): void {
+  add(write: EngineWrite): void {
+    if (write.kind === 'put') this.putCount += 1;
+    else this.deleteCount += 1;
     if (this.#gap-- > 0) return;
     this.#gap = Math.floor(fractionOf(this.#count) * (2 * writesPerSample - 1));
     this.#keys[this.#count++ % keysMax] = write.key;
+    const [hints, { gap, countMax }] = [this.#hints[write.kind], hintRules[write.kind]];
+    const draw = gap * fractionOf(this.putCount + this.deleteCount);
+    if (draw < 1)
+      hints[hints.length < countMax ? hints.length : Math.floor(draw * countMax)] = write.key;
+  }
+
+  /** Returns some keys that were written since the last call. The tables that hold these keys may have new garbage. */
+  takeHints(): readonly string[] {
+    return [...this.#hints.delete.splice(0), ...this.#hints.put.splice(0)];
   }
 
   clear(): void {
@@ -95,7 +115,7 @@ export function rangeAfter({ start, end, reverse }: EngineRange, key: string): E
 }
 
 /** Hashes a count into [0, 1), so that a sample follows no rhythm of the workload. */
-function fractionOf(count: number): number {
+export function fractionOf(count: number): number {
   const mixed = Math.imul(count, 0x9e_37_79_b1);
   return (Math.imul(mixed ^ (mixed >>> 15), 0x9e_37_79_b1) >>> 0) / 2 ** 32;
 }

@@ -24,7 +24,7 @@ import { partsIterator } from './parts-iterator.ts';
 import type { ReadMode } from './raw-values.ts';
 import { isMangled } from './raw-values.ts';
 
-type Source = {
+export type Source = {
   readonly level: ClassicLevel;
   readonly path: string;
   readonly mode: ReadMode;
@@ -105,6 +105,18 @@ export class LevelSnapshot implements EngineSnapshot {
 
   #open(snapshot: Snapshot, range: EngineRange): LevelIterator {
     return new LevelIterator(this.#source, { snapshot, range, valueEncoding: 'buffer' });
+  }
+}
+
+/** Returns the first live record in `range`. Seeks off the main thread, and keeps no snapshot registered meanwhile. */
+export async function readFirst(source: Source, range: EngineRange): Promise<Pair | undefined> {
+  const snapshot = register(source.level);
+  const iterator = new LevelIterator(source, { snapshot, range, valueEncoding: 'buffer' });
+  void snapshot.close();
+  try {
+    return (await iterator.next(1))[0];
+  } finally {
+    await iterator.close();
   }
 }
 
@@ -226,13 +238,8 @@ class LevelIterator implements EngineIterator {
    * for a new iterator. So a new iterator first brings the blocks into the cache, unless a compaction has replaced them.
    */
   async seek(range: EngineRange): Promise<void> {
-    const { level, budget, clock } = this.#source;
-    if (this.#isOpen && !budget.mayBlock()) {
-      const snapshot = register(level);
-      const ahead = new LevelIterator(this.#source, { snapshot, range, valueEncoding: 'buffer' });
-      void snapshot.close();
-      await ahead.next(1).finally(async () => await ahead.close());
-    }
+    const { budget, clock } = this.#source;
+    if (this.#isOpen && !budget.mayBlock()) await readFirst(this.#source, range);
     const startedAt = clock.monotonic();
     this.#iterator.seek(range.reverse ? range.end : range.start);
     budget.charge(startedAt);

@@ -11,6 +11,7 @@
 import type { Disk } from '../disk/disk.ts';
 import type { Engine, EngineIterator, EngineSnapshot, EngineWrite } from './engine.ts';
 import { readTableKeys } from './table-check.ts';
+import { levelOf } from './value-log/value-log-engine.ts';
 
 const recordsPerTurn = 500;
 const batchWritesMax = 1000;
@@ -45,7 +46,7 @@ async function pinTables(
   engine: Engine,
   snapshot: EngineSnapshot,
 ): Promise<{ readonly iterator: EngineIterator; readonly paths: readonly string[] }> {
-  const listTables = (): readonly string[] => engine.tables?.().map(({ path }) => path) ?? [];
+  const listTables = (): readonly string[] => levelOf(engine)?.listPinnablePaths() ?? [];
   for (;;) {
     const paths = listTables();
     const iterator = snapshot.iterate({ start: '', end: '\u0100', reverse: false });

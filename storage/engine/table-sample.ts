@@ -1,20 +1,18 @@
 /** Picks records from a LevelDB table, each with a chance in proportion to its size, and counts those in a range. */
 import { crc32 } from 'node:zlib';
 import { invariant } from '../../base/invariant.ts';
-import type { Disk } from '../disk/disk.ts';
+import type { Disk, DiskFile } from '../disk/disk.ts';
 import { rawMarker } from './raw-values.ts';
-import { openIfThere, recordsIn, stepBytes, TableReader } from './table-reader.ts';
+import { Cursor, openIfThere, recordsIn, stepBytes, TableReader } from './table-reader.ts';
 import type { TableRecord } from './table-reader.ts';
 
 /** Twice what one read of an iterator returns, so that a count of live records is exact. */
 const countedBytesMax = 512 * 1024;
+const footerBytes = 48;
 
-type Deps = { readonly disk: Pick<Disk, 'open'>; readonly breathe: () => Promise<void> };
+type Deps = { readonly disk: Pick<Disk, 'open' | 'fetch'>; readonly breathe: () => Promise<void> };
 
 export type TableSample = {
-  /** The lowest and the highest key. */
-  readonly first: string;
-  readonly last: string;
   /** `valueLength` is in characters, and undefined for a deletion. */
   readonly records: readonly { readonly key: string; readonly valueLength: number | undefined }[];
 };
@@ -36,19 +34,19 @@ export async function sampleTable(
   const file = await openIfThere(deps.disk, path);
   if (file === undefined) return undefined;
   try {
-    const table = new TableReader(file, await file.size(), stepBytes);
-    const blocks = table.listRecordBlocks();
+    const table = await fetchTable(file, deps);
+    const blocks = table.index.listRecordBlocks();
     const bytes = blocks.at(-1)?.end ?? 0;
-    const recordAt = (position: number): TableSample['records'][number] => {
-      const block = blocks.find(({ end }) => position < end) ?? { position: 0, end: 0 };
-      return findRecord(table.read(block), position - block.position);
-    };
+    const positions = samplePositions(count, bytes, bytes);
     const records = [];
-    for (const position of samplePositions(count, bytes, bytes)) {
+    for (const block of blocks) {
+      const inside = positions.filter((each) => each >= block.position && each < block.end);
+      if (inside.length === 0) continue;
       await deps.breathe();
-      records.push(recordAt(position));
+      const contents = await table.fetch(block);
+      records.push(...inside.map((each) => findRecord(contents, each - block.position)));
     }
-    return { first: recordAt(0).key, last: recordAt(bytes - 1).key, records };
+    return { records };
   } finally {
     await file.close();
   }
@@ -63,15 +61,15 @@ export async function countRecords(
   const file = await openIfThere(deps.disk, path);
   if (file === undefined) return 0;
   try {
-    const table = new TableReader(file, await file.size(), stepBytes);
+    const table = await fetchTable(file, deps);
     const [start, end] = [Buffer.from(range.start), Buffer.from(range.end)];
-    const blocks = table.listBlocksIn(start, end);
+    const blocks = table.index.listBlocksIn(start, end);
     let [count, bytes] = [0, 0];
     for (const [at, block] of blocks.entries()) {
       if (bytes >= countedBytesMax) return (count * blocks.length) / at;
       await deps.breathe();
       const isInside = at > 0 && at < blocks.length - 1;
-      for (const { key } of recordsIn(table.read(block)))
+      for (const { key } of recordsIn(await table.fetch(block)))
         if (isInside || (key.compare(start) >= 0 && key.compare(end) < 0)) count += 1;
       bytes += block.end - block.position;
     }
@@ -79,6 +77,34 @@ export async function countRecords(
   } finally {
     await file.close();
   }
+}
+
+type Block = Parameters<TableReader['read']>[0];
+
+/** Reads a table off the main thread. `index` has only the bytes that list the blocks. */
+async function fetchTable(
+  file: DiskFile,
+  { disk }: Deps,
+): Promise<{ index: TableReader; fetch: (block: Block) => Promise<Uint8Array> }> {
+  const { path } = file;
+  const size = await file.size();
+  // After a failure the open file still has the bytes of a deleted table, or reports the cause.
+  const fetchBytes = async (start: number, end: number): Promise<Uint8Array> =>
+    (await disk.fetch?.(path, start, end - start).catch(() => undefined)) ??
+    file.readSync(start, end - start);
+  const readerOf = async ({ position, end }: Block): Promise<TableReader> => {
+    const bytes = await fetchBytes(position, end);
+    const readSync = (at: number, length: number): Uint8Array =>
+      bytes.subarray(at - position, at - position + length);
+    return new TableReader({ path, readSync }, size, stepBytes);
+  };
+  const footerAt = Math.max(0, size - footerBytes);
+  // The footer first locates the small metaindex, which the index follows.
+  const { position } = new Cursor(await fetchBytes(footerAt, size)).takeHandle();
+  return {
+    index: await readerOf({ position: Math.min(position, footerAt), end: size }),
+    fetch: async (block) => (await readerOf(block)).read(block),
+  };
 }
 
 /** Returns the record that covers `position` in a verified block, or the last one. */

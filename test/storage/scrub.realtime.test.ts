@@ -76,6 +76,7 @@ async function makeNode(count: number) {
         ...stores,
         engine: () => ({
           tables: () => stores.engine.tables(),
+          tableBytes: stores.engine.tableBytes,
           valueBytes: node.count * recordBytes,
         }),
         async *checkRecords(_, cursor) {
@@ -154,6 +155,39 @@ test('a requested pass does not pause, and goes on after a restart or past a rec
   await node.run(scrub, 1);
   expect(scrub.status).toMatchObject({ isRunning: false, damagedCount: 2, completedAtMs: 0 });
 });
+
+test.each([
+  ['on time', 0, 0.95, 2],
+  ['behind', 48 * hourMs, 2, 4.1],
+])(
+  'a pass over a terabyte that is %s keeps its pace with few steps',
+  async (_, downMs, min, max) => {
+    const [stores, clock, valueBytes] = [await writeStores(), new ManualClock(), 2 ** 40];
+    const scrub = new Scrub({
+      ...stores,
+      engine: () => ({ valueBytes }),
+      async *checkRecords(chunkBytes) {
+        for (;;) yield await Promise.resolve(chunkBytes);
+      },
+      disk: new NodeDisk(),
+      clock,
+      logger: silentLogger,
+    });
+    await scrub.step();
+    clock.jump(downMs);
+    const startedAt = clock.monotonic();
+    let bytes = 0;
+    for (let count = 0; count < 5000; count += 1) {
+      const { done, idleMs = 20 } = await scrub.step();
+      bytes += done;
+      clock.jump(idleMs);
+    }
+    await scrub.close();
+    const pace = bytes / (clock.monotonic() - startedAt) / (valueBytes / (weekMs / 2));
+    expect(pace).toBeGreaterThan(min);
+    expect(pace).toBeLessThan(max);
+  },
+);
 
 test('fails on a damaged record that is not being repaired', async () => {
   const node = await makeNode(1);

@@ -7,13 +7,14 @@
  * Background work normally does that. Over the limit, each write also collects in proportion to its size, so no load
  * outruns the collection, whether on a leader, on a follower or in a restore.
  *
- * Asynchronous calls must overlap neither each other nor a write, so that no step moves a value that was replaced.
+ * Asynchronous calls, except `estimate`, must overlap neither each other nor a write, so that no step moves a value that was replaced.
  */
 import type { Clock } from '../../../base/clock.ts';
 import { TimeSlice } from '../../../base/time-slice.ts';
 import { CorruptionError, IoError } from '../../errors.ts';
 import { fetchesAtOnceMax, lookUp } from '../engine.ts';
 import type { Engine, EngineWrite } from '../engine.ts';
+import type { FindValues } from '../level-probe.ts';
 import { AliasPut } from './alias-put.ts';
 import type { ValueFiles } from './value-files.ts';
 import type { ValuePut } from './value-head.ts';
@@ -28,6 +29,7 @@ import type { PlacedValue } from './value-index.ts';
 import type { ValueReaders } from './value-readers.ts';
 import type { ValueSpace } from './value-space.ts';
 import { ValueSurvey } from './value-survey.ts';
+import type { ValueSample } from './value-survey.ts';
 
 const mib = 1024 * 1024;
 /** The limits of one step, for which a checkpoint may have to wait. */
@@ -47,6 +49,8 @@ const freeFactor = 1.2;
 const passFactor = 6;
 /** A file that could not be read is left alone for this long. A repair may replace its damaged value meanwhile. */
 const damageRestMs = 60_000;
+const listedFilesMax = 256;
+const recentFilesMax = 16;
 
 export type SurveyedValueFile = {
   readonly number: number;
@@ -59,7 +63,7 @@ export type SurveyedValueFile = {
 export type ValueGarbage = {
   readonly bytes: number;
   readonly limitBytes: number;
-  /** Those with garbage, in the order in which to collect them. */
+  /** Those with the most garbage, in the order in which to collect them. */
   readonly files: readonly SurveyedValueFile[];
   /** The file of the oldest history, which is not counted above: under writes, what it holds expires before a move pays. */
   readonly expiring: readonly SurveyedValueFile[];
@@ -92,25 +96,44 @@ export class ValueCollector {
   /** The size of all values that steps have moved or dropped. */
   #passedBytes = 0;
   #droppedBytes = 0;
-  #lastSurveyed = 0;
+  /** The rest of the round that writes make over the files. */
+  #round: Iterator<readonly [file: number, sizeBytes: number]> | undefined;
 
   constructor(deps: Deps) {
     this.#deps = deps;
-    this.#survey = new ValueSurvey(deps.host);
+    this.#survey = new ValueSurvey(deps.host, () => deps.files.lengths);
     this.#slice = new TimeSlice(deps.clock, turnMs);
   }
 
   get garbage(): ValueGarbage {
+    const { files, readers } = this.#deps;
+    const { lastHeldFile } = readers;
+    if (lastHeldFile > 0) return this.garbageIn(files.listAfter(lastHeldFile));
+    const survey = this.#survey;
+    const special = [this.#job?.file ?? 0, survey.expiringFile ?? 0, ...this.#restsUntil.keys()];
+    const listed = new Set([...special, ...survey.listWorst(listedFilesMax + special.length)]);
+    const others = { bytes: survey.total.garbageBytes, liveBytes: this.liveBytes };
+    for (const file of listed) {
+      others.bytes -= survey.estimateOf(file).garbageBytes;
+      others.liveBytes -= this.#liveBytesOf(file);
+    }
+    return this.garbageIn(listed, others);
+  }
+
+  /** Lists only these files. `others` has the sums of any further files. */
+  garbageIn(numbers: Iterable<number>, others = { bytes: 0, liveBytes: 0 }): ValueGarbage {
     const { lastHeldFile } = this.#deps.readers;
     const now = this.#deps.clock.monotonic();
     const files: SurveyedValueFile[] = [];
     const expiring: SurveyedValueFile[] = [];
     const spared = this.#deps.space.pressure === 'none' ? this.#survey.expiringFile : undefined;
-    let [bytes, liveBytes] = [0, 0];
-    for (const [number, sizeBytes] of this.#deps.files.lengths) {
+    let { bytes, liveBytes } = others;
+    for (const number of numbers) {
+      const sizeBytes = this.#deps.files.lengths.get(number);
+      if (sizeBytes === undefined) continue;
       if (number <= lastHeldFile || now < (this.#restsUntil.get(number) ?? now)) continue;
-      const garbageBytes = this.#survey.garbageBytesOf(number);
-      liveBytes += this.#liveBytesOf(number, sizeBytes);
+      const { garbageBytes } = this.#survey.estimateOf(number);
+      liveBytes += this.#liveBytesOf(number);
       if (garbageBytes === 0) continue;
       const isSpared = number === spared && number !== this.#job?.file;
       if (!isSpared) bytes += garbageBytes;
@@ -123,23 +146,33 @@ export class ValueCollector {
     // A file that is partly moved takes space twice, so only one with nothing to move goes before it.
     const rank = ({ number, garbageShare }: SurveyedValueFile): number =>
       number === this.#job?.file ? Math.max(garbageShare, 0.99) : garbageShare;
-    files.sort((a, b) => rank(b) - rank(a));
+    files.sort((a, b) => rank(b) - rank(a) || a.number - b.number);
     return { bytes, limitBytes: this.#deps.space.garbageLimitFor(liveBytes), files, expiring };
   }
 
-  /** The files that are new or have grown since their last survey. */
+  /** The recent files that are new or have grown since their last survey. */
   get unsurveyed(): readonly number[] {
-    const all = [...this.#deps.files.lengths];
-    return all.filter(([file, size]) => !this.#survey.covers(file, size)).map(([file]) => file);
+    const { files } = this.#deps;
+    const { lengths, newest } = files;
+    const recent =
+      lengths.size > recentFilesMax
+        ? files.listAfter(newest - recentFilesMax)
+        : [...lengths.keys()];
+    return recent.filter((file) => this.#survey.estimateOf(file).sizeBytes !== lengths.get(file));
   }
 
   get liveBytes(): number {
-    const all = [...this.#deps.files.lengths];
-    return all.reduce((sum, [file, size]) => sum + this.#liveBytesOf(file, size), 0);
+    const { garbageBytes, historyBytes } = this.#survey.total;
+    return this.#deps.files.sizeBytes - garbageBytes - historyBytes;
   }
 
-  #liveBytesOf(file: number, sizeBytes: number): number {
-    return sizeBytes - this.#survey.garbageBytesOf(file) - this.#survey.historyBytesOf(file);
+  #liveBytesOf(file: number): number {
+    const { garbageBytes, historyBytes } = this.#survey.estimateOf(file);
+    return (this.#deps.files.lengths.get(file) ?? 0) - garbageBytes - historyBytes;
+  }
+
+  onReloaded(): void {
+    this.#survey.forgetMissing();
   }
 
   /** Must follow a failed write, after which the file of the current job may take values again. */
@@ -154,7 +187,10 @@ export class ValueCollector {
     if (dueBytes < unpaidBytesMax) return;
     this.#unpaidBytes = 0;
     await this.removeObsolete();
-    await this.survey(this.#nextToSurvey(surveyFactor * dueBytes));
+    await this.estimate(
+      await this.sample(this.#nextToSurvey(surveyFactor * dueBytes)),
+      this.#lookUpAll,
+    );
     const isFull = this.#deps.space.pressure === 'full';
     const droppedGoal = isFull ? Infinity : this.#droppedBytes + freeFactor * dueBytes;
     const passedMax = this.#passedBytes + passFactor * dueBytes;
@@ -167,15 +203,34 @@ export class ValueCollector {
     }
   }
 
-  async survey(numbers: Iterable<number>): Promise<void> {
+  async sample(numbers: Iterable<number>): Promise<readonly ValueSample[]> {
     await this.#deps.space.measure();
+    const samples: ValueSample[] = [];
     for (const file of numbers) {
       const sizeBytes = this.#deps.files.lengths.get(file);
       if (sizeBytes === undefined) continue;
-      await this.#slice.yieldIfOver();
-      await this.#unlessDamaged(file, this.#survey.update(file, sizeBytes));
+      const sample = await this.#unlessDamaged(file, this.#survey.sample(file, sizeBytes));
+      if (sample !== undefined) samples.push(sample);
     }
+    return samples;
   }
+
+  async estimate(samples: readonly ValueSample[], find: FindValues): Promise<void> {
+    for (const sample of samples)
+      await this.#unlessDamaged(sample.file, this.#survey.update(sample, find));
+  }
+
+  /** A write cannot wait for a probe, whose time has no bound. */
+  readonly #lookUpAll: FindValues = async (keys) => {
+    await this.#slice.yieldIfOver();
+    const found = new Map<string, string>();
+    const lookups = keys.map(async (key) => {
+      const value = await lookUp(this.#deps.host, key);
+      if (value !== undefined) found.set(key, value);
+    });
+    await Promise.all(lookups);
+    return found;
+  };
 
   /** Moves some live values out of a file, and drops the file after the last. */
   async step(file: number): Promise<StepOutcome> {
@@ -185,7 +240,8 @@ export class ValueCollector {
     let job = this.#job;
     if (job?.file !== file) {
       await space.measure();
-      if (!space.canMove(sizeBytes - this.#survey.garbageBytesOf(file))) return 'lacksSpace';
+      if (!space.canMove(sizeBytes - this.#survey.estimateOf(file).garbageBytes))
+        return 'lacksSpace';
       job = await this.#unlessDamaged(file, this.#begin(file, sizeBytes));
     }
     this.#job = undefined;
@@ -212,16 +268,16 @@ export class ValueCollector {
 
   /** Goes round the files, at most once. */
   *#nextToSurvey(bytes: number): Generator<number> {
-    const all = [...this.#deps.files.lengths];
-    const first = Math.max(
-      0,
-      all.findIndex(([file]) => file > this.#lastSurveyed),
-    );
-    let leftBytes = bytes;
-    for (const [file, sizeBytes] of [...all.slice(first), ...all.slice(0, first)]) {
-      if (leftBytes <= 0) return;
+    const { lengths } = this.#deps.files;
+    for (let [leftBytes, leftCount] = [bytes, lengths.size]; leftBytes > 0 && leftCount > 0;) {
+      const next = this.#round?.next();
+      if (next === undefined || next.done === true) {
+        this.#round = lengths.entries();
+        continue;
+      }
+      const [file, sizeBytes] = next.value;
       leftBytes -= sizeBytes;
-      this.#lastSurveyed = file;
+      leftCount -= 1;
       yield file;
     }
   }

@@ -3,6 +3,7 @@
  * how much of each file counts. A crash can leave more bytes or files, which the next start overwrites or removes.
  */
 import type { Disk, DiskFile } from '../../disk/disk.ts';
+import { measureFiles } from '../../disk/file-sizes.ts';
 import { damage } from '../../errors.ts';
 import type { Engine } from '../engine.ts';
 import { chunksOf } from './value-batch.ts';
@@ -16,10 +17,11 @@ export type ValueFilesOptions = {
   readonly path: string;
   /** Ignores LevelDB's records of the files, and reads missing values as empty. */
   readonly isSalvaged?: boolean;
+  /** This many of the newest files stay open. Any other is opened for each read, which costs a few microseconds. */
+  readonly openValueFilesMax?: number | undefined;
 };
 
-/** The newest files stay open. Any other is opened for each read, which costs a few microseconds. */
-const openFilesMax = 32;
+const openFilesDefault = 32;
 /** Bytes per sync. The WAL's writes, and so all clients, wait for the disk meanwhile. */
 const syncBytes = 1024 * 1024;
 const suffix = '.values';
@@ -37,6 +39,7 @@ export class ValueFiles {
   readonly #open = new Map<number, DiskFile>();
   /** The files that LevelDB knows. */
   #lengths = new Map<number, number>();
+  #sizeBytes = 0;
   /** The file that takes the next batch. It never decreases, so no snapshot sees a number reused. */
   #active = 1;
   /** A descriptor of its own, because Deno may seek to read or write at a position. */
@@ -50,6 +53,24 @@ export class ValueFiles {
 
   get lengths(): ReadonlyMap<number, number> {
     return this.#lengths;
+  }
+
+  /** The sum of `lengths`. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /** Lists the known files with a higher number, in time that does not depend on the others. */
+  listAfter(file: number): readonly number[] {
+    const numbers: number[] = [];
+    for (let number = file + 1; number <= this.#active; number += 1)
+      if (this.#lengths.has(number)) numbers.push(number);
+    return numbers;
+  }
+
+  get #openMax(): number {
+    if (this.#disk.readSync === undefined) return Infinity;
+    return this.#options.openValueFilesMax ?? openFilesDefault;
   }
 
   get isEmpty(): boolean {
@@ -68,18 +89,23 @@ export class ValueFiles {
   async load(engine: Engine): Promise<void> {
     const names = (await this.#disk.list(this.#options.path)).filter(isValueFile);
     const found = names.map((name) => Number.parseInt(name, 10)).toSorted((a, b) => a - b);
-    const sizes = new Map<number, number>();
-    for (const number of found) {
-      const file = this.#open.get(number) ?? (await this.#openReader(number, { create: false }));
-      sizes.set(number, await file.size());
-    }
+    const measured = await measureFiles(
+      this.#disk,
+      found.map((number) => this.#pathOf(number)),
+    );
+    const sizes = new Map(found.map((number, at) => [number, measured[at]]));
+    for (const number of found) this.#present.add(number);
+    for (const number of found.slice(-this.#openMax))
+      if (!this.#open.has(number)) await this.#openReader(number, { create: false });
     if (this.#options.isSalvaged === true) {
       // Pointers may lead to files that are gone, so leave a gap.
       this.#active = (found.at(-1) ?? 0) + salvageGap;
       return;
     }
     this.#lengths = new Map(await readFileLengths(engine));
+    this.#sizeBytes = 0;
     for (const [number, length] of this.#lengths) {
+      this.#sizeBytes += length;
       const size = sizes.get(number) ?? 0;
       if (size < length)
         throw damage(`${this.#pathOf(number)} has ${size} bytes instead of ${length}`);
@@ -143,6 +169,7 @@ export class ValueFiles {
 
   onCommitted(batch: ValueBatch): void {
     for (const { file, end } of batch.runs) {
+      this.#sizeBytes += end - (this.#lengths.get(file) ?? 0);
       this.#lengths.set(file, end);
       this.#active = file;
     }
@@ -160,6 +187,7 @@ export class ValueFiles {
 
   /** LevelDB no longer knows the file. It stays readable until `remove`. */
   forget(number: number): void {
+    this.#sizeBytes -= this.#lengths.get(number) ?? 0;
     this.#lengths.delete(number);
   }
 
@@ -190,7 +218,7 @@ export class ValueFiles {
 
   async #openReader(number: number, options: { readonly create: boolean }): Promise<DiskFile> {
     for (const [oldest, file] of this.#open) {
-      if (this.#open.size < openFilesMax || this.#disk.readSync === undefined) break;
+      if (this.#open.size < this.#openMax) break;
       this.#open.delete(oldest);
       await file.close();
     }

@@ -64,7 +64,8 @@ export async function findLiveAlias(
   return alias !== undefined && pointsAt(await lookUp(engine, alias), value) ? alias : undefined;
 }
 
-function pointsAt(stored: string | undefined, value: ValuePlace): boolean {
+/** `stored` is what the key or the alias of `value` holds. Throws like `isLive`. */
+export function pointsAt(stored: string | undefined, value: ValuePlace): boolean {
   // A repair of the table may bring the pointer back, so the value must stay.
   if (stored !== undefined && isPointer(stored) && placeOf(stored) === undefined)
     throw new CorruptionError('a pointer into the value log is damaged');

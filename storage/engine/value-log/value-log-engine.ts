@@ -30,8 +30,14 @@ import type { ValueSpaceOptions } from './value-space.ts';
 /** The engine that holds the pointers and all small values. */
 export type HostEngine = Pick<
   LevelEngine,
-  Exclude<keyof Engine, 'valueBytes' | 'deadValueBytes' | 'findHead' | 'fetchHead'> | 'budget'
+  | Exclude<keyof Engine, 'valueBytes' | 'deadValueBytes' | 'findHead' | 'fetchHead'>
+  | 'budget'
+  | 'probe'
+  | 'writeSample'
 >;
+
+/** The files that a survey samples between two writes. */
+const sampledFilesMax = 16;
 
 type Pair = readonly [key: string, value: string];
 type Options = ValueFilesOptions & ValueSpaceOptions;
@@ -48,6 +54,12 @@ export async function openDiskEngine(
 /** Returns the engine in which a scan reads pointers instead of large values. */
 export function hostOf(engine: Engine): Engine {
   return engine instanceof ValueLogEngine ? engine.host : engine;
+}
+
+/** Returns undefined for an engine in memory. */
+export function levelOf(engine: Engine): LevelEngine | undefined {
+  const host = hostOf(engine);
+  return host instanceof LevelEngine ? host : undefined;
 }
 
 export class ValueLogEngine implements Engine {
@@ -112,8 +124,18 @@ export class ValueLogEngine implements Engine {
     return this.#collector.garbage;
   }
 
+  /** Lists those of the files that have garbage and may be collected. */
+  garbageIn(numbers: Iterable<number>): ValueGarbage['files'] {
+    const { files, expiring } = this.#collector.garbageIn(numbers);
+    return [...files, ...expiring];
+  }
+
   get valueBytes(): number {
-    return [...this.fileLengths.values()].reduce((sum, length) => sum + length, 0);
+    return this.#files.sizeBytes;
+  }
+
+  get tableBytes(): number {
+    return this.host.tableBytes;
   }
 
   get deadValueBytes(): number {
@@ -202,9 +224,16 @@ export class ValueLogEngine implements Engine {
 
   /** Renews the estimate of the garbage in these files. */
   async survey(files: readonly number[]): Promise<void> {
-    await this.#inTurn(async () => {
-      if (!this.#isClosed) await this.#collector.survey(files);
-    });
+    for (let at = 0; at < files.length; at += sampledFilesMax) {
+      const samples = await this.#inTurn(async () =>
+        this.#isClosed ? [] : await this.#collector.sample(files.slice(at, at + sampledFilesMax)),
+      );
+      try {
+        await this.#collector.estimate(samples, async (keys) => await this.host.probe(keys));
+      } catch (error) {
+        if (!(error instanceof ViewEndedError)) throw error;
+      }
+    }
   }
 
   /** Estimates the size of the values that are neither garbage nor history. Calls `breathe` between files. */
@@ -247,6 +276,7 @@ export class ValueLogEngine implements Engine {
       this.#isHostReopened = true;
       // The failed batch may have survived or not.
       await this.#files.load(this.host);
+      this.#collector.onReloaded();
       this.#failure = undefined;
     });
   }
@@ -278,10 +308,6 @@ export class ValueLogEngine implements Engine {
 
   async compact(range: { readonly first: string; readonly last: string }): Promise<void> {
     await this.host.compact(range);
-  }
-
-  async hasObsoleteTables(): Promise<boolean> {
-    return await this.host.hasObsoleteTables();
   }
 
   async close(): Promise<void> {

@@ -1,73 +1,123 @@
-/** Estimates how much of each value file is garbage, by looking up a sample of its values. */
+/**
+ * Estimates how much of each value file is garbage, by looking up a sample of its values. It keeps sums and a ranking,
+ * so that no question takes time in proportion to the number of files. A file counts as live until it is surveyed.
+ */
+import { RecentCache } from '../../../base/recent-cache.ts';
 import type { Engine } from '../engine.ts';
+import type { FindValues } from '../level-probe.ts';
 import { samplePositions } from '../table-sample.ts';
-import { findLiveAlias, findValueAt, isLive } from './value-index.ts';
+import { findValueAt, pointsAt } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 
 const valuesPerFile = 32;
+/** The samples of a few hundred files. A sample that is drawn again has the same values. */
+const cacheBytes = 4 * 1024 * 1024;
+const valueOverheadBytes = 200;
 
-/** Garbage never becomes live again, so it is not kept. */
-type Sample = {
+/** It holds until its file grows. */
+export type ValueSample = {
+  readonly file: number;
   readonly sizeBytes: number;
-  readonly live: readonly PlacedValue[];
-  /** Kept only by their aliases. */
-  readonly history: readonly Required<PlacedValue>[];
+  /** Garbage never becomes live again, so it is dropped. */
+  values: readonly PlacedValue[];
+};
+
+/** History is the values that only their aliases keep. */
+type DeadBytes = { garbageBytes: number; historyBytes: number };
+type Estimate = DeadBytes & { readonly sizeBytes: number; readonly keptCount: number };
+
+const allLive: Estimate = {
+  garbageBytes: 0,
+  historyBytes: 0,
+  sizeBytes: 0,
+  keptCount: valuesPerFile,
 };
 
 export class ValueSurvey {
+  /** Of all files. */
+  readonly total: DeadBytes = { garbageBytes: 0, historyBytes: 0 };
   readonly #host: Engine;
-  /** By file. A sample holds until its file grows. */
-  readonly #samples = new Map<number, Sample>();
+  readonly #lengths: () => ReadonlyMap<number, number>;
+  readonly #samples = new RecentCache<ValueSample & { key: string; bytes: number }>(cacheBytes);
+  readonly #estimates = new Map<number, Estimate>();
+  /** The files with garbage, by the number of their sampled values that are kept. */
+  readonly #ranks = Array.from({ length: valuesPerFile }, () => new Set<number>());
+  /** For each file with history, its lowest alias. */
+  readonly #firstAliases = new Map<number, string>();
 
-  constructor(host: Engine) {
+  constructor(host: Engine, lengths: () => ReadonlyMap<number, number>) {
     this.#host = host;
+    this.#lengths = lengths;
   }
 
-  /** As of the file's last `update`; 0 before the first. */
-  garbageBytesOf(file: number): number {
-    const sample = this.#samples.get(file);
-    return sample === undefined
-      ? 0
-      : sample.sizeBytes * (1 - (sample.live.length + sample.history.length) / valuesPerFile);
+  /** As of the file's last `update`. */
+  estimateOf(file: number): Readonly<Estimate> {
+    return this.#estimates.get(file) ?? allLive;
   }
 
-  /** Like `garbageBytesOf`, for the values that only an alias keeps. */
-  historyBytesOf(file: number): number {
-    const sample = this.#samples.get(file);
-    return sample === undefined ? 0 : (sample.sizeBytes * sample.history.length) / valuesPerFile;
+  /** Lists the files with the largest shares of garbage. */
+  listWorst(countMax: number): readonly number[] {
+    const files: number[] = [];
+    for (const rank of this.#ranks)
+      for (const file of rank) if (files.push(file) === countMax) return files;
+    return files;
   }
 
   /** The file with the lowest alias that alone keeps a value. Aliases are deleted in ascending order. */
   get expiringFile(): number | undefined {
-    let first: Required<PlacedValue> | undefined;
-    for (const { history } of this.#samples.values())
-      for (const value of history)
-        if (first === undefined || value.alias < first.alias) first = value;
-    return first?.file;
+    let first: readonly [file: number, alias: string] | undefined;
+    for (const each of this.#firstAliases)
+      if (first === undefined || each[1] < first[1]) first = each;
+    return first?.[0];
   }
 
-  covers(file: number, sizeBytes: number): boolean {
-    return this.#samples.get(file)?.sizeBytes === sizeBytes;
+  async sample(file: number, sizeBytes: number): Promise<ValueSample> {
+    const key = String(file);
+    const known = this.#samples.get(key);
+    if (known?.sizeBytes === sizeBytes) return known;
+    const values = await this.#draw(file, sizeBytes);
+    const bytes = values.reduce((sum, each) => sum + each.key.length + valueOverheadBytes, 0);
+    const sample = { key, bytes, file, sizeBytes, values };
+    this.#samples.add(sample);
+    return sample;
   }
 
-  async update(file: number, sizeBytes: number): Promise<void> {
-    const known = this.#samples.get(file);
-    const before =
-      known?.sizeBytes === sizeBytes
-        ? known
-        : { live: await this.#draw(file, sizeBytes), history: [] };
-    const areLive = await Promise.all(before.live.map((each) => isLive(this.#host, each)));
-    const live = before.live.filter((_, at) => areLive[at] === true);
-    const replaced = [...before.history, ...before.live.filter((each) => !live.includes(each))];
-    const aliases = await Promise.all(replaced.map((each) => findLiveAlias(this.#host, each)));
-    const history = replaced.filter(
-      (_, at): _ is Required<PlacedValue> => aliases[at] !== undefined,
+  /** May overlap writes, a collection and other updates. */
+  async update(sample: ValueSample, find: FindValues): Promise<void> {
+    const { file, sizeBytes, values } = sample;
+    const byKey = await find(values.map(({ key }) => key));
+    const live = values.filter((each) => pointsAt(byKey.get(each.key), each));
+    const replaced = values.filter(
+      (each): each is Required<PlacedValue> => each.alias !== undefined && !live.includes(each),
     );
-    this.#samples.set(file, { sizeBytes, live, history });
+    const byAlias = await find(replaced.map(({ alias }) => alias));
+    const history = replaced.filter((each) => pointsAt(byAlias.get(each.alias), each));
+    if (!this.#lengths().has(file) || sizeBytes < this.estimateOf(file).sizeBytes) return;
+    sample.values = [...live, ...history];
+    const keptCount = sample.values.length;
+    const garbageBytes = sizeBytes * (1 - keptCount / valuesPerFile);
+    const historyBytes = (sizeBytes * history.length) / valuesPerFile;
+    this.forget(file);
+    this.#estimates.set(file, { garbageBytes, historyBytes, sizeBytes, keptCount });
+    this.total.garbageBytes += garbageBytes;
+    this.total.historyBytes += historyBytes;
+    this.#ranks[keptCount]?.add(file);
+    const [firstAlias] = history.map(({ alias }) => alias).toSorted();
+    if (firstAlias !== undefined) this.#firstAliases.set(file, firstAlias);
   }
 
   forget(file: number): void {
-    this.#samples.delete(file);
+    const { garbageBytes, historyBytes, keptCount } = this.estimateOf(file);
+    this.total.garbageBytes -= garbageBytes;
+    this.total.historyBytes -= historyBytes;
+    this.#ranks[keptCount]?.delete(file);
+    this.#firstAliases.delete(file);
+    this.#estimates.delete(file);
+  }
+
+  /** Forgets the files that are gone although the batch that dropped them had failed. */
+  forgetMissing(): void {
+    for (const file of this.#estimates.keys()) if (!this.#lengths().has(file)) this.forget(file);
   }
 
   async #draw(file: number, sizeBytes: number): Promise<readonly PlacedValue[]> {

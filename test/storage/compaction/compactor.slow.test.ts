@@ -33,10 +33,10 @@ class HurriedClock extends TurningClock {
 }
 
 /** A LevelDB with 7 MiB in tables of 1 MiB, or with `isRaw` 5 MiB in value files. */
-async function setUp({ isRaw = false, stored = value } = {}) {
+async function setUp({ isRaw = false, stored = value, keyCount = count, fileBytesMax = mib } = {}) {
   const path = mkdtempSync(`${tmpdir()}/kvorum-compactor-`);
   const clock = new HurriedClock();
-  const options = { path, writeBufferBytes: mib, tableBytesMax: mib, fileBytesMax: mib };
+  const options = { path, writeBufferBytes: mib, tableBytesMax: mib, fileBytesMax };
   const room = {
     disk: new NodeDisk(),
     budget: diskBudget(Infinity),
@@ -63,7 +63,7 @@ async function setUp({ isRaw = false, stored = value } = {}) {
     rmSync(path, { recursive: true });
   });
   const write = async (valueOf: (number: number) => string | undefined) => {
-    for (let first = 0; first < count; first += 500) {
+    for (let first = 0; first < keyCount; first += 500) {
       const numbers = Array.from({ length: 500 }, (_, at) => first + at);
       const writes = numbers.flatMap((number): EngineWrite[] => {
         const [key, next] = [keyOf(number), valueOf(number)];
@@ -304,6 +304,50 @@ test('writes and views during a compaction stay exact', async () => {
     const values = Array.from({ length: count }, (_, number) => world.engine.get(keyOf(number)));
     expect(new Set(values)).toEqual(new Set([next.repeat(500)]));
   }
+});
+
+describe.each([
+  ['tables', { keyCount: 40_000, stored: 'v'.repeat(1500) }],
+  [
+    'value files',
+    { keyCount: 12_000, stored: 'v'.repeat(2048), isRaw: true, fileBytesMax: mib / 8 },
+  ],
+])('among many %s', (_, options) => {
+  test('a start and a few writes lead to few probes, to no get or listing, and to no rewrite', async () => {
+    const { world, write, tick, restart, failures } = await setUp(options);
+    // Every get passes the table of these keys.
+    await write((number) => (number % 4000 === 0 ? options.stored : 'keep'));
+    await restart();
+    const { host } = world.engine;
+    const before = host.tables();
+    const probe = vi.spyOn(host, 'probe');
+    const others = (['get', 'fetch', 'tables'] as const).map((name) => vi.spyOn(host, name));
+    const list = vi.spyOn(NodeDisk.prototype, 'list');
+    onTestFinished(() => list.mockRestore());
+    for (let time = 0; time < 3; time += 1) {
+      await tick(3);
+      await world.engine.write([{ kind: 'put', key: 'mapplied', value: 'v' }]);
+      world.writes += 1;
+    }
+    expect(probe.mock.calls.filter(([keys]) => keys.length > 0).length).toBeLessThan(50);
+    for (const spy of [...others, list]) expect(spy).not.toHaveBeenCalled();
+    expect([host.tables(), failures]).toEqual([before, []]);
+  });
+
+  test.each(['while the node runs', 'before a restart'])(
+    'the space of a range that is deleted %s comes back',
+    async (when) => {
+      const { write, tick, restart, tableBytes, failures } = await setUp(options);
+      await tick();
+      const before = tableBytes();
+      await write((number) =>
+        Math.floor((5 * number) / options.keyCount) === 2 ? undefined : 'keep',
+      );
+      if (when.startsWith('before')) await restart();
+      await tick();
+      expect([tableBytes() / before, failures]).toEqual([expect.closeTo(0.79, 1), []]);
+    },
+  );
 });
 
 const smallKey = (number: number) => `p\u00e9${String(number).padStart(6, '0')}`;
