@@ -138,7 +138,7 @@ function decodeMember(member: wire.Member): api.MemberStatus {
   const role = nameOf(standings, standing);
   requireExact([learner, roundTripUs]);
   return {
-    ...withoutDefaults(same, ['staysLearner', 'region', 'zone', 'holdsReadLease']),
+    ...withoutDefaults(same, ['staysLearner', 'outrun', 'region', 'zone', 'holdsReadLease']),
     id: decodeNodeId(member.id),
     matchIndex: member.matchIndex === undefined ? undefined : decodeIndex(member.matchIndex),
     ...(role && { standing: role }),

@@ -30,6 +30,7 @@ export type MemberStatus = With<
     staysLearner?: boolean;
     replaces?: NodeId;
     isReceivingSnapshot?: boolean;
+    outrun?: boolean;
     region?: string;
     zone?: string;
     isReplica?: boolean;

@@ -56,6 +56,7 @@ function notesOn(member: MemberStatus, view: ClusterMembers): readonly string[] 
   return [
     ...(member.id !== view.leaderId && isCutOff(member) ? ['cut off'] : []),
     ...(isReceivingSnapshot === true ? ['receiving a snapshot'] : []),
+    ...(member.outrun === true ? ['slower than the writes'] : []),
     ...(staysLearner === true && isReplica !== true ? ['permanent learner'] : []),
     ...(member.holdsReadLease === true ? ['read lease'] : []),
     ...(obstacle === undefined || staysLearner === true ? [] : [obstacle]),
@@ -114,6 +115,7 @@ function toJson(view: ClusterMembers): unknown {
       staysLearner: member.staysLearner ?? false,
       replaces: member.replaces ?? null,
       receivingSnapshot: member.isReceivingSnapshot ?? false,
+      outrun: member.outrun ?? false,
     })),
   };
 }

@@ -31,6 +31,7 @@ export function describeMembers(
       ...(staysLearner === true && { staysLearner }),
       ...(replaces !== undefined && { replaces }),
       ...(peer?.state === 'snapshot' && { isReceivingSnapshot: true }),
+      ...(peer?.isOutrun === true && { outrun: true }),
       ...(region !== undefined && { region }),
       ...(zone !== undefined && { zone }),
       ...(isReplica === true && { isReplica }),

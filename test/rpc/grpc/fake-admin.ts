@@ -33,6 +33,7 @@ export const sampleMembers: ClusterMembers = {
       staysLearner: true,
       replaces: asNodeId('00000000000000a3'),
       isReceivingSnapshot: true,
+      outrun: true,
     },
   ],
 };

@@ -15,7 +15,9 @@ import type {
   Envelope,
   Membership,
   SnapshotSender,
+  SpoolStore,
 } from '../../../raft/index.ts';
+import type { EntryChecksum } from '../../../raft/core/types.ts';
 import { ListMachine } from './list-machine.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { MemoryLogStore } from './memory-log-store.ts';
@@ -45,6 +47,8 @@ export function startNode(
     readonly compaction?: Partial<CompactionConfig>;
     readonly config?: Partial<CoreConfig>;
     readonly snapshots?: SnapshotSender;
+    readonly spool?: SpoolStore;
+    readonly checksum?: EntryChecksum;
     readonly logger?: Logger;
     /** Changes the log before the node starts. */
     readonly prepare?: (log: MemoryLogStore) => void;
@@ -83,7 +87,8 @@ export function startNode(
       },
       clock,
       random: { next: () => 0 },
-      checksum,
+      spool: options.spool,
+      checksum: options.checksum ?? checksum,
       logger: options.logger ?? silentLogger,
       onFatal: (error) => fatal.push(error),
       onApplied: () => undefined,

@@ -109,6 +109,11 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     cluster().set('n2', { commitIndex: asLogIndex(5000), health: undefined }),
     'warning NODE_LAGS n2',
   ],
+  [
+    'writes that outrun a snapshot',
+    cluster(5).setMember('n2', { isReceivingSnapshot: true, outrun: true }),
+    'warning NODE_OUTRUN n2',
+  ],
   ['a snapshot', cluster(5).setMember('n2', { isReceivingSnapshot: true }), 'warning NODE_LAGS n2'],
   ['a joining node', cluster(4).setMember('n4', joining), 'note NODE_JOINING n4'],
   ['a read replica', cluster(4).setMember('n4', { ...joining, staysLearner: true })],

@@ -138,6 +138,17 @@ const checkLag: NodeCheck = (member, view) => {
   const { name, status, impairment, standing } = member;
   const seen = view.leader?.members.find(({ id }) => id === status.nodeId);
   if (seen === undefined || impairment === 'cut off') return undefined;
+  if (seen.outrun === true) {
+    return {
+      code: 'NODE_OUTRUN',
+      severity: 'warning',
+      problem: `${name} cannot catch up: the writes come faster than it receives and stores them`,
+      remedy:
+        'Reduce the writes until it has caught up, or give it a faster link. Check that its disk has free space.',
+      command: 'kvorum members',
+      runbook: 'a-node-lags',
+    };
+  }
   const cause = status.health?.unready?.cause;
   // Under load, thousands of entries are a few milliseconds.
   const isCurrent = status.health !== undefined && cause === undefined;

@@ -23,6 +23,11 @@ const hash = fc.stringMatching(/^[0-9a-f]{16}$/);
 const index = count.map(asLogIndex);
 const id = fc.record({ index, term: count.map(asTerm) });
 
+const spool = fc.option(
+  fc.record({ after: index, last: index, requestId: count, isReplaying: fc.boolean() }),
+  { nil: undefined },
+);
+
 const append: fc.Arbitrary<RaftMessage> = fc
   .record({
     prev: fc.record({
@@ -79,6 +84,7 @@ const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
     kind: fc.constant('appendRejected'),
     rejectedIndex: index,
     hint: id,
+    spool,
     lastIndex: index,
     round: count,
   }),
@@ -90,6 +96,10 @@ const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
     echo: fc.option(fc.record({ stamp: count, commitIndex: index }), { nil: undefined }),
     diverged: fc.record({ index, hash }),
     clockSkewMs: fc.maxSafeInteger(),
+    spools: fc.option(
+      fc.array(fc.record({ peer: hash, index, isBehind: fc.boolean() }), { minLength: 1 }),
+      { nil: undefined },
+    ),
     readLease: fc.oneof(
       fc.constantFrom(undefined, 'revoked' as const),
       fc.record({ stamp: count, durationMs: count, floor: index }),
@@ -106,8 +116,15 @@ const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
       nil: undefined,
     }),
     isDiskLow: fc.constant(true),
+    spool,
     wantsReadLease: fc.constantFrom(undefined, true as const),
   }),
+  spool: append.map(({ prev, entries, round }) => ({
+    kind: 'spool',
+    requestId: round,
+    after: prev.index,
+    entries,
+  })),
   snapshotRequest: fc.record({ kind: fc.constant('snapshotRequest') }),
   timeoutNow: fc.record({ kind: fc.constant('timeoutNow'), last: id }),
   readIndexRequest: fc.record({ kind: fc.constant('readIndexRequest'), requestId: count }),
