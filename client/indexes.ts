@@ -68,16 +68,19 @@ export async function createIndex(
 
 export async function listIndexes(calls: Calls, options: KvCallOptions): Promise<KvIndex[]> {
   const indexes = await withIndexes(calls, [], options, (all) => all.list());
-  return indexes.map(
-    ({ prefix, readsBuffers, depth, where, permille: _, remainingMs: __, ...index }) => ({
-      ...index,
-      on: decodeStoredKey(prefix),
-      ...(depth !== undefined && { depth }),
-      ...(where.length > 0 && { where: decodeWhere(where) }),
-      failedKeys: index.failedKeys.map(decodeStoredKey),
-      ...(!readsBuffers && { skipsArrayBuffers: true }),
-    }),
-  );
+  return indexes.map(({ prefix, readsBuffers, depth, where, ...index }) => ({
+    name: index.name,
+    fields: index.fields,
+    unique: index.unique,
+    state: index.state,
+    scanned: index.scanned,
+    failure: index.failure,
+    on: decodeStoredKey(prefix),
+    ...(depth !== undefined && { depth }),
+    ...(where.length > 0 && { where: decodeWhere(where) }),
+    failedKeys: index.failedKeys.map(decodeStoredKey),
+    ...(!readsBuffers && { skipsArrayBuffers: true }),
+  }));
 }
 
 /** Runs `work`, if the arguments in `texts` are strings. */

@@ -47,7 +47,7 @@ export class IndexCalls {
   /** Rejects with INDEX_CONFLICT if the build fails, and with INDEX_NOT_FOUND if the index is dropped. */
   async untilReady(name: string, onProgress?: (index: IndexInfo) => void): Promise<IndexInfo> {
     for (;;) {
-      for (const index of await this.list({ name, wait: true })) {
+      for (const index of await this.list({ name, wait: true, withProgress: onProgress && true })) {
         if (index.state === 'ready') return index;
         onProgress?.(index);
       }
@@ -61,7 +61,7 @@ export class IndexCalls {
 
   async verify(
     name: string,
-    onProgress?: (checked: number) => void,
+    onProgress?: (checked: number, permille?: number) => void,
   ): Promise<{ checked: number; problems: string[] }> {
     const problems: string[] = [];
     let checked = 0;
@@ -71,7 +71,7 @@ export class IndexCalls {
       problems.push(...step.problems);
       checked += step.checked;
       cursor = step.cursor;
-      onProgress?.(checked);
+      onProgress?.(checked, step.permille);
     } while (cursor.length > 0 && problems.length < problemsMax);
     return { checked, problems };
   }

@@ -2,6 +2,8 @@
 import { indexDepthMax, type IndexSelection } from '../../api/model/index.ts';
 import { keyToJson, parseWhere, whereToJson } from '../../api/tagged-json/index.ts';
 import { reasonOf } from '../../base/errors.ts';
+import { formatTimeLeft } from '../../base/format.ts';
+import { ProgressMeter } from '../../base/progress-meter.ts';
 import { IndexCalls, type IndexInfo } from '../../client/core/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
@@ -45,7 +47,7 @@ export async function createIndex(
   const [index] = wait
     ? [
         await indexes
-          .untilReady(name, ({ scanned }) => progress.show(`building: ${entries(scanned)} read`))
+          .untilReady(name, (built) => progress.show(`building: ${describeBuild(built)}`))
           .finally(() => progress.clear()),
       ]
     : await indexes.list({ name });
@@ -86,7 +88,7 @@ async function noteIfEmpty({ client, output }: Context, index: IndexInfo): Promi
 }
 
 export async function listIndexes({ client, output, options }: Context): Promise<ExitCode> {
-  const indexes = await new IndexCalls(client).list();
+  const indexes = await new IndexCalls(client).list({ withProgress: true });
   if (options.format === 'raw') {
     for (const { name } of indexes) await output.printResult(name, name);
     return exitCodes.done;
@@ -115,8 +117,14 @@ export async function verifyIndex(context: Context, only: string | undefined): P
       output.note(`skipped ${name}: ${state}`);
       continue;
     }
+    const meter = new ProgressMeter(context.clock);
     const found = await indexes
-      .verify(name, (checked) => progress.show(`verifying ${name}: ${entries(checked)}`))
+      .verify(name, (checked, permille) => {
+        if (permille !== undefined) meter.record(permille);
+        progress.show(
+          `verifying ${name}: ${entries(checked)}${describeShare(permille, meter.remainingMs(1000))}`,
+        );
+      })
       .finally(() => progress.clear());
     results.push({ name, ...found });
   }
@@ -157,8 +165,18 @@ function describeEntries({ prefix, depth, where }: IndexInfo): string {
   return words.join(' ');
 }
 
-function describeState({ state, scanned, failure, failedKeys }: IndexInfo): string {
-  if (state === 'building') return `building, ${entries(scanned)} read`;
+function describeShare(permille: number | undefined, remainingMs: number | undefined): string {
+  if (permille === undefined) return '';
+  return `, ${Math.floor(permille / 10)}%${remainingMs === undefined ? '' : `, ${formatTimeLeft(remainingMs)}`}`;
+}
+
+function describeBuild({ scanned, permille, remainingMs }: IndexInfo): string {
+  return `${entries(scanned)} read${describeShare(permille, remainingMs)}`;
+}
+
+function describeState(index: IndexInfo): string {
+  const { state, failure, failedKeys } = index;
+  if (state === 'building') return `building, ${describeBuild(index)}`;
   if (state !== 'failed') return state;
   return `failed: ${escapeControls(failure)} (${failedKeys.map((key) => pathOf(key)).join(', ')})`;
 }

@@ -40,10 +40,12 @@ type Deps = {
 export class IndexService {
   readonly #deps: Omit<Deps, 'gateway'>;
   readonly #data: ClientData;
+  readonly #state: Pick<Gateway['state'], 'indexProgress'>;
 
   constructor(deps: Deps) {
     this.#deps = deps;
     this.#data = new ClientData(deps);
+    this.#state = deps.gateway.state;
   }
 
   createIndex(request: wire.CreateIndexRequest): Action<Promise<wire.ICreateIndexResponse>> {
@@ -94,17 +96,27 @@ export class IndexService {
   }
 
   async listIndexes(
-    { name, wait, withSelection }: wire.ListIndexesRequest,
+    { name, wait, withSelection, withProgress }: wire.ListIndexesRequest,
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IListIndexesResponse> {
+    const describe = async (index: IndexStatus): Promise<wire.IIndex> => {
+      const listed = toWireIndex(index, withSelection);
+      // The estimate may reveal the size of the whole database.
+      if (withProgress !== true || index.state !== 'building' || access.prefixes !== undefined)
+        return listed;
+      const { progress, remainingMs } = await this.#state
+        .indexProgress()
+        .ofBuild(access.database, index.name);
+      return { permille: permilleOf(progress), remainingMs, ...listed };
+    };
     if (name === undefined) {
       requireValid(!wait, 'To wait for an index, give its name.');
       const all = await this.#data.listIndexes(access, this.#deps.queues.consistency, deadline);
       return {
-        indexes: all
-          .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-          .map((index) => toWireIndex(index, withSelection)),
+        indexes: await Promise.all(
+          all.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(describe),
+        ),
       };
     }
     refuse(validateIndexName(name));
@@ -122,7 +134,7 @@ export class IndexService {
         throw withFacts(new IndexConflictError(message), { index: name });
       }
       if (!wait || index.state === 'ready' || clock.monotonic() + pollMs > endsAt)
-        return { indexes: [toWireIndex(index, withSelection)] };
+        return { indexes: [await describe(index)] };
       await pause(clock, pollMs);
     }
   }
@@ -133,10 +145,17 @@ export class IndexService {
     access: Grant,
   ): Promise<wire.IVerifyIndexResponse> {
     refuse(validateIndexName(name));
+    const { clock } = this.#deps;
+    const endsAt = clock.monotonic() + Math.min(waitMsMax, (deadline - clock.monotonic()) / 2);
+    const isLate = (): boolean => clock.monotonic() > endsAt;
     const page = await this.#deps.queues.read(access, deadline, (view) =>
-      view.verifyIndex({ database: access.database, name, cursor }),
+      view.verifyIndex({ database: access.database, name, cursor, isLate }),
     );
+    const progress =
+      page.cursor &&
+      (await this.#state.indexProgress().ofVerification(access.database, name, page.cursor));
     return {
+      permille: permilleOf(progress),
       checked: page.entryCount,
       problems: page.faults.map(describeFault),
       cursor: page.cursor,
@@ -178,6 +197,10 @@ async function requireUnusedName(view: ReadView, database: number, name: string)
   }
   const message = `${indexRefusals.cannotCreate(name)}: entries are stored under that name; delete them, or choose another name`;
   throw withFacts(new IndexConflictError(message), { index: name });
+}
+
+function permilleOf(share: number | undefined): number | undefined {
+  return share && Math.floor(1000 * share);
 }
 
 function refuse(problem: string | undefined): void {

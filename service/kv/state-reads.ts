@@ -41,6 +41,7 @@ export function readsOf(
     linksOf: (database, keys) => machine.linksOf(database, keys),
     view,
     viewFor: (_, user) => view(user),
+    indexProgress: () => machine.indexProgress,
     trackedRanges: () => machine.trackedRanges,
     touchesOf: (entry) => machine.touchesOf(entry),
   };

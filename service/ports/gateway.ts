@@ -102,6 +102,7 @@ export interface KvReads
   /** Returns what an unapplied entry may change (G-7). */
   touchesOf(entry: Entry): Touches;
   trackedRanges(): KvStateMachine['trackedRanges'];
+  indexProgress(): KvStateMachine['indexProgress'];
 }
 
 /** A request's time limits, and who waits. */

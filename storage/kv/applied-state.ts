@@ -7,7 +7,7 @@
  */
 import { featureVersions } from '../../api/model/index.ts';
 import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
-import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
+import { asLogIndex, asSlot, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -82,7 +82,8 @@ import type { WatchedKeys } from './changes/watched-keys.ts';
 import type { WatchedPages } from './changes/watched-pages.ts';
 import type { WatchedRanges } from './changes/watched-ranges.ts';
 import type { Span } from './read/range-scan.ts';
-import { LastWrites } from './usage/last-writes.ts';
+import { KnownSizes } from './usage/known-sizes.ts';
+import { IndexProgress } from './indexes/index-progress.ts';
 import { Ledger } from './usage/ledger.ts';
 import type { CutRecord } from './usage/record-size.ts';
 import type { ChangedKeys } from './groups/changed-keys.ts';
@@ -141,6 +142,7 @@ type Stored = ExecutorState & {
   readonly journal: ApplyJournal;
   readonly changeLog: ChangeLog;
   readonly views: OpenViews;
+  readonly sizes: KnownSizes;
 };
 
 export class AppliedState {
@@ -150,7 +152,8 @@ export class AppliedState {
   readonly coldReads: ColdReads;
   readonly prefetcher: Prefetcher;
   readonly changeLog: ChangeLog;
-  readonly lastWrites: LastWrites;
+  readonly sizes: KnownSizes;
+  readonly indexProgress: IndexProgress;
   readonly trackedRanges: TrackedRanges;
   /** One for each database that this node is sending to another group. */
   readonly changedKeys = new Set<ChangedKeys>();
@@ -205,7 +208,14 @@ export class AppliedState {
     );
     this.trackedRanges = new TrackedRanges(this.executor, () => this.#applied.index);
     this.changeLog = stored.changeLog;
-    this.lastWrites = new LastWrites(stored.catalog, stored.mark.index);
+    this.sizes = stored.sizes;
+    this.indexProgress = new IndexProgress({
+      clock: deps.clock,
+      engine: () => hostOf(deps.directory.engine),
+      find: (database, name) =>
+        stored.indexes.set.findByName(stored.catalog.slots.of(database), name),
+      entryCountOf: (slot) => stored.sizes.of(asSlot(slot))?.estimate?.entries,
+    });
     this.#applied = stored.mark;
     this.#checkpointed = stored.mark.index;
     this.#hash = new StateHash(stored.mark.index, stored.mark.hash);
@@ -266,6 +276,7 @@ export class AppliedState {
       catalog,
       changeLog,
       views,
+      sizes: await KnownSizes.read(engine, catalog, mark.index),
       deletedRanges: await DeletedRanges.read(engine),
       indexes: await Indexes.read(engine),
       usage: await Ledger.read(engine, catalog, version.current).catch(
@@ -405,7 +416,7 @@ export class AppliedState {
     else if (command.kind === 'clearDatabase' && !catalog.isLive(command.database))
       usage.remove(command.database);
     usage.track(this.#writes, index, this.#findCut, this.executor.version.current);
-    this.lastWrites.onApplied(command, index, this.#writes.keys, this.find);
+    this.sizes.onApplied(command, index, this.#writes, this);
   }
 
   /** Puts the changed accounts into the memtable, as if the last entry had written them. No cache has them. */
@@ -478,6 +489,7 @@ export class AppliedState {
     const target = this.mark;
     this.#setMemtables([this.#takeMemtable(), frozen]);
     this.changeLog.freeze(target.now);
+    this.sizes.freeze();
     return { frozen, after: this.#checkpointed, target, hasFormat5: this.hasFormat5 };
   }
 
@@ -493,7 +505,9 @@ export class AppliedState {
     const newest = await checkpoint.frozen.newest(yieldIfOver, mayBeStored);
     const { target, hasFormat5 } = checkpoint;
     const isPlain = this.engine.format === 'plain';
-    const metadata = [...changes, ...journal];
+    await this.sizes.weigh(this.engine);
+    const sizes = this.storesSizes ? this.sizes.takeWrites(target.index) : [];
+    const metadata = [...changes, ...journal, ...sizes];
     if (isPlain && !hasFormat5) metadata.push(putLookupMarker(target.index));
     const writes = { [Symbol.iterator]: () => checkpointWrites(newest, target, metadata) };
     await (isPlain && hasFormat5
@@ -523,6 +537,10 @@ export class AppliedState {
     await this.#deps.directory.syncNames();
     await this.changeLog.removeFiles();
     this.changeLog.onWritten();
+  }
+
+  get storesSizes(): boolean {
+    return this.clusterVersion >= featureVersions.storedSizes && !this.#isSalvaged;
   }
 
   /** Drops the frozen memtable once its checkpoint is durable. */
@@ -610,14 +628,19 @@ export class AppliedState {
   /** Wakes the change feeds under the name of a new index. Watches sleep until its build ends: a read would fail. */
   #onIndexesChanged(before: IndexSet): void {
     const { watchedKeys, watchedRanges, watchedPages } = this.#deps;
-    const after = this.executor.indexes.set;
-    for (const { slot, name, id, names } of after.all)
-      if (before.findByName(slot, name)?.id !== id) watchedRanges.onRangeDeleted(names);
-    for (const { slot, name, state, names } of before.all)
-      if (after.findByName(slot, name)?.state !== state) watchedKeys.onRangeDeleted(names);
-    for (const index of before.all)
-      if (after.findByName(index.slot, index.name)?.state !== index.state)
+    const { indexes } = this.executor;
+    for (const slot of indexes.takeChangedSlots()) {
+      for (const index of indexes.set.of(slot)) {
+        const old = before.findByName(slot, index.name);
+        if (old?.id !== index.id) watchedRanges.onRangeDeleted(index.names);
+        this.indexProgress.onChanged(old, index);
+      }
+      for (const index of before.of(slot)) {
+        if (indexes.set.findByName(slot, index.name)?.state === index.state) continue;
+        watchedKeys.onRangeDeleted(index.names);
         watchedPages.onIndexChanged(index);
+      }
+    }
   }
 
   /**

@@ -31,6 +31,7 @@ import { areIntact } from './record-checksum.ts';
 import { prefixOf, recordKinds, type RecordKind } from './records/kinds.ts';
 import { standInFor } from './salvage.ts';
 import { emptyHash } from './state-hash.ts';
+import { sizesKey } from './usage/known-sizes.ts';
 
 type Damage = {
   readonly losses: Losses;
@@ -105,6 +106,7 @@ class Patcher {
 
   async patchRecords(): Promise<void> {
     const engine = this.#engine;
+    this.#writes.set(sizesKey, undefined);
     // A count is too low if a deleted record is back.
     for (const { prefix, salvage } of recordKinds) {
       if (salvage === 'count')

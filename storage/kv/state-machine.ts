@@ -232,11 +232,25 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     await Promise.race([this.#writing, shortage]);
   }
 
+  /** True if the engine has everything applied, and is free for a write. */
+  get #isAtRest(): boolean {
+    const busy = this.#writing ?? this.#installing ?? this.#closing ?? this.#failure;
+    return busy === undefined && this.lastApplied === this.durableIndex;
+  }
+
+  /** Begins to store the results of scans, unless a checkpoint is about to. */
+  storeSizes(): void {
+    const { engine, sizes, storesSizes, checkpointed } = this.state;
+    if (!storesSizes || !sizes.hasUnstored || !this.#isAtRest || this.isShortOfSpace) return;
+    this.#writing = this.#writeExclusive(
+      async () => await engine.write(sizes.takeWrites(checkpointed)),
+    );
+  }
+
   /** Deletes a part of the change log's excess, unless a checkpoint is about to. */
   async trimHistory(): Promise<void> {
     const state = this.state;
-    const busy = this.#writing ?? this.#installing ?? this.#closing ?? this.#failure;
-    if (busy !== undefined || state.applied.index !== state.checkpointed) return;
+    if (!this.#isAtRest) return;
     this.#writing = this.#writeExclusive(async () => await state.writeChangeLog());
     await this.#writing;
   }
@@ -275,7 +289,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   /** Like `openView`, for a `SizeScan`. */
   openSizeView(): SizeView {
     const { tombstones } = this.state.executor.deletedRanges;
-    return { view: this.openView(), now: this.now, tombstones };
+    return { view: this.openView(), now: this.now, tombstones, hasBlobs: this.blobCount > 0 };
   }
 
   /**

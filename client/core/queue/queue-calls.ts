@@ -102,6 +102,11 @@ export class QueueCalls {
     return await collect(pages);
   }
 
+  /** Reads one page of the queues. */
+  async statsPage(request: wire.IStatsRequest): Promise<readonly wire.QueueStats[]> {
+    return (await this.#client.call(queueMethods.Stats, request)).queues;
+  }
+
   /** Counts the messages that are due, delayed or in flight. */
   async length(topic: string): Promise<number> {
     const { queues, more } = await this.#client.call(queueMethods.Stats, {

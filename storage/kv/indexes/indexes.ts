@@ -40,6 +40,7 @@ export class Indexes {
   #unfinished = new Map<KeyText, StoredIndex>();
   /** By slot: the dropped and failed indexes among those. */
   readonly #removing = new SetMap<number, StoredIndex>();
+  readonly #changedSlots = new Set<number>();
   #newestId = 0;
 
   static async read(engine: Engine): Promise<Indexes> {
@@ -73,6 +74,13 @@ export class Indexes {
   /** The indexes that the leader must fill or clear. The one that has waited longest comes first. */
   get unfinished(): ReadonlyMap<KeyText, StoredIndex> {
     return this.#unfinished;
+  }
+
+  /** Returns the slots whose indexes have changed since the last call. */
+  takeChangedSlots(): readonly number[] {
+    const slots = [...this.#changedSlots];
+    this.#changedSlots.clear();
+    return slots;
   }
 
   findUnfinished({ id, from }: AdvanceIndexCommand): StoredIndex | undefined {
@@ -244,6 +252,7 @@ export class Indexes {
 
   #store(index: StoredIndex): Writes {
     this.#set = this.#set.with(index);
+    this.#changedSlots.add(index.slot);
     this.#enqueue(index);
     const isGone = index.isDropped && index.next === '';
     return new Map([[indexKey(index), isGone ? undefined : encodeIndex(index)]]);

@@ -20,6 +20,8 @@ export type VerifyRequest = {
   readonly name: string;
   /** Empty for the first page. */
   readonly cursor: Uint8Array;
+  /** Ends the page early, so that a slow disk cannot make every call miss its deadline. */
+  readonly isLate?: () => boolean;
 };
 
 type IndexFault = {
@@ -54,7 +56,7 @@ const scanLimit = { countMax: 256, bytesMax: 256 * 1024 };
 /** `database` is a slot. Throws `IndexNotFoundError`, `IndexNotReadyError` or `ViewEndedError`. */
 export async function verifyPage(
   indexes: IndexSet,
-  { database, name, cursor }: VerifyRequest,
+  { database, name, cursor, isLate = () => false }: VerifyRequest,
   records: ViewRecords,
 ): Promise<VerifiedPage> {
   const index = indexes.findByName(database, name);
@@ -69,7 +71,7 @@ export async function verifyPage(
       `The cursor does not belong to index "${name}", which may have been created again; verify it from the start`,
     );
   }
-  const page = new Page(index, records);
+  const page = new Page(index, records, isLate);
   let next = await page.check({ start, end: span.end });
   if (span === index.entries) next ??= await page.check(index.pointers);
   const { entryCount, indexEntryCount, faults } = page;
@@ -87,10 +89,12 @@ class Page {
   readonly faults: IndexFault[] = [];
   readonly #index: StoredIndex;
   readonly #records: ViewRecords;
+  readonly #isLate: () => boolean;
   #work = 0;
   #pausedAt = 0;
 
-  constructor(index: StoredIndex, records: ViewRecords) {
+  constructor(index: StoredIndex, records: ViewRecords, isLate: () => boolean) {
+    this.#isLate = isLate;
     this.#index = index;
     this.#records = records;
   }
@@ -106,6 +110,7 @@ class Page {
         for (const stored of batch) {
           const workMax = this.#records.isOutdated() ? outdatedWorkMax : pageWorkMax;
           if (this.#work >= workMax || this.faults.length >= pageFaultsMax) return stored.key;
+          if (this.#work > 0 && this.#isLate()) return stored.key;
           await this.#spend(stored.record, 1);
           await (arePointers ? this.#checkPointer(stored) : this.#checkEntry(stored));
         }

@@ -144,9 +144,13 @@ export abstract class StateQueries {
     return this.state.trackedRanges;
   }
 
-  /** Returns a log index after which the database has not changed. */
-  lastWriteOf(database: number): number {
-    return this.state.lastWrites.of(database);
+  /** Do not retain the result: installing a snapshot replaces it. */
+  get sizes(): Pick<AppliedState['sizes'], 'of' | 'markChanged'> {
+    return this.state.sizes;
+  }
+
+  get indexProgress(): Pick<AppliedState['indexProgress'], 'ofBuild' | 'ofVerification'> {
+    return this.state.indexProgress;
   }
 
   /** Runs queries that must not wait for the disk. See `ColdReads.attempt`. */

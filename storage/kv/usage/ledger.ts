@@ -33,7 +33,7 @@ import {
   unmeasuredSize,
 } from './account.ts';
 import type { CutRecord } from './record-size.ts';
-import { sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
+import { cutRecordAt, sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
 import { MapFork } from '../prefetch/map-fork.ts';
 
 /** Shares of the limit. The first is part of the log format (N-6). */
@@ -252,18 +252,12 @@ export class Ledger implements UsageReads {
   track(writes: EncodedWrites, index: number, findOld: FindCut, version: number): void {
     if (this.#limited.size === 0) return;
     const changes = new Map<Account, Map<KeyText, CutRecord | undefined>>();
-    const large = new Map(writes.large.map((each) => [each.start, each]));
-    const writtenAt = (start: number): CutRecord | undefined => {
-      const { head, tail } = large.get(start) ?? {};
-      const record = head ?? recordTextAt(writes.bytes, start);
-      return record === undefined ? undefined : { record, cutBytes: tail?.length };
-    };
     let end = 0;
     for (const key of writes.keys) {
       const start = end;
       end = writeEndAt(writes.bytes, start);
       if (key.startsWith(idempotencyPrefix) && version >= featureVersions.fullQuotas) {
-        this.#addResult(key, writtenAt(start), findOld);
+        this.#addResult(key, cutRecordAt(writes, start), findOld);
         continue;
       }
       const blob = isBlobRecordKey(key)
@@ -274,7 +268,7 @@ export class Ledger implements UsageReads {
         slot === undefined ? undefined : this.#limited.get(this.#catalog.slots.ownerOf(slot));
       if (account === undefined) continue;
       const records = changes.get(account) ?? new Map<KeyText, CutRecord | undefined>();
-      records.set(key, writtenAt(start));
+      records.set(key, cutRecordAt(writes, start));
       changes.set(account, records);
     }
     for (const [account, records] of changes) this.#addToSize(account, records, index, findOld);

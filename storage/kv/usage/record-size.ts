@@ -9,12 +9,22 @@ import { userDataPrefixBytes, wordAt } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { valueBytesOf } from '../model/record.ts';
 import { kindOf } from '../records/kinds.ts';
+import { recordTextAt, type EncodedWrites } from '../memtable/encoded-writes.ts';
+import { partitionPoint } from '../search.ts';
 
 /** A record, of which the last `cutBytes` may be missing. */
 export type CutRecord = { readonly record: RecordText; readonly cutBytes?: number | undefined };
 
 /** So that empty uploads count too. */
 const blobOverheadBytes = 64;
+
+/** Returns the record of the write at `start`; undefined for a deletion. */
+export function cutRecordAt({ bytes, large }: EncodedWrites, start: number): CutRecord | undefined {
+  const next = large[partitionPoint(large, (each) => each.start >= start)];
+  if (next?.start === start) return { record: next.head, cutBytes: next.tail.length };
+  const record = recordTextAt(bytes, start);
+  return record === undefined ? undefined : { record };
+}
 
 /** Returns the slot that the record counts for, if any. Only a blob needs its `record`. */
 export function slotOfRecord(key: KeyText, record: RecordText | undefined): Slot | undefined {

@@ -190,6 +190,10 @@ class FakeState implements KvReads {
     return true;
   }
 
+  indexProgress(): never {
+    throw new Error('the fake has no indexes');
+  }
+
   trackedRanges(): never {
     throw new Error('unexpected call');
   }

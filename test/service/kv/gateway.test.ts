@@ -77,6 +77,7 @@ function makeGateway(readObstacle?: string) {
         quotaOf: () => ({ bytes: 0, readsPerSecond: 0, writesPerSecond: 0 }),
         hasDeadlines: false,
         isLive: () => true,
+        indexProgress: () => expect.unreachable(),
         trackedRanges: () => expect.unreachable(),
         touchesOf: () => ({ keys: [], spans: [] }),
         viewFor: () => {

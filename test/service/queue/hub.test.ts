@@ -65,6 +65,7 @@ beforeEach(() => {
         findList: () => undefined,
         hasDeadlines: false,
         isLive: () => true,
+        indexProgress: () => expect.unreachable(),
         trackedRanges: () => expect.unreachable(),
         touchesOf: () => ({ keys: [], spans: [] }),
         viewFor: () => {
