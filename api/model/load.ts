@@ -6,8 +6,26 @@
  */
 import type * as wire from '../../protos/gen/storage.ts';
 
-/** A staged database is dropped after this much log time without a step. Changing it changes the log format (N-6). */
+/** A staged database may be dropped after this much log time without a step. Changing it changes the log format (N-6). */
 export const loadIdleMs = 60_000;
+
+/** About 16 MiB. */
+const shortLoadStepsMax = 64;
+const hourMs = 3_600_000;
+/** More than a repeated restore needs to find its place again, for each step that it has sent. */
+const searchMsPerStep = 20;
+
+/** Returns the log time at which a leader proposes that drop. A long load waits for its command to be repeated. */
+export function loadExpiresAt({
+  activeAt,
+  nextStep,
+}: {
+  readonly activeAt: number;
+  readonly nextStep: number;
+}): number {
+  if (nextStep <= shortLoadStepsMax) return activeAt + loadIdleMs;
+  return activeAt + Math.min(24 * hourMs, hourMs + searchMsPerStep * nextStep);
+}
 
 export type LoadAction =
   | { readonly kind: 'begin'; readonly name: string }

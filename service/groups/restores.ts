@@ -1,6 +1,6 @@
 /** What the leader of a group does for a restore into that group (Z-19, Z-20). */
 import { GroupConflictError, GroupUnavailableError } from '../../api/index.ts';
-import { featureVersions, loadIdleMs } from '../../api/model/index.ts';
+import { featureVersions, loadExpiresAt } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import {
   claimBeforeSwap,
@@ -33,7 +33,7 @@ export function describeLoaded(context: GroupContext, id: string): wire.ILoadedD
 /** Call before a pull of the directory, and drop these loads after the pull, which may publish them. */
 export function findIdleLoads(context: GroupContext): readonly wire.IDropLoad[] {
   return [...context.deps.machine.catalog.staged.values()]
-    .filter(({ load }) => load.activeAt + loadIdleMs <= context.logTime)
+    .filter(({ load }) => loadExpiresAt(load) <= context.logTime)
     .map(({ id, load }) => ({ id, nextStep: load.nextStep }));
 }
 

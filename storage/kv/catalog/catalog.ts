@@ -12,6 +12,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { CatalogCommand, ClearDatabaseCommand } from '../model/catalog-command.ts';
 import {
   featureVersions,
+  loadExpiresAt,
   loadIdleMs,
   tokenLimits,
   type Replacement,
@@ -293,7 +294,7 @@ export class Catalog implements CatalogReads {
   findAbandoned(now: number): number | undefined {
     // The lost part of the log may have published it.
     if (!this.directory.isAuthority) return undefined;
-    return [...this.#staged.values()].find((database) => isAbandoned(database, now))?.number;
+    return [...this.#staged.values()].find(({ load }) => loadExpiresAt(load) <= now)?.number;
   }
 
   stage(database: Pick<Database, 'id' | 'name'>, at: ApplyPosition, stored: Stored): Effects {
