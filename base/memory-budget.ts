@@ -18,6 +18,7 @@ type Part =
   | 'waitingBytes'
   | 'pinnedBytes'
   | 'blockCacheBytes'
+  | 'openTableBytes'
   | 'writeBufferBytes'
   | 'logWindowBytes'
   | 'requestBytes';
@@ -41,6 +42,8 @@ export function memorySizes(budgetBytes: number | undefined): Readonly<Record<Pa
     // Four full memtables.
     pinnedBytes: part(16, 64),
     blockCacheBytes: part(64, 32),
+    // Only a state of more than 8 GB has the tables to use it.
+    openTableBytes: part(16, 256, Infinity),
     // LevelDB compacts four such tables at once, which must fit into the disk's reserve.
     writeBufferBytes: part(64, 8, 32),
     logWindowBytes: part(64, 16),

@@ -28,6 +28,7 @@ import {
   Losses,
   makePrivate,
   openDiskEngine,
+  openFilesWithin,
   openIdentity,
   requireLevelClosed,
   requireStartable,
@@ -43,10 +44,10 @@ import { finishSalvage, salvageDirectory } from './salvage.ts';
 import { isSeeded } from './seed.ts';
 
 /**
- * Bytes of LevelDB tables that are verified at start-up, after no crash and after one; after two in a row, all (H-6).
+ * Bytes of LevelDB tables that are verified at start-up, by the number of crashes in a row; after three, all (H-6).
  * 128 MiB take about a second. Most crashes are kills, which must not keep a large node away for minutes.
  */
-const startTableBytesMax = [128 * 1024 * 1024, 1024 * 1024 * 1024];
+const startTableBytesMax = [128, 128, 2048].map((mib) => mib * 1024 * 1024);
 /** A crash after a run of this length has nothing to do with the crash before it. */
 const steadyRunMs = 10 * 60_000;
 /** The entries that a node creates in its directory. */
@@ -149,6 +150,8 @@ export class DataDirectory {
       /** Not for an embedded database, which programs often leave open. */
       readonly countsCrashes?: boolean;
       readonly memoryBudgetBytes?: number | undefined;
+      /** The open-file limit. An embedded database leaves the descriptors to its program. */
+      readonly descriptorLimit?: number;
       /** Interrupts a salvage. */
       readonly signal?: AbortSignal | undefined;
     },
@@ -171,7 +174,13 @@ export class DataDirectory {
     const openUnchecked = async (path: string): Promise<Engine> => {
       const memory = memorySizes(where.memoryBudgetBytes);
       const writeBufferBytes = Math.min(memory.writeBufferBytes, room.budget.writeBufferBytes);
-      const options = { path, isSalvaged, cacheBytes: memory.blockCacheBytes, writeBufferBytes };
+      const options = {
+        path,
+        isSalvaged,
+        cacheBytes: memory.blockCacheBytes,
+        writeBufferBytes,
+        ...openFilesWithin(where.descriptorLimit ?? 0, memory.openTableBytes),
+      };
       // Its writes must fail on a full disk, not wait: the state machine and the snapshot sink decide what follows.
       const open = async (): Promise<Engine> => await openDiskEngine(options, deps);
       return await room.retry(open, { isUrgent: false });
@@ -186,12 +195,6 @@ export class DataDirectory {
     const crashCount = where.countsCrashes === true ? await countCrashes(directory, deps.disk) : 0;
     // A salvage has verified all tables.
     let tableBytesMax = isSalvaged ? 0 : (startTableBytesMax[crashCount] ?? Infinity);
-    const verifiesAll = tableBytesMax === Infinity;
-    if (verifiesAll)
-      logger.warn(
-        { waitsFor: 'the check of all its tables' },
-        'verifying all tables after repeated crashes',
-      );
     if (hadDamage && !isSalvaged) tableBytesMax = Infinity;
     let isSuspect = crashCount > 0;
     const forgetEarlier = (): Promise<void> =>
@@ -202,9 +205,18 @@ export class DataDirectory {
       if (!isSuspect) await forgetCrashes(directory, deps.disk, { isClosed: true });
     });
     const openEngine = async (path: string): Promise<Engine> => {
-      await checkEngine({ path, tableBytesMax }, { disk, clock });
+      const check = { endsCrashLoop: false };
+      const onTables = (bytes: number): void => {
+        check.endsCrashLoop = isSuspect && crashCount > 1 && bytes <= tableBytesMax;
+        if (check.endsCrashLoop)
+          logger.warn(
+            { waitsFor: 'the check of all its tables' },
+            'verifying all tables after repeated crashes',
+          );
+      };
+      await checkEngine({ path, tableBytesMax }, { disk, clock, onTables });
       if (hadDamage) await setStateSuspect(directory, disk, false);
-      if (isSuspect && verifiesAll) await forgetEarlier();
+      if (check.endsCrashLoop) await forgetEarlier();
       isSuspect = false;
       // Engines that are opened later hold a snapshot, which is verified as it is received.
       tableBytesMax = 0;

@@ -4,14 +4,15 @@
  *
  *     lock/running    a node has the directory open
  *     lock/crashed    so had the node before it
+ *     lock/looping    and the node before that
  *     lock/suspect    a run found damage in the state, and no start has verified all tables since
  */
 import type { Disk } from './disk/disk.ts';
 import { IoError } from './errors.ts';
 
-const names = ['running', 'crashed'] as const;
+const names = ['running', 'crashed', 'looping'] as const;
 
-/** Records the start of a run, and returns how many runs crashed before it, up to 2. The caller holds the lock. */
+/** Records the start of a run, and returns how many runs crashed before it, up to 3. The caller holds the lock. */
 export async function countCrashes(directory: string, disk: Disk): Promise<number> {
   const present = await disk.list(`${directory}/lock`);
   const next = names.find((name) => !present.includes(name));

@@ -92,6 +92,8 @@ export { decodeChunk, encodeRecords } from './kv/snapshot/snapshot-format.ts';
 export type { SnapshotRecord } from './kv/snapshot/snapshot-format.ts';
 export type { Engine, EngineSnapshot, EngineWrite } from './engine/engine.ts';
 export { Generations } from './engine/generations.ts';
+export { openFilesWithin, stateDescriptorsWithin } from './engine/open-files.ts';
+export { measureLargeEngine } from './engine/engine-size.ts';
 export { checkLevelFiles } from './engine/level-files.ts';
 export { requireLevelClosed } from './engine/level-lock.ts';
 export { measureLiveBytes } from './compaction/live-bytes.ts';

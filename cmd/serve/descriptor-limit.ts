@@ -1,11 +1,10 @@
 /** Derives the limits on connections from the open-file limit, which the WAL, LevelDB and peers also draw on. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import { stateDescriptorsWithin } from '../../storage/index.ts';
 
-/** For outgoing connections, the WAL, 32 value files and Node.js itself. */
-const fixedReserve = 128;
-/** LevelDB memory-maps most tables. For the others it uses up to a fifth of the limit, and at most this many. */
-const tablesMax = 1000;
+/** For outgoing connections, the WAL and Node.js itself. */
+const fixedReserve = 96;
 
 /** Returns the soft limit, which Node.js has raised to the hard limit; `Infinity` if unlimited or unreadable. */
 export function readDescriptorLimit(): number {
@@ -27,6 +26,6 @@ export function peerConnectionsWithin(limit: number): number {
 
 /** Returns the limit for both client ports together. Clients always get at least a quarter of the descriptors. */
 export function clientConnectionsWithin(limit: number): number {
-  const reserve = fixedReserve + peerConnectionsWithin(limit) + Math.min(limit / 5, tablesMax);
+  const reserve = fixedReserve + peerConnectionsWithin(limit) + stateDescriptorsWithin(limit);
   return Math.floor(Math.max(limit - reserve, limit / 4));
 }

@@ -140,7 +140,12 @@ function noteVoters({ dataDir }: NodePorts, { node }: Parts): Check {
 function pruneCopies({ dataDir, clock, stats }: NodePorts, { self, node, audit }: Parts): Check {
   const { directory, plainDisk: disk } = dataDir;
   const { clusterId } = self;
-  const { directoryBytes } = stats;
+  // Only the newest copy is measured, and a copy never changes.
+  let measured: { readonly path: string; readonly bytes: number } | undefined;
+  const directoryBytes = async (path: string): Promise<number> => {
+    if (measured?.path !== path) measured = { path, bytes: await stats.directoryBytes(path) };
+    return measured.bytes;
+  };
   let dueAt = 0;
   return async () => {
     if (clock.monotonic() < dueAt || node.status().leader === undefined) return;

@@ -22,6 +22,8 @@ type Deps = {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly onRead?: (bytes: number) => void;
+  /** Is told the size of all tables, before they are checked. */
+  readonly onTables?: (bytes: number) => void;
 };
 type Listing = { readonly path: string; readonly names: ReadonlySet<string> };
 
@@ -47,6 +49,7 @@ export async function checkLevelFiles(
   const manifest = await withFile(listing, name, disk, readManifest);
   if (manifest === undefined) throw damage(`${path}/${name} has an invalid record`);
   const brokenLog = await checkLogs(listing, manifest, disk);
+  deps.onTables?.([...manifest.tables.values()].reduce((sum, each) => sum + each.sizeBytes, 0));
   await checkTables(listing, { tables: manifest.tables, tableBytesMax }, deps);
   return brokenLog;
 }

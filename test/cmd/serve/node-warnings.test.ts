@@ -78,7 +78,7 @@ test('client connections leave a reserve of descriptors', () => {
   expect([256, 1024, 65_536, Infinity].map(clientConnectionsWithin)).toEqual([
     64,
     435,
-    63_896,
+    50_796,
     Infinity,
   ]);
   expect(readDescriptorLimit()).toBeGreaterThan(16);
