@@ -61,6 +61,11 @@ export class FairShare<Owner = number> {
     return this.#total;
   }
 
+  /** Those that hold anything. */
+  get owners(): Iterable<Owner> {
+    return this.#held.keys();
+  }
+
   /** Without `user`: by the backend and all users together. */
   heldBy(owner: Owner, user?: string): number {
     return (user === undefined ? this.#held.get(owner) : this.#users.get(owner)?.heldBy(user)) ?? 0;

@@ -79,6 +79,11 @@ export class NodeStreams {
     return { watches, changeFeeds: this.changes.readerCount, consumers, claims };
   }
 
+  /** The databases whose clients have anything open on this node, with repeats. */
+  get databases(): readonly number[] {
+    return [...this.watches.databases, ...this.changes.databases, ...this.#queueHub.databases];
+  }
+
   /** What the clients of one database have open on this node. */
   loadOf(database: number): Readonly<Record<'watches' | 'changeFeeds' | 'consumers', number>> {
     return {

@@ -1,6 +1,7 @@
-/** Reads the depth and age of the queues for scrapes, with bounded work and a bounded number of results. */
+/** Reads the depth and age of the queues for scrapes, with bounded work and a bounded number of results. A database is read again only if it has changed. */
 import type { Clock } from '../../base/clock.ts';
 import {
+  ChangeCursor,
   decodeQueueKey,
   defaultDatabaseName,
   findDatabaseWithQueues,
@@ -39,6 +40,15 @@ export type SurveyedQueues = {
   readonly isTruncated: boolean;
 };
 
+/** A depth with the times from which its ages count. */
+type Queue = Pick<QueueDepth, 'database' | 'topic' | 'messages' | 'deadLetters'> & {
+  readonly dueAtMs: number;
+  readonly held: { readonly count: number; readonly sinceMs: number } | undefined;
+};
+
+/** What a survey has found, by slot. `next` is the first slot with queues from the key on, or Infinity. */
+type Found = { readonly queues: Map<number, readonly Queue[]>; readonly next: Map<number, number> };
+
 type Deps = {
   readonly state: Pick<KvStateMachine, 'openView' | 'catalog'>;
   readonly clock: Clock;
@@ -48,6 +58,9 @@ type Deps = {
 
 export class QueueSurvey {
   readonly #deps: Deps;
+  readonly #cursor = new ChangeCursor();
+  /** Undefined if the last survey failed. */
+  #found: Found | undefined;
   #latest: SurveyedQueues | undefined;
   #reusedUntil = -Infinity;
   #running: Promise<void> | undefined;
@@ -90,46 +103,76 @@ export class QueueSurvey {
   }
 
   async #survey(): Promise<SurveyedQueues> {
-    const view = this.#deps.state.openView();
+    const { state, clock } = this.#deps;
+    const { slots, usageChanges } = state.catalog;
+    const changed = this.#cursor.take(usageChanges);
+    const changedSlots = Array.from(changed ?? [], (database) => slots.of(database));
+    const before = changed && this.#found;
+    const found: Found = { queues: new Map(), next: new Map() };
+    this.#found = undefined;
+    const view = state.openView();
+    const findFrom = async (from: number): Promise<number> => {
+      const known = before?.next.get(from);
+      const holds =
+        known !== undefined && !changedSlots.some((each) => each >= from && each <= known);
+      const next = holds ? known : ((await findDatabaseWithQueues(view, from)) ?? Infinity);
+      found.next.set(from, next);
+      return next;
+    };
     try {
-      const depths: QueueDepth[] = [];
-      let database = await findDatabaseWithQueues(view, 0);
-      for (let count = 0; database !== undefined && count < readMax; count += 1) {
-        depths.push(...(await this.#readDatabase(view, database, readMax - depths.length)));
-        if (depths.length >= readMax || this.#isClosed) break;
-        database = await findDatabaseWithQueues(view, database + 1);
+      const all: Queue[] = [];
+      let slot = await findFrom(0);
+      for (let count = 0; slot < Infinity && count < readMax; count += 1) {
+        const owner = slots.ownerOf(slot);
+        const isSame = changed?.has(owner) === false && state.catalog.isLive(owner);
+        const known = isSame ? before?.queues.get(slot) : undefined;
+        const queues = known ?? (await this.#readDatabase(view, slot));
+        found.queues.set(slot, queues);
+        all.push(...queues.slice(0, readMax - all.length));
+        if (all.length >= readMax || this.#isClosed) break;
+        slot = await findFrom(slot + 1);
       }
-      return { depths: foldOthers(depths), isTruncated: database !== undefined };
+      this.#found = found;
+      const depths = all.map((queue) => depthAt(clock.wall(), queue));
+      return { depths: foldOthers(depths), isTruncated: slot < Infinity };
     } finally {
       view.close();
     }
   }
 
-  async #readDatabase(view: ReadView, database: number, countMax: number): Promise<QueueDepth[]> {
-    const { state, clock } = this.#deps;
+  async #readDatabase(view: ReadView, database: number): Promise<Queue[]> {
+    const { state } = this.#deps;
     const owner = state.catalog.slots.ownerOf(database);
     const name = owner === 0 ? defaultDatabaseName : state.catalog.find(owner)?.name;
     // A database that was dropped or has moved keeps its records until they are cleared.
     if (name === undefined || !state.catalog.directory.serves(owner)) return [];
-    const { items } = await readSummaries(view, { database }, { countMax, bytesMax: Infinity });
-    const depths: QueueDepth[] = [];
+    const { items } = await readSummaries(
+      view,
+      { database },
+      { countMax: readMax, bytesMax: Infinity },
+    );
+    const queues: Queue[] = [];
     for (const { topic, summary } of items) {
       const { messages, deadLetters, held: count = 0 } = summary;
       const one = { countMax: 1, bytesMax: 1 };
       const [first] =
         messages === 0 ? [] : (await readMessages(view, { database, topic }, one)).items;
       const dueAtMs = first === undefined ? Infinity : decodeQueueKey(first.key).deadlineMs;
-      const ageMs = Math.max(0, clock.wall() - dueAtMs);
       const [oldest] =
         count === 0 ? [] : (await readHeldMessages(view, { database, topic }, one)).items;
-      const held = oldest && {
-        count,
-        ageMs: Math.max(0, clock.wall() - decodeQueueKey(oldest.key).deadlineMs),
-      };
-      depths.push({ database: name, topic, messages, deadLetters, ageMs, held });
+      const held = oldest && { count, sinceMs: decodeQueueKey(oldest.key).deadlineMs };
+      queues.push({ database: name, topic, messages, deadLetters, dueAtMs, held });
     }
-    return depths;
+    return queues;
   }
+}
+
+function depthAt(nowMs: number, { dueAtMs, held, ...counts }: Queue): QueueDepth {
+  return {
+    ageMs: Math.max(0, nowMs - dueAtMs),
+    held: held && { count: held.count, ageMs: Math.max(0, nowMs - held.sinceMs) },
+    ...counts,
+  };
 }
 
 function foldOthers(depths: readonly QueueDepth[]): readonly QueueDepth[] {

@@ -185,6 +185,10 @@ export class RequestGateway implements Gateway {
     return this.reads.rate.refusedCount(database) + this.#gate.rate.refusedCount(database);
   }
 
+  get refusedDatabases(): readonly number[] {
+    return [...this.reads.rate.refusedDatabases, ...this.#gate.rate.refusedDatabases];
+  }
+
   tryLeaseRead(): ReadPermit | undefined {
     const ticket = this.#node?.tryReadTicket();
     return ticket === undefined ? undefined : this.#permitFor(ticket);

@@ -117,6 +117,10 @@ export class QueueHub {
     return this.#consumerShares.heldBy(database);
   }
 
+  get databases(): Iterable<number> {
+    return this.#consumerShares.owners;
+  }
+
   /** Adds a consumer, which the caller must pass to `end`. Throws `StoppingError` or `OverloadedError`. */
   begin(options: ConsumerOptions): QueueConsumer {
     if (this.#isStopped) throw new StoppingError();

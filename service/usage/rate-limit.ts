@@ -25,7 +25,6 @@ const bucketsMin = 1024;
 type Bucket = {
   tokens: number;
   filledAt: number;
-  refusedCount: number;
   readonly debts: UserDebts;
   paidAt: number;
   /** A second bucket, for requests that make new debtors. It holds a crowd of users to the rate. */
@@ -37,6 +36,8 @@ export class RateLimit {
   readonly #unit: string;
   readonly #perSecondOf: (database: number) => number;
   readonly #buckets = new Map<number, Bucket>();
+  /** The refusals of those among them that have had any. */
+  readonly #refused = new Map<number, number>();
   #pruneAtSize = bucketsMin;
 
   /** `unit` completes "its limit of 100 ...". `perSecondOf` returns 0 for no limit. */
@@ -92,8 +93,7 @@ export class RateLimit {
 
   /** Counts a refusal, and returns its error. */
   refuse(database: number, user?: string): RateLimitedError {
-    const bucket = this.#buckets.get(database);
-    if (bucket !== undefined) bucket.refusedCount += 1;
+    if (this.#buckets.has(database)) this.#refused.set(database, this.refusedCount(database) + 1);
     const who =
       user === undefined
         ? 'the database is over its'
@@ -104,7 +104,11 @@ export class RateLimit {
   }
 
   refusedCount(database: number): number {
-    return this.#buckets.get(database)?.refusedCount ?? 0;
+    return this.#refused.get(database) ?? 0;
+  }
+
+  get refusedDatabases(): Iterable<number> {
+    return this.#refused.keys();
   }
 
   #fill(database: number, perSecond: number): Bucket {
@@ -127,14 +131,15 @@ export class RateLimit {
   #add(database: number, tokens: number, filledAt: number): Bucket {
     if (this.#buckets.size >= this.#pruneAtSize) {
       for (const other of this.#buckets.keys()) {
-        if (!this.isLimited(other)) this.#buckets.delete(other);
+        if (this.isLimited(other)) continue;
+        this.#buckets.delete(other);
+        this.#refused.delete(other);
       }
       this.#pruneAtSize = Math.max(bucketsMin, 2 * this.#buckets.size);
     }
     const bucket = {
       tokens,
       filledAt,
-      refusedCount: 0,
       debts: new UserDebts(),
       paidAt: filledAt,
       credit: tokens,

@@ -115,6 +115,10 @@ export class ChangesHub implements ChangesPort {
     return this.#readers.heldBy(database);
   }
 
+  get databases(): Iterable<number> {
+    return this.#readers.owners;
+  }
+
   read(params: ChangesParams): ChangesReader {
     let reader: Reader | undefined;
     const events = this.#stream(params, (opened) => {

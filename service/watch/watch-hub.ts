@@ -127,6 +127,10 @@ export class WatchHub implements WatchPort {
     return this.#watches.heldBy(database);
   }
 
+  get databases(): Iterable<number> {
+    return this.#watches.owners;
+  }
+
   /** See `WatchPort`. Also ends with `TooStaleError` if this node has lost its state, or with the error of a get. */
   watch(params: WatchParams, receiver: Receiver<WatchedState>): Source {
     const { database, user, keys, gapMs = 0, checkAccess } = params;
