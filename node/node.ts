@@ -76,6 +76,7 @@ export type NodeParts = CoreParts & {
   readonly unreportedReads: (database: number) => number;
   /** The requests that this node has refused for a limit on rate. */
   readonly refusedCount: (database: number) => number;
+  readonly refusedDatabases: () => readonly number[];
   readonly isSalvaged: boolean;
   readonly health: () => NodeHealth;
   /** Delivers Raft messages that arrived by a transport other than the peer service. */
@@ -383,6 +384,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     isSalvaged: dataDir.isSalvaged,
     unreportedReads: (database) => gateway.reads.unreported.get(database) ?? 0,
     refusedCount: (database) => gateway.refusedCount(database),
+    refusedDatabases: () => gateway.refusedDatabases,
     health: () => health.sample(),
     receive,
     status,
