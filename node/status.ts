@@ -65,13 +65,10 @@ function describeDirectory({ context }: Groups): Pick<NodeStatus, 'group' | 'dir
   const { own, isolation, isIsolated, awaitsEnlistment, directory } = context;
   // The groups that a restored one lists may belong to the original.
   const others = isIsolated ? [] : context.groups.filter(({ number }) => number !== own.number);
-  // A lone group stays visible while the doctor has a database to report.
-  const isInPlace = ({ database, region }: (typeof context.locations)[number]): boolean =>
-    directory.serves(database) &&
-    own.members.every((member) => region === '' || member.region === region);
   const isAlone =
     others.length === 0 && !awaitsEnlistment && !(isIsolated && directory.groups.size > 1);
-  if (isAlone && context.locations.every(isInPlace)) return {};
+  // A lone group stays visible while the doctor has a database to report.
+  if (isAlone && areAllInPlace(context)) return {};
   const stateOf = ({ isRemoved, isDraining, isJoining }: typeof own): string => {
     if (isRemoved) return 'removed';
     if (isolation !== undefined) return isolation;
@@ -85,4 +82,17 @@ function describeDirectory({ context }: Groups): Pick<NodeStatus, 'group' | 'dir
     nodes: group.members,
   }));
   return { group: own.name, directory: { version: directory.version, groups } };
+}
+
+function areAllInPlace({ directory, own, locations, unsettled }: Groups['context']): boolean {
+  const isServed = (database: number): boolean =>
+    locations.find(database) === undefined || directory.serves(database);
+  return (
+    [0, ...unsettled].every((database) => isServed(database)) &&
+    locations.residents.every(
+      ({ group, region }) =>
+        group === own.number &&
+        own.members.every((member) => region === '' || member.region === region),
+    )
+  );
 }

@@ -1,6 +1,6 @@
 /** The `group list` command. */
 import type { GroupsOverview } from '../../api/index.ts';
-import { formatBytes } from '../../base/format.ts';
+import { formatBytes, formatTimeLeft } from '../../base/format.ts';
 import { withGroupName } from '../../base/pinned-messages.ts';
 import { explainPlan } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
@@ -47,10 +47,12 @@ export function describeMove({
   phase,
   entries,
   totalEntries,
+  remainingMs,
 }: GroupsOverview['moves'][number]): string {
   // The total is an earlier measurement.
   const total = totalEntries >= entries ? ` of ${totalEntries}` : '';
-  return `moving ${database} from ${from} to ${to}: ${phase}${entries > 0 ? `, ${entries}${total} entries` : ''}`;
+  const left = remainingMs === undefined ? '' : `, ${formatTimeLeft(remainingMs)} in this phase`;
+  return `moving ${database} from ${from} to ${to}: ${phase}${entries > 0 ? `, ${entries}${total} entries` : ''}${left}`;
 }
 
 function describeCopy({
@@ -64,7 +66,12 @@ function describeCopy({
 }
 
 export function moveToJson(move: GroupsOverview['moves'][number]): object {
-  return { ...move, totalEntries: move.totalEntries || null, problem: move.problem || null };
+  return {
+    ...move,
+    totalEntries: move.totalEntries || null,
+    remainingMs: move.remainingMs ?? null,
+    problem: move.problem || null,
+  };
 }
 
 function toCells({
@@ -107,7 +114,7 @@ function describeActivity(overview: GroupsOverview): readonly string[] {
       .filter(({ database, keptUntilMs }) => keptUntilMs > 0 || ownerless.includes(database))
       .map((copy) => describeCopy(copy)),
     `the balancer is ${balancerOn ? 'on' : 'off'}${plan.length === 0 ? ', and plans no move' : ''}`,
-    ...plan.map((move) => `planned: ${explainPlan(move)}`),
+    ...explainPlan(plan).map((text) => `planned: ${text}`),
   ];
 }
 

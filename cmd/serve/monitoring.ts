@@ -88,12 +88,14 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
 }
 
 function sampleGroup({ groups }: NodeParts): GroupSample {
-  const { directory, locations } = groups.context;
+  const { directory, locations, unsettled } = groups.context;
+  const { ownNumber } = directory;
+  const changing = unsettled.flatMap((database) => locations.find(database) ?? []);
   return {
-    ownerships: locations.map(({ database }) => directory.ownershipOf(database).state),
-    moves: locations.filter(
-      ({ group, target }) => group === directory.ownNumber && target !== undefined,
-    ).length,
+    settledCount:
+      locations.countIn(ownNumber) - changing.filter(({ group }) => group === ownNumber).length,
+    ownerships: changing.map(({ database }) => directory.ownershipOf(database).state),
+    moves: locations.moving.filter(({ group }) => group === ownNumber).length,
   };
 }
 

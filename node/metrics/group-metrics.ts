@@ -20,7 +20,8 @@ export const groupMetrics: readonly Definition[] = [
       group &&
       heldStates.map((state) => [
         { state },
-        group.ownerships.filter((each) => each === state).length,
+        group.ownerships.filter((each) => each === state).length +
+          (state === 'owned' ? group.settledCount : 0),
       ]),
   ),
   gauge(

@@ -17,7 +17,9 @@ export type DatabaseSample = {
 };
 
 export type GroupSample = {
-  /** The state in which the group holds each database. */
+  /** The databases that the group owns, and that are at rest. */
+  readonly settledCount: number;
+  /** The state in which the group holds each other database. */
   readonly ownerships: readonly string[];
   readonly moves: number;
 };

@@ -1,10 +1,13 @@
-/** The first group's leader surveys the groups, begins one planned move at a time, and removes the drained groups. */
+/** The first group's leader surveys the groups, runs the planned moves, and removes the drained groups. */
 import type { Term } from '../../base/brand.ts';
 import type { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { DatabaseAdmin } from './database-admin.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
-import { planMove, type Survey } from './plan.ts';
+import { canSend, findConcerns, findObstacle } from './fitness.ts';
+import { MoveQueue } from './move-queue.ts';
+import { arrivalOf, chooseGroup, planMoves } from './plan.ts';
+import type { PlannedMove, Survey } from './projection.ts';
 import { findOwnerless, progressOf, surveyMsMax } from './survey.ts';
 
 /** A group must be above the others for this many surveys. Rates need about as long to follow a move. */
@@ -12,15 +15,27 @@ const confirmingSurveys = 3;
 
 /** A move that has kept failing for this long is cancelled, so that another can be planned. */
 const failingMsMax = 10 * 60_000;
+/** The same for a move that would lose what it has copied. */
+const pausedMsMax = 24 * 3_600_000;
+
+/** The loads may have changed, so what has not begun by then is planned again. */
+const planMsMax = 2 * 60_000;
 
 const drainPollMs = 250;
+
+/** A plan holds only while its `basis` does. */
+type Round = { readonly basis: string; readonly queue: MoveQueue; readonly endsAt: number };
 
 export class Balancer {
   readonly #context: GroupContext;
   readonly #writer: DirectoryWriter;
   readonly #databases: DatabaseAdmin;
-  /** Since when a move has been planned at every survey of one term. */
-  #planned: { readonly term: Term; readonly since: number } | undefined;
+  /** Since when every survey of one term has led to a plan, while no move has ended. */
+  #planned: { readonly term: Term; readonly movedMs: number; readonly since: number } | undefined;
+  #round: Round | undefined;
+  #surveyedAt = -Infinity;
+  /** The databases whose moves did not advance at the last survey. */
+  readonly #stalled = new Set<number>();
   /** The draining groups that had no database at the last survey. */
   readonly #wasEmpty = new Set<number>();
   /** By database. */
@@ -32,49 +47,105 @@ export class Balancer {
     this.#databases = databases;
   }
 
+  /** While true, each change of the directory should cause a `step`. */
+  get hasWaitingMoves(): boolean {
+    return (this.#round?.queue.waiting.length ?? 0) > 0;
+  }
+
   /** Returns the time until the next step. */
   async step(term: Term): Promise<number> {
     const context = this.#context;
+    const { clock, limits } = context.deps;
     const { version } = context.directory;
     await this.#writer.found(term);
-    const survey = await this.#databases.survey();
-    if (context.isIsolated) return 0;
-    const isBusy = await this.#tendMoves(term, survey);
-    if (isBusy) this.#planned = undefined;
-    else await this.#beginMove(term, survey);
-    const draining = survey.groups.filter(({ isDraining }) => isDraining);
-    for (const group of draining) {
-      const isEmpty = survey.locations.every(
-        (each) => each.group !== group.number && each.target !== group.number,
-      );
-      const hasLastCopy = group.report?.kept.some(({ database }) =>
-        findOwnerless(survey).includes(database),
-      );
+    this.#dropOutdatedRound(term);
+    let isDraining = false;
+    if (!this.hasWaitingMoves || clock.monotonic() >= this.#surveyedAt + limits.surveyMs) {
+      const survey = await this.#databases.survey();
+      if (context.isIsolated) return 0;
+      this.#surveyedAt = clock.monotonic();
+      this.#plan(term, survey);
+      await this.#tendMoves(term, survey);
+      await this.#removeDrained(term, survey);
+      isDraining = survey.groups.some((group) => group.isDraining && group.report !== undefined);
+      this.#dropOutdatedRound(term);
+    }
+    const due = this.#round?.queue.take(context.locations, this.#stalled) ?? [];
+    await Promise.all(due.map(async (move) => await this.#begin(term, move)));
+    if (context.directory.version !== version)
+      await this.#writer.publish(context.deadlineIn(surveyMsMax));
+    return isDraining
+      ? drainPollMs
+      : Math.max(0, this.#surveyedAt + limits.surveyMs - clock.monotonic());
+  }
+
+  /** A group's record changes with its members, a drain, and the balancer's switch. */
+  #basisOf(term: Term): string {
+    return [term, ...this.#context.groups.map(({ revision }) => revision)].join(' ');
+  }
+
+  #dropOutdatedRound(term: Term): void {
+    const round = this.#round;
+    if (
+      round?.basis !== this.#basisOf(term) ||
+      this.#context.deps.clock.monotonic() >= round.endsAt
+    )
+      this.#round = undefined;
+  }
+
+  #plan(term: Term, survey: Survey): void {
+    if (
+      this.hasWaitingMoves &&
+      this.#round?.queue.waiting.every((move) => mayBegin(survey, move)) === true
+    )
+      return;
+    const { clock, limits } = this.#context.deps;
+    const now = clock.monotonic();
+    const planned = planMoves(survey, !this.#context.own.isBalancerOff);
+    const movedMs = survey.locations.lastMovedMs;
+    const last = this.#planned;
+    const since = last?.term === term && last.movedMs === movedMs ? last.since : now;
+    const isConfirmed = now - since >= confirmingSurveys * limits.surveyMs;
+    this.#planned = planned.length === 0 || isConfirmed ? undefined : { term, movedMs, since };
+    const moves = planned.filter(({ reason }) => isConfirmed || reason === 'drain');
+    this.#round =
+      moves.length === 0
+        ? undefined
+        : {
+            basis: this.#basisOf(term),
+            queue: new MoveQueue(survey, moves),
+            endsAt: now + planMsMax,
+          };
+  }
+
+  async #removeDrained(term: Term, survey: Survey): Promise<void> {
+    for (const group of survey.groups.filter(({ isDraining }) => isDraining)) {
+      const { locations } = this.#context;
+      const isEmpty =
+        locations.countIn(group.number) === 0 &&
+        locations.moving.every(({ target }) => target !== group.number);
+      const ownerless = new Set(findOwnerless(survey));
+      const hasLastCopy = group.report?.kept.some(({ database }) => ownerless.has(database));
       // A report from before the last move's end would miss its copy.
       if (isEmpty && !hasLastCopy && group.report?.copies === 0 && this.#wasEmpty.has(group.number))
         await this.#writer.updateGroup(term, group, { isRemoved: true });
       if (isEmpty) this.#wasEmpty.add(group.number);
       else this.#wasEmpty.delete(group.number);
     }
-    if (context.directory.version !== version)
-      await this.#writer.publish(context.deadlineIn(surveyMsMax));
-    return draining.some(({ report }) => report !== undefined)
-      ? drainPollMs
-      : context.deps.limits.surveyMs;
   }
 
-  /** Cancels the moves that cannot end. Returns true if a move is under way between two groups that respond. */
-  async #tendMoves(term: Term, survey: Survey): Promise<boolean> {
+  /** Cancels the moves that cannot end. */
+  async #tendMoves(term: Term, survey: Survey): Promise<void> {
     const { groups, locations } = survey;
     const now = this.#context.deps.clock.monotonic();
     const failingSince = new Map<number, number>();
-    let isBusy = false;
-    for (const location of locations.filter(({ target }) => target !== undefined)) {
+    this.#stalled.clear();
+    for (const location of locations.moving) {
       const { database, isCancelled } = location;
       const [source, target] = [location.group, location.target].map((number) =>
         groups.find((group) => group.number === number),
       );
-      const { phase, problem } = progressOf(survey, location);
+      const { phase, problem, isPaused } = progressOf(survey, location);
       const isStalled = phase === 'waiting' && problem !== '';
       const since = this.#failingSince.get(database) ?? now;
       if (problem !== '' && phase !== 'unknown') failingSince.set(database, since);
@@ -82,13 +153,16 @@ export class Balancer {
         source === undefined ||
         (target !== undefined && source.report?.missing.includes(database) === true);
       const isHopeless =
-        hasNoSource || target === undefined || (isStalled && now - since >= failingMsMax);
-      if (isHopeless && !isCancelled) await this.#cancel(term, location);
+        hasNoSource ||
+        target === undefined ||
+        (isStalled && now - since >= (isPaused === true ? pausedMsMax : failingMsMax));
+      const mayDivert = isStalled && isPaused !== true && hasOtherWayOut(survey, location);
+      if ((isHopeless || mayDivert) && !isCancelled) await this.#cancel(term, location);
       if (hasNoSource) await this.#databases.settleWithoutSource(location, term);
-      isBusy ||= !isStalled && source?.report !== undefined && target?.report !== undefined;
+      if (isStalled || source?.report === undefined || target?.report === undefined)
+        this.#stalled.add(database);
     }
     this.#failingSince = failingSince;
-    return isBusy;
   }
 
   async #cancel(term: Term, location: wire.Residence): Promise<void> {
@@ -99,20 +173,11 @@ export class Balancer {
     );
   }
 
-  async #beginMove(term: Term, survey: Survey): Promise<void> {
+  async #begin(term: Term, { location, to, reason }: PlannedMove): Promise<void> {
     const context = this.#context;
-    const { clock, limits, logger } = context.deps;
-    const move = planMove(survey, !context.own.isBalancerOff);
-    const since = this.#planned?.term === term ? this.#planned.since : clock.monotonic();
-    this.#planned = move && { term, since };
-    const location = survey.locations.find(({ database }) => database === move?.database);
-    if (move === undefined || location === undefined) return;
-    const { database, from, to, reason } = move;
-    if (reason !== 'drain' && clock.monotonic() - since < confirmingSurveys * limits.surveyMs)
-      return;
-    this.#planned = undefined;
+    const { database, group: from } = location;
     await this.#writer.beginMove(term, location, to);
-    logger.info(
+    context.deps.logger.info(
       {
         database: context.nameOfDatabase(database),
         from: context.nameOfGroup(from),
@@ -122,4 +187,32 @@ export class Balancer {
       'the balancer began a move',
     );
   }
+}
+
+/** A drain does not wait for an unfit target while another group is fit. */
+function hasOtherWayOut(survey: Survey, location: wire.Residence): boolean {
+  const arrival = arrivalOf(survey, location);
+  const isFit = (number: number | undefined): boolean =>
+    survey.groups.some(
+      (group) => group.number === number && findObstacle(group, arrival) === undefined,
+    );
+  return (
+    arrival.source?.isDraining === true &&
+    !isFit(location.target) &&
+    isFit(chooseGroup(survey, location.region, arrival)?.number)
+  );
+}
+
+function mayBegin({ groups }: Survey, { location, to, reason }: PlannedMove): boolean {
+  const [source, target] = [location.group, to].map((number) =>
+    groups.find((group) => group.number === number),
+  );
+  if (source === undefined || target === undefined || !canSend(source)) return false;
+  const arrival = { source, region: location.region };
+  // A drain is planned again at each survey, since another target may have become better.
+  return (
+    reason !== 'drain' &&
+    (reason === 'region' ? findObstacle(target, arrival) : findConcerns(target, arrival)[0]) ===
+      undefined
+  );
 }

@@ -24,7 +24,7 @@ import {
 import { awaitClusterVersion } from '../kv/version-gate.ts';
 import { isInRegion, type GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
-import type { Survey } from './plan.ts';
+import type { Survey } from './projection.ts';
 import type { Routing } from './routing.ts';
 import { describeGroups, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
 

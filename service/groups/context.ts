@@ -13,6 +13,7 @@ import { regionOf } from '../../base/region.ts';
 import type { Scheduler } from '../../base/scheduler.ts';
 import type { Membership, RaftNode } from '../../raft/index.ts';
 import {
+  DatabaseRecords,
   encodeCommand,
   findChangeProblem,
   versionOfChange,
@@ -32,6 +33,7 @@ import { refusals } from '../kv/proposal-outcomes.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { stopAdvice } from '../../base/pinned-messages.ts';
+import { LocationIndex, type Locations } from './locations.ts';
 
 export const groupDefaults = {
   /** The records of one batch of a move. */
@@ -93,6 +95,7 @@ export class GroupContext {
   readonly deps: GroupDeps;
   /** Ends each wait of a leader's job. */
   readonly #waits = new Set<() => void>();
+  readonly #index = new LocationIndex();
   #isStopped = false;
   #heardSuccessor: wire.Group | undefined;
 
@@ -209,10 +212,14 @@ export class GroupContext {
       : (this.deps.machine.catalog.find(database)?.name ?? `#${database}`);
   }
 
-  /** Of all live databases. */
-  get locations(): readonly wire.Residence[] {
-    const named = this.deps.machine.catalog.databasesAfter('', Infinity);
-    return [0, ...named.map(({ number }) => number)].map((each) => this.directory.locationOf(each));
+  /** Read it again after a wait. */
+  get locations(): Locations {
+    return this.#index.update(this.deps.machine.catalog).locations;
+  }
+
+  /** See `LocationIndex.unsettled`. */
+  get unsettled(): readonly number[] {
+    return [...this.#index.update(this.deps.machine.catalog).unsettled];
   }
 
   /** Returns true if continuous backup has the entry at `index`. */
@@ -267,6 +274,19 @@ export class GroupContext {
     } finally {
       view.close();
     }
+  }
+
+  /** Returns a stored record, without blocking on the disk. */
+  readonly fetch = async (key: string): Promise<string | undefined> => {
+    if (this.#isStopped) throw new NoLeaderError();
+    return await this.deps.machine.fetchStored(key);
+  };
+
+  recordsOf(database: number): DatabaseRecords {
+    const { machine } = this.deps;
+    return new DatabaseRecords(machine.catalog.slots.addressOf(database), () =>
+      machine.sessionsOf(database),
+    );
   }
 
   /** Ends early if this node's role changes. */

@@ -24,7 +24,8 @@ import type { SurveyedGroup } from './fitness.ts';
 import { prepareForcedMove } from './forced-move.ts';
 import type { LeaderCall } from './group-admin.ts';
 import type { GroupLinks } from './links.ts';
-import { chooseGroup, type Survey } from './plan.ts';
+import { chooseGroup } from './plan.ts';
+import type { Survey } from './projection.ts';
 import { findOwnerless, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
 
 export class DatabaseAdmin {

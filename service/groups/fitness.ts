@@ -76,9 +76,25 @@ export function hasRoom(
 ): boolean {
   if (report?.isDiskTight === true) return false;
   if (report === undefined || report.diskBytes === 0) return true;
-  return (
-    report.diskFreeBytes - 2 * bytes >= share * Math.min(report.diskBytes, countedDiskBytesMax)
-  );
+  return report.diskFreeBytes - 2 * bytes >= share * countedDiskBytesOf(report);
+}
+
+export function countedDiskBytesOf({ diskBytes }: wire.GroupReport): number {
+  return Math.min(diskBytes, countedDiskBytesMax);
+}
+
+/** A move to the group would delete that copy. */
+export function keepsAside({ report }: SurveyedGroup, database: number): boolean {
+  return report?.kept.some((copy) => copy.database === database && copy.keptUntilMs > 0) === true;
+}
+
+/** A group learns of its moves from the directory. */
+export function canSend({ report }: SurveyedGroup): boolean {
+  return report !== undefined && !report.directoryProblem;
+}
+
+export function isActive({ isJoining, isDraining, isRemoved }: wire.Group): boolean {
+  return !isJoining && !isDraining && !isRemoved;
 }
 
 function findShortage(

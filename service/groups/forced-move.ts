@@ -3,7 +3,7 @@ import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
 import type { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
-import type { Survey } from './plan.ts';
+import type { Survey } from './projection.ts';
 import { byNewestCopy, findOwnerless, surveyMsMax } from './survey.ts';
 
 type ForcedMove = {

@@ -112,7 +112,7 @@ export class GroupAdmin {
       const others = context.groups.filter(
         ({ number }) => number !== group.number && takesDatabases(context.directory, number),
       );
-      const bound = context.locations.find(
+      const [bound] = context.locations.where(
         (each) =>
           each.group === group.number && !others.some((other) => isInRegion(other, each.region)),
       );

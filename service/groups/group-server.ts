@@ -11,6 +11,7 @@ import { encodeCommandResult, provesStale, type groupWire as wire } from '../../
 import { decodeForwarded } from '../kv/proposal-outcomes.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
 import type { CheckIn } from './check-in.ts';
+import { compareCopy } from './comparison.ts';
 import { ignoreUnlessDamage, type GroupContext } from './context.ts';
 import type { DatabaseAdmin } from './database-admin.ts';
 import { servePull } from './directory-copy.ts';
@@ -20,7 +21,7 @@ import type { DirectoryFollower } from './follower.ts';
 import type { GroupAdmin, LeaderCall } from './group-admin.ts';
 import { isRequestCode, type GroupLinks } from './links.ts';
 import type { LoadReporter } from './load-report.ts';
-import { compareCopy, inspect, receiveStep } from './receiver.ts';
+import { inspect, receiveStep } from './receiver.ts';
 import { commitSwap, describeLoaded, requireSpaceToLoad } from './restores.ts';
 import type { Reconnection } from './reconnection.ts';
 import { checkWitness, findSuccessorOf, publicIdOf } from './fencing.ts';
@@ -178,10 +179,12 @@ async function serveMember(
   const { context, reporter } = parts;
   if (request.kind === 'sync') return {};
   if (request.kind === 'step') return await receiveStep(context, call.term, request);
-  if (request.kind === 'compare') return { outcome: await compareCopy(context, request.compare) };
+  if (request.kind === 'compare') return await compareCopy(context, request.compare);
   if (request.kind === 'inspect') return { inspection: inspect(context, request.inspect) };
-  if (request.kind === 'report')
-    return { report: { ...reporter.report(), directoryProblem: parts.follower.problem } };
+  if (request.kind === 'report') {
+    const report = request.isBrief === true ? reporter.reportFitness() : reporter.report();
+    return { report: { ...report, directoryProblem: parts.follower.problem } };
+  }
   if (request.kind === 'measure') return { measured: await reporter.measure(request.measure) };
   // The caller authorized an administrator by its own copy of the directory.
   if (

@@ -123,7 +123,11 @@ export class Groups {
       ),
     };
     this.#tasks.moves.wake();
-    if (seen?.term !== term || this.context.groups.some(({ isDraining }) => isDraining))
+    if (
+      seen?.term !== term ||
+      this.#balancer.hasWaitingMoves ||
+      this.context.groups.some(({ isDraining }) => isDraining)
+    )
       this.#tasks.directory.wake();
     this.routing.notify();
   }

@@ -4,58 +4,26 @@ import { acquiredIn, isCompleteCopy, type groupWire as wire } from '../../storag
 import type { GroupContext } from './context.ts';
 import { redundancyOfVoters } from './fitness.ts';
 import { servedUntilMs } from './kept-copy.ts';
+import { LoadTable } from './load-table.ts';
 import type { Mover } from './mover.ts';
-
-/** A report lists this many of the busiest databases, and of the largest. */
-const listedMax = 100;
-
-/** Rates are averages over about this long. */
-const smoothingMs = 10_000;
-const sampleMsMin = 1000;
-
-type Sample = { readonly count: number; readonly perSecond: number | undefined };
 
 export class LoadReporter {
   readonly #context: GroupContext;
   readonly #mover: Mover;
-  #samples = new Map<number, Sample>();
-  #sampledAt = -Infinity;
+  readonly #loads: LoadTable;
 
   constructor(context: GroupContext, mover: Mover) {
     this.#context = context;
     this.#mover = mover;
+    this.#loads = new LoadTable(context);
   }
 
-  report(): wire.IGroupReport {
-    const { directory, locations, deps } = this.#context;
-    const served = locations
-      .map(({ database }) => database)
-      .filter((each) => directory.serves(each));
-    this.#sample(served);
-    const unmeasured = served.filter((each) => deps.usage.usageOf(each).size === undefined);
-    // The balancer waits for these. `refresh` never rejects.
-    void deps.usage.refresh(unmeasured, 0);
-    const loads = served.map((database) => ({
-      database,
-      writesPerSecond: Math.round(this.#samples.get(database)?.perSecond ?? 0),
-      bytes: deps.usage.usageOf(database).size?.bytes ?? 0,
-    }));
-    const total = (field: 'writesPerSecond' | 'bytes'): number =>
-      loads.reduce((sum, load) => sum + load[field], 0);
-    const top = (field: 'writesPerSecond' | 'bytes'): typeof loads =>
-      loads.toSorted((a, b) => b[field] - a[field]).slice(0, listedMax);
-    const moving = locations.filter(
-      ({ group, target }) => group === directory.ownNumber && target !== undefined,
-    );
-    const nextSteps = [...this.#mover.findNextSteps()];
-    const kept = [...directory.ownerships].filter(([, held]) => isCompleteCopy(held));
+  reportFitness(): wire.IGroupReport {
+    const { directory, deps } = this.#context;
     const { totalBytes, freeBytes, isTight } = deps.disk();
     return {
       leader: deps.name,
       version: directory.version,
-      writesPerSecond: total('writesPerSecond'),
-      bytes: total('bytes'),
-      lacksSizes: unmeasured.length > 0,
       diskBytes: totalBytes,
       diskFreeBytes: freeBytes,
       isDiskTight: isTight || deps.node.fullDisks.length > 0,
@@ -63,8 +31,27 @@ export class LoadReporter {
       clusterVersion: deps.machine.clusterVersion,
       restoresLost: true,
       redundancy: this.#redundancy(),
-      databases: [...new Set([...top('writesPerSecond'), ...top('bytes')])],
-      moves: moving.map(({ database }) => ({
+    };
+  }
+
+  report(): wire.IGroupReport {
+    const { directory, locations, unsettled, deps } = this.#context;
+    const loads = this.#loads;
+    loads.update();
+    const leaving = locations.moving
+      .filter(({ group }) => group === directory.ownNumber)
+      .map(({ database }) => database);
+    const nextSteps = [...this.#mover.findNextSteps()];
+    const kept = unsettled
+      .map((database) => [database, directory.ownershipOf(database)] as const)
+      .filter(([, held]) => isCompleteCopy(held));
+    return {
+      ...this.reportFitness(),
+      writesPerSecond: Math.round(loads.totals.writesPerSecond),
+      bytes: loads.totals.bytes,
+      lacksSizes: loads.lacksSizes,
+      databases: loads.list(leaving),
+      moves: leaving.map((database) => ({
         totalEntries: deps.usage.usageOf(database).size?.entries,
         ...this.#mover.progressOf(database),
       })),
@@ -111,25 +98,5 @@ export class LoadReporter {
       replicaRegions: [...new Set(replicas.map((replica) => regionOf(replica)))],
       leaseRegions: placement?.readLeaseRegions ?? [],
     };
-  }
-
-  #sample(databases: readonly number[]): void {
-    const { clock, machine } = this.#context.deps;
-    const elapsedMs = clock.monotonic() - this.#sampledAt;
-    if (elapsedMs < sampleMsMin) return;
-    const weight = 1 - Math.exp(-elapsedMs / smoothingMs);
-    const samples = new Map<number, Sample>();
-    for (const database of databases) {
-      const { writes, messages } = machine.usage.countsOf(database);
-      const [count, last] = [writes + messages, this.#samples.get(database)];
-      const rate = last && (Math.max(0, count - last.count) * 1000) / elapsedMs;
-      samples.set(database, {
-        count,
-        perSecond:
-          rate === undefined ? undefined : weight * rate + (1 - weight) * (last?.perSecond ?? rate),
-      });
-    }
-    this.#samples = samples;
-    this.#sampledAt = clock.monotonic();
   }
 }

@@ -1,25 +1,22 @@
 /** The leader's work on moves. Each database has its own worker, so one that waits for a group delays no other. */
 import { GroupConflictError } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
-import {
-  acquiredIn,
-  DatabaseRecords,
-  toStoredRecords,
-  type groupWire as wire,
-} from '../../storage/index.ts';
+import { acquiredIn, toStoredRecords, type groupWire as wire } from '../../storage/index.ts';
+import { Attempt, batchBytesMax, mayPass, MovePausedError, stepMsMax } from './attempt.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
 import { findNextStep, type NextStep } from './next-step.ts';
 import { clusterVersionOf, findObstacle } from './fitness.ts';
 import { decideOnCopy, staysAside } from './kept-copy.ts';
 import type { GroupLinks } from './links.ts';
-import { batchBytesMax, Sender, stepMsMax } from './sender.ts';
+import { Sender } from './sender.ts';
 import { asSource, surveyGroup } from './survey.ts';
 
 /** The workers of one kind of step at a time. A group that is down holds only its share of the senders. */
-const workersMax: Partial<Record<NextStep, number>> = { send: 4, clear: 2 };
+const workersMax: Partial<Record<NextStep, number>> = { send: 8, clear: 4 };
 const otherWorkersMax = 16;
-const sendersPerTargetMax = 2;
+const sendersPerTargetMax = 4;
 
 /** A move that has not advanced for this long has a problem. */
 const stalledMsMin = 10_000;
@@ -39,6 +36,10 @@ type Failure = {
   readonly problem: string;
   readonly copies: number;
   readonly retryAt: number;
+  /** The target did not respond, so the problem is over when a sender runs again. */
+  readonly isOutage: boolean;
+  /** An attempt that must not be resumed. */
+  readonly failedEpoch: number | undefined;
 };
 
 type Worker = {
@@ -76,31 +77,36 @@ export class Mover {
 
   progressOf(database: number): wire.IMoveProgress {
     const { state } = this.#context.directory.ownershipOf(database);
-    const idle = {
-      phase: state === 'sealed' || state === 'departed' ? 'switching' : 'waiting',
-      entries: 0,
-    };
+    const idlePhase = state === 'sealed' || state === 'departed' ? 'switching' : 'waiting';
     const sender = this.#senders.get(database);
-    const { phase, entries } = sender ?? idle;
     const advancedAt = sender?.advancedAt ?? this.#workers.get(database)?.startedAt ?? Infinity;
-    const failure = this.#failures.get(database)?.problem;
+    const { problem, isOutage = false } = this.#failures.get(database) ?? {};
+    const failure = isOutage && sender !== undefined ? undefined : problem;
     const isStalled = this.#context.deps.clock.monotonic() - advancedAt > stalledMsMin;
     const cause = sender?.hindrance ?? failure ?? 'a group does not respond';
-    return { database, phase, entries, problem: isStalled ? cause : failure };
+    return {
+      database,
+      phase: sender?.phase ?? idlePhase,
+      entries: sender?.position.entries,
+      remainingMs: isStalled ? undefined : sender?.remainingMs,
+      isPaused: sender === undefined && this.#mayResume(database),
+      problem: isStalled ? cause : failure,
+    };
   }
 
   findNextSteps(): ReadonlyMap<number, NextStep> {
     const { catalog } = this.#context.deps.machine;
     const { directory } = catalog;
     const nextSteps = new Map<number, NextStep>();
-    for (const database of [...directory.locations.keys(), ...directory.ownerships.keys()]) {
+    for (const database of this.#context.unsettled) {
       const nextStep = findNextStep(directory, database, catalog.isLive(database));
       // It would take a worker from the copies that can go.
       if (nextStep === 'release' && staysAside(this.#context, database)) continue;
       // Nobody sees the copies of a removed group, so their time aside begins when the group is brought back.
       if (nextStep === 'surrender' && directory.groups.get(directory.ownNumber)?.isRemoved === true)
         continue;
-      if (nextStep !== undefined) nextSteps.set(database, nextStep);
+      const isOver = nextStep === 'send' && this.#hasLeft(database) && !this.#mayResume(database);
+      if (nextStep !== undefined) nextSteps.set(database, isOver ? 'resolve' : nextStep);
     }
     return nextSteps;
   }
@@ -111,8 +117,9 @@ export class Mover {
     const nextSteps = this.findNextSteps();
     for (const database of this.#failures.keys())
       if (!nextSteps.has(database)) this.#failures.delete(database);
-    // Databases take turns: the one that has failed last comes last.
-    const turnOf = (database: number): number => this.#failures.get(database)?.retryAt ?? 0;
+    // Databases take turns: an interrupted move comes first, and the one that has failed last comes last.
+    const turnOf = (database: number): number =>
+      this.#failures.get(database)?.retryAt ?? (this.#hasLeft(database) ? -1 : 0);
     for (const [database, nextStep] of [...nextSteps].toSorted(
       ([a], [b]) => turnOf(a) - turnOf(b),
     )) {
@@ -128,6 +135,19 @@ export class Mover {
       this.#work(term, database, nextStep).catch(onFatal);
     }
     return nextSteps.size > 0 ? retryMs : askMsMax;
+  }
+
+  #hasLeft(database: number): boolean {
+    return this.#context.directory.ownershipOf(database).state === 'leaving';
+  }
+
+  #mayResume(database: number): boolean {
+    const { directory, deps } = this.#context;
+    return (
+      this.#hasLeft(database) &&
+      deps.machine.clusterVersion >= featureVersions.resumedMoves &&
+      this.#failures.get(database)?.failedEpoch !== directory.ownershipOf(database).epoch
+    );
   }
 
   #hasWorkerFor(nextStep: NextStep, target: number | undefined): boolean {
@@ -147,7 +167,7 @@ export class Mover {
     } catch (error) {
       if (context.isStopped) return;
       ignoreUnlessDamage(error);
-      this.#recordFailure(database, nextStep, reasonOf(error));
+      this.#recordFailure(database, nextStep, error);
     } finally {
       this.#senders.delete(database);
       this.#workers.delete(database);
@@ -155,7 +175,9 @@ export class Mover {
     if (context.directory.changeCount !== before) this.#onIdle();
   }
 
-  #recordFailure(database: number, nextStep: NextStep, problem: string): void {
+  #recordFailure(database: number, nextStep: NextStep, error: unknown): void {
+    const problem = reasonOf(error);
+    const { epoch } = this.#context.directory.ownershipOf(database);
     const { clock, logger } = this.#context.deps;
     const last = this.#failures.get(database);
     const hasCopied = this.#senders.has(database);
@@ -166,6 +188,8 @@ export class Mover {
       problem,
       copies,
       retryAt: clock.monotonic() + waitMs,
+      isOutage: mayPass(error) && !(error instanceof MovePausedError),
+      failedEpoch: mayPass(error) ? last?.failedEpoch : epoch,
     });
     if (problem !== last?.problem)
       logger.warn(
@@ -244,62 +268,70 @@ export class Mover {
     return nextStep === 'send' && this.#context.directory.locationOf(database).isCancelled;
   }
 
-  async #send(
-    term: Term,
-    { database, epoch, target = 0, isCancelled, region }: wire.Residence,
-  ): Promise<void> {
+  async #send(term: Term, location: wire.Residence): Promise<void> {
     const context = this.#context;
     const { machine, logger } = context.deps;
-    const records = new DatabaseRecords(machine.catalog.slots.addressOf(database));
-    const group = context.directory.groups.get(target);
-    if (!isCancelled && (group === undefined || !isInRegion(group, region)))
-      throw new GroupConflictError(`the target has a node outside region ${region}`);
-    const targetVersion =
-      isCancelled || group === undefined ? 0 : await this.#requireFit(group, database);
-    const arrival = isCancelled
-      ? undefined
-      : await this.#links.call(
-          target,
-          { step: { database, epoch, arrive: records.slot }, takesAnySlot: context.hasHistories },
-          context.deadlineIn(askMsMax),
-        );
-    if (arrival?.outcome === 'limit')
-      throw new GroupConflictError('the target still has an earlier copy of the database');
-    const left = await context.change(term, { step: { database, epoch, leave: target } });
-    // The next step ends such an attempt.
+    const { database, epoch, target = 0, isCancelled } = location;
+    const records = context.recordsOf(database);
+    const hasLeft = this.#hasLeft(database);
+    const arrival = isCancelled ? undefined : await this.#arrive(location, records.slot);
+    const step = { database, epoch, leave: target };
+    if (!hasLeft && (await context.change(term, { step })).outcome !== 'done') return;
+    // The next step ends a cancelled attempt.
+    if (arrival === undefined) return;
+    const { outcome, slot = records.slot, targetVersion } = arrival;
+    const isResumable =
+      Math.min(targetVersion, machine.clusterVersion) >= featureVersions.resumedMoves;
+    const received = isResumable ? arrival.received : undefined;
     if (
-      left.outcome !== 'done' ||
-      arrival?.outcome !== 'done' ||
+      outcome !== 'done' ||
+      (hasLeft && received === undefined) ||
       machine.catalog.slots.of(database) !== records.slot
     )
-      return;
-    const slots = { from: records.slot, to: arrival.slot ?? records.slot };
+      throw new GroupConflictError('the attempt cannot go on, so the copy begins again');
+    const slots = { from: records.slot, to: slot };
     await machine.followChanges(records, async (changed) => {
-      const sender = new Sender(context, this.#links, {
-        term,
-        epoch,
-        target,
-        records,
-        changed,
-        slots,
-        targetVersion,
-      });
+      const facts = { term, epoch, target, records, changed, slots, targetVersion, received };
+      const sender = new Sender(context, new Attempt(context, this.#links, facts));
       this.#senders.set(database, sender);
       await sender.run();
     });
     this.#failures.delete(database);
     await context.change(term, { step: { database, epoch, depart: true } });
     logger.info(
-      { database: context.nameOfDatabase(database), to: group?.name },
+      { database: context.nameOfDatabase(database), to: context.nameOfGroup(target) },
       'a database has moved',
     );
+  }
+
+  async #arrive(
+    { database, epoch, target = 0, region }: wire.Residence,
+    slot: number,
+  ): Promise<wire.GroupResponse & { readonly targetVersion: number }> {
+    const context = this.#context;
+    const group = context.directory.groups.get(target);
+    if (group === undefined || !isInRegion(group, region))
+      throw new GroupConflictError(`the target has a node outside region ${region}`);
+    // The target of an interrupted move already holds a part of the database.
+    const surveyed = this.#hasLeft(database) ? undefined : await this.#requireFit(group, database);
+    const response = await this.#links.call(
+      target,
+      { step: { database, epoch, arrive: slot }, takesAnySlot: context.hasHistories },
+      context.deadlineIn(askMsMax),
+    );
+    if (response.outcome === 'limit')
+      throw new GroupConflictError('the target still has an earlier copy of the database');
+    return { ...response, targetVersion: surveyed ?? this.#links.knownVersionOf(target) };
   }
 
   /** Returns the group's cluster version. */
   async #requireFit(group: wire.Group, database: number): Promise<number> {
     const context = this.#context;
     const { usage, disk } = context.deps;
-    const target = await surveyGroup(context, this.#links, group, context.deadlineIn(askMsMax));
+    const target = await surveyGroup(context, this.#links, group, {
+      deadline: context.deadlineIn(askMsMax),
+      isBrief: true,
+    });
     const { totalBytes, freeBytes } = disk();
     // Otherwise all that is on this disk would fit.
     if ((target.report?.diskFreeBytes ?? Infinity) < totalBytes - freeBytes)
@@ -312,8 +344,8 @@ export class Mover {
 
   async #clear(database: number, commit: (step: wire.IMoveStep) => Promise<void>): Promise<void> {
     const context = this.#context;
-    const { machine, limits, clock } = context.deps;
-    const records = new DatabaseRecords(machine.catalog.slots.addressOf(database));
+    const { limits, clock } = context.deps;
+    const records = context.recordsOf(database);
     let after = '';
     do {
       const startedAt = clock.monotonic();

@@ -1,9 +1,15 @@
 /** What a group must do next about a database. It follows from replicated state alone, so any leader can go on (Z-5). */
-import { acquiredIn, isServed, ownedEpochOf, type DirectoryReads } from '../../storage/index.ts';
+import {
+  acquiredIn,
+  isServed,
+  ownedEpochOf,
+  takesDatabases,
+  type DirectoryReads,
+} from '../../storage/index.ts';
 
 /**
- *     send       begin an attempt
- *     resolve    end an attempt that has no sender
+ *     send       begin an attempt, or resume one that has lost its sender before the seal
+ *     resolve    end an attempt that cannot go on
  *     settle     report the end of an attempt to the first group
  *     release    give up the copy that it has kept, once the owner has no use for it
  *     contest    tell the first group that it acquired the database after the group that the directory names
@@ -55,5 +61,7 @@ export function findNextStep(
     return target === undefined ? undefined : 'send';
   }
   if (state === 'sealed' && directory.groups.get(target)?.isRemoved === true) return 'missing';
+  if (state === 'leaving' && !location.isCancelled && takesDatabases(directory, target))
+    return 'send';
   return state === 'owned' || state === 'departed' ? 'settle' : 'resolve';
 }

@@ -2,44 +2,31 @@
 import type { groupWire as wire } from '../../storage/index.ts';
 import { isInRegion } from './context.ts';
 import {
+  canSend,
   findConcerns,
   findObstacle,
-  hasRoom,
+  isActive,
+  keepsAside,
   type Arrival,
   type Concern,
   type SurveyedGroup,
 } from './fitness.ts';
+import type { Residents } from './locations.ts';
+import {
+  amountIn,
+  countDatabases,
+  floors,
+  leastOf,
+  Projection,
+  type Measure,
+  type PlannedMove,
+  type ProjectedGroup,
+  type Survey,
+} from './projection.ts';
+import { evenOut, relieveDisks } from './relief.ts';
 
-export type Survey = {
-  readonly groups: readonly SurveyedGroup[];
-  readonly locations: readonly wire.Residence[];
-  readonly nowMs: number;
-};
-
-export type PlannedMove = {
-  readonly database: number;
-  readonly from: number;
-  readonly to: number;
-  readonly reason: 'drain' | 'region' | 'disk' | 'writes' | 'size';
-};
-
-type Measure = 'writesPerSecond' | 'bytes';
-
-/** Less than this in a group is not worth a move. */
-const floors = { writesPerSecond: 100, bytes: 256 * 1024 * 1024 };
-
-/** A group above this many times the mean gives a database away. */
-const excess = 1.2;
-
-/** A database's share of the difference between two groups. Near 1, its move would only reverse the difference. */
-const gapShareMin = 0.01;
-const gapShareMax = 0.7;
-
-/** A database that has moved stays for this long, unless it must leave. */
-const settlingMs = 30 * 60_000;
-
-/** A group with less of its disk free gives databases away. */
-const freeShareMin = 0.2;
+/** The required moves of one group and region in one plan. The next plan follows at once. */
+const requiredMax = 200;
 
 /** Each outweighs any difference in load. */
 const penalties: Readonly<Record<Concern['kind'], number>> = {
@@ -55,10 +42,19 @@ const penalties: Readonly<Record<Concern['kind'], number>> = {
 
 /** Returns the least loaded of the fittest groups. */
 export function chooseGroup(
-  { groups, locations }: Survey,
+  survey: Survey,
   region: string,
-  { source, bytes }: Arrival = {},
+  arrival: Arrival = {},
 ): SurveyedGroup | undefined {
+  const chosen = chooseAmong(countDatabases(survey), region, arrival);
+  return survey.groups.find(({ number }) => number === chosen?.number);
+}
+
+function chooseAmong(
+  groups: readonly ProjectedGroup[],
+  region: string,
+  { source, bytes }: Arrival,
+): ProjectedGroup | undefined {
   const candidates = groups.filter((group) => isActive(group) && isInRegion(group, region));
   const penaltyOf = (group: SurveyedGroup): number => {
     const concerns = findConcerns(group, { source, bytes, region });
@@ -70,18 +66,17 @@ export function chooseGroup(
       isWeak ? penalties.redundancy : 0,
     );
   };
-  const counts = new Map<number, number>();
-  for (const { group } of locations) counts.set(group, (counts.get(group) ?? 0) + 1);
+  const count = groups.reduce((sum, { databaseCount }) => sum + databaseCount, 0);
   const shareOf = (group: SurveyedGroup, measure: Measure): number => {
-    const total = totalOf(groups, measure);
-    return total < floors[measure] ? 0 : loadOf(group, measure) / total;
+    const total = groups.reduce((sum, each) => sum + amountIn(each, measure), 0);
+    return total < floors[measure] ? 0 : amountIn(group, measure) / total;
   };
   // The count spreads databases that are created together, before any has a load.
-  const scoreOf = (group: SurveyedGroup): number =>
+  const scoreOf = (group: ProjectedGroup): number =>
     penaltyOf(group) +
     shareOf(group, 'writesPerSecond') +
     shareOf(group, 'bytes') +
-    (2 * (counts.get(group.number) ?? 0)) / locations.length;
+    (2 * group.databaseCount) / Math.max(1, count);
   return leastOf(candidates, scoreOf);
 }
 
@@ -95,128 +90,49 @@ export function arrivalOf(
   return { source, bytes, region };
 }
 
-/** Returns the next move. With the balancer off, only a draining group gives databases away. */
-export function planMove(survey: Survey, isOn: boolean): PlannedMove | undefined {
-  const required = findRequired(survey, isOn);
-  if (required !== undefined || !isOn) return required;
-  return findRelief(survey, 'disk') ?? findRelief(survey, 'writes') ?? findRelief(survey, 'size');
+/** Returns the next set of moves, for the most urgent reason. With the balancer off, only a draining group has any. */
+export function planMoves(survey: Survey, isOn: boolean): readonly PlannedMove[] {
+  const plan = new Projection(survey);
+  for (const residents of survey.locations.residents) addRequired(plan, residents, isOn);
+  if (!isOn) return plan.moves;
+  if (plan.moves.length === 0) relieveDisks(plan);
+  if (plan.moves.length === 0) evenOut(plan, 'writes');
+  if (plan.moves.length === 0) evenOut(plan, 'size');
+  return plan.moves;
 }
 
-function findRequired(survey: Survey, isOn: boolean): PlannedMove | undefined {
-  const byNumber = new Map(survey.groups.map((group) => [group.number, group]));
-  const hopeless = new Set<string>();
-  for (const location of survey.locations) {
-    const { database, group: from, target, region } = location;
-    const source = byNumber.get(from);
-    if (source?.report === undefined || target !== undefined || !canSend(source)) continue;
-    if (!source.isDraining && (!isOn || isInRegion(source, region))) continue;
-    const arrival = arrivalOf(survey, location);
-    const need = `${from} ${region} ${arrival.bytes}`;
-    if (source.report.missing.includes(database) || hopeless.has(need)) continue;
-    // An operator has asked for a drain, so a weaker group will do.
-    const fit = survey.groups.filter(
-      (group) =>
-        findObstacle(group, arrival) === undefined &&
-        (source.isDraining || !weakens(group, arrival)),
+function addRequired(
+  plan: Projection,
+  { group, region, locations }: Residents,
+  isOn: boolean,
+): void {
+  const source = plan.find(group);
+  if (source === undefined || !canSend(source)) return;
+  if (!source.isDraining && (!isOn || isInRegion(source, region))) return;
+  const reason = source.isDraining ? 'drain' : 'region';
+  // An operator has asked for a drain, so a weaker group will do.
+  const findFit = (arrival: Arrival): readonly ProjectedGroup[] =>
+    plan.groups.filter(
+      (target) =>
+        isActive(target) &&
+        isInRegion(target, region) &&
+        findObstacle(target, arrival) === undefined &&
+        (source.isDraining || !weakens(target, arrival)),
     );
-    const choose = (groups: readonly SurveyedGroup[]): SurveyedGroup | undefined =>
-      chooseGroup({ ...survey, groups }, region, arrival);
-    const chosen = choose(fit.filter((group) => !keepsAside(group, database))) ?? choose(fit);
-    if (chosen !== undefined)
-      return { database, from, to: chosen.number, reason: source.isDraining ? 'drain' : 'region' };
-    hopeless.add(need);
+  if (findFit({ source, region }).length === 0) return;
+  const missing = new Set(source.report?.missing);
+  const countMax = plan.moves.length + requiredMax;
+  for (const [database, location] of locations) {
+    if (location.target !== undefined || missing.has(database)) continue;
+    const arrival = { source, region, bytes: plan.loadOf(location).bytes };
+    const fit = findFit(arrival);
+    const preferred = fit.filter((target) => !keepsAside(target, database));
+    const to = chooseAmong(preferred.length > 0 ? preferred : fit, region, arrival)?.number;
+    if (to !== undefined) plan.add({ location, to, reason });
+    if (plan.moves.length === countMax) return;
   }
-  return undefined;
-}
-
-function findRelief(survey: Survey, reason: 'disk' | 'writes' | 'size'): PlannedMove | undefined {
-  const measure = reason === 'writes' ? 'writesPerSecond' : 'bytes';
-  const groups = survey.groups.filter((group) => isActive(group) && canSend(group));
-  // A group that has just taken a database would look as empty as before, and get the next one too.
-  if (reason === 'size' && groups.some(({ report }) => report?.lacksSizes === true))
-    return undefined;
-  const limitOf = (of: Measure): number =>
-    Math.max(floors[of], (excess * totalOf(groups, of)) / groups.length);
-  const [limit, writesMax] = [limitOf(measure), limitOf('writesPerSecond')];
-  const locations = new Map(survey.locations.map((each) => [each.database, each]));
-  const sources = groups.filter((group) =>
-    reason === 'disk' ? !hasRoom(group, 0, freeShareMin) : loadOf(group, measure) > limit,
-  );
-  for (const source of sources.toSorted((a, b) => loadOf(b, measure) - loadOf(a, measure))) {
-    const options: (PlannedMove & { readonly gain: number })[] = [];
-    for (const load of source.report?.databases ?? []) {
-      const { database } = load;
-      const location = locations.get(database);
-      if (location?.group !== source.number || location.target !== undefined) continue;
-      if (location.movedMs > 0 && survey.nowMs < location.movedMs + settlingMs) continue;
-      for (const target of groups) {
-        if (
-          target === source ||
-          keepsAside(target, database) ||
-          !isInRegion(target, location.region) ||
-          findConcerns(target, { source, bytes: load.bytes, region: location.region }).length > 0
-        )
-          continue;
-        // The target would give a database back.
-        if (
-          reason === 'size' &&
-          load.writesPerSecond > 0 &&
-          loadOf(target, 'writesPerSecond') + load.writesPerSecond > writesMax
-        )
-          continue;
-        const gain =
-          reason === 'disk'
-            ? reliefOf(source, load.bytes)
-            : gainOf(load[measure], loadOf(source, measure) - loadOf(target, measure));
-        if (gain > 0)
-          options.push({ database, from: source.number, to: target.number, reason, gain });
-      }
-    }
-    const best = leastOf(options, ({ gain }) => -gain);
-    if (best !== undefined)
-      return { database: best.database, from: best.from, to: best.to, reason };
-  }
-  return undefined;
-}
-
-/** A move to the group would delete that copy. */
-function keepsAside({ report }: SurveyedGroup, database: number): boolean {
-  return report?.kept.some((copy) => copy.database === database && copy.keptUntilMs > 0) === true;
-}
-
-/** Highest for half of the gap, which makes the two groups equal. */
-function gainOf(amount: number, gap: number): number {
-  return amount >= gapShareMin * gap && amount <= gapShareMax * gap ? amount * (gap - amount) : 0;
-}
-
-/** Something else may fill the disk, and small databases would leave in vain. */
-function reliefOf({ report }: SurveyedGroup, bytes: number): number {
-  return bytes >= (report?.diskBytes ?? 0) / 10_000 ? bytes : 0;
 }
 
 function weakens(target: SurveyedGroup, arrival: Arrival): boolean {
   return findConcerns(target, arrival).some(({ kind }) => kind === 'redundancy');
-}
-
-/** A group learns of its moves from the directory. */
-function canSend({ report }: SurveyedGroup): boolean {
-  return report !== undefined && !report.directoryProblem;
-}
-
-function isActive({ isJoining, isDraining, isRemoved }: wire.Group): boolean {
-  return !isJoining && !isDraining && !isRemoved;
-}
-
-function loadOf({ report }: SurveyedGroup, measure: Measure): number {
-  return report?.[measure] ?? 0;
-}
-
-function totalOf(groups: readonly SurveyedGroup[], measure: Measure): number {
-  return groups.reduce((sum, group) => sum + loadOf(group, measure), 0);
-}
-
-function leastOf<Item>(items: readonly Item[], scoreOf: (item: Item) => number): Item | undefined {
-  return items
-    .map((item) => ({ item, score: scoreOf(item) }))
-    .toSorted((a, b) => a.score - b.score)[0]?.item;
 }

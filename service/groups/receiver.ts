@@ -4,19 +4,14 @@ import { featureVersions } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import {
   acquiredIn,
-  DatabaseRecords,
+  decodeMessage,
   deriveNumber,
   fromStoredRecords,
-  isCompared,
   isCompleteCopy,
-  keyInSpace,
   placeBlobs,
-  recordsInSpace,
-  textOfBytes,
-  type groupWire as wire,
+  groupWire as wire,
 } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
-import { batchBytesMax, digestPage } from './sender.ts';
 
 /** Beyond these, the activation fails, and the source serves the database again. */
 const clockWaitMsMax = 1000;
@@ -49,7 +44,16 @@ export async function receiveStep(
   const { outcome } = await context.change(term, {
     step: takesAnySlot ? inFreeSlot(context, step) : step,
   });
-  return { outcome, slot: machine.catalog.slots.of(step.database) };
+  const received = describeReceived(context, step);
+  return { outcome, received, slot: machine.catalog.slots.of(step.database) };
+}
+
+function describeReceived(context: GroupContext, step: wire.MoveStep): wire.IReceived | undefined {
+  const { state, epoch, batches, digest, position } = context.directory.ownershipOf(step.database);
+  if (state !== 'arriving' || epoch !== step.epoch) return undefined;
+  return step.action === 'arrive' && position !== undefined
+    ? { batches, digest, position: decodeMessage(wire.ScanPosition, position) }
+    : { batches, digest };
 }
 
 /** A leader of an earlier release would not tell a later sender of the choice, so both groups must be upgraded. */
@@ -75,34 +79,6 @@ function requirePlaceForBlobs(context: GroupContext, step: wire.MoveStep): void 
     throw new GroupConflictError(
       `the ids of blobs collide, so group ${context.own.name} needs cluster version ${featureVersions.checkedIds}; finish its upgrade`,
     );
-}
-
-export async function compareCopy(context: GroupContext, request: wire.Compare): Promise<string> {
-  const { machine, limits } = context.deps;
-  const records = new DatabaseRecords(machine.catalog.slots.addressOf(request.database));
-  const localKey = (key: Uint8Array): string => keyInSpace(textOfBytes(key), records.space);
-  const skipped = new Set(request.skipped.map(localKey));
-  const found = new Map<string, string>();
-  let [after, bytes] = [localKey(request.after), 0];
-  do {
-    const asked = {
-      after,
-      upTo: localKey(request.last),
-      countMax: 2 * limits.batchRecords,
-      bytesMax: 2 * batchBytesMax,
-    };
-    const page = await context.read(async (view) => await records.readPage(view, asked));
-    for (const [key, record] of page.records) {
-      if (skipped.has(key) || !isCompared(key)) continue;
-      found.set(key, record);
-      bytes += key.length + record.length;
-    }
-    // No page of the sender is this large.
-    if (bytes > 4 * batchBytesMax) return 'differs';
-    after = page.last;
-  } while (after !== '');
-  const asSent = recordsInSpace(found, { to: request.database });
-  return digestPage(asSent, skipped) === request.digest ? 'done' : 'differs';
 }
 
 export function inspect(context: GroupContext, database: number): wire.IInspection {

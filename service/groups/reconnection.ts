@@ -190,7 +190,7 @@ export class Reconnection {
         const { report } = await ask(number, { report: true });
         return report?.mustSurrender === true || (report?.version ?? 0) < version;
       }),
-      ...locations.map(
+      ...locations.moving.map(
         async ({ database, group, target }) =>
           (await owns(target, database)) && (await owns(group, database)),
       ),

@@ -6,7 +6,8 @@ import { isError } from '../../base/realms.ts';
 import { awaitsRestore, findLoadShortage } from '../../storage/index.ts';
 import { isInRegion } from './context.ts';
 import { clusterVersionOf, type SurveyedGroup } from './fitness.ts';
-import { chooseGroup, type Survey } from './plan.ts';
+import { chooseGroup } from './plan.ts';
+import type { Survey } from './projection.ts';
 import { findOwnerless } from './survey.ts';
 
 /** See `PlanRestoreRequest` and its response in admin.proto. */
@@ -29,7 +30,7 @@ type RestorePlan = {
 
 /** Throws a `KvorumError` with the obstacle of the best group, if no group will do. */
 export function planRestore(survey: Survey, needs: RestoreNeeds): RestorePlan {
-  const location = survey.locations.find(({ database }) => database === needs.database);
+  const location = survey.locations.find(needs.database);
   const replaced = needs.replaces ? location : undefined;
   const isLost = location !== undefined && findOwnerless(survey).includes(location.database);
   const present = survey.groups.find(({ number }) => number === location?.group);

@@ -12,7 +12,8 @@ import {
   type SurveyedGroup,
 } from './fitness.ts';
 import type { GroupLinks } from './links.ts';
-import { arrivalOf, planMove, type Survey } from './plan.ts';
+import { arrivalOf, planMoves } from './plan.ts';
+import type { Survey } from './projection.ts';
 
 export const surveyMsMax = 2000;
 
@@ -22,7 +23,7 @@ export async function takeSurvey(
   deadline: MonotonicMs,
 ): Promise<Survey> {
   const groups = await Promise.all(
-    context.groups.map(async (group) => await surveyGroup(context, links, group, deadline)),
+    context.groups.map(async (group) => await surveyGroup(context, links, group, { deadline })),
   );
   return withDirectory(context, groups);
 }
@@ -31,11 +32,11 @@ export async function surveyGroup(
   context: GroupContext,
   links: GroupLinks,
   group: wire.Group,
-  deadline: MonotonicMs,
+  { deadline, isBrief }: { readonly deadline: MonotonicMs; readonly isBrief?: boolean },
 ): Promise<SurveyedGroup> {
   const askedMs = context.deps.clock.wall();
   try {
-    const { report } = await links.call(group.number, { report: true }, deadline);
+    const { report } = await links.call(group.number, { report: true, isBrief }, deadline);
     return { report, problem: '', clock: offsetOf(context, report?.nowMs, askedMs), ...group };
   } catch (error) {
     ignoreFailure(error);
@@ -81,13 +82,15 @@ export function withDirectory(context: GroupContext, surveyed: readonly Surveyed
 }
 
 export function findOwnerless({ groups, locations }: Survey): readonly number[] {
-  const missing = new Map(groups.map(({ number, report }) => [number, new Set(report?.missing)]));
+  const missing = groups.flatMap(
+    ({ number, report }) =>
+      report?.missing.filter((each) => locations.find(each)?.group === number) ?? [],
+  );
   // The target of a removed source may own the database.
-  return locations
-    .filter(
-      ({ database, group, target }) => missing.get(group)?.has(database) ?? target === undefined,
-    )
-    .map(({ database }) => database);
+  const abandoned = locations
+    .where(({ group }) => !groups.some(({ number }) => number === group))
+    .filter(({ target }) => target === undefined);
+  return [...missing, ...abandoned.map(({ database }) => database)];
 }
 
 /** Joins the source's report of a move to what the survey shows of both groups. */
@@ -95,7 +98,15 @@ export function progressOf(survey: Survey, location: wire.Residence): wire.MoveP
   const { database } = location;
   const arrival = arrivalOf(survey, location);
   const { source } = arrival;
-  const unbegun = { database, phase: 'waiting', entries: 0, totalEntries: 0, problem: '' };
+  const unbegun = {
+    database,
+    phase: 'waiting',
+    entries: 0,
+    totalEntries: 0,
+    problem: '',
+    remainingMs: undefined,
+    isPaused: false,
+  };
   if (source?.report === undefined)
     return { ...unbegun, phase: 'unknown', problem: source?.problem ?? '' };
   const progress = source.report.moves.find((move) => move.database === database) ?? unbegun;
@@ -120,11 +131,17 @@ export function describeGroups(
   moved: string,
 ): GroupsOverview {
   const { groups, locations } = survey;
-  const asked = locations.find(({ database }) => context.nameOfDatabase(database) === moved);
+  const asked = locations.find(
+    moved === context.nameOfDatabase(0)
+      ? 0
+      : context.deps.machine.catalog.findByName(moved)?.number,
+  );
   const arrival = asked && arrivalOf(survey, asked);
   const byNumber = new Map(groups.map((group) => [group.number, group]));
   const balancerOn = groups[0]?.isBalancerOff !== true;
-  const planned = planMove(survey, balancerOn);
+  const namesOf = (found: readonly { readonly database: number }[]): string[] =>
+    found.map(({ database }) => context.nameOfDatabase(database)).toSorted();
+  const ownerless = findOwnerless(survey).map((each) => context.directory.locationOf(each));
   const named = (
     database: number,
     from: number,
@@ -138,29 +155,30 @@ export function describeGroups(
     groups: groups.map((group) =>
       describeGroup(
         group,
-        locations.filter((each) => each.group === group.number).length,
+        locations.countIn(group.number),
         group === arrival?.source ? undefined : arrival,
       ),
     ),
-    moves: locations.flatMap((location) => {
+    moves: locations.moving.flatMap((location) => {
       const { database, group, target, isCancelled } = location;
       if (target === undefined) return [];
-      const { phase, entries, totalEntries, problem } = progressOf(survey, location);
+      const { phase, entries, totalEntries, remainingMs, problem } = progressOf(survey, location);
       return [
         {
           phase: isCancelled ? 'cancelling' : phase,
           entries,
           totalEntries,
+          remainingMs,
           problem,
           ...named(database, group, target),
         },
       ];
     }),
     balancerOn,
-    plan:
-      planned === undefined
-        ? []
-        : [{ reason: planned.reason, ...named(planned.database, planned.from, planned.to) }],
+    plan: planMoves(survey, balancerOn).map(({ location, to, reason }) => ({
+      reason,
+      ...named(location.database, location.group, to),
+    })),
     ownGroup: context.own.name,
     detached: context.isIsolated,
     detachedReason: context.isolationReason,
@@ -173,17 +191,16 @@ export function describeGroups(
         servedUntilMs: copy.sealedMs,
         keptUntilMs: copy.keptUntilMs,
       })),
-    ownerless: findOwnerless(survey).map((database) => context.nameOfDatabase(database)),
-    awaitingRestore: findOwnerless(survey)
-      .map((database) => context.directory.locationOf(database))
-      .filter((location) => awaitsRestore(location) && byNumber.has(location.group))
-      .map(({ database }) => context.nameOfDatabase(database)),
-    misplaced: locations.flatMap(({ database, group, region }) => {
-      const owner = byNumber.get(group);
-      return owner === undefined || isInRegion(owner, region)
-        ? []
-        : [context.nameOfDatabase(database)];
-    }),
+    ownerless: namesOf(ownerless),
+    awaitingRestore: namesOf(
+      ownerless.filter((each) => awaitsRestore(each) && byNumber.has(each.group)),
+    ),
+    misplaced: namesOf(
+      locations.where(({ group, region }) => {
+        const owner = byNumber.get(group);
+        return owner !== undefined && !isInRegion(owner, region);
+      }),
+    ),
   };
 }
 

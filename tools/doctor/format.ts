@@ -28,12 +28,28 @@ export function namesOf(members: readonly { readonly name: string }[]): string {
   return members.map(({ name }) => name).join(', ');
 }
 
-export function explainPlan({
-  database,
-  from,
-  to,
-  reason,
-}: GroupsOverview['plan'][number]): string {
+/** Returns one sentence for all moves with the same groups and reason. */
+export function explainPlan(plan: GroupsOverview['plan']): readonly string[] {
+  const sets = new Map<string, { readonly move: PlannedMove; readonly names: string[] }>();
+  for (const move of plan) {
+    const key = `${move.from} ${move.to} ${move.reason}`;
+    const set = sets.get(key) ?? { move, names: [] };
+    set.names.push(move.database);
+    sets.set(key, set);
+  }
+  return Array.from(sets.values(), ({ move, names }) =>
+    explainMove({ ...move, database: listSome(names, 3) }),
+  );
+}
+
+export function listSome(names: readonly string[], countMax = 10): string {
+  const more = names.length > countMax ? ` and ${names.length - countMax} more` : '';
+  return names.slice(0, countMax).join(', ') + more;
+}
+
+type PlannedMove = GroupsOverview['plan'][number];
+
+function explainMove({ database, from, to, reason }: PlannedMove): string {
   const reasons: Readonly<Record<string, string>> = {
     drain: 'is being removed',
     region: "has a node outside the database's region",

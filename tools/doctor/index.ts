@@ -32,7 +32,7 @@ export type { WriteCost } from './distances.ts';
 export { bestInformed, examine } from './examine.ts';
 export type { Examination, ListGroups } from './examine.ts';
 export type { Diagnosis, Finding } from './finding.ts';
-export { countOf, explainPlan, formatMs } from './format.ts';
+export { countOf, explainPlan, formatMs, listSome } from './format.ts';
 export { viewGroups } from './group-views.ts';
 export type { GroupView, GroupViews } from './group-views.ts';
 export {
@@ -51,4 +51,3 @@ export type { Geography } from './regions.ts';
 export { checkStop } from './safe-to-stop.ts';
 export type { StopVerdict } from './safe-to-stop.ts';
 export { describeWait, describeWaits } from './waiting.ts';
-export { listSome } from './checks/groups.ts';

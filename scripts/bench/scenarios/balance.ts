@@ -1,6 +1,6 @@
-/** Adds a third group while databases of unequal load are written, and follows the balancer. */
+/** Adds a group while databases are written, and follows the balancer. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { openKv } from '../../../client/index.ts';
 import type { Kv } from '../../../client/index.ts';
 import { createDatabase } from '../../lib/databases.ts';
@@ -9,110 +9,139 @@ import { duration, integer } from '../../lib/runner.ts';
 import { BenchGroups } from '../groups/cluster.ts';
 import { Processes } from '../processes.ts';
 
-type Options = Readonly<Record<'databases' | 'rate' | 'quiet' | 'duration', number>>;
+type Options = {
+  readonly case: keyof typeof cases;
+  readonly databases?: number;
+  readonly rate?: number;
+  readonly nodes: number;
+  readonly quiet: number;
+};
 type Tenant = {
   readonly name: string;
   readonly kv: Kv;
   readonly weight: number;
   group: string;
   done: number;
-  failed: number;
+  readonly failures: string[];
+  moves: number;
 };
 
-const ratioMax = 1.3;
+/** `groups` excludes the new group. Each group's writes must end within `tolerance` of the mean. */
+const cases = {
+  unequal: { groups: 2, databases: 12, rate: 2400, weights: 3, tolerance: 0.3 },
+  tenants: { groups: 1, databases: 1000, rate: 500, weights: 1, tolerance: 0.2 },
+};
+
+const movingMsMax = 5 * 60_000;
+const pollMs = 2000;
 const tickMs = 100;
-const sampleMs = 5000;
+const sampleMs = 10_000;
 const keys = 1000;
 
 async function write(tenant: Tenant, perSecond: number, signal: AbortSignal): Promise<void> {
   const length = Math.ceil((perSecond * tickMs) / 1000);
+  const intervalMs = (1000 * length) / perSecond;
   let key = 0;
   const set = (): Promise<number> =>
     tenant.kv.set([key++ % keys], key).then(
       () => (tenant.done += 1),
-      () => (tenant.failed += 1),
+      (error: unknown) => tenant.failures.push(String(error)),
     );
-  while (!signal.aborted) await Promise.all([sleep(tickMs), ...Array.from({ length }, set)]);
+  await sleep(Math.random() * intervalMs);
+  while (!signal.aborted) await Promise.all([sleep(intervalMs), ...Array.from({ length }, set)]);
 }
 
 /** Returns each group's writes per second as the clients count them, not as the balancer does. */
-async function sample(tenants: readonly Tenant[]): Promise<readonly number[]> {
+async function sample(tenants: readonly Tenant[], groupCount: number): Promise<readonly number[]> {
   for (const tenant of tenants) tenant.done = 0;
   await sleep(sampleMs);
-  return ['g1', 'g2', 'g3'].map(
+  return groupNames(groupCount).map(
     (name) =>
       (1000 / sampleMs) * sum(tenants.map(({ group, done }) => (group === name ? done : 0))),
   );
 }
 
-function ratioOf(rates: readonly number[]): number {
-  return (rates.length * Math.max(...rates)) / sum(rates);
+function groupNames(length: number): readonly string[] {
+  return Array.from({ length }, (_, at) => `g${at + 1}`);
 }
 
 /** Returns false if the balancer did not come to rest in time. */
 async function followMoves(
   { admin }: BenchGroups,
   tenants: readonly Tenant[],
-  options: Options,
+  quietMs: number,
 ): Promise<boolean> {
   const startedAt = performance.now();
-  for (let activeAt = startedAt; performance.now() - activeAt < options.quiet; await sleep(1000)) {
-    if (performance.now() - startedAt > options.duration) return false;
+  for (let activeAt = startedAt; performance.now() - activeAt < quietMs; await sleep(pollMs)) {
+    if (activeAt - startedAt > movingMsMax) return false;
     const { moves, plan } = await admin.groups.list();
-    if (moves.length + plan.length > 0) activeAt = performance.now();
-    for (const { name, group = '' } of await admin.catalog.databases()) {
-      const tenant = tenants.find((each) => each.name === name);
-      if (tenant === undefined || tenant.group === group) continue;
-      print(`after ${elapsedSince(startedAt)}: ${name} moved from ${tenant.group} to ${group}`);
-      tenant.group = group;
-      activeAt = performance.now();
+    const owners = new Map(
+      (await admin.catalog.databases()).map(({ name, group }) => [name, group]),
+    );
+    const moved = tenants.filter(({ name, group }) => owners.get(name) !== group);
+    for (const tenant of moved) {
+      tenant.group = owners.get(tenant.name) ?? '';
+      tenant.moves += 1;
     }
+    if (moves.length + plan.length + moved.length > 0) activeAt = performance.now();
+    if (moved.length > 0)
+      print(`after ${elapsedSince(startedAt)}: ${sum(tenants.map((each) => each.moves))} moved`);
   }
   return true;
 }
 
 async function main(options: Options): Promise<void> {
+  const { groups, databases, rate, weights, tolerance } = { ...cases[options.case], ...options };
   await using processes = new Processes();
-  const cluster = new BenchGroups(processes);
+  const cluster = new BenchGroups(processes, options.nodes);
   const { endpoints } = await cluster.add();
-  await cluster.add();
+  for (let count = 1; count < groups; count += 1) await cluster.add();
+  progress(`creating ${databases} databases`);
   const tenants: Tenant[] = [];
-  for (let at = 0; at < options.databases; at += 1) {
-    const group = `g${1 + (at % 2)}`;
+  for (let at = 0; at < databases; at += 1) {
+    const group = `g${1 + (at % groups)}`;
     const { name, token } = await createDatabase(cluster.admin, `db${at}`, group);
     const kv = processes.own(await openKv({ endpoints, token }));
-    tenants.push({ name, kv, group, weight: 1 + (at % 3), done: 0, failed: 0 });
+    tenants.push({ name, kv, group, weight: 1 + (at % weights), done: 0, failures: [], moves: 0 });
   }
   const stop = new AbortController();
   processes.own({ close: () => stop.abort() });
-  const unit = options.rate / sum(tenants.map(({ weight }) => weight));
+  const unit = rate / sum(tenants.map(({ weight }) => weight));
   const writers = tenants.map((tenant) => write(tenant, unit * tenant.weight, stop.signal));
-  const before = await sample(tenants);
-  progress('adding g3');
+  const before = await sample(tenants, groups + 1);
+  progress(`adding g${groups + 1}`);
   await cluster.add();
-  const hasStopped = await followMoves(cluster, tenants, options);
-  const after = await sample(tenants);
+  const hasStopped = await followMoves(cluster, tenants, options.quiet);
+  const after = await sample(tenants, groups + 1);
   stop.abort();
   await Promise.all(writers);
   const rows = Object.entries({ before, after }).map(([when, rates]) => [
     when,
     ...rates.map(Math.round),
-    ratioOf(rates).toFixed(2),
   ]);
-  print(table(['writes/s', 'g1', 'g2', 'g3', 'busiest to mean'], rows));
+  print(table(['writes/s', ...groupNames(groups + 1)], rows));
+  const failures = tenants.flatMap((tenant) => tenant.failures);
+  if (failures.length > 0) print(`${failures.length} writes failed, such as: ${failures[0]}`);
+  const percent = (ratio: number): number => Math.round((100 * ratio) / after.length);
   reportTargets([
     {
-      text: `the busiest group has at most ${ratioMax} times the mean`,
-      isMet: ratioOf(after) <= ratioMax,
+      text: `each group has ${percent(1 - tolerance)} to ${percent(1 + tolerance)} % of the writes`,
+      isMet: after.every((each) => Math.abs((after.length * each) / sum(after) - 1) <= tolerance),
     },
-    { text: `no move is made or planned for ${options.quiet / 1000} s`, isMet: hasStopped },
-    { text: 'no write fails', isMet: tenants.every(({ failed }) => failed === 0) },
+    { text: `the moves end within ${movingMsMax / 60_000} minutes`, isMet: hasStopped },
+    { text: 'no write fails', isMet: failures.length === 0 },
+    { text: 'no database moves twice', isMet: tenants.every(({ moves }) => moves <= 1) },
   ]);
 }
 
 export const command = new Command()
-  .option('--databases <n>', 'with loads in the ratio 1:2:3', integer(2), 12)
-  .option('--rate <n>', 'writes per second to all of them', integer(), 2400)
+  .addOption(
+    new Option('--case <name>', '12 loads of 1:2:3 in two groups, or 1,000 equal loads in one')
+      .choices(Object.keys(cases))
+      .default('unequal'),
+  )
+  .option('--databases <n>', "in place of the case's number", integer(2))
+  .option('--rate <n>', 'writes per second to all of them', integer())
+  .option('--nodes <n>', 'in each group', integer(), 3)
   .option('--quiet <time>', 'without a move, after which the moves have stopped', duration, 45_000)
-  .option('--duration <time>', 'the longest wait for that', duration, 160_000)
   .action(main);

@@ -14,12 +14,16 @@ import {
 } from '../blobs/blob-record.ts';
 import type { DatabaseAddress } from '../catalog/slots.ts';
 import type { FindRecord } from '../effects.ts';
-import type { KeyText } from '../model/keyspace.ts';
+import { sessionKey, type KeyText } from '../model/keyspace.ts';
 import { inRawForm, type RecordText } from '../model/record.ts';
 import type { ReadView } from '../read/reader.ts';
 import { kindOf, recordKinds, type KindWith, type RecordKind } from '../records/kinds.ts';
 import { belongsTo, prefixIn } from '../records/owners.ts';
 import { readPage, type PageRequest, type RecordPage } from '../records/pager.ts';
+import { sizeOfRecord } from '../usage/record-size.ts';
+
+/** Up to this many sessions of a database are read one by one, which spares a scan of all other databases' sessions. */
+const soughtSessionsMax = 64;
 
 export type MovedKind = KindWith<'move', 'copy' | 'uncompared' | 'withBlob'>;
 
@@ -31,8 +35,11 @@ export class DatabaseRecords {
   readonly database: DatabaseNumber;
   readonly slot: Slot;
   readonly space: number;
+  readonly #sessions: (() => ReadonlySet<number>) | undefined;
 
-  constructor({ database, slot, space }: DatabaseAddress) {
+  /** `sessions` returns the ids of the database's sessions in the applied state. */
+  constructor({ database, slot, space }: DatabaseAddress, sessions?: () => ReadonlySet<number>) {
+    this.#sessions = sessions;
     this.database = database;
     this.slot = slot;
     this.space = space;
@@ -47,7 +54,7 @@ export class DatabaseRecords {
   async readPage(view: ReadView, request: PageRequest): Promise<RecordPage> {
     const prefixes = recordKinds
       .filter((kind) => isMoved(kind) && kind.move !== 'withBlob')
-      .map((kind) => prefixIn(this, kind));
+      .flatMap((kind) => this.#prefixesOf(kind));
     const page = await readPage(view, prefixes, request);
     let chunks = 0;
     const records = new Map<KeyText, RecordText>();
@@ -60,6 +67,24 @@ export class DatabaseRecords {
     }
     return { records, last: page.last };
   }
+
+  #prefixesOf(kind: RecordKind): readonly KeyText[] {
+    const ids = kind.name === 'session' ? this.#sessions?.() : undefined;
+    return ids === undefined || ids.size > soughtSessionsMax
+      ? [prefixIn(this, kind)]
+      : Array.from(ids, (id) => sessionKey(id)).toSorted();
+  }
+}
+
+/** Counts as a measurement of the database's size does. */
+export function measurePage({ records }: RecordPage): Record<'entries' | 'bytes', number> {
+  const size = { entries: 0, bytes: 0 };
+  for (const [key, record] of records) {
+    const kind = kindOf(key);
+    if (kind?.name === 'entry') size.entries += 1;
+    if (kind?.size !== 'free') size.bytes += sizeOfRecord(key, { record });
+  }
+  return size;
 }
 
 /** Returns the keys of the chunks, if the record is a blob's. */

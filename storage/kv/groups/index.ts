@@ -3,11 +3,19 @@ export * as groupWire from '../../../protos/gen/groups.ts';
 export { readPage } from '../records/pager.ts';
 export type { RecordPage } from '../records/pager.ts';
 export type { ChangedKeys } from './changed-keys.ts';
-export { chunkKeysOf, DatabaseRecords, isCompared } from './database-records.ts';
+export { isAliasKey } from '../blobs/blob-record.ts';
+export {
+  blobKeyOfChunk,
+  chunkKeysOf,
+  DatabaseRecords,
+  isCompared,
+  measurePage,
+} from './database-records.ts';
 export { takesDatabases } from './directory-changes.ts';
 export type { DirectoryReads } from './directory.ts';
 export { groupNumbersMax } from './group-ids.ts';
 export {
+  decodeMessage,
   digestWrites,
   directoryPrefixes,
   fromStoredRecords,

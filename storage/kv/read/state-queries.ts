@@ -117,6 +117,10 @@ export abstract class StateQueries {
     return this.state.executor.sessions.count;
   }
 
+  sessionsOf(database: number): ReadonlySet<number> {
+    return this.state.executor.sessions.idsOf(database);
+  }
+
   /** The number of stored records with a deadline, including expired ones. */
   get expiringCount(): number {
     return this.state.executor.expiries.count;

@@ -68,6 +68,6 @@ export function sampleInGroup(): NodeSample {
   const groups = [{ name: 'g2', state: 'draining', clusterId: '', nodes: [] }];
   return {
     ...sampleWith({ group: 'g2', directory: { version: 1, groups } }),
-    group: { ownerships: ['owned', 'sealed', 'owned', 'absent'], moves: 1 },
+    group: { settledCount: 1, ownerships: ['sealed', 'owned', 'absent'], moves: 1 },
   };
 }

@@ -138,6 +138,46 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  'seed %i: every record moves in one attempt, although batches are lost and both groups restart (Z-21)',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const world = await GroupWorld.open(2, 5);
+    const { g1, g2 } = world;
+    const database = await world.create('app', 'g1');
+    const write = workloadOf(random, database);
+    const sessions = [];
+    const change = async (count) => {
+      for (let done = 0; done < count; done += 1) await write(g1);
+      g1.apply({ kind: 'closeSession', database, session: sessions.pop() ?? 1 });
+      for (const _ of [0, 1])
+        sessions.push(g1.apply({ kind: 'openSession', database, ttlMs: 600_000 }).session);
+      for (const command of await sweep(g1)) g1.apply(command);
+    };
+    await change(80);
+    let callsLeft = 2;
+    world.beforeCall = ({ step, compare, inspect }) => {
+      if (!step?.copy && !compare && inspect === undefined) return;
+      const isLast = compare?.last.length === 0 && compare.chunks.length === 0;
+      if ((callsLeft -= 1) < 0 || isLast) g2.isDown = true;
+    };
+    await g1.administer({ move: { database, group: 'g2' } });
+    const { epoch } = g1.directory.locationOf(database);
+    for (let round = 0; round < 6; round += 1) {
+      await world.until(() => g2.isDown);
+      await change(10);
+      if (random.next() < 0.5) await g2.restart();
+      await g1.restart();
+      [callsLeft, g2.isDown] = [25 * random.next(), false];
+    }
+    world.beforeCall = undefined;
+    await world.until(() => g2.directory.serves(database));
+    expect(g2.directory.ownershipOf(database).epoch).toBe(epoch);
+    expect(await g2.records('bdeinpqr')).toEqual(await g1.records('bdeinpqr'));
+    expect(await g2.driven.storedKeys('s')).toEqual(await g1.driven.storedKeys('s'));
+  },
+);
+
 test('versionstamps, sessions and quotas hold in a group with a shorter log (Z-6, Z-8)', async () => {
   const world = await GroupWorld.open();
   const { g1, g2 } = world;

@@ -1,40 +1,13 @@
 import { expect, test } from 'vitest';
 import { compareGroups } from '../../../service/groups/context.ts';
 import { findConcerns, redundancyOfVoters } from '../../../service/groups/fitness.ts';
-import { chooseGroup, planMove } from '../../../service/groups/plan.ts';
+import { MoveQueue } from '../../../service/groups/move-queue.ts';
+import { chooseGroup, planMoves } from '../../../service/groups/plan.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
+import { gib, nowMs, surveyOf } from './surveys.ts';
 
-const gib = 1024 ** 3;
-const nowMs = 1e12;
-
-/** `groups` has each group's overrides, of itself and of its report. */
-function surveyOf(groups, given) {
-  const locations = given.map((each, database) => ({
-    database,
-    group: 0,
-    region: '',
-    movedMs: 0,
-    writesPerSecond: 0,
-    bytes: 0,
-    ...each,
-  }));
-  const describe = (overrides, number) => {
-    const databases = locations.filter(({ group }) => group === number);
-    const total = (field) => databases.reduce((sum, each) => sum + each[field], 0);
-    const report = {
-      databases,
-      missing: [],
-      kept: [],
-      writesPerSecond: total('writesPerSecond'),
-      bytes: total('bytes'),
-      diskBytes: 40 * gib,
-      diskFreeBytes: 30 * gib,
-      ...overrides,
-    };
-    return { number, members: [{ region: overrides.region ?? 'eu' }], report, ...overrides };
-  };
-  return { groups: groups.map(describe), locations, nowMs };
-}
+const planMove = (survey, isOn) => planMoves(survey, isOn)[0];
+const many = (length, database) => Array.from({ length }, () => ({ ...database }));
 
 const busy = { writesPerSecond: 1000 };
 
@@ -134,7 +107,7 @@ test('a weaker group gets a database only from a drain that has no other target'
 
 test('a database that fits nowhere does not hold up a drain', () => {
   const survey = surveyOf([{ isDraining: true }, {}], [{ bytes: 31 * gib }, { bytes: gib }]);
-  expect(planMove(survey, false).database).toBe(1);
+  expect(planMove(survey, false).location.database).toBe(1);
 });
 
 test('a drain avoids the group that has set a copy aside', () => {
@@ -157,7 +130,7 @@ test('under a steady load the moves stop near the mean, even without the time th
     }));
     const next = () => planMove(surveyOf(groups, databases), true);
     for (let move = next(), count = 0; move !== undefined && count < 40; move = next(), count += 1)
-      databases[move.database].group = move.to;
+      databases[move.location.database].group = move.to;
     expect(next()).toBeUndefined();
     const loads = surveyOf(groups, databases).groups.map(({ report }) => report.writesPerSecond);
     expect((Math.max(...loads) * loads.length) / loads.reduce((a, b) => a + b)).toBeLessThan(1.3);
@@ -179,4 +152,94 @@ test('no database moves for size while a group has not measured all of its own',
   const databases = [{ bytes: gib }, { bytes: gib }];
   expect(planMove(surveyOf([{}, {}], databases), true)).toMatchObject({ reason: 'size' });
   expect(planMove(surveyOf([{}, { lacksSizes: true }], databases), true)).toBeUndefined();
+});
+
+/** Returns each group's share of the measure after one plan, in percent. */
+function sharesAfter(groups, databases, measure = 'writesPerSecond') {
+  const moves = planMoves(surveyOf(groups, databases), true);
+  expect(new Set(moves.map(({ location }) => location)).size).toBe(moves.length);
+  for (const { location, to } of moves) databases[location.database].group = to;
+  const loads = surveyOf(groups, databases).groups.map(({ report }) => report[measure]);
+  return loads.map((load) => (100 * load) / loads.reduce((a, b) => a + b));
+}
+
+const small = { writesPerSecond: 1 };
+const inEach = (count, length) =>
+  many(count).flatMap((_, group) => many(length, { ...small, group }));
+
+test.each([
+  ['equal tenants', 2, many(1000, small), [50, 50]],
+  ['two new groups', 3, many(900, small), [33, 33, 33]],
+  ['a third group', 3, inEach(2, 300), [33, 33, 33]],
+  ['an eighth group', 8, inEach(7, 120), many(8).fill(12.5)],
+  [
+    'skewed tenants',
+    3,
+    many(500).map((_, at) => ({ writesPerSecond: 500 / (at + 1) })),
+    [33, 33, 33],
+  ],
+  ['a giant among small tenants', 2, [{ writesPerSecond: 1200 }, ...many(300, small)], [80, 20]],
+  [
+    'a giant elsewhere',
+    3,
+    [{ writesPerSecond: 1600, group: 2 }, ...many(400, small)],
+    [10, 10, 80],
+  ],
+  [
+    'a tenant that would overshoot',
+    2,
+    [{ writesPerSecond: 70 }, ...many(30, small), ...inEach(2, 100)],
+    [50, 50],
+  ],
+])('one plan evens out %s', (_, count, databases, expected) => {
+  for (const [at, share] of sharesAfter(many(count), databases).entries())
+    expect(Math.abs(share - expected[at])).toBeLessThan(1.5);
+});
+
+test('one plan evens out the sizes of small databases', () => {
+  expect(sharesAfter([{}, {}], many(1000, { bytes: 2 ** 20 }), 'bytes')[0]).toBeCloseTo(50.5, 0);
+});
+
+test('a group that can take nothing does not make the others trade databases', () => {
+  const databases = [...inEach(2, 300), ...many(30, small)].map((each) => ({
+    ...each,
+    region: 'eu',
+  }));
+  expect(planMoves(surveyOf([{}, {}, { region: 'us' }], databases), true)).toEqual([]);
+});
+
+test('a plan counts the moves in progress', () => {
+  const databases = [{ writesPerSecond: 300, target: 1 }, ...many(300, small)];
+  expect(planMoves(surveyOf([{}, {}], databases), true)).toEqual([]);
+});
+
+test('a set of moves leaves its target enough space', () => {
+  const survey = surveyOf([{}, { diskFreeBytes: 16 * gib }], many(100, { bytes: gib / 4 }));
+  expect(planMoves(survey, true)).toHaveLength(8);
+});
+
+test('a full disk gives away as many small databases as it must, and waits for their space', () => {
+  const databases = many(1000, { bytes: gib / 512 });
+  const plan = (full) =>
+    planMoves(
+      surveyOf([{ diskFreeBytes: 7 * gib, ...full }, { lacksSizes: true }], databases),
+      true,
+    );
+  expect([plan({}).length, plan({ copies: 1 }).length]).toEqual([769, 0]);
+});
+
+test('a drain spreads its databases', () => {
+  const [, first] = sharesAfter([{ isDraining: true }, {}, {}], many(200, small));
+  expect(first).toBe(50);
+});
+
+test('eight moves begin at a time, and only one of a large database', () => {
+  const survey = surveyOf([{ isDraining: true }, {}], [...many(3, { bytes: gib }), ...many(20)]);
+  const queue = new MoveQueue(survey, planMoves(survey, false));
+  const take = (...stalled) =>
+    queue.take(survey.locations, new Set(stalled)).map(({ location, to }) => {
+      survey.locations.put(location.database, { ...location, target: to });
+      return location.database;
+    });
+  expect([take(), take(), take(0)]).toEqual([[0, 3, 4, 5, 6, 7, 8, 9], [], [1]]);
 });

@@ -1,9 +1,8 @@
 /** What is wrong between Raft groups. The other checks look inside one. */
 import type { GroupsOverview } from '../../../api/index.ts';
 import type { Finding } from '../finding.ts';
+import { listSome } from '../format.ts';
 import type { GroupView } from '../group-views.ts';
-
-const namedMax = 10;
 
 /** `heard` is what one node has heard from the groups' leaders, if it was asked. */
 export function checkGroups(
@@ -245,9 +244,4 @@ function checkCopies({ copies }: GroupsOverview): readonly Finding[] {
       runbook: 'a-copy-is-set-aside',
     },
   ];
-}
-
-export function listSome(names: readonly string[]): string {
-  const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : '';
-  return names.slice(0, namedMax).join(', ') + more;
 }

@@ -3,6 +3,8 @@ import { stepNames, type Step } from './steps.ts';
 
 const totals = [
   'moves',
+  'concurrent moves',
+  'moves resumed',
   'groups drained',
   'snapshots installed',
   'member changes',

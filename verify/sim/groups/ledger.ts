@@ -35,6 +35,8 @@ export class Ledger {
   readonly #owners = new Map<number, number | undefined>();
   /** By database: the last epoch that a target has aborted. */
   readonly #aborted = new Map<number, number>();
+  /** By database: the source, and the term of its `leave`, until the attempt ends. */
+  readonly #leaving = new Map<number, { readonly group: number; readonly term: number }>();
   /** Only those of groups with continuous backup. */
   readonly #seals: Handover[] = [];
   readonly #activations: Handover[] = [];
@@ -126,6 +128,7 @@ export class Ledger {
     if (outcome === 'backupSet') log.hasBackup = true;
     if (step !== undefined && outcome === 'done') {
       this.#followStep(step, log);
+      this.#countAttempt(step, group, entry.term);
       this.#checkBackedUp(step, log);
       this.#onStep(step, host);
     }
@@ -172,6 +175,15 @@ export class Ledger {
     );
     this.#owners.set(database, group);
     if (name === 'activate') this.#world.count('moves');
+  }
+
+  #countAttempt({ name, database }: Step, group: number, term: number): void {
+    if (name === 'leave') this.#leaving.set(database, { group, term });
+    if (name === 'stay' || name === 'depart') this.#leaving.delete(database);
+    if (name !== 'seal') return;
+    if (this.#leaving.get(database)?.term !== term) this.#world.count('moves resumed');
+    if ([...this.#leaving.values()].filter((each) => each.group === group).length > 1)
+      this.#world.count('concurrent moves');
   }
 
   /** A source deletes its copy only when the backups have its seal, and the activation of a later owner (Z-11). */

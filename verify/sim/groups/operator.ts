@@ -53,6 +53,7 @@ export class Operator {
         this.#requestIn(atMs + exponential(random, 500), { remove: { name, cancel: true } });
     }
     const meanMs = pick(random, [200, 500]);
+    const sets = streamOf(this.#world.seed, 'sets of moves');
     while (!this.#isStopped) {
       await scheduler.sleep(exponential(random, meanMs));
       const { number: database } = pick(random, this.#ledger.models);
@@ -61,7 +62,10 @@ export class Operator {
         random,
         [...groups.keys()].filter((group) => group !== from),
       );
-      this.#requestIn(0, { move: { database, group: nameOfGroup(to) } });
+      // The balancer begins several moves at once.
+      const moved = chance(sets, 0.25) ? this.#ledger.models : [{ number: database }];
+      for (const { number } of moved)
+        this.#requestIn(0, { move: { database: number, group: nameOfGroup(to) } });
       // This cancels the move, or reverses it if it has ended.
       if (chance(random, 0.1))
         this.#requestIn(exponential(random, 80), { move: { database, group: nameOfGroup(from) } });

@@ -72,7 +72,7 @@ export function catalogRoutes(backend: Backend): Hono {
       const cluster = backend.cluster();
       const asked = bestInformed((await viewAllGroups(cluster)).groups);
       const overview = await (asked ? cluster.listGroups(asked) : cluster.groups.list());
-      return c.json<Groups>({ ...overview, plan: overview.plan.map(explainPlan) });
+      return c.json<Groups>({ ...overview, plan: explainPlan(overview.plan) });
     })
     .post('/moves', async (c) => {
       const { id, group } = await readBody(c, moveBody);

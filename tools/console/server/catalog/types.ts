@@ -17,7 +17,7 @@ export type Catalog = {
   readonly tokens: readonly TokenInfo[];
 };
 
-/** `plan` has a phrase for each move. */
+/** `plan` has a phrase for each set of moves. */
 export type Groups = Omit<GroupsOverview, 'plan'> & { readonly plan: readonly string[] };
 
 /** `createdMs` is 0 for the default database. */

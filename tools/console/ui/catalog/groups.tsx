@@ -6,7 +6,7 @@ import type { ReactNode } from 'react';
 import type { DatabaseInfo, Groups } from '../../server/catalog/types.ts';
 import { api } from '../api/index.ts';
 import { Badge, Card, Field, formatBytes, formatCount, FormDialog } from '../components/index.ts';
-import { Loaded, Notice, sentence, Table, toast } from '../components/index.ts';
+import { formatDuration, Loaded, Notice, sentence, Table, toast } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { useCatalogRefresh } from './use-catalog.ts';
 
@@ -14,6 +14,8 @@ type Group = Groups['groups'][number];
 type Move = Groups['moves'][number];
 
 const refreshMs = 1000;
+/** Of each list of databases or moves. */
+const shownMax = 20;
 
 function useGroups(): UseQueryResult<Groups> {
   return useQuery({
@@ -71,7 +73,16 @@ const moveColumns: readonly Column<Move>[] = [
       </span>
     ),
   },
+  {
+    header: 'Left in phase',
+    render: ({ remainingMs }) => (remainingMs === undefined ? '–' : formatDuration(remainingMs)),
+  },
 ];
+
+function listSome(names: readonly string[]): string {
+  const more = names.length > shownMax ? ` and ${formatCount(names.length - shownMax)} more` : '';
+  return names.slice(0, shownMax).join(', ') + more;
+}
 
 export function GroupCards(): ReactNode {
   const query = useGroups();
@@ -87,27 +98,38 @@ export function GroupCards(): ReactNode {
         <>
           {ownerless.length > 0 && (
             <Notice tone="danger" title="No group owns these databases:">
-              {ownerless.join(', ')}
+              {listSome(ownerless)}
             </Notice>
           )}
           {misplaced.length > 0 && (
             <Notice tone="warning" title="These databases are outside their region:">
-              {misplaced.join(', ')}
+              {listSome(misplaced)}
             </Notice>
           )}
           {moves
             .filter(({ problem }) => problem !== '')
+            .slice(0, shownMax)
             .map(({ database, problem }) => (
               <Notice key={database} tone="warning" title={`The move of ${database} is delayed.`}>
                 {sentence(problem)}
               </Notice>
             ))}
           {moves.length > 0 && (
-            <Card title="Moves" flush>
+            <Card
+              title="Moves"
+              flush
+              actions={
+                moves.length > shownMax && (
+                  <span className="muted">
+                    The first {shownMax} of {formatCount(moves.length)}
+                  </span>
+                )
+              }
+            >
               <Table
                 label="Moves"
                 columns={moveColumns}
-                rows={moves}
+                rows={moves.slice(0, shownMax)}
                 rowKey={({ database }) => database}
               />
             </Card>
