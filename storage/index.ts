@@ -89,6 +89,7 @@ export { readU64 } from './wal/u64.ts';
 export { formatDigest } from './kv/digest.ts';
 export type { CheckpointMark } from './kv/memtable/checkpoint-mark.ts';
 export { decodeChunk, encodeRecords } from './kv/snapshot/snapshot-format.ts';
+export type { StagedSnapshot } from './kv/snapshot/staging-sink.ts';
 export type { SnapshotRecord } from './kv/snapshot/snapshot-format.ts';
 export type { Engine, EngineSnapshot, EngineWrite } from './engine/engine.ts';
 export { Generations } from './engine/generations.ts';

@@ -13,6 +13,7 @@ import {
   fstat,
   fsync,
   link,
+  lstat,
   mkdir,
   open,
   openSync,
@@ -27,6 +28,7 @@ import {
   unlink,
   write,
 } from 'node:fs';
+import type { Dirent } from 'node:fs';
 import type { StatsFs } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -146,6 +148,16 @@ export class NodeDisk implements Disk {
   }
 
   async removeDirectory(path: string): Promise<void> {
+    // `rm` queues a call for every file at once, and the log's writes would wait behind them.
+    const entries = await listEntries(path);
+    const removeNext = async (): Promise<void> => {
+      for (let entry = entries.pop(); entry !== undefined; entry = entries.pop()) {
+        const inner = `${path}/${entry.name}`;
+        await (entry.isDirectory() ? this.removeDirectory(inner) : this.remove(inner));
+      }
+    };
+    // `rm` reports what remains.
+    await Promise.allSettled([removeNext(), removeNext()]);
     await settle('remove', path, (done) => rm(path, { recursive: true, force: true }, done));
   }
 
@@ -289,6 +301,19 @@ async function openDescriptor(path: string, flags: number): Promise<number> {
 }
 
 /** Returns false if `path` does not exist. Rejects if it is not a directory. */
+/** Returns none unless `path` is a readable directory, and not a symbolic link to a directory. */
+async function listEntries(path: string): Promise<Dirent[]> {
+  return await new Promise((resolve) => {
+    lstat(path, (failure, stats) => {
+      if (isFailure(failure) || !stats.isDirectory()) resolve([]);
+      else
+        readdir(path, { withFileTypes: true }, (error, all) =>
+          resolve(isFailure(error) ? [] : all),
+        );
+    });
+  });
+}
+
 async function isDirectory(path: string): Promise<boolean> {
   return await new Promise((resolve, reject) => {
     stat(path, (error, stats) => {

@@ -15,8 +15,15 @@ export interface EngineDirectory {
   stage(id: string): Promise<StagedEngine>;
   /** Like `stage`, but only returns the path, where the caller may put an engine's files first. */
   stagingPath?(id: string): Promise<string>;
-  /** Runs `Engine.linkFiles`, if the engine has it. The next start removes links that a crash leaves. */
-  linkFiles?(id: string): Promise<LinkedDirectory | undefined>;
+  /** Returns the ids that have a staging directory. */
+  listStaged?(): Promise<readonly string[]>;
+  /** Runs `Engine.linkFiles`, if the engine has it. The next start removes the links, unless they have a HEADER. */
+  linkFiles?(
+    id: string,
+    onPinned?: () => void,
+  ): Promise<(LinkedDirectory & { readonly files: readonly LinkedFile[] }) | undefined>;
+  /** The links that had a HEADER at the start. */
+  readonly keptLinks?: readonly LinkedDirectory[];
   /** Removes staged engines left by a crash. None may be open, and `stage` must not run concurrently. */
   clearStaged(): Promise<void>;
   /** Closes and removes the engine that the last install replaced. A failed removal is only logged. */
@@ -26,11 +33,9 @@ export interface EngineDirectory {
 }
 
 export interface LinkedDirectory {
-  readonly files: readonly LinkedFile[];
-  /** Blocks. Returns undefined if the file is gone. */
-  read(name: string, position: number, length: number): Uint8Array | undefined;
+  readonly path: string;
   /** A failure is only logged. */
-  remove(): Promise<void>;
+  readonly remove: () => Promise<void>;
 }
 
 export interface StagedEngine {

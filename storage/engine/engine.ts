@@ -110,8 +110,11 @@ export interface Engine {
   readonly valueBytes?: number;
   /** An estimate of the garbage in it, and of what only the change log keeps. */
   readonly deadValueBytes?: number;
-  /** Between two writes, links the files that hold the engine's contents into the new directory `target`. */
-  linkFiles?(target: string): Promise<EngineLinks>;
+  /**
+   * Links the files that hold the engine's contents between two writes into the new directory `target`. Writes wait
+   * only until `onPinned`, which comes soon at any size. A failure may skip that call.
+   */
+  linkFiles?(target: string, onPinned?: () => void): Promise<EngineLinks>;
   /** Estimates the bytes that LevelDB's tables hold for the range, without a scan. */
   tableBytesIn?(range: Pick<EngineRange, 'start' | 'end'>): Promise<number>;
   /** The size of LevelDB's current tables. */

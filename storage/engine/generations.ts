@@ -22,8 +22,9 @@ import type { Disk } from '../disk/disk.ts';
 import { replaceFile } from '../disk/replace-file.ts';
 import { CorruptionError, LockedError, UnknownFormatError } from '../errors.ts';
 import { decodeSealedText, encodeSealedText } from '../sealed-text.ts';
-import type { Engine } from './engine.ts';
+import type { Engine, LinkedFile } from './engine.ts';
 import type { EngineDirectory, LinkedDirectory, StagedEngine } from './engine-directory.ts';
+import { HEADER } from './staged-files.ts';
 
 const CURRENT = 'CURRENT';
 const STAGING = 'staging';
@@ -45,6 +46,7 @@ type GenerationsDeps = {
 };
 
 export class Generations implements EngineDirectory {
+  readonly keptLinks: readonly LinkedDirectory[];
   readonly #directory: string;
   readonly #deps: GenerationsDeps;
   #generation: number;
@@ -79,23 +81,28 @@ export class Generations implements EngineDirectory {
         await disk.syncDirectory(path);
         await storeCurrent(disk, directory, generation);
       }
-      await removeOthers(disk, directory, generation);
+      const kept = await removeOthers(disk, directory, generation);
+      return new Generations(directory, deps, { generation, engine, kept });
     } catch (error) {
       await engine.close();
       throw error;
     }
-    return new Generations(directory, deps, { generation, engine });
   }
 
   private constructor(
     directory: string,
     deps: GenerationsDeps,
-    current: { readonly generation: number; readonly engine: Engine },
+    current: {
+      readonly generation: number;
+      readonly engine: Engine;
+      readonly kept: readonly string[];
+    },
   ) {
     this.#directory = directory;
     this.#deps = deps;
     this.#generation = current.generation;
     this.#engine = current.engine;
+    this.keptLinks = current.kept.map((name) => this.#linksIn(name));
   }
 
   get engine(): Engine {
@@ -115,24 +122,35 @@ export class Generations implements EngineDirectory {
     await syncEngineFiles(this.#deps.disk, this.#path(this.#generation));
   }
 
-  async linkFiles(id: string): Promise<LinkedDirectory | undefined> {
-    const { disk, logger } = this.#deps;
-    const path = `${this.#directory}/${OUTGOING}${id}`;
-    const remove = async (): Promise<void> => {
-      await disk.removeDirectory(path).catch((error: unknown) => {
-        logger.warn({ error, path }, 'could not remove an old state');
-      });
-    };
-    const links = await this.#engine.linkFiles?.(path).catch(async (error: unknown) => {
+  async linkFiles(
+    id: string,
+    onPinned?: () => void,
+  ): Promise<(LinkedDirectory & { readonly files: readonly LinkedFile[] }) | undefined> {
+    const { path, remove } = this.#linksIn(`${OUTGOING}${id}`);
+    const links = await this.#engine.linkFiles?.(path, onPinned).catch(async (error: unknown) => {
       await remove();
       throw error;
     });
     if (links === undefined) return undefined;
-    return {
-      files: links.files,
-      read: (name, ...range) => disk.readSync?.(`${path}/${name}`, ...range),
-      remove: async () => await remove().then(links.release),
+    return { path, files: links.files, remove: async () => await remove().then(links.release) };
+  }
+
+  #linksIn(name: string): LinkedDirectory {
+    const { disk, logger } = this.#deps;
+    const path = `${this.#directory}/${name}`;
+    const remove = async (): Promise<void> => {
+      try {
+        await disk.remove(`${path}/${HEADER}`);
+        await disk.removeDirectory(path);
+      } catch (error) {
+        logger.warn({ error, path }, 'could not remove an old state');
+      }
     };
+    return { path, remove };
+  }
+
+  async listStaged(): Promise<readonly string[]> {
+    return await this.#deps.disk.list(`${this.#directory}/${STAGING}`);
   }
 
   async stagingPath(id: string): Promise<string> {
@@ -369,14 +387,21 @@ async function requireGeneration(disk: Disk, directory: string, named: number): 
   throw new CorruptionError(`${path} is missing or empty, although ${CURRENT} names it`);
 }
 
-/** Removes the generations left by an interrupted install, and the links of interrupted transfers. */
-async function removeOthers(disk: Disk, directory: string, generation: number): Promise<void> {
+/** Removes the generations left by an interrupted install, and links that cannot be resumed. Returns the other links. */
+async function removeOthers(
+  disk: Disk,
+  directory: string,
+  generation: number,
+): Promise<readonly string[]> {
+  const kept: string[] = [];
   for (const name of await disk.list(directory)) {
     const found = findGeneration(name);
-    if (found === undefined ? name.startsWith(OUTGOING) : found !== generation) {
-      await disk.removeDirectory(`${directory}/${name}`);
-    }
+    if (found === undefined ? !name.startsWith(OUTGOING) : found === generation) continue;
+    const path = `${directory}/${name}`;
+    if (found === undefined && (await disk.list(path)).includes(HEADER)) kept.push(name);
+    else await disk.removeDirectory(path);
   }
+  return kept;
 }
 
 function nameOf(generation: number): string {

@@ -6,13 +6,14 @@ import type { Clock } from '../../base/clock.ts';
 import { linkFile, NodeDisk } from '../disk/node-disk.ts';
 import { CorruptionError, IoError } from '../errors.ts';
 import type { LinkedFile } from './engine.ts';
-import { readManifest, readManifestInSteps } from './level-manifest.ts';
+import { readManifest, readManifestInTurns } from './level-manifest.ts';
 
 const disk = new NodeDisk();
 const linkAttemptsMax = 5;
 /** They share the thread pool with the Raft log's writes. */
 const linksAtOnce = 64;
-const editsPerTurn = 1000;
+/** More than the latest compactions have written. */
+const newestTablesMax = 256;
 
 export function standbyPath(path: string): string {
   return `${path}/standby`;
@@ -64,29 +65,69 @@ export function fileName(number: number, suffix: string): string {
 
 type Linking = { readonly path: string; readonly target: string };
 
-/**
- * Links one version of the LevelDB in `path` into the new directory `target`, and lists it with the MANIFEST last.
- * LevelDB may be compacting, but must get no writes.
- */
+/** A version of a LevelDB: so much of its MANIFEST and of its logs. */
+type MarkedVersion = Linking & {
+  readonly manifest: LinkedFile;
+  readonly logs: readonly LinkedFile[];
+};
+
+/** Links the closed LevelDB in `path` into the new directory `target`, and lists it with the MANIFEST last. */
 export async function linkLevelFiles(
-  { path, target }: Linking,
+  linking: Linking,
   clock: Clock,
 ): Promise<readonly LinkedFile[]> {
-  for (let attempt = 0; attempt < linkAttemptsMax; attempt += 1) {
-    await disk.removeDirectory(target);
-    await disk.makeDirectory(target);
-    const { manifest, tables, logNumber } = await readVersion(path, clock);
-    const later = (await disk.list(path)).filter(
-      (name) => /^\d+\.log$/.test(name) && Number.parseInt(name, 10) > logNumber,
+  return await linkVersion(await markVersion(linking), clock);
+}
+
+/**
+ * Begins to link the current version. LevelDB may be compacting, but must get no writes. The caller has pinned the
+ * tables, but a compaction may have ended since, so the newest tables are linked at once.
+ */
+export async function markVersion({ path, target }: Linking): Promise<MarkedVersion> {
+  const current = new TextDecoder().decode(await disk.read(`${path}/CURRENT`)).trim();
+  await disk.removeDirectory(target);
+  await disk.makeDirectory(target);
+  for (let attempt = 1; ; attempt += 1) {
+    const linked = new Set(await disk.list(target));
+    const manifest = await measure(path, current);
+    // The list is sorted as text, and numbers outgrow their six digits.
+    const names = (await disk.list(path)).toSorted((a, b) => a.length - b.length);
+    const newest = names.filter((name) => name.endsWith('.ldb')).slice(-newestTablesMax);
+    const urgent = [current, ...names.filter(isLog), ...newest.toReversed()];
+    await linkAll(
+      { path, target },
+      urgent.filter((name) => !linked.has(name)),
     );
-    const logs = [fileName(logNumber, 'log'), ...later];
-    const names = [...logs, ...tables.map(({ name }) => name), manifest.name];
-    await linkAll({ path, target }, names);
-    // A compaction that ended meanwhile has deleted its inputs.
-    if ((await disk.list(target)).length < names.length) continue;
-    return [...tables, ...(await Promise.all(logs.map((name) => measure(target, name)))), manifest];
+    // A compaction that ended meanwhile has deleted its inputs, unless they are pinned.
+    const isUnchanged = (await measure(path, current)).sizeBytes === manifest.sizeBytes;
+    if (!isUnchanged && attempt < linkAttemptsMax) continue;
+    const logs = (await disk.list(target)).filter(isLog).map((name) => measure(target, name));
+    return { path, target, manifest, logs: await Promise.all(logs) };
   }
+}
+
+/** Links the remaining tables, while LevelDB may get writes. Lists the version with the MANIFEST last. */
+export async function linkVersion(
+  version: MarkedVersion,
+  clock: Clock,
+): Promise<readonly LinkedFile[]> {
+  const { path, target, manifest } = version;
+  const { tables, logNumber } = await readVersion(version, clock);
+  const logs = version.logs
+    .filter(({ name }) => Number.parseInt(name, 10) >= logNumber)
+    .toSorted((a, b) => a.name.length - b.name.length);
+  const files = [...tables, ...logs, manifest];
+  const surplus = new Set(await disk.list(target));
+  const missing = files.map(({ name }) => name).filter((name) => !surplus.delete(name));
+  await linkAll(version, missing.toReversed());
+  for (const name of surplus) await disk.remove(`${target}/${name}`);
+  const hasLog = logs[0]?.name === fileName(logNumber, 'log');
+  if (hasLog && (await disk.list(target)).length === files.length) return files;
   throw new IoError(`cannot link the files in ${path}: some are missing`, { path });
+}
+
+function isLog(name: string): boolean {
+  return /^\d+\.log$/.test(name);
 }
 
 /** Skips the files that are gone. */
@@ -101,25 +142,18 @@ export async function linkAll({ path, target }: Linking, names: readonly string[
 }
 
 async function readVersion(
-  path: string,
+  { path, target, manifest: { name, sizeBytes: end } }: MarkedVersion,
   clock: Clock,
-): Promise<{ manifest: LinkedFile; tables: readonly LinkedFile[]; logNumber: number }> {
-  const name = new TextDecoder().decode(await disk.read(`${path}/CURRENT`)).trim();
-  const manifest = await measure(path, name);
-  const steps = readManifestInSteps({
-    readSync: (at, length) =>
-      disk.readSync(`${path}/${name}`, at, Math.min(length, manifest.sizeBytes - at)) ??
-      new Uint8Array(),
-  });
-  let step = steps.next();
-  for (let count = 1; step.done !== true; count += 1, step = steps.next())
-    if (count % editsPerTurn === 0) await new Promise<void>((resolve) => clock.soon(resolve));
-  if (step.value === undefined) throw new CorruptionError(`${path}/${name} has an invalid record`);
-  const tables = Array.from(step.value.tables, ([number, { sizeBytes }]) => ({
+): Promise<{ tables: readonly LinkedFile[]; logNumber: number }> {
+  const readSync = (at: number, length: number): Uint8Array =>
+    disk.readSync(`${target}/${name}`, at, Math.min(length, end - at)) ?? new Uint8Array();
+  const version = await readManifestInTurns({ readSync }, clock);
+  if (version === undefined) throw new CorruptionError(`${path}/${name} has an invalid record`);
+  const tables = Array.from(version.tables, ([number, { sizeBytes }]) => ({
     name: fileName(number, 'ldb'),
     sizeBytes,
   }));
-  return { manifest, tables, logNumber: step.value.logNumber };
+  return { tables, logNumber: version.logNumber };
 }
 
 async function measure(path: string, name: string): Promise<LinkedFile> {

@@ -35,7 +35,8 @@ import { LevelSnapshot, readFirst } from './level-snapshot.ts';
 import type { Source } from './level-snapshot.ts';
 import {
   findNewestLog,
-  linkLevelFiles,
+  linkVersion,
+  markVersion,
   makeStandby,
   removeStandby,
   standbyPath,
@@ -261,21 +262,28 @@ export class LevelEngine implements Engine {
     await compacting;
   }
 
-  async linkFiles(target: string): Promise<EngineLinks> {
+  async linkFiles(target: string, onPinned?: () => void): Promise<EngineLinks> {
     const path = this.#path;
-    return await new Promise((resolve, reject) => {
-      // The turn itself must not fail, or so would every later write.
-      this.#inTurn(async () => {
-        await linkLevelFiles({ path, target }, this.#clock).then(
-          (files) => resolve({ files }),
-          reject,
-        );
-      }).catch((cause: unknown) => {
-        reject(
-          new IoError(`cannot link the files in ${path} after a failed write`, { path, cause }),
-        );
+    // Its iterators keep LevelDB from deleting the tables that have no link yet.
+    let pin: EngineSnapshot | undefined;
+    try {
+      const version = await new Promise<Parameters<typeof linkVersion>[0]>((resolve, reject) => {
+        // The turn itself must not fail, or so would every later write.
+        this.#inTurn(async () => {
+          pin = this.snapshot();
+          this.#unregisterSnapshots();
+          await markVersion({ path, target }).then(resolve, reject);
+        }).catch((cause: unknown) => {
+          reject(
+            new IoError(`cannot link the files in ${path} after a failed write`, { path, cause }),
+          );
+        });
       });
-    });
+      onPinned?.();
+      return { files: await linkVersion(version, this.#clock) };
+    } finally {
+      pin?.close();
+    }
   }
 
   async tableBytesIn({ start, end }: Pick<EngineRange, 'start' | 'end'>): Promise<number> {
@@ -332,13 +340,11 @@ export class LevelEngine implements Engine {
   tables(): readonly EngineFile[] {
     if (this.#isOnStandby) return [];
     const set = this.tableSet;
-    return set
-      .overlapping({ first: '', last: '\uffff' })
-      .map((table) => ({
-        path: set.pathOf(table),
-        sizeBytes: table.sizeBytes,
-        level: table.level,
-      }));
+    return set.overlapping({ first: '', last: '\uffff' }).map((table) => ({
+      path: set.pathOf(table),
+      sizeBytes: table.sizeBytes,
+      level: table.level,
+    }));
   }
 
   /** The paths of exactly the tables that an iterator would pin now. Slow for a large state. */

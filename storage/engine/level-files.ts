@@ -10,7 +10,7 @@ import { damage } from '../errors.ts';
 import { fileName } from './level-directory.ts';
 import { readLevelLog } from './level-log.ts';
 import type { Manifest } from './level-manifest.ts';
-import { readManifest } from './level-manifest.ts';
+import { readManifestInTurns } from './level-manifest.ts';
 import { checkTable } from './table-check.ts';
 
 /** Table bytes read per event loop turn. */
@@ -46,7 +46,9 @@ export async function checkLevelFiles(
   }
   const name = /^(MANIFEST-\d+)\n$/.exec(new TextDecoder().decode(current))?.[1];
   if (name === undefined) throw damage(`${path}/CURRENT names no MANIFEST`);
-  const manifest = await withFile(listing, name, disk, readManifest);
+  const manifest = await withFile(listing, name, disk, (file) =>
+    readManifestInTurns(file, deps.clock),
+  );
   if (manifest === undefined) throw damage(`${path}/${name} has an invalid record`);
   const brokenLog = await checkLogs(listing, manifest, disk);
   deps.onTables?.([...manifest.tables.values()].reduce((sum, each) => sum + each.sizeBytes, 0));

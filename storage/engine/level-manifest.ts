@@ -1,4 +1,6 @@
 /** Reads LevelDB's MANIFEST. Each record is a version edit: tagged fields, with all numbers as varints. */
+import type { Clock } from '../../base/clock.ts';
+import { TimeSlice } from '../../base/time-slice.ts';
 import type { DiskFile } from '../disk/disk.ts';
 import { readLevelLog } from './level-log.ts';
 import { TAG_BYTES } from './table-reader.ts';
@@ -17,6 +19,8 @@ export type ManifestTable = {
   readonly sizeBytes: number;
   readonly bounds: readonly [firstKey: string, lastKey: string];
 };
+
+const sliceMs = 2;
 
 const tags = {
   comparator: 1,
@@ -38,8 +42,20 @@ export function readManifest(file: Pick<DiskFile, 'readSync'>): Manifest | undef
   }
 }
 
+/** Like `readManifest`, but lets other work run. */
+export async function readManifestInTurns(
+  file: Pick<DiskFile, 'readSync'>,
+  clock: Clock,
+): Promise<Manifest | undefined> {
+  const steps = readManifestInSteps(file);
+  for (const slice = new TimeSlice(clock, sliceMs); ; await slice.yieldIfOver()) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
+
 /** Yields after each edit. The file grows for as long as LevelDB is open. */
-export function* readManifestInSteps(
+function* readManifestInSteps(
   file: Pick<DiskFile, 'readSync'>,
 ): Generator<void, Manifest | undefined> {
   const found = { logNumber: -1, lastSequence: -1, tables: new Map<number, ManifestTable>() };

@@ -1,4 +1,4 @@
-/** A directory that receives another node's engine files. HEADER and PROGRESS are there until it is complete. */
+/** A directory with the engine files of a snapshot, and with the notes from which their transfer resumes (S-5). */
 import { isCount } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
@@ -8,9 +8,14 @@ import { checkLevelFiles } from './level-files.ts';
 import type { ReadableFile } from './table-reader.ts';
 import { readUnlessUnreadable } from '../disk/unreadable.ts';
 
-const HEADER = 'HEADER';
+export const HEADER = 'HEADER';
 const PROGRESS = 'PROGRESS';
-const TITLE = 'kvorum snapshot-progress 1';
+export const SUSPECTS = 'SUSPECTS';
+const TITLE = 'kvorum snapshot-progress 2';
+const progressFields = ['next', 'checked', 'suspectsStart', 'suspectsEnd'] as const;
+
+/** The next chunk, the number of verified files, and the part of SUSPECTS that is still to be looked up. */
+export type StagedProgress = Readonly<Record<(typeof progressFields)[number], number>>;
 
 export class StagedFiles {
   readonly #path: string;
@@ -23,24 +28,37 @@ export class StagedFiles {
     this.#clock = deps.clock;
   }
 
-  async findProgress(): Promise<{ header: Uint8Array; next: number } | undefined> {
-    const header = await readUnlessUnreadable(this.#disk, `${this.#path}/${HEADER}`);
+  async findProgress(): Promise<StagedProgress | undefined> {
     const bytes = await readUnlessUnreadable(this.#disk, `${this.#path}/${PROGRESS}`);
-    const text = bytes && decodeSealedText(bytes, TITLE, ['next']);
-    const next = text?.kind === 'valid' ? Number(text.values[0]) : -1;
-    return header !== undefined && isCount(next) ? { header, next } : undefined;
+    const text = bytes && decodeSealedText(bytes, TITLE, progressFields);
+    const numbers = text?.kind === 'valid' ? text.values.map(Number) : [-1];
+    const [next = 0, checked = 0, suspectsStart = 0, suspectsEnd = 0] = numbers;
+    return numbers.every(isCount) ? { next, checked, suspectsStart, suspectsEnd } : undefined;
   }
 
-  async begin(header: Uint8Array): Promise<void> {
+  async findHeader(number: number): Promise<Uint8Array | undefined> {
+    return await readUnlessUnreadable(this.#disk, `${this.#path}/${headerName(number)}`);
+  }
+
+  async create(): Promise<void> {
     await this.#disk.makeDirectory(this.#path);
-    await this.write({ name: HEADER, position: 0 }, header);
-    await this.sync(HEADER);
+  }
+
+  async storeHeaders(count: number, encode: (number: number) => Uint8Array): Promise<void> {
+    for (let number = 0; number < count; number += 1) {
+      await this.write({ name: headerName(number), position: 0 }, encode(number));
+      await this.sync(headerName(number));
+    }
+    await this.#disk.syncDirectory(this.#path);
   }
 
   /** The files that it covers must be synced. */
-  async storeProgress(next: number): Promise<void> {
+  async storeProgress(progress: StagedProgress): Promise<void> {
     await this.#disk.syncDirectory(this.#path);
-    const bytes = encodeSealedText(TITLE, [['next', String(next)]]);
+    const bytes = encodeSealedText(
+      TITLE,
+      progressFields.map((name) => [name, String(progress[name])]),
+    );
     await replaceFile(this.#disk, { directory: this.#path, name: PROGRESS }, bytes);
   }
 
@@ -66,15 +84,28 @@ export class StagedFiles {
     };
   }
 
+  /** Like `reader`, off the main thread. */
+  async fetch(name: string, position: number, length: number): Promise<Uint8Array> {
+    const bytes = await this.#disk.fetch?.(`${this.#path}/${name}`, position, length);
+    return bytes ?? this.reader(name).readSync(position, length);
+  }
+
   /**
-   * Makes it an engine's directory, which cannot be resumed because the engine changes it. Throws `CorruptionError` if the
-   * files do not match the MANIFEST.
+   * Makes it an engine's directory. The engine changes the files, so PROGRESS must cover all of them. Throws
+   * `CorruptionError` if the files do not match the MANIFEST.
    */
   async complete(manifest: string): Promise<void> {
     const [path, disk] = [this.#path, this.#disk];
-    for (const name of [PROGRESS, HEADER]) await disk.remove(`${path}/${name}`);
-    await replaceFile(disk, { directory: path, name: 'CURRENT' }, Buffer.from(`${manifest}\n`));
+    // Before a crash, the engine may have begun another MANIFEST.
+    if ((await disk.read(`${path}/CURRENT`)) === undefined)
+      await replaceFile(disk, { directory: path, name: 'CURRENT' }, Buffer.from(`${manifest}\n`));
     await checkLevelFiles({ path, tableBytesMax: 0 }, { disk, clock: this.#clock });
+  }
+
+  async removeNotes(headerCount: number): Promise<void> {
+    const headers = Array.from({ length: headerCount }, (_, number) => headerName(number));
+    for (const name of [...headers, PROGRESS, SUSPECTS])
+      await this.#disk.remove(`${this.#path}/${name}`);
   }
 
   async remove(): Promise<void> {
@@ -90,4 +121,8 @@ export class StagedFiles {
       await file.close();
     }
   }
+}
+
+function headerName(number: number): string {
+  return number === 0 ? HEADER : `${HEADER}-${number}`;
 }

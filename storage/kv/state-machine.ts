@@ -41,10 +41,9 @@ import type { KeyText } from './model/keyspace.ts';
 import { repairLookupsIfNeeded } from './lookup-marker.ts';
 import { QueueChanges } from './queue/queue-changes.ts';
 import type { ReadView } from './read/reader.ts';
-import { FileSnapshotSink } from './snapshot/files/file-sink.ts';
 import { FileSources } from './snapshot/files/file-sources.ts';
+import { IncomingSnapshots } from './snapshot/incoming-snapshots.ts';
 import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
-import { StagedSnapshotSink } from './snapshot/snapshot-sink.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
 import type { StagingSink } from './snapshot/staging-sink.ts';
 import { StateRecords } from './snapshot/state-records.ts';
@@ -96,9 +95,6 @@ export const stateMachineDefaults: KvStateMachineOptions = {
   changeLogAgeMsMax: 24 * 60 * 60 * 1000,
 };
 
-/** How long a snapshot staged before a crash is kept. The sender keeps its side for 30 s (S-5). */
-const leftoversMs = 60_000;
-
 /** Pause between migration steps, which leaves disk bandwidth for the log. */
 const migrationPauseMs = 10;
 /** Size of a migration step as a fraction of `checkpointBytesMax`: 2 MiB by default. */
@@ -111,6 +107,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   readonly watchedRanges: WatchedRanges;
   readonly watchedPages: WatchedPages;
   readonly sweeps: SweepSearches;
+  readonly incoming: IncomingSnapshots;
   /** The node sets `begin` once it can reach its peers. */
   readonly repairs: RecordRepairs;
   readonly #options: KvStateMachineOptions;
@@ -122,13 +119,9 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   /** The engine write in progress. This and the promises below never reject. */
   #writing: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
-  /** The snapshot being received; at most one (S-10). */
-  #sink: StagingSink | undefined;
   readonly #fileSources: FileSources;
   /** The last index of the latest checkpoint that has begun. */
   #frozenIndex = 0;
-  readonly #leftoversTimer: Timer;
-  #clearing: Promise<void> | undefined;
   #installing: Promise<void> | undefined;
   #fencing: Promise<void> | undefined;
   /** The timer before the next migration step, or `due` once it has fired. */
@@ -172,8 +165,10 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
       isEnding: () => (this.#installing ?? this.#closing) !== undefined,
     });
     deps.room?.onShortage(() => this.#onShortage?.());
-    this.#leftoversTimer = deps.clock.after(leftoversMs, () => {
-      this.#clearing = this.#clearLeftovers();
+    this.incoming = new IncomingSnapshots({
+      ...deps,
+      lastApplied: () => this.lastApplied,
+      install: async (staged, mark) => await this.#install(staged, mark),
     });
     this.#schedule();
   }
@@ -195,7 +190,10 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     if (options.isSalvaged !== true) await repairLookupsIfNeeded(deps.directory, deps.logger);
     const state = await AppliedState.open(options, stateDeps);
     deps.logger.info({ lastApplied: state.applied.index }, 'state machine opened');
-    return new KvStateMachine(options, deps, { state, stateDeps });
+    const machine = new KvStateMachine(options, deps, { state, stateDeps });
+    await machine.incoming.findLeftover();
+    await machine.#fileSources.findKept(state, options.isSalvaged !== true);
+    return machine;
   }
 
   storeFence(fence: Fence): void {
@@ -390,31 +388,17 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     return new StateRecords(state.openViewForPeer(), { ...options, slots: this.catalog.slots });
   }
 
-  /** Records are the smaller form of a snapshot, and are sent only if the log cannot help. */
   get isReceivingRecords(): boolean {
-    const sink = this.#sink;
-    return (
-      sink?.isUsable === true &&
-      sink.meta.isFiles !== true &&
-      sink.meta.last.index > this.lastApplied
-    );
+    return this.incoming.isReceivingRecords;
+  }
+
+  get keptSnapshots(): readonly SnapshotSource[] {
+    return this.#fileSources.kept;
   }
 
   async receiveSnapshot(meta: SnapshotMeta): Promise<StagingSink> {
     invariant(this.#closing === undefined, 'receiveSnapshot on a closed state machine');
-    this.#leftoversTimer.cancel();
-    await this.#clearing;
-    const before = this.#sink;
-    if (before?.isUsable === true && isSameSnapshot(before.meta, meta)) return before;
-    await before?.discard();
-    const form = meta.isFiles === true ? FileSnapshotSink : StagedSnapshotSink;
-    this.#sink = await form.open(meta, {
-      clock: this.#deps.clock,
-      directory: this.#deps.directory,
-      room: this.#deps.room,
-      install: async (staged, mark) => await this.#install(staged, mark),
-    });
-    return this.#sink;
+    return await this.incoming.receive(meta);
   }
 
   /** Resolves when everything applied before the call is durable in the engine. */
@@ -435,10 +419,8 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
 
   async #close(): Promise<void> {
     this.state.prefetcher.stop();
-    this.#leftoversTimer.cancel();
-    await this.#clearing;
-    await this.#sink?.stop();
-    if (!this.#fileSources.isEmpty) await this.#fileSources.closeAll();
+    await this.incoming.close();
+    if (!this.#fileSources.isEmpty) await this.#fileSources.stop();
     await this.#fencing;
     if (typeof this.#migrationPause === 'object') this.#migrationPause.cancel();
     if (this.#failure === undefined) {
@@ -499,25 +481,6 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.#timing.reset();
     this.#frozenIndex = this.lastApplied;
     this.#writing = this.#write(this.state.freeze());
-  }
-
-  /** Removes stale staged snapshots. A failure is harmless, and the next start retries. */
-  async #clearLeftovers(): Promise<void> {
-    try {
-      await this.#deps.directory.clearStaged();
-    } catch (error) {
-      this.#deps.logger.warn({ err: error }, 'could not remove a partly received snapshot');
-    }
-  }
-
-  /** A leader whose transfer of files failed may send the log instead (S-17). */
-  #discardOvertaken(): void {
-    const sink = this.#sink;
-    if (sink?.meta.isFiles !== true || !sink.isUsable || sink.meta.last.index > this.lastApplied)
-      return;
-    sink.discard().catch((error: unknown) => {
-      this.#deps.logger.warn({ err: error }, 'could not remove a partly received snapshot');
-    });
   }
 
   /** Runs between checkpoints, since batches must not overlap (D-4). Never rejects. Calls must not overlap. */
@@ -600,7 +563,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     const { logger } = this.#deps;
     const state = this.state;
     try {
-      if (!this.#fileSources.isEmpty) await this.#fileSources.whenLinked();
+      if (!this.#fileSources.isEmpty) await this.#fileSources.whenPinned();
       const wasPlain = this.format === 'plain';
       await state.write(checkpoint, this.#migrationBytes);
       if (wasPlain) this.#logIfMigrated();
@@ -613,13 +576,9 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     logger.debug({ after, last: target.index, keyCount: frozen.keyCount }, 'checkpoint written');
     this.#writing = undefined;
     state.onWritten(checkpoint);
-    this.#discardOvertaken();
+    this.incoming.discardOvertaken();
     const ended = state.endOldestViews(this.#options.pinnedBytesMax);
     if (ended > 0) logger.warn({ count: ended }, 'ended views that were read too slowly');
     if (this.#closing === undefined) this.#schedule();
   }
-}
-
-function isSameSnapshot(a: SnapshotMeta, b: SnapshotMeta): boolean {
-  return a.id === b.id && a.last.index === b.last.index && a.last.term === b.last.term;
 }

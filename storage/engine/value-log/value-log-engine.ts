@@ -281,21 +281,34 @@ export class ValueLogEngine implements Engine {
     });
   }
 
-  async linkFiles(target: string): Promise<EngineLinks> {
-    return await this.#inTurn(async () => {
-      const { files } = await this.host.linkFiles(target);
-      const values = Array.from(this.fileLengths, ([number, sizeBytes]) => ({
-        name: fileName(number, 'values'),
-        sizeBytes,
-      }));
+  async linkFiles(target: string, onPinned?: () => void): Promise<EngineLinks> {
+    return await new Promise((resolve) => {
+      void this.#inTurn(async () => {
+        await new Promise<void>((endTurn) => resolve(this.#link(target, endTurn).finally(endTurn)));
+        onPinned?.();
+      });
+    });
+  }
+
+  async #link(target: string, onPinned: () => void): Promise<EngineLinks> {
+    const values = Array.from(this.fileLengths, ([number, sizeBytes]) => ({
+      name: fileName(number, 'values'),
+      sizeBytes,
+    }));
+    // It keeps the files until they are linked. Later, collecting a linked file would take space instead of freeing it.
+    const reader = this.#readers.open(this.#files.newest);
+    const release = (): void => this.#readers.close(reader);
+    try {
+      const { files } = await this.host.linkFiles(target, onPinned);
       await linkAll(
         { path: this.#path, target },
         values.map(({ name }) => name),
       );
-      // Collecting a linked file would take space instead of freeing it.
-      const reader = this.#readers.open(this.#files.newest);
-      return { files: [...values, ...files], release: () => this.#readers.close(reader) };
-    });
+      return { files: [...values, ...files], release };
+    } catch (error) {
+      release();
+      throw error;
+    }
   }
 
   async endTable(): Promise<void> {

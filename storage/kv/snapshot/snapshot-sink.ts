@@ -30,7 +30,7 @@ import { findSnapshotMarker, putSnapshotMarker } from './snapshot-marker.ts';
 import type { SnapshotProgress } from './snapshot-marker.ts';
 import { SnapshotReadBack } from './snapshot-read-back.ts';
 import { isSame, requireSnapshotId, StagingSink } from './staging-sink.ts';
-import type { SinkDeps } from './staging-sink.ts';
+import type { SinkDeps, StagedSnapshot } from './staging-sink.ts';
 
 /** Every chunk of records but the last reaches this size. */
 const largeChunkBytes = 256 * 1024;
@@ -84,6 +84,19 @@ export class StagedSnapshotSink extends StagingSink {
 
   get next(): number {
     return this.#marker?.next ?? 0;
+  }
+
+  get staged(): StagedSnapshot {
+    const { id, last } = this.meta;
+    const { totals = noTotals, stage = 'receiving' } = this.#marker ?? {};
+    const isComplete = stage !== 'receiving';
+    return {
+      id,
+      index: last.index,
+      chunkCount: this.next,
+      receivedBytes: totals.bytes,
+      isComplete,
+    };
   }
 
   async write(chunk: SnapshotChunk): Promise<void> {
@@ -173,7 +186,8 @@ export class StagedSnapshotSink extends StagingSink {
 
   /** Validates and decodes a chunk. Throws `SnapshotRejectedError` if it is damaged or unexpected. */
   #check(chunk: SnapshotChunk): Step {
-    this.requireExpected(chunk);
+    const fault = this.findFault(chunk);
+    if (fault !== undefined) throw new SnapshotRejectedError(fault);
     return this.#marker === undefined ? this.#begin(chunk) : nextStep(this.#marker, chunk);
   }
 

@@ -17,9 +17,24 @@ export type SinkDeps = {
   readonly install: (staged: StagedEngine, mark: CheckpointMark) => Promise<void>;
 };
 
+/** How much of a snapshot has arrived. Of records that an earlier process left, only the id is known. */
+export type StagedSnapshot = {
+  readonly id: string;
+  readonly index?: number;
+  readonly chunkCount?: number;
+  readonly receivedBytes: number;
+  /** Only a snapshot of files announces its size. */
+  readonly totalBytes?: number;
+  /** The last chunk has arrived. */
+  readonly isComplete: boolean;
+};
+
 export abstract class StagingSink implements SnapshotSink {
   readonly meta: SnapshotMeta;
   protected state: 'open' | 'sealed' | 'installed' | 'discarded' | 'failed' = 'open';
+  /** The operations that have ended. */
+  stepCount = 0;
+  #begunCount = 0;
   #busy: Promise<unknown> = Promise.resolve();
 
   protected constructor(meta: SnapshotMeta) {
@@ -27,6 +42,7 @@ export abstract class StagingSink implements SnapshotSink {
   }
 
   abstract get next(): number;
+  abstract get staged(): StagedSnapshot;
   abstract write(chunk: SnapshotChunk): Promise<void>;
   abstract finish(): Promise<void>;
   abstract install(): Promise<void>;
@@ -39,12 +55,26 @@ export abstract class StagingSink implements SnapshotSink {
     return this.state === 'open' || this.state === 'sealed';
   }
 
+  get isInstalling(): boolean {
+    return this.state === 'installed';
+  }
+
+  /** A sealed snapshot counts too, because the node is about to install it. */
+  get isBusy(): boolean {
+    return this.stepCount < this.#begunCount || this.state === 'sealed';
+  }
+
   /** Serializes operations, since a newer snapshot may discard this one during a write. */
   protected async run(work: () => Promise<void> | void): Promise<void> {
     const before = this.#busy;
+    this.#begunCount += 1;
     const running = (async () => {
       await before;
-      await work();
+      try {
+        await work();
+      } finally {
+        this.stepCount += 1;
+      }
     })();
     this.#busy = running.catch(() => undefined);
     await running;
@@ -55,15 +85,12 @@ export abstract class StagingSink implements SnapshotSink {
     throw new SnapshotRejectedError(`the snapshot ${this.meta.id} is ${this.state}`);
   }
 
-  protected requireExpected(chunk: SnapshotChunk): void {
-    if (chunk.number !== this.next) {
-      throw new SnapshotRejectedError(
-        `received chunk ${chunk.number}, expected chunk ${this.next}`,
-      );
-    }
-    if (chunk.bytes.length > chunkBytesMax || !isChunkIntact(this.meta.id, chunk)) {
-      throw new SnapshotRejectedError(`chunk ${chunk.number} is damaged or too large`);
-    }
+  /** Returns why the chunk cannot be staged, if so. */
+  protected findFault(chunk: SnapshotChunk): string | undefined {
+    if (chunk.number !== this.next)
+      return `received chunk ${chunk.number}, expected chunk ${this.next}`;
+    const isIntact = chunk.bytes.length <= chunkBytesMax && isChunkIntact(this.meta.id, chunk);
+    return isIntact ? undefined : `chunk ${chunk.number} is damaged or too large`;
   }
 }
 

@@ -5,45 +5,66 @@
  * Tables also hold dead records. Some of them cannot be verified: pointers into collected files, and records from before
  * the migration. These *suspects* must prove to be dead once the engine is open.
  */
-import { crc32 } from 'node:zlib';
 import type { Clock } from '../../../../base/clock.ts';
-import type { Engine, LinkedFile } from '../../../engine/engine.ts';
+import { BlockingBudget } from '../../../engine/blocking-budget.ts';
+import { fetchesAtOnceMax } from '../../../engine/engine.ts';
+import type { LinkedFile } from '../../../engine/engine.ts';
 import { rawMarker } from '../../../engine/raw-values.ts';
-import type { StagedFiles } from '../../../engine/staged-files.ts';
+import type { StagedFiles, StagedProgress } from '../../../engine/staged-files.ts';
 import { isValueFile } from '../../../engine/value-log/value-files.ts';
 import { isIntactRecord, isPointer, placeOf } from '../../../engine/value-log/value-index.ts';
-import { hostOf } from '../../../engine/value-log/value-log-engine.ts';
-import { CorruptionError, SnapshotRejectedError } from '../../../errors.ts';
+import { CorruptionError } from '../../../errors.ts';
 import { asBuffer, changeLogPrefix, keysEnd } from '../../model/keyspace.ts';
 import { hasEnvelope } from '../../record-checksum.ts';
 import { visitLog, visitTable } from './level-records.ts';
 import type { StoredRecord } from './level-records.ts';
 import { isIntactRaw, isIntactUtf8 } from './stored-envelopes.ts';
+import { Suspects } from './suspects.ts';
 
 const mib = 1024 * 1024;
 const bytesPerTurn = mib;
-const lookupsPerTurn = 500;
-/** About a million. */
-const suspectBytesMax = 64 * mib;
-const suspectOverheadBytes = 32;
 /** Far above any record. */
 const valueBytesMax = 16 * mib;
 
 /** Its methods throw `CorruptionError`, and must not overlap. */
 export class FileCheck {
+  readonly suspects: Suspects;
   readonly #files: readonly LinkedFile[];
   readonly #staged: StagedFiles;
   readonly #clock: Clock;
   /** Names by file number. */
   readonly #valueFiles = new Map<number, string>();
-  #checkedCount = 0;
+  #checkedCount: number;
   #steps: Generator<number, void> | undefined;
-  #suspects = { keys: [] as string[], crcs: [] as number[], bytes: 0 };
+  readonly #budget: BlockingBudget;
+  /** Checks of large values that must be read off the main thread. */
+  readonly #fetches: (() => Promise<void>)[] = [];
 
-  constructor(files: readonly LinkedFile[], staged: StagedFiles, clock: Clock) {
+  constructor(
+    files: readonly LinkedFile[],
+    staged: StagedFiles,
+    clock: Clock,
+    from: StagedProgress,
+  ) {
     this.#files = files;
     this.#staged = staged;
     this.#clock = clock;
+    this.#budget = new BlockingBudget(clock);
+    this.#checkedCount = from.checked;
+    this.suspects = new Suspects(staged, from.suspectsStart, from.suspectsEnd);
+    for (const { name } of files)
+      if (isValueFile(name)) this.#valueFiles.set(Number.parseInt(name, 10), name);
+  }
+
+  /** Makes the suspects durable, and returns where a later process can continue. */
+  async save(): Promise<Omit<StagedProgress, 'next'>> {
+    const { suspects } = this;
+    await suspects.sync();
+    return {
+      checked: this.#checkedCount,
+      suspectsStart: suspects.start,
+      suspectsEnd: suspects.end,
+    };
   }
 
   /** Verifies about `bytes` more of the first `fileCount` files. */
@@ -52,11 +73,14 @@ export class FileCheck {
       const file = this.#files[this.#checkedCount];
       if (file === undefined || this.#checkedCount >= fileCount) return;
       if (done >= turnEnd) {
+        await this.suspects.spill();
         await this.#pause();
         turnEnd = done + bytesPerTurn;
       }
       this.#steps ??= this.#checkFile(file);
       const step = this.#steps.next();
+      if (step.done === true || this.#fetches.length >= fetchesAtOnceMax)
+        await Promise.all(this.#fetches.splice(0).map((fetch) => fetch()));
       if (step.done === true) {
         this.#steps = undefined;
         this.#checkedCount += 1;
@@ -64,21 +88,8 @@ export class FileCheck {
     }
   }
 
-  async requireSuspectsDead(engine: Engine): Promise<void> {
-    const host = hostOf(engine);
-    const { keys, crcs } = this.#suspects;
-    this.#suspects = { keys: [], crcs: [], bytes: 0 };
-    for (const [at, key] of keys.entries()) {
-      if (at % lookupsPerTurn === 0) await this.#pause();
-      const stored = host.get(key);
-      if (stored !== undefined && crc32(stored) === crcs[at])
-        throw new CorruptionError('a live record or its value does not match its checksum');
-    }
-  }
-
   /** Yields the number of bytes that each step has read. */
   *#checkFile({ name, sizeBytes }: LinkedFile): Generator<number, void> {
-    if (isValueFile(name)) this.#valueFiles.set(Number.parseInt(name, 10), name);
     if (!/\.(?:ldb|log)$/.test(name)) return;
     const file = this.#staged.reader(name);
     const others: (readonly [key: string, value: Buffer])[] = [];
@@ -107,26 +118,28 @@ export class FileCheck {
         ? !isIntactRecord([key, stored])
         : value[0] === rawMarker || hasEnvelope(stored);
     if (isDamaged) throw new CorruptionError('a record does not match its checksum');
-    if (key >= keysEnd) return 0;
-    const large = isPointer(stored) ? this.#readValue(stored) : undefined;
-    if (large === undefined || !isIntactRaw(key, large)) this.#suspect(key, stored);
-    return large?.length ?? 0;
+    return key >= keysEnd ? 0 : this.#checkLargeValue(key, stored);
   }
 
-  #readValue(pointer: string): Buffer | undefined {
-    const place = placeOf(pointer);
+  /** The value files of a large state have left the page cache when the tables arrive. */
+  #checkLargeValue(key: string, stored: string): number {
+    const place = isPointer(stored) ? placeOf(stored) : undefined;
     const name = place && this.#valueFiles.get(place.file);
-    if (place === undefined || name === undefined || place.length > valueBytesMax) return undefined;
-    return asBuffer(this.#staged.reader(name).readSync(place.position, place.length));
-  }
-
-  #suspect(key: string, stored: string): void {
-    const suspects = this.#suspects;
-    suspects.keys.push(key);
-    suspects.crcs.push(crc32(stored));
-    suspects.bytes += key.length + suspectOverheadBytes;
-    if (suspects.bytes > suspectBytesMax)
-      throw new SnapshotRejectedError('the files have too many records that cannot be verified');
+    if (place === undefined || name === undefined || place.length > valueBytesMax) {
+      this.suspects.add(key, stored);
+      return 0;
+    }
+    const { position, length } = place;
+    const check = (value: Uint8Array): void => {
+      if (!isIntactRaw(key, asBuffer(value))) this.suspects.add(key, stored);
+    };
+    if (this.#budget.mayBlock()) {
+      const startedAt = this.#clock.monotonic();
+      const value = this.#staged.reader(name).readSync(position, length);
+      this.#budget.charge(startedAt, length);
+      check(value);
+    } else this.#fetches.push(async () => check(await this.#staged.fetch(name, position, length)));
+    return length;
   }
 
   async #pause(): Promise<void> {

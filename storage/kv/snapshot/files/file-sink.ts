@@ -1,14 +1,17 @@
 /**
  * Receives a snapshot of files into a staging directory. PROGRESS, which is never ahead of the synced bytes, lets the
- * transfer resume after a crash (S-5). LevelDB opens the files only after all were read back and verified, because its
- * compactions would give damage new block checksums (S-16).
+ * transfer and its verification resume after a crash (S-5). LevelDB opens the files only after all were read back and
+ * verified, because its compactions would give damage new block checksums (S-16).
  */
 import type { Clock } from '../../../../base/clock.ts';
+import { defineError } from '../../../../base/errors.ts';
 import { invariant } from '../../../../base/invariant.ts';
 import type { SnapshotChunk, SnapshotMeta } from '../../../../raft/index.ts';
 import type { StagedEngine } from '../../../engine/engine-directory.ts';
 import type { Engine, EngineWrite } from '../../../engine/engine.ts';
 import { StagedFiles } from '../../../engine/staged-files.ts';
+import type { StagedProgress } from '../../../engine/staged-files.ts';
+import { hostOf } from '../../../engine/value-log/value-log-engine.ts';
 import { CorruptionError, SnapshotRejectedError } from '../../../errors.ts';
 import { dropChunks } from '../../changes/change-chunks.ts';
 import { CheckedEngine } from '../../checked-engine.ts';
@@ -16,15 +19,20 @@ import { journalOfSnapshot } from '../../memtable/apply-journal.ts';
 import { encodeCheckpointMark } from '../../memtable/checkpoint-mark.ts';
 import { journalPrefix, localPrefix, metaAppliedKey, textOfBytes } from '../../model/keyspace.ts';
 import { forEachRecord } from '../../read/engine-scan.ts';
+import { sizesKey } from '../../usage/known-sizes.ts';
 import { noTotals } from '../snapshot-format.ts';
 import { putSnapshotMarker } from '../snapshot-marker.ts';
 import { isSame, requireSnapshotId, StagingSink } from '../staging-sink.ts';
-import type { SinkDeps } from '../staging-sink.ts';
+import type { SinkDeps, StagedSnapshot } from '../staging-sink.ts';
 import { FileCheck } from './file-check.ts';
-import { checkedBytesPerChunk, FileLayout } from './file-layout.ts';
+import { checkedBytesPerChunk, FileLayout, LayoutDecoder } from './file-layout.ts';
 
-/** After a crash, up to 16 MiB are sent again. */
+/** After a crash, up to 16 MiB are sent again, or what a slow link carries in this time. */
 const chunksPerProgress = 32;
+const progressMs = 500;
+
+/** Unlike a rejection, it only ends the stream, and the next stream resumes. */
+class BadChunkError extends defineError('BadChunkError', 'SNAPSHOT_SUPERSEDED') {}
 
 type Deps = SinkDeps & { readonly clock: Clock };
 type Begun = { readonly layout: FileLayout; readonly check: FileCheck };
@@ -32,23 +40,32 @@ type Begun = { readonly layout: FileLayout; readonly check: FileCheck };
 export class FileSnapshotSink extends StagingSink {
   readonly #deps: Deps;
   readonly #files: StagedFiles;
-  /** Undefined until the header arrives. */
+  readonly #decoder = new LayoutDecoder();
+  /** Undefined until the last header arrives. */
   #begun: Begun | undefined;
   #next = 0;
+  #progressAt = 0;
   #staged: StagedEngine | undefined;
 
   /** Starts receiving, or resumes after a crash. */
   static async open(meta: SnapshotMeta, deps: Deps): Promise<FileSnapshotSink> {
     requireSnapshotId(meta);
-    const path = await deps.directory.stagingPath?.(meta.id);
-    if (path === undefined) throw new SnapshotRejectedError('this node cannot receive files');
-    const files = new StagedFiles(path, { disk: deps.directory.files.disk, clock: deps.clock });
+    const files = await openFiles(meta.id, deps);
+    if (files === undefined) throw new SnapshotRejectedError('this node cannot receive files');
     const sink = new FileSnapshotSink(meta, files, deps);
     const progress = await files.findProgress();
-    const layout = progress && FileLayout.decode(progress.header);
-    if (progress !== undefined && typeof layout === 'object' && isSame(layout.header.meta, meta))
-      sink.#resume(layout, progress.next);
+    const layout = progress && (await FileLayout.load(files));
+    if (progress && layout && isSame(layout.header.meta, meta)) sink.#resume(layout, progress);
     return sink;
+  }
+
+  /** Describes the files that an earlier process has staged, if they can be resumed. */
+  static async describe(id: string, deps: Deps): Promise<StagedSnapshot | undefined> {
+    const files = await openFiles(id, deps);
+    const progress = await files?.findProgress();
+    const layout = files && progress && (await FileLayout.load(files));
+    // Only the sender's `end` starts the install.
+    return layout && progress && { ...describe(layout, progress.next), isComplete: false };
   }
 
   private constructor(meta: SnapshotMeta, files: StagedFiles, deps: Deps) {
@@ -61,22 +78,33 @@ export class FileSnapshotSink extends StagingSink {
     return this.#next;
   }
 
+  get staged(): StagedSnapshot {
+    if (this.#begun !== undefined) return describe(this.#begun.layout, this.#next);
+    const { id, last } = this.meta;
+    return { id, index: last.index, chunkCount: 0, receivedBytes: 0, isComplete: false };
+  }
+
   async write(chunk: SnapshotChunk): Promise<void> {
     await this.run(async () => {
       this.assertOpen();
-      this.requireExpected(chunk);
+      const fault = this.findFault(chunk);
+      if (fault !== undefined) throw new BadChunkError(fault);
       const begun = this.#begun;
       await this.#orDiscard(begun === undefined ? this.#begin(chunk) : this.#store(chunk, begun));
     });
   }
 
-  async finish(): Promise<void> {
+  async verifyMore(): Promise<boolean> {
     await this.run(async () => {
       if (this.state === 'sealed') return;
       this.assertOpen();
-      await this.#orDiscard(this.#seal());
-      this.state = 'sealed';
+      await this.#orDiscard(this.#stepToSeal());
     });
+    return this.state !== 'sealed';
+  }
+
+  async finish(): Promise<void> {
+    while (await this.verifyMore());
   }
 
   async install(): Promise<void> {
@@ -87,6 +115,7 @@ export class FileSnapshotSink extends StagingSink {
         () => `cannot install a snapshot that is ${this.state}`,
       );
       this.state = 'installed';
+      await this.#files.removeNotes(begun.layout.headerCount);
       await this.#deps.install(staged, begun.layout.header.mark);
     });
   }
@@ -121,19 +150,33 @@ export class FileSnapshotSink extends StagingSink {
   }
 
   async #begin({ bytes }: SnapshotChunk): Promise<void> {
-    const layout = FileLayout.decode(bytes);
+    const layout = this.#decoder.add(bytes);
+    this.#next += 1;
+    if (layout === undefined) return;
     if (typeof layout === 'string') throw new SnapshotRejectedError(layout);
     if (!isSame(layout.header.meta, this.meta))
       throw new SnapshotRejectedError('the header of the snapshot does not match the offer');
     await this.#files.remove();
     await this.#requireRoom(layout.sizeBytes + (this.#deps.room?.budget.reserveBytes ?? 0));
-    await this.#files.begin(bytes);
-    this.#resume(layout, 1);
+    await this.#files.create();
+    await layout.store(this.#files);
+    this.#resume(layout, { next: this.#next, checked: 0, suspectsStart: 0, suspectsEnd: 0 });
   }
 
-  #resume(layout: FileLayout, next: number): void {
-    this.#begun = { layout, check: new FileCheck(layout.files, this.#files, this.#deps.clock) };
-    this.#next = next;
+  #resume(layout: FileLayout, progress: StagedProgress): void {
+    const { clock } = this.#deps;
+    this.#begun = { layout, check: new FileCheck(layout.files, this.#files, clock, progress) };
+    this.#next = progress.next;
+    this.#progressAt = clock.monotonic();
+  }
+
+  get #isProgressOld(): boolean {
+    return this.#deps.clock.monotonic() - this.#progressAt >= progressMs;
+  }
+
+  async #storeProgress(check: FileCheck): Promise<void> {
+    await this.#files.storeProgress({ next: this.#next, ...(await check.save()) });
+    this.#progressAt = this.#deps.clock.monotonic();
   }
 
   async #store({ number, bytes }: SnapshotChunk, { layout, check }: Begun): Promise<void> {
@@ -142,17 +185,15 @@ export class FileSnapshotSink extends StagingSink {
       throw new SnapshotRejectedError(`chunk ${number} does not match the list of files`);
     await this.#requireRoom(bytes.length);
     const next = number + 1;
-    const isProgressDue = number % chunksPerProgress === 0;
+    const isProgressDue = number % chunksPerProgress === 0 || this.#isProgressOld;
     if (slice !== undefined) await this.#files.write(slice, bytes);
-    const syncing = (async () => {
-      if (slice !== undefined && (slice.isLast || isProgressDue))
-        await this.#files.sync(slice.name);
-      if (isProgressDue) await this.#files.storeProgress(next);
-    })();
+    const mustSync = slice !== undefined && (slice.isLast || isProgressDue);
+    const syncing = mustSync ? this.#files.sync(slice.name) : Promise.resolve();
     const both = [syncing, check.advance(layout.filesBefore(next), checkedBytesPerChunk)];
     await Promise.allSettled(both);
     await Promise.all(both);
     this.#next = next;
+    if (isProgressDue) await this.#storeProgress(check);
   }
 
   /** Does not wait: records may fit, since they have no garbage. */
@@ -161,17 +202,44 @@ export class FileSnapshotSink extends StagingSink {
       throw new SnapshotRejectedError('the receiver lacks the disk space for the files');
   }
 
-  async #seal(): Promise<void> {
+  /** Each step may be repeated after a crash. */
+  async #stepToSeal(): Promise<void> {
     if (this.#begun?.layout.chunkCount !== this.#next)
       throw new SnapshotRejectedError(`the snapshot ${this.meta.id} ended before its last chunk`);
     const { layout, check } = this.#begun;
-    await check.advance(layout.files.length, Infinity);
-    await this.#files.complete(layout.files.at(-1)?.name ?? '');
-    this.#staged = await this.#deps.directory.stage(this.meta.id);
-    await check.requireSuspectsDead(this.#staged.engine);
-    await replaceLocalKeys(this.#staged.engine, layout);
-    await this.#staged.seal();
+    if (this.#staged === undefined) {
+      await check.advance(layout.files.length, Infinity);
+      await this.#storeProgress(check);
+      await this.#files.complete(layout.files.at(-1)?.name ?? '');
+      this.#staged = await this.#deps.directory.stage(this.meta.id);
+    } else if (check.suspects.start < check.suspects.end) {
+      await check.suspects.requireBatchDead(hostOf(this.#staged.engine), this.#deps.clock);
+      if (this.#isProgressOld) await this.#storeProgress(check);
+    } else {
+      await replaceLocalKeys(this.#staged.engine, layout);
+      await this.#staged.seal();
+      this.state = 'sealed';
+    }
   }
+}
+
+async function openFiles(id: string, { directory, clock }: Deps): Promise<StagedFiles | undefined> {
+  const path = await directory.stagingPath?.(id);
+  return path === undefined
+    ? undefined
+    : new StagedFiles(path, { disk: directory.files.disk, clock });
+}
+
+function describe(layout: FileLayout, next: number): StagedSnapshot {
+  const { id, last } = layout.header.meta;
+  return {
+    id,
+    index: last.index,
+    chunkCount: next,
+    receivedBytes: layout.bytesBefore(next),
+    totalBytes: layout.sizeBytes,
+    isComplete: next === layout.chunkCount,
+  };
 }
 
 /** Drops the sender's journal, markers and change log. Throws `CorruptionError` unless the state is the announced one. */
@@ -182,7 +250,10 @@ async function replaceLocalKeys(stored: Engine, { header, chunkCount }: FileLayo
     throw new CorruptionError(`they do not hold the state at entry ${header.mark.index}`);
   const deletes: EngineWrite[] = [];
   for (const prefix of [journalPrefix, localPrefix])
-    await forEachRecord(stored, prefix, (key) => deletes.push({ kind: 'delete', key }));
+    await forEachRecord(stored, prefix, (key) => {
+      // The sizes hold for the checkpoint on any node, and spare this node a scan.
+      if (!key.startsWith(sizesKey)) deletes.push({ kind: 'delete', key });
+    });
   await dropChunks(stored);
   await engine.write([
     ...deletes,

@@ -7,11 +7,13 @@ import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
 import { silentLogger } from '../../../../base/logger.ts';
-import type { SnapshotSource } from '../../../../raft/index.ts';
+import type { SnapshotSink, SnapshotSource } from '../../../../raft/index.ts';
 import { prefersSnapshot } from '../../../../raft/snapshot/log-or-snapshot.ts';
 import { DiskRoom } from '../../../../storage/disk-room.ts';
 import { NodeDisk } from '../../../../storage/disk/node-disk.ts';
 import { maskedCrc32c } from '../../../../storage/engine/crc32c.ts';
+import { BlockingBudget } from '../../../../storage/engine/blocking-budget.ts';
+import { StagedFiles } from '../../../../storage/engine/staged-files.ts';
 import { TableReader } from '../../../../storage/engine/table-reader.ts';
 import type { ValueLogEngine } from '../../../../storage/engine/value-log/value-log-engine.ts';
 import {
@@ -22,7 +24,7 @@ import {
 } from '../../../../storage/errors.ts';
 import { forEachRecord } from '../../../../storage/kv/read/engine-scan.ts';
 import { withEnvelope } from '../../../../storage/kv/record-checksum.ts';
-import { FileLayout } from '../../../../storage/kv/snapshot/files/file-layout.ts';
+import { FileLayout, LayoutDecoder } from '../../../../storage/kv/snapshot/files/file-layout.ts';
 import { visitTable } from '../../../../storage/kv/snapshot/files/level-records.ts';
 import { isIntactUtf8 } from '../../../../storage/kv/snapshot/files/stored-envelopes.ts';
 import { sealChunk } from '../../../../storage/kv/snapshot/snapshot-format.ts';
@@ -164,7 +166,7 @@ test('receives the snapshot that an earlier build made', async () => {
   await sink.install();
   expect(await entriesOf(machine)).toEqual(await entriesOf(sender.machine));
   const header = chunks[0]?.bytes ?? new Uint8Array();
-  expect(Buffer.from((FileLayout.decode(header) as FileLayout).encode())).toEqual(header);
+  expect(Buffer.from((new LayoutDecoder().add(header) as FileLayout).encode())).toEqual(header);
 });
 
 /** As after a flipped bit in the key, and a compaction. */
@@ -260,6 +262,141 @@ test('a receiver without space rejects it, a sender without space ends it, and a
   expect(linksIn(path)).toEqual([]);
 });
 
+/** Restarts the receiver after every chunk and every step of the verification. Returns its directory. */
+async function transferWithRestarts(source: SnapshotSource): Promise<string> {
+  const path = makeDirectory();
+  const chunks = await readAll(source);
+  for (let next = 1; next < chunks.length; next += 1) {
+    const { machine, clock } = await open(path);
+    const sink = await machine.receiveSnapshot(source.meta);
+    expect(sink.next).toBe(next === 1 ? 0 : next);
+    for (const chunk of chunks.slice(sink.next, next + 1)) {
+      await clock.advance(500);
+      await sink.write(chunk);
+    }
+    await machine.close();
+  }
+  const reader = vi.spyOn(StagedFiles.prototype, 'reader');
+  onTestFinished(() => reader.mockRestore());
+  for (let hasMore = true; hasMore;) {
+    const { machine, clock } = await open(path);
+    const sink: SnapshotSink = await machine.receiveSnapshot(source.meta);
+    await sink.verifyMore?.();
+    await clock.advance(500);
+    hasMore = (await sink.verifyMore?.()) === true;
+    await machine.close();
+  }
+  // No file was verified twice.
+  expect(reader).not.toHaveBeenCalled();
+  return path;
+}
+
+test('a receiver that restarts again and again repeats no chunk and no check (S-5)', async () => {
+  const sender = (await openSender()).machine;
+  const source = openFiles(sender);
+  const { machine, directory } = await open(await transferWithRestarts(source));
+  const { id, receivedBytes, totalBytes } = machine.incoming.staged ?? {};
+  expect([id, receivedBytes]).toEqual([source.meta.id, totalBytes]);
+  await transfer(source, machine);
+  expect(await entriesOf(machine)).toEqual(await entriesOf(sender));
+  expect(fs.readdirSync(join(directory.files.directory, '..')).join()).not.toMatch(
+    /HEADER|PROGRESS|SUSPECTS/,
+  );
+});
+
+test('such a receiver remembers a damaged value, which it read off the main thread', async () => {
+  const { machine, files } = await openSender();
+  await machine.checkpoint();
+  flip(files, '.values', 'live value');
+  const mayBlock = vi.spyOn(BlockingBudget.prototype, 'mayBlock').mockReturnValue(false);
+  onTestFinished(() => mayBlock.mockRestore());
+  await expect(transferWithRestarts(openFiles(machine))).rejects.toThrow('a live record');
+});
+
+test('a list of files in several chunks is received and resumed', async () => {
+  const [first = Buffer.of(), ...rest] = readGolden().map(({ bytes }) => bytes);
+  const { header, files } = new LayoutDecoder().add(first) as FileLayout;
+  const layout = new FileLayout(header, files, 2);
+  const chunks = [layout.encode(0), layout.encode(1), ...rest].map((it, at) =>
+    sealChunk(goldenMeta.id, at, it),
+  );
+  const { machine, path } = await open();
+  await receive(await machine.receiveSnapshot(goldenMeta), chunks);
+  await machine.close();
+  const notes = ['PROGRESS', 'SUSPECTS'];
+  const read = (folder: string) =>
+    notes.map((name) => fs.readFileSync(join(folder, name), 'latin1'));
+
+  expect(read(join(path, 'staging', goldenMeta.id))).toEqual(read(join(golden, '../snapshot-4')));
+  expect((await (await open(path)).machine.receiveSnapshot(goldenMeta)).next).toBe(chunks.length);
+});
+
+test('a chunk that the link damaged does not reject the files', async () => {
+  const sink = await (await open()).machine.receiveSnapshot(goldenMeta);
+  for (const chunk of readGolden()) {
+    await expect(sink.write({ ...chunk, crc: 1 })).rejects.not.toBeInstanceOf(
+      SnapshotRejectedError,
+    );
+    await sink.write(chunk);
+  }
+  await sink.finish();
+});
+
+test('a restarted sender has the same chunks of a snapshot that it kept (S-5)', async () => {
+  const { machine, path } = await openSender();
+  const source = openFiles(machine);
+  const chunks = await readAll(source);
+  source.keep?.();
+  set(machine, 'large', 'too late');
+  await machine.close();
+  const again = (await open(path)).machine;
+  set(again, 'large', 'later still');
+  await again.checkpoint();
+  expect(again.keptSnapshots.map(({ meta }) => meta)).toEqual([source.meta]);
+  expect(await Promise.all(again.keptSnapshots.map(readAll))).toEqual([chunks]);
+  again.keptSnapshots[0]?.close();
+  await again.close();
+  expect(linksIn(path)).toEqual([]);
+});
+
+test('writes and compactions go on while many tables are linked', async () => {
+  const { engine, path } = await open();
+  const put = async (key: string) => await engine.write([{ kind: 'put', key, value: 'v' }]);
+  for (let table = 100; table < 400; table += 1) {
+    await put(`d${table}`);
+    await engine.endTable();
+  }
+  const list = vi.spyOn(NodeDisk.prototype, 'list');
+  onTestFinished(() => list.mockRestore());
+  const target = join(path, 'links');
+  const { files } = await engine.linkFiles(target, () =>
+    list.mockImplementationOnce(async (directory) => {
+      await put('d0');
+      await put('d9');
+      await engine.compact({ first: 'd', last: 'e' });
+      return fs.readdirSync(directory);
+    }),
+  );
+  expect(engine.tables().length).toBeLessThan(10);
+  expect(files.length).toBeGreaterThan(290);
+  expect(fs.readdirSync(target).toSorted()).toEqual(files.map(({ name }) => name).toSorted());
+});
+
+test('staged files are removed after half an hour without a chunk', async () => {
+  const { machine, clock, path } = await open();
+  const sink = await machine.receiveSnapshot(goldenMeta);
+  const pass = async (minutes: number): Promise<void> => {
+    for (let minute = 0; minute < minutes; minute += 1) await clock.advance(60_000);
+  };
+  for (const chunk of readGolden().slice(0, 3)) {
+    await sink.write(chunk);
+    await pass(29);
+  }
+  await pass(2);
+  await machine.close();
+  expect(fs.readdirSync(join(path, 'staging'))).toEqual([]);
+});
+
 test('staged files are removed once the log has overtaken them', async () => {
   const { machine, path } = await open();
   const sink = await machine.receiveSnapshot(goldenMeta);
@@ -273,7 +410,7 @@ test('staged files are removed once the log has overtaken them', async () => {
 test('a list of files that is invalid, or does not match the chunks or the state, is rejected', async () => {
   const { machine } = await open();
   const [first = Buffer.of(), ...rest] = readGolden().map(({ bytes }) => bytes);
-  const { header, files } = FileLayout.decode(first) as FileLayout;
+  const { header, files } = new LayoutDecoder().add(first) as FileLayout;
   const send = async (layout: FileLayout, contents: readonly Uint8Array[]): Promise<void> => {
     const chunks = [layout.encode(), ...contents].map((it, at) => sealChunk(goldenMeta.id, at, it));
     await receive(await machine.receiveSnapshot(goldenMeta), chunks);

@@ -240,11 +240,12 @@ async function leave(): Promise<SimDisk> {
 }
 
 describe('a snapshot staged before a crash', () => {
-  test('is removed a minute after the start, unless the transfer resumes', async () => {
+  test('is removed half an hour after the start, unless the transfer resumes', async () => {
     for (const isTakenUp of [false, true]) {
       const disk = await leave();
       const clock = new ManualClock();
       const receiver = await openMachine(await openSimDirectory(disk), clock);
+      for (let minute = 0; minute < 29; minute += 1) await clock.advance(60_000);
       await clock.advance(59_000);
       expect(staged(disk)).not.toEqual([]);
       if (isTakenUp) await receiver.receiveSnapshot(metaAt({ index: LAST }));
