@@ -8,6 +8,7 @@ export * from './continuous-backup.ts';
 export * from './errors.ts';
 export * from './groups.ts';
 export * from './health.ts';
+export * from './snapshot-progress.ts';
 export * from './limits.ts';
 export * from './methods.ts';
 export * from './peer-errors.ts';

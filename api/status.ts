@@ -104,6 +104,7 @@ export type NodeStatus = With<
 
 export type GroupDirectory = wire.GroupDirectory;
 export type NodeWarning = wire.Warning;
+export type SnapshotProgress = wire.SnapshotProgress;
 
 export type NodeHealth = With<
   wire.NodeHealth,
@@ -113,6 +114,7 @@ export type NodeHealth = With<
     isLive: boolean;
     disk: DiskHealth;
     quorum: QuorumHealth | undefined;
+    snapshot?: SnapshotProgress | undefined;
   },
   `unready${'Cause' | 'Reason'}` | 'live' | `disk${'State' | 'SyncUs' | 'StalledMs' | 'SyncAgeMs'}`
 >;

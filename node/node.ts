@@ -49,7 +49,7 @@ import { watchRoomForSnapshots } from './outdated-state.ts';
 import { openPeerClients } from './peer-clients.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
-import { startReplica, startSnapshotSharing } from './replica/wiring.ts';
+import { startReplica, startSnapshotIntake, startSnapshotSharing } from './replica/wiring.ts';
 import { statusOf } from './status.ts';
 import { openNodeStores, openSpool } from './stores.ts';
 import { coreConfigOf, recallPromise } from './timing.ts';
@@ -282,7 +282,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     await jobs.close();
     await node.stop();
   });
-  const replica = startReplica(settings, ports, { ...core, standing });
+  const intake = startSnapshotIntake(ports, core);
+  const replica = startReplica(settings, ports, { ...core, standing, intake });
   const sharing = startSnapshotSharing(ports, core);
   const { damagedStates, disk } = dataDir;
   opened.add(followRebuild(damagedStates, { node, disk, clock, logger, onFatal }, settings));
@@ -291,6 +292,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     ...core,
     hasState,
     isRemoved: () => isRemoved(nodeId),
+    snapshot: () => intake.progress,
     isolationReason: (): string => groups.context.isolationReason,
     onChange: (): void => {
       ports.onHealthChange?.();
@@ -346,8 +348,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     },
     onLocation: (id, announced) => locations.onAnnounced(id, announced),
     watchWrite: (write) => node.watchWrite(write),
-    offerSnapshot: replica?.offerSnapshot ?? (async (offer) => await node.offerSnapshot(offer)),
-    shareSnapshot: (to, minIndex, sink) => sharing.share(to, minIndex, sink),
+    offerSnapshot: replica?.offerSnapshot ?? (async (offer) => await intake.offerSnapshot(offer)),
+    shareSnapshot: (...request) => sharing.share(...request),
     readRecord,
     readLog,
     serveGroupCall: groups.serve,

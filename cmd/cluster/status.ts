@@ -1,4 +1,5 @@
 /** Shows the status of every member of a Raft group in one table. */
+import { describeSnapshot } from '../../api/index.ts';
 import { regionOf } from '../../base/region.ts';
 import { formatBytes, formatSeconds } from '../../base/format.ts';
 import {
@@ -62,11 +63,15 @@ export function formatView(view: ClusterView, options: { readonly color: boolean
   const cutOff = view.members
     .filter(({ status, impairment }) => status !== undefined && impairment === 'cut off')
     .map(({ name, problem }) => `${name} is cut off: ${problem}`);
+  const snapshots = view.members.flatMap(({ name, status }) =>
+    status?.health?.snapshot ? `${name} ${describeSnapshot(status.health.snapshot)}` : [],
+  );
   const warnings = warningsOf(view).map(({ node, message }) => `WARNING ${node}: ${message}`);
   return [
     summarize(view),
     formatTable(header, rows, options),
     ...cutOff,
+    ...snapshots,
     ...waitingNodesOf(view).map(describeWait),
     ...describeUpgrade(view),
     ...describeBackup(backupOf(view)),
@@ -139,6 +144,7 @@ export function viewToJson(view: ClusterView): object {
       holdsReadLease: member.holdsReadLease,
       reachable: member.status !== undefined,
       lag: lagOf(member, view) ?? null,
+      snapshot: member.status?.health?.snapshot ?? null,
       status: member.status ? { ...member.status, directory: undefined } : null,
       problem: member.problem ?? null,
     })),

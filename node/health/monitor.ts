@@ -1,5 +1,5 @@
 /** The one definition of a node's health. Computing it touches no file, so it works while the disk hangs. */
-import { ownImpairment } from '../../api/index.ts';
+import { describeSnapshot, ownImpairment } from '../../api/index.ts';
 import type { DiskHealth, NodeHealth, UnreadyCause } from '../../api/index.ts';
 import type { NodeId } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
@@ -46,11 +46,17 @@ export type HealthDeps = DiskWatchDeps & {
   readonly isJoiningGroup?: () => boolean;
   /** Empty unless the node's group is detached, stale or replaced. */
   readonly isolationReason?: () => string;
+  readonly snapshot?: () => NodeHealth['snapshot'];
   readonly isRemoved: () => boolean;
   readonly logger: Logger;
   /** `unready` or `servesEventual` may have changed. */
   readonly onChange: () => void;
 };
+
+function explain(cause: OwnCause, snapshot: NodeHealth['snapshot']): string {
+  if (cause !== 'catching up' || snapshot === undefined) return reasons[cause];
+  return `${reasons[cause]}: it ${describeSnapshot(snapshot)}`;
+}
 
 export class HealthMonitor {
   readonly #deps: HealthDeps;
@@ -111,7 +117,8 @@ export class HealthMonitor {
     const final = this.#findFinalCause();
     const own = final ?? this.#findPassingCause(core, disk, isBlocked);
     const ofGroup = this.#findGroupCause();
-    const unready = own === undefined ? ofGroup : { cause: own, reason: reasons[own] };
+    const snapshot = this.#deps.snapshot?.();
+    const unready = own === undefined ? ofGroup : { cause: own, reason: explain(own, snapshot) };
     const cause = unready?.cause;
     // A node cannot start on a hung disk, so a restart must not take away reads that only this node may be serving.
     const isLeftBehind = this.#isBehind && core.role !== 'leader' && core.leader !== undefined;
@@ -128,6 +135,7 @@ export class HealthMonitor {
       isLive,
       lagMs,
       disk,
+      snapshot,
       quorum:
         core.role === 'leader'
           ? quorumHealthOf(core, ownImpairment({ unready, disk }), limits)

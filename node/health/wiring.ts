@@ -7,7 +7,8 @@ import { ProbeFile } from './probe-file.ts';
 export function startHealth(
   { admission, isEmbedded, joinsAsGroup }: NodeSettings,
   ports: NodePorts,
-  parts: CoreParts & Pick<HealthDeps, 'hasState' | 'isRemoved' | 'isolationReason' | 'onChange'>,
+  parts: CoreParts &
+    Pick<HealthDeps, 'hasState' | 'isRemoved' | 'isolationReason' | 'snapshot' | 'onChange'>,
 ): HealthMonitor {
   const { dataDir, clock, logger, opened, onFatal } = ports;
   const monitor = new HealthMonitor({

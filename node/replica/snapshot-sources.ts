@@ -23,6 +23,8 @@ export type SnapshotSourcesDeps = {
   readonly node: Pick<RaftNode<unknown>, 'offerSnapshot'>;
   readonly hello: (address: string) => Promise<{ readonly nodeId: NodeId }>;
   readonly fetch: (request: FetchRequest) => Promise<FetchOutcome>;
+  /** True if a broken transfer has left chunks, which the leader's next offer resumes (S-5). */
+  readonly mayResume?: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -118,7 +120,7 @@ export class SnapshotSources {
     }
   }
 
-  /** Returns true if a snapshot was installed, or a busy member is worth waiting for. */
+  /** Returns true if a snapshot was installed or may be resumed, or a busy member is worth waiting for. */
   async #fetchFromAny(sources: readonly Candidate[], minIndex: LogIndex): Promise<boolean> {
     const { clock, logger, fetch } = this.#deps;
     const { signal } = this.#stopped;
@@ -136,6 +138,7 @@ export class SnapshotSources {
         return true;
       }
       logger.warn({ ...fields, reason: outcome.reason }, 'fetching a snapshot failed');
+      if (this.#deps.mayResume?.() === true) return true;
     }
     return isAnyBusy;
   }

@@ -1,4 +1,4 @@
-/** The parts of `startNode` that concern read replicas: being one, and sending snapshots to them. */
+/** The parts of `startNode` that concern being a read replica, and snapshots from members that do not lead. */
 import { asMonotonicMs } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
@@ -8,10 +8,11 @@ import {
   SnapshotSharing,
   withStreamTimeouts,
 } from '../../rpc/index.ts';
-import type { LocalCluster } from '../../rpc/index.ts';
+import type { FetchOutcome, FetchRequest, LocalCluster } from '../../rpc/index.ts';
 import { membershipCodec } from '../bootstrap.ts';
 import type { Standing } from '../heal/standing.ts';
 import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
+import { SnapshotIntake } from '../snapshot-intake.ts';
 import { ReplicaLifecycle } from './lifecycle.ts';
 import { SnapshotSources } from './snapshot-sources.ts';
 
@@ -31,20 +32,23 @@ export type Replica = {
 export function startReplica(
   { admission, region, zone }: NodeSettings,
   ports: NodePorts,
-  { self, node, hello, standing }: CoreParts & { readonly standing: Standing },
+  {
+    self,
+    node,
+    hello,
+    standing,
+    intake,
+  }: CoreParts & { readonly standing: Standing; readonly intake: SnapshotIntake },
 ): Replica | undefined {
   if (admission.kind !== 'replica') return undefined;
   const { clock, random, logger, opened, onFatal } = ports;
   const { callPeer } = ports.dialer;
-  const dialPeer = withStreamTimeouts(ports.dialer.dialPeer, self.electionTimeoutMs, clock);
-  const offerSnapshot: Replica['offerSnapshot'] = async (offer) =>
-    await node.offerFetchedSnapshot(offer);
   const sources = new SnapshotSources({
     self: { nodeId: self.nodeId, region, zone },
-    node,
+    node: intake,
     hello,
-    fetch: async (request) =>
-      await fetchSnapshot(request, { self, clock, dialPeer, membershipCodec, offerSnapshot }),
+    fetch: fetcherOf(ports, { self, node }),
+    mayResume: () => intake.mayResume,
     clock,
     random,
     logger,
@@ -69,6 +73,31 @@ export function startReplica(
   return { lifecycle, offerSnapshot: async (offer) => await sources.onOffer(offer) };
 }
 
+export function startSnapshotIntake(ports: NodePorts, parts: CoreParts): SnapshotIntake {
+  const { clock, logger, opened, onFatal } = ports;
+  const intake = new SnapshotIntake({
+    node: parts.node,
+    staged: () => parts.stores.stateMachine.incoming.staged,
+    fetch: fetcherOf(ports, parts),
+    clock,
+    logger,
+    onFatal,
+  });
+  opened.add(() => intake.stop());
+  return intake;
+}
+
+function fetcherOf(
+  { dialer, clock }: NodePorts,
+  { self, node }: Pick<CoreParts, 'self' | 'node'>,
+): (request: FetchRequest) => Promise<FetchOutcome> {
+  const dialPeer = withStreamTimeouts(dialer.dialPeer, self.electionTimeoutMs, clock);
+  const offerSnapshot: Replica['offerSnapshot'] = async (offer) =>
+    await node.offerFetchedSnapshot(offer);
+  return async (request) =>
+    await fetchSnapshot(request, { self, clock, dialPeer, membershipCodec, offerSnapshot });
+}
+
 export function startSnapshotSharing(
   { dataDir, clock, logger, opened, onFatal }: NodePorts,
   { node, gateway, stores: { stateMachine } }: CoreParts,
@@ -90,7 +119,8 @@ export function startSnapshotSharing(
       }
     },
     // A salvaged state may have lost records.
-    open: (minIndex) => (dataDir.isSalvaged ? undefined : node.shareSnapshot(minIndex)),
+    open: (minIndex, resumer) =>
+      dataDir.isSalvaged ? undefined : node.shareSnapshot(minIndex, resumer),
     onFatal,
   });
   opened.add(() => sharing.stop());

@@ -1,4 +1,5 @@
 /** The checks of each node that responds: its state, disk, clock and version. */
+import { describeSnapshot } from '../../../api/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';
 import { formatBytes, formatSeconds } from '../../../base/format.ts';
 import { isVoter, lagEntriesMax } from '../cluster-view.ts';
@@ -157,6 +158,7 @@ const checkLag: NodeCheck = (member, view) => {
   // A node that has applied nothing awaits a snapshot, and its indexes are no counts.
   const unapplied = status.appliedIndex === 0 ? 0 : status.commitIndex - status.appliedIndex;
   const reason = [
+    status.health?.snapshot && describeSnapshot(status.health.snapshot),
     seen.isReceivingSnapshot === true && 'is receiving a snapshot',
     !isCurrent && lag > lagEntriesMax && `is ${lag} entries behind`,
     !isCurrent && unapplied > lagEntriesMax && `has ${unapplied} entries left to apply`,
