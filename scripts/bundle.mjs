@@ -90,6 +90,6 @@ const maySize = process.platform === 'linux' || (process.platform !== 'win32' &&
 if (readsState && maySize) process.env.UV_THREADPOOL_SIZE ||= '40';
 // The program exits by itself. This is the code of Node.js for a program that waits for nothing.
 process.exitCode = 13;
-import('./main.mjs');
+import(${JSON.stringify('./main.mjs')});
 `;
 writeFileSync(join(outdir, 'kvorum.js'), launcher, { mode: 0o755 });

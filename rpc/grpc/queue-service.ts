@@ -5,6 +5,7 @@ import { hexOf } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
+import { isPromise } from '../../base/realms.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type {
   Delivery,
@@ -20,6 +21,7 @@ import {
   decodeQueuedMessage,
   decodeQueueKey,
   encodeDelivery,
+  Miss,
   readAllMessages,
   readDeadLetters,
   readMessages,
@@ -84,6 +86,8 @@ export type QueueServiceDeps = {
 
 /** This many acknowledgements share a log entry without a look at what they release. */
 const unmeasuredMax = 64;
+/** A settlement of this many messages never waits for the disk, so that the end of its consumer cannot overtake it. */
+const promptMax = 128;
 
 type DeadLettersAction = Action<Promise<wire.IChangeDeadLettersResponse>>;
 
@@ -449,12 +453,28 @@ export class QueueService {
     let start = 0;
     let acknowledged = 0;
     do {
-      const acknowledgedEnd = this.#endOfAcknowledgements(database, acknowledge, acknowledged);
-      // The rejections follow all acknowledgements, as they do within an entry.
-      const end =
-        acknowledgedEnd < acknowledge.length
-          ? start
-          : endOfBatch(rejected, start, sizeOfRejection, hasErrors ? queueLimits.errorBytesMax : 0);
+      const [firstAcknowledged, firstRejected] = [acknowledged, start];
+      const measure = (): readonly [number, number] => {
+        const last = this.#endOfAcknowledgements(database, acknowledge, firstAcknowledged);
+        // The rejections follow all acknowledgements, as they do within an entry.
+        if (last < acknowledge.length) return [last, firstRejected];
+        return [
+          last,
+          endOfBatch(
+            rejected,
+            firstRejected,
+            sizeOfRejection,
+            hasErrors ? queueLimits.errorBytesMax : 0,
+          ),
+        ];
+      };
+      const ends =
+        acknowledge.length + reject.length <= promptMax
+          ? measure()
+          : this.#readFetched(database, measure);
+      const [acknowledgedEnd, end] = isPromise(ends)
+        ? await runStep(start + acknowledged === 0, () => ends)
+        : ends;
       const batch = {
         acknowledge: acknowledge.slice(acknowledged, acknowledgedEnd),
         reject: reject.slice(start, end),
@@ -476,6 +496,13 @@ export class QueueService {
       acknowledged = acknowledgedEnd;
     } while (start < reject.length || acknowledged < acknowledge.length);
     return { failedAcknowledge, failedReject };
+  }
+
+  #readFetched<T>(database: number, read: () => T): T | Promise<T> {
+    const result = this.#deps.gateway.state.attempt(read);
+    return result instanceof Miss
+      ? result.retry({ database }, () => this.#readFetched(database, read))
+      : result;
   }
 
   #endOfAcknowledgements(database: number, all: readonly Uint8Array[], start: number): number {

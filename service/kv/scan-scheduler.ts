@@ -14,7 +14,7 @@ import { limits, scansAtOnceMax } from '../../api/index.ts';
 
 /** A small read has at most one in this many of a full read's entries and bytes. */
 const smallReadsPerSlot = 4;
-/** Slow reads must not queue in the thread pool, where the log's writes would wait behind them. */
+/** Slow scans must leave threads to the lookups of gets and of apply. */
 const quickMsMax = 100;
 /** Scans of stored records take their turns together. */
 const noDatabase = -1;

@@ -31,7 +31,9 @@ test('a node reports its budget, and serves the largest commits and gets', async
 
   const headers = { authorization: `Bearer ${token}` };
   const metrics = await fetch(`${node.httpUrl}/metrics`, { headers });
-  expect(await metrics.text()).toContain('kvorum_memory_budget_bytes 268435456');
+  const text = await metrics.text();
+  expect(text).toContain('kvorum_memory_budget_bytes 268435456');
+  expect(text).toContain('kvorum_read_threads 32');
 });
 
 test('too small a setting is refused with the minimum', async () => {
