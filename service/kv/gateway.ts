@@ -196,9 +196,13 @@ export class RequestGateway implements Gateway {
 
   tryHolderRead(): HolderPermit | undefined {
     const ticket = this.#node?.tryHolderTicket();
-    if (ticket === undefined || this.#stopping) return undefined;
+    return ticket === undefined || this.#stopping ? undefined : this.#holderPermitFor(ticket);
+  }
+
+  #holderPermitFor(ticket: ReadTicket): HolderPermit {
     const { term, readIndex: logEnd } = ticket;
     return {
+      kind: ticket.kind,
       logEnd,
       confirm: () => this.#holds(ticket),
       findUnapplied: () =>
@@ -213,15 +217,23 @@ export class RequestGateway implements Gateway {
     };
   }
 
-  async readBarrier({ deadline, holdMs = electionHoldMs }: RequestTimes): Promise<ReadPermit> {
+  async readBarrier(
+    { deadline, holdMs = electionHoldMs }: RequestTimes,
+    mayPass = false,
+  ): Promise<ReadPermit | HolderPermit> {
     const heldUntil = Math.min(deadline, this.#deps.clock.monotonic() + holdMs);
     for (;;) {
       this.#requireRunning();
       if (this.isFenced) throw new DivergedError();
       // An unready node gives up early, so that the client learns why and has time to try another.
       const until = this.#deps.readObstacle?.() === undefined ? deadline : asMonotonicMs(heldUntil);
-      const ticket = await this.#awaitTicket(until, (node, settle) => node.requestRead(settle));
-      if (ticket !== undefined) return this.#permitFor(ticket);
+      const ticket = await this.#awaitTicket(until, (node, settle) =>
+        node.requestRead(Object.assign(settle, { mayPass })),
+      );
+      if (ticket !== undefined) {
+        const isApplied = !mayPass || ticket.readIndex <= this.state.appliedIndex;
+        return isApplied ? this.#permitFor(ticket) : this.#holderPermitFor(ticket);
+      }
       this.#requireRunning();
       if (this.#deps.isRemoved()) throw StoppingError.removed();
       if (this.#deps.clock.monotonic() >= heldUntil)

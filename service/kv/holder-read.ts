@@ -1,6 +1,7 @@
 /**
  * One attempt at a strong read on the holder of a read lease (G-6). Every committed entry is in its log (G-4). So if no
  * unapplied entry there touches the read, the applied state gives the same result as the state at the commit index.
+ * Any node reads in this way while apply waits for storage, with the entries up to its read index (Q-14).
  */
 import type { LogIndex } from '../../base/brand.ts';
 import { AnswerTooLargeError, IndexNotReadyError } from '../../api/index.ts';

@@ -183,7 +183,7 @@ export class LocalReads {
       reading.discard?.(result);
     }
     const holder = reading.isKeyed === true ? this.#gateway.tryHolderRead() : undefined;
-    if (holder === undefined) return this.#confirmed(deadline, reading);
+    if (holder === undefined) return this.#confirmed(deadline, reading, reading.isKeyed);
     return this.#underReadLease(holder, deadline, reading, 'readLease');
   }
 
@@ -206,7 +206,11 @@ export class LocalReads {
           );
       }
       if (holder.confirm()) {
-        return this.#served(reading, attempt.result, path);
+        return this.#served(
+          reading,
+          attempt.result,
+          holder.kind === 'readLease' ? path : holder.kind,
+        );
       }
       reading.discard?.(attempt.result);
       return this.#confirmed(deadline, reading);
@@ -222,9 +226,15 @@ export class LocalReads {
     return isPromise(attempt) ? attempt.then(finish) : finish(attempt);
   }
 
-  async #confirmed<T>(deadline: MonotonicMs, reading: Reading<T>): Promise<WithStaleness<T>> {
+  async #confirmed<T>(
+    deadline: MonotonicMs,
+    reading: Reading<T>,
+    mayPass = false,
+  ): Promise<WithStaleness<T>> {
     for (let attempt = 0; attempt < permitAttemptsMax; attempt++) {
-      const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs });
+      const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs }, mayPass);
+      if ('logEnd' in permit)
+        return await this.#underReadLease(permit, deadline, reading, 'readLease');
       const reached = this.#underPermit(permit, deadline, reading);
       const served = isPromise(reached) ? await reached : reached;
       if (served !== undefined) return served;

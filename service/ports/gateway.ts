@@ -39,9 +39,9 @@ export interface ReadPermit {
   confirm(): boolean;
 }
 
-/** Permission to serve one strong read under a read lease, if no unapplied entry up to `logEnd` touches it (G-6). */
-export interface HolderPermit extends Pick<ReadPermit, 'confirm'> {
-  /** The end of this node's log when the read arrived. */
+/** Permission to serve one strong read, if no unapplied entry up to `logEnd` touches it (G-6, Q-14). */
+export interface HolderPermit extends ReadPermit {
+  /** Under a read lease, the end of this node's log when the read arrived. Otherwise the read index. */
   readonly logEnd: LogIndex;
   /** Returns the entries up to `logEnd` that are not applied now; undefined if they are too many to examine. */
   findUnapplied(): UnappliedWindow | undefined;
@@ -153,8 +153,11 @@ export interface Gateway {
   tryLeaseRead(): ReadPermit | undefined;
   /** Returns a permit if this node holds a read lease, whatever it has applied. */
   tryHolderRead(): HolderPermit | undefined;
-  /** Resolves when a strong read may be served from the local state. Rejects with a `KvorumError`. */
-  readBarrier(times: RequestTimes): Promise<ReadPermit>;
+  /**
+   * Resolves when a strong read may be served from the local state. With `mayPass`, it resolves to a `HolderPermit`
+   * instead of waiting for storage (Q-14). Rejects with a `KvorumError`.
+   */
+  readBarrier(times: RequestTimes, mayPass?: boolean): Promise<ReadPermit | HolderPermit>;
   /**
    * Returns an upper bound on staleness: the state includes every write acknowledged longer ago than this. Undefined if
    * there is no bound. Call it after the read, in the same turn.

@@ -265,9 +265,13 @@ export abstract class StateQueries {
     return this.state.findList(range, limit);
   }
 
-  /** Returns what an entry above `lastApplied` may change. Blocks for one lookup per rejected message. */
+  /** Returns what an entry above `lastApplied` may change. On a slow disk, a rejection touches its whole database. */
   touchesOf(entry: Entry): Touches {
-    return touchesOf(entry, { find: this.state.find, catalog: this.catalog });
+    const { engine, find } = this.state;
+    return touchesOf(entry, {
+      find: (key) => (engine.mayBlock() ? find(key) : undefined),
+      catalog: this.catalog,
+    });
   }
 
   /** Returns the uploaded blob under a key; undefined if it holds nothing or anything else. Sees the same state as `get`. */

@@ -39,6 +39,7 @@ export class LeaseHolder {
   /** The timestamp of the next entry. */
   now = 1_000_000;
   hasLease = true;
+  isApplyBlocked = false;
   /** The result of the check after a read. */
   isConfirmed = true;
   /** What a wait under the lease leads to. */
@@ -134,7 +135,7 @@ export class LeaseHolder {
       },
       requestRead: (settle) => {
         if (this.onWait === 'hang') return;
-        this.applyUpTo(this.#logEnd);
+        if (!this.isApplyBlocked || settle.mayPass !== true) this.applyUpTo(this.#logEnd);
         settle(this.#ticket('readIndex'));
       },
       holds: ({ kind }) => kind === 'readIndex' || this.isConfirmed,
