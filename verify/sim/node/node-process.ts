@@ -84,6 +84,7 @@ export type NodeProcessOptions = {
   readonly slowReads?: SlowReadOptions | undefined;
   readonly checkpointBytesMax: number;
   readonly checkpointIntervalMs: number;
+  readonly stateMachine?: NonNullable<NodeSettings['limits']>['stateMachine'];
   /** Datagrams can be lost, duplicated and reordered one by one; streams use the production transport. */
   readonly raftTransport: 'datagrams' | 'streams';
   readonly replicaTimeoutMs?: number;
@@ -387,6 +388,7 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     checkpointBytesMax,
     checkpointIntervalMs,
     reclaimKeysMax,
+    ...options.stateMachine,
   };
   return {
     name: deps.namesake.name,

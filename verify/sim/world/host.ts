@@ -26,6 +26,7 @@ const settled = Promise.resolve();
  * Timer resolution. Without it, a timer that fires early by a rounding error and is set again would stop virtual time.
  */
 const timerMsMin = 0.001;
+const slackFromMs = 20;
 /** A leader runs at least this often, to send heartbeats. */
 const noticeMsDefault = 100;
 
@@ -98,6 +99,8 @@ export class Host {
   syncedAt = 0;
   /** How long a new connection waits until the process accepts it. */
   acceptMs = 0;
+  /** A timer of `slackFromMs` or more takes at least this long, so that idle hours cost few events. */
+  timerSlackMs = 0;
   /** While the disk hangs: the operations that wait for it. */
   #hung: ProcessTask[] | undefined;
   #wallOffsetMs = 0;
@@ -341,7 +344,10 @@ export class Host {
       monotonic: (): MonotonicMs => asMonotonicMs(this.localMs),
       wall: (): WallMs => asWallMs(Math.floor(this.#steadyMs() + this.wallOffsetMs)),
       after: (delayMs, callback): Timer =>
-        this.#afterLocal(delayMs, new ProcessTask(this, callback)),
+        this.#afterLocal(
+          delayMs < slackFromMs ? delayMs : Math.max(delayMs, this.timerSlackMs),
+          new ProcessTask(this, callback),
+        ),
       soon: (callback, isUrgent = false): void => {
         // The real clock always runs urgent callbacks this way. The other way is also allowed, and gives more
         // interleavings.

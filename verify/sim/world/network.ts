@@ -35,6 +35,8 @@ export const noFaults: FaultRates = {
 const fullBufferShare = 0.05;
 /** A datagram that would wait longer on a throttled link is dropped. */
 const queueMsMax = 1000;
+/** A shorter message passes a bottleneck at once, as one packet among those of a long message would. */
+const packetBytes = 1400;
 
 /**
  * The first byte of a snapshot chunk: protobuf field 3, length-delimited. Its header lies within the first 16 bytes.
@@ -46,6 +48,9 @@ const chunkTailBytes = 8;
 
 export class Network {
   rates: FaultRates = noFaults;
+  /** What has been queued at the bottleneck. */
+  bottleneckBytes = 0;
+  #bottleneck: { readonly to: number; readonly bytesPerMs: number; freeAt: number } | undefined;
   readonly #scheduler: Scheduler;
   readonly #hosts: readonly Host[];
   readonly #random: Random;
@@ -107,9 +112,18 @@ export class Network {
     this.#throttled.delete(`${from}>${to}`);
   }
 
+  /** Limits the bandwidth that all links into one host share. */
+  setBottleneck(to: number, bytesPerMs: number): void {
+    this.#bottleneck = { to, bytesPerMs, freeAt: 0 };
+  }
+
   /** Queues `size` bytes on a link and returns the time until they have been sent. */
   queue(from: number, to: number, size: number): number {
-    const link = this.#throttled.size > 0 ? this.#throttled.get(`${from}>${to}`) : undefined;
+    let link = this.#throttled.size > 0 ? this.#throttled.get(`${from}>${to}`) : undefined;
+    if (this.#bottleneck?.to === to && size > packetBytes) {
+      link = this.#bottleneck;
+      this.bottleneckBytes += size;
+    }
     if (link === undefined) return 0;
     const { now } = this.#scheduler;
     link.freeAt = Math.max(now, link.freeAt) + size / link.bytesPerMs;
