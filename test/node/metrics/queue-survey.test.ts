@@ -47,6 +47,30 @@ test('reports the depth and age of the queues of every live database', async () 
   });
 });
 
+test('reads only the databases that have changed', async () => {
+  const { clock, driven, enqueue, survey } = await open();
+  for (let at = 1; at <= 20; at += 1) {
+    driven.apply({ kind: 'createDatabase', id: uuidOf(at), name: `d${at}` });
+    if (at !== 7) enqueue(['mail'], { database: at });
+  }
+  await survey.latest();
+  const surveyAgain = async () => {
+    const view = driven.machine.openView();
+    const scans = vi.spyOn(view, 'scanStored');
+    vi.spyOn(driven.machine, 'openView').mockReturnValueOnce(view);
+    clock.jump(10_000);
+    const { depths = [] } = (await survey.latest()) ?? {};
+    return { depths, scanCount: scans.mock.calls.length };
+  };
+  const idle = await surveyAgain();
+  expect([idle.depths.length, idle.depths[0]?.ageMs, idle.scanCount]).toEqual([19, 10_000, 0]);
+  for (const database of [1, 7]) enqueue(['mail'], { database });
+  driven.apply({ kind: 'dropDatabase', id: uuidOf(2) });
+  const { depths, scanCount } = await surveyAgain();
+  expect([depths[0]?.messages, depths[1]?.database, depths[5]?.database]).toEqual([2, 'd3', 'd7']);
+  expect(scanCount).toBeLessThan(10);
+});
+
 test('held messages have their own count and age', async () => {
   const { clock, enqueue, survey } = await open();
   const delayed = { orderingKey: 'a', delayMs: 60_000 };
@@ -95,6 +119,7 @@ test('a scrape does not wait for a slow survey', async () => {
   const stalled = viewWhoseScans(async () => await new Promise<never>(() => undefined));
   vi.spyOn(driven.machine, 'openView').mockReturnValue(stalled);
   clock.jump(10_000);
+  enqueue(['mail']);
   const second = survey.latest();
   await clock.advance(250);
   expect(await second).toBe(first);

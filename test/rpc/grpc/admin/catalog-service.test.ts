@@ -25,6 +25,7 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 import { seededRandom } from '../../../support/seeded-random.ts';
 import { FakeGateway } from '../fake-gateway.ts';
 import { overBytes } from '../../../support/rpc/over-bytes.ts';
+import { CatalogClient } from '../../../../client/core/admin/catalog-client.ts';
 
 const deadline = asMonotonicMs(new ManualClock().monotonic() + 1000);
 let fixture = new CatalogFixture();
@@ -182,4 +183,66 @@ test('a list is a strong read', async () => {
   gateway.onBarrier = async () => await Promise.reject(new NoLeaderError());
   await expect(list()).rejects.toThrow(NoLeaderError);
   await expect(tokens()).rejects.toThrow(NoLeaderError);
+});
+
+/** An older node knows only `after`. */
+function clientOf(isOld: boolean) {
+  const sizes: number[] = [];
+  const call = async (path: string, bytes: Uint8Array) => {
+    const isTokens = path.endsWith('Tokens');
+    const { after } = (isTokens ? wire.ListTokensRequest : wire.ListDatabasesRequest).decode(bytes);
+    const request = isOld ? wire.ListTokensRequest.encode({ after }).finish() : bytes;
+    const response = await overBytes(service)[isTokens ? 'listTokens' : 'listDatabases'](
+      request,
+      deadline,
+    );
+    sizes.push(response.length);
+    return response;
+  };
+  return { client: new CatalogClient({ call }), sizes };
+}
+
+test.each([false, true])(
+  'lists are searched, filtered and limited; older node: %s',
+  async (isOld) => {
+    for (const name of ['sho', 'shoozz', 'shop', 'shop-2', 'workshop']) await create(name);
+    await makeToken(1, { database: 'shop', label: 'Checkout' });
+    await makeToken(2, { database: 'shop-2' });
+    await makeToken(3, { kind: 1 });
+    const { client } = clientOf(isOld);
+    expect(await client.databases({ search: 'SHOP', after: 'shop' })).toMatchObject([
+      { name: 'shop-2' },
+      { name: 'workshop' },
+    ]);
+    expect(await client.databasesFrom('shop', { withTokenCounts: true })).toMatchObject([
+      { name: 'shop', tokenCount: 1 },
+    ]);
+    expect(await client.databasesFrom('default', { withTokenCounts: true })).toMatchObject([
+      { name: 'default', tokenCount: 0 },
+    ]);
+    const listings = [
+      { database: 'shop' },
+      { database: '' },
+      { database: 'no' },
+      { search: 'checko' },
+      { search: 'p-2' },
+      { limit: 2 },
+    ];
+    const found = await Promise.all(listings.map(async (each) => await client.tokens(each)));
+    expect(found.map((all) => all.map(({ id }) => Number(id)))).toEqual([
+      [1],
+      [3],
+      [],
+      [1],
+      [2],
+      [1, 2],
+    ]);
+  },
+);
+
+test('a search of many tokens takes several small responses', async () => {
+  for (let n = 1; n <= 10_001; n += 1) fixture.createToken(n, String(n), 'full');
+  const { client, sizes } = clientOf(false);
+  expect(await client.tokens({ search: tokenIdOf(10_001) })).toHaveLength(1);
+  expect(sizes.map((size) => size < 100)).toEqual([true, true]);
 });

@@ -121,3 +121,13 @@ test('a page has few faults, and its cursor serves only the same index', async (
   users.apply(creationOf('new'));
   await expect(pageAt(key(), 'new')).rejects.toMatchObject({ code: 'INDEX_NOT_READY' });
 });
+
+test('a page that is late ends after one record, and the next goes on there', async () => {
+  users.fill(5);
+  const view = users.machine.openView();
+  const request = { database: 0, name: 'email', cursor: key(), isLate: () => true };
+  const { entryCount, cursor = key() } = await view
+    .verifyIndex(request)
+    .finally(() => view.close());
+  expect([entryCount, (await pageAt(cursor)).entryCount]).toEqual([1, 4]);
+});
