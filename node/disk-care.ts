@@ -13,9 +13,6 @@ import { heldFilesTask } from './held-files.ts';
 import { cutLogs, historyTask, logTask } from './log-budget.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 
-/** A measurement fails if a file vanishes under it. */
-const measurementsMax = 5;
-
 /** Must be started after everything that may wait for space when it closes. */
 export function startDiskCare(
   settings: NodeSettings,
@@ -56,13 +53,8 @@ export function startDiskCare(
     budget: () => room.budget,
   });
   opened.add(scheduler.start(heldFiles).stop);
-  const measureState = async (): Promise<number> => {
-    for (let count = 0; count < measurementsMax; count += 1) {
-      const bytes = await stats.directoryBytes(stateDirectory(directory)).catch(() => undefined);
-      if (bytes !== undefined) return bytes;
-    }
-    return 0;
-  };
+  const measureState = async (): Promise<number> =>
+    await stats.directoryBytes(stateDirectory(directory)).catch(() => 0);
   const massDeletion = new MassDeletion(clock);
   const compactor = new Compactor({
     engine: () => dataDir.generations.engine,

@@ -161,7 +161,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   connectPeers();
   const roundTrips = new RoundTrips(self, locationOf(settings), { clock, addressOf, dialPeer });
 
-  const diskUsage = new DiskUsage(dataDir.directory, clock, stats);
+  const diskUsage = new DiskUsage(dataDir, clock, stats);
   opened.add(() => diskUsage.close());
   const requests = new RequestMeter(clock);
   const status = (): NodeStatus =>

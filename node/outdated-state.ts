@@ -1,7 +1,9 @@
 /** Ends the run of a node whose outdated state leaves no room for the snapshot that would replace it (S-18). */
+import { dirname } from 'node:path';
 import { fetchRecord } from '../rpc/index.ts';
-import { otherVoters, OutdatedStateError, stateDirectory } from '../storage/index.ts';
+import { measureLargeEngine, otherVoters, OutdatedStateError } from '../storage/index.ts';
 import type { RecordCopy } from '../storage/index.ts';
+import { walkedFilesMax } from './disk-usage.ts';
 import type { CoreParts, NodePorts } from './ports.ts';
 
 const intervalMs = 2000;
@@ -18,7 +20,6 @@ export function watchRoomForSnapshots(
   { self: { clusterId, nodeId }, stores: { log, stateMachine }, membership }: CoreParts,
 ): void {
   const { room } = dataDir;
-  const state = stateDirectory(dataDir.directory);
   let isOpen = true;
   let checkAt = 0;
   // A log that begins at the first entry would only build the same state again.
@@ -27,7 +28,9 @@ export function watchRoomForSnapshots(
   const sizeOf = async (path: string): Promise<number> =>
     await stats.directoryBytes(path).catch(() => 0);
   const check = async (): Promise<void> => {
-    const stateBytes = (await sizeOf(state)) - (await sizeOf(`${state}/staging`));
+    const stateBytes =
+      measureLargeEngine(dataDir.generations.engine, walkedFilesMax)?.bytes ??
+      (await sizeOf(dirname(dataDir.generations.files.directory)));
     if (stateBytes < stateShareMin * room.budget.totalBytes) return;
     const copies = await Promise.all(
       otherVoters(membership(), nodeId).map(

@@ -112,6 +112,7 @@ async function compose(
       directory: config.dataDirectory,
       name: config.name,
       countsCrashes: true,
+      descriptorLimit: readDescriptorLimit(),
       memoryBudgetBytes,
       signal: deps.signal,
     },

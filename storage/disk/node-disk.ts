@@ -30,7 +30,7 @@ import {
 } from 'node:fs';
 import type { Dirent } from 'node:fs';
 import type { StatsFs } from 'node:fs';
-import { realpath } from 'node:fs/promises';
+import { opendir, realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { codeOf, reasonOf } from '../../base/errors.ts';
 import { IoError, UnreadableError } from '../errors.ts';
@@ -103,6 +103,15 @@ export class NodeDisk implements Disk {
         // Closing after a read needs no disk.
         closeSync(descriptor);
       }
+    });
+  }
+
+  async sizeOf(path: string): Promise<number> {
+    return await new Promise((resolve, reject) => {
+      stat(path, (error, stats) => {
+        if (isFailure(error)) reject(ioError('inspect', path, error));
+        else resolve(stats.size);
+      });
     });
   }
 
@@ -184,6 +193,18 @@ export class NodeDisk implements Disk {
     this.#fragmentBytes.set(path, unit);
     return { freeBytes: found.bavail * unit, totalBytes: found.blocks * unit };
   }
+}
+
+/** Lists a few files of a directory that may have very many, without a long turn of the event loop. */
+export async function listBySuffix(directory: string, suffix: string): Promise<readonly string[]> {
+  const names: string[] = [];
+  try {
+    for await (const { name } of await opendir(directory, { bufferSize: 4096 }))
+      if (name.endsWith(suffix)) names.push(name);
+  } catch (error) {
+    throw ioError('list', directory, error);
+  }
+  return names;
 }
 
 /** Returns the canonical form of an existing path. */

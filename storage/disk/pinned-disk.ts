@@ -16,6 +16,7 @@ const missing = 'missing';
 export class PinnedDisk implements Disk {
   readonly readSync?: NonNullable<Disk['readSync']>;
   readonly fetch?: NonNullable<Disk['fetch']>;
+  readonly sizeOf?: NonNullable<Disk['sizeOf']>;
   readonly #disk: Disk;
   readonly #log: string;
   readonly #onReplaced: (error: IoError) => void;
@@ -32,6 +33,7 @@ export class PinnedDisk implements Disk {
     this.#pins = new Map(folders.map((path) => [path, missing]));
     // This hot path is not checked: wrong bytes fail their checksum, and the repair needs other operations.
     if (disk.readSync) this.readSync = disk.readSync.bind(disk);
+    if (disk.sizeOf) this.sizeOf = disk.sizeOf.bind(disk);
     if (disk.fetch) this.fetch = disk.fetch.bind(disk);
   }
 

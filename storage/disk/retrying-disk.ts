@@ -16,6 +16,7 @@ export function retryingDisk(disk: Disk, retry: Retry): Disk {
     read: (path) => disk.read(path),
     ...(disk.readSync && { readSync: disk.readSync.bind(disk) }),
     ...(disk.fetch && { fetch: disk.fetch.bind(disk) }),
+    ...(disk.sizeOf && { sizeOf: disk.sizeOf.bind(disk) }),
     list: (directory) => disk.list(directory),
     remove: (path) => disk.remove(path),
     removeDirectory: (path) => disk.removeDirectory(path),

@@ -3,7 +3,7 @@
  * closed and opened again. Its tables are hard links, so it takes only the space of the logs.
  */
 import type { Clock } from '../../base/clock.ts';
-import { linkFile, NodeDisk } from '../disk/node-disk.ts';
+import { linkFile, listBySuffix, NodeDisk } from '../disk/node-disk.ts';
 import { CorruptionError, IoError } from '../errors.ts';
 import type { LinkedFile } from './engine.ts';
 import { readManifest, readManifestInTurns } from './level-manifest.ts';
@@ -167,6 +167,6 @@ async function measure(path: string, name: string): Promise<LinkedFile> {
 
 /** Returns the number of LevelDB's newest log, which rises when its memtable is flushed. */
 export async function findNewestLog(path: string): Promise<number> {
-  const logs = (await disk.list(path)).filter((name) => /^\d+\.log$/.test(name));
+  const logs = (await listBySuffix(path, '.log')).filter((name) => /^\d+\.log$/.test(name));
   return Math.max(0, ...logs.map((name) => Number.parseInt(name, 10)));
 }
