@@ -16,6 +16,7 @@ import { logRepairMutants } from './log-repair-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
 import { signingKeyMutants } from './signing-key-mutants.ts';
+import { slowReadMutants } from './slow-read-mutants.ts';
 import {
   lateRefusals,
   onlyStaleNode,
@@ -647,6 +648,7 @@ export const simMutants: readonly SimMutant[] = [
   ...liveListMutants,
   ...usageMutants,
   ...signingKeyMutants,
+  ...slowReadMutants,
   ...groupMutants,
   ...indexMutants,
 ];
