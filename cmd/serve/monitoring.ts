@@ -3,7 +3,7 @@ import type { CertificateExpiry, NodeWarning } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { collectMetrics, loadPrometheusFormat } from '../../node/metrics/index.ts';
-import { QueueSurvey, watchEventLoop } from '../../node/metrics/index.ts';
+import { DatabaseSampler, QueueSurvey, watchEventLoop } from '../../node/metrics/index.ts';
 import type { DatabaseSample, GroupSample } from '../../node/metrics/index.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
 import type { MetricsRouteDeps } from '../../rpc/index.ts';
@@ -45,6 +45,11 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
   opened.add(eventLoop.stop);
   const survey = new QueueSurvey({ state: stateMachine, clock, onFatal });
   opened.add(async () => await survey.close());
+  const databases = new DatabaseSampler({
+    catalog: () => stateMachine.catalog,
+    sampleOf: (database, isLeader) => sampleDatabase(parts, database, isLeader),
+    inUse: () => [...streams.databases, ...parts.refusedDatabases()],
+  });
   const tokenHash = watchMetricsToken(config, deps);
   return {
     authorize: (token) => {
@@ -69,7 +74,7 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         scrub: parts.scrub.progress,
         streams: streams.load,
         queues,
-        databases: sampleDatabases(parts),
+        ...databases.sample(node.leaderTerm !== undefined),
         group:
           status.group !== undefined && status.role === 'leader' ? sampleGroup(parts) : undefined,
         backupWatermarkMs: parts.backup.watermarkMs,
@@ -99,22 +104,21 @@ function sampleGroup({ groups }: NodeParts): GroupSample {
   };
 }
 
-function sampleDatabases(parts: NodeParts): readonly DatabaseSample[] {
+function sampleDatabase(
+  parts: NodeParts,
+  database: number,
+  isLeader: boolean,
+): DatabaseSample | undefined {
   const { catalog, usage } = parts.stores.stateMachine;
-  const isLeader = parts.node.leaderTerm !== undefined;
-  const databases = [
-    { number: 0, name: defaultDatabaseName },
-    ...catalog.databasesAfter('', Infinity),
-  ].filter(({ number }) => catalog.directory.serves(number));
-  return databases.map(({ number, name }) => {
-    const { watches, changeFeeds, consumers } = parts.streams.loadOf(number);
-    return {
-      name,
-      usage: isLeader ? parts.usage.usageOf(number) : undefined,
-      quota: usage.quotaOf(number),
-      tokens: catalog.countTokens(number),
-      rateLimited: parts.refusedCount(number),
-      streams: watches + changeFeeds + consumers,
-    };
-  });
+  const name = database === 0 ? defaultDatabaseName : catalog.find(database)?.name;
+  if (name === undefined || !catalog.directory.serves(database)) return undefined;
+  const { watches, changeFeeds, consumers } = parts.streams.loadOf(database);
+  return {
+    name,
+    usage: isLeader ? parts.usage.usageOf(database) : undefined,
+    quota: usage.quotaOf(database),
+    tokens: catalog.countTokens(database),
+    rateLimited: parts.refusedCount(database),
+    streams: watches + changeFeeds + consumers,
+  };
 }

@@ -36,6 +36,8 @@ export type NodeSample = {
   /** Undefined unless the node leads. */
   readonly queues: SurveyedQueues | undefined;
   readonly databases: readonly DatabaseSample[];
+  /** Present if `databases` has only those with the highest values. */
+  readonly databaseCount?: number;
   /** Undefined unless the node leads one of several groups. */
   readonly group: GroupSample | undefined;
   /** See `ContinuousBackup.watermarkMs`. */
