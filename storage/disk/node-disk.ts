@@ -157,16 +157,8 @@ export class NodeDisk implements Disk {
   }
 
   async removeDirectory(path: string): Promise<void> {
-    // `rm` queues a call for every file at once, and the log's writes would wait behind them.
-    const entries = await listEntries(path);
-    const removeNext = async (): Promise<void> => {
-      for (let entry = entries.pop(); entry !== undefined; entry = entries.pop()) {
-        const inner = `${path}/${entry.name}`;
-        await (entry.isDirectory() ? this.removeDirectory(inner) : this.remove(inner));
-      }
-    };
+    await removeFiles(path);
     // `rm` reports what remains.
-    await Promise.allSettled([removeNext(), removeNext()]);
     await settle('remove', path, (done) => rm(path, { recursive: true, force: true }, done));
   }
 
@@ -322,6 +314,19 @@ async function openDescriptor(path: string, flags: number): Promise<number> {
 }
 
 /** Returns false if `path` does not exist. Rejects if it is not a directory. */
+/** Removes two files at a time. `rm` queues a call for every file at once, and the log's writes would wait behind them. */
+async function removeFiles(path: string): Promise<void> {
+  const entries = await listEntries(path);
+  const removeNext = async (): Promise<void> => {
+    for (let entry = entries.pop(); entry !== undefined; entry = entries.pop()) {
+      const inner = `${path}/${entry.name}`;
+      if (entry.isDirectory()) await removeFiles(inner);
+      else await new Promise((resolve) => unlink(inner, resolve));
+    }
+  };
+  await Promise.all([removeNext(), removeNext()]);
+}
+
 /** Returns none unless `path` is a readable directory, and not a symbolic link to a directory. */
 async function listEntries(path: string): Promise<Dirent[]> {
   return await new Promise((resolve) => {
