@@ -15,3 +15,6 @@ export type ApiFailure = {
 
 /** Where a request has its mistake: in the key, or at a position in the text of the value. */
 export type InputPlace = 'key' | readonly [line: number, column: number];
+
+/** `next` is the query parameter `after` of the next page; null on the last page. */
+export type Page<Row> = { readonly rows: readonly Row[]; readonly next: string | null };

@@ -233,6 +233,45 @@ test('shows usage, limits a database, and creates a token for one prefix', async
   await expect(narrow.get(['drafts', 1])).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
 });
 
+test('pages and searches many databases and tokens', async () => {
+  const { catalog } = connect().cluster();
+  const customers = Array.from({ length: 60 }, async (_, at) => {
+    const [name, id] = [`customer-${10 + at}`, String(at).padStart(16, '0')];
+    await catalog.createDatabase({ name, id: randomUUID() });
+    await catalog.createToken({
+      id,
+      hash: id.repeat(4),
+      tokenKind: 'full',
+      database: name,
+      label: '',
+    });
+  });
+  await Promise.all(customers);
+  const { page, press } = await open('/databases');
+  const rowsOf = (name: string) => page.getByRole('table', { name }).locator('tbody tr');
+  const pager = page.getByRole('navigation', { name: 'Pages of databases' });
+  await expect.poll(() => rowsOf('Databases').count()).toBe(50);
+  await expect.poll(() => rowsOf('Tokens').count()).toBe(50);
+  await pager.getByText('Next').click();
+  await page.getByRole('link', { name: 'customer-69' }).waitFor();
+  await page.getByLabel('Search databases').fill('MER-1');
+  await page.getByLabel('Search tokens').fill('customer-69');
+  await expect.poll(() => rowsOf('Databases').count()).toBe(10);
+  await expect.poll(() => rowsOf('Tokens').count()).toBe(1);
+  await page.getByLabel('Search databases').fill('nobody');
+  await pager.getByText('No databases found').waitFor();
+  await expectAccessible(page);
+
+  await press('New token');
+  const dialog = page.getByRole('dialog');
+  await dialog.getByRole('searchbox').fill('69');
+  await dialog.getByLabel('Database').selectOption('customer-69');
+  await expectAccessible(page);
+  await press('Create');
+  await press('Done');
+  await expect.poll(() => rowsOf('Tokens').count()).toBe(2);
+});
+
 test('a read-only token changes nothing, although the cluster has no admin token', async () => {
   const anyone = await openTestConsole(connect());
   const body = { kind: 'readOnly', database: 'default', label: '' };
@@ -265,11 +304,13 @@ test('only an admin token sees backups and tokens, and the last one stays', asyn
   const restore = { clusterId: 'ab', database: 'default', name: 'stolen', at: null };
   const responses = [
     await asUser.request('GET', '/api/catalog'),
+    await asUser.request('GET', '/api/catalog/databases'),
+    await asUser.request('GET', '/api/catalog/tokens'),
     await asUser.request('GET', '/api/backups'),
     await asUser.request('GET', '/api/backups/repository'),
     await asUser.request('POST', '/api/backups/restore', restore),
   ];
-  expect(responses.map(({ status }) => status)).toEqual([403, 403, 403, 403]);
+  expect(responses.map(({ status }) => status)).toEqual([403, 403, 403, 403, 403, 403]);
   const asAdmin = await openTestConsole(connect(admin.token));
   const revoked = await asAdmin.request('DELETE', '/api/catalog/tokens', { id: admin.id });
   expect(await revoked.text()).toContain('the last admin token');

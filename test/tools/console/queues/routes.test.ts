@@ -31,6 +31,18 @@ test('counts messages by topic, and shows the first 50 without delivering them',
   });
 });
 
+test('pages the queues, and finds them by the start of their name', async () => {
+  const { get, send } = await open();
+  const topics = ['q', ...Array.from({ length: 51 }, (_, at) => `q${10 + at}`), 'a', 'z'];
+  await Promise.all(topics.map(async (topic) => await send({ topic })));
+  const first = topics.slice(0, 50).map((topic) => ({ topic }));
+  expect(await get('/api/queues?search=q')).toMatchObject({ queues: first, hasMore: true });
+  expect(await get('/api/queues?search=q&after=q58')).toMatchObject({
+    queues: [{ topic: 'q59' }, { topic: 'q60' }],
+    hasMore: false,
+  });
+});
+
 test.each([
   [{ text: '{"a":}' }, 'line 1, column 6'],
   [{ topic: 'two words' }, 'topic: may have'],

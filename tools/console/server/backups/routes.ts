@@ -62,7 +62,7 @@ export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
 async function findBackups(backend: Backend): Promise<Omit<Backups, 'restore'>> {
   const cluster = backend.cluster();
   // The store knows nothing of tokens, so the cluster must confirm that this one is an admin's.
-  await cluster.catalog.databases();
+  await cluster.catalog.databases({ limit: 1 });
   const { view, groups: viewed } = await viewAllGroups(cluster);
   if (view.members.length === 0)
     throw view.refusal ?? new ApiError(503, 'UNAVAILABLE', 'no node reported its status');

@@ -9,7 +9,8 @@ import { viewAllGroups } from '../all-groups.ts';
 import type { Backend } from '../backend.ts';
 import { describePart, partsOf, pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
-import { readBody } from '../input.ts';
+import { readBody, readQuery } from '../input.ts';
+import { pageOf, pageQuery, pageRows } from '../paging.ts';
 import { refuseReadOnly } from '../read-only.ts';
 import type {
   Catalog,
@@ -17,6 +18,7 @@ import type {
   CreatedToken,
   Groups,
   TokenInfo,
+  TokenPage,
   TokenRequest,
 } from './types.ts';
 
@@ -57,6 +59,19 @@ export function catalogRoutes(backend: Backend): Hono {
         databases: databases.map(withAllowance),
         tokens: tokens.map(describeToken),
       });
+    })
+    .get('/databases', async (c) => {
+      const listing = { limit: pageRows + 1, withUsage: true, withTokenCounts: true };
+      const databases = await catalog().databases({ ...listing, ...readQuery(c, pageQuery) });
+      return c.json(pageOf(databases.map(withAllowance), ({ name }) => name));
+    })
+    .get('/tokens', async (c) => {
+      const [tokens, admins] = await Promise.all([
+        catalog().tokens({ limit: pageRows + 1, ...readQuery(c, pageQuery) }),
+        catalog().tokens({ database: '', limit: 1 }),
+      ]);
+      const page = pageOf(tokens.map(describeToken), ({ id }) => id);
+      return c.json<TokenPage>({ hasAdminToken: admins.length > 0, ...page });
     })
     .post('/databases', async (c) => {
       const { name, region } = await readBody(c, databaseBody);
@@ -121,7 +136,7 @@ async function createToken(
 }
 
 async function revokeToken(catalog: CatalogClient, id: string): Promise<void> {
-  const admins = (await catalog.tokens()).filter(({ kind }) => kind === 'admin');
+  const admins = await catalog.tokens({ database: '', limit: 2 });
   if (admins.length === 1 && admins[0]?.id === id) {
     throw new ApiError(
       409,

@@ -1,5 +1,7 @@
 /**
  *   GET    /api/catalog             -> Catalog
+ *   GET    /api/catalog/databases?after&search -> Page<DatabaseInfo>
+ *   GET    /api/catalog/tokens?after&search    -> TokenPage
  *   POST   /api/catalog/databases   { name, region? }
  *   DELETE /api/catalog/databases   { id }
  *   GET    /api/catalog/groups      -> Groups
@@ -11,6 +13,7 @@
 import type { GroupsOverview } from '../../../../api/index.ts';
 import type { Quota, Usage } from '../../../../api/model/index.ts';
 import type { Part } from '../data/types.ts';
+import type { Page } from '../types.ts';
 
 export type Catalog = {
   readonly databases: readonly DatabaseInfo[];
@@ -31,6 +34,8 @@ export type DatabaseInfo = {
   /** These two are absent before cluster version 3, and if its group does not respond. */
   readonly usage?: Usage;
   readonly quota?: Quota;
+  /** Only in a page. */
+  readonly tokenCount?: number;
   /** The bytes for the backend's stored results, and again for the users'. Absent without a limit on size. */
   readonly resultAllowance?: number | undefined;
 };
@@ -49,6 +54,8 @@ export type TokenInfo = {
   /** 0 for never. */
   readonly expiresMs: number;
 };
+
+export type TokenPage = Page<TokenInfo> & { readonly hasAdminToken: boolean };
 
 export type TokenRequest = Pick<TokenInfo, 'kind' | 'database' | 'label'> & {
   readonly prefixes?: readonly string[];

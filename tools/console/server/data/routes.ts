@@ -21,6 +21,7 @@ import { selectionRoutes } from './selection-routes.ts';
 import { transferRoutes } from './transfer-routes.ts';
 import type { Access, Databases, SaveRequest } from './types.ts';
 import { deleteEntries, deleteFolder, isReadOnly, saveEntry } from './writes.ts';
+import { pageRows, searchText } from '../paging.ts';
 
 /** The year 10000. A later time is a mistake. */
 const expiryMsMax = Date.UTC(10_000, 0);
@@ -61,7 +62,14 @@ export function dataRoutes(backend: Backend): Hono {
   /** Asked once, because the rights of a token never change. */
   const accesses = new WeakMap<KvorumClient, Access>();
   return new Hono()
-    .get('/databases', async (c) => c.json(await listDatabases(backend)))
+    .get('/databases', async (c) =>
+      c.json(
+        await listDatabases(
+          backend,
+          readQuery(c, v.object({ search: v.optional(searchText) })).search,
+        ),
+      ),
+    )
     .get('/access', async (c) => {
       const database = backend.database(c.req.query('db'));
       const { kv } = database;
@@ -137,11 +145,23 @@ function positionOf(c: Context, prefix: Uint8Array): Position {
   return { kind, key: Buffer.concat([prefix, part]) };
 }
 
-async function listDatabases(backend: Backend): Promise<Databases> {
+async function listDatabases(backend: Backend, search: string | undefined): Promise<Databases> {
   if (backend.target.kind === 'embedded') return { names: [] };
   try {
-    const databases = await backend.cluster().catalog.databases();
-    return { names: databases.map(({ name }) => name) };
+    const { catalog } = backend.cluster();
+    if (search === undefined) return { names: (await catalog.databases()).map(({ name }) => name) };
+    const found = await catalog.databases({ search, limit: pageRows + 1 });
+    const hasMore = found.length > pageRows;
+    const shown = found.slice(0, pageRows);
+    // No longer search would find a name that many others contain.
+    const exact = search.toLowerCase() || 'default';
+    if (hasMore && shown.every(({ name }) => name !== exact))
+      shown.unshift(...(await catalog.databasesFrom(exact)).filter(({ name }) => name === exact));
+    return {
+      names: shown.map(({ name }) => name),
+      groups: shown.map(({ group }) => group ?? null),
+      hasMore,
+    };
   } catch (error) {
     if (hasCode(error, 'PERMISSION_DENIED')) return { names: [] };
     throw error;

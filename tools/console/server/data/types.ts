@@ -2,7 +2,7 @@
  * The routes under /api/data. Each takes the query parameter `db`. A key or prefix in a request is text as on the
  * command line, such as `users/#42`.
  *
- *   GET    /databases                          -> Databases
+ *   GET    /databases?search                   -> Databases
  *   GET    /access                             -> Access
  *   GET    /folder?prefix&from|before|last     -> FolderPage
  *   GET    /locate?text                        -> Place
@@ -27,7 +27,12 @@
  */
 
 /** `names` is empty if the token may not list them. */
-export type Databases = { readonly names: readonly string[] };
+export type Databases = {
+  readonly names: readonly string[];
+  /** These two only with `search`, which may be empty. The group of each name, or null. */
+  readonly groups?: readonly (string | null)[];
+  readonly hasMore?: boolean;
+};
 
 export type Access = { readonly isReadOnly: boolean };
 

@@ -32,7 +32,9 @@ const verifyQuery = v.object({
 export function indexRoutes(backend: Backend): Hono {
   const kvOf = (c: Context): KvorumClient => backend.database(c.req.query('db')).kv;
   return new Hono()
-    .get('/', async (c) => c.json((await new IndexCalls(kvOf(c)).list()).map(describeIndex)))
+    .get('/', async (c) =>
+      c.json((await new IndexCalls(kvOf(c)).list({ withProgress: true })).map(describeIndex)),
+    )
     .post('/', async (c) => {
       const { prefix, where, ...index } = await readBody(c, createBody);
       const { created } = await new IndexCalls(kvOf(c)).create({
@@ -50,8 +52,11 @@ export function indexRoutes(backend: Backend): Hono {
     .get('/verify', async (c) => {
       const { name, cursor: from } = readQuery(c, verifyQuery);
       const request = { name, cursor: Buffer.from(from, 'hex') };
-      const { checked, problems, cursor } = await kvOf(c).call(indexMethods.VerifyIndex, request);
-      return c.json({ checked, problems, cursor: hexOf(cursor) } satisfies VerifyStep);
+      const { checked, permille, problems, cursor } = await kvOf(c).call(
+        indexMethods.VerifyIndex,
+        request,
+      );
+      return c.json({ checked, permille, problems, cursor: hexOf(cursor) } satisfies VerifyStep);
     });
 }
 
@@ -76,6 +81,8 @@ function describeIndex(index: IndexInfo): Index {
     ...(where.length > 0 && { where: JSON.stringify(whereToJson(where)) }),
     state: state === 'ready' || state === 'failed' ? state : 'building',
     scanned,
+    permille: index.permille,
+    remainingMs: index.remainingMs,
     ...(state === 'failed' && { failure: { reason: failure, keys } }),
   };
 }

@@ -25,11 +25,15 @@ export type Index = Omit<NewIndex, 'prefix'> & {
   readonly state: 'building' | 'ready' | 'failed';
   /** Entries that the build has read. */
   readonly scanned: number;
+  /** Estimates for a build, if known: the thousandths that are done, and the time left. */
+  readonly permille?: number | undefined;
+  readonly remainingMs?: number | undefined;
   readonly failure?: { readonly reason: string; readonly keys: readonly (readonly Part[])[] };
 };
 
 export type VerifyStep = {
   readonly checked: number;
+  readonly permille?: number | undefined;
   readonly problems: readonly string[];
   /** Continues the check; it is empty at the end. */
   readonly cursor: string;

@@ -2,15 +2,28 @@
 import type { Clock } from '../../../../base/clock.ts';
 import type { QueueCalls } from '../../../../client/core/index.ts';
 import type { Queue, Queues } from './types.ts';
+import { pageRows } from '../paging.ts';
 
-const queuesMax = 500;
 /** Each refresh reads one page of at most this many queues, which share `countedMessagesMax`. */
 const countedQueuesMax = 20;
 const countedMessagesMax = 2000;
 
-export async function listQueues(client: QueueCalls, clock: Clock): Promise<Queues> {
-  const all = await client.stats(queuesMax + 1);
-  const listed = all.slice(0, queuesMax);
+/** `search` is the start of a name, because a database may have any number of queues. */
+export async function listQueues(
+  client: QueueCalls,
+  clock: Clock,
+  { after, search }: { readonly after?: string | undefined; readonly search: string },
+): Promise<Queues> {
+  const isAtSearch = after === undefined && search !== '';
+  const [named, following] = await Promise.all([
+    isAtSearch ? client.statsPage({ topic: search }) : [],
+    client.statsPage({ after: isAtSearch ? search : after, limit: pageRows + 1 }),
+  ]);
+  const all = [
+    ...named.filter(({ topic }) => topic === search),
+    ...following.filter(({ topic }) => topic.startsWith(search)),
+  ];
+  const listed = all.slice(0, pageRows);
   const nowMs = clock.wall();
   const counted = listed
     .filter(
@@ -39,7 +52,7 @@ export async function listQueues(client: QueueCalls, clock: Clock): Promise<Queu
       hasConsumer,
     };
   });
-  return { queues: await Promise.all(queues), hasMore: all.length > queuesMax };
+  return { queues: await Promise.all(queues), hasMore: all.length > pageRows };
 }
 
 /** Reads only one page, whose size the node bounds. */

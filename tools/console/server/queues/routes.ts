@@ -23,6 +23,7 @@ const topic = v.pipe(
 );
 const wholeNumber = v.pipe(v.number(), v.safeInteger(), v.minValue(0, 'must not be negative'));
 const topicQuery = v.object({ topic: v.optional(topic, '') });
+const listQuery = v.object({ after: v.optional(topic), search: v.optional(topic, '') });
 const sendBody = v.object({
   topic,
   text: v.string(),
@@ -44,7 +45,9 @@ const changeBody = v.object({
 export function queueRoutes(backend: Backend): Hono {
   const queuesOf = (c: Context): QueueCalls => backend.database(c.req.query('db')).queues;
   return new Hono()
-    .get('/', async (c) => c.json(await listQueues(queuesOf(c), backend.clock)))
+    .get('/', async (c) =>
+      c.json(await listQueues(queuesOf(c), backend.clock, readQuery(c, listQuery))),
+    )
     .get('/messages', async (c) =>
       c.json(await listMessages(queuesOf(c), readQuery(c, topicQuery).topic)),
     )

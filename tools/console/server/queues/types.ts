@@ -1,7 +1,7 @@
 /**
  * Each route takes the query parameter `db`. The topic of Deno's unnamed queue is empty.
  *
- *   GET    /api/queues                       -> Queues
+ *   GET    /api/queues?after&search          -> Queues
  *   GET    /api/queues/messages?topic=       -> Messages
  *   POST   /api/queues/messages              SendRequest
  *   POST   /api/queues/delete                Deletion -> Changed

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import type { FullBackup, RestoreRequest } from '../../server/backups/types.ts';
 import { api } from '../api/index.ts';
 import { nameHint } from '../catalog/database-dialogs.tsx';
-import { useCatalog } from '../catalog/use-catalog.ts';
+import { useDatabaseNames } from '../data/database-select.tsx';
 import { formatDateTime, FormDialog, TextField } from '../components/index.ts';
 
 /** Without `full`, the user chooses the moment. */
@@ -19,10 +19,9 @@ type Props = { start: RestoreStart; onClose: () => void };
 export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Props): ReactNode {
   const client = useQueryClient();
   const namesId = useId();
-  const names = (useCatalog().data?.databases ?? [])
-    .filter((each) => group === undefined || each.group === group)
-    .map(({ name }) => name);
   const [typed, setTyped] = useState<string>();
+  const found = useDatabaseNames(typed?.slice(0, 64) ?? group ?? '');
+  const names = found.names.filter((_, at) => group === undefined || found.groups?.[at] === group);
   const database =
     typed ?? full?.database ?? (names.includes('default') ? undefined : names[0]) ?? 'default';
   const [name, setName] = useState('');

@@ -3,33 +3,39 @@ import './catalog.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
-import type { Catalog, DatabaseInfo, TokenInfo } from '../../server/catalog/types.ts';
+import type { DatabaseInfo, TokenInfo, TokenPage } from '../../server/catalog/types.ts';
+import type { Page } from '../../server/types.ts';
 import { withQuery } from '../api/index.ts';
 import { Badge, Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
 import { formatBytes, formatCount, Notice, PageHeader, Table } from '../components/index.ts';
-import type { Column } from '../components/index.ts';
+import { Pager, SearchBox, type Column } from '../components/index.ts';
 import { urlsOf, useAddresses } from '../connect/addresses.ts';
 import { ConnectDialog } from '../connect/connect.tsx';
+import { useDatabaseNames } from '../data/database-select.tsx';
 import { Visible } from '../data/text.tsx';
 import { DropDatabaseDialog, NewDatabaseDialog } from './database-dialogs.tsx';
 import { GroupCards, MoveDialog } from './groups.tsx';
 import { describeResults, QuotaDialog } from './quota-dialog.tsx';
 import { accessNames, NewTokenDialog, RevokeTokenDialog } from './token-dialogs.tsx';
-import { useCatalog } from './use-catalog.ts';
+import { useCatalogPage, type Listed } from './use-catalog.ts';
 
 type Task =
   | { readonly kind: 'new database' }
-  | { readonly kind: 'new token'; readonly catalog: Catalog; readonly initialDatabase?: string }
-  | { readonly kind: 'drop'; readonly database: DatabaseInfo; readonly tokenCount: number }
-  | { readonly kind: 'connect' | 'quota' | 'move'; readonly database: DatabaseInfo }
+  | { readonly kind: 'new token'; readonly initialDatabase?: string }
+  | { readonly kind: 'connect' | 'quota' | 'move' | 'drop'; readonly database: DatabaseInfo }
   | { readonly kind: 'revoke'; readonly token: TokenInfo };
 
-type Props = { catalog: Catalog; onTask: (task: Task) => void };
+type Props = { onTask: (task: Task) => void };
 
 export function CatalogPage(): ReactNode {
-  const query = useCatalog();
+  const databases = useCatalogPage<Page<DatabaseInfo>>('databases');
+  const tokens = useCatalogPage<TokenPage>('tokens');
+  const hasAdminToken = tokens.query.data?.hasAdminToken;
   const [task, setTask] = useState<Task>();
-  const hasGroups = query.data?.databases.some(isInGroup) === true;
+  // A search may leave no row that shows a group.
+  const hasGroups =
+    useDatabaseNames('').groups?.some(Boolean) === true ||
+    databases.query.data?.rows.some(isInGroup) === true;
   const onClose = (): void => setTask(undefined);
   return (
     <>
@@ -37,36 +43,30 @@ export function CatalogPage(): ReactNode {
         title="Databases"
         description="Each database has its own keys, queues and tokens."
       />
-      <Loaded query={query}>
-        {(catalog) => (
-          <>
-            {!catalog.tokens.some(({ kind }) => kind === 'admin') && (
-              <Notice title="There is no admin token.">
-                Anyone who can reach the gRPC port has full access.
-              </Notice>
-            )}
-            <Databases catalog={catalog} onTask={setTask} />
-            {hasGroups && <GroupCards />}
-            <Tokens catalog={catalog} onTask={setTask} />
-          </>
-        )}
-      </Loaded>
+      {hasAdminToken === false && (
+        <Notice title="There is no admin token.">
+          Anyone who can reach the gRPC port has full access.
+        </Notice>
+      )}
+      <Databases {...databases} onTask={setTask} />
+      {hasGroups && <GroupCards />}
+      {databases.query.data && <Tokens {...tokens} onTask={setTask} />}
       {task?.kind === 'new database' && (
         <NewDatabaseDialog hasGroups={hasGroups} onClose={onClose} />
       )}
-      {task?.kind === 'connect' && query.data && (
+      {task?.kind === 'connect' && (
         <ConnectDialog
           {...task}
-          onNewToken={() =>
-            setTask({ kind: 'new token', catalog: query.data, initialDatabase: task.database.name })
-          }
+          onNewToken={() => setTask({ kind: 'new token', initialDatabase: task.database.name })}
           onClose={onClose}
         />
       )}
       {task?.kind === 'move' && <MoveDialog {...task} onClose={onClose} />}
       {task?.kind === 'drop' && <DropDatabaseDialog {...task} onClose={onClose} />}
       {task?.kind === 'quota' && <QuotaDialog {...task} onClose={onClose} />}
-      {task?.kind === 'new token' && <NewTokenDialog {...task} onClose={onClose} />}
+      {task?.kind === 'new token' && (
+        <NewTokenDialog {...task} hasAdminToken={hasAdminToken === true} onClose={onClose} />
+      )}
       {task?.kind === 'revoke' && <RevokeTokenDialog {...task} onClose={onClose} />}
     </>
   );
@@ -101,6 +101,10 @@ function countColumn(
   return { header, numeric: true, render };
 }
 
+function about({ usage }: DatabaseInfo): string {
+  return usage?.size?.isEstimate === true ? '≈ ' : '';
+}
+
 function Size({ database }: { database: DatabaseInfo }): ReactNode {
   const { usage, quota } = database;
   const size = usage?.size;
@@ -108,7 +112,7 @@ function Size({ database }: { database: DatabaseInfo }): ReactNode {
   return (
     <span title={size ? `As of ${formatDateTime(size.measuredMs)}` : 'Not measured yet'}>
       {size && bytesMax > 0 && size.bytes >= bytesMax && <Badge tone="danger">Full</Badge>}{' '}
-      {size ? formatBytes(size.bytes) : '–'}
+      {size ? about(database) + formatBytes(size.bytes) : '–'}
       {bytesMax > 0 && <span className="muted"> of {formatBytes(bytesMax)}</span>}
       {usage?.resultBytes !== undefined && (
         <div className="muted" title={describeResults(database)}>
@@ -138,9 +142,9 @@ function Name({
   );
 }
 
-type ActionProps = Pick<Props, 'onTask'> & { database: DatabaseInfo; tokenCount: number };
+type ActionProps = Props & { database: DatabaseInfo };
 
-function Actions({ database, tokenCount, onTask }: ActionProps): ReactNode {
+function Actions({ database, onTask }: ActionProps): ReactNode {
   const { name, quota } = database;
   const style = { small: true, variant: 'ghost' } as const;
   return (
@@ -175,7 +179,7 @@ function Actions({ database, tokenCount, onTask }: ActionProps): ReactNode {
         icon="trash"
         disabled={name === 'default'}
         aria-label={`Drop ${name}`}
-        onClick={() => onTask({ kind: 'drop', database, tokenCount })}
+        onClick={() => onTask({ kind: 'drop', database })}
       >
         Drop
       </Button>
@@ -183,10 +187,8 @@ function Actions({ database, tokenCount, onTask }: ActionProps): ReactNode {
   );
 }
 
-function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode {
+function Databases({ query, paging, onTask }: Props & Listed<Page<DatabaseInfo>>): ReactNode {
   const addresses = useAddresses().data;
-  const tokenCountOf = ({ name }: DatabaseInfo): number =>
-    tokens.filter(({ database }) => database === name).length;
   const columns: Column<DatabaseInfo>[] = [
     {
       header: 'Name',
@@ -194,38 +196,55 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
         <Name database={database} url={addresses && urlsOf(database, addresses)[0]} />
       ),
     },
-    ...(databases.some(isInGroup) ? [groupColumn] : []),
+    ...(query.data?.rows.some(isInGroup) === true ? [groupColumn] : []),
     createdColumn,
-    countColumn('Entries', ({ size }) => size?.entries),
+    {
+      header: 'Entries',
+      numeric: true,
+      render: (each) =>
+        each.usage?.size ? about(each) + formatCount(each.usage.size.entries) : '–',
+    },
     { header: 'Size', numeric: true, render: (database) => <Size database={database} /> },
     countColumn('Reads', ({ reads }) => reads),
     countColumn('Writes', ({ writes }) => writes),
     countColumn('Messages', ({ messages }) => messages),
-    { header: 'Tokens', numeric: true, render: tokenCountOf },
+    { header: 'Tokens', numeric: true, render: ({ tokenCount = 0 }) => formatCount(tokenCount) },
     {
       header: 'Actions',
       hideHeader: true,
       numeric: true,
-      render: (database) => (
-        <Actions database={database} tokenCount={tokenCountOf(database)} onTask={onTask} />
-      ),
+      render: (database) => <Actions database={database} onTask={onTask} />,
     },
   ];
-  const create = (
-    <Button small icon="plus" onClick={() => onTask({ kind: 'new database' })}>
-      New database
-    </Button>
+  const actions = (
+    <>
+      <SearchBox label="Search databases" placeholder="Name, id or group" {...paging} />
+      <Button small icon="plus" onClick={() => onTask({ kind: 'new database' })}>
+        New database
+      </Button>
+    </>
   );
   return (
-    <Card title="Databases" flush actions={create}>
-      <div className="database-list">
-        <Table label="Databases" columns={columns} rows={databases} rowKey={({ id }) => id} />
-      </div>
+    <Card title="Databases" flush actions={actions}>
+      <Loaded query={query}>
+        {({ rows, next }) => (
+          <div className="database-list">
+            <Pager
+              noun="databases"
+              paging={paging}
+              rowCount={rows.length}
+              next={next}
+              isLoading={query.isPlaceholderData}
+            />
+            <Table label="Databases" columns={columns} rows={rows} rowKey={({ id }) => id} />
+          </div>
+        )}
+      </Loaded>
     </Card>
   );
 }
 
-function Tokens({ catalog, onTask }: Props): ReactNode {
+function Tokens({ query, paging, onTask }: Props & Listed<TokenPage>): ReactNode {
   const columns: Column<TokenInfo>[] = [
     { header: 'Label', render: ({ label }) => (label === '' ? '–' : <Visible text={label} />) },
     {
@@ -274,21 +293,43 @@ function Tokens({ catalog, onTask }: Props): ReactNode {
       ),
     },
   ];
-  const create = (
-    <Button small icon="plus" onClick={() => onTask({ kind: 'new token', catalog })}>
-      New token
-    </Button>
+  const actions = (
+    <>
+      <SearchBox label="Search tokens" placeholder="Label, database or id" {...paging} />
+      <Button small icon="plus" onClick={() => onTask({ kind: 'new token' })}>
+        New token
+      </Button>
+    </>
   );
-  const tokens = catalog.tokens.toSorted((a, b) => a.createdMs - b.createdMs);
+  const isUnfiltered =
+    paging.place.search === '' && paging.starts.length === 0 && !query.isPlaceholderData;
   return (
-    <Card title="Tokens" flush actions={create}>
-      {tokens.length === 0 ? (
-        <EmptyState icon="key" title="No tokens">
-          A program needs a token to open a database over KV Connect.
-        </EmptyState>
-      ) : (
-        <Table label="Tokens" columns={columns} rows={tokens} rowKey={({ id }) => id} />
-      )}
+    <Card title="Tokens" flush actions={actions}>
+      <Loaded query={query}>
+        {({ rows, next }) => {
+          if (rows.length === 0 && isUnfiltered)
+            return (
+              <EmptyState icon="key" title="No tokens">
+                A program needs a token to open a database over KV Connect.
+              </EmptyState>
+            );
+          // Pages go by id, so only a single page can be in order of age.
+          const isWhole = next === null && paging.starts.length === 0;
+          const sorted = isWhole ? rows.toSorted((a, b) => a.createdMs - b.createdMs) : rows;
+          return (
+            <>
+              <Pager
+                noun="tokens"
+                paging={paging}
+                rowCount={rows.length}
+                next={next}
+                isLoading={query.isPlaceholderData}
+              />
+              <Table label="Tokens" columns={columns} rows={sorted} rowKey={({ id }) => id} />
+            </>
+          );
+        }}
+      </Loaded>
     </Card>
   );
 }

@@ -34,10 +34,10 @@ export function NewDatabaseDialog({
   );
 }
 
-type DropProps = { database: DatabaseInfo; tokenCount: number; onClose: () => void };
+type DropProps = { database: DatabaseInfo; onClose: () => void };
 
-export function DropDatabaseDialog({ database, tokenCount, onClose }: DropProps): ReactNode {
-  const { id, name } = database;
+export function DropDatabaseDialog({ database, onClose }: DropProps): ReactNode {
+  const { id, name, tokenCount = 0 } = database;
   const refresh = useCatalogRefresh();
   const drop = async (): Promise<void> => {
     await api.delete('/catalog/databases', { id }).finally(refresh);

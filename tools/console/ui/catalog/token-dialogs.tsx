@@ -1,22 +1,23 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
-import type { Catalog, CreatedToken, TokenInfo, TokenKind } from '../../server/catalog/types.ts';
+import type { CreatedToken, TokenInfo, TokenKind } from '../../server/catalog/types.ts';
 import { api } from '../api/index.ts';
 import { Button, ConfirmDialog, Copyable, Dialog, Field, FormDialog } from '../components/index.ts';
 import { Notice, TextField, toast } from '../components/index.ts';
 import type { Destination } from '../connect/addresses.ts';
 import { Instructions } from '../connect/connect.tsx';
 import { useCatalogRefresh } from './use-catalog.ts';
+import { DatabasePicker, useDatabaseNames } from '../data/database-select.tsx';
 
 export const accessNames = { full: 'Read and write', readOnly: 'Read only', admin: 'Admin' };
 const kinds: readonly TokenKind[] = ['full', 'readOnly', 'admin'];
 
 type Created = CreatedToken & { kind: TokenKind; database: Destination };
-type NewProps = { catalog: Catalog; initialDatabase?: string; onClose: () => void };
+type NewProps = { hasAdminToken: boolean; initialDatabase?: string; onClose: () => void };
 
 export function NewTokenDialog({
-  catalog,
+  hasAdminToken,
   initialDatabase = 'default',
   onClose,
 }: NewProps): ReactNode {
@@ -25,6 +26,9 @@ export function NewTokenDialog({
   const [database, setDatabase] = useState(initialDatabase);
   const [prefixes, setPrefixes] = useState('');
   const [hours, setHours] = useState('');
+  const name = kind === 'admin' ? 'default' : database;
+  const { names, groups } = useDatabaseNames(name);
+  const group = groups?.[names.indexOf(name)];
   const create = useMutation({
     mutationFn: async (): Promise<Created> => {
       const created = await api.post<CreatedToken>('/catalog/tokens', {
@@ -34,18 +38,20 @@ export function NewTokenDialog({
         prefixes: prefixes.split('\n').filter((line) => line.trim() !== ''),
         expireInMs: Math.round(Number(hours) * 3_600_000),
       });
-      const name = kind === 'admin' ? 'default' : database;
-      return {
-        ...created,
-        kind,
-        database: catalog.databases.find((each) => each.name === name) ?? { name },
-      };
+      return { ...created, kind, database: { name } };
     },
     onSettled: useCatalogRefresh(),
     gcTime: 0,
   });
-  if (create.data) return <CreatedDialog {...create.data} onClose={onClose} />;
-  const isFirstAdmin = kind === 'admin' && !catalog.tokens.some((token) => token.kind === 'admin');
+  if (create.data)
+    return (
+      <CreatedDialog
+        {...create.data}
+        {...(group && name === create.data.database.name && { database: { name, group } })}
+        onClose={onClose}
+      />
+    );
+  const isFirstAdmin = kind === 'admin' && !hasAdminToken;
   return (
     <FormDialog title="New token" action="Create" submit={create} onClose={onClose}>
       <TextField
@@ -71,17 +77,7 @@ export function NewTokenDialog({
       </Field>
       {kind !== 'admin' && (
         <Field label="Database">
-          {(control) => (
-            <select
-              {...control}
-              value={database}
-              onChange={(event) => setDatabase(event.target.value)}
-            >
-              {catalog.databases.map(({ name }) => (
-                <option key={name}>{name}</option>
-              ))}
-            </select>
-          )}
+          {(control) => <DatabasePicker {...control} value={database} onChange={setDatabase} />}
         </Field>
       )}
       {kind !== 'admin' && (

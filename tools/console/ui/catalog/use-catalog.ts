@@ -1,16 +1,24 @@
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
-import type { Catalog } from '../../server/catalog/types.ts';
-import { api } from '../api/index.ts';
+import { api, withQuery } from '../api/index.ts';
+import { usePaging, type Paging } from '../components/index.ts';
 
 const refreshMs = 5000;
+/** A search makes the node visit the whole list. */
+const searchRefreshMs = 60_000;
 
-export function useCatalog(): UseQueryResult<Catalog> {
-  return useQuery({
-    queryKey: ['catalog'],
-    queryFn: async ({ signal }) => await api.get<Catalog>('/catalog', signal),
-    refetchInterval: refreshMs,
+export type Listed<Data> = { readonly query: UseQueryResult<Data>; readonly paging: Paging };
+
+export function useCatalogPage<Data>(list: 'databases' | 'tokens'): Listed<Data> {
+  const paging = usePaging();
+  const path = withQuery(`/catalog/${list}`, paging.place);
+  const query = useQuery({
+    queryKey: ['catalog', path],
+    queryFn: async ({ signal }) => await api.get<Data>(path, signal),
+    refetchInterval: paging.place.search === '' ? refreshMs : searchRefreshMs,
+    placeholderData: keepPreviousData,
   });
+  return { query, paging };
 }
 
 /** Call the result after a change, also a failed one, whose outcome may be unknown. */

@@ -9,6 +9,8 @@ export * from './format.ts';
 export { Icon } from './icon.tsx';
 export type { IconName } from './icon.tsx';
 export { Card, PageHeader } from './layout.tsx';
+export { Pager, SearchBox, usePaging, useTyped } from './paging.tsx';
+export type { Paging } from './paging.tsx';
 export { EmptyState, ErrorState, Loaded, Loading, Notice } from './states.tsx';
 export { Table } from './table.tsx';
 export type { Column } from './table.tsx';

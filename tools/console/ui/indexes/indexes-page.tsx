@@ -18,6 +18,7 @@ import type { Db } from '../data/view.ts';
 import { CreateIndexDialog } from './create-dialog.tsx';
 import { useIndexes } from './use-indexes.ts';
 import { VerifyDialog } from './verify-dialog.tsx';
+import { Progress } from './progress.tsx';
 
 /** A dialog keeps the database that it was opened for, whatever the browser's Back button does. */
 type Task = { readonly db: Db } & (
@@ -188,7 +189,8 @@ export function IndexesPage(): ReactNode {
   );
 }
 
-function State({ index: { state, scanned } }: { index: Index }): ReactNode {
+function State({ index }: { index: Index }): ReactNode {
+  const { name, state, scanned } = index;
   const tone = ({ building: 'accent', ready: 'ok', failed: 'danger' } as const)[state];
   return (
     <span className="row">
@@ -200,6 +202,7 @@ function State({ index: { state, scanned } }: { index: Index }): ReactNode {
       {state === 'building' && (
         <span className="muted">{plural(scanned, 'entry', 'entries')} read</span>
       )}
+      <Progress label={`Build of ${name}`} {...index} />
     </span>
   );
 }

@@ -5,6 +5,7 @@ import type { VerifyStep } from '../../server/indexes/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Button, Dialog, Notice, plural } from '../components/index.ts';
 import type { Db } from '../data/view.ts';
+import { Progress } from './progress.tsx';
 
 const problemsMax = 20;
 
@@ -17,13 +18,14 @@ export function VerifyDialog({
   name: string;
   onClose: () => void;
 }): ReactNode {
-  const [total, setTotal] = useState<VerifyStep>();
+  const [total, setTotal] = useState<VerifyStep & { tookMs: number }>();
   const [error, setError] = useState<Error>();
-  const { checked = 0, problems = [], cursor } = total ?? {};
+  const { checked = 0, problems = [], cursor, permille, tookMs = 0 } = total ?? {};
   const isRunning = cursor !== '' && problems.length < problemsMax && error === undefined;
   useEffect(() => {
     if (!isRunning) return undefined;
     const abort = new AbortController();
+    const startedAt = performance.now();
     api
       .get<VerifyStep>(
         withQuery('/indexes/verify', { db, name, cursor: total?.cursor }),
@@ -33,6 +35,8 @@ export function VerifyDialog({
         (step) =>
           setTotal({
             cursor: step.cursor,
+            permille: step.permille ?? total?.permille,
+            tookMs: (total?.tookMs ?? 0) + performance.now() - startedAt,
             checked: (total?.checked ?? 0) + step.checked,
             problems: [...(total?.problems ?? []), ...step.problems].slice(0, problemsMax),
           }),
@@ -44,11 +48,23 @@ export function VerifyDialog({
     <Dialog
       title={`Verify ${name}`}
       onClose={onClose}
-      footer={<Button onClick={onClose}>{isRunning ? 'Stop' : 'Close'}</Button>}
+      footer={
+        <>
+          {error && <Button onClick={() => setError(undefined)}>Continue</Button>}
+          <Button onClick={onClose}>{isRunning ? 'Stop' : 'Close'}</Button>
+        </>
+      }
     >
       <p className="row">
         {isRunning && <span className="spinner" />}
         {plural(checked, 'entry', 'entries')} checked.
+        {isRunning && (
+          <Progress
+            label="Progress"
+            permille={permille}
+            remainingMs={permille ? (tookMs * (1000 - permille)) / permille : undefined}
+          />
+        )}
       </p>
       {error && (
         <Notice tone="danger" title="The check did not finish">

@@ -7,8 +7,8 @@ import { Link } from 'wouter';
 import { navigate, useSearch } from 'wouter/use-browser-location';
 import type { Queue, Queues } from '../../server/queues/types.ts';
 import { api, withQuery } from '../api/index.ts';
-import { Badge, Button, Card, EmptyState, Loaded, Notice } from '../components/index.ts';
-import { formatCount, formatDuration, PageHeader, Table } from '../components/index.ts';
+import { Badge, Button, Card, EmptyState, Loaded, Pager, SearchBox } from '../components/index.ts';
+import { formatCount, formatDuration, PageHeader, Table, usePaging } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
 import { useIsReadOnly } from '../data/queries.ts';
@@ -23,18 +23,24 @@ export function QueuesPage(): ReactNode {
   const db = search.get('db') ?? undefined;
   const isReadOnly = useIsReadOnly(db);
   const [sending, setSending] = useState<{ db: Db; topic: string }>();
-  const query = useQuery({
-    queryKey: ['queues', db],
-    queryFn: async ({ signal }) => await api.get<Queues>(withQuery('/queues', { db }), signal),
+  const paging = usePaging(db);
+  const query = useQuery<Queues>({
+    queryKey: ['queues', db, paging.place],
+    queryFn: async ({ signal }) =>
+      await api.get<Queues>(withQuery('/queues', { db, ...paging.place }), signal),
     refetchInterval: refreshMs,
+    placeholderData: (data, previous) => (previous?.queryKey[1] === db ? data : undefined),
   });
   const topic = search.get('topic') ?? query.data?.queues[0]?.topic;
+  const isUnfiltered =
+    paging.place.search === '' && paging.starts.length === 0 && !query.isPlaceholderData;
   const databases = (
     <DatabaseSelect db={db} onChange={(name) => navigate(withQuery('/queues', { db: name }))} />
   );
   return (
     <>
       <PageHeader title="Queues" badge={databases}>
+        <SearchBox label="Search by name" placeholder="Name starts with" {...paging} />
         <Button
           variant="primary"
           icon="plus"
@@ -46,7 +52,20 @@ export function QueuesPage(): ReactNode {
       </PageHeader>
       <Card flush>
         <Loaded query={query}>
-          {(data) => <QueueTable {...data} db={db} current={topic} nowMs={query.dataUpdatedAt} />}
+          {({ queues, hasMore }) => (
+            <>
+              <Pager
+                noun="queues"
+                paging={paging}
+                rowCount={queues.length}
+                next={hasMore ? (queues.at(-1)?.topic ?? null) : null}
+                isLoading={query.isPlaceholderData}
+              />
+              {(isUnfiltered || queues.length > 0) && (
+                <QueueTable queues={queues} db={db} current={topic} nowMs={query.dataUpdatedAt} />
+              )}
+            </>
+          )}
         </Loaded>
       </Card>
       {query.data && topic !== undefined && (
@@ -64,9 +83,9 @@ export function QueuesPage(): ReactNode {
   );
 }
 
-type TableProps = Queues & { db: Db; current: string | undefined; nowMs: number };
+type TableProps = Pick<Queues, 'queues'> & { db: Db; current: string | undefined; nowMs: number };
 
-function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactNode {
+function QueueTable({ queues, db, current, nowMs }: TableProps): ReactNode {
   if (queues.length === 0) {
     return (
       <EmptyState icon="queue" title="No messages are queued">
@@ -103,23 +122,15 @@ function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactN
     },
   ];
   return (
-    <>
-      <div className="queue-list">
-        <Table
-          label="Queues"
-          columns={columns}
-          rows={queues}
-          rowKey={({ topic }) => topic}
-          isCurrent={({ topic }) => topic === current}
-        />
-      </div>
-      {hasMore && (
-        <Notice>
-          These are the first {formatCount(queues.length)} queues. <code>kvorum queue stats</code>{' '}
-          lists all.
-        </Notice>
-      )}
-    </>
+    <div className="queue-list">
+      <Table
+        label="Queues"
+        columns={columns}
+        rows={queues}
+        rowKey={({ topic }) => topic}
+        isCurrent={({ topic }) => topic === current}
+      />
+    </div>
   );
 }
 
