@@ -5,6 +5,7 @@ import { readGlobalOptions } from '../../../cmd/common/global-options.ts';
 import { Output } from '../../../cmd/common/output.ts';
 import { formatView } from '../../../cmd/cluster/status.ts';
 import { showStatus } from '../../../cmd/cluster/status-command.ts';
+import { unreadyFor } from '../../support/sample-health.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 import { addressOf, idOf, sampleLeader, sampleStatus } from '../node-status.ts';
@@ -280,4 +281,23 @@ test('a leader that only this client cannot reach is not reported as missing', a
   await expect(show(client, 'table')).rejects.toThrow(
     'n1 follows n2, which cannot be reached from here at n2:4513',
   );
+});
+
+test('shows the progress of a snapshot', async () => {
+  const client = threeNodes();
+  const snapshot = {
+    from: idOf('n1'),
+    phase: 'receiving',
+    receivedBytes: 2 ** 38,
+    totalBytes: 2 ** 40,
+    remainingMs: 125 * 60_000,
+  };
+  const health = { ...unreadyFor('catching up'), snapshot };
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { health }));
+  expect((await show(client, 'table')).io.stdout).toContain(
+    'n2 is receiving a snapshot (256.0 GiB of 1.0 TiB, about 2 h 5 min left)',
+  );
+  expect(JSON.parse((await show(client, 'json')).io.stdout)).toMatchObject({
+    members: [{ snapshot: null }, { snapshot }, { snapshot: null }],
+  });
 });
