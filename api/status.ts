@@ -129,6 +129,7 @@ export type BackupStatus = With<
     gaps: readonly BackupGap[];
     recipients?: readonly string[];
     history?: number;
+    running?: wire.FullBackupProgress | undefined;
   },
   'encrypted' | 'problemSinceMs'
 >;

@@ -18,6 +18,7 @@ export function startDiskCare(
   settings: NodeSettings,
   ports: NodePorts,
   parts: CoreParts,
+  keepsBackup: () => boolean,
 ): {
   readonly status: () => DiskStatus;
   readonly isCrowded: () => boolean;
@@ -34,7 +35,7 @@ export function startDiskCare(
   const logs = { ...stores, room, node };
   for (const taskOf of [logTask, historyTask]) opened.add(scheduler.start(taskOf(logs)).stop);
   room.endStart();
-  const isHeld = (): boolean => stateMachine.isBeingCopied;
+  const isHeld = (): boolean => stateMachine.isBeingCopied || keepsBackup();
   const monitor = DiskMonitor.start(directory, {
     disk,
     room,

@@ -7,7 +7,7 @@ import {
   ReplicaKeeper,
   VersionKeeper,
 } from '../service/index.ts';
-import { startSweepers } from '../storage/index.ts';
+import { levelFreezer, startSweepers, stateDirectory } from '../storage/index.ts';
 import { readPeerLog } from './peer-log.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { Regions } from './regions.ts';
@@ -53,10 +53,21 @@ export function startLeaderJobs(
   );
   const { replicaTimeoutMs, limits } = settings;
   const replicas = new ReplicaKeeper({ ...self, replicaTimeoutMs }, deps);
+  const { disk, room } = dataDir;
+  const kept = (isSalvaged ? undefined : ports.openKeptBackups)?.({
+    ...deps,
+    disk,
+    room,
+    random: ports.random,
+    directory: `${stateDirectory(dataDir.directory)}/backups`,
+    machine: stores.stateMachine,
+    freezer: levelFreezer(() => dataDir.generations.engine, { disk, clock }),
+  });
   const backup = new ContinuousBackup({
     ...deps,
     ...stores,
     isSalvaged,
+    kept,
     limits: limits?.backup,
     disk: parts.diskRoom,
     readPeerLog: async (index) => await readPeerLog(index, ports, parts),
@@ -79,6 +90,7 @@ export function startLeaderJobs(
         gateway.stop();
         await backup.flush();
         backup.close();
+        if (kept !== undefined) await kept.close();
       },
     },
   ];

@@ -287,7 +287,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const sharing = startSnapshotSharing(ports, core);
   const { damagedStates, disk } = dataDir;
   opened.add(followRebuild(damagedStates, { node, disk, clock, logger, onFatal }, settings));
-  const diskCare = startDiskCare(settings, ports, core);
+  const diskCare = startDiskCare(settings, ports, core, () => backup.kept?.isEmpty === false);
   const health = startHealth(settings, ports, {
     ...core,
     hasState,

@@ -6,7 +6,11 @@ import type {
   RequestGateway,
   GroupLimits,
 } from '../service/index.ts';
-import type { OpenBackupRepository } from '../storage/backup/continuous/index.ts';
+import type {
+  KeptBackups,
+  KeptBackupsDeps,
+  OpenBackupRepository,
+} from '../storage/backup/continuous/index.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -142,6 +146,7 @@ export type NodePorts = {
   readonly openTransport?: (...args: ConstructorParameters<typeof PeerTransport>) => RaftTransport;
   /** Without it, the node reports that it cannot use the target of continuous backup. */
   readonly openBackupRepository?: OpenBackupRepository;
+  readonly openKeptBackups?: (deps: KeptBackupsDeps) => KeptBackups | undefined;
   readonly observer?: NodeObserver;
   /** Counts repaired records, across the runs of one process, and keeps their copies for the repair of a table. */
   readonly repairs?: { count: number; readonly keep?: (key: string, copy: string) => void };

@@ -45,6 +45,8 @@ export type Seed<Built> = {
   readonly lastIndex?: number;
   /** Switches continuous backup off, because the old cluster may still write to its repository. */
   readonly stopsBackup?: boolean;
+  /** If present, `build` finds what an earlier call has left in `path`. Returns true to leave that for the next call too. */
+  readonly keepsUnfinished?: (path: string) => Promise<boolean>;
   /** Creates a state in `path`, as `Generations` lays it out, and closes it. */
   readonly build: (path: string) => Promise<Built>;
 };
@@ -67,14 +69,14 @@ export async function seedDataDirectory<Built>(
   try {
     // A node may have run before the lock was taken.
     await requireEmptyDirectory(directory, disk);
-    await disk.removeDirectory(staging);
+    if (seed.keepsUnfinished === undefined) await disk.removeDirectory(staging);
     const built = await seed.build(staging);
     const index = await sealSeed(staging, seed, deps);
     await disk.rename(staging, stateDirectory(directory));
     await disk.syncDirectory(directory);
     return { built, index };
   } finally {
-    await disk.removeDirectory(staging);
+    if ((await seed.keepsUnfinished?.(staging)) !== true) await disk.removeDirectory(staging);
     await unlock();
     await disk.removeDirectory(`${directory}/lock`);
     for (const path of created) if ((await disk.list(path)).length === 0) await rmdir(path);

@@ -123,7 +123,7 @@ export {
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
 export { floorAbove, jump, noJumps, readClock } from './kv/jumps.ts';
 export { stampOfPoint } from './kv/backup/point-stamp.ts';
-export { detachState, foundState, writeState } from './kv/seeded-state.ts';
+export { detachState, foundState, hasState, writeState } from './kv/seeded-state.ts';
 export { isNoSpace } from './disk/no-space.ts';
 export { shiftDeadlines } from './kv/load/shift-deadlines.ts';
 export { findLoadProblem } from './kv/load/load-checks.ts';
@@ -253,3 +253,7 @@ export { callerOf } from './kv/results/result-record.ts';
 export { keyInSpace, recordsInSpace } from './kv/results/space-change.ts';
 export type { ResultSpace } from './kv/results/spaces.ts';
 export { replayEntries } from './kv/prefetch/replay.ts';
+export { levelFreezer, type EngineFreezer } from './engine/frozen/frozen-engine.ts';
+export { cursorAfter, firstCursor, type BackupCursor } from './kv/snapshot/database-backup.ts';
+export { openFrozenRecords, type FrozenRecords } from './kv/snapshot/frozen-records.ts';
+export { decodeSealedText, encodeSealedText } from './sealed-text.ts';

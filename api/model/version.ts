@@ -81,6 +81,8 @@ export const featureVersions = {
   versionstampJumps: 5,
   /** With groups, a database's account has the time of the last commit (Z-16). */
   lastCommitTimes: 5,
+  /** A large full backup has format 2, may lie in pieces, and outlives its leader's term. */
+  resumableBackups: 5,
   /** Each node stores the sizes that it knows with its checkpoints. */
   storedSizes: 5,
   /** The target of a move stores how far the copy has come, and another sender continues there (Z-21). */

@@ -10,6 +10,7 @@ const saveHelp = `
 A target is a file, a directory (existing, or written with a final slash), s3://BUCKET/PREFIX,
 or - for standard output. A directory or prefix collects many backups. S3 uses the usual AWS_*
 variables. With --db, only that database is saved. Several groups need a directory or prefix.
+If a large save is interrupted, the same command continues it.
 
 Examples:
   kvorum backup save today.kvbackup
@@ -40,6 +41,7 @@ function saveCommand(run: RunBackup): Command {
     .description('save a consistent backup of the running cluster')
     .argument('<target>', 'file, directory, s3://BUCKET/PREFIX, or - for standard output')
     .option('--group <name>', 'save only this group')
+    .option('--fresh', 'begin a new backup, although an interrupted save could continue')
     .addOption(encryptToOption())
     .addHelpText('after', saveHelp)
     .action(async (target: string, raw: SaveOptions, command: Command) => {

@@ -2,6 +2,8 @@
 import type { BackupStatus } from '../../api/index.ts';
 import { formatVersionstamp, versionstampAt, type BackupPoint } from '../../api/model/index.ts';
 import { asLogIndex } from '../../base/brand.ts';
+import { formatBytes } from '../../base/format.ts';
+import { describeShare } from './describe.ts';
 
 const units = [
   ['d', 86_400_000],
@@ -13,13 +15,18 @@ const units = [
 /** Returns the lines for `kvorum status`; none while continuous backup is off. */
 export function describeBackup(backup: BackupStatus | undefined): readonly string[] {
   if (backup === undefined) return [];
-  const { restorable, lastFull, problem, gaps, history } = backup;
+  const { restorable, lastFull, problem, gaps, history, running } = backup;
   const full = lastFull === undefined ? '' : `; last full backup at ${timeOf(lastFull)}`;
   return [
     `backup to ${describeSetting(backup)}`,
     restorable === undefined
       ? '  nothing can be restored until a full backup has finished'
       : `  restores up to ${describePoint(restorable)}${full}; uploaded, not test-restored`,
+    ...(running === undefined
+      ? []
+      : [
+          `  full backup running: ${formatBytes(running.storedBytes)} stored, ${describeShare(running.doneBytes, running.totalBytes, running.remainingMs)}`,
+        ]),
     ...(history === undefined
       ? []
       : [
@@ -59,6 +66,9 @@ export function backupToJson(backup: BackupStatus | undefined): unknown {
     history: backup.history ?? 1,
     restorable: pointToJson(restorable),
     lastFull: pointToJson(lastFull),
+    running: backup.running
+      ? { ...backup.running, remainingMs: backup.running.remainingMs ?? null }
+      : null,
     error: problem
       ? { message: problem.message, since: timeOf({ timeMs: problem.sinceMs }) }
       : null,

@@ -1,6 +1,7 @@
 /** Describes backups for people and in JSON. */
 import type { ArchiveHeader, GroupLabel } from '../../storage/backup/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
+import { formatTimeLeft } from '../../base/format.ts';
 
 type Point = { readonly index: number; readonly time: number; readonly stamp?: number | undefined };
 
@@ -56,4 +57,16 @@ export function archiveToText(header: ArchiveHeader, isEncrypted: boolean): stri
 
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count.toLocaleString('en-US')} ${count === 1 ? noun : plural}`;
+}
+
+/** `total` is an estimate, so work that goes on never shows as complete. */
+export function describeShare(
+  done: number,
+  total: number,
+  remainingMs: number | undefined,
+): string {
+  const share = `${Math.min(99, Math.floor((100 * done) / Math.max(1, total)))} %`;
+  return remainingMs === undefined || done >= total
+    ? share
+    : `${share}, ${formatTimeLeft(remainingMs)}`;
 }

@@ -6,6 +6,7 @@ import {
   findHistories,
   openArchive,
   readRepository,
+  readStored,
   verifyArchive,
   verifyRepository,
 } from '../../storage/backup/index.ts';
@@ -26,6 +27,7 @@ import { UsageError } from '../common/errors.ts';
 import { openSource, readIdentities, untilAborted } from './inputs.ts';
 import { Progress } from './progress.ts';
 import { withStamps } from './point-stamps.ts';
+import { withPatientReads } from './store-outage.ts';
 
 const problemsShownMax = 20;
 
@@ -61,9 +63,9 @@ export async function inspectBackup(
 }
 
 export const verify: Inspect = async (source, { identities, replay }, context) => {
-  const { store } = source;
   const { database } = context.options;
   const progress = new Progress('verifying', context);
+  const store = withPatientReads(source.store, context, progress.warn);
   const { signal } = context;
   const options = { identities, signal, onRead: progress.add };
   const replayHash = replay
@@ -73,7 +75,10 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
   try {
     if (source.kind === 'archive') {
       const location = store.locate(source.name);
-      const { header, isEncrypted, count } = await verifyArchive(store, source.name, options);
+      const { header, isEncrypted, count } = await verifyArchive(store, source.name, {
+        ...options,
+        onSize: progress.expect,
+      });
       requireDatabase(location, header, database);
       await replayHash?.(
         sourceOfArchive(await openFullArchive(source.name, { store, identities, signal })),
@@ -90,6 +95,10 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
     const repository = await readRepository(store);
     const clusters = clustersOf(repository, database);
     if (clusters.length === 0) throw new BackupError('NOT_FOUND', `${location} holds no backup`);
+    const all = clusters.flatMap(({ current, abandoned }) => [current, ...abandoned]);
+    progress.expect(
+      all.flatMap(({ objects }) => objects).reduce((sum, { bytes }) => sum + bytes, 0),
+    );
     let problems: readonly string[] = [];
     for (const { clusterId, current, abandoned } of clusters) {
       if (current.objects.length === 0)
@@ -135,18 +144,19 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
 export const list: Inspect = async (source, { identities }, context) => {
   const { store } = source;
   const { database } = context.options;
-  if (source.kind === 'repository')
-    return describeRepository(
-      store.locate(''),
-      await withStamps(clustersOf(await readRepository(store), database), {
-        store,
-        identities,
-        signal: context.signal,
-      }),
-      context,
-    );
+  if (source.kind === 'repository') {
+    const repository = await readRepository(store);
+    const reading = { store, identities, signal: context.signal };
+    const clusters = await withStamps(clustersOf(repository, database), reading);
+    const { text, json } = describeRepository(store.locate(''), clusters, context);
+    const unfinished = repository.unfinished?.map(({ name }) => name) ?? [];
+    return {
+      text: [text, ...unfinished.map((name) => `unfinished: ${name}`)].join('\n'),
+      json: unfinished.length > 0 ? { ...json, unfinished } : json,
+    };
+  }
   const location = store.locate(source.name);
-  const archive = await openArchive(store.get(source.name), { name: location, identities });
+  const archive = await openArchive(readStored(store, source.name), { name: location, identities });
   await archive.close();
   const { header, isEncrypted } = archive;
   requireDatabase(location, header, database);

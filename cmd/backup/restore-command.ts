@@ -10,7 +10,8 @@ Examples:
   kvorum backup restore s3://backups/kv --at 14:03 --replace shop
   kvorum backup restore monday.kvbackup --data /var/lib/kvorum
 
-With --as or --replace, --db names the database in the backup. A restore deletes nothing.`;
+With --as or --replace, --db names the database in the backup. A restore deletes nothing.
+If a large restore is interrupted, the same command continues it.`;
 
 export function restoreCommand(run: RunBackup): Command {
   return new Command('restore')
@@ -47,6 +48,7 @@ export function restoreCommand(run: RunBackup): Command {
       "load a database outside its region, or another cluster's before cluster version 3",
     )
     .option('--skip-space-check', 'load a database that seems too large, but compresses well')
+    .option('--fresh', 'begin anew, although an interrupted restore could continue')
     .option('--dry-run', 'verify the backup, check the cluster, and change nothing')
     .addHelpText('after', examples)
     .action(async (source: string, options: RawRestoreOptions, command: Command) => {

@@ -4,7 +4,11 @@ import type { NodeStatus } from '../../api/index.ts';
 import { featureVersions, type Quota } from '../../api/model/index.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { BackupError } from '../../storage/backup/index.ts';
-import { loadDatabase, type RestoredState } from '../../storage/backup/restore/index.ts';
+import {
+  loadDatabase,
+  LoadLostError,
+  type RestoredState,
+} from '../../storage/backup/restore/index.ts';
 import {
   countOverdue,
   defaultDatabaseName,
@@ -24,6 +28,7 @@ import { Progress } from './progress.ts';
 import { moveCopy, planLoad, requireLoadable, type LoadPlan } from './restore-groups.ts';
 import { isStandIn } from './restore-history.ts';
 import type { DatabaseTarget } from './restore-target.ts';
+import type { RestoreJournal } from './restore-journal.ts';
 
 export type Outcome = {
   readonly state: Omit<RestoredState, 'machine'>;
@@ -35,7 +40,11 @@ export type Outcome = {
   readonly json: Readonly<Record<string, unknown>>;
 };
 
-type Job = DatabaseTarget & { readonly isDryRun: boolean; readonly status: NodeStatus | undefined };
+type Job = DatabaseTarget & {
+  readonly isDryRun: boolean;
+  readonly status: NodeStatus | undefined;
+  readonly journal?: RestoreJournal | undefined;
+};
 type Copy = { readonly id: string; readonly name: string };
 type Replaced = NonNullable<DatabaseTarget['replaces']>;
 
@@ -51,7 +60,9 @@ export async function intoDatabase(
   const { machine, header } = built;
   const from = job.source ?? header.database?.name ?? defaultDatabaseName;
   const database = findDatabase(built, from);
-  const plan = await planFor(context, built, { from, database }, job);
+  const begun = job.journal?.content.load;
+  const bytes = begun?.bytes ?? (await measureDatabase(machine, database));
+  const plan = await planFor(context, built, { from, database, bytes }, job);
   const isInFirst = !plan.isDirect || plan.group === 'g1';
   const { state, floor } = inVersionstampsOf(database, built, job.status, {
     isInFirstGroup: isInFirst,
@@ -69,10 +80,10 @@ export async function intoDatabase(
   const withResults =
     plan.clusterVersion >= featureVersions.resultSpaces &&
     hasAllResults(machine, header.database !== undefined);
-  const [copy, keptId] = [{ id: randomUUID(), name }, randomUUID()];
-  const entries = isDryRun
-    ? undefined
-    : await load(context, { machine, database, floor, withResults }, copy, plan);
+  const keptId = randomUUID();
+  const { entries, ...copy } = isDryRun
+    ? { id: '', name, entries: undefined }
+    : await load(context, { machine, database, floor, withResults, bytes }, job, plan);
   if (!isDryRun) {
     if (replaces === undefined) await moveCopy(copy, plan, plan.group, context);
     else await replaceWith(copy, { ...replaces, keptId }, plan, context);
@@ -134,13 +145,22 @@ function describe(
 async function planFor(
   context: BackupContext,
   { machine, header }: RestoredState,
-  { from, database }: { readonly from: string; readonly database: number },
+  {
+    from,
+    database,
+    bytes,
+  }: { readonly bytes: number; readonly from: string; readonly database: number },
   job: Job,
 ): Promise<LoadPlan> {
   const { io } = context;
   const region = header.region ?? machine.catalog.directory.locationOf(database).region;
-  const bytes = job.skipsSpaceCheck ? 0 : await measureDatabase(machine, database);
-  const plan = await planLoad(context, job, { name: from, bytes, region });
+  const begun = job.journal?.content.load;
+  // The part that is loaded already takes space, and the whole has passed the check.
+  const needed = job.skipsSpaceCheck || begun !== undefined ? 0 : bytes;
+  const content = { name: from, bytes: needed, region };
+  const continued =
+    begun && (await planLoad(context, { ...job, to: begun.group }, content).catch(ignoreFailure));
+  const plan = continued ?? (await planLoad(context, job, content));
   if (region !== '' && plan.region !== region)
     io.writeError(`warning: the restored data is not bound to region ${region}\n`);
   if (isStandIn(machine, database))
@@ -152,26 +172,46 @@ async function planFor(
 
 async function load(
   context: BackupContext,
-  source: Parameters<typeof loadDatabase>[0],
-  copy: Copy,
-  { isDirect, group, region }: LoadPlan,
-): Promise<number> {
+  source: Parameters<typeof loadDatabase>[0] & { readonly bytes: number },
+  job: Job,
+  plan: LoadPlan,
+): Promise<Copy & { readonly entries: number }> {
+  const { isDirect, group, region } = plan;
+  const { name, journal } = job;
+  const stored = journal?.content.load;
+  const mark = stored?.name === name && stored.group === group ? stored : undefined;
+  const own = mark ?? { id: randomUUID(), name, group, floor: source.floor, bytes: source.bytes };
   const { client, clock, signal, onSending } = context;
   const { catalog } = client;
   const progress = new Progress('sent', context);
+  progress.expect(source.bytes);
   const place = { group, region };
   const placed: Parameters<typeof loadDatabase>[2]['client'] = {
     loadDatabase: async (step) => await catalog.loadDatabase(step, place),
     dropDatabase: async (id) => await catalog.abortLoad(id, place),
   };
   try {
-    return await loadDatabase(source, copy, {
+    const entries = await loadDatabase({ ...source, floor: own.floor }, own, {
       client: isDirect && (group !== 'g1' || region !== '') ? placed : catalog,
       clock,
       signal,
-      onSent: progress.add,
+      onSent: (bytes, wasSentBefore) => {
+        if (wasSentBefore) progress.jumpTo(progress.bytes);
+        progress.add(bytes);
+      },
+      journal:
+        journal?.isStored === true
+          ? { mark, store: async (next) => await journal.update({ load: { ...own, ...next } }) }
+          : undefined,
       onPublishing: () => onSending('catalog'),
     });
+    await journal?.remove();
+    return { id: own.id, name, entries };
+  } catch (error) {
+    if (!(error instanceof LoadLostError)) throw error;
+    progress.warn('the cluster cannot continue the interrupted load; loading from the start');
+    await journal?.update({ load: undefined });
+    return await load(context, source, job, plan);
   } finally {
     progress.clear();
   }

@@ -10,54 +10,80 @@ import {
   NodeDisk,
   stateDirectory,
 } from '../../storage/index.ts';
+import { readJournal } from './restore-journal.ts';
 
 const prefix = 'kvorum-restore-';
+/** How long other restores spare the directory of an interrupted one. */
+const unfinishedMsMax = 24 * 3_600_000;
 
 type Owner = { readonly uid: number; readonly gid: number };
 
-/** Passes `use` an empty directory that only this user can read, and removes it afterwards. */
-export async function inTemporaryDirectory<T>(use: (path: string) => Promise<T>): Promise<T> {
-  await removeAbandoned();
+/** A state with a journal can be continued. */
+export async function isUnfinished(state: string): Promise<boolean> {
+  return (await readJournal(state).catch(() => undefined)) !== undefined;
+}
+
+/**
+ * Passes `use` a directory that only this user can read, and removes it afterwards unless it is unfinished. The
+ * directory is empty, or the one that an interrupted run of `command` has left.
+ */
+export async function inTemporaryDirectory<T>(
+  use: (path: string) => Promise<T>,
+  command?: string,
+): Promise<T> {
+  const left = await removeAbandoned(command);
   return await explainingNoSpace(
     tmpdir(),
     'set TMPDIR to a directory on a larger disk',
     async () => {
-      const path = await mkdtemp(join(tmpdir(), prefix));
+      const path = left ?? (await mkdtemp(join(tmpdir(), prefix)));
       try {
         return await whileLocked(path, async (state) => {
-          await mkdir(state);
+          await mkdir(state, { recursive: true });
           try {
             return await use(state);
           } finally {
             // After the unlock, another restore would take the state for a leftover, and write a lock beside it.
-            await rm(state, { recursive: true, force: true });
+            if (!(await isUnfinished(state))) await rm(state, { recursive: true, force: true });
           }
         });
       } finally {
         // Only the lock is left. Another restore that waited for the lock may be writing it again.
-        await rm(path, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined);
+        if (!existsSync(statePath(path)))
+          await rm(path, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined);
       }
     },
   );
 }
 
-/** Removes the decrypted data that this user's killed restores have left. It never fails the current one. */
-async function removeAbandoned(): Promise<void> {
+/** Removes the decrypted data that this user's killed restores have left. Returns a directory that `command` can continue. Never rejects. */
+async function removeAbandoned(command?: string): Promise<string | undefined> {
+  let own: string | undefined;
   const names = await readdir(tmpdir()).catch(() => []);
   for (const name of names.filter(
     (each) => each.startsWith(prefix) && each.length === prefix.length + 6,
-  ))
-    await removeIfAbandoned(join(tmpdir(), name)).catch(() => undefined);
+  )) {
+    const path = join(tmpdir(), name);
+    const kept = await removeIfAbandoned(path).catch(() => undefined);
+    if (kept !== undefined && kept === command) own = path;
+  }
+  return own;
 }
 
-/** Rejects with `LockedError` if its restore is running. */
-async function removeIfAbandoned(path: string): Promise<void> {
+/** Returns the command of a directory that stays. Rejects with `LockedError` if its restore is running. */
+async function removeIfAbandoned(path: string): Promise<string | undefined> {
   const found = await lstat(path);
   const isOwn = found.isDirectory() && found.uid === (process.getuid?.() ?? found.uid);
   // Without a state, its restore may be about to take the lock.
-  if (!isOwn || !existsSync(statePath(path))) return;
-  await whileLocked(path, async (state) => await rm(state, { recursive: true, force: true }));
-  await rm(path, { recursive: true, force: true });
+  if (!isOwn || !existsSync(statePath(path))) return undefined;
+  const kept = await whileLocked(path, async (state) => {
+    const journal = await readJournal(state).catch(() => undefined);
+    if (Math.abs(Date.now() - (journal?.storedAt ?? 0)) < unfinishedMsMax) return journal?.command;
+    await rm(state, { recursive: true, force: true });
+    return undefined;
+  });
+  if (kept === undefined) await rm(path, { recursive: true, force: true });
+  return kept;
 }
 
 /** Differs from a node's, so that no data directory passes for a leftover. */
@@ -75,13 +101,27 @@ async function whileLocked<T>(path: string, use: (state: string) => Promise<T>):
 }
 
 /** Runs `seed`. What root creates goes to the owner of the directory, or of its nearest parent: the node's user. */
-export async function inDataDirectory<T>(directory: string, seed: () => Promise<T>): Promise<T> {
+export async function inDataDirectory<T>(
+  directory: string,
+  seed: (onCreated: () => Promise<void>) => Promise<T>,
+): Promise<T> {
   await removeAbandoned();
   let created = stateDirectory(directory);
   while (!existsSync(dirname(created)) && created !== dirname(created)) created = dirname(created);
-  const result = await explainingNoSpace(directory, 'choose a larger disk for --data', seed);
   const owner = await stat(dirname(created));
-  if (process.getuid?.() === 0 && owner.uid !== 0) await changeOwner(created, owner);
+  const givesAway = process.getuid?.() === 0 && owner.uid !== 0;
+  // A repeated restore takes the owner from the data directory.
+  const onCreated = async (): Promise<void> => {
+    if (!givesAway) return;
+    for (let path = directory; path.length >= created.length; path = dirname(path))
+      await lchown(path, owner.uid, owner.gid);
+  };
+  const result = await explainingNoSpace(
+    directory,
+    'choose a larger disk for --data',
+    async () => await seed(onCreated),
+  );
+  if (givesAway) await changeOwner(created, owner);
   return result;
 }
 

@@ -1,16 +1,11 @@
 /** The option `--expiries` of a restore. */
-import {
-  replayOptions,
-  replaySizes,
-  type RestoredState,
-} from '../../storage/backup/restore/index.ts';
-import { silentLogger } from '../../base/logger.ts';
-import { openEngines } from '../../node/index.ts';
-import { KvStateMachine, NodeDisk, shiftDeadlines } from '../../storage/index.ts';
+import type { RestoredState } from '../../storage/backup/restore/index.ts';
+import { shiftDeadlines } from '../../storage/index.ts';
 import { parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { UsageError } from '../common/errors.ts';
 import type { BackupContext } from './context.ts';
+import { reopenState } from './restore-state.ts';
 
 /** A delay in ms, where `Infinity` clears the deadlines; or `shift`, for the time since the restored point. */
 type ExpiryChange = number | 'shift';
@@ -33,18 +28,10 @@ export async function changeExpiries(
   if (byMs <= 0) return state;
   const { now } = state.machine;
   await state.machine.close();
-  const directory = await openEngines(path, { disk: new NodeDisk(), clock }, replaySizes);
-  try {
-    await shiftDeadlines(directory.engine, { now, byMs, signal });
-    const machine = await KvStateMachine.open(replayOptions, {
-      directory,
-      clock,
-      logger: silentLogger,
-      onFatal: () => undefined,
-    });
-    return { ...state, machine };
-  } catch (error) {
-    await directory.close();
-    throw error;
-  }
+  const machine = await reopenState(
+    path,
+    clock,
+    async (engine) => await shiftDeadlines(engine, { now, byMs, signal }),
+  );
+  return { ...state, machine };
 }

@@ -12,16 +12,20 @@ import { counted } from './describe.ts';
 import { openSource, readIdentities } from './inputs.ts';
 import { Progress } from './progress.ts';
 import { hasOffsets, intoDatabase, type Outcome } from './restore-database.ts';
-import { inDataDirectory, inTemporaryDirectory } from './restore-directories.ts';
+import { inDataDirectory, inTemporaryDirectory, isUnfinished } from './restore-directories.ts';
 import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
 import { parseGoal } from './restore-goal.ts';
 import { findLiveGroups, planLoad } from './restore-groups.ts';
 import { buildDatabaseState } from './restore-history.ts';
 import { buildGroupState, requireOwner, type OwnerSearch } from './restore-owner.ts';
 import { openOne } from './restore-source.ts';
-import { buildState } from './restore-state.ts';
+import { buildState, reopenState } from './restore-state.ts';
 import { findStatus, findTarget } from './restore-target.ts';
 import type { DatabaseTarget, RawTarget } from './restore-target.ts';
+import { RestoreJournal } from './restore-journal.ts';
+import { identifyCommand, mayPass, withoutLaterFulls } from './restore-resume.ts';
+import { withPatientReads } from './store-outage.ts';
+import { asWallMs } from '../../base/brand.ts';
 
 export type RawRestoreOptions = RawTarget & {
   readonly expiries?: string;
@@ -30,6 +34,7 @@ export type RawRestoreOptions = RawTarget & {
   readonly group?: string;
   readonly history?: string;
   readonly identity?: readonly string[];
+  readonly fresh?: boolean;
   readonly dryRun?: boolean;
 };
 
@@ -45,9 +50,10 @@ export async function restore(
   raw: RawRestoreOptions,
 ): Promise<ExitCode> {
   const { io, clock, signal } = context;
-  const goal = valueOf(
+  const startedAt = clock.wall();
+  let goal = valueOf(
     '--at',
-    parseGoal(raw.at, clock.wall(), (text) => io.writeError(`warning: ${text}\n`)),
+    parseGoal(raw.at, startedAt, (text) => io.writeError(`warning: ${text}\n`)),
   );
   const change = readExpiryChange(raw.expiries);
   const identities = await readIdentities(raw.identity ?? [], io);
@@ -60,15 +66,20 @@ export async function restore(
   const isGone = one !== undefined && (await checkTarget(context, one, database ?? ''));
 
   const location = await openSource(sourceText, io);
-  const { store } = location;
   const progress = new Progress('read', context);
-  const warn = (text: string): void => {
-    progress.clear();
-    io.writeError(`warning: ${text}\n`);
-  };
+  const { warn } = progress;
+  const store = withPatientReads(location.store, context, warn);
   const onFallback = ({ message }: BackupError): void =>
     warn(`${message}. Using another full backup and the log instead`);
   let completeUntil: number | undefined;
+  let command: string | undefined;
+  let journal: RestoreJournal | undefined;
+  const list = async (): ReturnType<typeof readRepository> => {
+    const repository = await readRepository(store);
+    return journal !== undefined && goal.kind === 'end'
+      ? withoutLaterFulls(repository, journal)
+      : repository;
+  };
   const findState = async (path: string): Promise<RestoredState> => {
     const choice = {
       goal,
@@ -78,23 +89,26 @@ export async function restore(
       database,
       into,
     };
-    const reading = { store, identities, signal, onRead: progress.add };
+    const reading = {
+      store,
+      identities,
+      signal,
+      onRead: progress.add,
+      onSize: progress.expect,
+      onSeek: progress.jumpTo,
+    };
     const build: OwnerSearch['build'] = async (source, point) => {
       ({ completeUntil } = source);
-      await new NodeDisk().removeDirectory(path);
-      return await buildState(source, { goal: point, path, onFallback }, context);
+      return await buildState(source, { goal: point, path, journal, onFallback }, context);
     };
     if (database !== undefined && location.kind === 'repository') {
-      const [repository, live] = [
-        await readRepository(store),
-        await findLiveGroups(context, database),
-      ];
+      const [repository, live] = [await list(), await findLiveGroups(context, database)];
       const search = { repository, choice: { ...choice, database }, reading, live, build };
       return await buildDatabaseState({ ...search, isGone, warn });
     }
     if (location.kind === 'repository')
       return await buildGroupState({
-        repository: await readRepository(store),
+        repository: await list(),
         choice,
         reading,
         build,
@@ -104,8 +118,21 @@ export async function restore(
       ? state
       : await requireOwner(state, { ...choice, database: state.header.database?.name ?? database });
   };
-  const withState: WithState = async (path, use) => {
-    const state = await changeExpiries(await findState(path), { path, change }, context);
+  const openState = async (path: string): Promise<RestoredState> => {
+    const built = journal?.content.built;
+    if (journal !== undefined && built !== undefined) {
+      ({ completeUntil } = built);
+      journal.hasResumed = true;
+      return { ...built, machine: await reopenState(path, clock) };
+    }
+    const replayed = await findState(path);
+    if (change !== 0) await journal?.update({ replay: undefined });
+    const { machine, ...point } = await changeExpiries(replayed, { path, change }, context);
+    await journal?.update({ built: { ...point, completeUntil } });
+    return { machine, ...point };
+  };
+  const useState: WithState = async (path, use) => {
+    const state = await openState(path);
     progress.clear();
     // `--as shop` may be meant for a dropped shop. Scripts that refresh a copy use the same words, so it is not refused.
     const hasChoice = state.header.database === undefined && state.machine.catalog.hasHadDatabases;
@@ -119,14 +146,61 @@ export async function restore(
       await state.machine.close();
     }
   };
+  const withState: WithState = async (path, use) => {
+    if (command === undefined) return await useState(path, use);
+    const own = await RestoreJournal.open(
+      path,
+      { command, startedAt, isFresh: raw.fresh === true },
+      clock,
+    );
+    journal = own;
+    // "10m ago" counts from the first command.
+    goal = valueOf(
+      '--at',
+      parseGoal(raw.at, asWallMs(own.content.startedAt), () => undefined),
+    );
+    if (own.isStored)
+      warn(
+        `found an interrupted restore in ${path}, and continuing it if possible; --fresh begins anew`,
+      );
+    try {
+      const result = await useState(path, use);
+      await own.remove();
+      return result;
+    } catch (error) {
+      if (own.isStored && !mayPass(error)) await own.remove();
+      if (await isUnfinished(path))
+        warn(
+          `${path} keeps the work so far, unencrypted; repeat the command to continue, or delete that directory`,
+        );
+      throw error;
+    }
+  };
   try {
     const isDryRun = raw.dryRun === true;
+    const choices = [
+      raw.at,
+      raw.expiries,
+      raw.cluster,
+      raw.group,
+      raw.history,
+      raw.as,
+      raw.replace,
+      raw.to,
+    ];
+    if (!isDryRun)
+      command = await identifyCommand(location, [choices, database, status?.clusterId], signal);
     const outcome = await ('name' in target
-      ? inTemporaryDirectory((path) =>
-          withState(path, (state) => intoDatabase(context, state, { ...target, isDryRun, status })),
+      ? inTemporaryDirectory(
+          (path) =>
+            withState(path, (state) =>
+              intoDatabase(context, state, { ...target, isDryRun, status, journal }),
+            ),
+          command,
         )
       : intoDirectory(context, withState, { ...target, isDryRun }));
-    await report(context, outcome, { goal, isDryRun, completeUntil });
+    const json = journal?.hasResumed === true ? { ...outcome.json, resumed: true } : outcome.json;
+    await report(context, { ...outcome, json }, { goal, isDryRun, completeUntil });
     return exitCodes.done;
   } finally {
     progress.clear();
@@ -175,9 +249,15 @@ async function intoDirectory(
       };
     });
   if (isDryRun) return await inTemporaryDirectory(build);
-  const seed = { directory, build, stopsBackup: true };
-  const deps = { disk: new NodeDisk(), clock };
-  return (await inDataDirectory(directory, async () => await seedDataDirectory(seed, deps))).built;
+  return await inDataDirectory(directory, async (onCreated) => {
+    const seed = {
+      directory,
+      stopsBackup: true,
+      keepsUnfinished: isUnfinished,
+      build: async (path: string) => await onCreated().then(async () => await build(path)),
+    };
+    return (await seedDataDirectory(seed, { disk: new NodeDisk(), clock })).built;
+  });
 }
 
 /** A replay counts in log indexes. */

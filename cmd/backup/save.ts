@@ -1,6 +1,13 @@
-/** `backup save`: streams a full backup from a node to its target, and starts again elsewhere if that node fails. */
+/** `backup save`: streams a full backup from a node to its target. A large backup continues after a failure; a small backup starts again. */
+import { createHash } from 'node:crypto';
 import { formatBytes } from '../../base/format.ts';
-import { encrypt, nameOfArchive, putLabel, relayArchive } from '../../storage/backup/index.ts';
+import {
+  decodeHeader,
+  encrypt,
+  nameOfArchive,
+  putLabel,
+  relayArchive,
+} from '../../storage/backup/index.ts';
 import type { ArchiveHeader, Bytes, Location } from '../../storage/backup/index.ts';
 import { pause } from '../../base/clock.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
@@ -13,11 +20,17 @@ import { openTarget, readRecipients } from './inputs.ts';
 import { listGroups, type LiveGroup } from './live-groups.ts';
 import { Progress } from './progress.ts';
 import { saveGroups } from './save-groups.ts';
+import { choosePartBytes, saveKept, type Saved } from './save-kept.ts';
+import { findNotes, placeNote, removeSave, type SaveRequest } from './save-note.ts';
+import { callSave, SaveLostError, SaveStream } from './save-stream.ts';
+import { formatTime } from '../kv/expiry-syntax.ts';
 
 /** Restarts of a backup that had begun to arrive. */
 const restartsMax = 3;
 /** The pause after every node has failed once. */
 const roundPauseMs = 250;
+/** A request has room for this many. With more, the command encrypts, and the save cannot continue. */
+const sentKeysMax = 48;
 /** No other node would respond differently. */
 const finalCodes = new Set([
   'UNAUTHENTICATED',
@@ -26,26 +39,27 @@ const finalCodes = new Set([
   'GROUP_CONFLICT',
 ]);
 
-export type SaveOptions = { readonly encryptTo?: readonly string[]; readonly group?: string };
+export type SaveOptions = {
+  readonly encryptTo?: readonly string[];
+  readonly group?: string;
+  readonly fresh?: boolean;
+};
 
 type Job = {
   readonly group?: LiveGroup;
+  readonly isFresh: boolean;
   readonly canRestart: boolean;
   readonly target: Location;
   readonly recipients: readonly string[];
   readonly progress: Progress;
 };
-type Saved = {
-  readonly header: ArchiveHeader;
-  readonly location: string;
-  readonly endpoint: string;
-  readonly bytes: number;
-};
+/** The endpoints in the order in which to try them. `clusterId` is empty if none responds. */
+type Nodes = { readonly endpoints: readonly string[]; readonly clusterId: string };
 
 export async function saveBackup(
   context: BackupContext,
   text: string,
-  { encryptTo = [], group }: SaveOptions,
+  { encryptTo = [], group, fresh = false }: SaveOptions,
 ): Promise<number> {
   const { io, output, options } = context;
   if (text === '-' && options.format.endsWith('json'))
@@ -55,7 +69,7 @@ export async function saveBackup(
   const recipients = await readRecipients(encryptTo, io);
   const target = await openTarget(text, io, recipients.length > 0);
   const progress = new Progress('saving', context);
-  const job = { target, recipients, progress, canRestart: text !== '-' };
+  const job = { target, recipients, progress, isFresh: fresh, canRestart: text !== '-' };
   const saving =
     group === undefined
       ? saveAll(context, job)
@@ -71,10 +85,8 @@ export async function saveBackup(
         `saved ${archiveToText(header, isEncrypted)}: ${formatBytes(bytes)} from ${endpoint} to ${location}`,
     )
     .join('\n');
-  const groups = saved.map(({ header, location, bytes, endpoint }) => ({
-    location,
-    bytes,
-    endpoint,
+  const groups = saved.map(({ header, ...same }) => ({
+    ...same,
     ...archiveToJson(header, isEncrypted),
   }));
   if (text === '-') output.note(summary);
@@ -94,8 +106,15 @@ async function saveAll(context: BackupContext, job: Job): Promise<readonly Saved
       'the cluster has several groups, and a file holds only one; save to a directory or an S3 prefix, or choose with --db or --group',
     );
   const groups = await listGroups(context);
+  // An interrupted group goes first, because its node does not wait for long.
+  const interrupted: string[] = [];
+  for (const { name, clusterId } of groups)
+    if (
+      (await findNotes(job.target, clusterId, context.signal)).some(({ group }) => group === name)
+    )
+      interrupted.push(name);
   return await saveGroups(
-    groups.map(({ name }) => name),
+    [...new Set([...interrupted, ...groups.map(({ name }) => name)])],
     async (name) => await saveGroup(context, job, name, groups),
   );
 }
@@ -119,18 +138,26 @@ async function saveFromAnyNode(context: BackupContext, job: Job): Promise<Saved>
   const { clock, options, output, signal } = context;
   let deadline = clock.monotonic() + options.timeoutMs;
   let restartsLeft = job.canRestart ? restartsMax : 0;
-  for (;;) {
+  for (let looksBack = job.canRestart; ;) {
+    const nodes = await rankNodes(context);
+    if (looksBack && nodes.clusterId !== '') {
+      looksBack = false;
+      const resumed = await resumeSave(context, job, nodes);
+      if (resumed !== undefined) return resumed;
+      deadline = clock.monotonic() + options.timeoutMs;
+    }
     const failures: KvorumCallError[] = [];
-    for (const endpoint of await rankNodes(context)) {
+    for (const endpoint of nodes.endpoints) {
       try {
-        return await saveFrom(endpoint, context, job);
+        return await saveFrom(endpoint, context, job, nodes);
       } catch (error) {
         signal.throwIfAborted();
-        if (!(error instanceof KvorumCallError) || finalCodes.has(error.code)) throw error;
-        if (error.code === 'SLOW_READER') throw tooSlow(error);
-        failures.push(error);
-        if (job.progress.bytes === 0) continue;
-        if (restartsLeft === 0) throw brokenOff(error);
+        if (error instanceof KvorumCallError && !finalCodes.has(error.code)) {
+          if (error.code === 'SLOW_READER') throw tooSlow(error);
+          failures.push(error);
+          if (job.progress.bytes === 0) continue;
+        } else if (!(error instanceof SaveLostError) || error.loss !== 'gone') throw error;
+        if (restartsLeft === 0) throw brokenOff(endpoint, error);
         restartsLeft -= 1;
         deadline = clock.monotonic() + options.timeoutMs;
         job.progress.clear();
@@ -146,51 +173,124 @@ async function saveFromAnyNode(context: BackupContext, job: Job): Promise<Saved>
   }
 }
 
+/** Continues an interrupted save of the same data. Removes those that cannot continue. */
+async function resumeSave(
+  context: BackupContext,
+  job: Job,
+  nodes: Nodes,
+): Promise<Saved | undefined> {
+  const { target, progress } = job;
+  const { clusterId, database, group, keys } = requestOf(context, job, nodes);
+  for (const note of await findNotes(target, clusterId, context.signal)) {
+    const isSame =
+      note.clusterId === clusterId && note.database === database && note.group === group;
+    if (!isSame && target.kind === 'repository') continue;
+    if (!isSame || note.keys !== keys || job.isFresh) {
+      if (await new SaveStream(note, nodes.endpoints, context, progress).discard(true))
+        await removeSave(target, note, context.signal);
+      continue;
+    }
+    progress.warn(
+      `continuing the save that began at ${formatTime(note.startedAt)}, which lacks later writes; --fresh begins a new one`,
+    );
+    try {
+      return await saveKept(context, { ...job, ...nodes }, note);
+    } catch (error) {
+      if (!(error instanceof SaveLostError) || error.loss === 'unreachable') throw error;
+      progress.warn(`${error.message}; beginning a new backup`);
+      progress.jumpTo(0);
+    }
+  }
+  return undefined;
+}
+
+function requestOf(
+  { options }: BackupContext,
+  { group, recipients }: Job,
+  { clusterId }: Nodes,
+): SaveRequest {
+  const keys = createHash('sha256').update(recipients.toSorted().join()).digest('hex');
+  return { clusterId, database: options.database ?? '', group: group?.name ?? '', keys };
+}
+
 async function saveFrom(
   endpoint: string,
-  { client, options, signal }: BackupContext,
-  { target, recipients, progress, group }: Job,
+  context: BackupContext,
+  job: Job,
+  nodes: Nodes,
 ): Promise<Saved> {
+  const { options, signal, clock } = context;
+  const { target, recipients, progress, group } = job;
   // Ends the call if the target fails.
   const done = new AbortController();
   const request = {
     database: options.database,
     group: group?.name,
+    ...(recipients.length <= sentKeysMax && { resumable: true, recipients }),
     signal: AbortSignal.any([signal, done.signal]),
   };
-  try {
-    const source = client.streamBackup(endpoint, request);
-    const { header, bytes } = await relayArchive(source, `the backup from ${endpoint}`);
+  /** Returns the name of the archive. */
+  const prepare = async (header: ArchiveHeader): Promise<string> => {
     if (group !== undefined && header.clusterId !== group.clusterId)
       throw new UsageError(
         `${endpoint} is not in group ${group.name}; if that was restored, run kvorum group reconnect`,
       );
-    const name =
-      target.kind === 'archive' ? target.name : nameOfArchive(header, recipients.length > 0);
+    if (target.kind === 'archive') return target.name;
+    if (header.kind === 'full' && header.group !== undefined)
+      await putLabel(target.store, header.clusterId, header.group, signal);
+    return nameOfArchive(header, recipients.length > 0);
+  };
+  try {
+    const [source, startedAt] = [`the backup from ${endpoint}`, Math.floor(clock.wall())];
+    progress.expect(0);
+    const call = await callSave(context, endpoint, request, progress);
+    if (call.first !== undefined) {
+      const { id, totalBytes } = call.first;
+      const header = decodeHeader(call.first.header, source);
+      const clusterId = nodes.clusterId || header.clusterId;
+      const place = placeNote(target, clusterId, { id, name: await prepare(header) });
+      const partBytes = choosePartBytes(target, totalBytes);
+      const note = {
+        ...requestOf(context, job, nodes),
+        ...place,
+        clusterId,
+        endpoint,
+        startedAt,
+        partBytes,
+      };
+      return await saveKept(context, { ...job, ...nodes }, note, call);
+    }
+    const { header, bytes: plain } = await relayArchive(call.input.rest(), source);
+    const name = await prepare(header);
     const counted = async function* (): Bytes {
-      for await (const chunk of encrypt(bytes, recipients)) {
+      for await (const chunk of encrypt(plain, recipients)) {
         progress.add(chunk.length);
         yield chunk;
       }
     };
-    if (target.kind === 'repository' && header.kind === 'full' && header.group !== undefined)
-      await putLabel(target.store, header.clusterId, header.group, signal);
     await target.store.put(name, counted(), signal);
-    return { header, location: target.store.locate(name), endpoint, bytes: progress.bytes };
+    const { bytes } = progress;
+    return {
+      header,
+      location: target.store.locate(name),
+      bytes,
+      endpoint,
+      resumedBytes: 0,
+      receivedBytes: bytes,
+    };
   } finally {
     done.abort();
   }
 }
 
 /** Returns the endpoints to try: followers, then the leader, then nodes that have no leader or do not respond. */
-async function rankNodes({
-  client,
-  options: { endpoints },
-}: BackupContext): Promise<readonly string[]> {
+async function rankNodes({ client, options: { endpoints } }: BackupContext): Promise<Nodes> {
+  const clusterIds = new Map<string, string>();
   const ranks = new Map(endpoints.map((endpoint) => [endpoint, 3]));
   const ask = async (endpoint: string): Promise<readonly string[]> => {
     const status = await client.status(endpoint).catch(() => undefined);
     if (status === undefined) return [];
+    clusterIds.set(endpoint, status.clusterId ?? '');
     ranks.set(endpoint, status.leaderId === undefined ? 2 : Number(status.role === 'leader'));
     const places = { namedBy: endpoint, endpoints };
     return status.members.map(({ grpcAddress }) => locateMember(grpcAddress, places));
@@ -199,7 +299,10 @@ async function rankNodes({
   // The advertised addresses may be unreachable from here, so they are tried only for want of a follower.
   if (![...ranks.values()].includes(0))
     await Promise.all([...members].filter((member) => !ranks.has(member)).map(ask));
-  return [...ranks].toSorted(([, a], [, b]) => a - b).map(([endpoint]) => endpoint);
+  return {
+    endpoints: [...ranks].toSorted(([, a], [, b]) => a - b).map(([endpoint]) => endpoint),
+    clusterId: endpoints.map((endpoint) => clusterIds.get(endpoint)).find(Boolean) ?? '',
+  };
 }
 
 function tooSlow({ code, message }: KvorumCallError): CommandError {
@@ -207,7 +310,7 @@ function tooSlow({ code, message }: KvorumCallError): CommandError {
   return new CommandError(text, { code, exitCode: exitCodes.unavailable });
 }
 
-function brokenOff({ endpoint, message }: KvorumCallError): CommandError {
+function brokenOff(endpoint: string, { message }: Error): CommandError {
   const text = `${endpoint} failed during the backup (${message}); nothing complete was saved`;
   return new CommandError(text, { code: 'UNAVAILABLE', exitCode: exitCodes.unavailable });
 }

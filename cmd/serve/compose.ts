@@ -5,7 +5,7 @@
  * last, so that no client is served by a node that does not take part in its cluster yet.
  */
 import { InvalidRequestError } from '../../api/index.ts';
-import { openFullBackup } from '../../storage/backup/index.ts';
+import { KeptBackups, openFullBackup } from '../../storage/backup/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { memorySizes } from '../../base/memory-budget.ts';
@@ -176,6 +176,7 @@ async function compose(
         const { openBackupRepository } = await import('../../storage/backup/continuous/index.ts');
         return await openBackupRepository(place, deps.environment ?? {});
       },
+      openKeptBackups: (own) => new KeptBackups(own),
       onHealthChange: () => listening?.reportHealth(),
       onOtherCluster: (handshake) => {
         if (!recovery.onCall(handshake)) secondCluster.onCall(handshake);
@@ -290,6 +291,7 @@ async function openClientPorts(
       audit,
       admin,
       continuousBackup: parts.backup,
+      keptBackups: parts.backup.kept,
       compaction: parts.compaction,
       scrub: parts.scrub,
       catalog,

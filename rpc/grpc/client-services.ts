@@ -30,6 +30,7 @@ import { GroupService } from './admin/group-service.ts';
 import { Pacer } from '../json/pacer.ts';
 import { relayedHandler } from '../relay/grpc-methods.ts';
 import type { Relay } from '../relay/relay.ts';
+import type { KeptBackups } from '../../storage/backup/index.ts';
 
 /** The embedded database omits the optional ports, and does not serve their methods. */
 export type ClientServicesDeps = AdminServiceDeps &
@@ -42,6 +43,7 @@ export type ClientServicesDeps = AdminServiceDeps &
     readonly groups?: ClusterCatalog;
     readonly relay?: Relay;
     readonly openBackup?: OpenBackup;
+    readonly keptBackups?: KeptBackups | undefined;
     readonly continuousBackup?: ContinuousBackupPort;
     readonly compaction?: CompactionPort;
     readonly scrub?: ScrubPort;

@@ -70,7 +70,11 @@ export class AuditLog {
     this.#advanceWindow();
     if (end.outcome === 'refused' && !this.#countRefusal(actor)) return;
     logger.audit?.({ action, actor, arguments: args ?? null, ...end }, 'administrative action');
-    if (action === 'backup.save' && end.outcome === 'done' && args?.['database'] === undefined)
+    if (
+      action === 'backup.save' &&
+      end.outcome === 'done' &&
+      (args?.['database'] ?? args?.['sendsNothing']) === undefined
+    )
       this.#backupSavedAtMs = Math.floor(clock.wall());
     // Clients find the leader by asking a follower, which is nothing to show.
     if (end.outcome !== 'done' && end.code === 'NOT_LEADER') return;

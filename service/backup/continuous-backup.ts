@@ -20,6 +20,7 @@ import type {
 import { Shipper } from './shipper.ts';
 import type { ShipperDeps, ShipperLimits } from './shipper.ts';
 import { StoreCalls } from './store-calls.ts';
+import { FullUploader } from './full-uploader.ts';
 
 export type BackupLimits = ShipperLimits & {
   /** A node keeps unshipped entries until its log has this size, or half that of its free disk space. */
@@ -36,6 +37,8 @@ const defaultLimits: BackupLimits = {
   timeoutMs: 30_000,
   checkMs: 60_000,
   logCheckMs: 3_600_000,
+  stallMsMin: 120_000,
+  stallMsMax: 3_600_000,
   keptBytesMax: 2 * 1024 * 1024 * 1024,
   keptEntriesMax: 10_000_000,
 };
@@ -45,7 +48,10 @@ const responseMs = 250;
 /** How long a stopping leader waits for the store. */
 const flushMs = 2000;
 
-export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger' | 'readPeerLog'> & {
+export type ContinuousBackupDeps = Pick<
+  ShipperDeps,
+  'clock' | 'logger' | 'readPeerLog' | 'kept'
+> & {
   readonly openRepository: OpenBackupRepository | undefined;
   readonly clusterId: ClusterId;
   readonly nodeId: NodeId;
@@ -75,6 +81,9 @@ export class ContinuousBackup implements ContinuousBackupPort {
   readonly #limits: BackupLimits;
   readonly #calls: StoreCalls;
   #running: Running | undefined;
+  #uploader: FullUploader | undefined;
+  readonly #closed = new AbortController();
+  readonly #digests = new Map<string, string>();
   /** The setting whose libraries are loaded. */
   #loaded: LogIndex | undefined;
   #leadership: { readonly term: Term; mayHaveStored: boolean } | undefined;
@@ -90,9 +99,14 @@ export class ContinuousBackup implements ContinuousBackupPort {
   /** Undefined while continuous backup is off. */
   get status(): BackupStatus | undefined {
     const { stateMachine, clusterId } = this.#deps;
-    return (
-      stateMachine.backup && describeBackup(stateMachine.backup, clusterId, stateMachine.catalog)
-    );
+    const status =
+      stateMachine.backup && describeBackup(stateMachine.backup, clusterId, stateMachine.catalog);
+    const running = this.#uploader?.status;
+    return status && running ? { ...status, running } : status;
+  }
+
+  get kept(): ContinuousBackupDeps['kept'] {
+    return this.#deps.kept;
   }
 
   /** The time up to which the target has every write, as the leader last recorded there. Undefined on other nodes. */
@@ -105,8 +119,8 @@ export class ContinuousBackup implements ContinuousBackupPort {
     const { stateMachine, log, clusterId, disk } = this.#deps;
     const { backup, lastApplied } = stateMachine;
     if (backup === undefined) return undefined;
-    const index =
-      progressOf(backup, clusterId).shipped?.index ?? this.#running?.shipper.shippedIndex;
+    const { shipped, running } = progressOf(backup, clusterId);
+    const index = (shipped ?? running?.shipped)?.index ?? this.#running?.shipper.shippedIndex;
     const { keptBytesMax, keptEntriesMax } = this.#limits;
     if (index === undefined || lastApplied - index > keptEntriesMax) return undefined;
     const { freeBytes = Infinity, isLow } = disk();
@@ -117,6 +131,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
   update(): void {
     const { stateMachine, node, clusterId, logger, onFatal } = this.#deps;
     this.#loadLibraries();
+    this.#updateUploader();
     const term = this.#isClosed ? undefined : node().leaderTerm;
     // A new leader knows the latest setting and progress only once it has applied an entry of its term.
     const state = term === stateMachine.lastAppliedTerm ? stateMachine.backup : undefined;
@@ -138,6 +153,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
       setAt,
       limits: this.#limits,
       calls: this.#calls,
+      uploader: () => this.#uploader,
       leadership: this.#leadership,
       openRepository: async () => await this.#open({ ...setting, history }),
       signal: abort.signal,
@@ -166,6 +182,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
   /** Does not wait for the store. The next leader ships what is left. */
   close(): void {
     this.#isClosed = true;
+    this.#closed.abort();
     this.update();
   }
 
@@ -217,6 +234,29 @@ export class ContinuousBackup implements ContinuousBackupPort {
     });
   }
 
+  #updateUploader(): void {
+    const { stateMachine, kept, clock, onFatal } = this.#deps;
+    if (this.#isClosed || kept === undefined) return;
+    const { backup } = stateMachine;
+    const running = backup?.progress?.running;
+    const id = running !== undefined && kept.isOwn(running.id) ? running.id : undefined;
+    if (id === this.#uploader?.id) return;
+    this.#uploader?.cancel();
+    this.#uploader = undefined;
+    if (backup === undefined || id === undefined) return;
+    const place = { ...backup.setting, history: backup.progress?.history };
+    this.#uploader = new FullUploader(id, {
+      target: place.target,
+      kept,
+      clock,
+      calls: this.#calls,
+      limits: this.#limits,
+      closed: this.#closed.signal,
+      openRepository: async () => await this.#open(place),
+    });
+    this.#uploader.run().catch(onFatal);
+  }
+
   /** Loading the S3 client blocks for long enough that a new leader could lose its term, so followers do it too. */
   #loadLibraries(): void {
     const { backup } = this.#deps.stateMachine;
@@ -234,6 +274,14 @@ export class ContinuousBackup implements ContinuousBackupPort {
     if (openRepository === undefined) {
       throw new BackupTargetError('an embedded node takes no backups; start it with kvorum');
     }
-    return await openRepository({ target, recipients, history, clusterId, stateMachine, clock });
+    return await openRepository({
+      target,
+      recipients,
+      history,
+      clusterId,
+      stateMachine,
+      clock,
+      digests: this.#digests,
+    });
   }
 }

@@ -135,7 +135,10 @@ export class LogShipper {
     ];
     this.cursor = { shipped, segmentStart, crc: end.crc, hash };
     this.changedIndex = entries.findLast(changesData)?.index ?? this.changedIndex;
+    const { running } = recorder.progress;
     if (recorder.progress.shipped !== undefined) recorder.update({ shipped, segmentStart });
+    else if (running?.shipped !== undefined)
+      recorder.update({ running: { ...running, shipped, segmentStart } });
     return shipped;
   }
 
@@ -209,6 +212,9 @@ export class LogShipper {
     const { progress } = recorder;
     this.cursor = undefined;
     this.unconfirmed = undefined;
+    const { running } = progress;
+    if (running?.shipped !== undefined)
+      recorder.update({ running: { ...running, shipped: undefined } });
     if (progress.shipped === undefined) return;
     logger.error(
       { after: progress.shipped.index },

@@ -26,6 +26,7 @@ export function noProgress(clusterId: string): BackupProgress {
     gaps: [],
     hasUnstoredGap: false,
     problem: undefined,
+    running: undefined,
   };
 }
 

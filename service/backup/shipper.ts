@@ -10,7 +10,7 @@ import { Backoff } from '../../base/backoff.ts';
 import { BackupTargetError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
-import type { BackupSetting } from '../../api/model/index.ts';
+import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { hasDiverged, readTargetEnd } from './history.ts';
 import type { OwnLog, TargetEnd } from './history.ts';
@@ -20,15 +20,23 @@ import type { RecorderDeps } from './progress-recorder.ts';
 import { holdsFull, noProgress, reconcile, withClosedGap } from './progress.ts';
 import type {
   BackupRepository,
+  KeptBackups,
   ListObjects,
   LogSegment,
   StoredObject,
 } from '../../storage/backup/continuous/index.ts';
 import { findExpired } from './retention.ts';
-import type { StoreCalls } from './store-calls.ts';
+import {
+  asTargetError,
+  fullTimeoutMsOf,
+  pauseUntilAborted,
+  type StoreCalls,
+} from './store-calls.ts';
 import { findLoss, withLoss } from './target-check.ts';
+import type { FullUploader } from './full-uploader.ts';
+import { FullWatch, type RunningFull, type WatchLimits } from './full-watch.ts';
 
-export type ShipperLimits = {
+export type ShipperLimits = WatchLimits & {
   /** The pause of a task that has caught up, and its first pause after a failure. */
   readonly intervalMs: number;
   readonly backoffMsMax: number;
@@ -52,14 +60,15 @@ export type ShipperDeps = RecorderDeps & {
   readonly leadership: { mayHaveStored: boolean };
   readonly openRepository: () => Promise<BackupRepository>;
   readonly calls: StoreCalls;
+  /** If absent, every full backup is one attempt of this leader. */
+  readonly kept?: KeptBackups | undefined;
+  readonly uploader: () => FullUploader | undefined;
 };
 
 /** The longest time between two searches for expired objects. */
 const retentionMsMax = 3_600_000;
 /** How often a new leader looks whether its first entry is on disk. */
 const logPollMs = 10;
-/** In units of `timeoutMs`. An upload to S3 shows progress only every 16 MiB, and its client detects silence. */
-const fullTimeouts = { directory: 4, s3: 120 };
 
 export class Shipper {
   /** The time of the last watermark that this shipper stored. */
@@ -69,6 +78,7 @@ export class Shipper {
   readonly #recorder: ProgressRecorder;
   #repository: BackupRepository | undefined;
   readonly #log: LogShipper;
+  readonly #watch: FullWatch;
   /** The names of the full backups in which retention found damage. */
   readonly #damaged = new Set<string>();
   #expired: StoredObject[] = [];
@@ -86,6 +96,16 @@ export class Shipper {
       ...deps,
       recorder: this.#recorder,
       put: async (segment) => await this.#putSegment(segment),
+    });
+    this.#watch = new FullWatch({
+      ...deps,
+      isOwn: (id) => deps.kept?.isOwn(id) === true,
+      list: this.#list,
+      measure: async (id, knownBytes) =>
+        await this.#call(
+          async ({ uploads }, signal, onProgress) =>
+            await uploads?.measure(id, knownBytes, { signal, onProgress }),
+        ),
     });
     this.#checkAt = deps.clock.monotonic() + deps.limits.checkMs;
   }
@@ -148,7 +168,10 @@ export class Shipper {
     leadership.mayHaveStored = true;
     const before = this.#recorder.progress;
     const recorded = before.shipped?.index;
-    if (recorded === undefined) return 'done';
+    if (recorded === undefined) {
+      if (before.running !== undefined) this.#resumeNewLog(before.running, end);
+      return 'done';
+    }
     const progress = reconcile(before, end);
     // Segments that the log no longer confirms may be of another history.
     const isConfirmed = (progress.shipped?.index ?? Infinity) >= log.firstIndex;
@@ -161,6 +184,16 @@ export class Shipper {
     if (shipped?.index !== recorded || progress.full !== before.full)
       this.#recorder.update({ ...progress, shipped, segmentStart });
     return 'done';
+  }
+
+  /** The log that a running full backup starts is shipped meanwhile, or it would not last for hours. */
+  #resumeNewLog({ shipped, segmentStart }: RunningFull, { logEnd }: TargetEnd): void {
+    if (shipped === undefined) return;
+    this.#log.cursor = { shipped, segmentStart };
+    this.#log.changedIndex = shipped.index;
+    const stored = logEnd?.index ?? 0;
+    if (stored > shipped.index && stored < this.#deps.log.firstIndex)
+      this.#log.unconfirmed = logEnd;
   }
 
   /**
@@ -231,32 +264,75 @@ export class Shipper {
 
   async #keepUp(): Promise<'again' | 'rest'> {
     const { clock } = this.#deps;
-    const { shipped, full, fullTakenAtMs, hasUnstoredGap } = this.#recorder.progress;
+    const { shipped, full, fullTakenAtMs, hasUnstoredGap, running } = this.#recorder.progress;
     const hasChanged = this.#log.changedIndex > (full?.index ?? 0);
     // A clock that was ahead must not put off the next one.
     const isDue = hasChanged && Math.abs(clock.wall() - fullTakenAtMs) >= this.#setting.everyMs;
     if (hasUnstoredGap) await this.#storeGap();
+    else if (running !== undefined) return await this.#awaitFull(running);
     else if (shipped === undefined || fullTakenAtMs === 0 || isDue) await this.#takeFull();
     else return 'rest';
     return 'again';
   }
 
   async #takeFull(): Promise<void> {
-    const { stateMachine, clock, logger, limits } = this.#deps;
-    const fullTakenAtMs = Math.floor(clock.wall());
+    const { stateMachine, clock, limits, kept } = this.#deps;
+    const takenAtMs = Math.floor(clock.wall());
     const startsLog = this.#recorder.progress.shipped === undefined;
-    const timeoutMs = fullTimeouts[this.#repository?.medium ?? 'directory'] * limits.timeoutMs;
-    const full = await this.#call(async (repository, signal, onProgress) => {
-      const point = { index: stateMachine.lastApplied, timeMs: stateMachine.now };
-      const hash = stateMachine.hashAt(point.index);
-      if (startsLog) this.#log.cursor = { shipped: point, segmentStart: point.index + 1, hash };
-      await repository.putFull(signal, onProgress);
-      return point;
-    }, timeoutMs).catch((error: unknown) => {
-      if (startsLog) this.#log.cursor = undefined;
-      throw error;
-    });
-    logger.info({ index: full.index }, 'took a full backup');
+    const { point, id } = await this.#call(
+      async (repository, signal, onProgress) => {
+        const applied = { index: stateMachine.lastApplied, timeMs: stateMachine.now };
+        const hash = stateMachine.hashAt(applied.index);
+        if (startsLog)
+          this.#log.cursor = { shipped: applied, segmentStart: applied.index + 1, hash };
+        if (repository.uploads !== undefined && kept?.isWorthwhile === true)
+          return { point: applied, keeper: kept };
+        await repository.putFull(signal, onProgress);
+        return { point: applied };
+      },
+      fullTimeoutMsOf(this.#repository, limits),
+    )
+      .then(async (taken) =>
+        taken.keeper === undefined ? { ...taken, id: undefined } : await this.#keep(taken.keeper),
+      )
+      .catch((error: unknown) => {
+        if (startsLog) this.#log.cursor = undefined;
+        throw error;
+      });
+    if (id === undefined) return this.#onFull(point, takenAtMs, startsLog);
+    const { shipped, segmentStart = 0 } = (startsLog ? this.#log.cursor : undefined) ?? {};
+    this.#recorder.update({ running: { id, point, takenAtMs, shipped, segmentStart } });
+  }
+
+  /** This waits for the node's own disk, so the store's time limit does not apply. */
+  async #keep(kept: KeptBackups): Promise<{ readonly id: string; readonly point: BackupPoint }> {
+    const { history } = this.#recorder.progress;
+    const { id, plan } = await kept
+      .begin({ ...this.#setting, history, isContinuous: true })
+      .catch((error: unknown) => {
+        throw asTargetError(error);
+      });
+    if (this.#deps.signal.aborted) await kept.discard(id);
+    return { id, point: { index: plan.header.mark.index, timeMs: plan.header.mark.now } };
+  }
+
+  async #awaitFull(running: RunningFull): Promise<'again' | 'rest'> {
+    const state = await this.#watch.check(running);
+    if (state === 'running') return 'rest';
+    const startsLog = this.#recorder.progress.running?.shipped !== undefined;
+    if (state === 'complete') {
+      this.#onFull(running.point, running.takenAtMs, startsLog);
+      return 'again';
+    }
+    if (startsLog) this.#log.cursor = undefined;
+    this.#recorder.update({ running: undefined });
+    throw new BackupTargetError(
+      'the node that began the full backup cannot finish it; another begins',
+    );
+  }
+
+  #onFull(full: BackupPoint, fullTakenAtMs: number, startsLog: boolean): void {
+    this.#deps.logger.info({ index: full.index }, 'took a full backup');
     this.#retentionAt = 0;
     const { progress } = this.#recorder;
     const cursor = startsLog ? this.#log.cursor : undefined;
@@ -265,7 +341,7 @@ export class Shipper {
       shipped: cursor.shipped,
       segmentStart: cursor.segmentStart,
     };
-    this.#recorder.update({ ...started, full, fullTakenAtMs });
+    this.#recorder.update({ ...started, full, fullTakenAtMs, running: undefined });
   }
 
   async #storeGap(): Promise<void> {
@@ -317,6 +393,7 @@ export class Shipper {
     const { keepMs } = this.#setting;
     const sinceMs = clock.wall() - keepMs;
     const { full } = this.#recorder.progress;
+    await this.#removeAbandoned();
     const expired = await findExpired(this.#list, { sinceMs, full, isDamaged: this.#isDamaged });
     this.#expired = expired.toReversed();
     if (expired.length > 0 || full !== this.#recorder.progress.full) return;
@@ -325,6 +402,18 @@ export class Shipper {
     if (hasUnstoredGap) return;
     const recent = gaps.filter(({ until }) => until === undefined || until.timeMs > sinceMs);
     if (recent.length < gaps.length) this.#recorder.update({ gaps: recent });
+  }
+
+  /** A later leader's upload is newer than any complete backup that this leader knows. */
+  async #removeAbandoned(): Promise<void> {
+    const { full, running } = this.#recorder.progress;
+    if (full === undefined || this.#repository?.uploads === undefined) return;
+    const isAbandoned = (id: string, index: number): boolean =>
+      index <= full.index && id !== running?.id;
+    await this.#call(
+      async ({ uploads }, signal, onProgress) =>
+        await uploads?.removeAbandoned(isAbandoned, { signal, onProgress }),
+    );
   }
 
   async #removeExpired(): Promise<void> {
@@ -364,15 +453,6 @@ export class Shipper {
   }
 
   async #pause(delayMs: number): Promise<void> {
-    const { clock, signal } = this.#deps;
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        signal.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = clock.after(delayMs, end);
-      signal.addEventListener('abort', end);
-    });
+    await pauseUntilAborted(this.#deps.clock, delayMs, this.#deps.signal);
   }
 }

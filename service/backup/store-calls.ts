@@ -7,9 +7,37 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { reasonOf } from '../../base/errors.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { CorruptionError, isUnderRepair } from '../../storage/index.ts';
+import type { BackupRepository } from '../../storage/backup/continuous/index.ts';
 
 /** A cause is replicated and shown on one line. */
 const causeCharactersMax = 500;
+
+/** In units of `timeoutMs`. An upload to S3 shows progress only after megabytes, and its client detects silence. */
+const fullTimeouts = { directory: 4, s3: 120 };
+
+export function fullTimeoutMsOf(
+  repository: BackupRepository | undefined,
+  { timeoutMs }: CallLimits,
+): number {
+  return fullTimeouts[repository?.medium ?? 'directory'] * timeoutMs;
+}
+
+export async function pauseUntilAborted(
+  clock: Clock,
+  delayMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  if (signal.aborted) return;
+  await new Promise<void>((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = clock.after(delayMs, end);
+    signal.addEventListener('abort', end);
+  });
+}
 
 export type CallLimits = {
   /** The call fails after this long without progress. */
@@ -37,13 +65,14 @@ export class StoreCalls {
     }
     const abort = new AbortController();
     let timer: Timer | undefined;
+    let hasEnded = false;
     return await new Promise<Result>((resolve, reject) => {
       const abandon = (): void => {
         abort.abort();
         reject(noResponse(target));
       };
       const onProgress = (): void => {
-        if (abort.signal.aborted) return;
+        if (abort.signal.aborted || hasEnded) return;
         timer?.cancel();
         timer = this.#clock.after(timeoutMs, () => {
           this.#overdue.set(abort, target);
@@ -54,6 +83,8 @@ export class StoreCalls {
       signal?.addEventListener('abort', abandon);
       call(abort.signal, onProgress)
         .finally(() => {
+          // Work that the call leaves behind must not start the time limit again.
+          hasEnded = true;
           timer?.cancel();
           signal?.removeEventListener('abort', abandon);
           this.#overdue.delete(abort);
@@ -67,7 +98,7 @@ function noResponse(target: string): BackupTargetError {
   return new BackupTargetError(`${target} does not respond`);
 }
 
-function asTargetError(error: unknown): Error {
+export function asTargetError(error: unknown): Error {
   const isFatal = error instanceof InvariantError || error instanceof CorruptionError;
   if (isFatal && !isUnderRepair(error)) return error;
   const cause = reasonOf(error);

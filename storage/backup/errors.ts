@@ -29,3 +29,7 @@ export class BackupError extends KvorumError {
 export function damaged(name: string, reason: string): BackupError {
   return new BackupError('CORRUPTION', `${name} is damaged: ${reason}`);
 }
+
+export function hasCode(error: unknown, ...codes: readonly BackupErrorCode[]): boolean {
+  return error instanceof BackupError && codes.includes(error.code);
+}

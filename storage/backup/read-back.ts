@@ -4,17 +4,28 @@ import { BackupError } from './errors.ts';
 import { ByteReader, watched } from './format/byte-reader.ts';
 import type { Bytes } from './format/byte-reader.ts';
 import { ageMagic } from './format/encryption.ts';
-import { relayArchive } from './format/read-archive.ts';
+import { checkFrames } from './format/read-archive.ts';
+import type { CallOptions, Store } from './stores/store.ts';
+import { measurePieces, readIndex, readStored } from './uploads/pieces.ts';
+
+/** Another node's retention may remove a backup, and then nobody calls `forget`. */
+const digestsMax = 10_000;
 
 export class ReadBack {
   /** SHA-256 by name. */
-  readonly #digests = new Map<string, string>();
+  readonly #digests: Map<string, string>;
+
+  constructor(digests = new Map<string, string>()) {
+    this.#digests = digests;
+  }
 
   /** Passes an archive on, and keeps its digest until `forget`. */
   async *remember(name: string, bytes: Bytes): Bytes {
     const digest = createHash('sha256');
     yield* watched(bytes, (chunk) => digest.update(chunk));
     this.#digests.set(name, digest.digest('hex'));
+    const [oldest = ''] = this.#digests.keys();
+    if (this.#digests.size > digestsMax) this.forget(oldest);
   }
 
   forget(name: string): void {
@@ -22,16 +33,24 @@ export class ReadBack {
   }
 
   /** Returns false if it cannot tell. */
-  async isDamaged(name: string, stored: Bytes): Promise<boolean> {
-    const input = new ByteReader(stored);
+  async isDamaged(store: Store, name: string, options: CallOptions): Promise<boolean> {
+    const { signal, onProgress } = options;
+    const input = new ByteReader(watched(readStored(store, name, signal), () => onProgress?.()));
     try {
-      const isEncrypted = ageMagic.equals(await input.peek(ageMagic.length));
+      if (!ageMagic.equals(await input.peek(ageMagic.length))) {
+        await checkFrames(input.rest(), name);
+        return false;
+      }
       const expected = this.#digests.get(name);
-      if (isEncrypted && expected === undefined) return false;
-      const bytes = isEncrypted ? input.rest() : (await relayArchive(input.rest(), name)).bytes;
+      if (expected === undefined) {
+        const index = await readIndex(store, name, signal);
+        if (index === undefined) return false;
+        const { id, bytes, pieceBytes } = index;
+        return (await measurePieces(store, { name, id }, { ...options, pieceBytes })) !== bytes;
+      }
       const digest = createHash('sha256');
-      for await (const chunk of bytes) digest.update(chunk);
-      return isEncrypted && digest.digest('hex') !== expected;
+      for await (const chunk of input.rest()) digest.update(chunk);
+      return digest.digest('hex') !== expected;
     } catch (error) {
       if (error instanceof BackupError && error.code === 'CORRUPTION') return true;
       // Credentials that may only put, list and delete are enough for continuous backup.

@@ -7,16 +7,19 @@
  *     CLUSTER/watermark/INDEX-TIME
  *     CLUSTER/history/NUMBER-SINCE
  *     CLUSTER/group/ROOT-NUMBER-NAME
+ *     CLUSTER/unfinished/ID~NAME
  *
  * From the second history on, the folders are `full-NUMBER`, `log-NUMBER` and so on.
  */
 import { basename, resolve } from 'node:path';
-import { Readable } from 'node:stream';
 import { asLogIndex, asWallMs, isClusterId, isCount } from '../../base/brand.ts';
 import type { ClusterId, WallMs } from '../../base/brand.ts';
 import type { GroupLabel } from './format/group-header.ts';
 import type { ArchiveHeader, LogPoint } from './format/header.ts';
 import type { ObjectReader, Store, StoredObject } from './stores/store.ts';
+import { only } from './format/byte-reader.ts';
+import { parsePiece } from './uploads/pieces.ts';
+import { parseMarker, type Unfinished } from './uploads/upload.ts';
 
 /** `history` is absent for the first. */
 type Place = { readonly clusterId: ClusterId; readonly history?: number | undefined };
@@ -40,6 +43,8 @@ export type Repository = {
   readonly starts: readonly HistoryStart[];
   /** By cluster id, for the folders that belong to a cluster of several groups. */
   readonly groups: ReadonlyMap<string, GroupLabel>;
+  /** Full backups that are being stored or removed, or were abandoned. */
+  readonly unfinished?: readonly Unfinished[];
 };
 
 type FullName = Described & {
@@ -99,11 +104,7 @@ export async function putLabel(
   { rootId, number, name }: GroupLabel,
   signal: AbortSignal,
 ): Promise<void> {
-  await store.put(
-    `${clusterId}/group/${rootId}-${number}-${name}`,
-    Readable.from([new Uint8Array()]),
-    signal,
-  );
+  await store.put(`${clusterId}/group/${rootId}-${number}-${name}`, only(new Uint8Array()), signal);
 }
 
 function parseLabels(object: string): readonly (readonly [string, GroupLabel])[] {
@@ -153,7 +154,7 @@ export async function readRepository(store: Store): Promise<Repository> {
   const inner = (name: string): string => name.slice(folder.length + 1);
   const reader: ObjectReader = {
     locate: (name) => store.locate(inner(name)),
-    get: (name, signal) => store.get(inner(name), signal),
+    get: (name, ...how) => store.get(inner(name), ...how),
   };
   return { ...(await readNames(store, `${folder}/`)), store: reader };
 }
@@ -167,8 +168,13 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
   const starts: HistoryStart[] = [];
   const groups = new Map<string, GroupLabel>();
   const watermarks = new Map<string, WallMs | undefined>();
+  const marked = new Map<string, Unfinished>();
+  const pieceBytes = new Map<string, number>();
   for await (const stored of store.list('')) {
     const name = prefix + stored.name;
+    const [whole, upload] = [parsePiece(name)?.name, parseMarker(name)];
+    if (whole !== undefined) pieceBytes.set(whole, (pieceBytes.get(whole) ?? 0) + stored.bytes);
+    if (upload !== undefined) marked.set(upload.name, upload);
     const [parsed, start] = [parseName(name), parseStart(name)];
     if (parsed !== undefined) objects.push(Object.assign(parsed, { name, bytes: stored.bytes }));
     if (start !== undefined) starts.push(start);
@@ -177,12 +183,20 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
     if (stem !== undefined) watermarks.set(stem, parseTime(time));
   }
   for (const object of objects) {
+    marked.delete(object.name);
+    if (pieceBytes.has(object.name)) Object.assign(object, { bytes: pieceBytes.get(object.name) });
     // A saved backup may be of another history than its folder.
     if (object.kind !== 'log' && !isContinuousFull(object)) continue;
     const currentUntil = watermarks.get(watermarkStem(object, object.last.index));
     if (currentUntil !== undefined) Object.assign(object, { currentUntil });
   }
-  return { store, objects: objects.toSorted((a, b) => (a.name < b.name ? -1 : 1)), starts, groups };
+  return {
+    store,
+    objects: objects.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+    starts,
+    groups,
+    unfinished: [...marked.values()],
+  };
 }
 
 export function byCluster(

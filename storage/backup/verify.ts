@@ -8,6 +8,7 @@ import { findMissingEntries } from './intervals.ts';
 import { isContinuousFull, isNameOf, nameOfArchive } from './repository.ts';
 import type { RepositoryObject } from './repository.ts';
 import type { ObjectReader } from './stores/store.ts';
+import { readStored } from './uploads/pieces.ts';
 
 /** Most log segments are small, so a store's latency would set the pace. */
 const readersMax = 8;
@@ -17,6 +18,8 @@ export type VerifyOptions = {
   readonly signal?: AbortSignal;
   /** Gets the length of each chunk that is read. */
   readonly onRead?: (bytes: number) => void;
+  /** Gets the size of each archive. */
+  readonly onSize?: (bytes: number) => void;
 };
 
 export type VerifiedArchive = {
@@ -34,9 +37,11 @@ export type VerifiedArchive = {
 export async function verifyArchive(
   store: ObjectReader,
   name: string,
-  { identities, signal, onRead }: VerifyOptions,
+  { identities, signal, onRead, onSize }: VerifyOptions,
 ): Promise<VerifiedArchive> {
-  const bytes = watched(store.get(name, signal), (chunk) => onRead?.(chunk.length));
+  const bytes = watched(readStored(store, name, signal, { onSize }), (chunk) =>
+    onRead?.(chunk.length),
+  );
   const archive = await openArchive(bytes, { name: store.locate(name), identities });
   const { header, isEncrypted } = archive;
   let count = 0;

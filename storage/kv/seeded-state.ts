@@ -29,7 +29,12 @@ import { decodeAssignment, encodeAssignment } from './catalog/catalog-record.ts'
 import { ClusterVersion } from './cluster-version.ts';
 import { decodeJumps, encodeJumps, jump, noJumps, offsetAt } from './jumps.ts';
 
-/** Fills an empty engine with the replicated records of a state. Until it resolves, the engine holds no valid state. */
+/** Returns true once `writeState` has ended. */
+export function hasState(stored: Engine): boolean {
+  return stored.get(metaAppliedKey) !== undefined;
+}
+
+/** Fills an engine with the replicated records of a state. Until it resolves, the engine holds no valid state. */
 export async function writeState(
   stored: Engine,
   { mark, clusterVersion }: { readonly mark: CheckpointMark; readonly clusterVersion: number },

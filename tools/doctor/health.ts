@@ -98,7 +98,11 @@ export function describePendingChanges({ leader }: ClusterView): readonly string
 /** Without a leader, the node that has applied the most knows best. */
 export function backupOf({ leader, members }: ClusterView): BackupStatus | undefined {
   const statuses = members.flatMap(({ status }) => status ?? []);
-  return (leader ?? statuses.toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0])?.backup;
+  const backup = (leader ?? statuses.toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0])
+    ?.backup;
+  // An earlier leader may be finishing its full backup.
+  const running = backup?.running ?? statuses.find((each) => each.backup?.running)?.backup?.running;
+  return backup && running ? { ...backup, running } : backup;
 }
 
 export function warningsOf({

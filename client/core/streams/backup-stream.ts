@@ -1,15 +1,17 @@
 import { backupMethods } from '../../../api/methods.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
+import { SaveRequest, SaveResponse, type ISaveRequest } from '../../../protos/gen/backup.ts';
 import { requireConnection } from '../attempt.ts';
 import { explainUnknownMethod } from '../older-nodes.ts';
 import type { ClientChannel } from '../transport.ts';
 
-export type BackupRequest = {
+export type BackupRequest = ISaveRequest & {
   /** Defaults to the whole cluster. */
   readonly database: string | undefined;
   /** The node's group, if the cluster has several. */
   readonly group?: string | undefined;
+  /** Gets each message before its data is yielded. */
+  readonly onMessage?: (message: SaveResponse) => void;
   readonly signal: AbortSignal;
 };
 
@@ -19,16 +21,17 @@ export type BackupRequest = {
  */
 export async function* streamBackup(
   channel: ClientChannel,
-  { database = '', group, signal }: BackupRequest,
+  { database = '', signal, onMessage, ...fields }: BackupRequest,
   clock: Clock,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const request = SaveRequest.encode({ database, group }).finish();
+  const request = SaveRequest.encode({ database, ...fields }).finish();
   const timing = { deadline: Infinity, signal };
   try {
     await requireConnection(channel, Infinity, clock);
     for await (const message of channel.stream(backupMethods.Save.path, request, timing)) {
-      const { data } = SaveResponse.decode(message);
-      if (data.length > 0) yield data;
+      const response = SaveResponse.decode(message);
+      onMessage?.(response);
+      if (response.data.length > 0) yield response.data;
     }
   } catch (error) {
     throw explainUnknownMethod(error, 'save a backup');

@@ -7,8 +7,14 @@ import {
   OverloadedError,
 } from '../../../api/index.ts';
 import { LocalReads, type Gateway } from '../../../service/index.ts';
-import { BackupError } from '../../../storage/backup/index.ts';
-import type { FullBackup } from '../../../storage/backup/index.ts';
+import {
+  crcAt,
+  encodeHeader,
+  hasCode,
+  isRecipient,
+  joined,
+} from '../../../storage/backup/index.ts';
+import type { FullBackup, KeptBackup, KeptBackups } from '../../../storage/backup/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import type { ISaveResponse, SaveRequest } from '../../../protos/gen/backup.ts';
@@ -26,55 +32,86 @@ type BackupServiceDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
   readonly openBackup: OpenBackup;
+  readonly keptBackups?: KeptBackups | undefined;
 };
+
+type Call = { readonly gone: AbortSignal; id?: string };
 
 export class BackupService {
   readonly #deps: BackupServiceDeps;
   readonly #reads: LocalReads;
-  #saveCount = 0;
+  /** For each call: the id of the kept backup that it reads, if any. */
+  readonly #calls = new Set<Call>();
 
   constructor(deps: BackupServiceDeps) {
     this.#deps = deps;
     this.#reads = new LocalReads(deps);
   }
 
-  save({ database, group }: SaveRequest): Action<Stream<ISaveResponse>> {
+  save(request: SaveRequest): Action<Stream<ISaveResponse>> {
+    const { database, id, discard } = request;
     const gone = new AbortController();
+    const isEmpty = id !== '' && (discard || this.#findRefusal(request) !== undefined);
     return {
-      describe: () => ({ database: database.slice(0, 64) || undefined }),
-      run: (deadline) => this.#save({ database, group }, deadline, gone.signal),
+      describe: () => ({
+        database:
+          this.#deps.keptBackups?.peek(id)?.plan.header.database?.name ??
+          (database.slice(0, 64) || undefined),
+        ...(id !== '' && { id: id.slice(0, 64) }),
+        ...(isEmpty && { sendsNothing: true }),
+      }),
+      run: (deadline) =>
+        withKeepAlives(this.#save(request, deadline, gone.signal), this.#deps.clock, gone),
       cancel: () => gone.abort(),
     };
   }
 
   /** `deadline` is for the read barrier. */
   async *#save(
-    { database, group }: SaveRequest,
+    request: SaveRequest,
     deadline: MonotonicMs,
     gone: AbortSignal,
   ): Stream<ISaveResponse> {
-    if (database.length > 64) throw new InvalidRequestError('The request is malformed.');
-    if (this.#saveCount >= savesMax)
+    const { database, id, offset, discard } = request;
+    const { keptBackups } = this.#deps;
+    if (database.length > 64 || !Number.isSafeInteger(offset) || (discard && id === ''))
+      throw new InvalidRequestError('The request is malformed.');
+    const kept = id === '' ? undefined : await keptBackups?.find(id);
+    const refusal = id === '' ? undefined : this.#findRefusal(request);
+    if (refusal !== undefined) return yield { refusal };
+    if (discard) return await keptBackups?.discard(id);
+    if (this.#calls.size >= savesMax)
       throw new OverloadedError(`this node is already saving ${savesMax} backups`);
-    this.#saveCount += 1;
-    try {
-      const { result: backup } = await this.#reads.run({ kind: 'strong' }, deadline, {
-        read: () => this.#open(database),
-        discard: (opened) => opened?.close(),
-      });
-      if (backup === undefined)
-        throw new DatabaseNotFoundError(`there is no database "${database}"`);
-      gone.addEventListener('abort', () => backup.close());
-      try {
-        if (database === '') requireGroup(backup, group);
-        else if (backup.header.group?.owned.length === 0) throw new DatabaseMovingError();
-        if (!gone.aborted) yield* messagesOf(backup, this.#deps.clock);
-      } finally {
-        backup.close();
-      }
-    } finally {
-      this.#saveCount -= 1;
-    }
+    if (gone.aborted) return;
+    const call: Call = { gone };
+    this.#calls.add(call);
+    gone.addEventListener('abort', () => this.#calls.delete(call));
+    yield* kept === undefined
+      ? this.#begin(request, deadline, call)
+      : messagesOf(kept, offset, call);
+  }
+
+  #findRefusal({ id, ifUnread }: SaveRequest): string | undefined {
+    const { keptBackups } = this.#deps;
+    if (keptBackups?.isOwn(id) !== true) return 'elsewhere';
+    if (keptBackups.peek(id)?.plan.isContinuous !== false) return 'gone';
+    return ifUnread && [...this.#calls].some((call) => call.id === id) ? 'busy' : undefined;
+  }
+
+  async *#begin(request: SaveRequest, deadline: MonotonicMs, call: Call): Stream<ISaveResponse> {
+    const { keptBackups } = this.#deps;
+    const { result: backup } = await this.#reads.run({ kind: 'strong' }, deadline, {
+      read: () => this.#open(request.database),
+      discard: (opened) => opened?.close(),
+    });
+    if (backup === undefined) throw notFound(request);
+    if (call.gone.aborted) return backup.close();
+    call.gone.addEventListener('abort', () => backup.close());
+    requireScope(backup, request);
+    if (request.resumable && keptBackups?.isWorthwhile === true) {
+      backup.close();
+      yield* messagesOf(await keep(keptBackups, request, call.gone), 0, call);
+    } else for await (const data of backup.bytes) yield { data };
   }
 
   /** A missing database is a result: like any, it counts only once the read is confirmed (Q-6). */
@@ -82,14 +119,50 @@ export class BackupService {
     try {
       return this.#deps.openBackup(database === '' ? undefined : database);
     } catch (error) {
-      if (error instanceof BackupError && error.code === 'NOT_FOUND') return undefined;
+      if (hasCode(error, 'NOT_FOUND')) return undefined;
       throw error;
     }
   }
 }
 
+function notFound({ database }: SaveRequest): Error {
+  return new DatabaseNotFoundError(`there is no database "${database}"`);
+}
+
+/** The kept state is a little later than the one that passed the read barrier, so it is checked again. */
+async function keep(
+  backups: KeptBackups,
+  request: SaveRequest,
+  gone: AbortSignal,
+): Promise<KeptBackup> {
+  const { recipients, database } = request;
+  for (const recipient of recipients)
+    if (!(await isRecipient(recipient)))
+      throw new InvalidRequestError('a recipient is not a valid public age key');
+  const kept = await backups
+    .begin({ recipients, database: database || undefined, isContinuous: false })
+    .catch((error: unknown) => {
+      throw hasCode(error, 'NOT_FOUND') ? notFound(request) : error;
+    });
+  try {
+    requireScope(kept.plan, request);
+    if (gone.aborted) await backups.discard(kept.id);
+    return kept;
+  } catch (error) {
+    await backups.discard(kept.id);
+    throw error;
+  }
+}
+
 /** One group must never pass for the whole cluster. */
-function requireGroup({ header: { group } }: FullBackup, asked: string): void {
+function requireScope(
+  { header: { group } }: Pick<FullBackup, 'header'>,
+  { database, group: asked }: SaveRequest,
+): void {
+  if (database !== '') {
+    if (group?.owned.length === 0) throw new DatabaseMovingError();
+    return;
+  }
   const { name = 'g1', names = [] } = group ?? {};
   if (asked ? asked === name : names.every((each) => each === '' || each === name)) return;
   throw new GroupConflictError(
@@ -97,16 +170,35 @@ function requireGroup({ header: { group } }: FullBackup, asked: string): void {
   );
 }
 
-async function* messagesOf(backup: FullBackup, clock: Clock): Stream<ISaveResponse> {
-  const chunks = backup.bytes[Symbol.asyncIterator]();
-  for (let next = chunks.next(); ;) {
-    let timer: Timer | undefined;
-    const silence = new Promise<undefined>((resolve) => {
-      timer = clock.after(keepAliveMs, () => resolve(undefined));
-    });
-    const result = await Promise.race([next, silence]).finally(() => timer?.cancel());
-    if (result?.done === true) return;
-    yield { data: result?.value };
-    if (result !== undefined) next = chunks.next();
+async function* messagesOf(backup: KeptBackup, from: number, call: Call): Stream<ISaveResponse> {
+  call.id = backup.id;
+  yield { id: backup.id, header: encodeHeader(backup.plan.header), totalBytes: backup.totalBytes };
+  let offset = from;
+  for await (const data of joined(backup.read(from, call.gone))) {
+    const { doneBytes, totalBytes } = backup;
+    yield { data, crc: crcAt(offset, data), doneBytes, totalBytes };
+    offset += data.length;
+  }
+}
+
+/** Aborts `ended` in every case, because `messages` may be left in the middle of a wait. */
+async function* withKeepAlives(
+  messages: Stream<ISaveResponse>,
+  clock: Clock,
+  ended: AbortController,
+): Stream<ISaveResponse> {
+  try {
+    for (let next = messages.next(); ;) {
+      let timer: Timer | undefined;
+      const silence = new Promise<undefined>((resolve) => {
+        timer = clock.after(keepAliveMs, () => resolve(undefined));
+      });
+      const result = await Promise.race([next, silence]).finally(() => timer?.cancel());
+      if (result?.done === true) return;
+      yield result?.value ?? {};
+      if (result !== undefined) next = messages.next();
+    }
+  } finally {
+    ended.abort();
   }
 }

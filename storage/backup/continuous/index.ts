@@ -11,7 +11,7 @@ import type {
   StoredObject,
 } from './port.ts';
 import { BackupError } from '../errors.ts';
-import { ByteReader, watched } from '../format/byte-reader.ts';
+import { joined, only, watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
 import { encrypt, isRecipient } from '../format/encryption.ts';
 import { labelOf } from '../format/group-header.ts';
@@ -34,11 +34,10 @@ import { openStore } from '../stores/location.ts';
 import type { Store } from '../stores/store.ts';
 import { inspectTarget } from './inspect-target.ts';
 import { stampOfPoint } from '../../index.ts';
+import { FullUploads } from './full-uploads.ts';
 
+export { FullUploads };
 export type * from './port.ts';
-
-/** Each write to a file waits for a turn of a busy node's event loop, so small chunks are joined. */
-const writeBytes = 512 * 1024;
 
 export async function openBackupRepository(
   place: RepositoryPlace,
@@ -53,7 +52,8 @@ export async function openBackupRepository(
 
 class StoreRepository implements BackupRepository {
   readonly medium: 'directory' | 's3';
-  readonly #readBack = new ReadBack();
+  readonly uploads: FullUploads;
+  readonly #readBack: ReadBack;
   readonly #store: Store;
   readonly #place: RepositoryPlace;
   #isLabelled = false;
@@ -61,6 +61,8 @@ class StoreRepository implements BackupRepository {
   constructor(store: Store, place: RepositoryPlace) {
     this.#store = store;
     this.#place = place;
+    this.#readBack = new ReadBack(place.digests);
+    this.uploads = new FullUploads(store, place);
     this.medium = store instanceof DirectoryStore ? 'directory' : 's3';
   }
 
@@ -75,7 +77,8 @@ class StoreRepository implements BackupRepository {
     const { clusterId, history = 1, clock } = this.#place;
     let since: number = clock.wall();
     // The clock may have been ahead in the abandoned history.
-    for await (const { name } of this.#store.list(folderOf({ clusterId }, 'full'), { signal })) {
+    const folder = folderOf({ clusterId }, 'full');
+    for await (const { name } of this.#store.list(folder, { startAfter: `${folder}00`, signal })) {
       const found = parseName(name);
       if (found?.kind === 'full' && !found.isContinuous) since = Math.max(since, found.savedAt);
     }
@@ -83,7 +86,7 @@ class StoreRepository implements BackupRepository {
   }
 
   async isDamaged(name: string, signal: AbortSignal, onProgress: () => void): Promise<boolean> {
-    return await this.#readBack.isDamaged(name, watched(this.#store.get(name, signal), onProgress));
+    return await this.#readBack.isDamaged(this.#store, name, { signal, onProgress });
   }
 
   async list(
@@ -169,7 +172,8 @@ class StoreRepository implements BackupRepository {
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
-    await this.#store.delete(name, signal);
+    if (parseName(name)?.kind === 'full') await this.uploads.removeFull(name, signal);
+    else await this.#store.delete(name, signal);
     this.#readBack.forget(name);
   }
 
@@ -224,20 +228,6 @@ class StoreRepository implements BackupRepository {
   }
 }
 
-async function* joined(chunks: Bytes): Bytes {
-  const input = new ByteReader(chunks);
-  try {
-    for (
-      let next = await input.read(writeBytes);
-      next.length > 0;
-      next = await input.read(writeBytes)
-    )
-      yield next;
-  } finally {
-    await input.close();
-  }
-}
-
-async function* nothing(): Bytes {
-  yield await Promise.resolve(new Uint8Array(0));
+function nothing(): Bytes {
+  return only(new Uint8Array());
 }

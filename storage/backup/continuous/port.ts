@@ -5,6 +5,10 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Entry } from '../../../raft/index.ts';
 import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
 import type { KvStateMachine } from '../../index.ts';
+import type { FullUploads } from './full-uploads.ts';
+
+export type { KeptBackup } from '../kept/kept-backup.ts';
+export type { KeptBackups, KeptBackupsDeps } from '../kept/kept-backups.ts';
 
 /** What the name of a stored object tells. */
 export type StoredObject = {
@@ -43,6 +47,8 @@ export type ClosedGap = { readonly after: BackupPoint; readonly until: BackupPoi
 export interface BackupRepository {
   /** A directory may be unmounted without any error. The S3 client ends a silent connection by itself. */
   readonly medium?: 'directory' | 's3';
+  /** For the full backups of a large state. */
+  readonly uploads?: FullUploads;
   /** Returns the highest number among the cluster's histories, at least 1. */
   newestHistory(signal: AbortSignal): Promise<number>;
   /** Records that the history of this repository has begun. */
@@ -77,6 +83,8 @@ export type RepositoryPlace = Pick<BackupSetting, 'target' | 'recipients'> & {
   readonly clusterId: ClusterId;
   /** The history whose objects are listed and written. Defaults to the first. */
   readonly history?: number | undefined;
+  /** Of the encrypted full backups that this process has stored, by name. */
+  readonly digests?: Map<string, string>;
   readonly stateMachine: KvStateMachine;
   readonly clock: Clock;
 };

@@ -1,4 +1,6 @@
 export type Bytes = AsyncIterable<Uint8Array>;
+/** Opens the same bytes from any offset. */
+export type BytesFrom = (offset: number) => Bytes;
 
 /** Reads exact lengths from a stream of chunks. Calls must not overlap. */
 export class ByteReader {
@@ -47,5 +49,34 @@ export async function* watched(chunks: Bytes, onChunk: (chunk: Uint8Array) => vo
   for await (const chunk of chunks) {
     onChunk(chunk);
     yield chunk;
+  }
+}
+
+export async function* only(bytes: Uint8Array): Bytes {
+  yield await Promise.resolve(bytes);
+}
+
+export async function* skip(chunks: Bytes, count: number): Bytes {
+  let left = count;
+  for await (const chunk of chunks) {
+    if (chunk.length > left) yield chunk.subarray(left);
+    left = Math.max(0, left - chunk.length);
+  }
+}
+
+const joinedBytes = 512 * 1024;
+
+/** Each write or message waits for a turn of a busy node's event loop, so this joins small chunks. */
+export async function* joined(chunks: Bytes): Bytes {
+  const input = new ByteReader(chunks);
+  try {
+    for (
+      let next = await input.read(joinedBytes);
+      next.length > 0;
+      next = await input.read(joinedBytes)
+    )
+      yield next;
+  } finally {
+    await input.close();
   }
 }

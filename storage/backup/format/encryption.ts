@@ -6,7 +6,7 @@ import type { Bytes } from './byte-reader.ts';
 export const ageMagic = Buffer.from('age-encryption.org/');
 
 /** Input that may be read before the age header has ended. The library has no limit of its own. */
-const headerBytesMax = 4 * 1024 * 1024;
+export const headerBytesMax = 4 * 1024 * 1024;
 
 export async function generateKey(): Promise<{
   readonly identity: string;

@@ -6,7 +6,12 @@ import { latestClusterVersion } from '../../../api/model/index.ts';
 import { BackupError, damaged } from '../errors.ts';
 import { isGroupHeader, type GroupHeader } from './group-header.ts';
 
-const formatVersion = 1;
+/** A full backup of this format can be written and read from the middle. It needs cluster version 5. */
+export const resumableFormat = 2;
+
+export function isResumable(header: Uint8Array, name: string): boolean {
+  return new Fields(header, name).count('version') === resumableFormat;
+}
 
 type CommonHeader = {
   readonly clusterId: ClusterId;
@@ -57,9 +62,9 @@ export type ArchiveHeader = FullHeader | LogHeader;
 /** The number of records or log entries, and their size before compression. */
 export type Totals = { readonly count: number; readonly bytes: number };
 
-export function encodeHeader(header: ArchiveHeader): Uint8Array {
+export function encodeHeader(header: ArchiveHeader, version = 1): Uint8Array {
   const { kind, clusterId, clusterVersion, savedAt, history } = header;
-  const common = { version: formatVersion, kind, clusterId, clusterVersion, savedAt, history };
+  const common = { version, kind, clusterId, clusterVersion, savedAt, history };
   if (header.kind === 'log') {
     const { first, last, hash, previousCrc, previousHash } = header;
     const start = { firstIndex: first.index, firstTime: first.time };
@@ -94,7 +99,7 @@ export function encodeHeader(header: ArchiveHeader): Uint8Array {
 
 export function decodeHeader(payload: Uint8Array, name: string): ArchiveHeader {
   const fields = new Fields(payload, name);
-  requireKnown(name, 'backup format', fields.count('version'), formatVersion);
+  requireKnown(name, 'backup format', fields.count('version'), resumableFormat);
   const clusterVersion = fields.count('clusterVersion');
   requireKnown(name, 'cluster version', clusterVersion, latestClusterVersion);
   const clusterId = fields.text('clusterId');
@@ -174,7 +179,7 @@ function toJson(fields: object): Uint8Array {
 }
 
 /** The fields of a JSON object. Its methods throw if a field is missing or invalid. */
-class Fields {
+export class Fields {
   readonly #values: ReadonlyMap<string, unknown>;
   readonly #name: string;
 

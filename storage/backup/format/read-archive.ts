@@ -1,19 +1,20 @@
 /** Reads and verifies archives as streams. Every function here throws `BackupError` on a bad one. */
 import { promisify } from 'node:util';
-import { gunzip, gunzipSync } from 'node:zlib';
+import { brotliDecompressSync, gunzip, gunzipSync } from 'node:zlib';
 import type { Entry } from '../../../raft/index.ts';
 import { decodeChunk, isReplicatedKey } from '../../index.ts';
 import type { SnapshotRecord } from '../../index.ts';
 import { damaged } from '../errors.ts';
 import { ByteReader } from './byte-reader.ts';
-import type { Bytes } from './byte-reader.ts';
+import type { Bytes, BytesFrom } from './byte-reader.ts';
 import { ageMagic, decrypt } from './encryption.ts';
 import { decodeEntries } from './entries.ts';
 import { frameTypes, payloadBytesMax, readFrames, writeFrames } from './frames.ts';
-import type { Frame } from './frames.ts';
+import type { Frame, FramePosition } from './frames.ts';
 import { decodeHeader, decodeTotals } from './header.ts';
-import type { ArchiveHeader, FullHeader, LogHeader } from './header.ts';
+import type { ArchiveHeader, Fields, FullHeader, LogHeader, Totals } from './header.ts';
 import { blockBytes } from './write-archive.ts';
+import { decryptFrom } from './age-payload.ts';
 
 /** Up to this size, a trip to the thread pool costs more than decompressing. */
 const smallPayloadBytes = 16 * 1024;
@@ -23,7 +24,27 @@ export type ReadOptions = {
   readonly name: string;
   /** Private age keys. Needed only if the archive is encrypted. */
   readonly identities?: readonly string[];
+  /** Reads the stored bytes again. Without it, `readAfter` reads through what it skips. */
+  readonly reopen?: BytesFrom;
 };
+
+/** The end of a block in a full backup: the totals up to there, and the last key. */
+export type ArchivePosition = FramePosition & Totals & { readonly after: string };
+
+export type PlacedRecords = {
+  readonly records: readonly SnapshotRecord[];
+  readonly end: ArchivePosition;
+};
+
+export function decodePosition(fields: Fields): ArchivePosition {
+  return {
+    offset: fields.count('offset'),
+    digest: fields.text('digest', /^(?:[0-9a-f]{64})?$/),
+    count: fields.count('count'),
+    bytes: fields.count('bytes'),
+    after: fields.text('after'),
+  };
+}
 
 /**
  * An archive whose header has been read. It is known to be whole only once `batches` has ended without an error.
@@ -34,6 +55,8 @@ export type Archive = { readonly isEncrypted: boolean; close(): Promise<void> } 
       readonly kind: 'full';
       readonly header: FullHeader;
       readonly batches: AsyncIterable<readonly SnapshotRecord[]>;
+      /** Replaces `batches`. `position` is from an earlier reading of the same archive. */
+      readAfter?(position: ArchivePosition | undefined): AsyncIterable<PlacedRecords>;
     }
   | {
       readonly kind: 'log';
@@ -44,19 +67,45 @@ export type Archive = { readonly isEncrypted: boolean; close(): Promise<void> } 
 
 export async function openArchive(source: Bytes, options: ReadOptions): Promise<Archive> {
   const { header, frames, isEncrypted, close } = await openFrames(source, options);
-  const { name } = options;
+  const { name, identities = [], reopen } = options;
   const common = { isEncrypted, close };
-  return header.kind === 'full'
-    ? { ...common, kind: 'full', header, batches: readBlocks(frames, name, recordReader(name)) }
-    : {
-        ...common,
-        kind: 'log',
-        header,
-        batches: readBlocks(frames, name, entryReader(header, name)),
-      };
+  if (header.kind === 'log') {
+    const batches = itemsOf(readBlocks(frames, name, entryReader(header, name)));
+    return { ...common, kind: 'log', header, batches };
+  }
+  const blocks = readBlocks(frames, name, recordReader(name));
+  async function* seek(from: ArchivePosition, stored: BytesFrom): typeof blocks {
+    await close();
+    const input = new ByteReader(
+      isEncrypted ? decryptFrom(stored, from.offset, { name, identities }) : stored(from.offset),
+    );
+    try {
+      yield* readBlocks(readFrames(input, name, from), name, recordReader(name, from.after), from);
+    } finally {
+      await input.close();
+    }
+  }
+  async function* readAfter(from: ArchivePosition | undefined): AsyncGenerator<PlacedRecords> {
+    for await (const { items, end } of from?.digest && reopen ? seek(from, reopen) : blocks) {
+      const after = items.at(-1)?.[0];
+      if (after !== undefined && after > (from?.after ?? ''))
+        yield { records: items, end: { after, ...end } };
+    }
+  }
+  return { ...common, kind: 'full', header, batches: itemsOf(blocks), readAfter };
 }
 
-/** Passes a plain archive on, and verifies its checksums without decompressing it. A bad one never gets its end. */
+async function* itemsOf<Item>(blocks: AsyncIterable<Block<Item>>): AsyncGenerator<readonly Item[]> {
+  for await (const { items } of blocks) yield items;
+}
+
+/** Verifies the checksums of a plain archive without decompressing it. */
+export async function checkFrames(source: Bytes, name: string): Promise<void> {
+  const frames = (await openFrames(source, { name })).frames[Symbol.asyncIterator]();
+  while ((await frames.next()).done !== true);
+}
+
+/** Passes a plain archive of format 1 on, and verifies its checksums without decompressing it. A bad one never gets its end. */
 export async function relayArchive(
   source: Bytes,
   name: string,
@@ -68,7 +117,7 @@ export async function relayArchive(
 type OpenFrames = {
   readonly header: ArchiveHeader;
   /** Starts with the header. */
-  readonly frames: AsyncIterable<Frame>;
+  readonly frames: AsyncIterable<Frame & FramePosition>;
   readonly isEncrypted: boolean;
   readonly close: () => Promise<void>;
 };
@@ -85,7 +134,7 @@ async function openFrames(
     const rest = readFrames(plain, name);
     const { value: first } = await rest.next();
     if (first?.type !== frameTypes.header) throw damaged(name, 'it has no header');
-    const frames = async function* (): AsyncGenerator<Frame> {
+    const frames = async function* (): AsyncGenerator<Frame & FramePosition> {
       try {
         yield first;
         yield* rest;
@@ -103,20 +152,24 @@ async function openFrames(
 /** Decodes the blocks of one archive, in order. */
 type BlockReader<Item> = { decode(block: Uint8Array): readonly Item[]; finish?(): void };
 
+type Block<Item> = { readonly items: readonly Item[]; readonly end: FramePosition & Totals };
+
 async function* readBlocks<Item>(
-  frames: AsyncIterable<Frame>,
+  frames: OpenFrames['frames'],
   name: string,
   reader: BlockReader<Item>,
-): AsyncGenerator<readonly Item[]> {
-  let [frameCount, count, bytes] = [0, 0, 0];
-  for await (const { type, payload } of frames) {
+  before?: Totals,
+): AsyncGenerator<Block<Item>> {
+  let { count, bytes } = before ?? { count: 0, bytes: 0 };
+  let frameCount = before === undefined ? 0 : 1;
+  for await (const { type, payload, offset, digest } of frames) {
     frameCount += 1;
     if (type === frameTypes.block) {
-      const block = await decompress(payload, name);
+      const block = await decompress(payload, digest === '' ? 'gzip' : 'brotli', name);
       const items = reader.decode(block);
       count += items.length;
       bytes += block.length;
-      yield items;
+      yield { items, end: { offset, digest, count, bytes } };
     } else if (type === frameTypes.totals) {
       const totals = decodeTotals(payload, name);
       if (totals.count !== count || totals.bytes !== bytes)
@@ -128,9 +181,14 @@ async function* readBlocks<Item>(
   }
 }
 
-async function decompress(payload: Uint8Array, name: string): Promise<Buffer> {
+async function decompress(
+  payload: Uint8Array,
+  codec: 'gzip' | 'brotli',
+  name: string,
+): Promise<Buffer> {
   const maxOutputLength = payloadBytesMax;
   try {
+    if (codec === 'brotli') return brotliDecompressSync(payload, { maxOutputLength });
     if (payload.length <= smallPayloadBytes) return gunzipSync(payload, { maxOutputLength });
     return await promisify(gunzip)(payload, { maxOutputLength, chunkSize: 2 * blockBytes });
   } catch {
@@ -138,8 +196,8 @@ async function decompress(payload: Uint8Array, name: string): Promise<Buffer> {
   }
 }
 
-function recordReader(name: string): BlockReader<SnapshotRecord> {
-  let last = '';
+function recordReader(name: string, after = ''): BlockReader<SnapshotRecord> {
+  let last = after;
   return {
     decode(block) {
       const chunk = decodeChunk(block);

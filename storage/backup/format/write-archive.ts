@@ -31,7 +31,7 @@ export function writeFull(header: FullHeader, records: Batches<SnapshotRecord>):
   return writeFrames(framesOf(header, records, { sizeOf: sizeOfRecord, encode: encodeRecords }));
 }
 
-function sizeOfRecord([key, record]: SnapshotRecord): number {
+export function sizeOfRecord([key, record]: SnapshotRecord): number {
   return key.length + record.length;
 }
 
@@ -74,9 +74,10 @@ function compressor(): (block: Uint8Array) => Promise<Uint8Array> {
   };
 }
 
-async function* inBlocks<Item>(
+export async function* inBlocks<Item>(
   batches: Batches<Item>,
   sizeOf: Codec<Item>['sizeOf'],
+  bytesMin: number = blockBytes,
 ): AsyncGenerator<readonly Item[]> {
   let block: Item[] = [];
   let bytes = 0;
@@ -84,7 +85,7 @@ async function* inBlocks<Item>(
     for (const item of batch) {
       block.push(item);
       bytes += sizeOf(item);
-      if (bytes < blockBytes) continue;
+      if (bytes < bytesMin) continue;
       yield block;
       block = [];
       bytes = 0;

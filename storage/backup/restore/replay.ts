@@ -9,11 +9,13 @@ import {
   decodeCommand,
   encodeCommand,
   entryChecksum,
+  hasState,
   KvStateMachine,
+  replayEntries,
   stateMachineDefaults,
   writeState,
 } from '../../index.ts';
-import type { EngineDirectory } from '../../index.ts';
+import type { EngineDirectory, SnapshotRecord } from '../../index.ts';
 import {
   formatVersionstamp,
   versionstampAt,
@@ -25,9 +27,13 @@ import { stampedIndexOf } from './owner.ts';
 import type { Goal } from './plan.ts';
 import type { RestoreSource } from './source.ts';
 import { findStamp } from './stamp-search.ts';
+import type { ArchivePosition, PlacedRecords } from '../format/read-archive.ts';
+import { encodedBytesOf } from '../format/entries.ts';
 
 /** How much the value log may grow between collections. */
 const valueGrowthMax = 1.25;
+/** Each batch of the engine is synced, so blocks are joined up to this size. */
+const batchBytes = 1024 * 1024;
 
 /** A restore may run in the container of a node, so it takes the sizes of the smallest budget. */
 export const replaySizes = memorySizes(memoryBudgetBytesMin);
@@ -39,11 +45,22 @@ export const replayOptions: typeof stateMachineDefaults = {
   changeLogBytesMax: 0,
 };
 
+/** Lets a later replay of the same full backup to the same goal continue in the same directory. */
+export type ReplayJournal = {
+  /** The engine has the full backup's records up to here. */
+  readonly position: ArchivePosition | undefined;
+  /** `position` is absent for the log, in which the engine itself knows its place. */
+  onAdvanced(bytes: number, position?: ArchivePosition): Promise<void>;
+  /** The state is about to change in a way that no replay can continue. */
+  endReplay(): Promise<void>;
+};
+
 export type ReplayDeps = {
-  /** Must be empty. The result owns it, and a failure closes it. */
+  /** Must be empty, or as `journal` describes it. The result owns it, and a failure closes it. */
   readonly directory: EngineDirectory;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly journal?: ReplayJournal | undefined;
 };
 
 export type RestoredState = {
@@ -64,8 +81,15 @@ export async function replay(
   const { directory, clock, signal } = deps;
   let machine: KvStateMachine | undefined;
   try {
-    const { header, batches } = await source.openFull();
-    await writeState(directory.engine, header, untilAborted(batches, signal));
+    const full = await source.openFull();
+    const { header } = full;
+    if (hasState(directory.engine)) await full.close();
+    else {
+      const placed = full.readAfter?.(deps.journal?.position);
+      const batches = placed === undefined ? full.batches : journaled(placed, deps);
+      await writeState(directory.engine, header, untilAborted(batches, signal));
+    }
+    if (source.isStepwise === true) await deps.journal?.endReplay();
     // A failed checkpoint is thrown by the next call, so `onFatal` has nothing to do.
     machine = await KvStateMachine.open(replayOptions, {
       directory,
@@ -84,12 +108,31 @@ export async function replay(
   }
 }
 
+/** The caller has written a batch when it asks for the next. */
+async function* journaled(
+  blocks: AsyncIterable<PlacedRecords>,
+  { directory, journal }: ReplayDeps,
+): AsyncGenerator<readonly SnapshotRecord[]> {
+  const waiting: PlacedRecords['records'][] = [];
+  let written = journal?.position?.bytes ?? 0;
+  for await (const { records, end } of blocks) {
+    waiting.push(records);
+    if (end.bytes - written < batchBytes) continue;
+    yield waiting.splice(0).flat();
+    await directory.syncNames();
+    await journal?.onAdvanced(end.bytes - written, end);
+    written = end.bytes;
+  }
+  yield waiting.flat();
+  await directory.syncNames();
+}
+
 /** If it applied only a part of the last entry, returns the number of commits in that part. */
 async function applySegments(
   machine: KvStateMachine,
   source: RestoreSource,
   goal: Goal,
-  { directory: { engine }, signal }: ReplayDeps,
+  { directory: { engine }, signal, journal }: ReplayDeps,
 ): Promise<number | undefined> {
   let commits: number | undefined;
   let isReached = false;
@@ -101,11 +144,15 @@ async function applySegments(
     for await (const batch of untilAborted(batches, signal)) {
       previous = batch.at(-1);
       const fresh = batch.filter(({ index }) => index > machine.lastApplied);
-      const next: Entry | undefined = isReached ? undefined : applyUpTo(machine, fresh, goal);
+      const next: Entry | undefined = isReached ? undefined : await applyUpTo(machine, fresh, goal);
       if (next !== undefined && goal.kind === 'versionstamp') {
         isReached = true;
-        if (goal.order > 0) commits = applyFirstCommits(machine, next, goal.order);
+        if (goal.order > 0) {
+          await journal?.endReplay();
+          commits = applyFirstCommits(machine, next, goal.order);
+        }
       }
+      await journal?.onAdvanced(fresh.reduce((sum, entry) => sum + encodedBytesOf(entry), 0));
       if (machine.isFull) await machine.whenDrained();
       // Otherwise the state would keep every large value that the log has overwritten.
       if ((engine.valueBytes ?? 0) > valueGrowthMax * collectedBytes) {
@@ -122,13 +169,16 @@ async function applySegments(
 }
 
 /** Returns the first entry beyond the goal. */
-function applyUpTo(
+async function applyUpTo(
   machine: KvStateMachine,
   entries: readonly Entry[],
   goal: Goal,
-): Entry | undefined {
+): Promise<Entry | undefined> {
   if (goal.kind !== 'versionstamp' || goal.stampOf === undefined) {
-    machine.apply(entries.filter((entry) => isWithin(entry, goal)));
+    await replayEntries(
+      machine,
+      entries.filter((entry) => isWithin(entry, goal)),
+    );
     return entries.find((entry) => !isWithin(entry, goal));
   }
   const { catalog } = machine;

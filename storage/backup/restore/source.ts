@@ -10,11 +10,14 @@ import { isNameOf } from '../repository.ts';
 import type { RepositoryObject } from '../repository.ts';
 import type { ObjectReader } from '../stores/store.ts';
 import { readAhead } from './read-ahead.ts';
+import { readStored } from '../uploads/pieces.ts';
 
 type FullArchive = Extract<Archive, { readonly kind: 'full' }>;
 type Segment = Extract<Archive, { readonly kind: 'log' }> & { readonly name: string };
 
 export type RestoreSource = {
+  /** Every entry must pass through this source, so its log cannot be continued in the middle. */
+  readonly isStepwise?: boolean;
   openFull(): Promise<FullArchive>;
   /** Gets the state that the segments are applied to. */
   openSegments(machine: KvStateMachine): AsyncIterable<Segment> | Iterable<Segment>;
@@ -26,6 +29,10 @@ export type SourceOptions = {
   readonly identities: readonly string[];
   readonly signal: AbortSignal;
   readonly onRead?: (bytes: number) => void;
+  /** Gets the size of all that is to be read. */
+  readonly onSize?: ((bytes: number) => void) | undefined;
+  /** Gets the position in that whole from which the reading goes on. */
+  readonly onSeek?: (bytes: number) => void;
   /** Gets each object of a plan when its turn comes. */
   readonly onObject?: (object: RepositoryObject) => void;
 };
@@ -57,12 +64,17 @@ export function sourceOfPlan(
   return {
     async openFull() {
       options.onObject?.(full);
-      const archive = await open(full.name, options);
+      options.onSize?.(sizeOf([full, ...segments]));
+      options.onSeek?.(0);
+      const archive = await open(full.name, { ...options, onSize: undefined });
       if (archive.kind === 'full' && isNamed(archive, full.name)) return archive;
       throw await misnamed(full.name, archive);
     },
-    async *openSegments() {
-      for await (const { object, content } of readAhead(segments, options.store, options.signal)) {
+    async *openSegments({ lastApplied }) {
+      // An interrupted replay has applied the others.
+      const rest = segments.filter(({ last }) => last.index >= lastApplied);
+      options.onSeek?.(sizeOf([full, ...segments]) - sizeOf(rest));
+      for await (const { object, content } of readAhead(rest, options.store, options.signal)) {
         const { name } = object;
         options.onObject?.(object);
         const archive = await open(name, options, content);
@@ -75,6 +87,10 @@ export function sourceOfPlan(
       }
     },
   };
+}
+
+function sizeOf(objects: readonly RepositoryObject[]): number {
+  return objects.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /** Ends the log at `lastIndex`. `onState` sees the state of the full backup, and the state after each entry. */
@@ -97,6 +113,7 @@ export function stepwise(
     }
   }
   return {
+    isStepwise: true,
     openFull: async () => await source.openFull(),
     async *openSegments(machine) {
       onState?.(machine);
@@ -111,13 +128,18 @@ function isNamed({ header, isEncrypted }: Archive, name: string): boolean {
 }
 
 export async function readHeader(name: string, options: SourceOptions): Promise<Archive['header']> {
-  const archive = await open(name, options);
+  const archive = await open(name, { ...options, onSize: undefined });
   await archive.close();
   return archive.header;
 }
 
 async function open(name: string, options: SourceOptions, fetched?: Bytes): Promise<Archive> {
-  const { store, identities, signal, onRead } = options;
-  const bytes = watched(fetched ?? store.get(name, signal), (chunk) => onRead?.(chunk.length));
-  return await openArchive(bytes, { name: store.locate(name), identities });
+  const { store, identities, signal, onRead, onSize, onSeek } = options;
+  const counted = (bytes: Bytes): Bytes => watched(bytes, (chunk) => onRead?.(chunk.length));
+  const reopen = (offset: number): Bytes => {
+    onSeek?.(offset);
+    return counted(readStored(store, name, signal, { offset }));
+  };
+  const bytes = counted(fetched ?? readStored(store, name, signal, { onSize }));
+  return await openArchive(bytes, { name: store.locate(name), identities, reopen });
 }

@@ -1,6 +1,6 @@
 /** A store in a local directory. An object is written under a temporary name, synced, and renamed. */
 import { randomBytes } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { constants, createReadStream } from 'node:fs';
 import { lchown, mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -8,11 +8,21 @@ import { briefReasonOf } from '../../../base/errors.ts';
 import { isError } from '../../../base/realms.ts';
 import { BackupError } from '../errors.ts';
 import type { Bytes } from '../format/byte-reader.ts';
-import type { ListOptions, Store, StoredObject } from './store.ts';
+import { piecesFolder } from './store.ts';
+import type {
+  CallOptions,
+  ListOptions,
+  ReadRange,
+  Store,
+  StoredObject,
+  UploadName,
+} from './store.ts';
 
-/** Only a killed process leaves such a file behind. */
+/** Such a file is an unfinished upload, or was left by a killed process. */
 const partialSuffix = '.partial';
 const readBytes = 256 * 1024;
+/** An upload reports progress after this much. */
+const writeBytes = 1024 * 1024;
 /** A repository's objects lie two folders deep. Deeper ones are somebody else's. */
 const depthMax = 2;
 
@@ -51,10 +61,79 @@ export class DirectoryStore implements Store {
     }
   }
 
-  async *get(name: string, signal?: AbortSignal): Bytes {
+  readonly partials: NonNullable<Store['partials']> = {
+    open: async (upload, options) => {
+      const { pieceBytes } = options;
+      // The last piece may not have been synced.
+      const count = Math.max(0, Math.ceil((await this.partials.measure(upload)) / pieceBytes) - 1);
+      const write =
+        (isLast: boolean) =>
+        async (piece: Buffer, offset: number): Promise<void> =>
+          await this.#writePiece(upload, { piece, offset, isLast }, options).catch(
+            (error: unknown) => {
+              throw explain(error, `cannot write ${this.locate(upload.name)}`);
+            },
+          );
+      return {
+        pieceBytes,
+        storedBytes: count * pieceBytes,
+        write: write(false),
+        finish: write(true),
+      };
+    },
+    measure: async (upload) => {
+      const path = this.locate(partialOf(upload));
+      try {
+        return (await stat(path).catch(ignoreMissing))?.size ?? 0;
+      } catch (error) {
+        throw explain(error, `cannot read ${path}`);
+      }
+    },
+    remove: async (upload) => await this.delete(partialOf(upload)),
+  };
+
+  async #writePiece(
+    upload: UploadName,
+    {
+      piece,
+      offset,
+      isLast,
+    }: { readonly piece: Buffer; readonly offset: number; readonly isLast: boolean },
+    { signal, onProgress }: CallOptions,
+  ): Promise<void> {
+    const partial = this.locate(partialOf(upload));
+    const folder = resolve(dirname(partial));
+    const isFirst = offset === 0;
+    if (isFirst) await makeDirectory(folder);
+    const { O_WRONLY, O_NOFOLLOW, O_CREAT } = constants;
+    const file = await open(partial, O_WRONLY | O_NOFOLLOW | (isFirst ? O_CREAT : 0), 0o600);
+    try {
+      if (isFirst && upload.name.includes('/')) await inheritOwner(file, folder);
+      if ((await file.stat()).size < offset)
+        throw new BackupError('NOT_FOUND', `${partial} was truncated during its upload`);
+      for (let at = 0; at < piece.length; onProgress?.()) {
+        signal.throwIfAborted();
+        const length = Math.min(writeBytes, piece.length - at);
+        at += (await file.write(piece, at, length, offset + at)).bytesWritten;
+      }
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    if (isLast) await rename(partial, this.locate(upload.name));
+    if (isFirst || isLast) await syncDirectory(folder);
+  }
+
+  async *get(name: string, signal?: AbortSignal, { offset = 0, onSize }: ReadRange = {}): Bytes {
     const path = this.locate(name);
     try {
-      yield* createReadStream(path, { highWaterMark: readBytes, signal });
+      onSize?.((await stat(path)).size);
+      // A pipe has no positions.
+      yield* createReadStream(path, {
+        highWaterMark: readBytes,
+        signal,
+        ...(offset > 0 && { start: offset }),
+      });
     } catch (error) {
       signal?.throwIfAborted();
       throw explain(error, `cannot read ${path}`);
@@ -74,7 +153,7 @@ export class DirectoryStore implements Store {
         // Retention may delete an object during the listing.
         const found = await stat(this.locate(name)).catch(ignoreMissing);
         if (found?.isFile() === true) yield { name, bytes: found.size };
-        else if (found?.isDirectory() === true && name.split('/').length <= depthMax)
+        else if (found?.isDirectory() === true && mayHoldObjects(name))
           yield* this.list(`${name}/`, options);
       }
     } catch (error) {
@@ -92,6 +171,16 @@ export class DirectoryStore implements Store {
   close(): void {
     // Nothing stays open between calls.
   }
+}
+
+function partialOf({ name, id }: UploadName): string {
+  return `${name}.${id}${partialSuffix}`;
+}
+
+/** A copy of a bucket has pieces. */
+function mayHoldObjects(folder: string): boolean {
+  const parts = folder.split('/');
+  return parts.length <= depthMax || parts.slice(-2).includes(piecesFolder);
 }
 
 /** Creates the directory and its parents durably. `path` is absolute. */

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { S3, S3ServiceException } from '@aws-sdk/client-s3';
-import type { CompletedPart, ListObjectsV2Request } from '@aws-sdk/client-s3';
+import type { ListObjectsV2Request } from '@aws-sdk/client-s3';
 import { reasonOf } from '../../../base/errors.ts';
 import { isError } from '../../../base/realms.ts';
 import { BackupError } from '../errors.ts';
@@ -10,7 +10,7 @@ import { ByteReader } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
 import { attemptsDefault, configOf } from './s3-config.ts';
 import type { Environment } from './s3-config.ts';
-import type { ListOptions, Store, StoredObject } from './store.ts';
+import type { ListOptions, ReadRange, Store, StoredObject, StoredParts } from './store.ts';
 
 const s3Defaults = {
   /** Some stores need parts of equal size. With `partsMax`, an object has at most 156 GiB. */
@@ -67,47 +67,83 @@ export class S3Store implements Store {
     const send = this.#sender('write', name, signal);
     try {
       const first = await input.read(this.#limits.partBytes);
-      if (first.length === this.#limits.partBytes) await this.#putParts(name, first, input, send);
+      if (first.length === this.#limits.partBytes) await this.#putParts(name, first, input, signal);
       else await send((s3, how) => s3.putObject({ ...this.#idOf(name), ...bodyOf(first) }, how));
     } finally {
       await input.close();
     }
   }
 
-  async #putParts(name: string, first: Buffer, rest: ByteReader, send: Send): Promise<void> {
-    const { UploadId } = await send((s3, how) => s3.createMultipartUpload(this.#idOf(name), how));
-    const upload = { ...this.#idOf(name), UploadId };
+  async #putParts(
+    name: string,
+    first: Buffer,
+    rest: ByteReader,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    let parts = await this.multipart.begin(name, signal);
     try {
-      const Parts: CompletedPart[] = [];
-      for (let part = first; part.length > 0; part = await rest.read(this.#limits.partBytes)) {
-        const PartNumber = Parts.length + 1;
-        if (PartNumber > partsMax)
-          throw new BackupError('TOO_LARGE', `${this.locate(name)} needs over ${partsMax} parts`);
-        const request = { ...upload, PartNumber, ...bodyOf(part) };
-        const { ETag } = await send((s3, how) => s3.uploadPart(request, how));
-        Parts.push({ PartNumber, ETag });
-      }
-      const whole = { ...upload, MultipartUpload: { Parts } };
-      await send((s3, how) => s3.completeMultipartUpload(whole, how));
+      for (let part = first; part.length > 0; part = await rest.read(this.#limits.partBytes))
+        parts = await this.multipart.add(name, parts, part, signal);
+      await this.multipart.complete(name, parts, signal);
     } catch (error) {
-      // If this fails too, the parts stay invisible until the bucket's lifecycle rule removes them.
-      const abortSignal = AbortSignal.timeout(abortMs);
-      await this.#client.abortMultipartUpload(upload, { abortSignal }).catch(() => undefined);
+      await this.multipart.abort(name, parts);
       throw error;
     }
   }
 
+  readonly multipart: NonNullable<Store['multipart']> = {
+    begin: async (name, signal) => {
+      const send = this.#sender('write', name, signal);
+      const { UploadId = '' } = await send((s3, how) =>
+        s3.createMultipartUpload(this.#idOf(name), how),
+      );
+      return { uploadId: UploadId, tags: [] };
+    },
+    add: async (name, { uploadId, tags }, part, signal): Promise<StoredParts> => {
+      if (tags.length >= partsMax)
+        throw new BackupError('TOO_LARGE', `${this.locate(name)} needs over ${partsMax} parts`);
+      const request = {
+        ...this.#idOf(name),
+        UploadId: uploadId,
+        PartNumber: tags.length + 1,
+        ...bodyOf(part),
+      };
+      const { ETag = '' } = await this.#sender(
+        'write',
+        name,
+        signal,
+      )((s3, how) => s3.uploadPart(request, how));
+      return { uploadId, tags: [...tags, ETag] };
+    },
+    complete: async (name, { uploadId, tags }, signal) => {
+      const Parts = tags.map((ETag, at) => ({ PartNumber: at + 1, ETag }));
+      const whole = { ...this.#idOf(name), UploadId: uploadId, MultipartUpload: { Parts } };
+      await this.#sender(
+        'write',
+        name,
+        signal,
+      )((s3, how) => s3.completeMultipartUpload(whole, how));
+    },
+    abort: async (name, { uploadId }) => {
+      // If this fails, the parts stay invisible until the bucket's lifecycle rule removes them.
+      const abortSignal = AbortSignal.timeout(abortMs);
+      const upload = { ...this.#idOf(name), UploadId: uploadId };
+      await this.#client.abortMultipartUpload(upload, { abortSignal }).catch(() => undefined);
+    },
+  };
+
   /** Resumes a download that breaks off, as long as it makes progress. */
-  async *get(name: string, signal?: AbortSignal): Bytes {
+  async *get(name: string, signal?: AbortSignal, range: ReadRange = {}): Bytes {
     const send = this.#sender('read', name, signal);
-    let offset = 0;
+    let { offset = 0 } = range;
     let version: string | undefined;
     for (let failures = 1; ; failures += 1) {
       const rest = offset > 0 && { Range: `bytes=${offset}-`, IfMatch: version };
       const request = { ...this.#idOf(name), ...rest };
-      const { Body, ETag } = await send((s3, how) => s3.getObject(request, how));
+      const { Body, ETag, ContentLength } = await send((s3, how) => s3.getObject(request, how));
       if (!(Body instanceof Readable)) return;
       version = ETag;
+      if (ContentLength !== undefined) range.onSize?.(offset + ContentLength);
       try {
         for await (const chunk of Body as AsyncIterable<Uint8Array>) {
           offset += chunk.length;

@@ -10,11 +10,58 @@ export type ListOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
+export type ReadRange = {
+  readonly offset?: number;
+  /** Gets the size of the whole object, if the store knows it. */
+  readonly onSize?: ((bytes: number) => void) | undefined;
+};
+
+export type CallOptions = {
+  readonly signal: AbortSignal;
+  readonly onProgress?: (() => void) | undefined;
+};
+
+/** Sorts before every archive of its folder, so a listing of the archives can skip the pieces. */
+export const piecesFolder = '0-pieces';
+
+/** `id` stands for the content: two uploads with one id write the same bytes. */
+export type UploadName = { readonly name: string; readonly id: string };
+
+/** An object that is stored piece by piece, and appears with the last. A failed call may be repeated. */
+export type Upload = {
+  readonly pieceBytes: number;
+  /** What was durable at the opening: a multiple of `pieceBytes`. */
+  readonly storedBytes: number;
+  readonly write: (piece: Buffer, offset: number) => Promise<void>;
+  /** `rest` is shorter than a piece, and may be empty. */
+  readonly finish: (rest: Buffer, offset: number) => Promise<void>;
+};
+
+/** What continues a multipart upload: its id, and the tags of its parts. */
+export type StoredParts = { readonly uploadId: string; readonly tags: readonly string[] };
+
 /**
  * Named objects in a directory or under an S3 prefix. Names have slashes. Failures are `BackupError`s; a call whose
  * signal is aborted throws the signal's reason.
  */
 export interface Store {
+  /** Present if an object can grow under a temporary name. */
+  readonly partials?: {
+    open(
+      upload: UploadName,
+      options: CallOptions & { readonly pieceBytes: number },
+    ): Promise<Upload>;
+    measure(upload: UploadName): Promise<number>;
+    remove(upload: UploadName): Promise<void>;
+  };
+  /** Present if the store joins a limited number of parts into one object. */
+  readonly multipart?: {
+    begin(name: string, signal?: AbortSignal): Promise<StoredParts>;
+    add(name: string, parts: StoredParts, part: Buffer, signal?: AbortSignal): Promise<StoredParts>;
+    complete(name: string, parts: StoredParts, signal?: AbortSignal): Promise<void>;
+    /** Never rejects. */
+    abort(name: string, parts: StoredParts): Promise<void>;
+  };
   /** Returns the path or URL of an object, for messages. */
   locate(name: string): string;
   /**
@@ -23,7 +70,7 @@ export interface Store {
    */
   put(name: string, content: Bytes, signal?: AbortSignal): Promise<void>;
   /** Throws `NOT_FOUND` on the first read if the object does not exist. */
-  get(name: string, signal?: AbortSignal): Bytes;
+  get(name: string, signal?: AbortSignal, range?: ReadRange): Bytes;
   /** Yields the objects below `folder`, which is empty or ends with a slash, sorted by name. A few S3 servers fill their pages in the order of writing instead. */
   list(folder: string, options?: ListOptions): AsyncIterable<StoredObject>;
   /** Does nothing if the object does not exist. */

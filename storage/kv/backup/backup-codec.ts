@@ -49,7 +49,7 @@ export function decodeSetting(setting: wire.BackupSetting): BackupSetting {
 }
 
 export function decodeProgress(
-  { history, ...progress } = wire.BackupProgress.decode(emptyBytes),
+  { history, running, ...progress } = wire.BackupProgress.decode(emptyBytes),
 ): BackupProgress {
   const { shipped, full, gaps, problem } = progress;
   return {
@@ -65,6 +65,15 @@ export function decodeProgress(
       until: until && decodePoint(until),
     })),
     problem: problem && { ...problem, sinceMs: decodeCount(problem.sinceMs) },
+    ...(running && {
+      running: {
+        id: running.id,
+        point: decodePoint(running.point),
+        takenAtMs: decodeCount(running.takenAtMs),
+        shipped: running.shipped && decodePoint(running.shipped),
+        segmentStart: decodeCount(running.segmentStart),
+      },
+    }),
   };
 }
 

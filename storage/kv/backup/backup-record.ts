@@ -56,7 +56,11 @@ function stateAfter(
   if (before?.setting.target !== setting.target) return { setting, setAt, progress: undefined };
   const { setting: old, progress } = before;
   if (old.recipients.join() !== setting.recipients.join()) {
-    return { setting, setAt, progress: progress && { ...progress, fullTakenAtMs: 0 } };
+    return {
+      setting,
+      setAt,
+      progress: progress && { ...progress, fullTakenAtMs: 0, running: undefined },
+    };
   }
   const isSame = old.everyMs === setting.everyMs && old.keepMs === setting.keepMs;
   return isSame ? before : { setting, setAt, progress };

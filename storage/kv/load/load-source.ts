@@ -27,12 +27,17 @@ import { loadRecordsMax } from './load-checks.ts';
 import { toFloor } from './load-floor.ts';
 import { splitForIndexes, toDefinition } from './load-indexes.ts';
 import { completeResults, toLoadedResult } from './load-results.ts';
+import { valueBytesOf } from '../model/record.ts';
 
 /** A page exceeds this by less than its last record. */
 const pageBytes = 256 * 1024;
 
-/** An action, and the number of entries that it adds. */
-export type LoadPart = { readonly action: LoadAction; readonly entries: number };
+/** An action, and the number of entries that it adds. `entryBytes` is the size of their keys and values. */
+export type LoadPart = {
+  readonly action: LoadAction;
+  readonly entries: number;
+  readonly entryBytes?: number;
+};
 
 type Source = DatabaseAddress & {
   readonly machine: KvStateMachine;
@@ -118,7 +123,11 @@ async function* readEntries({ view, database, indexes }: Source): AsyncGenerator
   for await (const page of pagesOf(view.scan({ database, ...everything }))) {
     for (const part of splitForIndexes(page, indexes)) {
       const chunk = encodeRecords(part.map(({ key, record }) => [userDataPrefix(0) + key, record]));
-      yield { action: { kind: 'records', chunk }, entries: part.length };
+      const entryBytes = part.reduce(
+        (sum, { key, record }) => sum + key.length + valueBytesOf(record),
+        0,
+      );
+      yield { action: { kind: 'records', chunk }, entries: part.length, entryBytes };
     }
   }
 }

@@ -27,6 +27,19 @@ export type BackupProgress = {
   /** The last gap is closed, but its record is not in the target yet. */
   readonly hasUnstoredGap: boolean;
   readonly problem: BackupProblem | undefined;
+  /** Needs cluster version 5. */
+  readonly running?: RunningFull | undefined;
+};
+
+/** A full backup that a node keeps and uploads, whichever node leads. */
+type RunningFull = {
+  /** Begins with the id of that node. */
+  readonly id: string;
+  readonly point: BackupPoint;
+  readonly takenAtMs: number;
+  /** If this backup starts a new log: how far that log is shipped, as in `BackupProgress`. */
+  readonly shipped: BackupPoint | undefined;
+  readonly segmentStart: number;
 };
 
 export type BackupState = {

@@ -5,7 +5,7 @@ import type { Slots } from '../catalog/slots.ts';
 import { slotKey } from '../model/keyspace.ts';
 import { recordExpiresAt } from '../model/record.ts';
 import { spanOfPrefix, type Span } from '../read/range-scan.ts';
-import { prefixOf, recordKinds, type ByKind, type RecordKind } from '../records/kinds.ts';
+import { kindOf, prefixOf, recordKinds, type ByKind, type RecordKind } from '../records/kinds.ts';
 import { belongsTo, prefixIn } from '../records/owners.ts';
 import { decodeAccount, encodeAccount, newAccount, unmeasuredSize } from '../usage/account.ts';
 import type { SnapshotRecord } from './snapshot-format.ts';
@@ -16,8 +16,36 @@ type Keep = (record: SnapshotRecord) => boolean;
 export type Batches = AsyncGenerator<Batch, void>;
 export type Scan = (span: Span, keep?: Keep) => Batches;
 
-/** Yields the records in key order. Admin tokens, and blobs that no key owns, belong to the old cluster. */
-export async function* databaseRecords(database: number, slots: Slots, scan: Scan): Batches {
+/** Where the reading of a backup stands: its last key, and the counts that the backup of one database stores later. */
+export type BackupCursor = {
+  readonly after: string;
+  readonly expiring: number;
+  readonly results: number;
+};
+
+export const firstCursor: BackupCursor = { after: '', expiring: 0, results: 0 };
+
+export function cursorAfter(cursor: BackupCursor, batch: Batch): BackupCursor {
+  let { expiring, results } = cursor;
+  for (const [key, record] of batch) {
+    const name = kindOf(key)?.name;
+    if (name === 'idempotency') results += 1;
+    else if (name === 'entry' && recordExpiresAt(record) !== undefined) expiring += 1;
+  }
+  return { after: batch.at(-1)?.[0] ?? cursor.after, expiring, results };
+}
+
+/** Yields the records after `from` in key order. Admin tokens, and blobs that no key owns, belong to the old cluster. */
+export async function* databaseRecords(
+  database: number,
+  slots: Slots,
+  scanWhole: Scan,
+  from: BackupCursor,
+): Batches {
+  const next = `${from.after}\0`;
+  const scan: Scan = async function* ({ start, end }, keep) {
+    if (next < end) yield* scanWhole({ start: start < next ? next : start, end }, keep);
+  };
   const address = slots.addressOf(database);
   const { slot, space } = address;
   // The results in the earlier spaces keep a repeat from being applied twice (X-8).
@@ -31,15 +59,14 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
       yield* scan(spanOfPrefix(prefix), kind.owner === 'content' ? isOwn : undefined);
   }
   const blobs = (): Batches =>
-    scan(spanOfPrefix(prefixOf('blob')), ([key, record]) => {
+    scanWhole(spanOfPrefix(prefixOf('blob')), ([key, record]) => {
       const blob = findBlobRecord(idOfBlobKey(key), () => record);
       return blob?.database === slot && blob.state === 'owned';
     });
   const newest = Math.max(database, slot, ...spaces.filter((each) => each < firstNewSpace));
   // A count sorts after the records that it counts.
   let blobCount = 0;
-  let expiringCount = 0;
-  let resultCount = 0;
+  let cursor = from;
 
   const custom: ByKind<'backupOfOne', 'custom', (kind: RecordKind) => Batches | readonly Batch[]> =
     {
@@ -51,23 +78,12 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
             yield* scan(spanOfPrefix(chunkKey(idOfBlobKey(key), 0).slice(0, -4)));
         }
       },
-      async *entry(kind) {
-        for await (const batch of own(kind)) {
-          for (const [, record] of batch)
-            if (recordExpiresAt(record) !== undefined) expiringCount += 1;
-          yield batch;
-        }
-      },
-      async *idempotency(kind) {
-        for await (const batch of own(kind)) {
-          resultCount += batch.length;
-          yield batch;
-        }
-      },
-      idempotencyCount: (kind) => counted(kind, resultCount),
+      entry: own,
+      idempotency: own,
+      idempotencyCount: (kind) => counted(kind, cursor.results),
       blobCount: (kind) => counted(kind, blobCount),
       newestDatabase: (kind) => counted(kind, newest, encodeCounter),
-      expiringCount: (kind) => counted(kind, expiringCount),
+      expiringCount: (kind) => counted(kind, cursor.expiring),
       // They keep a token file from reviving a revoked token, and token files are for the default database.
       retiredToken: (kind) => (database === 0 ? all(kind) : []),
       async *slot(kind) {
@@ -93,9 +109,13 @@ export async function* databaseRecords(database: number, slots: Slots, scan: Sca
     };
 
   for (const kind of recordKinds) {
-    if (kind.backupOfOne === 'own') yield* own(kind);
-    else if (kind.backupOfOne === 'all') yield* all(kind);
-    else if (kind.backupOfOne === 'custom') yield* custom[kind.name](kind);
+    if (kind.backupOfOne === 'omit') continue;
+    const read = kind.backupOfOne === 'custom' ? custom[kind.name] : { own, all }[kind.backupOfOne];
+    for await (const whole of read(kind)) {
+      const batch = whole.filter(([key]) => key >= next);
+      cursor = cursorAfter(cursor, batch);
+      yield batch;
+    }
   }
 }
 

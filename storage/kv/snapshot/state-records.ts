@@ -7,11 +7,33 @@ import { changeLogPrefix, isReplicatedKey } from '../model/keyspace.ts';
 import { inRawForm } from '../model/record.ts';
 import type { Span } from '../read/range-scan.ts';
 import type { StateView } from '../read/reader.ts';
-import { databaseRecords, type Batches, type Scan } from './database-backup.ts';
+import {
+  databaseRecords,
+  firstCursor,
+  type BackupCursor,
+  type Batches,
+  type Scan,
+} from './database-backup.ts';
 import type { SnapshotRecord } from './snapshot-format.ts';
 
 /** Table bytes verified per byte read. Tables also hold overwritten records. */
 const tableCheckRatio = 2;
+
+export type RecordSelection = {
+  readonly database?: number | undefined;
+  readonly batchBytes: number;
+  readonly from?: BackupCursor;
+};
+
+export function backupRecords(
+  { database, from = firstCursor }: RecordSelection,
+  slots: Slots,
+  scan: Scan,
+): Batches {
+  return database === undefined
+    ? scan({ start: `${from.after}\0`, end: changeLogPrefix }, ([key]) => isReplicatedKey(key))
+    : databaseRecords(database, slots, scan, from);
+}
 
 export class StateRecords {
   readonly mark: CheckpointMark;
@@ -41,15 +63,11 @@ export class StateRecords {
    * Yields the records in key order, as a snapshot has them. Batches may be empty. Record checksums cannot reveal a
    * record that damage hides, so it ends only after the tables' block checksums are verified too.
    */
-  async *read(options: {
-    readonly database?: number | undefined;
-    readonly batchBytes: number;
-  }): Batches {
-    const { database, batchBytes } = options;
-    const scan: Scan = (span, keep) => this.#scan(span, keep, batchBytes);
-    yield* database === undefined
-      ? scan({ start: '\0', end: changeLogPrefix }, ([key]) => isReplicatedKey(key))
-      : databaseRecords(database, this.#slots, scan);
+  async *read(selection: RecordSelection): Batches {
+    const { batchBytes } = selection;
+    yield* backupRecords(selection, this.#slots, (span, keep) =>
+      this.#scan(span, keep, batchBytes),
+    );
     while (!(await this.#tables.advance(tableCheckRatio * batchBytes))) yield [];
     this.#requireOpen();
   }

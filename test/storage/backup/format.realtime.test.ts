@@ -161,10 +161,10 @@ test('bad content is refused although its checksums match', async () => {
 
 test('a newer format or cluster version asks for a newer Kvorum', async () => {
   const frames = await framesOf(await plainFull());
-  const header = { type: frameTypes.header, payload: Buffer.from('{"version":2}') };
+  const header = { type: frameTypes.header, payload: Buffer.from('{"version":3}') };
   await expect(read(await sealed(frames.with(0, header)))).rejects.toMatchObject({
     code: 'NEWER_VERSION',
-    message: 'sample has backup format 2, and this Kvorum knows only up to 1; use a newer Kvorum',
+    message: 'sample has backup format 3, and this Kvorum knows only up to 2; use a newer Kvorum',
   });
   await expect(read(writeFull({ ...full.header, clusterVersion: 99 }, []))).rejects.toThrow(
     'cluster version 99',

@@ -210,6 +210,8 @@ export class NodeProcess {
         ),
       openBackupRepository: async (place) =>
         await Promise.resolve(deps.backupStore.open(host, place)),
+      openKeptBackups: (own) =>
+        deps.backupStore.openKept(host, own, () => dataDir.generations.engine),
       observer: {
         ...observerFor(host, deps.probe),
         onRepair: deps.onRepair,

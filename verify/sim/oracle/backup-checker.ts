@@ -87,6 +87,14 @@ export class BackupChecker implements StoreWatcher {
     this.#require(hash === undefined || hash === expected, () => `${object.name} has a wrong hash`);
   }
 
+  /** The last request of an abandoned upload may arrive after its pieces were removed. */
+  onFlaw(uploadId: string | undefined, message: string): void {
+    this.#require(
+      uploadId === undefined || uploadId !== this.#progress?.running?.id,
+      () => message,
+    );
+  }
+
   onRemove(object: SimObject, by: Host): void {
     const before = [...this.#folder.objects.values()];
     const after = restorableFrom(before.filter((other) => other !== object));
@@ -105,10 +113,10 @@ export class BackupChecker implements StoreWatcher {
 
   /** True if the store holds the last change, and the cluster knows. */
   get isCurrent(): boolean {
-    const { shipped, full, problem, hasUnstoredGap } = this.#progress ?? {};
+    const { shipped, full, problem, hasUnstoredGap, running } = this.#progress ?? {};
     const newest = Math.max(shipped?.index ?? 0, full?.index ?? 0);
     const isSound = shipped !== undefined && problem === undefined && hasUnstoredGap === false;
-    return isSound && newest >= this.#lastChange;
+    return isSound && running === undefined && newest >= this.#lastChange;
   }
 
   /** Call it once `isCurrent` holds. */

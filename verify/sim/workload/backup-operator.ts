@@ -27,6 +27,8 @@ export function drawBackupLimits(seed: number): BackupLimits {
     intervalMs: 300,
     backoffMsMax: 1000,
     timeoutMs: 500,
+    stallMsMin: 1500,
+    stallMsMax: 3000,
     checkMs: 1000,
     logCheckMs: 2000,
     segmentBytesMax: draw(1024, 65_536),

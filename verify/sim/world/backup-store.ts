@@ -11,11 +11,17 @@ import type {
   RepositoryPlace,
   StoredObject,
 } from '../../../storage/backup/continuous/index.ts';
-import type { ArchiveHeader } from '../../../storage/backup/index.ts';
-import type { SnapshotRecord } from '../../../storage/index.ts';
+import {
+  FullUploads,
+  type KeptBackups,
+  type KeptBackupsDeps,
+} from '../../../storage/backup/continuous/index.ts';
+import { parseName } from '../../../storage/backup/index.ts';
+import type { Engine, SnapshotRecord } from '../../../storage/index.ts';
 import { between, chance } from '../seeded-random.ts';
 import type { Host } from './host.ts';
 import type { Scheduler } from './scheduler.ts';
+import { KeptStates, objectStore, pieceBytes, readState, type SimState } from './kept-backups.ts';
 
 const latencyMsMax = 30;
 /** A full backup takes up to this much longer, so that faults meet it. */
@@ -24,14 +30,14 @@ const fullMsMax = 500;
 export type SimObject = StoredObject & {
   readonly kind: Listing['kind'];
   readonly segment?: LogSegment;
-  readonly state?: {
-    readonly header: ArchiveHeader & { readonly kind: 'full' };
-    readonly records: readonly SnapshotRecord[];
-  };
+  readonly state?: SimState;
+  /** Its name among the uploaded objects. */
+  readonly uploaded?: string;
 };
 
 export type StoreWatcher = {
   readonly onPut: (object: SimObject) => void;
+  readonly onFlaw: (uploadId: string | undefined, message: string) => void;
   /** Called before the object is removed. */
   readonly onRemove: (object: SimObject, by: Host) => void;
 };
@@ -41,6 +47,8 @@ export class BackupFolder {
   readonly objects = new Map<string, SimObject>();
   /** Every object that the folder has received, including removed ones. */
   readonly received: SimObject[] = [];
+  /** The markers, pieces and indexes of resumable full backups. */
+  readonly uploaded = new Map<string, Buffer>();
   watcher: StoreWatcher | undefined;
 
   list({ kind, from, countMax }: Listing): readonly SimObject[] {
@@ -71,6 +79,9 @@ export class BackupStore {
   readonly #newestHistories = new Map<string, number>();
   /** The last boot of each host whose requests are lost. */
   readonly #abandonedBoots = new Map<Host, number>();
+  readonly #keptStates = new Map<Host, KeptStates>();
+  /** If false, every state counts as small. */
+  readonly #keepsBackups: boolean;
   readonly #scheduler: Scheduler;
   readonly #random: Random;
   #outage: { readonly kind: 'down' | 'hanging'; readonly until: number } | undefined;
@@ -78,6 +89,7 @@ export class BackupStore {
   constructor(scheduler: Scheduler, random: Random) {
     this.#scheduler = scheduler;
     this.#random = random;
+    this.#keepsBackups = chance(random, 0.5);
   }
 
   fail(kind: 'down' | 'hanging', durationMs: number): void {
@@ -96,6 +108,12 @@ export class BackupStore {
     return folder;
   }
 
+  openKept(host: Host, deps: KeptBackupsDeps, engine: () => Engine): KeptBackups | undefined {
+    const states = this.#keptStates.get(host) ?? new KeptStates();
+    this.#keptStates.set(host, states);
+    return this.#keepsBackups ? states.open(deps, engine) : undefined;
+  }
+
   /** Returns the port of the process that now runs on `host`. */
   open(
     host: Host,
@@ -105,7 +123,16 @@ export class BackupStore {
     const folder = this.folderOf(clusterId, history);
     const send = async <Result>(act: () => Result, extraMs = 0): Promise<Result> =>
       await this.#send({ host, bootCount, extraMs }, act);
+    const objects = objectStore(folder.uploaded, send, (name) => {
+      if (parseName(name) !== undefined) void this.#onUploaded(name, folder, host);
+    });
+    const uploads = new FullUploads(objects, {
+      clusterId,
+      history: history > 1 ? history : undefined,
+      pieceBytes,
+    });
     return {
+      ...(this.#keepsBackups && { uploads }),
       newestHistory: async () => await send(() => this.#newestHistoryOf(clusterId)),
       putHistory: async () =>
         await send(() => {
@@ -147,10 +174,31 @@ export class BackupStore {
       },
       putGap: async ({ after, until }) =>
         await send(() => folder.put({ kind: 'gap', first: after.index + 1, last: until })),
-      remove: async (name) => await send(() => folder.remove(name, host)),
+      remove: async (name, signal) => {
+        const { uploaded } = folder.objects.get(name) ?? {};
+        if (uploaded !== undefined) await uploads.removeFull(uploaded, signal);
+        await send(() => folder.remove(name, host));
+      },
       probe: async ({ name }) => await send(() => [name]),
       close: () => undefined,
     };
+  }
+
+  /** Ends within the event that has stored the object. */
+  async #onUploaded(name: string, folder: BackupFolder, host: Host): Promise<void> {
+    const marker = [...folder.uploaded.keys()].find((each) =>
+      each.endsWith(`~${name.replaceAll('/', '~')}`),
+    );
+    const id = /(\w+)~/.exec(marker ?? '')?.[1];
+    const state = await readState(folder.uploaded, name);
+    if (typeof state === 'string') {
+      folder.watcher?.onFlaw(id, state);
+      return;
+    }
+    if (id !== undefined && this.#keptStates.get(host)?.differs(id, state.records) === true)
+      folder.watcher?.onFlaw(id, `${name} is not the state that ${host.name} froze`);
+    const { index, now } = state.header.mark;
+    folder.put({ kind: 'full', first: index, last: { index, timeMs: now }, state, uploaded: name });
   }
 
   #newestHistoryOf(clusterId: string): number {

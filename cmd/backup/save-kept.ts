@@ -1,0 +1,147 @@
+/** Stores a backup that a node keeps, piece by piece. */
+import { formatBytes } from '../../base/format.ts';
+import { invariant } from '../../base/invariant.ts';
+import { completeUpload, hasCode, openUpload, removePieces } from '../../storage/backup/index.ts';
+import type { ArchiveHeader, Location, StoredParts, Upload } from '../../storage/backup/index.ts';
+import type { BackupContext } from './context.ts';
+import type { Progress } from './progress.ts';
+import { ignoreRefusal, putNote, removeNote, removeSave, type SaveNote } from './save-note.ts';
+import { SaveLostError, SaveStream, type SaveCall } from './save-stream.ts';
+import { StoreOutage } from './store-outage.ts';
+
+const mib = 1024 * 1024;
+/** Some stores allow 1,000 parts. The rest is a margin for the estimate of the size. */
+const partCount = 800;
+const partBytesMin = 8 * mib;
+/** Two parts are in memory. A larger backup is stored in pieces. */
+const partBytesMax = 200 * mib;
+
+export type Saved = {
+  readonly header: ArchiveHeader;
+  readonly location: string;
+  readonly endpoint: string;
+  readonly bytes: number;
+  /** What an earlier command had stored, and what this command got from the node. */
+  readonly resumedBytes: number;
+  readonly receivedBytes: number;
+};
+
+export type KeptJob = {
+  readonly target: Location;
+  /** False for standard output. */
+  readonly canRestart: boolean;
+  readonly progress: Progress;
+  readonly endpoints: readonly string[];
+};
+
+/** Returns 0 unless the target names one object of S3, which scripts may copy by itself. */
+export function choosePartBytes({ kind, store }: Location, totalBytes: number): number {
+  const bytes = Math.max(partBytesMin, Math.ceil(totalBytes / partCount / mib) * mib);
+  return kind === 'archive' && store.multipart !== undefined && bytes <= partBytesMax ? bytes : 0;
+}
+
+/** Without `begun`, continues the save of an earlier command. Throws `SaveLostError` if the node cannot. */
+export async function saveKept(
+  outer: BackupContext,
+  job: KeptJob,
+  given: SaveNote,
+  begun?: SaveCall,
+): Promise<Saved> {
+  const { target, progress } = job;
+  const { store } = target;
+  const { signal } = outer;
+  const ended = new AbortController();
+  const context = { ...outer, signal: AbortSignal.any([signal, ended.signal]) };
+  const stream = new SaveStream(given, job.endpoints, context, progress);
+  const saved = { note: given, resumedBytes: 0, storedBytes: 0 };
+  const upload = async (): Promise<void> => {
+    if (begun !== undefined) await putNote(target, given, signal);
+    const opened = openParts(target, saved, signal) ?? (await openUpload(store, given, { signal }));
+    saved.resumedBytes = saved.storedBytes = opened.storedBytes;
+    const patient =
+      (call: Upload['write']): Upload['write'] =>
+      async (...piece) =>
+        await new StoreOutage(context, progress.warn).repeat(async () => await call(...piece));
+    await completeUpload(
+      { ...opened, write: patient(opened.write), finish: patient(opened.finish) },
+      stream.read(opened.storedBytes, begun),
+      (bytes) => (saved.storedBytes = bytes),
+    );
+  };
+  try {
+    await (job.canRestart ? upload() : store.put(given.name, stream.read(0, begun), signal));
+  } catch (error) {
+    const loss = error instanceof SaveLostError ? error.loss : undefined;
+    if (loss === 'gone' || (begun !== undefined && saved.storedBytes === 0)) {
+      await stream.discard();
+      // A Ctrl-C has aborted the command's own signal.
+      if (job.canRestart) await removeSave(target, saved.note, ended.signal).catch(() => undefined);
+    } else if (loss !== 'busy')
+      progress.warn(
+        `the target keeps the first ${formatBytes(saved.storedBytes)}; repeat the command within an hour to continue`,
+      );
+    throw error;
+  } finally {
+    ended.abort();
+  }
+  await stream.discard();
+  if (job.canRestart) await tidyUp(target, given, signal).catch(() => undefined);
+  const { header, endpoint, receivedBytes } = stream;
+  const { resumedBytes } = saved;
+  invariant(header !== undefined, 'a stream that has ended had a header');
+  const bytes = resumedBytes + receivedBytes;
+  return {
+    header,
+    location: store.locate(given.name),
+    endpoint,
+    bytes,
+    resumedBytes,
+    receivedBytes,
+  };
+}
+
+/** Removes the note, and the pieces of a backup that this one has replaced. */
+async function tidyUp(target: Location, note: SaveNote, signal: AbortSignal): Promise<void> {
+  await removeNote(target, note, signal);
+  if (target.kind === 'archive')
+    await removePieces(target.store, note.name, (id) => id !== note.id, { signal }).catch(
+      ignoreRefusal,
+    );
+}
+
+/** Keeps the list of parts in the note, because listing them needs another permission. */
+function openParts(
+  target: Location,
+  saved: { note: SaveNote },
+  signal: AbortSignal,
+): Upload | undefined {
+  const { multipart } = target.store;
+  const { name, partBytes } = saved.note;
+  if (multipart === undefined || partBytes === 0) return undefined;
+  const remember = async (parts: StoredParts): Promise<StoredParts> => {
+    saved.note = { ...saved.note, parts };
+    await putNote(target, saved.note, signal);
+    return parts;
+  };
+  const add = async (part: Buffer, offset: number): Promise<StoredParts> => {
+    const { uploadId, tags } =
+      saved.note.parts ?? (await remember(await multipart.begin(name, signal)));
+    const before = { uploadId, tags: tags.slice(0, offset / partBytes) };
+    return part.length === 0
+      ? before
+      : await multipart.add(name, before, part, signal).catch(asLoss);
+  };
+  return {
+    pieceBytes: partBytes,
+    storedBytes: (saved.note.parts?.tags.length ?? 0) * partBytes,
+    write: async (part, offset) => void (await remember(await add(part, offset))),
+    finish: async (rest, offset) =>
+      await multipart.complete(name, await add(rest, offset), signal).catch(asLoss),
+  };
+}
+
+function asLoss(error: unknown): never {
+  throw hasCode(error, 'NOT_FOUND')
+    ? new SaveLostError('gone', 'the store no longer has the uploaded parts')
+    : error;
+}

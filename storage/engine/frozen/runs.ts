@@ -1,0 +1,209 @@
+/** Reads LevelDB's tables and logs as sorted runs of writes, and merges the runs. Every block's checksum is verified. */
+import { damage } from '../../errors.ts';
+import { readLevelLog } from '../level-log.ts';
+import { Cursor, entriesEndOf, isIntactBlock, TAG_BYTES } from '../table-reader.ts';
+
+/** `value` is undefined for a deletion. Of two writes to a key, the higher `sequence` counts. */
+export type Write = {
+  readonly key: string;
+  readonly sequence: number;
+  readonly value: Buffer | undefined;
+};
+
+/** Ascending by key, and within a key newest first. Pages may be empty. */
+export type Run = AsyncGenerator<readonly Write[], void> | Generator<readonly Write[], void>;
+
+/** `end` is exclusive. */
+export type KeySpan = { readonly start: string; readonly end: string };
+
+export type FrozenFile = {
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** Rejects unless the file has all these bytes. */
+  read(position: number, length: number): Promise<Buffer>;
+};
+
+type Block = ReturnType<Cursor['takeHandle']>;
+
+const FOOTER_BYTES = 48;
+const BATCH_HEADER_BYTES = 12;
+const readBytes = 1024 * 1024;
+/** The writes of a log that are sorted in one step, and that are decoded at a time. */
+const sortedWritesMax = 4096;
+const pageWritesMax = 64;
+/** Above any real key, in UTF-8. */
+const keyScratch = Buffer.alloc(32 * 1024);
+
+export async function* tableRun(
+  file: FrozenFile,
+  { start, end }: KeySpan,
+): AsyncGenerator<readonly Write[], void> {
+  const footer = new Cursor(await file.read(file.sizeBytes - FOOTER_BYTES, FOOTER_BYTES));
+  footer.takeHandle();
+  const blocks: Block[] = [];
+  // A key of the index lies between two blocks, and may be cut within a character.
+  const [from = '', to = ''] = [start, end].map((key) => Buffer.from(key).toString('latin1'));
+  for await (const index of readBlocks(file, [footer.takeHandle()])) {
+    for (const { key, value } of writesIn(index, 'index')) {
+      if (key < from || value === undefined) continue;
+      blocks.push(new Cursor(value).takeHandle());
+      if (key >= to) break;
+    }
+  }
+  for await (const block of readBlocks(file, blocks))
+    yield writesIn(block, 'records').filter(({ key }) => key >= start && key < end);
+}
+
+/** `blocks` are consecutive. */
+async function* readBlocks(file: FrozenFile, blocks: readonly Block[]): AsyncGenerator<Buffer> {
+  const last = blocks.at(-1)?.end ?? 0;
+  // The footer has no checksum.
+  if (!(last <= file.sizeBytes)) throw damage(`${file.path} has an invalid footer`);
+  let chunk: Buffer = Buffer.alloc(0);
+  let chunkAt = 0;
+  for (const { position, end } of blocks) {
+    if (end > chunkAt + chunk.length) {
+      chunkAt = position;
+      chunk = await file.read(
+        position,
+        Math.max(end, Math.min(last, position + readBytes)) - position,
+      );
+    }
+    const block = chunk.subarray(position - chunkAt, end - chunkAt);
+    if (!isIntactBlock(block))
+      throw damage(`${file.path} at byte ${position}: the block fails its checksum`);
+    yield block;
+  }
+}
+
+function writesIn(block: Buffer, kind: 'index' | 'records'): readonly Write[] {
+  const writes: Write[] = [];
+  const cursor = new Cursor(block);
+  for (const end = entriesEndOf(cursor.view); cursor.at < end;) {
+    const shared = cursor.takeVarint();
+    const length = shared + cursor.takeVarint();
+    const valueBytes = cursor.takeVarint();
+    for (let at = shared; at < length; at += 1) keyScratch[at] = block[cursor.at++] ?? 0;
+    const tagAt = length - TAG_BYTES;
+    const hasValue = kind === 'index' || keyScratch[tagAt] !== 0;
+    writes.push({
+      key: keyScratch.toString(kind === 'index' ? 'latin1' : 'utf8', 0, tagAt),
+      sequence: keyScratch.readUIntLE(tagAt + 1, 6),
+      value: hasValue ? block.subarray(cursor.at, cursor.at + valueBytes) : undefined,
+    });
+    cursor.at += valueBytes;
+  }
+  return writes;
+}
+
+/** Some writes of a log in sorted order. They stay encoded, which keeps them off the heap. */
+export class SortedWrites {
+  readonly #batches: readonly Buffer[];
+  /** For each write: its batch, its position there, and its sequence number. */
+  readonly #places: Float64Array;
+
+  /** Yields after a bounded amount of work. */
+  static *ofLog(log: Buffer, path: string): Generator<SortedWrites> {
+    const batches: Buffer[] = [];
+    let found: { key: string; place: readonly [number, number, number] }[] = [];
+    const take = (): SortedWrites => {
+      const sorted = found.toSorted((a, b) =>
+        a.key === b.key ? b.place[2] - a.place[2] : a.key < b.key ? -1 : 1,
+      );
+      found = [];
+      return new SortedWrites(batches, new Float64Array(sorted.flatMap(({ place }) => place)));
+    };
+    for (const item of readLevelLog({ readSync: (at, length) => log.subarray(at, at + length) })) {
+      if (item.kind === 'broken')
+        throw damage(`${path} at byte ${item.position}: a write is damaged`);
+      const number = batches.push(item.bytes) - 1;
+      let sequence = item.bytes.readUIntLE(0, 6);
+      for (let at = BATCH_HEADER_BYTES; at < item.bytes.length; sequence += 1) {
+        const { key, end } = decodeWrite(item.bytes, at);
+        if (found.push({ key, place: [number, at, sequence] }) === sortedWritesMax) yield take();
+        at = end;
+      }
+    }
+    yield take();
+  }
+
+  private constructor(batches: readonly Buffer[], places: Float64Array) {
+    this.#batches = batches;
+    this.#places = places;
+  }
+
+  *run({ start, end }: KeySpan): Generator<readonly Write[], void> {
+    const last = this.#countBelow(end);
+    for (let first = this.#countBelow(start); first < last; first += pageWritesMax) {
+      const length = Math.min(pageWritesMax, last - first);
+      yield Array.from({ length }, (_, at) => this.#at(first + at));
+    }
+  }
+
+  #countBelow(key: string): number {
+    return countWhile(this.#places.length / 3, (at) => this.#at(at).key < key);
+  }
+
+  #at(number: number): Write {
+    const [batch = 0, at = 0, sequence = 0] = this.#places.subarray(3 * number, 3 * number + 3);
+    const { key, value } = decodeWrite(this.#batches[batch] ?? Buffer.of(), at);
+    return { key, sequence, value };
+  }
+}
+
+/** A write has its type, its key and for a put its value. Both follow their length. */
+function decodeWrite(
+  batch: Buffer,
+  at: number,
+): Omit<Write, 'sequence'> & { readonly end: number } {
+  const cursor = new Cursor(batch);
+  cursor.at = at + 1;
+  const take = (): Buffer => {
+    const length = cursor.takeVarint();
+    return batch.subarray(cursor.at, (cursor.at += length));
+  };
+  const key = take().toString();
+  const value = batch[at] === 0 ? undefined : take();
+  return { key, value, end: cursor.at };
+}
+
+/** For runs of similar length. */
+export function mergeAll(runs: readonly Run[]): Run {
+  if (runs.length <= 1) return runs[0] ?? emptyRun();
+  const half = runs.length >>> 1;
+  return merge(mergeAll(runs.slice(0, half)), mergeAll(runs.slice(half)));
+}
+
+function* emptyRun(): Generator<readonly Write[], void> {
+  yield [];
+}
+
+export async function* merge(left: Run, right: Run): AsyncGenerator<readonly Write[], void> {
+  let [a, b] = [(await left.next()).value, (await right.next()).value];
+  let [atA, atB] = [0, 0];
+  while (a && b) {
+    const page: Write[] = [];
+    for (let x = a[atA], y = b[atB]; x !== undefined && y !== undefined;) {
+      const isLeft = x.key < y.key || (x.key === y.key && x.sequence > y.sequence);
+      page.push(isLeft ? x : y);
+      if (isLeft) x = a[++atA];
+      else y = b[++atB];
+    }
+    yield page;
+    if (atA === a.length) [a, atA] = [(await left.next()).value, 0];
+    else [b, atB] = [(await right.next()).value, 0];
+  }
+  yield a?.slice(atA) ?? b?.slice(atB) ?? [];
+  yield* a ? left : right;
+}
+
+/** A binary search: `holds` is true for the first numbers below `length`, and false for the others. */
+export function countWhile(length: number, holds: (at: number) => boolean): number {
+  let [low, high] = [0, length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (holds(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
