@@ -54,14 +54,14 @@ export async function saveKept(
   const context = { ...outer, signal: AbortSignal.any([signal, ended.signal]) };
   const stream = new SaveStream(given, job.endpoints, context, progress);
   const saved = { note: given, resumedBytes: 0, storedBytes: 0 };
+  const patient =
+    (call: Upload['write']): Upload['write'] =>
+    async (...piece) =>
+      await new StoreOutage(context, progress.warn).repeat(async () => await call(...piece));
   const upload = async (): Promise<void> => {
     if (begun !== undefined) await putNote(target, given, signal);
     const opened = openParts(target, saved, signal) ?? (await openUpload(store, given, { signal }));
     saved.resumedBytes = saved.storedBytes = opened.storedBytes;
-    const patient =
-      (call: Upload['write']): Upload['write'] =>
-      async (...piece) =>
-        await new StoreOutage(context, progress.warn).repeat(async () => await call(...piece));
     await completeUpload(
       { ...opened, write: patient(opened.write), finish: patient(opened.finish) },
       stream.read(opened.storedBytes, begun),

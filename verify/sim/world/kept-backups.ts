@@ -23,9 +23,9 @@ export type SimState = {
   readonly records: readonly SnapshotRecord[];
 };
 
-export const pieceBytes = 2048;
+export const pieceBytes = 256;
 const sectionBytes = 700;
-/** The backup of a larger state would have more pieces than a run has time for. */
+/** The backup of a larger state costs too much time in pieces this small. */
 const stateBytesMax = 32 * 1024;
 
 /** What one host keeps through its crashes. A frozen engine is a copy, because the simulated disk has no hard links. */
@@ -87,18 +87,22 @@ async function copyOf(engine: Engine): Promise<readonly SnapshotRecord[]> {
 
 type Send = <Result>(act: () => Result) => Promise<Result>;
 
+const atOnce: Send = async (act) => await Promise.resolve(act());
+
 /** `send` delays or fails a request. `onPut` is called when an object appears. */
 export function objectStore(
   objects: Map<string, Buffer>,
   send: Send,
   onPut?: (name: string) => void,
 ): Store {
+  // Only the first ten pieces meet delays and faults, so that any upload ends within a run.
+  const sendFor = (name: string): Send => (/\/\w+-(?!0{8})\d{9}$/.test(name) ? atOnce : send);
   return {
     locate: (name) => name,
     async put(name, content, signal) {
       const bytes = await new ByteReader(content).read(Infinity);
       signal?.throwIfAborted();
-      await send(() => {
+      await sendFor(name)(() => {
         objects.set(name, bytes);
         onPut?.(name);
       });
@@ -119,7 +123,7 @@ export function objectStore(
     },
     async delete(name, signal) {
       signal?.throwIfAborted();
-      await send(() => objects.delete(name));
+      await sendFor(name)(() => objects.delete(name));
     },
     close: () => undefined,
   };
@@ -130,7 +134,7 @@ export async function readState(
   objects: Map<string, Buffer>,
   name: string,
 ): Promise<SimState | string> {
-  const store = objectStore(objects, async (act) => await Promise.resolve(act()));
+  const store = objectStore(objects, atOnce);
   try {
     const archive = await openArchive(readStored(store, name), { name });
     invariant(archive.kind === 'full', 'only full backups are uploaded');

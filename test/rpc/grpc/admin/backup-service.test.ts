@@ -21,6 +21,7 @@ function setUp() {
     waiting.push(() => resolve({ confirm: () => true }));
   });
   const gateway = {
+    state: { attempt: (read: () => unknown) => read() },
     tryLeaseRead: () => undefined,
     readBarrier: async () => await barrier,
   } as unknown as Gateway;
