@@ -87,6 +87,8 @@ type DatabaseUsage = {
 
 /** The longest that a call waits for a measurement. A listing then has the previous size. */
 const measureMsMax = 2000;
+/** After this many databases, a page ends before the first without a size, so that the next page waits again. */
+const measuredPageMin = 100;
 /** The tokens that one call searches, which takes a few milliseconds. */
 const searchedMax = 10_000;
 /** Longer than any name or label. */
@@ -319,7 +321,11 @@ export class CatalogService {
       ...usageOf(number),
       ...groups?.placeOf(number),
     }));
-    return { databases, more: all.length > countMax };
+    const unmeasuredAt = databases.findIndex(
+      (each) => each.usage && each.usage.measuredMs === undefined,
+    );
+    if (unmeasuredAt >= measuredPageMin) databases.length = unmeasuredAt;
+    return { databases, more: all.length > databases.length };
   }
 
   createToken(request: wire.CreateTokenRequest): Action<Promise<wire.ICreateTokenResponse>> {

@@ -28,8 +28,8 @@ const roundIntervalMs = 10_000;
 const backgroundShare = 0.01;
 const refreshShare = 0.1;
 const refreshBurstMs = 2000;
-/** What a request may take for each database beyond that share: a listing costs about as much. */
-const freeMsPerDatabase = 1;
+/** What a waiting request may take for each database beyond that share: enough for a small database on a busy machine. */
+const freeMsPerDatabase = 5;
 /** Up to this many records, any change is worth a scan: in the background, and for `refresh`. */
 const backgroundRecordsMax = 10_000;
 const refreshRecordsMax = 250_000;

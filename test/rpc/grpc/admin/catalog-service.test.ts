@@ -246,3 +246,33 @@ test('a search of many tokens takes several small responses', async () => {
   expect(await client.tokens({ search: tokenIdOf(10_001) })).toHaveLength(1);
   expect(sizes.map((size) => size < 100)).toEqual([true, true]);
 });
+
+test('a listing has every size if measuring is slow, but advances', async () => {
+  for (let n = 1; n <= 300; n += 1) await create(`d${n}`);
+  const measured = new Set<number>();
+  const size = { entries: 1, bytes: 1, measuredMs: 1 };
+  Object.defineProperty(gateway.state, 'clusterVersion', { value: 3 });
+  service = new CatalogService({
+    gateway,
+    clock: new ManualClock(),
+    random: seededRandom(1),
+    clusterId: CATALOG_CLUSTER,
+    catalog: () => fixture.catalog,
+    usage: {
+      usageOf: (each) => ({
+        reads: 0,
+        writes: 0,
+        messages: 0,
+        size: measured.has(each) ? size : undefined,
+      }),
+      quotaOf: () => ({ bytes: 0, readsPerSecond: 0, writesPerSecond: 0 }),
+      awaitsFirstSize: () => false,
+      refresh: (databases) => {
+        for (const each of databases.slice(0, 120)) measured.add(each);
+        return Promise.resolve();
+      },
+    },
+  });
+  const listed = await clientOf(false).client.databases({ withUsage: true });
+  expect(listed.filter(({ usage }) => usage?.size)).toHaveLength(301);
+});

@@ -42,7 +42,7 @@ export function DatabasePicker({ value, onChange, ...select }: PickerProps): Rea
         <span className="row">
           <SearchBox
             label="Search the choices"
-            placeholder="Search the choices"
+            placeholder="Search by name"
             text={text}
             setText={setText}
           />
