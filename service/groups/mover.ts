@@ -4,7 +4,7 @@ import { featureVersions } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { acquiredIn, toStoredRecords, type groupWire as wire } from '../../storage/index.ts';
-import { Attempt, batchBytesMax, mayPass, MovePausedError, stepMsMax } from './attempt.ts';
+import { Attempt, batchBytesMax, mayPass, stepMsMax } from './attempt.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
 import { findNextStep, type NextStep } from './next-step.ts';
 import { clusterVersionOf, findObstacle } from './fitness.ts';
@@ -36,8 +36,8 @@ type Failure = {
   readonly problem: string;
   readonly copies: number;
   readonly retryAt: number;
-  /** The target did not respond, so the problem is over when a sender runs again. */
-  readonly isOutage: boolean;
+  /** The problem is over once another sender has advanced for a while. */
+  readonly isPassing: boolean;
   /** An attempt that must not be resumed. */
   readonly failedEpoch: number | undefined;
 };
@@ -79,10 +79,12 @@ export class Mover {
     const { state } = this.#context.directory.ownershipOf(database);
     const idlePhase = state === 'sealed' || state === 'departed' ? 'switching' : 'waiting';
     const sender = this.#senders.get(database);
-    const advancedAt = sender?.advancedAt ?? this.#workers.get(database)?.startedAt ?? Infinity;
-    const { problem, isOutage = false } = this.#failures.get(database) ?? {};
-    const failure = isOutage && sender !== undefined ? undefined : problem;
-    const isStalled = this.#context.deps.clock.monotonic() - advancedAt > stalledMsMin;
+    const now = this.#context.deps.clock.monotonic();
+    const startedAt = this.#workers.get(database)?.startedAt ?? now;
+    const advancedAt = sender?.advancedAt ?? startedAt;
+    const { problem, isPassing = false } = this.#failures.get(database) ?? {};
+    const failure = isPassing && advancedAt - startedAt > stalledMsMin ? undefined : problem;
+    const isStalled = now - advancedAt > stalledMsMin;
     const cause = sender?.hindrance ?? failure ?? 'a group does not respond';
     return {
       database,
@@ -188,7 +190,7 @@ export class Mover {
       problem,
       copies,
       retryAt: clock.monotonic() + waitMs,
-      isOutage: mayPass(error) && !(error instanceof MovePausedError),
+      isPassing: mayPass(error),
       failedEpoch: mayPass(error) ? last?.failedEpoch : epoch,
     });
     if (problem !== last?.problem)

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { decodeCommand } from '../../storage/index.ts';
+import { decodeCommand, decodeMessage, groupWire } from '../../storage/index.ts';
 import { DrivenMachine, term } from '../support/storage/driven-machine.ts';
 
 test('the log of a move that an earlier build wrote gives the same records, which open', async () => {
@@ -41,4 +41,20 @@ test('at version 4, so does the log of a first group that was put back, reconnec
   const { directory } = driven.machine.catalog;
   expect(directory.identity.fence).toBe('replaced');
   expect(directory.ownershipOf(0).asideMs).toBeGreaterThan(0);
+});
+
+test("at version 5, so does the log of an interrupted move, with the sender's position", async () => {
+  const { log, records } = JSON.parse(
+    await readFile(join(import.meta.dirname, 'golden', 'groups-5.json'), 'utf8'),
+  );
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
+  for (const [now, command] of log) {
+    driven.now = now;
+    driven.apply(decodeCommand(Buffer.from(command, 'base64')));
+  }
+  await driven.restart();
+  expect(records.map(([key]) => [key, driven.machine.findStored(key)])).toEqual(records);
+  const { position } = driven.machine.catalog.directory.ownershipOf(0);
+  expect(decodeMessage(groupWire.ScanPosition, position).entries).toBe(8);
 });

@@ -27,6 +27,8 @@ export class Ambush {
   readonly #steps: ReadonlySet<string>;
   /** In some runs, the source never hears of an activation, and must stay sealed (Z-5). */
   #activationsUntilOutage: number;
+  /** In some runs, senders crash in the middle of a copy (Z-21). */
+  readonly #interruptsCopies: boolean;
 
   constructor(faults: FaultSchedule, tenants: readonly Tenant[], world: World) {
     const random = streamOf(world.seed, 'ambush');
@@ -41,6 +43,7 @@ export class Ambush {
     this.#activationsUntilOutage = chance(streamOf(world.seed, 'silent target'), 0.1)
       ? 3
       : Infinity;
+    this.#interruptsCopies = chance(streamOf(world.seed, 'interrupted copies'), 0.4);
   }
 
   /** The step may yet be lost. */
@@ -68,6 +71,8 @@ export class Ambush {
   onApplied(step: Step, host: Host): void {
     const { cluster } = this.#world;
     this.#maybeInject(step, host);
+    if (step.name === 'copy' && this.#interruptsCopies && chance(this.#random, 0.15))
+      this.#crashSender(step);
     if (step.name !== 'activate') return;
     this.#activationsUntilOutage -= 1;
     if (this.#activationsUntilOutage === 0) this.#faults.aim(groupOutage, host);
@@ -76,6 +81,20 @@ export class Ambush {
       host,
       cluster.hosts.filter((each) => cluster.groupOf(each) !== cluster.groupOf(host)),
     );
+  }
+
+  #crashSender(step: Step): void {
+    const { cluster } = this.#world;
+    const sender = cluster.hosts.find(
+      (host) =>
+        this.#leads(host) &&
+        cluster.processOn(host.number)?.stateMachine.catalog.directory.ownershipOf(step.database)
+          .state === 'leaving',
+    );
+    if (sender === undefined) return;
+    // The changed key of this write is lost with the sender.
+    this.#race(step, sender, []);
+    this.#inject(groupCrash, step, sender, logUniform(this.#random, 1, 20));
   }
 
   #race({ database }: Step, host: Host, readers: readonly Host[]): void {
