@@ -8,6 +8,10 @@ import type { Clock } from '../../base/clock.ts';
 /** A read of cached data takes less than this, plus the time to copy its bytes. */
 const cachedMsMax = 0.05;
 const copiedBytesPerMs = 512 * 1024;
+/** On a busy machine, cached data can take this much longer. Only a counted disk read shows that such a call waited. */
+const doubtfulMs = 0.2;
+/** Asking for that count costs as much as a lookup, so smaller losses add up first. */
+const unchargedMsMax = 0.5;
 /** The part of its time that the main thread may lose, and how much it may lose at once. */
 const lostShareMax = 0.02;
 const lostMsMax = 4;
@@ -21,6 +25,7 @@ export class BlockingBudget {
   readonly #countDiskReads: () => number;
   #diskReads: number;
   #slowShare = 0;
+  #unchargedMs = 0;
   /** When the budget stops being overdrawn, or when it did. */
   #repaidAt = -Infinity;
   #isOverdrawn = false;
@@ -40,12 +45,15 @@ export class BlockingBudget {
   charge(startedAt: number, bytes = 0): void {
     const now = this.#clock.monotonic();
     const lostMs = now - startedAt - cachedMsMax - bytes / copiedBytesPerMs;
-    this.#slowShare += ((lostMs > 0 ? 1 : 0) - this.#slowShare) / recentReads;
+    this.#slowShare += ((lostMs > doubtfulMs ? 1 : 0) - this.#slowShare) / recentReads;
     if (lostMs <= 0) return;
+    this.#unchargedMs += lostMs;
+    if (this.#unchargedMs < unchargedMsMax) return;
     const before = this.#diskReads;
     this.#diskReads = this.#countDiskReads();
     // Without a disk read, a rare slow call was preempted or collected garbage. But some file systems count no reads.
-    const chargedMs = this.#diskReads === before ? this.#slowShare * lostMs : lostMs;
+    const chargedMs = this.#unchargedMs * (this.#diskReads === before ? this.#slowShare : 1);
+    this.#unchargedMs = 0;
     const from = Math.max(this.#repaidAt, now - lostMsMax / lostShareMax);
     this.#repaidAt = Math.min(from + chargedMs / lostShareMax, now + pauseMsMax);
     this.#isOverdrawn = true;

@@ -32,7 +32,8 @@ test.each([
   expect(serve(...load).lostShare).toBeLessThan(0.035);
 });
 
-test('preemption and garbage collection leave reads direct', () => {
+test('a slow CPU, preemption and garbage collection leave reads direct', () => {
+  expect(serve(1, 0.2, false).directShare).toBe(1);
   expect(serve(200, 4, false).directShare).toBe(1);
   expect(serve(20_000, 100, false).directShare).toBe(1);
 });
