@@ -107,8 +107,10 @@ export class RaftNode<Result> {
       clock,
       logger,
       open: () => stateMachine.openSnapshot(this.#describeSnapshot()),
-      onSent: (peer, index) => {
-        core.onSnapshotSent(peer, index, clock.monotonic());
+      isSkippingLog: (peer) =>
+        this.status().peers.some((it) => it.peer === peer && it.isSkippingLog === true),
+      onSent: (peer, index, hasAdvanced) => {
+        core.onSnapshotSent(peer, index, clock.monotonic(), hasAdvanced);
         wake();
       },
     });

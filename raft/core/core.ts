@@ -358,10 +358,15 @@ export class RaftCore {
   }
 
   /** A snapshot requested in `Ready.snapshots` brought `peer` to `index`, or failed (undefined). */
-  onSnapshotSent(peer: NodeId, index: LogIndex | undefined, now: MonotonicMs): void {
+  onSnapshotSent(
+    peer: NodeId,
+    index: LogIndex | undefined,
+    now: MonotonicMs,
+    hasAdvanced = false,
+  ): void {
     this.#noteInput(now);
     const { role } = this.#election;
-    if (role.kind === 'leader') role.onSnapshotSent(peer, index);
+    if (role.kind === 'leader') role.onSnapshotSent(peer, index, hasAdvanced);
   }
 
   /** Handles a leader's snapshot offer, which counts as leader contact. */

@@ -269,9 +269,9 @@ export class Leader {
   }
 
   /** `index` is undefined if the snapshot did not arrive. */
-  onSnapshotSent(peer: NodeId, index: LogIndex | undefined): void {
+  onSnapshotSent(peer: NodeId, index: LogIndex | undefined, hasAdvanced: boolean): void {
     const progress = this.#peers.get(peer);
-    if (index === undefined) progress?.onSnapshotFailed();
+    if (index === undefined) progress?.onSnapshotFailed(hasAdvanced);
     else progress?.onSnapshotInstalled(index);
     if (index !== undefined)
       progress?.spool.onSnapshotInstalled(

@@ -38,8 +38,8 @@ type Open = {
 /** One attempt to send. The caller calls `end` once, and does not close `source`. */
 type SnapshotUse = {
   readonly source: SnapshotSource;
-  /** Only after `failed` may the peer resume. */
-  readonly end: (outcome: SnapshotOutcome['kind']) => void;
+  /** Only after `failed` may the peer resume. Returns true if the attempt has added to a part that is worth resuming. */
+  readonly end: (outcome: SnapshotOutcome['kind']) => boolean;
 };
 
 export class OutgoingSnapshots {
@@ -94,6 +94,7 @@ export class OutgoingSnapshots {
         hold.endsAt = Math.min(now + pauseMs, hold.progressAt + snapshotPauseMsMax);
       } else hold.endsAt = Math.max(now + lingerMs, outcome === 'deferred' ? hold.endsAt : now);
       this.#sweep();
+      return hold.chunkCount > Math.max(countBefore, keptChunksMin) && !source.hasEnded;
     };
     return { source: withReader(source, read), end };
   }

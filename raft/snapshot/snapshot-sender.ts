@@ -11,7 +11,6 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { defineError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { logLines } from '../../base/pinned-messages.ts';
-import type { Member } from '../core/types.ts';
 import type { SnapshotMeta, SnapshotOutcome, SnapshotSender, SnapshotSource } from '../ports.ts';
 import type { OutgoingSnapshots } from './outgoing-snapshots.ts';
 
@@ -31,8 +30,10 @@ export type SnapshotSendingDeps = {
   readonly minIndex: (peer: NodeId) => LogIndex;
   /** Opens a view at or shortly before the applied index. */
   readonly open: () => SnapshotSource;
+  /** True if the peer would get the log if its snapshot failed (S-17). */
+  readonly isSkippingLog?: (peer: NodeId) => boolean;
   /** Called once per request, with the installed index, or undefined if it failed or was deferred. */
-  readonly onSent: (peer: NodeId, index: LogIndex | undefined) => void;
+  readonly onSent: (peer: NodeId, index: LogIndex | undefined, hasAdvanced: boolean) => void;
 };
 
 class OfferLapsedError extends defineError('OfferLapsedError', 'SNAPSHOT_SUPERSEDED') {}
@@ -91,7 +92,7 @@ export class SnapshotSending {
     this.#running.get(peer)?.controller.abort();
   }
 
-  request(peer: NodeId, term: Term, member?: Pick<Member, 'isReplica'>): void {
+  request(peer: NodeId, term: Term, member?: { readonly isReplica?: boolean | undefined }): void {
     if (this.#running.has(peer) || this.#waiting.some((waiting) => waiting.peer === peer)) return;
     this.#waiting.push({ peer, term, isReplica: member?.isReplica === true });
     this.#next();
@@ -141,23 +142,30 @@ export class SnapshotSending {
     const outcome = await sender.send({ peer, term, minIndex }, source, controller.signal);
     this.#report(request, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
     this.#running.delete(peer);
-    end(outcome.kind);
+    const hasAdvanced = end(outcome.kind);
     offer.deferrals = outcome.kind === 'deferred' ? offer.deferrals + 1 : 0;
     const hasFailed = outcome.kind === 'failed' && !controller.signal.aborted;
     const backoff = this.#backoffs.get(peer);
     if (hasFailed) this.#backoffs.set(peer, backoff ?? new Backoff(retryMs));
     else this.#backoffs.delete(peer);
-    if (outcome.kind === 'deferred') this.#offerLater(peer, offerAgainMs);
-    else if (hasFailed && backoff !== undefined) this.#offerLater(peer, backoff.next());
-    else onSent(peer, outcome.kind === 'installed' ? last.index : undefined);
+    // After a failure, the core requests another snapshot if the peer still needs one.
+    const report = (): void =>
+      onSent(peer, outcome.kind === 'installed' ? last.index : undefined, hasAdvanced);
+    if (outcome.kind === 'deferred') {
+      this.#later(offerAgainMs, () => {
+        // The whole log would cross the link beside the snapshot that the peer fetches.
+        if (this.#deps.isSkippingLog?.(peer) === true) this.request(peer, term, { isReplica });
+        else report();
+      });
+    } else if (hasFailed && backoff !== undefined) this.#later(backoff.next(), report);
+    else report();
     this.#next();
   }
 
-  /** After a failure, the core requests another snapshot if the peer still needs one. */
-  #offerLater(peer: NodeId, ms: number): void {
+  #later(ms: number, action: () => void): void {
     const timer = this.#deps.clock.after(ms, () => {
       this.#deferred.delete(timer);
-      this.#deps.onSent(peer, undefined);
+      action();
     });
     this.#deferred.add(timer);
   }

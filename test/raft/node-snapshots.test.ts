@@ -344,18 +344,21 @@ it('a running snapshot transfer survives a failed leadership transfer (Q-8)', as
 it.each([
   { missedMiB: 40, filesMiB: 100, kind: 'installed', attempts: 1 },
   { missedMiB: 40, filesMiB: 100, kind: 'failed', attempts: 3 },
+  { missedMiB: 40, filesMiB: 100, kind: 'advanced', attempts: 4 },
+  { missedMiB: 40, filesMiB: 100, kind: 'deferred', attempts: 4 },
   { missedMiB: 40, filesMiB: 200, kind: 'installed', attempts: 0 },
   { missedMiB: 20, filesMiB: 1, kind: 'installed', attempts: 0 },
 ] as const)(
-  'a peer that missed $missedMiB MiB of log is offered $filesMiB MiB of files $attempts times, then the log (S-17)',
+  'a peer that missed $missedMiB MiB of log is offered $filesMiB MiB of files $attempts times ($kind), then the log (S-17)',
   async ({ missedMiB, filesMiB, kind, attempts }) => {
     const offers: SnapshotMeta[] = [];
     const { clock, node, sent, log, machine } = startNode(voters, {
       config: { windowBytesMax: 1, inflightMessagesMax: 1 },
       snapshots: {
-        send: async (_to, { meta }) => {
-          offers.push(meta);
-          return await Promise.resolve({ kind, reason: '' });
+        send: async (_to, source) => {
+          if (offers.push(source.meta) === 4) return { kind: 'installed' };
+          if (kind === 'advanced') await source.read(100 * offers.length);
+          return { kind: kind === 'advanced' ? 'failed' : kind, reason: '' };
         },
       },
     });
@@ -377,7 +380,7 @@ it.each([
     await pass([other]);
     for (let count = 0; count < 20; count += 1) node.propose(bytes('a'), () => undefined);
     await pass([other]);
-    await pass([other, third]);
+    for (let left = kind === 'deferred' ? 3 : 1; left > 0; left -= 1) await pass([other, third]);
     expect(offers).toMatchObject(
       Array.from({ length: attempts }, () => ({ isFiles: true, last: { index: 10 } })),
     );

@@ -178,9 +178,10 @@ export class Progress {
     this.probeFrom(asLogIndex(index + 1));
   }
 
-  /** Sends nothing until the peer next responds, then tries again. */
-  onSnapshotFailed(): void {
+  /** Sends nothing until the peer next responds, then tries again. An attempt that advanced does not count (S-17). */
+  onSnapshotFailed(hasAdvanced = false): void {
     if (this.#state !== 'snapshot') return;
+    if (hasAdvanced && this.#isSkippingLog) this.#skipsLeft += 1;
     this.probeFrom(this.#nextIndex);
     this.#isAwaitingProbe = true;
   }

@@ -30,6 +30,8 @@ import { checkedBytesPerChunk, FileLayout, LayoutDecoder } from './file-layout.t
 /** After a crash, up to 16 MiB are sent again, or what a slow link carries in this time. */
 const chunksPerProgress = 32;
 const progressMs = 500;
+/** On a slow disk that time grows, so that PROGRESS takes no more than this share. */
+const progressShareMax = 0.1;
 
 /** Unlike a rejection, it only ends the stream, and the next stream resumes. */
 class BadChunkError extends defineError('BadChunkError', 'SNAPSHOT_SUPERSEDED') {}
@@ -44,7 +46,7 @@ export class FileSnapshotSink extends StagingSink {
   /** Undefined until the last header arrives. */
   #begun: Begun | undefined;
   #next = 0;
-  #progressAt = 0;
+  #progressDueAt = 0;
   #staged: StagedEngine | undefined;
 
   /** Starts receiving, or resumes after a crash. */
@@ -65,7 +67,7 @@ export class FileSnapshotSink extends StagingSink {
     const progress = await files?.findProgress();
     const layout = files && progress && (await FileLayout.load(files));
     // Only the sender's `end` starts the install.
-    return layout && progress && { ...describe(layout, progress.next), isComplete: false };
+    return progress && layout && { ...describe(layout, progress.next), isComplete: false };
   }
 
   private constructor(meta: SnapshotMeta, files: StagedFiles, deps: Deps) {
@@ -167,16 +169,19 @@ export class FileSnapshotSink extends StagingSink {
     const { clock } = this.#deps;
     this.#begun = { layout, check: new FileCheck(layout.files, this.#files, clock, progress) };
     this.#next = progress.next;
-    this.#progressAt = clock.monotonic();
+    this.#progressDueAt = clock.monotonic() + progressMs;
   }
 
   get #isProgressOld(): boolean {
-    return this.#deps.clock.monotonic() - this.#progressAt >= progressMs;
+    return this.#deps.clock.monotonic() >= this.#progressDueAt;
   }
 
   async #storeProgress(check: FileCheck): Promise<void> {
+    const { clock } = this.#deps;
+    const startedAt = clock.monotonic();
     await this.#files.storeProgress({ next: this.#next, ...(await check.save()) });
-    this.#progressAt = this.#deps.clock.monotonic();
+    this.#progressDueAt =
+      startedAt + Math.max(progressMs, (clock.monotonic() - startedAt) / progressShareMax);
   }
 
   async #store({ number, bytes }: SnapshotChunk, { layout, check }: Begun): Promise<void> {
