@@ -26,7 +26,7 @@ const neighborCount = 2;
 const cacheBytes = 2 * 1024 * 1024;
 const recordOverheadBytes = 100;
 
-export type SurveyedTable = Table & {
+type SurveyedTable = Table & {
   /** From 0 to 1. */
   readonly garbageShare: number;
 };
