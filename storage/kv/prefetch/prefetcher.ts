@@ -55,7 +55,7 @@ export class Prefetcher {
   readonly #jobs = new Map<number, Job>();
   #fetchCount = 0;
   #rehearsalsLeft = 0;
-  #onFetched: (() => void)[] = [];
+  readonly #onFetched: (() => void)[] = [];
 
   constructor(bytesMax: number, deps: Deps) {
     this.#deps = deps;
@@ -153,14 +153,14 @@ export class Prefetcher {
     if (this.#rehearsalsLeft > 0 || !engine.mayBlock()) return false;
     const sample = sampleOf(command, state.executor);
     if (sample === undefined) return true;
-    let isFast = true;
+    const lookups = { areFast: true };
     rehearse(entry, sample, state, (key, form) => {
       const written = findInMemtables(key);
       if (written !== undefined) return asCut(written.record);
-      isFast &&= engine.mayBlock();
-      return isFast ? this.#read(key, form) : undefined;
+      lookups.areFast &&= engine.mayBlock();
+      return lookups.areFast ? this.#read(key, form) : undefined;
     });
-    return isFast && engine.mayBlock();
+    return lookups.areFast && engine.mayBlock();
   }
 
   #addJob(entry: Entry, command: Command): Job {
