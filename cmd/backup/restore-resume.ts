@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { codeOf } from '../../base/errors.ts';
-import { ByteReader, findIntervals, isUrl } from '../../storage/backup/index.ts';
+import { findIntervals, isUrl, readHead } from '../../storage/backup/index.ts';
 import type { Location, Repository } from '../../storage/backup/index.ts';
 import { isNoSpace } from '../../storage/index.ts';
 import type { RestoreJournal } from './restore-journal.ts';
@@ -24,8 +24,7 @@ export async function identifyCommand(
     if (!isUrl(place) && (await stat(place).catch(() => undefined))?.isFile() !== true)
       return undefined;
     // A later save may have replaced the file.
-    const input = new ByteReader(store.get(location.name, signal));
-    hash.update(await input.read(headBytes).finally(async () => await input.close()));
+    hash.update(await readHead(store.get(location.name, signal), headBytes));
   }
   return hash.digest('hex');
 }

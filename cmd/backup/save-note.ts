@@ -1,11 +1,11 @@
 /** What an unfinished save leaves in its target, so that the same command can continue it. */
 import {
-  ByteReader,
   Fields,
   hasCode,
   hasObject,
   listUnfinished,
   putMarker,
+  readHead,
   readIndex,
   removeUpload,
   unfinishedOf,
@@ -114,11 +114,8 @@ async function readNote(
   place: Omit<Unfinished, 'id'>,
   signal: AbortSignal,
 ): Promise<SaveNote> {
-  const input = new ByteReader(store.get(place.marker, signal));
-  const fields = new Fields(
-    await input.read(noteBytesMax).finally(async () => await input.close()),
-    place.marker,
-  );
+  const bytes = await readHead(store.get(place.marker, signal), noteBytesMax);
+  const fields = new Fields(bytes, place.marker);
   return {
     ...place,
     id: fields.text('id', /^\w+$/),

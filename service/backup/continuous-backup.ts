@@ -94,6 +94,13 @@ export class ContinuousBackup implements ContinuousBackupPort {
     this.#limits = { ...defaultLimits, ...deps.limits };
     this.#isClosed = deps.isSalvaged === true;
     this.#calls = new StoreCalls(deps.clock);
+    const { kept } = deps;
+    // A follower that restarts in an idle cluster may apply nothing.
+    kept?.loading
+      .then(() => {
+        if (!kept.isEmpty) this.#updateUploader();
+      })
+      .catch(deps.onFatal);
   }
 
   /** Undefined while continuous backup is off. */

@@ -35,7 +35,7 @@ export type { Location } from './stores/location.ts';
 export { findDirectoryRisks, isSharedByRoot } from './stores/risks.ts';
 export type { Store, StoredParts, Upload } from './stores/store.ts';
 export { verifyArchive, verifyRepository } from './verify.ts';
-export { ByteReader, joined } from './format/byte-reader.ts';
+export { ByteReader, joined, readHead } from './format/byte-reader.ts';
 export { decodeHeader, encodeHeader, Fields } from './format/header.ts';
 export type { KeptBackup } from './kept/kept-backup.ts';
 export { KeptBackups } from './kept/kept-backups.ts';

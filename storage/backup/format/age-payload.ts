@@ -5,7 +5,7 @@
 import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
 import { invariant } from '../../../base/invariant.ts';
 import { damaged } from '../errors.ts';
-import { ByteReader, skip, type Bytes, type BytesFrom } from './byte-reader.ts';
+import { ByteReader, readHead, skip, type Bytes, type BytesFrom } from './byte-reader.ts';
 import { headerBytesMax } from './encryption.ts';
 
 /** `head` is the file up to its first chunk. `key` decrypts this one file. */
@@ -76,8 +76,7 @@ export function decryptFrom(
 }
 
 async function openAgeFile(stored: Bytes, identities: readonly string[]): Promise<AgeFile> {
-  const input = new ByteReader(stored);
-  const start = await input.read(headerBytesMax).finally(async () => await input.close());
+  const start = await readHead(stored, headerBytesMax);
   const end = start.indexOf('\n', start.indexOf('\n--- ') + 1) + 1;
   const { Decrypter } = await import('age-encryption');
   const decrypter = new Decrypter();

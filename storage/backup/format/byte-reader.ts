@@ -52,6 +52,16 @@ export async function* watched(chunks: Bytes, onChunk: (chunk: Uint8Array) => vo
   }
 }
 
+/** Returns the first `length` bytes, and closes the source. */
+export async function readHead(source: Bytes, length: number): Promise<Buffer> {
+  const input = new ByteReader(source);
+  try {
+    return await input.read(length);
+  } finally {
+    await input.close();
+  }
+}
+
 export async function* only(bytes: Uint8Array): Bytes {
   yield await Promise.resolve(bytes);
 }

@@ -58,7 +58,8 @@ export class KeptBackups {
   readonly #deps: KeptBackupsDeps;
   readonly #limits: typeof defaultLimits;
   readonly #backups = new Map<string, KeptBackup>();
-  readonly #loading: Promise<void>;
+  /** Resolves once the backups of the last process are known. */
+  readonly loading: Promise<void>;
   /** Work in the directory, for which `close` waits. */
   readonly #working = new Set<Promise<unknown>>();
   #timer: Timer | undefined;
@@ -69,7 +70,7 @@ export class KeptBackups {
   constructor(deps: KeptBackupsDeps) {
     this.#deps = deps;
     this.#limits = { ...defaultLimits, ...deps.limits };
-    this.#loading = this.#track(this.#load().catch(ignoreFailure));
+    this.loading = this.#track(this.#load().catch(ignoreFailure));
     deps.room?.onShortage(() => {
       for (const id of this.#backups.keys()) this.#abandon(id, 'the disk is full');
     });
@@ -92,7 +93,7 @@ export class KeptBackups {
   }
 
   async find(id: string): Promise<KeptBackup | undefined> {
-    await this.#loading;
+    await this.loading;
     return this.#backups.get(id);
   }
 
@@ -103,7 +104,7 @@ export class KeptBackups {
 
   /** Fixes a state with everything that is applied by now. Throws `NOT_FOUND` if that state lacks the database. */
   async begin(request: KeepRequest): Promise<KeptBackup> {
-    await this.#loading;
+    await this.loading;
     this.#requireOpen();
     const others = [...this.#backups.values()]
       .filter(({ plan }) => plan.isContinuous === request.isContinuous)

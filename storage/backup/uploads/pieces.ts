@@ -138,7 +138,11 @@ export async function readIndex(
   signal?: AbortSignal,
 ): Promise<PieceIndex | undefined> {
   const input = new ByteReader(store.get(name, signal));
-  return await takeIndex(input, store.locate(name)).finally(async () => await input.close());
+  try {
+    return await takeIndex(input, store.locate(name));
+  } finally {
+    await input.close();
+  }
 }
 
 async function takeIndex(input: ByteReader, location: string): Promise<PieceIndex | undefined> {
@@ -166,11 +170,17 @@ export async function* readStored(
   let index: PieceIndex | undefined;
   try {
     index = await takeIndex(input, store.locate(name));
-    if (index === undefined && offset === 0) return yield* input.rest();
+    if (index === undefined && offset === 0) {
+      yield* input.rest();
+      return;
+    }
   } finally {
     await input.close();
   }
-  if (index === undefined) return yield* store.get(name, signal, { offset });
+  if (index === undefined) {
+    yield* store.get(name, signal, { offset });
+    return;
+  }
   const { id, bytes, pieceBytes } = index;
   onSize?.(bytes);
   for (let at = offset; at < bytes;) {

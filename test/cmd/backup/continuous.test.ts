@@ -121,6 +121,18 @@ test('status shows the target, the newest point, gaps and the error', async () =
   });
 });
 
+test('status shows the full backup that an earlier leader is finishing', async () => {
+  const client = cluster();
+  const running = { doneBytes: 400, totalBytes: 1000, storedBytes: 300, remainingMs: 180_000 };
+  const follower = { ...sampleStatus('n2'), backup: { ...backup, running } };
+  client.statuses.set(addressOf('n1'), { ...sampleLeader(), backup });
+  client.statuses.set(addressOf('n2'), decodeStatusResponse(encodeStatus(follower)));
+  expect((await run('status', client)).stdout).toContain('300 B stored, 40 %, about 3 min left');
+  expect(JSON.parse((await run('status --output json', client)).stdout).backup.running).toEqual(
+    running,
+  );
+});
+
 test('status without a leader shows what a follower knows, and stop says what is left', async () => {
   const client = cluster();
   client.statuses.set(

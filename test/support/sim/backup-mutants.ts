@@ -40,6 +40,14 @@ export const backupMutants: readonly SimMutant[] = [
     seedsMax: 80,
   },
   {
+    rule: 'backup: a continued upload repeats the start of its section',
+    file: 'storage/backup/kept/kept-backup',
+    find: `offset - start.offset`,
+    replace: `0`,
+    seedsMax: 600,
+    workloads: ['continuous backup'],
+  },
+  {
     rule: 'replace: a write goes to the replaced data',
     file: 'storage/kv/executor',
     find: `executeAtomic(resolved,`,

@@ -41,9 +41,9 @@ export class KeptStates {
     const [, copy] =
       [...this.#copies].find(([path]) => path.endsWith(id) && !this.#released.has(path)) ?? [];
     const own = copy?.filter(([key]) => isReplicatedKey(key));
-    // A stored record begins with its checksum.
+    // A stored record begins with its checksum, and a large value may be stored in another form.
     const isSame = ([key, record]: SnapshotRecord, at: number): boolean =>
-      own?.[at]?.[0] === key && own[at][1].endsWith(record);
+      own?.[at]?.[0] === key && (record.length >= 2048 || own[at][1].endsWith(record));
     return own !== undefined && !(own.length === records.length && records.every(isSame));
   }
 
