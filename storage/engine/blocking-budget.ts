@@ -45,6 +45,7 @@ export class BlockingBudget {
   charge(startedAt: number, bytes = 0): void {
     const now = this.#clock.monotonic();
     const lostMs = now - startedAt - cachedMsMax - bytes / copiedBytesPerMs;
+    const earlierShare = this.#slowShare;
     this.#slowShare += ((lostMs > doubtfulMs ? 1 : 0) - this.#slowShare) / recentReads;
     if (lostMs <= 0) return;
     this.#unchargedMs += lostMs;
@@ -52,7 +53,7 @@ export class BlockingBudget {
     const before = this.#diskReads;
     this.#diskReads = this.#countDiskReads();
     // Without a disk read, a rare slow call was preempted or collected garbage. But some file systems count no reads.
-    const chargedMs = this.#unchargedMs * (this.#diskReads === before ? this.#slowShare : 1);
+    const chargedMs = this.#unchargedMs * (this.#diskReads === before ? earlierShare : 1);
     this.#unchargedMs = 0;
     const from = Math.max(this.#repaidAt, now - lostMsMax / lostShareMax);
     this.#repaidAt = Math.min(from + chargedMs / lostShareMax, now + pauseMsMax);

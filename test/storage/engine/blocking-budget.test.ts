@@ -34,7 +34,7 @@ test.each([
 
 test('a slow CPU, preemption and garbage collection leave reads direct', () => {
   expect(serve(1, 0.2, false).directShare).toBe(1);
-  expect(serve(200, 4, false).directShare).toBe(1);
+  expect(serve(200, 60, false).directShare).toBe(1);
   expect(serve(20_000, 100, false).directShare).toBe(1);
 });
 
