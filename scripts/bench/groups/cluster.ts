@@ -24,10 +24,12 @@ export class BenchGroups {
   readonly #unstarted: (readonly NodePlan[])[];
 
   /** Starts no group. `processes` stops those that are added. */
-  constructor(processes: Processes, nodes = 3) {
+  constructor(processes: Processes, nodes = 3, basePort = shape.basePort) {
     this.#processes = processes;
     this.#unstarted = [
-      ...planGroups({ ...shape, nodes }, processes.folder('groups'), ['--log-level=error']),
+      ...planGroups({ ...shape, nodes, basePort }, processes.folder('groups'), [
+        '--log-level=error',
+      ]),
     ];
     const options = { endpoints: endpointsOf(this.#unstarted[0]), timeoutMs: 30_000 };
     this.admin = processes.own(new ClusterClient(options, { clock }));

@@ -14,6 +14,7 @@ type Options = {
   readonly databases?: number;
   readonly rate?: number;
   readonly nodes: number;
+  readonly basePort?: number;
   readonly quiet: number;
 };
 type Tenant = {
@@ -93,7 +94,7 @@ async function followMoves(
 async function main(options: Options): Promise<void> {
   const { groups, databases, rate, weights, tolerance } = { ...cases[options.case], ...options };
   await using processes = new Processes();
-  const cluster = new BenchGroups(processes, options.nodes);
+  const cluster = new BenchGroups(processes, options.nodes, options.basePort);
   const { endpoints } = await cluster.add();
   for (let count = 1; count < groups; count += 1) await cluster.add();
   progress(`creating ${databases} databases`);
@@ -143,5 +144,6 @@ export const command = new Command()
   .option('--databases <n>', "in place of the case's number", integer(2))
   .option('--rate <n>', 'writes per second to all of them', integer())
   .option('--nodes <n>', 'in each group', integer(), 3)
+  .option('--base-port <port>', 'start of the range of about 100 ports to use', integer())
   .option('--quiet <time>', 'without a move, after which the moves have stopped', duration, 45_000)
   .action(main);
