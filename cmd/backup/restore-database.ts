@@ -226,8 +226,9 @@ async function chooseQuota(
 ): Promise<Quota | undefined> {
   if (!hasLimit(saved)) return undefined;
   if (served === undefined && clusterVersion >= featureVersions.usage) return saved;
-  const databases = await client.catalog.databases({ withUsage: true });
-  const present = databases.find(({ id }) => id === served?.id)?.quota;
+  const databases =
+    served && (await client.catalog.databasesFrom(served.name, { withUsage: true }));
+  const present = databases?.find(({ id }) => id === served?.id)?.quota;
   if (present !== undefined) return hasLimit(present) ? undefined : saved;
   io.writeError(
     `warning: the cluster reports no quotas, so this quota is not restored: ${JSON.stringify(saved)}\n`,
@@ -267,7 +268,9 @@ async function mayNeedOld(
 
 /** Somebody may have given the database an owner during the load. */
 async function dropIfEmpty({ client: { catalog } }: BackupContext, id: string): Promise<void> {
-  const kept = (await catalog.databases({ withUsage: true })).find((each) => each.id === id);
+  const kept = (await catalog.databases({ search: id, withUsage: true })).find(
+    (each) => each.id === id,
+  );
   if (kept?.usage?.size?.bytes === 0) await catalog.dropDatabase(id);
 }
 

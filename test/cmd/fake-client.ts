@@ -299,6 +299,15 @@ export class FakeClient {
     return this.databaseList;
   }
 
+  async databasesFrom(
+    name: string,
+    { withTokenCounts = false } = {},
+  ): Promise<readonly DatabaseEntry[]> {
+    const found = (await this.databases()).find((each) => each.name === name);
+    const tokenCount = this.tokenList.filter(({ database }) => database === name).length;
+    return found === undefined ? [] : [{ ...found, ...(withTokenCounts && { tokenCount }) }];
+  }
+
   async createToken(request: TokenRequest): Promise<string> {
     await this.#hangOrFail();
     this.tokenRequests.push(request);
@@ -313,9 +322,11 @@ export class FakeClient {
     this.tokenList = this.tokenList.filter((token) => token.id !== id);
   }
 
-  async tokens(): Promise<readonly TokenEntry[]> {
+  async tokens({ database: only }: { database?: string | undefined } = {}): Promise<
+    readonly TokenEntry[]
+  > {
     await this.#hangOrFail();
-    return this.tokenList;
+    return this.tokenList.filter(({ database = '' }) => database === (only ?? database));
   }
 
   async findToken(id: string) {
