@@ -7,7 +7,7 @@ import type { PeerStatus } from '../core/status.ts';
 export type Receivers = {
   /** The log begins after this index. */
   readonly base: LogIndex;
-  readonly peers: readonly Pick<PeerStatus, 'peer' | 'spool'>[];
+  readonly peers: readonly Pick<PeerStatus, 'peer' | 'state' | 'spool'>[];
   readonly spools: readonly SpoolNotice[];
   /** The last index of the snapshot that each peer was offered. */
   readonly offered: ReadonlyMap<NodeId, LogIndex>;
@@ -26,10 +26,10 @@ export function minSnapshotIndex(peer: NodeId, { base, peers, spools }: Receiver
   return asLogIndex(Math.min(base, peers.find((it) => it.peer === peer)?.spool?.after ?? base));
 }
 
-/** Returns the peers whose spool no longer leads from their snapshot to the log. */
+/** Returns the receiving peers whose spool no longer leads from their snapshot to the log. */
 export function findStranded(receivers: Receivers): readonly NodeId[] {
   return receivers.peers
-    .filter(({ spool }) => spool?.isReplaying === false)
+    .filter(({ state, spool }) => state === 'snapshot' && spool?.isReplaying === false)
     .map(({ peer }) => peer)
     .filter(
       (peer) => (receivers.offered.get(peer) ?? Infinity) < minSnapshotIndex(peer, receivers),

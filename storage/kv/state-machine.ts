@@ -66,6 +66,8 @@ export type KvStateMachineOptions = AppliedStateOptions &
     readonly waitingBytesMax: number;
     /** Limit on the records that one command reclaims from deleted ranges. */
     readonly reclaimKeysMax: number;
+    /** Of a snapshot of records. */
+    readonly snapshotChunkBytes?: number;
   };
 
 export type KvStateMachineDeps = {
@@ -371,7 +373,13 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     );
     const state = this.state;
     const { mark, hasFormat5 } = state;
-    const options = { meta, mark, hasFormat5, tables: state.checkTables() };
+    const options = {
+      meta,
+      mark,
+      hasFormat5,
+      tables: state.checkTables(),
+      chunkBytes: this.#options.snapshotChunkBytes,
+    };
     return new ViewSnapshotSource(options, state.openViewForPeer());
   }
 

@@ -34,7 +34,7 @@ export type SimEngineOptions = {
   /** False in the mutant of rule D-4: batches are written but not synced. */
   readonly isBarrierOn: boolean;
   /** A longer log is replaced by a table of everything, which is slow for a large state. */
-  readonly logBytesMax?: number;
+  readonly logBytesMax?: number | undefined;
   readonly slowReads?: SlowReads | undefined;
 };
 

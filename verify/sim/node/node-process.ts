@@ -76,6 +76,7 @@ export type NodeProcessOptions = {
   readonly compaction: CompactionConfig;
   readonly backup: BackupLimits;
   readonly segmentBytes: number;
+  readonly engineLogBytesMax?: number;
   readonly bulkWriteBytes?: number | undefined;
   /** The run has the fault `log-rot`. */
   readonly hasLogRot?: boolean;
@@ -173,7 +174,10 @@ export class NodeProcess {
       { directory: nodeDirectory, name: deps.namesake.name },
       {
         openEngine: async (directory) =>
-          await SimEngine.open({ directory, isBarrierOn: true, slowReads }, disk),
+          await SimEngine.open(
+            { directory, isBarrierOn: true, logBytesMax: options.engineLogBytesMax, slowReads },
+            disk,
+          ),
         isSalvaged: false,
       },
       { ...shared, disk },
