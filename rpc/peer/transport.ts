@@ -67,6 +67,8 @@ export class PeerTransport implements Transport {
   readonly #options: PeerTransportOptions;
   readonly #deps: PeerTransportDeps;
   readonly #peers = new Map<NodeId, Peer>();
+  /** From their latest handshakes, oldest first. An address outlives idle links. */
+  readonly #nonMemberAddresses = new Map<NodeId, string>();
   #isClosed = false;
 
   constructor(options: PeerTransportOptions, deps: PeerTransportDeps) {
@@ -82,6 +84,7 @@ export class PeerTransport implements Transport {
       peer.expiry ??= this.#dropLater(id, removalGraceMs);
     }
     for (const [id, address] of peers) {
+      this.#nonMemberAddresses.delete(id);
       const known = this.#peers.get(id);
       known?.expiry?.cancel();
       if (known !== undefined) known.expiry = undefined;
@@ -105,6 +108,10 @@ export class PeerTransport implements Transport {
       for (const link of Object.values(known.links)) link.retryNow();
       return;
     }
+    const addresses = this.#nonMemberAddresses;
+    addresses.delete(id);
+    addresses.set(id, address);
+    for (const old of [...addresses.keys()].slice(0, -nonMembersMax)) addresses.delete(old);
     known?.expiry?.cancel();
     const expiry = this.#dropLater(id, nonMemberIdleMs);
     if (known?.location.address === address) {
@@ -124,6 +131,9 @@ export class PeerTransport implements Transport {
    */
   recordActivity(id: NodeId): void {
     const known = this.#peers.get(id);
+    // A node that is elected during the snapshot has long been silent, and repeats no handshake.
+    const address = known === undefined ? this.#nonMemberAddresses.get(id) : undefined;
+    if (address !== undefined) this.recordHandshake(id, address);
     if (known?.expiry === undefined) return;
     known.expiry.cancel();
     known.expiry = this.#dropLater(id, nonMemberIdleMs);

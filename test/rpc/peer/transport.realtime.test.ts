@@ -181,8 +181,11 @@ test('links to a non-member stay open until a minute after its last message', as
   expect(transport.addressOf(two)).toBe('127.0.0.1:1');
   await clock.advance(60_001);
   expect(transport.addressOf(two)).toBeUndefined();
+  // It may have been elected meanwhile, and then needs responses.
   transport.recordActivity(two);
-  expect(transport.addressOf(two)).toBeUndefined();
+  expect(transport.addressOf(two)).toBe('127.0.0.1:1');
+  transport.recordActivity(nodeId(3));
+  expect(transport.addressOf(nodeId(3))).toBeUndefined();
 });
 
 type Change = { readonly self?: Partial<PeerIdentity>; readonly peer?: NodeId };
