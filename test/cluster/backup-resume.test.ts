@@ -97,7 +97,13 @@ beforeAll(async () => {
   }
   await kvorum('backup', 'keygen', 'key');
   recipient = /age1\w+/.exec(readFileSync(pathOf('key'), 'utf8'))?.[0] ?? '';
-  for (const node of cluster.nodes) await cluster.waitForCatchUp(node);
+  // A state counts as large only once its checkpoints are written.
+  for (const { dataDirectory } of cluster.nodes)
+    await until(
+      () =>
+        find(dataDirectory, /\.values$/).reduce((sum, path) => sum + statSync(path).size, 0) >=
+        60_000 * entryCount,
+    );
 });
 afterAll(async () => await cluster.close());
 

@@ -19,7 +19,7 @@ const hourMs = 3_600_000;
 
 const defaultLimits = {
   /** The backup of a smaller state is cheap to repeat, and is not kept. */
-  stateBytesMin: 32 * 1024 * 1024,
+  stateBytesMin: 48 * 1024 * 1024,
   sectionBytes: 4 * 1024 * 1024,
   /** Without progress, a backup is kept for as long as it has run, within these limits. */
   idleMsMin: hourMs,
