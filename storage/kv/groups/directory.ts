@@ -110,10 +110,6 @@ export class Directory {
     return this.#groups;
   }
 
-  get locations(): ReadonlyMap<number, wire.Residence> {
-    return this.#locations;
-  }
-
   get ownerships(): ReadonlyMap<number, Ownership> {
     return this.#ownerships;
   }
