@@ -61,7 +61,7 @@ export class ViewSnapshotSource implements SnapshotSource {
   constructor(
     options: SnapshotHeader & {
       readonly tables?: TablesCheck;
-      readonly chunkBytes?: number;
+      readonly chunkBytes?: number | undefined;
     },
     view: StateView,
   ) {
