@@ -21,7 +21,7 @@ const disk = new NodeDisk();
 
 type Built = Omit<RestoredState, 'machine'> & { readonly completeUntil: number | undefined };
 
-export type StoredLoad = LoadMark & {
+type StoredLoad = LoadMark & {
   readonly id: string;
   readonly name: string;
   readonly group: string;
