@@ -36,15 +36,17 @@ type Slice = {
   readonly seconds: number;
   readonly regions: boolean;
   readonly groups: boolean;
+  readonly transfers: boolean;
   readonly mixed: boolean;
 };
 
 const usage =
-  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions | --groups | --mixed] [--keep-going]\n' +
+  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions | --groups | --transfers | --mixed] [--keep-going]\n' +
   `Simulates N seeds (1000) from S (1001), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).\n` +
   'With --regions, each cluster spans regions and has read leases on.\n' +
   'With --groups, databases move between Raft groups, and in even seeds an operator restores and removes groups.\n' +
-  'With --mixed, a third of the seeds have regions, and a seventh of the others groups.';
+  'With --transfers, a node joins for hours, with interruptions.\n' +
+  'With --mixed, a third of the seeds have regions, a seventh of the others groups, and one in 42 a long transfer.';
 
 /** A worker's message about one seed, sent as JSON. */
 type SeedResult =
@@ -69,6 +71,7 @@ async function main(): Promise<number> {
       workers: { type: 'string', default: workersDefault },
       regions: { type: 'boolean', default: false },
       groups: { type: 'boolean', default: false },
+      transfers: { type: 'boolean', default: false },
       mixed: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
       worker: { type: 'boolean', default: false },
@@ -88,7 +91,7 @@ async function main(): Promise<number> {
   const areCounts = [seeds, first, workers].every(
     (value) => Number.isSafeInteger(value) && value > 0,
   );
-  const modes = [values.regions, values.groups, values.mixed].filter(Boolean);
+  const modes = [values.regions, values.groups, values.transfers, values.mixed].filter(Boolean);
   if (!areCounts || !(seconds > 0) || modes.length > 1) {
     print(usage);
     return 2;
@@ -99,6 +102,7 @@ async function main(): Promise<number> {
     seconds,
     regions: values.regions,
     groups: values.groups,
+    transfers: values.transfers,
     mixed: values.mixed,
   };
   if (values.worker) return await work({ ...runs, step: workers });
@@ -130,7 +134,7 @@ class Soak {
   }
 
   async run(): Promise<number> {
-    const { first, end, seconds, regions, groups, mixed, workers } = this.#options;
+    const { first, end, seconds, regions, groups, transfers, mixed, workers } = this.#options;
     const ends: Promise<void>[] = [];
     this.#children = Array.from({ length: Math.min(workers, end - first) }, (_, position) => {
       const numbers = {
@@ -142,6 +146,7 @@ class Soak {
       const args = Object.entries(numbers).map(([name, value]) => `--${name}=${value}`);
       if (regions) args.push('--regions');
       if (groups) args.push('--groups');
+      if (transfers) args.push('--transfers');
       if (mixed) args.push('--mixed');
       const child = fork(fileURLToPath(import.meta.url), ['--worker', ...args], { execArgv });
       child.on('message', (message) => this.#onResult(parseResult(message)));
@@ -236,7 +241,8 @@ async function work(slice: Slice): Promise<number> {
   for (let seed = first; seed < end; seed += step) {
     const regions = mixed ? seed % 3 === 0 : slice.regions;
     const groups = mixed ? !regions && seed % 7 === 0 : slice.groups;
-    const choice = { seed, seconds, faults: noChoice, regions, groups };
+    const transfers = mixed ? seed % 42 === 1 : slice.transfers;
+    const choice = { seed, seconds, faults: noChoice, regions, groups, transfers };
     let outcome: SeedResult;
     rejections.length = 0;
     try {

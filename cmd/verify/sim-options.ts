@@ -8,6 +8,7 @@ export type RawSimOptions = {
   readonly skip?: string;
   readonly regions?: boolean;
   readonly groups?: boolean;
+  readonly transfers?: boolean;
   readonly trace?: boolean;
   readonly shrink?: boolean;
 };
@@ -26,6 +27,12 @@ export function declareSim(command: Command): Command {
     .option('--regions', 'spread the cluster over regions, with read leases and read replicas')
     .addOption(
       new Option('--groups', 'move databases between several Raft groups').conflicts('regions'),
+    )
+    .addOption(
+      new Option('--transfers', 'let a node join for hours, with interruptions').conflicts([
+        'regions',
+        'groups',
+      ]),
     )
     .option('--trace', 'print every event')
     .option('--shrink', 'search for a smaller run that fails in the same way');

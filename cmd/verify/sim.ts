@@ -57,5 +57,6 @@ function readSimOptions(raw: RawSimOptions): RunChoice {
     faults: { without: faults, skip },
     regions: raw.regions,
     groups: raw.groups,
+    transfers: raw.transfers,
   };
 }

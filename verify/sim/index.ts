@@ -9,6 +9,7 @@
  *   bookings/         transactions and their model; verify/chaos/ runs the same transactions
  *   groups/           a run of its own, with several Raft groups
  *   recoveries/       a run with groups that an operator puts back, restores and removes
+ *   transfers/        a run in which a node joins for hours
  *   linearizability/  the history checker, also used by verify/chaos/
  */
 export {

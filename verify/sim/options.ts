@@ -16,10 +16,13 @@ export type RunChoice = {
   readonly regions?: boolean | undefined;
   /** Moves databases between several Raft groups. Not with `regions`. */
   readonly groups?: boolean | undefined;
+  /** One node joins for hours. Not with `regions` or `groups`; ignores `seconds`. */
+  readonly transfers?: boolean | undefined;
 };
 
 /** Returns the command that replays the run. */
-export function replayLine({ seed, seconds, faults, regions, groups }: RunChoice): string {
+export function replayLine(choice: RunChoice): string {
+  const { seed, seconds, faults } = choice;
   const { without, skip } = faults;
   const all = faultKinds.map(({ name }) => name);
   const left = all.filter((name) => !without.has(name));
@@ -27,7 +30,8 @@ export function replayLine({ seed, seconds, faults, regions, groups }: RunChoice
     without.size === 0 ? '' : ` --faults ${left.length === 0 ? 'none' : left.join(',')}`;
   const skipped = skip.size === 0 ? '' : ` --skip ${formatNumbers([...skip])}`;
   const length = seconds === secondsDefault ? '' : ` --seconds ${seconds}`;
-  const mode = groups === true ? ' --groups' : regions === true ? ' --regions' : '';
+  const flag = (['groups', 'transfers', 'regions'] as const).find((name) => choice[name] === true);
+  const mode = flag === undefined ? '' : ` --${flag}`;
   return `kvorum sim --seed ${seed}${mode}${length}${kinds}${skipped}`;
 }
 

@@ -26,6 +26,7 @@ import { drawRegionPlan } from './region-plan.ts';
 import { chance, pick, streamOf } from './seeded-random.ts';
 import type { RunResult } from './result.ts';
 import type { Stage } from './stage.ts';
+import { TransferRun } from './transfers/run.ts';
 import { hasLiveLists } from './workload/list-watcher.ts';
 import { hasSigningKeys } from './workload/key-admin.ts';
 import { hasOrdering } from './workload/queue-users.ts';
@@ -70,7 +71,8 @@ export type RunOptions = RunChoice & {
 
 export async function simulate(options: RunOptions): Promise<RunResult> {
   const { groups, seed, stage, recoveries = seed % 2 === 0 && stage === undefined } = options;
-  const Kind = groups === true ? (recoveries ? RecoveryRun : GroupRun) : Run;
+  const OneGroup = options.transfers === true ? TransferRun : Run;
+  const Kind = groups === true ? (recoveries ? RecoveryRun : GroupRun) : OneGroup;
   return await withoutEntropy(async () => await new Kind(options).run());
 }
 

@@ -23,6 +23,8 @@ export type SimMutant = {
   readonly regions?: true;
   /** Only runs with groups do. */
   readonly groups?: true;
+  /** Only runs with a long transfer do. */
+  readonly transfers?: true;
   /** Every run with groups has an operator's recoveries. Otherwise none has. */
   readonly recoveries?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
@@ -58,12 +60,23 @@ export function seedsOf(
 }
 
 export function runOf(
-  { indexes, bookings, groups, liveLists, ordering, recoveries, signingKeys, stage }: SimMutant,
+  {
+    indexes,
+    bookings,
+    groups,
+    liveLists,
+    ordering,
+    recoveries,
+    signingKeys,
+    stage,
+    transfers,
+  }: SimMutant,
   choice: RunChoice,
 ): RunOptions {
   return {
     ...choice,
     groups,
+    transfers,
     recoveries: recoveries === true,
     liveLists: liveLists === true,
     stage,

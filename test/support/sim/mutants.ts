@@ -8,6 +8,7 @@ import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
 import { liveListMutants } from './live-list-mutants.ts';
 import { transactionMutants } from './transaction-mutants.ts';
+import { transferMutants } from './transfer-mutants.ts';
 import { usageMutants } from './usage-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
 import { groupMutants } from './group-mutants.ts';
@@ -651,4 +652,5 @@ export const simMutants: readonly SimMutant[] = [
   ...slowReadMutants,
   ...groupMutants,
   ...indexMutants,
+  ...transferMutants,
 ];
