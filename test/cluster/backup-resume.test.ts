@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import { program, type TestCluster } from '../support/cluster/cluster-process.ts';
 import { slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
@@ -40,7 +40,7 @@ function start(...args: readonly string[]) {
 
 const kvorum = async (...args: readonly string[]) => await start(...args).result();
 const until = async (holds: () => boolean | Promise<boolean>) =>
-  await expect.poll(holds, { interval: 2, timeout: 120_000 }).toBe(true);
+  await vi.waitFor(async () => expect(await holds()).toBe(true), { interval: 2, timeout: 120_000 });
 
 async function killWhen(args: readonly string[], holds: () => boolean) {
   const { child, done } = start(...args);
