@@ -11,7 +11,13 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { SetMap } from '../../base/set-map.ts';
 import { ChangeCursor } from '../../storage/index.ts';
-import type { ChangeSource, Delivery, QueueChange, QueueChanges } from '../../storage/index.ts';
+import type {
+  CatalogReads,
+  ChangeSource,
+  Delivery,
+  QueueChange,
+  QueueChanges,
+} from '../../storage/index.ts';
 import { decodeDelivery, encodeDelivery, Miss, ViewEndedError } from '../../storage/index.ts';
 import type {
   Activity,
@@ -52,7 +58,7 @@ export type QueueHubDeps = {
     readonly term: Term;
     readonly leader: NodeId | undefined;
   };
-  readonly catalog: () => ChangeSource;
+  readonly catalog: () => ChangeSource & Pick<CatalogReads, 'slots'>;
 };
 
 type HandOut = Extract<DispatchEvent, { readonly kind: 'handOut' }>;
@@ -68,6 +74,8 @@ export class QueueHub {
   readonly acks: AckBatcher;
   readonly #deps: QueueHubDeps;
   readonly #consumers = new Map<number, QueueConsumer>();
+  /** A consumer names a slot, and the catalog's changes name the database that owns the slot. */
+  readonly #owners = new Map<QueueConsumer, number>();
   readonly #byDatabase = new SetMap<number, QueueConsumer>();
   /** By message key. A message has one holder, or briefly two after a leader change. */
   readonly #holders = new Map<string, Set<QueueConsumer>>();
@@ -118,7 +126,7 @@ export class QueueHub {
   }
 
   get databases(): Iterable<number> {
-    return this.#consumerShares.owners;
+    return new Set(this.#owners.values());
   }
 
   /** Adds a consumer, which the caller must pass to `end`. Throws `StoppingError` or `OverloadedError`. */
@@ -137,7 +145,9 @@ export class QueueHub {
     this.#nextId += 1;
     this.#count(options, 1);
     this.#consumers.set(consumer.id, consumer);
-    this.#byDatabase.add(database, consumer);
+    const owner = this.#deps.catalog().slots.ownerOf(database);
+    this.#owners.set(consumer, owner);
+    this.#byDatabase.add(owner, consumer);
     for (const bytes of options.held.slice(0, inFlightMax)) {
       const delivery = this.#find(consumer, bytes);
       if (delivery === undefined) continue;
@@ -154,8 +164,11 @@ export class QueueHub {
    * Idempotent.
    */
   end(consumer: QueueConsumer, isMoving: boolean): void {
-    if (!this.#consumers.delete(consumer.id)) return;
-    this.#byDatabase.delete(consumer.options.database, consumer);
+    const owner = this.#owners.get(consumer);
+    if (owner === undefined) return;
+    this.#owners.delete(consumer);
+    this.#consumers.delete(consumer.id);
+    this.#byDatabase.delete(owner, consumer);
     this.acks.flush(consumer.options.database);
     this.#count(consumer.options, -1);
     for (const key of consumer.keys) this.#release(consumer, key);

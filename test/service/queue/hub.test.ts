@@ -5,6 +5,7 @@ import type { DispatchHandlers, DispatchRequest } from '../../../service/index.t
 import { NoLeaderError, OverloadedError } from '../../../api/errors.ts';
 import { QueueHub } from '../../../service/queue/hub.ts';
 import { encodeDelivery, QueueChanges } from '../../../storage/index.ts';
+import { ChangeJournal } from '../../../storage/kv/catalog/change-journal.ts';
 import { queueKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { atomic } from '../../support/storage/kv-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -42,6 +43,7 @@ let applied: number;
 /** Sets the applied index, and ends the hub's wait for it. */
 let arrive: (upTo: number) => void;
 let hub: QueueHub;
+let catalog: ChangeJournal;
 
 beforeEach(() => {
   clock = new ManualClock();
@@ -49,6 +51,9 @@ beforeEach(() => {
   leadership = { role: 'follower', term: asTerm(1), leader: asNodeId('00000000000000a2') };
   changes = new QueueChanges();
   applied = 100;
+  catalog = Object.assign(new ChangeJournal(), {
+    slots: { ownerOf: (slot) => (slot === 7 ? 3 : slot) },
+  });
   hub = new QueueHub({
     clock,
     gateway: {
@@ -103,7 +108,7 @@ beforeEach(() => {
       };
     },
     leadership: () => leadership,
-    catalog: () => ({ version: 1 }),
+    catalog: () => catalog,
   });
 });
 
@@ -284,4 +289,20 @@ test('a database that has all the extensions it may leaves room for another', as
   const other = extend(1);
   links[0]?.handlers.onEvent({ kind: 'extended', request: 10_001, failed: [] });
   expect(await other).toEqual([]);
+});
+
+test("a change of a replaced database wakes the consumers of that database's slot", () => {
+  let updates = 0;
+  const consumer = hub.begin({ ...options, database: 7, onUpdate: () => (updates += 1) });
+  for (const [database, expected] of [
+    [7, 0],
+    [3, 1],
+  ]) {
+    catalog.add(database);
+    hub.onApplied();
+    expect(updates).toBe(expected);
+  }
+  expect([...hub.databases]).toEqual([3]);
+  hub.end(consumer, false);
+  expect([...hub.databases]).toEqual([]);
 });
