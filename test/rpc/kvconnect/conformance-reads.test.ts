@@ -139,6 +139,7 @@ describe('single keys', () => {
     const state = {
       appliedIndex: gateway.state.appliedIndex,
       get: (database: number, requested: Uint8Array) => gateway.state.get(database, requested),
+      attempt: (read) => read(),
       indexOfKey: () => undefined,
       serves: () => true,
       view: () => {

@@ -188,8 +188,8 @@ export const groupMutants: readonly SimMutant[] = [
   {
     rule: 'Z-19: a restored database is published without its last records',
     file: 'storage/backup/restore/load-database',
-    find: `const { action } = part;`,
-    replace: `const { action } = part; if (step > 0) break;`,
+    find: `for (const part of batch) {`,
+    replace: `for (const part of batch) { if (step > 0) break;`,
     ...inRecoveries,
     foundAs: 'Z-19',
   },

@@ -1,6 +1,6 @@
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 
-/** An engine whose fetches wait for the test. Each returns the value from when it began, the oldest that it may. */
+/** While cold, its fetches wait for the test. Each returns the value from when it began, the oldest that it may. */
 export class ColdEngine extends MemoryEngine {
   isCold = false;
   /** The keys that were looked up directly while the engine was cold. */
@@ -18,6 +18,7 @@ export class ColdEngine extends MemoryEngine {
 
   override async fetch(key: string): Promise<string | undefined> {
     const value = super.fetch(key);
+    if (!this.isCold) return await value;
     await new Promise<void>((resolve, reject) => {
       this.pending.push({ key, end: (error) => (error === undefined ? resolve() : reject(error)) });
     });

@@ -70,7 +70,8 @@ test('a repeated setting changes nothing, and only another target resets the pro
   const record = started();
   expect(record.set({ kind: 'setBackup', setting }, at(3)).writes.size).toBe(0);
   const { writes } = record.set({ kind: 'setBackup', setting: { ...setting, keepMs: 1 } }, at(4));
-  expect(new BackupRecord((key) => writes.get(key)).state).toMatchObject({ setAt: 4, progress });
+  const stored = new BackupRecord((key) => writes.get(key)).state;
+  expect([stored?.setAt, stored?.progress]).toEqual([4, progress]);
   record.set({ kind: 'setBackup', setting: { ...setting, target: '/b' } }, at(5));
   expect(record.state?.progress).toBeUndefined();
 });
