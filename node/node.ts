@@ -120,7 +120,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     onStep: (task, allowed) => gateway.throttle.allow(task, allowed),
   });
   const isRebuilding = dataDir.damagedStates.length > 0;
-  const spool = await openSpool(settings, ports, { clusterId, nodeId });
+  const awaitedBytes = (): number => stores.stateMachine.incoming.awaitedBytes;
+  const spool = await openSpool(settings, ports, { clusterId, nodeId }, awaitedBytes);
   const stores = await openNodeStores(
     settings,
     { ...ports, onFatal },

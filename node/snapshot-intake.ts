@@ -98,6 +98,7 @@ export class SnapshotIntake {
     // A released leader does not say how far back its log reaches.
     if (minIndex === undefined || index < minIndex)
       this.#giveUp(transfer, "the leader's log may not reach back to the snapshot");
+    else if (transfer.staged.isVerifying === true) return true;
     else if (sender === undefined) this.#giveUp(transfer, 'the sender is no longer a member');
     else if (this.#fetching === undefined) {
       this.#fetching = new AbortController();

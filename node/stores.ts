@@ -16,9 +16,13 @@ export async function openSpool(
   { limits }: NodeSettings,
   { dataDir }: NodePorts,
   owner: { readonly clusterId: ClusterId; readonly nodeId: NodeId },
+  awaitedBytes: () => number,
 ): Promise<SpoolFiles> {
   const directory = `${stateDirectory(dataDir.directory)}/spool`;
-  return await SpoolFiles.open({ directory, owner, fileBytes: limits?.wal?.segmentBytes }, dataDir);
+  return await SpoolFiles.open(
+    { directory, owner, fileBytes: limits?.wal?.segmentBytes },
+    { disk: dataDir.disk, room: dataDir.room, awaitedBytes },
+  );
 }
 
 export async function openNodeStores(

@@ -44,6 +44,7 @@ export class RaftNode<Result> {
   readonly #requests: Requests<Result>;
   readonly #loop: NodeLoop<Result>;
   readonly #outgoing: OutgoingSnapshots;
+  #isDiskLow = false;
   readonly #sending: SnapshotSending;
   readonly #installer: SnapshotInstaller;
   readonly #compactor: LogCompactor;
@@ -94,6 +95,9 @@ export class RaftNode<Result> {
     this.#outgoing = new OutgoingSnapshots(
       {
         clock,
+        logger,
+        isDiskLow: () => this.#isDiskLow,
+        isReplica: (peer) => this.status().membership.members.get(peer)?.isReplica === true,
         isShortOfSpace: () => stateMachine.isShortOfSpace === true,
         isReplicating: (peer) =>
           this.status().peers.some((it) => it.peer === peer && it.state === 'replicate'),
@@ -249,6 +253,7 @@ export class RaftNode<Result> {
 
   /** Records whether this node's free disk space is below the reserve. */
   onDiskSpace(isLow: boolean): void {
+    this.#isDiskLow = isLow;
     this.#core.onDiskSpace(isLow);
   }
 

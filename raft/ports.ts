@@ -137,6 +137,8 @@ export interface SnapshotSource {
   readonly lastApplied?: (() => LogIndex) | undefined;
   /** A receiver cannot use these files. The source ends, and the next one has records. */
   onRejected?(reason: string): void;
+  /** The receiver has all chunks, and has verified a further part. */
+  readonly onVerifying?: (() => void) | undefined;
   /** Makes the snapshot outlive this process, until it is closed. Works in the background. Idempotent. */
   keep?(): void;
   close(): void;

@@ -79,13 +79,13 @@ export class LogCompactor {
     );
   }
 
-  /** Returns the reachable peers that catch up from the log. */
+  /** Returns the reachable peers that catch up from the log. The spool of a failed snapshot may still fill (S-17). */
   #pinningPeers(): readonly PeerStatus[] {
-    const { peers, electionTimeoutMs } = this.#deps;
+    const { log, peers, electionTimeoutMs } = this.#deps;
     return peers().filter(
-      ({ state, spool, silentMs }) =>
+      ({ state, spool, matchIndex, silentMs }) =>
         state !== 'snapshot' &&
-        spool === undefined &&
+        (spool === undefined || (!spool.isReplaying && matchIndex >= log.base.index)) &&
         silentMs !== undefined &&
         silentMs < electionTimeoutMs,
     );

@@ -1,10 +1,13 @@
 /**
  * The snapshots that this node has open for other members, as the leader or not. A snapshot has no maximum age: it stays
- * while a peer reads it, and for a while after a break, so that the peer can resume (S-5).
+ * while a peer reads it, and for a while after a break, so that the peer can resume (S-5). Only the disk alarm ends
+ * a transfer that advances (S-34).
  */
 import type { LogIndex, NodeId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { defineError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
+import type { Logger } from '../../base/logger.ts';
 import type { SnapshotOutcome, SnapshotSource } from '../ports.ts';
 import { withReader } from './shared-state.ts';
 
@@ -16,9 +19,19 @@ const shortPauseMs = 30_000;
 /** Long enough for the next offer. */
 const lingerMs = 3000;
 const sweepMs = 1000;
+/** The alarm shrinks the logs, which may free enough. */
+const alarmMsMax = 30_000;
+/** After an eviction, a new snapshot would keep the garbage that can now be collected. */
+const reclaimMs = 120_000;
+
+class SnapshotEvictedError extends defineError('SnapshotEvictedError', 'SNAPSHOT_SUPERSEDED') {}
 
 type Deps = {
   readonly clock: Clock;
+  readonly logger: Logger;
+  /** True during this node's disk alarm. */
+  readonly isDiskLow: () => boolean;
+  readonly isReplica: (peer: NodeId) => boolean;
   /** An open snapshot keeps the space of replaced files. */
   readonly isShortOfSpace: () => boolean;
   /** True if the peer follows this leader's log, and so will hardly resume. */
@@ -33,6 +46,10 @@ type Open = {
   readonly holds: Map<NodeId | 'unknown', Hold>;
   /** The peers that have installed the snapshot, or are past it. */
   readonly served: Set<NodeId>;
+  readonly openedAt: number;
+  /** When the snapshot was last open without the disk alarm. */
+  hadSpaceAt?: number;
+  isEvicted?: boolean;
 };
 
 /** One attempt to send. The caller calls `end` once, and does not close `source`. */
@@ -47,6 +64,8 @@ export class OutgoingSnapshots {
   /** Oldest first. A peer's progress on one snapshot ends its claims on the others. */
   readonly #open = new Map<SnapshotSource, Open>();
   #timer: Timer | undefined;
+  /** When the current disk alarm last ended a transfer. */
+  #evictedAt = -Infinity;
 
   /** `kept` are the snapshots that the previous process left. */
   constructor(deps: Deps, kept: readonly SnapshotSource[] = []) {
@@ -74,9 +93,16 @@ export class OutgoingSnapshots {
   use(source: SnapshotSource, peer: NodeId): SnapshotUse {
     const hold = this.#hold(source, peer);
     const countBefore = hold.chunkCount;
+    const open = this.#open.get(source);
+    let hasVerified = false;
     hold.users += 1;
+    const requireKept = (): void => {
+      if (open?.isEvicted === true)
+        throw new SnapshotEvictedError("the sender's disk is nearly full");
+    };
     const read: SnapshotSource['read'] = async (number) => {
-      const chunk = await source.read(number);
+      requireKept();
+      const chunk = await source.read(number).finally(requireKept);
       // The peer stages one snapshot at a time (S-10).
       if (hold.chunkCount === 0) this.#release(peer, source);
       hold.chunkCount = Math.max(hold.chunkCount, number + 1);
@@ -87,7 +113,7 @@ export class OutgoingSnapshots {
       invariant(hold.users > 0, 'an attempt to send a snapshot ended twice');
       const now = this.#deps.clock.monotonic();
       hold.users -= 1;
-      if (hold.chunkCount > countBefore) hold.progressAt = now;
+      if (hasVerified || hold.chunkCount > countBefore) hold.progressAt = now;
       if (outcome === 'installed') this.#onInstalled(source, peer);
       if (outcome === 'failed') {
         const pauseMs = hold.chunkCount >= keptChunksMin ? Infinity : shortPauseMs;
@@ -96,7 +122,8 @@ export class OutgoingSnapshots {
       this.#sweep();
       return hold.chunkCount > Math.max(countBefore, keptChunksMin) && !source.hasEnded;
     };
-    return { source: withReader(source, read), end };
+    this.#sweep();
+    return { source: withReader(source, read, () => void (hasVerified = true)), end };
   }
 
   /** Ends the claims of non-members. */
@@ -121,7 +148,11 @@ export class OutgoingSnapshots {
 
   #hold(source: SnapshotSource, peer: NodeId | 'unknown'): Hold {
     const now = this.#deps.clock.monotonic();
-    const open: Open = this.#open.get(source) ?? { holds: new Map(), served: new Set() };
+    const open: Open = this.#open.get(source) ?? {
+      holds: new Map(),
+      served: new Set(),
+      openedAt: now,
+    };
     const hold = open.holds.get(peer) ?? { users: 0, chunkCount: 0, progressAt: now, endsAt: now };
     open.holds.set(peer, hold);
     this.#open.set(source, open);
@@ -149,11 +180,38 @@ export class OutgoingSnapshots {
           hold.endsAt = now + shortPauseMs;
       }
     }
+    this.#evictForSpace(now);
     this.#dropHolds(
       (_, hold, source) => source.hasEnded || (hold.users === 0 && now >= hold.endsAt),
     );
     this.#timer?.cancel();
     if (this.#open.size > 0) this.#timer = clock.after(sweepMs, () => this.#sweep());
+  }
+
+  #evictForSpace(now: number): void {
+    const { isDiskLow, logger } = this.#deps;
+    if (!isDiskLow()) {
+      this.#evictedAt = -Infinity;
+      for (const open of this.#open.values()) open.hadSpaceAt = now;
+      return;
+    }
+    for (const [source, open] of this.#open) {
+      if (!this.#isInTheWay(open, now)) continue;
+      if ([...open.holds.values()].some(({ chunkCount }) => chunkCount > 0)) {
+        this.#evictedAt = now;
+        logger.warn({ snapshot: source.meta.id }, 'ended a snapshot transfer to free disk space');
+      }
+      open.isEvicted = true;
+      open.holds.clear();
+    }
+  }
+
+  #isInTheWay({ holds, openedAt, hadSpaceAt }: Open, now: number): boolean {
+    if (openedAt >= this.#evictedAt && now < this.#evictedAt + reclaimMs) return true;
+    if (now - (hadSpaceAt ?? openedAt) < alarmMsMax) return false;
+    if (hadSpaceAt !== undefined) return true;
+    // This snapshot did not cause the alarm, and a member with a larger disk may be the remedy.
+    return [...holds.keys()].every((peer) => peer === 'unknown' || this.#deps.isReplica(peer));
   }
 
   #dropHolds(

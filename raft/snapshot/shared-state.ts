@@ -30,10 +30,15 @@ export function untilFenced(
   });
 }
 
-export function withReader(source: SnapshotSource, read: SnapshotSource['read']): SnapshotSource {
+export function withReader(
+  source: SnapshotSource,
+  read: SnapshotSource['read'],
+  onVerifying: SnapshotSource['onVerifying'] = source.onVerifying,
+): SnapshotSource {
   return {
     meta: source.meta,
     read,
+    onVerifying,
     get hasEnded() {
       return source.hasEnded;
     },

@@ -153,6 +153,7 @@ export class SnapshotTransfer {
 
   #onWanted(next: number): void {
     if (this.#wanted === undefined) this.#next = next;
+    else if (next === this.#wanted) this.#transfer.source.onVerifying?.();
     this.#wanted = next;
     this.#pace.onAcknowledged(next - 1, this.#deps.clock.monotonic());
     if (!this.#isSending) void this.#sendChunks();

@@ -1,3 +1,4 @@
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import type { Disk } from './disk.ts';
 
 const filesAtOnce = 16;
@@ -7,15 +8,11 @@ export async function measureFiles(
   disk: Pick<Disk, 'open' | 'sizeOf'>,
   paths: readonly string[],
 ): Promise<readonly number[]> {
-  const sizes = paths.map(() => 0);
-  const left = paths.entries();
-  const workers = Array.from({ length: filesAtOnce }, async () => {
-    for (const [at, path] of left)
-      sizes[at] = await (disk.sizeOf?.(path) ?? openAndMeasure(disk, path));
-  });
-  await Promise.allSettled(workers);
-  await Promise.all(workers);
-  return sizes;
+  return await mapConcurrently(
+    paths,
+    filesAtOnce,
+    async (path) => await (disk.sizeOf?.(path) ?? openAndMeasure(disk, path)),
+  );
 }
 
 async function openAndMeasure(disk: Pick<Disk, 'open'>, path: string): Promise<number> {

@@ -313,7 +313,6 @@ async function openDescriptor(path: string, flags: number): Promise<number> {
   });
 }
 
-/** Returns false if `path` does not exist. Rejects if it is not a directory. */
 /** Removes two files at a time. `rm` queues a call for every file at once, and the log's writes would wait behind them. */
 async function removeFiles(path: string): Promise<void> {
   const entries = await listEntries(path);
@@ -340,6 +339,7 @@ async function listEntries(path: string): Promise<Dirent[]> {
   });
 }
 
+/** Returns false if `path` does not exist. Rejects if it is not a directory. */
 async function isDirectory(path: string): Promise<boolean> {
   return await new Promise((resolve, reject) => {
     stat(path, (error, stats) => {

@@ -45,6 +45,8 @@ type GenerationsDeps = {
   readonly random?: Random | undefined;
 };
 
+type KeptLinks = { readonly name: string; readonly files: readonly string[] };
+
 export class Generations implements EngineDirectory {
   readonly keptLinks: readonly LinkedDirectory[];
   readonly #directory: string;
@@ -95,14 +97,18 @@ export class Generations implements EngineDirectory {
     current: {
       readonly generation: number;
       readonly engine: Engine;
-      readonly kept: readonly string[];
+      readonly kept: readonly KeptLinks[];
     },
   ) {
     this.#directory = directory;
     this.#deps = deps;
     this.#generation = current.generation;
     this.#engine = current.engine;
-    this.keptLinks = current.kept.map((name) => this.#linksIn(name));
+    this.keptLinks = current.kept.map(({ name, files }) => {
+      const { path, remove } = this.#linksIn(name);
+      const release = current.engine.holdFiles?.(files);
+      return { path, remove: async () => await remove().then(release) };
+    });
   }
 
   get engine(): Engine {
@@ -392,13 +398,14 @@ async function removeOthers(
   disk: Disk,
   directory: string,
   generation: number,
-): Promise<readonly string[]> {
-  const kept: string[] = [];
+): Promise<readonly KeptLinks[]> {
+  const kept: KeptLinks[] = [];
   for (const name of await disk.list(directory)) {
     const found = findGeneration(name);
     if (found === undefined ? !name.startsWith(OUTGOING) : found === generation) continue;
     const path = `${directory}/${name}`;
-    if (found === undefined && (await disk.list(path)).includes(HEADER)) kept.push(name);
+    const files = found === undefined ? await disk.list(path) : [];
+    if (files.includes(HEADER)) kept.push({ name, files });
     else await disk.removeDirectory(path);
   }
   return kept;

@@ -1,19 +1,15 @@
 /** Searching and paging in memory. */
+import { partitionIndex } from '../../base/partition-index.ts';
 
 /** Binary search for the first item that matches, given that all later ones do. Returns the length if none does. */
 export function partitionPoint<Item>(
   items: readonly Item[],
   matches: (item: Item) => boolean,
 ): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const item = items[middle];
-    if (item !== undefined && matches(item)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return partitionIndex(items.length, (at) => {
+    const item = items[at];
+    return item !== undefined && matches(item);
+  });
 }
 
 type PageOptions<Item> = {

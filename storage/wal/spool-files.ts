@@ -38,6 +38,8 @@ type Options = {
 type Deps = {
   readonly disk: Disk;
   readonly room: Pick<DiskRoom, 'budget' | 'hasRoom' | 'onShortage'>;
+  /** The space that the rest of the snapshot needs. */
+  readonly awaitedBytes: () => number;
 };
 
 export class SpoolFiles implements SpoolStore {
@@ -82,7 +84,7 @@ export class SpoolFiles implements SpoolStore {
   }
 
   async append({ term, entries }: SpoolBatch): Promise<boolean> {
-    const { disk, room } = this.#deps;
+    const { disk, room, awaitedBytes } = this.#deps;
     const { directory, owner, fileBytes = FILE_BYTES } = this.#options;
     const next = (this.#last ?? NaN) + 1;
     invariant(entries[0]?.index === next, 'the entries continue the spool');
@@ -91,7 +93,8 @@ export class SpoolFiles implements SpoolStore {
     const bytes = new Uint8Array(paddedLength(batchFrameLength(batch)));
     const create = this.#position === 0;
     if (create) {
-      if (!(await room.hasRoom(bytes.length + RESERVES * room.budget.reserveBytes))) return false;
+      const sparedBytes = awaitedBytes() + RESERVES * room.budget.reserveBytes;
+      if (!(await room.hasRoom(bytes.length + sparedBytes))) return false;
       if (this.#firsts.length === 0) await disk.makeDirectory(directory);
       this.#firsts.push(next);
     }

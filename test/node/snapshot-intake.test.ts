@@ -76,6 +76,11 @@ test.each([
   expect([await offer(fields), fetches]).toEqual(['wanted', []]);
 });
 
+test('needs no sender while it verifies', async () => {
+  const { offer } = start({ isComplete: true, isVerifying: true }, { kind: 'unable' });
+  expect([await offer(), await offer()]).toEqual(['deferred', 'deferred']);
+});
+
 test('starts over if the first sender has dropped the snapshot', async () => {
   const { offer } = start({}, { kind: 'unable' });
   expect([await offer(), await offer()]).toEqual(['deferred', 'wanted']);

@@ -161,7 +161,7 @@ async function startSender(compaction = {}) {
         : { after: index, last: index + count, requestId: 1, isReplaying: false, ...more };
     return respond({ kind: 'heartbeatResponse', stamp: 0, appliedIndex: 0, spool });
   };
-  return { ...started, transfers, index, write, report };
+  return { ...started, transfers, index, write, report, respond };
 }
 
 describe('the leader', () => {
@@ -180,6 +180,21 @@ describe('the leader', () => {
     await report();
     expect(lastOf(sent, 'append').prev.index).toBe(index + 25);
     expect(transfers).toHaveLength(1);
+  });
+
+  it('keeps the log for a peer that is back on the log, although its spool still fills', async () => {
+    const { write, report, respond, node, log, index, transfers } = await startSender();
+    await report(0);
+    transfers[0].end({ kind: 'installed' });
+    await write(30);
+    await respond({ kind: 'appendAccepted', matchIndex: index });
+    await report(30, { after: index + 20 });
+    await node.compactLog();
+    expect(node.status().peers[0]).toMatchObject({
+      matchIndex: index,
+      spool: { isReplaying: false },
+    });
+    expect(log.base.index).toBeLessThanOrEqual(index);
   });
 
   it('keeps the log for a receiver without a spool, such as one of an older release', async () => {

@@ -3,6 +3,7 @@
  * LevelDB, which would compact them and would verify no checksum.
  */
 import type { Clock } from '../../../base/clock.ts';
+import { partitionIndex } from '../../../base/partition-index.ts';
 import { TimeSlice } from '../../../base/time-slice.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { replaceFile } from '../../disk/replace-file.ts';
@@ -14,7 +15,7 @@ import { fileName } from '../level-directory.ts';
 import { readManifestInTurns } from '../level-manifest.ts';
 import { ReadMode } from '../raw-values.ts';
 import { isPointer, placeOf, type ValuePlace } from '../value-log/value-index.ts';
-import { countWhile, merge, mergeAll, SortedWrites, tableRun } from './runs.ts';
+import { merge, mergeAll, SortedWrites, tableRun } from './runs.ts';
 import type { FrozenFile, KeySpan, Write } from './runs.ts';
 
 type Pair = readonly [key: string, value: string];
@@ -32,6 +33,8 @@ export interface EngineFreezer {
   measure(): number;
   /** Durably creates the directory `path`. Call the result once that directory is removed. */
   freeze(path: string): Promise<(() => void) | undefined>;
+  /** Takes over a directory that an earlier process froze. The result is that of `freeze`. */
+  adopt?(path: string): Promise<(() => void) | undefined>;
   open(path: string): Promise<FrozenEngine>;
 }
 
@@ -71,6 +74,7 @@ export function levelFreezer(current: () => Engine, deps: Deps): EngineFreezer {
       }
       return links.release;
     },
+    adopt: async (path) => current().holdFiles?.(await deps.disk.list(path)),
     open: async (path) => await FrozenLevel.open(path, deps),
   };
 }
@@ -139,7 +143,7 @@ class FrozenLevel implements FrozenEngine {
 
   /** `tables` do not overlap. */
   async *#run(tables: readonly Table[], span: KeySpan): AsyncGenerator<readonly Write[], void> {
-    let at = countWhile(tables.length, (each) => (tables[each]?.bounds[1] ?? '') < span.start);
+    let at = partitionIndex(tables.length, (each) => (tables[each]?.bounds[1] ?? '') >= span.start);
     for (let table = tables[at]; table && overlaps(table, span); table = tables[++at])
       yield* tableRun(this.#file(fileName(table.number, 'ldb'), table.sizeBytes), span);
   }

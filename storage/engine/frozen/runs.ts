@@ -1,4 +1,5 @@
 /** Reads LevelDB's tables and logs as sorted runs of writes, and merges the runs. Every block's checksum is verified. */
+import { partitionIndex } from '../../../base/partition-index.ts';
 import { damage } from '../../errors.ts';
 import { readLevelLog } from '../level-log.ts';
 import { Cursor, entriesEndOf, isIntactBlock, TAG_BYTES } from '../table-reader.ts';
@@ -141,7 +142,7 @@ export class SortedWrites {
   }
 
   #countBelow(key: string): number {
-    return countWhile(this.#places.length / 3, (at) => this.#at(at).key < key);
+    return partitionIndex(this.#places.length / 3, (at) => this.#at(at).key >= key);
   }
 
   #at(number: number): Write {
@@ -195,15 +196,4 @@ export async function* merge(left: Run, right: Run): AsyncGenerator<readonly Wri
   }
   yield a?.slice(atA) ?? b?.slice(atB) ?? [];
   yield* a ? left : right;
-}
-
-/** A binary search: `holds` is true for the first numbers below `length`, and false for the others. */
-export function countWhile(length: number, holds: (at: number) => boolean): number {
-  let [low, high] = [0, length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -30,7 +30,7 @@ import type { ValueSpaceOptions } from './value-space.ts';
 /** The engine that holds the pointers and all small values. */
 export type HostEngine = Pick<
   LevelEngine,
-  | Exclude<keyof Engine, 'valueBytes' | 'deadValueBytes' | 'findHead' | 'fetchHead'>
+  | Exclude<keyof Engine, 'holdFiles' | 'valueBytes' | 'deadValueBytes' | 'findHead' | 'fetchHead'>
   | 'budget'
   | 'probe'
   | 'writeSample'
@@ -309,6 +309,13 @@ export class ValueLogEngine implements Engine {
       release();
       throw error;
     }
+  }
+
+  holdFiles(names: readonly string[]): () => void {
+    const linked = new Set(names);
+    const last = [...this.fileLengths.keys()].findLast((it) => linked.has(fileName(it, 'values')));
+    const reader = this.#readers.open(last ?? 0, -Infinity);
+    return () => this.#readers.close(reader);
   }
 
   async endTable(): Promise<void> {

@@ -19,11 +19,14 @@ export class ValueReaders {
   /** Collecting a file up to this one would free nothing soon. */
   get lastHeldFile(): number {
     const now = this.#clock.monotonic();
-    return [...this.#open].findLast(({ openedAt }) => now - openedAt >= heldMs)?.lastFile ?? 0;
+    let last = 0;
+    for (const { openedAt, lastFile } of this.#open)
+      if (now - openedAt >= heldMs) last = Math.max(last, lastFile);
+    return last;
   }
 
-  open(lastFile: number): ValueReader {
-    const reader = { lastFile, openedAt: this.#clock.monotonic() };
+  open(lastFile: number, openedAt: number = this.#clock.monotonic()): ValueReader {
+    const reader = { lastFile, openedAt };
     this.#open.add(reader);
     return reader;
   }

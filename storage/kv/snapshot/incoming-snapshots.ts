@@ -38,6 +38,12 @@ export class IncomingSnapshots {
     return (staged?.index ?? Infinity) > this.#deps.lastApplied() ? staged : undefined;
   }
 
+  /** The part of the staged snapshot that has yet to arrive, or 0 if its size is unknown. */
+  get awaitedBytes(): number {
+    const { staged } = this;
+    return staged?.totalBytes === undefined ? 0 : staged.totalBytes - staged.receivedBytes;
+  }
+
   /** Records are the smaller form of a snapshot, and are sent only if the log cannot help. */
   get isReceivingRecords(): boolean {
     const sink = this.#sink;
@@ -89,8 +95,11 @@ export class IncomingSnapshots {
     this.#timer?.cancel();
     this.#timer = clock.after(checkMs, () => {
       const sink = this.#sink;
-      // A transfer that is under way ends by itself on a full disk.
-      const isInTheWay = this.#leftover !== undefined && room?.budget.pressure === 'full';
+      // The leader may have turned to the log (S-17), whose entries need the space.
+      const isInTheWay =
+        this.#leftover === undefined
+          ? sink?.meta.isFiles === true && room?.isWaiting === true
+          : room?.budget.pressure === 'full';
       // The index of leftover records is unknown. A node that still applies entries after its replay does not need them.
       const isOvertaken =
         this.staged === undefined ||

@@ -27,6 +27,8 @@ export type StagedSnapshot = {
   readonly totalBytes?: number;
   /** The last chunk has arrived. */
   readonly isComplete: boolean;
+  /** The install will follow without the sender. */
+  readonly isVerifying?: boolean;
 };
 
 export abstract class StagingSink implements SnapshotSink {

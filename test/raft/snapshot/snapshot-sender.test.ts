@@ -37,10 +37,14 @@ function startSending(logBase = 0) {
   const node = {
     isShortOfSpace: false,
     isReplicating: false,
+    isDiskLow: false,
     minIndex: (_peer: NodeId) => logBase,
   };
   const outgoing = new OutgoingSnapshots({
     clock,
+    logger: silentLogger,
+    isDiskLow: () => node.isDiskLow,
+    isReplica: (peer) => peer === c,
     isShortOfSpace: () => node.isShortOfSpace,
     isReplicating: () => node.isReplicating,
   });
@@ -229,6 +233,44 @@ it.each(['isShortOfSpace', 'isReplicating'] as const)('%s shortens that time', a
   node[fact] = true;
   await clock.advance(31_000);
   expect(closed).toEqual(['s-1']);
+});
+
+it("the receiver's verification counts as progress", async () => {
+  const { clock, running, closed, sending } = await breakTransfer();
+  sending.request(a, term);
+  await clock.advance(snapshotPauseMsMax);
+  running[1]?.source.onVerifying?.();
+  await running[1]?.end({ kind: 'failed', reason: 'broken' });
+  await clock.advance(snapshotPauseMsMax - 2000);
+  expect(closed).toEqual([]);
+});
+
+it('the disk alarm ends a running transfer, and the next waits for the space to come back (S-34)', async () => {
+  const { clock, running, closed, sending, node } = startSending();
+  sending.request(a, term);
+  await running[0]?.source.read(100);
+  node.isDiskLow = true;
+  await clock.advance(31_000);
+  expect(closed).toEqual(['s-1']);
+  for (const attempt of [0, 1]) {
+    await expect(running[attempt]?.source.read(0)).rejects.toThrow('nearly full');
+    await running[attempt]?.end({ kind: 'failed', reason: 'full' });
+    node.isDiskLow = attempt === 0;
+    sending.request(a, term);
+  }
+  await running[2]?.source.read(0);
+  expect(closed).toEqual(['s-1', 's-2']);
+});
+
+it('of the transfers that begin during the disk alarm, only those to replicas end (S-34)', async () => {
+  const { clock, running, closed, sending, node } = startSending();
+  node.isDiskLow = true;
+  node.minIndex = (peer) => (peer === a ? 101 : 102);
+  for (const peer of [a, need(c)]) sending.request(peer, term);
+  for (const { source } of running) await source.read(100);
+  await clock.advance(60_000);
+  await running[0]?.source.read(101);
+  expect(closed).toEqual(['s-2']);
 });
 
 it('a peer keeps its snapshot when another peer needs a newer snapshot', async () => {

@@ -108,6 +108,13 @@ describe('a transfer', () => {
     expect(sent.slice(2)).toEqual(['chunk 6', 'chunk 7', 'end']);
   });
 
+  it('reports a repeated acknowledgement as a step of the verification', async () => {
+    let stepCount = 0;
+    const { respond } = startTransfer(eight, { onVerifying: () => void (stepCount += 1) });
+    for (const next of [7, 8, 8, 8]) await respond({ kind: 'wanted', next });
+    expect(stepCount).toBe(2);
+  });
+
   it('succeeds if the receiver already has the snapshot', async () => {
     const { respond, outcome } = startTransfer(eight);
     await respond({ kind: 'done' });

@@ -79,6 +79,15 @@ test.each([
   expect(disk.paths()).toHaveLength(fileCount);
 });
 
+test('the spool leaves the space that the rest of the snapshot needs', async () => {
+  const { spool, room } = await openFilled();
+  const batch = { term: 4, entries: entriesOf(22, 24) };
+  Object.assign(room, { freeBytes: 10e9, awaitedBytes: 9.5e9 });
+  expect(await spool.append(batch)).toBe(false);
+  room.freeBytes = 11e9;
+  expect(await spool.append(batch)).toBe(true);
+});
+
 test("another cluster's entries are removed", async () => {
   const { disk } = await openFilled();
   expect((await openSpool(disk, 'd'.repeat(32))).spool.range).toBeUndefined();

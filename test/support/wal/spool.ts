@@ -9,13 +9,15 @@ export async function openSpool(disk = new SimDisk(1), clusterId = 'c'.repeat(32
     budget: diskBudget(Infinity),
     isFull: false,
     reportShortage: () => {},
-    hasRoom: () => Promise.resolve(!room.isFull),
+    freeBytes: Infinity,
+    awaitedBytes: 0,
+    hasRoom: (bytes) => Promise.resolve(!room.isFull && bytes <= room.freeBytes),
     onShortage: (listener) => void (room.reportShortage = listener),
   };
   const owner = { clusterId, nodeId: 'a'.repeat(16) };
   const spool = await SpoolFiles.open(
     { directory: '/spool', owner, fileBytes: 256 },
-    { disk, room },
+    { disk, room, awaitedBytes: () => room.awaitedBytes },
   );
   return { spool, disk, room };
 }

@@ -6,6 +6,7 @@
 import type { Clock } from '../../../../base/clock.ts';
 import { defineError } from '../../../../base/errors.ts';
 import { invariant } from '../../../../base/invariant.ts';
+import type { Logger } from '../../../../base/logger.ts';
 import type { SnapshotChunk, SnapshotMeta } from '../../../../raft/index.ts';
 import type { StagedEngine } from '../../../engine/engine-directory.ts';
 import type { Engine, EngineWrite } from '../../../engine/engine.ts';
@@ -32,11 +33,12 @@ const chunksPerProgress = 32;
 const progressMs = 500;
 /** On a slow disk that time grows, so that PROGRESS takes no more than this share. */
 const progressShareMax = 0.1;
+const warningMs = 60_000;
 
 /** Unlike a rejection, it only ends the stream, and the next stream resumes. */
-class BadChunkError extends defineError('BadChunkError', 'SNAPSHOT_SUPERSEDED') {}
+class ChunkRefusedError extends defineError('ChunkRefusedError', 'SNAPSHOT_SUPERSEDED') {}
 
-type Deps = SinkDeps & { readonly clock: Clock };
+type Deps = SinkDeps & { readonly clock: Clock; readonly logger: Logger };
 type Begun = { readonly layout: FileLayout; readonly check: FileCheck };
 
 export class FileSnapshotSink extends StagingSink {
@@ -47,6 +49,8 @@ export class FileSnapshotSink extends StagingSink {
   #begun: Begun | undefined;
   #next = 0;
   #progressDueAt = 0;
+  #warnedAt = -Infinity;
+  #isVerifying = false;
   #staged: StagedEngine | undefined;
 
   /** Starts receiving, or resumes after a crash. */
@@ -81,7 +85,8 @@ export class FileSnapshotSink extends StagingSink {
   }
 
   get staged(): StagedSnapshot {
-    if (this.#begun !== undefined) return describe(this.#begun.layout, this.#next);
+    if (this.#begun !== undefined)
+      return { ...describe(this.#begun.layout, this.#next), isVerifying: this.#isVerifying };
     const { id, last } = this.meta;
     return { id, index: last.index, chunkCount: 0, receivedBytes: 0, isComplete: false };
   }
@@ -90,18 +95,20 @@ export class FileSnapshotSink extends StagingSink {
     await this.run(async () => {
       this.assertOpen();
       const fault = this.findFault(chunk);
-      if (fault !== undefined) throw new BadChunkError(fault);
+      if (fault !== undefined) throw new ChunkRefusedError(fault);
       const begun = this.#begun;
+      if (begun !== undefined) await this.#requireRoom(chunk, begun.layout);
       await this.#orDiscard(begun === undefined ? this.#begin(chunk) : this.#store(chunk, begun));
     });
   }
 
   async verifyMore(): Promise<boolean> {
+    this.#isVerifying = true;
     await this.run(async () => {
       if (this.state === 'sealed') return;
       this.assertOpen();
       await this.#orDiscard(this.#stepToSeal());
-    });
+    }).finally(() => void (this.#isVerifying = false));
     return this.state !== 'sealed';
   }
 
@@ -159,7 +166,10 @@ export class FileSnapshotSink extends StagingSink {
     if (!isSame(layout.header.meta, this.meta))
       throw new SnapshotRejectedError('the header of the snapshot does not match the offer');
     await this.#files.remove();
-    await this.#requireRoom(layout.sizeBytes + (this.#deps.room?.budget.reserveBytes ?? 0));
+    const { room } = this.#deps;
+    // Records may fit, since they have no garbage.
+    if ((await room?.hasRoom(layout.sizeBytes + room.budget.reserveBytes)) === false)
+      throw new SnapshotRejectedError('the receiver lacks the disk space for the files');
     await this.#files.create();
     await layout.store(this.#files);
     this.#resume(layout, { next: this.#next, checked: 0, suspectsStart: 0, suspectsEnd: 0 });
@@ -188,7 +198,6 @@ export class FileSnapshotSink extends StagingSink {
     const slice = layout.sliceAt(number);
     if (number >= layout.chunkCount || bytes.length !== (slice?.length ?? 0))
       throw new SnapshotRejectedError(`chunk ${number} does not match the list of files`);
-    await this.#requireRoom(bytes.length);
     const next = number + 1;
     const isProgressDue = number % chunksPerProgress === 0 || this.#isProgressOld;
     if (slice !== undefined) await this.#files.write(slice, bytes);
@@ -201,10 +210,17 @@ export class FileSnapshotSink extends StagingSink {
     if (isProgressDue) await this.#storeProgress(check);
   }
 
-  /** Does not wait: records may fit, since they have no garbage. */
-  async #requireRoom(bytes: number): Promise<void> {
-    if ((await this.#deps.room?.hasRoom(bytes)) === false)
-      throw new SnapshotRejectedError('the receiver lacks the disk space for the files');
+  /** The sender repeats a refused chunk. `DiskRoom.retry` would report a shortage, which discards the spool. */
+  async #requireRoom({ number, bytes }: SnapshotChunk, layout: FileLayout): Promise<void> {
+    const { room, clock, logger } = this.#deps;
+    const neededBytes = layout.sizeBytes - layout.bytesBefore(number);
+    if (room === undefined || (await room.hasRoom(neededBytes))) return;
+    if (clock.monotonic() - this.#warnedAt >= warningMs) {
+      this.#warnedAt = clock.monotonic();
+      logger.warn({ neededBytes }, 'the disk has no space for the rest of the snapshot');
+    }
+    if (!(await room.hasRoom(bytes.length)))
+      throw new ChunkRefusedError("the receiver's disk is full");
   }
 
   /** Each step may be repeated after a crash. */

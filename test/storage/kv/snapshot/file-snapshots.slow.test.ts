@@ -59,7 +59,8 @@ async function open(path = makeDirectory()) {
   const [clock, disk] = [new TurningClock(), new NodeDisk()];
   const directory = await openLevelDirectory(path);
   const room = new DiskRoom({ directory: path, hasBallast: false }, { disk, clock });
-  const deps = { directory, clock, room, logger: silentLogger, onFatal: () => undefined };
+  const logger = { ...silentLogger, warn: vi.fn<typeof silentLogger.warn>() };
+  const deps = { directory, clock, room, logger, onFatal: () => undefined };
   const machine = await KvStateMachine.open(stateMachineDefaults, deps);
   onTestFinished(async () => await machine.close());
   const engine = directory.engine as ValueLogEngine;
@@ -260,6 +261,47 @@ test('a receiver without space rejects it, a sender without space ends it, and a
   fs.mkdirSync(join(path, 'outgoing-left-1-1'));
   await open(path);
   expect(linksIn(path)).toEqual([]);
+});
+
+test('a receiver warns once the rest does not fit, and keeps its files on a full disk', async () => {
+  const { machine, room, logger } = await open();
+  const sink = await machine.receiveSnapshot(goldenMeta);
+  const chunks = readGolden();
+  for (const chunk of chunks.slice(0, 1)) await sink.write(chunk);
+  const hasRoom = vi.spyOn(room, 'hasRoom');
+  for (const chunk of chunks.slice(1, 3)) {
+    hasRoom.mockResolvedValue(false);
+    await expect(sink.write(chunk)).rejects.not.toBeInstanceOf(SnapshotRejectedError);
+    hasRoom.mockImplementation((bytes) => Promise.resolve(bytes <= chunk.bytes.length));
+    await sink.write(chunk);
+  }
+  expect(logger.warn).toHaveBeenCalledOnce();
+  expect(machine.incoming.awaitedBytes).toBe(
+    Buffer.concat(chunks.slice(3).map(({ bytes }) => bytes)).length,
+  );
+  hasRoom.mockRestore();
+  for (const chunk of chunks.slice(3)) await sink.write(chunk);
+  const finishing = sink.finish();
+  expect(machine.incoming.staged?.isVerifying).toBe(true);
+  await finishing;
+  expect(machine.incoming.staged?.isVerifying).toBe(false);
+});
+
+test('a restarted sender collects no value file that a kept snapshot links', async () => {
+  const before = await openSender();
+  await before.engine.write([{ kind: 'put', key: 'dx', value: 'v'.repeat(9000), isRaw: true }]);
+  await before.engine.write([{ kind: 'delete', key: 'dx' }]);
+  const source = openFiles(before.machine);
+  await source.read(0);
+  source.keep?.();
+  await before.machine.close();
+  const { engine, directory } = await open(before.path);
+  // Otherwise the file is spared for its history.
+  engine.setPressure('tight');
+  await engine.survey([...engine.fileLengths.keys()]);
+  expect(engine.garbage.bytes).toBe(0);
+  await directory.keptLinks[0]?.remove();
+  expect(engine.garbage.bytes).toBeGreaterThan(0);
 });
 
 /** Restarts the receiver after every chunk and every step of the verification. Returns its directory. */
