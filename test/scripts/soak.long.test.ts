@@ -42,8 +42,8 @@ const mutants = [
   {
     rule: 'unsynced: the files of a snapshot',
     file: 'storage/kv/snapshot/files/file-sink',
-    find: 'await this.#files.sync(slice.name);',
-    replace: ';',
+    find: 'this.#files.sync(slice.name)',
+    replace: 'Promise.resolve()',
     options: { dataMiB: 16, rounds: 90, hasSmallTables: false },
     failure: /the received files fail their check/,
   },
