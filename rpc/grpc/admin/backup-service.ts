@@ -108,7 +108,12 @@ export class BackupService {
     if (call.gone.aborted) return backup.close();
     call.gone.addEventListener('abort', () => backup.close());
     requireScope(backup, request);
-    if (request.resumable && keptBackups?.isWorthwhile === true) {
+    const database = backup.header.database?.number;
+    if (
+      request.resumable &&
+      keptBackups !== undefined &&
+      (await keptBackups.isWorthwhileFor(database))
+    ) {
       backup.close();
       yield* messagesOf(await keep(keptBackups, request, call.gone), 0, call);
     } else for await (const data of backup.bytes) yield { data };

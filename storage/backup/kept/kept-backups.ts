@@ -5,7 +5,13 @@ import type { Clock, Timer } from '../../../base/clock.ts';
 import { ignoreFailure, type KvorumError } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { Random } from '../../../base/random.ts';
-import { CorruptionError, IoError, openFrozenRecords, ViewEndedError } from '../../index.ts';
+import {
+  CorruptionError,
+  IoError,
+  measureDatabase,
+  openFrozenRecords,
+  ViewEndedError,
+} from '../../index.ts';
 import type { DiskRoom, EngineFreezer, FrozenRecords, KvStateMachine } from '../../index.ts';
 import { beginAgeFile } from '../format/age-payload.ts';
 import type { FullHeader } from '../format/header.ts';
@@ -85,6 +91,14 @@ export class KeptBackups {
     const { machine, freezer } = this.#deps;
     if (machine.clusterVersion < featureVersions.resumableBackups) return false;
     return freezer.measure() >= this.#limits.stateBytesMin;
+  }
+
+  /** Like `isWorthwhile`, for a backup that may be of one database. Reads about `stateBytesMin` at most. */
+  async isWorthwhileFor(database: number | undefined): Promise<boolean> {
+    if (!this.isWorthwhile) return false;
+    if (database === undefined) return true;
+    const { stateBytesMin } = this.#limits;
+    return (await measureDatabase(this.#deps.machine, database, stateBytesMin)) >= stateBytesMin;
   }
 
   /** Returns true if this node began the backup, even if the backup is gone. */

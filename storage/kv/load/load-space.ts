@@ -7,11 +7,16 @@ import { SizeScan } from '../usage/size-scan.ts';
 /** The log holds the data a second time, until the log is compacted. */
 const loggedBytesMax = 1024 ** 3;
 
-export async function measureDatabase(machine: KvStateMachine, database: number): Promise<number> {
+/** Stops once it has counted `bytesMax`. */
+export async function measureDatabase(
+  machine: KvStateMachine,
+  database: number,
+  bytesMax: number = Infinity,
+): Promise<number> {
   const scan = new SizeScan(machine.catalog.slots.of(database));
   const sizeView = machine.openSizeView();
   try {
-    while (!(await scan.step(sizeView)));
+    while (scan.bytes < bytesMax && !(await scan.step(sizeView)));
     return scan.bytes;
   } finally {
     sizeView.view.close();

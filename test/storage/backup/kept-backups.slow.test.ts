@@ -98,8 +98,8 @@ async function setUp() {
     random: streamOf(1, 'ids'),
     logger: silentLogger,
   };
-  const open = (sectionBytes = 60) => {
-    const backups = new KeptBackups({ ...deps, limits: { stateBytesMin: 0, sectionBytes } });
+  const open = (sectionBytes = 60, stateBytesMin = 0) => {
+    const backups = new KeptBackups({ ...deps, limits: { stateBytesMin, sectionBytes } });
     onTestFinished(async () => await backups.close());
     return backups;
   };
@@ -153,6 +153,16 @@ test('nothing is kept below cluster version 5', async () => {
     reading: { clockMs: 0, random: 0 },
   });
   expect(open().isWorthwhile).toBe(true);
+});
+
+test('the backup of a small database on a large node is not kept', async () => {
+  const { open, driven } = await setUp();
+  const reading = { clockMs: 0, random: 0 };
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 5, reading });
+  const backups = open(60, 50);
+  expect(await backups.isWorthwhileFor(0)).toBe(false);
+  expect(await backups.isWorthwhileFor(1)).toBe(true);
+  expect(await backups.isWorthwhileFor(undefined)).toBe(true);
 });
 
 test('a backup whose bytes would change, or that is asked for unsent bytes, is abandoned', async () => {
