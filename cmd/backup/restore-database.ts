@@ -25,10 +25,10 @@ import { warnOfDropped, type Definitions } from '../common/dropped-definitions.t
 import type { BackupContext } from './context.ts';
 import { counted } from './describe.ts';
 import { Progress } from './progress.ts';
-import { moveCopy, planLoad, requireLoadable, type LoadPlan } from './restore-groups.ts';
+import { abortLoad, moveCopy, planLoad, requireLoadable, type LoadPlan } from './restore-groups.ts';
 import { isStandIn } from './restore-history.ts';
 import type { DatabaseTarget } from './restore-target.ts';
-import type { RestoreJournal } from './restore-journal.ts';
+import type { RestoreJournal, StoredLoad } from './restore-journal.ts';
 
 export type Outcome = {
   readonly state: Omit<RestoredState, 'machine'>;
@@ -179,7 +179,9 @@ async function load(
   const { isDirect, group, region } = plan;
   const { name, journal } = job;
   const stored = journal?.content.load;
-  const mark = stored?.name === name && stored.group === group ? stored : undefined;
+  const isSame = journal?.isStored === true && stored?.name === name && stored.group === group;
+  const mark = isSame && hasValidFloor(stored, source) ? stored : undefined;
+  if (stored !== undefined && mark === undefined) await abortLoad(context, stored);
   const own = mark ?? { id: randomUUID(), name, group, floor: source.floor, bytes: source.bytes };
   const { client, clock, signal, onSending } = context;
   const { catalog } = client;
@@ -209,12 +211,25 @@ async function load(
     return { id: own.id, name, entries };
   } catch (error) {
     if (!(error instanceof LoadLostError)) throw error;
-    progress.warn('the cluster cannot continue the interrupted load; loading from the start');
+    progress.warn(
+      'the interrupted load has expired, or its data has changed; loading from the start',
+    );
+    await abortLoad(context, own);
     await journal?.update({ load: undefined });
     return await load(context, source, job, plan);
   } finally {
     progress.clear();
   }
+}
+
+/** The state may have advanced since the load began. The load itself compares the data that it has sent. */
+function hasValidFloor(
+  stored: StoredLoad,
+  { machine, database, floor }: Parameters<typeof loadDatabase>[0],
+): boolean {
+  if (stored.floor === undefined) return floor === undefined;
+  const stamp = machine.lastApplied + machine.catalog.slots.offsetOf(database);
+  return stored.floor >= (floor ?? Infinity) || stored.floor >= stamp + laterEntriesMax / 2;
 }
 
 /** Returns the quota to set. A database that has a quota keeps it, like its tokens. */

@@ -11,6 +11,7 @@ import {
   stateDirectory,
 } from '../../storage/index.ts';
 import { readJournal } from './restore-journal.ts';
+import { haveSameTarget } from './restore-resume.ts';
 
 const prefix = 'kvorum-restore-';
 /** How long other restores spare the directory of an interrupted one. */
@@ -25,7 +26,7 @@ export async function isUnfinished(state: string): Promise<boolean> {
 
 /**
  * Passes `use` a directory that only this user can read, and removes it afterwards unless it is unfinished. The
- * directory is empty, or the one that an interrupted run of `command` has left.
+ * directory is empty, or the one that an interrupted restore to the target of `command` has left.
  */
 export async function inTemporaryDirectory<T>(
   use: (path: string) => Promise<T>,
@@ -56,7 +57,7 @@ export async function inTemporaryDirectory<T>(
   );
 }
 
-/** Removes the decrypted data that this user's killed restores have left. Returns a directory that `command` can continue. Never rejects. */
+/** Removes the decrypted data that this user's killed restores have left. Returns a directory that `command` continues or supersedes. Never rejects. */
 async function removeAbandoned(command?: string): Promise<string | undefined> {
   let own: string | undefined;
   const names = await readdir(tmpdir()).catch(() => []);
@@ -65,7 +66,7 @@ async function removeAbandoned(command?: string): Promise<string | undefined> {
   )) {
     const path = join(tmpdir(), name);
     const kept = await removeIfAbandoned(path).catch(() => undefined);
-    if (kept !== undefined && kept === command) own = path;
+    if (kept !== undefined && command !== undefined && haveSameTarget(kept, command)) own = path;
   }
   return own;
 }

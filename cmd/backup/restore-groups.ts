@@ -8,6 +8,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { followMove } from '../group/moves.ts';
 import type { BackupContext } from './context.ts';
 import { listGroups, type LiveGroup } from './live-groups.ts';
+import type { StoredLoad } from './restore-journal.ts';
 import type { OwnerSearch } from './restore-owner.ts';
 import { findStatus, type DatabaseTarget } from './restore-target.ts';
 
@@ -141,6 +142,17 @@ export async function requireLoadable(
     const needed = versionToLoad(action);
     if (needed > clusterVersion) throw new UpgradeRequiredError(needed, clusterVersion);
   }
+}
+
+/** Frees the space of an earlier command's load sooner than the leader would. A load that was published stays. */
+export async function abortLoad(
+  { client: { catalog } }: BackupContext,
+  { id, group }: Pick<StoredLoad, 'id' | 'group'>,
+): Promise<void> {
+  if ((await catalog.databases()).some((each) => each.id === id)) return;
+  const aborting =
+    group === 'g1' ? catalog.dropDatabase(id) : catalog.abortLoad(id, { group, region: '' });
+  await aborting.catch(ignoreFailure);
 }
 
 /** Only for a copy that was loaded into the first group below cluster version 5, or whose original has moved since. */

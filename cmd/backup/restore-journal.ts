@@ -19,9 +19,13 @@ const title = 'kvorum restore 1';
 const fieldNames = ['command', 'startedAt', 'storedAt', 'replay', 'position', 'built', 'load'];
 const disk = new NodeDisk();
 
-type Built = Omit<RestoredState, 'machine'> & { readonly completeUntil: number | undefined };
+type Built = Omit<RestoredState, 'machine'> & {
+  readonly completeUntil: number | undefined;
+  /** Identifies what the repository held. Empty for a single archive. */
+  readonly listing: string;
+};
 
-type StoredLoad = LoadMark & {
+export type StoredLoad = LoadMark & {
   readonly id: string;
   readonly name: string;
   readonly group: string;
@@ -30,7 +34,7 @@ type StoredLoad = LoadMark & {
 };
 
 type Content = {
-  /** A hash of the source and the options. */
+  /** See `identifyCommand`. */
   readonly command: string;
   readonly startedAt: number;
   readonly storedAt: number;
@@ -45,6 +49,8 @@ type Content = {
 export class RestoreJournal {
   /** Work of an earlier command was used. */
   hasResumed = false;
+  /** The load of an earlier command that this command does not continue. */
+  superseded: StoredLoad | undefined;
   readonly #path: string;
   readonly #clock: Clock;
   #content: Content;
@@ -60,10 +66,19 @@ export class RestoreJournal {
     const { command, startedAt: now, isFresh } = how;
     const found = await readJournal(path);
     const fresh = { command, startedAt: now, storedAt: now };
-    if (isFresh || found?.command !== command) return new RestoreJournal(path, fresh, clock, false);
-    const { startedAt, storedAt, replay, position } = found;
+    if (isFresh || found?.command !== command) {
+      const journal = new RestoreJournal(path, fresh, clock, false);
+      journal.superseded = found?.load;
+      return journal;
+    }
+    const { startedAt, storedAt, replay, position, load } = found;
     const isRecent = now - storedAt < Math.max(pointMsMin, storedAt - startedAt);
-    return new RestoreJournal(path, isRecent ? found : { ...fresh, replay, position }, clock, true);
+    return new RestoreJournal(
+      path,
+      isRecent ? found : { ...fresh, replay, position, load },
+      clock,
+      true,
+    );
   }
 
   private constructor(path: string, content: Content, clock: Clock, isStored: boolean) {
@@ -99,7 +114,7 @@ export class RestoreJournal {
       this.#content = { ...this.#content, replay, position: undefined };
     }
     // This drops an outdated final state from the file, before the replay changes that state.
-    await this.update({});
+    await this.update({ built: undefined });
     let unstoredBytes = 0;
     return {
       position: this.#content.position,
@@ -176,5 +191,6 @@ function decodeBuilt(fields: Fields): Built {
     versionstamp: fields.text('versionstamp'),
     time: fields.count('time'),
     completeUntil,
+    listing: fields.text('listing'),
   };
 }

@@ -1,31 +1,51 @@
 /** Decides what a repeated restore may take over from an interrupted one. */
 import { createHash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { codeOf } from '../../base/errors.ts';
 import { findIntervals, isUrl, readHead } from '../../storage/backup/index.ts';
 import type { Location, Repository } from '../../storage/backup/index.ts';
 import { isNoSpace } from '../../storage/index.ts';
+import type { BackupContext } from './context.ts';
 import type { RestoreJournal } from './restore-journal.ts';
 
 /** Has an archive's header, or the random key of an encrypted archive. */
 const headBytes = 1024;
 
-/** Returns a hash of the source and `options`; undefined for a pipe, which cannot be read again. */
+/** Returns `TARGET-REST`, which are hashes; undefined for a pipe, which cannot be read again. */
 export async function identifyCommand(
   location: Location,
-  options: readonly unknown[],
-  signal: AbortSignal,
+  { target, options }: Readonly<Record<'target' | 'options', readonly unknown[]>>,
+  { io: { environment }, signal }: BackupContext,
 ): Promise<string | undefined> {
   const { store } = location;
   const place = store.locate(location.kind === 'archive' ? location.name : '');
-  const hash = createHash('sha256').update(JSON.stringify([place, options]));
+  const source = isUrl(place)
+    ? [place, environment['AWS_ENDPOINT_URL_S3'] || environment['AWS_ENDPOINT_URL']]
+    : [resolve(place)];
   if (location.kind === 'archive') {
     if (location.name === '-') return undefined;
     if (!isUrl(place) && (await stat(place).catch(() => undefined))?.isFile() !== true)
       return undefined;
     // A later save may have replaced the file.
-    hash.update(await readHead(store.get(location.name, signal), headBytes));
+    source.push((await readHead(store.get(location.name, signal), headBytes)).toString('hex'));
   }
+  return `${hashOf(target)}-${hashOf([source, options])}`;
+}
+
+/** Of two such commands, the later supersedes the earlier. */
+export function haveSameTarget(one: string, other: string): boolean {
+  return one.split('-')[0] === other.split('-')[0];
+}
+
+/** The names in a repository have the cluster, the indexes and the times of their archives. */
+export function identifyListing({ objects, starts, groups }: Repository): string {
+  return hashOf([...objects, ...starts, ...groups]);
+}
+
+function hashOf(items: readonly unknown[]): string {
+  const hash = createHash('sha256');
+  for (const item of items) hash.update(JSON.stringify([item]));
   return hash.digest('hex');
 }
 

@@ -1,5 +1,5 @@
 /** The action of `backup restore`. */
-import { readRepository, type BackupError } from '../../storage/backup/index.ts';
+import { readRepository, type BackupError, type Repository } from '../../storage/backup/index.ts';
 import type { Goal, RestoredState } from '../../storage/backup/restore/index.ts';
 import { detachedGroupOf, seedDataDirectory } from '../../node/index.ts';
 import { countOverdue, defaultDatabaseName, NodeDisk, stampOfPoint } from '../../storage/index.ts';
@@ -15,7 +15,7 @@ import { hasOffsets, intoDatabase, type Outcome } from './restore-database.ts';
 import { inDataDirectory, inTemporaryDirectory, isUnfinished } from './restore-directories.ts';
 import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
 import { parseGoal } from './restore-goal.ts';
-import { findLiveGroups, planLoad } from './restore-groups.ts';
+import { abortLoad, findLiveGroups, planLoad } from './restore-groups.ts';
 import { buildDatabaseState } from './restore-history.ts';
 import { buildGroupState, requireOwner, type OwnerSearch } from './restore-owner.ts';
 import { openOne } from './restore-source.ts';
@@ -23,9 +23,10 @@ import { buildState, reopenState } from './restore-state.ts';
 import { findStatus, findTarget } from './restore-target.ts';
 import type { DatabaseTarget, RawTarget } from './restore-target.ts';
 import { RestoreJournal } from './restore-journal.ts';
-import { identifyCommand, mayPass, withoutLaterFulls } from './restore-resume.ts';
+import { identifyCommand, identifyListing, mayPass, withoutLaterFulls } from './restore-resume.ts';
 import { withPatientReads } from './store-outage.ts';
 import { asWallMs } from '../../base/brand.ts';
+import { invariant } from '../../base/invariant.ts';
 
 export type RawRestoreOptions = RawTarget & {
   readonly expiries?: string;
@@ -74,13 +75,9 @@ export async function restore(
   let completeUntil: number | undefined;
   let command: string | undefined;
   let journal: RestoreJournal | undefined;
-  const list = async (): ReturnType<typeof readRepository> => {
-    const repository = await readRepository(store);
-    return journal !== undefined && goal.kind === 'end'
-      ? withoutLaterFulls(repository, journal)
-      : repository;
-  };
-  const findState = async (path: string): Promise<RestoredState> => {
+  const findState = async (path: string, listed?: Repository): Promise<RestoredState> => {
+    const repository =
+      listed && journal && goal.kind === 'end' ? withoutLaterFulls(listed, journal) : listed;
     const choice = {
       goal,
       cluster: raw.cluster,
@@ -99,36 +96,39 @@ export async function restore(
     };
     const build: OwnerSearch['build'] = async (source, point) => {
       ({ completeUntil } = source);
+      // No sooner, so that a mistyped option costs no work.
+      if (journal?.superseded !== undefined) {
+        await abortLoad(context, journal.superseded);
+        journal.superseded = undefined;
+      }
       return await buildState(source, { goal: point, path, journal, onFallback }, context);
     };
-    if (database !== undefined && location.kind === 'repository') {
-      const [repository, live] = [await list(), await findLiveGroups(context, database)];
+    if (database !== undefined && repository !== undefined) {
+      const live = await findLiveGroups(context, database);
       const search = { repository, choice: { ...choice, database }, reading, live, build };
       return await buildDatabaseState({ ...search, isGone, warn });
     }
-    if (location.kind === 'repository')
-      return await buildGroupState({
-        repository: await list(),
-        choice,
-        reading,
-        build,
-      });
+    if (repository !== undefined)
+      return await buildGroupState({ repository, choice, reading, build });
+    invariant(location.kind === 'archive', 'a repository has a listing');
     const state = await build(await openOne(location.name, choice, reading), goal);
     return database === undefined
       ? state
       : await requireOwner(state, { ...choice, database: state.header.database?.name ?? database });
   };
   const openState = async (path: string): Promise<RestoredState> => {
+    const listed = location.kind === 'repository' ? await readRepository(store) : undefined;
+    const listing = listed === undefined ? '' : identifyListing(listed);
     const built = journal?.content.built;
-    if (journal !== undefined && built !== undefined) {
+    if (journal !== undefined && built?.listing === listing) {
       ({ completeUntil } = built);
       journal.hasResumed = true;
       return { ...built, machine: await reopenState(path, clock) };
     }
-    const replayed = await findState(path);
+    const replayed = await findState(path, listed);
     if (change !== 0) await journal?.update({ replay: undefined });
     const { machine, ...point } = await changeExpiries(replayed, { path, change }, context);
-    await journal?.update({ built: { ...point, completeUntil } });
+    await journal?.update({ built: { ...point, completeUntil, listing } });
     return { machine, ...point };
   };
   const useState: WithState = async (path, use) => {
@@ -154,11 +154,16 @@ export async function restore(
       clock,
     );
     journal = own;
+    const asked = goal;
     // "10m ago" counts from the first command.
     goal = valueOf(
       '--at',
       parseGoal(raw.at, asWallMs(own.content.startedAt), () => undefined),
     );
+    if (goal.kind === 'time' && asked.kind === 'time' && goal.time !== asked.time)
+      warn(
+        `--at means ${formatTime(goal.time)}, as in the interrupted restore; --fresh counts from now`,
+      );
     if (own.isStored)
       warn(
         `found an interrupted restore in ${path}, and continuing it if possible; --fresh begins anew`,
@@ -178,18 +183,11 @@ export async function restore(
   };
   try {
     const isDryRun = raw.dryRun === true;
-    const choices = [
-      raw.at,
-      raw.expiries,
-      raw.cluster,
-      raw.group,
-      raw.history,
-      raw.as,
-      raw.replace,
-      raw.to,
-    ];
-    if (!isDryRun)
-      command = await identifyCommand(location, [choices, database, status?.clusterId], signal);
+    const choices = {
+      target: [status?.clusterId, raw.as, raw.replace],
+      options: [raw.at, raw.expiries, raw.cluster, raw.group, raw.history, raw.to, database],
+    };
+    if (!isDryRun) command = await identifyCommand(location, choices, context);
     const outcome = await ('name' in target
       ? inTemporaryDirectory(
           (path) =>

@@ -56,10 +56,10 @@ export async function loadDatabase(
     if (awaited === undefined) await send({ id, step, action: { kind: 'begin', name } }, deps);
     for await (const batch of inBatches(parts, journal === undefined ? 1 : markedStepsMax)) {
       deps.signal.throwIfAborted();
-      for (const part of batch) crc = crc32(contentOf(part), crc);
+      for (const part of batch) crc = crc32(contentOf(part), crc32(fieldsOf(part), crc));
       const wasSent = step + batch.length < (awaited?.step ?? 0);
       if (!wasSent) {
-        // Another release may divide the data differently.
+        // The state may be newer, and another release may divide the data differently.
         if (crc !== (awaited?.crc ?? crc)) throw new LoadLostError();
         awaited = undefined;
         await journal?.store({ step: step + batch.length, crc });
@@ -92,6 +92,11 @@ export async function loadDatabase(
       journal?.mark !== undefined && !isPublishing && codeOf(error) === 'DATABASE_NOT_FOUND';
     throw isLost ? new LoadLostError() : error;
   }
+}
+
+/** Everything but the content. */
+function fieldsOf({ action }: LoadPart): string {
+  return JSON.stringify({ ...action, chunk: undefined, data: undefined });
 }
 
 function contentOf({ action }: LoadPart): Uint8Array {

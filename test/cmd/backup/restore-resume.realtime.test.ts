@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { DatabaseNotFoundError } from '../../../api/index.ts';
@@ -8,6 +8,7 @@ import { BackupError } from '../../../storage/backup/index.ts';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
 import { backUp, clusterId } from '../../storage/backup/restore/history.ts';
 import { streamOf, temporaryDirectory } from '../../storage/backup/samples.ts';
+import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 import { addressOf, sampleStatus } from '../node-status.ts';
@@ -111,6 +112,47 @@ test.each([false, true])(
     expect([begun.includes(result.id), opened, readdirSync(scratch)]).toEqual([!isDropped, [], []]);
   },
 );
+
+/** Returns the id of the load. */
+async function interruptLoad() {
+  const load = vi.spyOn(client, 'loadDatabase');
+  load
+    .mockResolvedValueOnce()
+    .mockImplementationOnce(async () => await Promise.resolve(io.interrupt()));
+  expect((await restore('--as', 'copy')).code).toBe(130);
+  return /"id":"(.+?)"/.exec(JSON.stringify(load.mock.calls[0]))?.[1] ?? '';
+}
+
+test.each([
+  ['a newer save', [7], [], 3],
+  ['more log', [], [[7, 7]], 3],
+  ['more log that changes no entry', [], [[7, 7]], 2],
+  ['other content', [7], [], 3],
+])('a repeated load sees %s in the repository', async (what, fulls, segments, entries) => {
+  const drop = vi.spyOn(client, 'dropDatabase').mockResolvedValue();
+  const id = await interruptLoad();
+  if (what === 'other content') rmSync(join(root, 'backups'), { recursive: true });
+  const isChanged = entries === 3;
+  const later = atomic({ mutations: isChanged ? [setOf(['a'], bytesValue(7))] : [] });
+  for (const [name, bytes] of await backUp(fulls, segments, undefined, [later]))
+    await new DirectoryStore(join(root, 'backups')).put(name, streamOf(bytes));
+  const result = await restore('--as', 'copy');
+  expect(result).toMatchObject({ versionstamp: '00000000000000070000', entries });
+  expect([result.id === id, drop.mock.calls]).toEqual(isChanged ? [false, [[id]]] : [true, []]);
+});
+
+test.each([
+  ['--fresh', false],
+  ['--at=00000000000000030000', false],
+  ['--fresh', true],
+])('%s removes an interrupted load, unless it is published: %s', async (flag, isPublished) => {
+  const drop = vi.spyOn(client, 'dropDatabase').mockResolvedValue();
+  const id = await interruptLoad();
+  if (isPublished)
+    client.databaseList = [...client.databaseList, { name: 'used', id, createdMs: 0 }];
+  expect((await restore('--as', 'copy', flag)).code).toBe(0);
+  expect([drop.mock.calls, readdirSync(scratch)]).toEqual([isPublished ? [] : [[id]], []]);
+});
 
 test('a long load waits for its command for at least an hour, and at most a day', () => {
   const waits = [2, 100, 1e9].map((nextStep) => loadExpiresAt({ activeAt: 0, nextStep }));
