@@ -41,6 +41,7 @@ function saveCommand(run: RunBackup): Command {
     .description('save a consistent backup of the running cluster')
     .argument('<target>', 'file, directory, s3://BUCKET/PREFIX, or - for standard output')
     .option('--group <name>', 'save only this group')
+    .option('--resume', 'continue an interrupted save, even if it lacks later writes')
     .option('--fresh', 'begin a new backup, although an interrupted save could continue')
     .addOption(encryptToOption())
     .addHelpText('after', saveHelp)

@@ -1,11 +1,11 @@
 /** Stores a backup that a node keeps, piece by piece. */
 import { formatBytes } from '../../base/format.ts';
 import { invariant } from '../../base/invariant.ts';
-import { completeUpload, hasCode, openUpload, removePieces } from '../../storage/backup/index.ts';
+import { completeUpload, hasCode, openUpload } from '../../storage/backup/index.ts';
 import type { ArchiveHeader, Location, StoredParts, Upload } from '../../storage/backup/index.ts';
 import type { BackupContext } from './context.ts';
 import type { Progress } from './progress.ts';
-import { ignoreRefusal, putNote, removeNote, removeSave, type SaveNote } from './save-note.ts';
+import { putNote, removeNote, removeSave, type SaveNote } from './save-note.ts';
 import { SaveLostError, SaveStream, type SaveCall } from './save-stream.ts';
 import { StoreOutage } from './store-outage.ts';
 
@@ -13,7 +13,7 @@ const mib = 1024 * 1024;
 /** Some stores allow 1,000 parts. The rest is a margin for the estimate of the size. */
 const partCount = 800;
 const partBytesMin = 8 * mib;
-/** Two parts are in memory. A larger backup is stored in pieces. */
+/** Two parts are in memory. With 10,000 parts, an object has at most 1.9 TiB. */
 const partBytesMax = 200 * mib;
 
 export type Saved = {
@@ -37,7 +37,7 @@ export type KeptJob = {
 /** Returns 0 unless the target names one object of S3, which scripts may copy by itself. */
 export function choosePartBytes({ kind, store }: Location, totalBytes: number): number {
   const bytes = Math.max(partBytesMin, Math.ceil(totalBytes / partCount / mib) * mib);
-  return kind === 'archive' && store.multipart !== undefined && bytes <= partBytesMax ? bytes : 0;
+  return kind === 'archive' && store.multipart !== undefined ? Math.min(bytes, partBytesMax) : 0;
 }
 
 /** Without `begun`, continues the save of an earlier command. Throws `SaveLostError` if the node cannot. */
@@ -78,14 +78,14 @@ export async function saveKept(
       if (job.canRestart) await removeSave(target, saved.note, ended.signal).catch(() => undefined);
     } else if (loss !== 'busy')
       progress.warn(
-        `the target keeps the first ${formatBytes(saved.storedBytes)}; repeat the command within an hour to continue`,
+        `the target keeps the first ${formatBytes(saved.storedBytes)}; repeat the command with --resume within an hour to continue`,
       );
     throw error;
   } finally {
     ended.abort();
   }
   await stream.discard();
-  if (job.canRestart) await tidyUp(target, given, signal).catch(() => undefined);
+  if (job.canRestart) await removeNote(target, given, signal).catch(() => undefined);
   const { header, endpoint, receivedBytes } = stream;
   const { resumedBytes } = saved;
   invariant(header !== undefined, 'a stream that has ended had a header');
@@ -98,15 +98,6 @@ export async function saveKept(
     resumedBytes,
     receivedBytes,
   };
-}
-
-/** Removes the note, and the pieces of a backup that this one has replaced. */
-async function tidyUp(target: Location, note: SaveNote, signal: AbortSignal): Promise<void> {
-  await removeNote(target, note, signal);
-  if (target.kind === 'archive')
-    await removePieces(target.store, note.name, (id) => id !== note.id, { signal }).catch(
-      ignoreRefusal,
-    );
 }
 
 /** Keeps the list of parts in the note, because listing them needs another permission. */

@@ -6,7 +6,6 @@ import {
   listUnfinished,
   putMarker,
   readHead,
-  readIndex,
   removeUpload,
   unfinishedOf,
 } from '../../storage/backup/index.ts';
@@ -26,6 +25,8 @@ export type SaveNote = Unfinished &
   SaveRequest & {
     readonly endpoint: string;
     readonly startedAt: number;
+    /** Identifies the last log entry in the backup. */
+    readonly point: string;
     /** 0 unless the save is one multipart upload. */
     readonly partBytes: number;
     readonly parts?: StoredParts | undefined;
@@ -97,15 +98,14 @@ export async function removeSave(
   await removeNote(target, note, signal);
 }
 
-/** Under a name that the user chose there may be an earlier backup, so only an index says whose the object is. */
+/** Under a name that the user chose there may be an earlier backup, and there are no pieces to protect. */
 async function isComplete(
   { kind, store }: Location,
-  { name, id }: SaveNote,
+  { name }: SaveNote,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (kind === 'repository')
-    return (await hasObject(store, name, { signal }).catch(ignoreRefusal)) ?? true;
-  return (await readIndex(store, name, signal).catch(ignoreRefusal))?.id === id;
+  if (kind === 'archive') return false;
+  return (await hasObject(store, name, { signal }).catch(ignoreRefusal)) ?? true;
 }
 
 /** Throws `CORRUPTION` for the empty marker of continuous backup. */
@@ -125,6 +125,7 @@ async function readNote(
     keys: fields.text('keys'),
     endpoint: fields.text('endpoint'),
     startedAt: fields.count('startedAt'),
+    point: fields.text('point'),
     partBytes: fields.count('partBytes'),
     parts: fields.has('uploadId')
       ? { uploadId: fields.text('uploadId'), tags: fields.checked('tags', areTexts) }
@@ -137,7 +138,7 @@ function areTexts(value: unknown): value is readonly string[] {
 }
 
 /** A save needs only the permission to write. */
-export function ignoreRefusal(error: unknown): undefined {
+function ignoreRefusal(error: unknown): undefined {
   if (!hasCode(error, 'NOT_FOUND', 'PERMISSION_DENIED', 'IO', 'CORRUPTION')) throw error;
   return undefined;
 }

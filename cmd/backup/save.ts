@@ -43,11 +43,14 @@ export type SaveOptions = {
   readonly encryptTo?: readonly string[];
   readonly group?: string;
   readonly fresh?: boolean;
+  readonly resume?: boolean;
 };
 
 type Job = {
   readonly group?: LiveGroup;
   readonly isFresh: boolean;
+  /** The backup may lack writes from before this command. */
+  readonly acceptsOlder: boolean;
   readonly canRestart: boolean;
   readonly target: Location;
   readonly recipients: readonly string[];
@@ -59,17 +62,25 @@ type Nodes = { readonly endpoints: readonly string[]; readonly clusterId: string
 export async function saveBackup(
   context: BackupContext,
   text: string,
-  { encryptTo = [], group, fresh = false }: SaveOptions,
+  { encryptTo = [], group, fresh = false, resume = false }: SaveOptions,
 ): Promise<number> {
   const { io, output, options } = context;
   if (text === '-' && options.format.endsWith('json'))
     throw new UsageError('--output: standard output carries the backup; save to a file instead');
   if (group !== undefined && options.database !== undefined)
     throw new UsageError('--db and --group exclude each other');
+  if (fresh && resume) throw new UsageError('--fresh and --resume exclude each other');
   const recipients = await readRecipients(encryptTo, io);
   const target = await openTarget(text, io, recipients.length > 0);
   const progress = new Progress('saving', context);
-  const job = { target, recipients, progress, isFresh: fresh, canRestart: text !== '-' };
+  const job = {
+    target,
+    recipients,
+    progress,
+    isFresh: fresh,
+    acceptsOlder: resume,
+    canRestart: text !== '-',
+  };
   const saving =
     group === undefined
       ? saveAll(context, job)
@@ -140,15 +151,15 @@ async function saveFromAnyNode(context: BackupContext, job: Job): Promise<Saved>
   let restartsLeft = job.canRestart ? restartsMax : 0;
   for (let looksBack = job.canRestart; ;) {
     const nodes = await rankNodes(context);
-    if (looksBack && nodes.clusterId !== '') {
-      looksBack = false;
-      const resumed = await resumeSave(context, job, nodes);
-      if (resumed !== undefined) return resumed;
-      deadline = clock.monotonic() + options.timeoutMs;
-    }
     const failures: KvorumCallError[] = [];
     for (const endpoint of nodes.endpoints) {
       try {
+        if (looksBack && nodes.clusterId !== '') {
+          const resumed = await resumeSave(endpoint, context, job, nodes);
+          if (resumed !== undefined) return resumed;
+          looksBack = false;
+          deadline = clock.monotonic() + options.timeoutMs;
+        }
         return await saveFrom(endpoint, context, job, nodes);
       } catch (error) {
         signal.throwIfAborted();
@@ -175,6 +186,7 @@ async function saveFromAnyNode(context: BackupContext, job: Job): Promise<Saved>
 
 /** Continues an interrupted save of the same data. Removes those that cannot continue. */
 async function resumeSave(
+  endpoint: string,
   context: BackupContext,
   job: Job,
   nodes: Nodes,
@@ -185,14 +197,20 @@ async function resumeSave(
     const isSame =
       note.clusterId === clusterId && note.database === database && note.group === group;
     if (!isSame && target.kind === 'repository') continue;
-    if (!isSame || note.keys !== keys || job.isFresh) {
+    const isWanted = isSame && note.keys === keys && !job.isFresh;
+    const isOutdated =
+      isWanted && !job.acceptsOlder && note.point !== (await findPoint(endpoint, context, job));
+    const earlier = `the save that began at ${formatTime(note.startedAt)}`;
+    if (isOutdated)
+      progress.warn(
+        `${earlier} may lack later writes, so a new backup begins; next time, pass --resume to continue such a save`,
+      );
+    if (!isWanted || isOutdated) {
       if (await new SaveStream(note, nodes.endpoints, context, progress).discard(true))
         await removeSave(target, note, context.signal);
       continue;
     }
-    progress.warn(
-      `continuing the save that began at ${formatTime(note.startedAt)}, which lacks later writes; --fresh begins a new one`,
-    );
+    progress.warn(`continuing ${earlier}${job.acceptsOlder ? ', which lacks later writes' : ''}`);
     try {
       return await saveKept(context, { ...job, ...nodes }, note);
     } catch (error) {
@@ -202,6 +220,29 @@ async function resumeSave(
     }
   }
   return undefined;
+}
+
+/** Returns the point that a new backup would have. The node confirms that point like a strong read. */
+async function findPoint(
+  endpoint: string,
+  context: BackupContext,
+  { group }: Job,
+): Promise<string> {
+  const done = new AbortController();
+  const signal = AbortSignal.any([context.signal, done.signal]);
+  const request = { database: context.options.database, group: group?.name, signal };
+  const { input } = await callSave(context, endpoint, request);
+  try {
+    return pointOf((await relayArchive(input.rest(), `the backup from ${endpoint}`)).header);
+  } finally {
+    done.abort();
+    await input.close();
+  }
+}
+
+function pointOf(header: ArchiveHeader): string {
+  const { index, term } = header.kind === 'full' ? header.mark : header.last;
+  return `${header.clusterId} ${index} ${term}`;
 }
 
 function requestOf(
@@ -256,6 +297,7 @@ async function saveFrom(
         clusterId,
         endpoint,
         startedAt,
+        point: pointOf(header),
         partBytes,
       };
       return await saveKept(context, { ...job, ...nodes }, note, call);

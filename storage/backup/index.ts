@@ -39,7 +39,7 @@ export { ByteReader, joined, readHead } from './format/byte-reader.ts';
 export { decodeHeader, encodeHeader, Fields } from './format/header.ts';
 export type { KeptBackup } from './kept/kept-backup.ts';
 export { KeptBackups } from './kept/kept-backups.ts';
-export { readIndex, readStored, removePieces } from './uploads/pieces.ts';
+export { readStored } from './uploads/pieces.ts';
 export {
   completeUpload,
   hasObject,

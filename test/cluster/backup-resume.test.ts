@@ -111,7 +111,7 @@ test('an encrypted save to a file outlives its command and its node, and so does
   const save = ['backup', 'save', 'file/x.age', '--encrypt-to', recipient];
   await killWhen(save, () => hasPieces('file', 1));
   await write('after the save began');
-  const { child, result } = start(...save);
+  const { child, result } = start(...save, '--resume');
   await until(() => hasPieces('file', 3));
   child.kill('SIGSTOP');
   const [keeper] = keepers();
@@ -142,13 +142,24 @@ test('--fresh removes an interrupted save', async () => {
   rmSync(pathOf('fresh'), { recursive: true });
 });
 
+test('a repeated save has every write from before the repeat', async () => {
+  const save = ['backup', 'save', 'again/'];
+  await killWhen(save, () => hasPieces('again', 1));
+  const written = await write('before the repeat');
+  const { versionstamp, stderr } = await kvorum(...save);
+  expect(versionstamp >= written).toBe(true);
+  expect(stderr).toContain('--resume');
+  expect([find('again', /kvbackup/).length, keepers()]).toEqual([1, []]);
+  rmSync(pathOf('again'), { recursive: true });
+});
+
 test.skipIf(lacksS3)('saves to S3 continue, as pieces and as one object', async () => {
   await using s3 = await S3Server.start();
   environment = { ...environment, ...s3.environment, AWS_MAX_ATTEMPTS: '1' };
   const [repository, object] = [`${s3.url}/kv`, `${s3.url}/one/x.kvbackup`];
   const hasPiece = (number: number) => find(s3.directory, new RegExp(`-0+${number}$`)).length > 0;
   await killWhen(['backup', 'save', repository], () => hasPiece(1));
-  const { result } = start('backup', 'save', repository);
+  const { result } = start('backup', 'save', repository, '--resume');
   await until(() => hasPiece(4));
   await s3.stop();
   await s3.resume();
@@ -160,7 +171,7 @@ test.skipIf(lacksS3)('saves to S3 continue, as pieces and as one object', async 
   await killWhen(save, () =>
     find(s3.directory, /resume$/).some((path) => readFileSync(path, 'utf8').includes('"tags":["')),
   );
-  expect((await kvorum(...save)).resumedBytes).toBeGreaterThan(0);
+  expect((await kvorum(...save, '--resume')).resumedBytes).toBeGreaterThan(0);
   expect(readdirSync(join(s3.directory, 'one'))).toEqual(['x.kvbackup']);
   await kvorum('backup', 'verify', object);
 });

@@ -106,7 +106,7 @@ export class GrownNode {
   async save(halfBytes: number): Promise<Saved> {
     const link = this.#processes.own(await launcher.Link.delayed(this.#plan.ports[1], 0));
     const endpoint = `--endpoint=127.0.0.1:${link.port}`;
-    const args = ['backup', 'save', `${this.#backups}/`, endpoint, '--output=json'];
+    const args = ['backup', 'save', `${this.#backups}/`, endpoint, '--resume', '--output=json'];
     await this.#killHalfway(args, () => link.bytes >= halfBytes);
     return { ...v.parse(savedSchema, JSON.parse(await runCommand(args))), sentBytes: link.bytes };
   }
