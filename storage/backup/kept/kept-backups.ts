@@ -211,7 +211,7 @@ export class KeptBackups {
     }
   }
 
-  #frozenState(id: string, release?: KeptState['release']): KeptState {
+  #frozenState(id: string, release: KeptState['release']): KeptState {
     return { isFrozen: true, open: async () => await this.#openFrozen(id), release };
   }
 
@@ -220,11 +220,12 @@ export class KeptBackups {
   }
 
   async #load(): Promise<void> {
-    const { disk, directory, clusterId } = this.#deps;
+    const { disk, directory, clusterId, freezer } = this.#deps;
     for (const id of await disk.list(directory)) {
-      const kept = await readKeptFiles(this.#folderOf(id)).catch(ignoreFailure);
+      const folder = this.#folderOf(id);
+      const kept = await readKeptFiles(folder).catch(ignoreFailure);
       if (kept?.plan.header.clusterId === clusterId && this.isOwn(id))
-        this.#add(id, kept, this.#frozenState(id));
+        this.#add(id, kept, this.#frozenState(id, await freezer.adopt?.(folder.directory)));
       else await this.#remove(id);
     }
     for (const backup of this.#backups.values()) this.#expire(backup);

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { asNodeId } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { generateKey, KeptBackups, openFullBackup } from '../../../storage/backup/index.ts';
+import type { ValueLogEngine } from '../../../storage/engine/value-log/value-log-engine.ts';
 import { IoError, levelFreezer, NodeDisk, openDiskEngine } from '../../../storage/index.ts';
 import { streamOf } from '../../../verify/sim/seeded-random.ts';
 import { TurningClock } from '../../support/manual-clock.ts';
@@ -109,6 +110,22 @@ async function setUp() {
   };
   return { ...deps, driven, open, current };
 }
+
+test('after a restart, no value file that a kept backup links is collected', async () => {
+  const { open, driven } = await setUp();
+  const engine = driven.directory.engine as ValueLogEngine;
+  await engine.write([{ kind: 'put', key: 'dx', value: 'v'.repeat(9000), isRaw: true }]);
+  await engine.write([{ kind: 'delete', key: 'dx' }]);
+  const before = open();
+  const { id } = await before.begin(plain);
+  await before.close();
+  const backups = open();
+  await backups.loading;
+  await engine.survey([...engine.fileLengths.keys()]);
+  expect(engine.garbage.bytes).toBe(0);
+  await backups.discard(id);
+  expect(engine.garbage.bytes).toBeGreaterThan(0);
+});
 
 async function readFrom(backups: KeptBackups, id: string, offset = 0) {
   const backup = await backups.find(id);
