@@ -5,7 +5,7 @@
  */
 const { existsSync } = require('node:fs');
 const { enableCompileCache } = require('node:module');
-const { isAbsolute, join } = require('node:path');
+const path = require('node:path');
 
 // V8's memory reducer discards a node's optimized code (cmd/serve/v8-tuning.ts). Node.js 20 can only postpone it, by
 // 24 days, and only before the heap has grown.
@@ -18,12 +18,12 @@ if (process.argv[2] === 'start' && process.versions.v8.startsWith('11.3.')) {
 // oxlint-disable-next-line node/no-process-env -- it must be known before the program loads.
 const { XDG_CACHE_HOME = '', HOME = '' } = process.env;
 // It must exist: Node.js tries forever to create directories under a home such as /proc.
-const caches = [XDG_CACHE_HOME, join(HOME, '.cache')].find(
-  (path) => isAbsolute(path) && existsSync(path),
+const caches = [XDG_CACHE_HOME, path.join(HOME, '.cache')].find(
+  (folder) => path.isAbsolute(folder) && existsSync(folder),
 );
-if (caches !== undefined) enableCompileCache?.(join(caches, 'kvorum'));
+if (caches !== undefined) enableCompileCache?.(path.join(caches, 'kvorum'));
 
-const program = join(__dirname, '../dist/bundle/kvorum.js');
+const program = path.join(__dirname, '../dist/bundle/kvorum.js');
 if (existsSync(program)) require(program);
 else {
   process.stderr.write(

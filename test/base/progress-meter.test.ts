@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import { ProgressMeter } from '../../base/progress-meter.ts';
 
-function startJob(done = 0) {
+function startJob(doneBefore = 0) {
+  let done = doneBefore;
   let nowMs = 0;
   const meter = new ProgressMeter({ monotonic: () => nowMs });
   meter.record(done);
   return {
     meter,
-    work(seconds, perSecond) {
+    work: (seconds, perSecond) => {
       for (let second = 0; second < seconds; second++) {
         nowMs += 1000;
         meter.record((done += perSecond));
