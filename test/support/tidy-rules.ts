@@ -315,7 +315,7 @@ export function importsOf(text: string): readonly string[] {
     /^\s*(?:import|export)\b[^'";=]*?\bfrom\s*['"]([^'"\n]+)['"]/gm,
     /^\s*import\s*['"]([^'"\n]+)['"]/gm,
     /\bimport\(\s*['"]([^'"\n]+)['"]\s*\)/g,
-    /^ *const \{[^}]*\} = require\('(node:[^']+)'\);$/gm,
+    /^ *const [^=\n]+ = require\('(node:[^']+)'\);$/gm,
   ];
   return patterns.flatMap((pattern) =>
     [...code.matchAll(pattern)].flatMap(([, specifier]) => specifier ?? []),
