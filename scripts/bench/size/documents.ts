@@ -1,15 +1,16 @@
 /** A growing set of documents under scattered keys, whose contents at any versionstamp are known. */
-import { randomBytes } from 'node:crypto';
+import { createCipheriv } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { Kv } from '../../../client/index.ts';
-import { random } from '../load/grpc-load.ts';
 import { commitAll, keepCalling } from '../load/kv-load.ts';
 
 export const documentBytes = 1200;
 const updatesPerCommit = 10;
 /** Too long a stretch of random bytes for a compressor to find a document twice. */
-const noise = randomBytes(64 * 2 ** 20);
+const noise = createCipheriv('aes-128-ctr', Buffer.alloc(16), Buffer.alloc(16)).update(
+  Buffer.alloc(64 * 2 ** 20),
+);
 
 function scatter(number: number): number {
   return Math.imul(number, 0x9e_37_79_b1) >>> 0;
@@ -26,6 +27,7 @@ export class Documents {
   /** The versionstamps of each document's updates, by id. */
   readonly #updates = new Map<number, readonly string[]>();
   #count = 0;
+  #draws = 0;
 
   constructor(kv: Kv) {
     this.#kv = kv;
@@ -61,7 +63,7 @@ export class Documents {
 
   /** Updates a few random documents in one commit, and returns its versionstamp. */
   async update(): Promise<string> {
-    const draw = (): number => scatter(Math.floor(random.next() * this.#count));
+    const draw = (): number => scatter(scatter(this.#draws++) % this.#count);
     const ids = new Set(Array.from({ length: updatesPerCommit }, draw));
     const commit = this.#kv.atomic();
     for (const id of ids)

@@ -1,7 +1,7 @@
 /** One node, and the long jobs that copy its data. Each job is killed halfway, and started again. */
 import { execFile } from 'node:child_process';
 import { readdir, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as v from 'valibot';
 
@@ -20,10 +20,14 @@ const savedSchema = v.object({ bytes: v.number(), versionstamp: v.string() });
 
 export type Saved = v.InferOutput<typeof savedSchema> & { readonly sentBytes: number };
 
+/** The history for watches, and the links of transfers. A copy of the state has neither. */
+const uncopiedName = /^(?:changes|backups|outgoing-.*)$/;
+
 /** Counts a file with several links once, and skips what is deleted meanwhile. */
 async function bytesIn(folder: string): Promise<number> {
   const sizes = new Map<number, number>();
   const visit = async (path: string): Promise<void> => {
+    if (uncopiedName.test(basename(path))) return;
     const found = await stat(path).catch(() => undefined);
     if (found?.isFile() === true) sizes.set(found.ino, found.size);
     else for (const name of await readdir(path).catch(() => [])) await visit(join(path, name));
@@ -89,7 +93,7 @@ export class GrownNode {
     await this.#waitUntilReady(child, plan);
     const leader = this.#plan.grpcAddress;
     const client = this.#processes.own(
-      new KvorumClient({ endpoints: [leader], timeoutMs: 10_000 }, { clock }),
+      new KvorumClient({ endpoints: [leader, plan.grpcAddress], timeoutMs: 10_000 }, { clock }),
     );
     const { commitIndex } = await client.status(leader);
     const hasCaughtUp = async (): Promise<boolean> =>
