@@ -7,31 +7,20 @@
  */
 import { featureVersions } from '../../api/model/index.ts';
 import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
-import { asLogIndex, asSlot, asTerm, asWallMs } from '../../base/brand.ts';
-import type { Clock } from '../../base/clock.ts';
+import { asLogIndex, asSlot } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { Logger } from '../../base/logger.ts';
 import { readThreads } from '../../base/read-threads.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
 import type { Entry } from '../../raft/index.ts';
-import type { DiskRoom } from '../disk-room.ts';
-import type { EngineDirectory } from '../engine/engine-directory.ts';
 import type { EngineWrite } from '../engine/engine.ts';
-import { retryingEngine } from '../engine/retrying-engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
 import { hostOf } from '../engine/value-log/value-log-engine.ts';
 import { CorruptionError, DamagedRecordError, IoError } from '../errors.ts';
-import { ApplyJournal } from './memtable/apply-journal.ts';
-import { Catalog } from './catalog/catalog.ts';
-import { ChangeLog } from './changes/change-log.ts';
-import type { ChangeLogOptions } from './changes/change-log.ts';
-import { dropChunks } from './changes/change-chunks.ts';
-import { CheckedEngine } from './checked-engine.ts';
-import type { RecordRepairs } from './checked-engine.ts';
-import type { Salvage } from './salvage.ts';
+import type { ApplyJournal } from './memtable/apply-journal.ts';
+import type { ChangeLog } from './changes/change-log.ts';
+import type { CheckedEngine } from './checked-engine.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
-import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
-import { ClusterVersion } from './cluster-version.ts';
+import { encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import { readingOf } from './command-codec.ts';
 import { executeCommand } from './commands/table.ts';
 import type { Applied, Command } from './model/command.ts';
@@ -40,26 +29,14 @@ import { noWrites } from './effects.ts';
 import { EncodedWrites } from './memtable/encoded-writes.ts';
 import { ColdReads } from './read/cold-reads.ts';
 import { EngineEpoch } from './read/engine-epoch.ts';
-import type { ExecutorState } from './executor.ts';
 import { Executor } from './executor.ts';
-import { Indexes } from './indexes/indexes.ts';
 import { indexOfSpan, requireReady } from './indexes/index-reads.ts';
 import type { IndexSet } from './indexes/index-set.ts';
 import { pointerKeyOfName, targetOf } from './indexes/pointers.ts';
 import { TrackedRanges } from './range-checks/tracked-ranges.ts';
-import { DeletedRanges } from './ranges/deleted-ranges.ts';
-import { readCount } from './read/engine-scan.ts';
 import { FormatMigration } from './format-migration.ts';
 import type { KeyText } from './model/keyspace.ts';
-import {
-  bytesOfText,
-  metaAppliedKey,
-  metaBlobsKey,
-  metaExpiringKey,
-  metaIdempotencyKey,
-  textOfBytes,
-  userDataPrefix,
-} from './model/keyspace.ts';
+import { bytesOfText, metaAppliedKey, textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import type { EncodedList, ListLimit } from './read/list-cache.ts';
 import { ListCache } from './read/list-cache.ts';
 import type { ListEncoding } from './read/list-page.ts';
@@ -67,7 +44,7 @@ import { putLookupMarker } from './lookup-marker.ts';
 import { ValueChecksums } from './memtable/value-checksums.ts';
 import { Memtable, type Version } from './memtable/memtable.ts';
 import type { CacheWriter } from './read/caching-scan.ts';
-import { OpenViews } from './read/open-views.ts';
+import type { OpenViews } from './read/open-views.ts';
 import type { QueueChanges } from './queue/queue-changes.ts';
 import type { EncodedRange, StateView, ViewSource } from './read/reader.ts';
 import { findInMemtables, spanOf } from './read/reader.ts';
@@ -75,37 +52,26 @@ import type { RecordText, StoredEntry } from './model/record.ts';
 import { decodeRecord, isExpired } from './model/record.ts';
 import { RowCache } from './read/row-cache.ts';
 import { ShadowedRuns } from './read/shadowed-runs.ts';
-import { SessionIndex } from './session/session-index.ts';
-import { readSessionIndex } from './session/sessions.ts';
-import { emptyHash, StateHash } from './state-hash.ts';
+import { StateHash } from './state-hash.ts';
 import type { WatchedKeys } from './changes/watched-keys.ts';
 import type { WatchedPages } from './changes/watched-pages.ts';
 import type { WatchedRanges } from './changes/watched-ranges.ts';
 import type { Span } from './read/range-scan.ts';
-import { KnownSizes } from './usage/known-sizes.ts';
+import type { KnownSizes } from './usage/known-sizes.ts';
 import { IndexProgress } from './indexes/index-progress.ts';
-import { Ledger } from './usage/ledger.ts';
 import type { CutRecord } from './usage/record-size.ts';
 import type { ChangedKeys } from './groups/changed-keys.ts';
 import { jumpForTerm } from './apply-jumps.ts';
 import { Prefetcher } from './prefetch/prefetcher.ts';
+import { loadStoredState } from './stored-state.ts';
+import type { StoredState, StoredStateDeps, StoredStateOptions } from './stored-state.ts';
 
-export type AppliedStateOptions = ChangeLogOptions & {
+export type AppliedStateOptions = StoredStateOptions & {
   /** Approximate size limit of each read cache: the row cache, and one list cache per encoding. */
   readonly cacheBytesMax: number;
-  /** Opens a damaged state for export. Skips repair and migration, which would fail on the damage. */
-  readonly isSalvaged?: boolean;
 };
 
-export type AppliedStateDeps = {
-  /** Its engine holds an exact prefix of the log. */
-  readonly directory: EngineDirectory;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  /** If absent, a full disk fails a write. */
-  readonly room?: DiskRoom | undefined;
-  readonly repairs?: RecordRepairs;
-  readonly salvage?: Salvage | undefined;
+export type AppliedStateDeps = StoredStateDeps & {
   /** These four are notified of applied writes. */
   readonly watchedKeys: WatchedKeys;
   readonly queueChanges: QueueChanges;
@@ -118,13 +84,6 @@ type Memtables = readonly [Memtable] | readonly [Memtable, Memtable];
 
 type Position = { readonly index: LogIndex; readonly term: Term; readonly now: WallMs };
 
-const initialMark: CheckpointMark = {
-  index: asLogIndex(0),
-  term: asTerm(0),
-  now: asWallMs(0),
-  hash: emptyHash,
-};
-
 /** A checkpoint, written to the engine as one batch. */
 export type Checkpoint = {
   readonly frozen: Memtable;
@@ -133,16 +92,6 @@ export type Checkpoint = {
   readonly target: CheckpointMark;
   /** As of `target`. */
   readonly hasFormat5: boolean;
-};
-
-/** State loaded from the engine on open. */
-type Stored = ExecutorState & {
-  readonly engine: CheckedEngine;
-  readonly mark: CheckpointMark;
-  readonly journal: ApplyJournal;
-  readonly changeLog: ChangeLog;
-  readonly views: OpenViews;
-  readonly sizes: KnownSizes;
 };
 
 export class AppliedState {
@@ -178,7 +127,7 @@ export class AppliedState {
   #epoch: EngineEpoch;
   #shadowedRuns = new ShadowedRuns();
 
-  private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: Stored) {
+  private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: StoredState) {
     this.#cacheBytesMax = options.cacheBytesMax;
     this.#isSalvaged = options.isSalvaged === true;
     this.coldReads = new ColdReads(
@@ -224,68 +173,10 @@ export class AppliedState {
 
   /** Loads the current engine. Throws `CorruptionError` unless it holds an exact prefix of the log (D-5). */
   static async open(options: AppliedStateOptions, deps: AppliedStateDeps): Promise<AppliedState> {
-    const { room, clock, directory } = deps;
-    const views = new OpenViews();
-    const endViews = (): void => views.endAll('the state was reopened after the disk was full');
-    const engine = new CheckedEngine(
-      room === undefined
-        ? directory.engine
-        : retryingEngine(directory.engine, { room, clock, endViews }),
-      metaAppliedKey,
-      { repairs: deps.repairs, skip: deps.salvage?.skip },
-    );
-    const text = engine.get(metaAppliedKey);
-    const mark = text === undefined ? initialMark : decodeCheckpointMark(bytesOfText(text));
-    const version = new ClusterVersion((key) => engine.get(key));
-    const salvageWith =
-      <T>(empty: T) =>
-      (error: unknown): T => {
-        if (options.isSalvaged !== true || !(error instanceof CorruptionError)) throw error;
-        deps.logger.warn(
-          { err: error },
-          'salvaging: ignored a damaged journal, session or usage record',
-        );
-        return empty;
-      };
-    const journal = await ApplyJournal.open(engine, mark.index).catch(
-      salvageWith(ApplyJournal.empty()),
-    );
-    const sessionIndex = await readSessionIndex(engine).catch(salvageWith(new SessionIndex()));
-    // Never salvaged: without its admin token the node would accept unauthenticated clients.
-    const catalog = await Catalog.read(engine);
     const findRecent = (alias: KeyText): RecordText | undefined =>
       state.#memtables[0].findAliased(alias) ?? state.#memtables[1]?.findAliased(alias);
-    const sources = { findRecent, stored: directory.engine, checked: engine, logger: deps.logger };
-    const stored = { engine, files: directory.files, sources };
-    const changeLog = await ChangeLog.open(options, stored, mark.index).catch(
-      async (error: unknown) => {
-        if (!(error instanceof CorruptionError)) throw error;
-        // The change log holds only history. Readers see it as compacted, as after a snapshot.
-        deps.logger.warn({ err: error }, 'dropped the damaged change log');
-        await dropChunks(deps.directory.engine);
-        await deps.directory.syncNames();
-        return await ChangeLog.open(options, stored, mark.index);
-      },
-    );
-    const state: AppliedState = new AppliedState(options, deps, {
-      engine,
-      mark,
-      version,
-      journal,
-      sessionIndex,
-      catalog,
-      changeLog,
-      views,
-      sizes: await KnownSizes.read(engine, catalog, mark.index),
-      deletedRanges: await DeletedRanges.read(engine),
-      indexes: await Indexes.read(engine),
-      usage: await Ledger.read(engine, catalog, version.current).catch(
-        salvageWith(new Ledger(catalog)),
-      ),
-      expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
-      idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),
-      blobCount: readCount(engine, metaBlobsKey, 'blobs'),
-    });
+    const stored = await loadStoredState(options, deps, findRecent);
+    const state: AppliedState = new AppliedState(options, deps, stored);
     return state;
   }
 
