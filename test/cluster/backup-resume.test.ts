@@ -142,6 +142,15 @@ test('--fresh removes an interrupted save', async () => {
   rmSync(pathOf('fresh'), { recursive: true });
 });
 
+test('a repeated save continues without --resume if nothing was written', async () => {
+  const save = ['backup', 'save', 'idle/'];
+  await killWhen(save, () => hasPieces('idle', 1));
+  const { resumedBytes, location, bytes } = await kvorum(...save);
+  expect(resumedBytes).toBeGreaterThanOrEqual(8 * mib);
+  expect(await kvorum('backup', 'verify', location)).toMatchObject({ bytes });
+  rmSync(pathOf('idle'), { recursive: true });
+});
+
 test('a repeated save has every write from before the repeat', async () => {
   const save = ['backup', 'save', 'again/'];
   await killWhen(save, () => hasPieces('again', 1));

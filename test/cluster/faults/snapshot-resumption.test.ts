@@ -1,4 +1,4 @@
-/** A joining node finishes its first snapshot of files, whoever is killed and whoever leads (S-5). */
+/** A joining node finishes its first snapshot of files after a kill of either node, and after a change of leader (S-5). */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
