@@ -4,6 +4,7 @@
  * comes out of a budget that refills with time.
  */
 import type { Clock } from '../../base/clock.ts';
+import { diskReadCounter } from './disk-reads.ts';
 
 /** A read of cached data takes less than this, plus the time to copy its bytes. */
 const cachedMsMax = 0.05;
@@ -30,7 +31,7 @@ export class BlockingBudget {
   #repaidAt = -Infinity;
   #isOverdrawn = false;
 
-  constructor(clock: Clock, countDiskReads: () => number = diskReadsOfProcess) {
+  constructor(clock: Clock, countDiskReads: () => number = diskReadCounter()) {
     this.#clock = clock;
     this.#countDiskReads = countDiskReads;
     this.#diskReads = countDiskReads();
@@ -59,11 +60,4 @@ export class BlockingBudget {
     this.#repaidAt = Math.min(from + chargedMs / lostShareMax, now + pauseMsMax);
     this.#isOverdrawn = true;
   }
-}
-
-function diskReadsOfProcess(): number {
-  // Other runtimes may lack the call, or ask for a permission.
-  if ('Deno' in globalThis || !('resourceUsage' in process)) return 0;
-  const { majorPageFault, fsRead } = process.resourceUsage();
-  return majorPageFault + fsRead;
 }
