@@ -4,7 +4,7 @@
  * comes out of a budget that refills with time.
  */
 import type { Clock } from '../../base/clock.ts';
-import { diskReadCounter } from './disk-reads.ts';
+import { diskReadCounter } from '../disk/disk-reads.ts';
 
 /** A read of cached data takes less than this, plus the time to copy its bytes. */
 const cachedMsMax = 0.05;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diskReadCounter } from '../../../storage/engine/disk-reads.ts';
+import { diskReadCounter } from '../../../storage/disk/disk-reads.ts';
 
 test('the count follows the faults and reads of this thread, and ignores other threads', () => {
   let [ofProcess, faults, bytes] = [0, 7, 4096];
