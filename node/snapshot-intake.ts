@@ -117,10 +117,13 @@ export class SnapshotIntake {
     const now = this.#deps.clock.monotonic();
     transfer.failedAt ??= now;
     const costMs = Math.max(transfer.activeMs, transfer.staged.receivedBytes / assumedBytesPerMs);
+    // The log may fill this node's link (S-32), which would delay another sender as well.
+    const isStalled = outcome.kind === 'failed' && outcome.isStalled === true;
+    const waitMs = isStalled ? absenceMsMax : Math.min(costMs, absenceMsMax);
     // An installed snapshot would no longer be staged.
     if (outcome.kind === 'installed') this.#giveUp(transfer, 'this node is past the snapshot');
     else if (outcome.kind === 'unable') this.#giveUp(transfer, 'the sender cannot continue');
-    else if (now - transfer.failedAt >= Math.min(costMs, absenceMsMax))
+    else if (now - transfer.failedAt >= waitMs)
       this.#giveUp(transfer, outcome.kind === 'busy' ? 'the sender is busy' : outcome.reason);
   }
 

@@ -44,7 +44,8 @@ export type FetchOutcome =
   | { readonly kind: 'busy' }
   /** The member has no state that it may send, none that is new enough, or not the requested snapshot. */
   | { readonly kind: 'unable' }
-  | { readonly kind: 'failed'; readonly reason: string };
+  /** `isStalled`: the member responded, and then nothing arrived for a long time. */
+  | { readonly kind: 'failed'; readonly reason: string; readonly isStalled?: true };
 
 export type FetchDeps = {
   readonly self: PeerIdentity;
@@ -77,6 +78,7 @@ class Fetch {
   readonly #waiting: Uint8Array[] = [];
   readonly #id: string;
   #isInstalled = false;
+  #lastMessageAt = Infinity;
   #wake: (() => void) | undefined;
   #outcome: FetchOutcome | undefined;
 
@@ -92,6 +94,7 @@ class Fetch {
     const dial = dialPeer(address, peerMethods.fetchSnapshot, clock);
     this.#stream = dial({
       onMessage: (bytes) => {
+        this.#lastMessageAt = clock.monotonic();
         if (this.#waiting.push(bytes) > waitingMax) this.#fail('the member sends too fast');
         this.#wake?.();
       },
@@ -152,6 +155,8 @@ class Fetch {
   }
 
   #fail(reason: string): void {
-    this.end({ kind: 'failed', reason });
+    // The member's own timeout may end the stream first.
+    const isStalled = this.#deps.clock.monotonic() - this.#lastMessageAt >= chunkTimeoutMs / 2;
+    this.end({ kind: 'failed', reason, ...(isStalled && { isStalled }) });
   }
 }

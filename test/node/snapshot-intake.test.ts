@@ -87,16 +87,23 @@ test('starts over if the first sender has dropped the snapshot', async () => {
 });
 
 test.each([
-  [240 * mib, 11],
-  [mib * mib, 600],
-])('with %d bytes staged, it waits %d s for an absent sender', async (receivedBytes, seconds) => {
-  const { clock, offer } = start({ receivedBytes }, { kind: 'failed', reason: 'down' });
-  await offer();
-  await clock.advance(1000 * (seconds - 1));
-  expect([await offer(), await offer()]).toEqual(['deferred', 'deferred']);
-  await clock.advance(1000);
-  expect([await offer(), await offer()]).toEqual(['deferred', 'wanted']);
-});
+  [240 * mib, 11, {}],
+  [mib * mib, 600, {}],
+  [mib, 600, { isStalled: true }],
+] as const)(
+  'with %d bytes staged, it waits %d s for a sender: %j',
+  async (receivedBytes, seconds, failure) => {
+    const { clock, offer } = start(
+      { receivedBytes },
+      { kind: 'failed', reason: 'down', ...failure },
+    );
+    await offer();
+    await clock.advance(1000 * (seconds - 1));
+    expect([await offer(), await offer()]).toEqual(['deferred', 'deferred']);
+    await clock.advance(1000);
+    expect([await offer(), await offer()]).toEqual(['deferred', 'wanted']);
+  },
+);
 
 test('reports the time left only while chunks arrive', async () => {
   const { clock, staged, intake } = start();
