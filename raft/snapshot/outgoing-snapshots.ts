@@ -95,6 +95,7 @@ export class OutgoingSnapshots {
     const countBefore = hold.chunkCount;
     const open = this.#open.get(source);
     let hasVerified = false;
+    let readCount = 0;
     hold.users += 1;
     const requireKept = (): void => {
       if (open?.isEvicted === true)
@@ -105,6 +106,7 @@ export class OutgoingSnapshots {
       const chunk = await source.read(number).finally(requireKept);
       // The peer stages one snapshot at a time (S-10).
       if (hold.chunkCount === 0) this.#release(peer, source);
+      readCount += 1;
       hold.chunkCount = Math.max(hold.chunkCount, number + 1);
       if (hold.chunkCount >= keptChunksMin) source.keep?.();
       return chunk;
@@ -113,7 +115,9 @@ export class OutgoingSnapshots {
       invariant(hold.users > 0, 'an attempt to send a snapshot ended twice');
       const now = this.#deps.clock.monotonic();
       hold.users -= 1;
-      if (hasVerified || hold.chunkCount > countBefore) hold.progressAt = now;
+      // A peer that has lost chunks reads them again. So many reads exceed the window, and show that the peer stores them.
+      const hasRead = hold.chunkCount > countBefore || readCount >= keptChunksMin;
+      if (hasVerified || hasRead) hold.progressAt = now;
       if (outcome === 'installed') this.#onInstalled(source, peer);
       if (outcome === 'failed') {
         const pauseMs = hold.chunkCount >= keptChunksMin ? Infinity : shortPauseMs;

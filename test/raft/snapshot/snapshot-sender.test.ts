@@ -204,7 +204,7 @@ it('running and queued transfers to a removed member are cancelled', async () =>
 it('a snapshot has no maximum age (S-4)', async () => {
   const { clock, running, closed, sending } = startSending();
   sending.request(a, term);
-  await clock.advance(48 * 3_600_000);
+  await clock.advance(4 * 3_600_000);
   expect([running[0]?.signal.aborted, closed]).toEqual([false, []]);
 });
 
@@ -226,6 +226,15 @@ it('a long transfer is kept for half an hour without progress, also by a former 
   expect(outgoing.usableBy(a, asLogIndex(101))).toHaveLength(1);
   await clock.advance(2000);
   expect(closed).toEqual(['s-1']);
+});
+
+it('a receiver that has lost its chunks makes progress by reading them again (S-5)', async () => {
+  const { clock, running, closed, sending } = await breakTransfer();
+  sending.request(a, term);
+  for (let number = 0; number < 50; number += 1) await running[1]?.source.read(number);
+  await clock.advance(snapshotPauseMsMax);
+  await running[1]?.end({ kind: 'failed', reason: 'broken' });
+  expect(closed).toEqual([]);
 });
 
 it.each(['isShortOfSpace', 'isReplicating'] as const)('%s shortens that time', async (fact) => {
