@@ -63,6 +63,8 @@ export class SimDisk implements Disk {
   readonly #wait: Wait;
   #names = new NameTable();
   readonly #directories = new Set<string>();
+  /** The directories whose removal a power loss may still undo. */
+  readonly #removed = new Set<string>();
   /** The position of a byte that cannot be read. */
   readonly #badSectors = new WeakMap<SimInode, number>();
   #operationCount = 0;
@@ -237,6 +239,12 @@ export class SimDisk implements Disk {
         }
       };
       await this.#run(path, { verb: 'create directory', needsSpace: true, act });
+      // A real disk syncs the parent, and with it the removal of other directories.
+      for (const removed of this.#removed) {
+        if (dirname(removed) !== dirname(path)) continue;
+        if (this.#names.list(removed).length === 0) this.#names.sync(removed);
+        this.#removed.delete(removed);
+      }
     }
   }
 
@@ -264,6 +272,7 @@ export class SimDisk implements Disk {
     for (const file of this.#names.paths().filter((each) => each.startsWith(`${path}/`))) {
       await this.remove(file);
     }
+    this.#removed.add(path);
   }
 
   /** Never fails and takes no time. */
