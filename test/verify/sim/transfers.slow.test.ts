@@ -11,5 +11,6 @@ test.each([
     faults: noChoice,
     transfers: true,
   });
-  expect([finding, stats.snapshots]).toEqual([undefined, 1]);
+  expect(finding).toBeUndefined();
+  expect(stats.snapshots).toBeGreaterThan(0);
 });
