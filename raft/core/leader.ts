@@ -114,14 +114,14 @@ export class Leader {
     return this.#peers.all;
   }
 
-  /** Undefined if there is none. The previous leader's notice stands until its peer responds. */
+  /** Undefined if there is none. The previous leader's notice stands until its peer responds, or the log has passed it. */
   get spools(): readonly SpoolNotice[] | undefined {
     const { persistence, spools } = this.#shared;
     let notices: SpoolNotice[] | undefined;
     for (const [peer, { spool, lastContact }] of this.#peers.all) {
       const notice =
         lastContact === undefined
-          ? spools.notices?.find((it) => it.peer === peer)
+          ? spools.notices?.find((it) => it.peer === peer && it.index >= persistence.log.base.index)
           : spool.noticeFor(peer, persistence.log.base.index);
       if (notice !== undefined) (notices ??= []).push(notice);
     }

@@ -43,6 +43,8 @@ const skipsMax = 3;
 export class Progress {
   readonly inflight: InflightWindow;
   readonly spool: SpoolFeed;
+  /** The last index of a spool that has ended, until the peer is probed there. */
+  #replayEnd: LogIndex | undefined;
   #state: ProgressState = 'probe';
   #matchIndex: LogIndex = asLogIndex(0);
   #nextIndex: LogIndex;
@@ -158,10 +160,17 @@ export class Progress {
   onSpoolReport(report: SpoolReport | undefined, round: number, lastIndex: LogIndex): void {
     const before = this.spool.report;
     this.spool.onReport(report, round);
-    if (this.spool.report?.isReplaying === true) this.#skipsLeft = 0;
-    // The replay has ended, but its last acknowledgements may be late or lost.
-    else if (before?.isReplaying === true && this.#state !== 'snapshot')
-      this.probeFrom(asLogIndex(Math.min(before.last, lastIndex) + 1));
+    const current = this.spool.report;
+    if (current !== undefined) this.#replayEnd = undefined;
+    // A whole replay may fall between two reports. If the spool was discarded instead, the peer rejects the probe.
+    const isGone = current === undefined && this.#state !== 'replicate';
+    if (current?.isReplaying === true) this.#skipsLeft = 0;
+    else if (before !== undefined && (before.isReplaying || isGone)) this.#replayEnd = before.last;
+    if (this.#replayEnd === undefined || this.#state === 'snapshot' || this.#state === 'lost')
+      return;
+    // The replay's last acknowledgements may be late or lost.
+    this.probeFrom(asLogIndex(Math.min(this.#replayEnd, lastIndex) + 1));
+    this.#replayEnd = undefined;
   }
 
   awaitSnapshot(): void {
@@ -175,6 +184,7 @@ export class Progress {
   onSnapshotInstalled(index: LogIndex): void {
     if (this.#state !== 'snapshot') return;
     this.#skipsLeft = 0;
+    this.#replayEnd = undefined;
     this.probeFrom(asLogIndex(index + 1));
   }
 

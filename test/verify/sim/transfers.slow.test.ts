@@ -4,6 +4,8 @@ import { noChoice, simulate } from '../../../verify/sim/index.ts';
 test.each([
   ['the log fills the link after a restart and a change of leader', 1002],
   ['the receiver of a second snapshot loses power', 1003],
+  ['the receiver restarts, and ends its replay before the leader hears of it', 1041],
+  ['a follower that has restarted becomes the leader', 1062],
 ])('a join keeps its progress when %s (S-5)', async (_, seed) => {
   const { finding, stats } = await simulate({
     seed,
