@@ -111,7 +111,9 @@ export type KeyOutcome =
 
 /** Decodes a key, which may be empty. The parts share no memory with `bytes`. */
 export function decodeKey(bytes: Uint8Array): KeyOutcome {
-  const parts: KeyPart[] = [];
+  // V8 may drop the sign of a NaN in an array that has held only numbers.
+  const parts: KeyPart[] = [''];
+  parts.pop();
   let position = 0;
   while (position < bytes.length) {
     const end = partEnd(bytes, position);

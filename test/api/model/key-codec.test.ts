@@ -247,3 +247,11 @@ function compareNumbers(left: number, right: number): number {
 function hexOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('hex');
 }
+
+test('a NaN as the first part keeps its sign, also before V8 has seen other parts', async () => {
+  const path = '../../../api/model/key-codec.ts?unused';
+  const fresh = await import(path);
+  const bytes = Uint8Array.from(Buffer.from('210007ffffffffffff', 'hex'));
+  for (let call = 0; call < 100; call += 1)
+    expect(encodeKey(fresh.decodeKey(bytes).parts)).toEqual(bytes);
+});
