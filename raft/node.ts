@@ -125,7 +125,7 @@ export class RaftNode<Result> {
       electionTimeoutMs,
       logger,
       peers: () => this.status().peers,
-      sendingIndex: () => findPinnedIndex(this.#receivers),
+      sendingIndex: () => (core.knowsSpools ? findPinnedIndex(this.#receivers) : log.base.index),
       keptIndex: () => deps.keptIndex?.(),
       membershipAt: (index) => core.membershipAt(index),
       onCompacted: (index) => this.#onCompacted(index),

@@ -80,7 +80,7 @@ export function boot({ nodeId, config }: CoreOptions, stored: BootState, deps: C
     slowLeaderBackoff: new TransferBackoff(config),
     holderBackoffs: new HolderBackoffs(config),
     lastLeader: { timeoutMs: config.electionTimeoutMs },
-    spools: { notices: undefined },
+    spools: { notices: undefined, areKnown: false },
     lostPeers: new Set(),
     nextId: createIdSource(deps),
     events,

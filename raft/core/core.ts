@@ -100,6 +100,11 @@ export class RaftCore {
     return this.#shared.apply.isBlocked;
   }
 
+  /** False after a start, until this node leads or a leader has named the spools. */
+  get knowsSpools(): boolean {
+    return this.role === 'leader' || this.#shared.spools.areKnown;
+  }
+
   /** The members' spools, for which the log must keep entries (S-3). */
   get spools(): readonly SpoolNotice[] {
     const { role } = this.#election;

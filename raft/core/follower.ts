@@ -74,6 +74,7 @@ export class Follower {
     const { divergence, freshness, clock, nextId } = this.#shared;
     if (message.diverged !== undefined) divergence.onNotice(message.diverged);
     this.#shared.spools.notices = message.spools;
+    this.#shared.spools.areKnown = true;
     const stateHash = divergence.report;
     if (message.clockSkewMs === undefined) clock.onUnknown();
     else clock.onMeasured(message.clockSkewMs, now);

@@ -49,7 +49,13 @@ export type RaftMessage =
       readonly nonce: number;
     }
   /** Sent only once the vote is durable (P-1). Echoes the request's nonce (P-2). */
-  | { readonly kind: 'voteResponse'; readonly granted: boolean; readonly nonce: number }
+  | {
+      readonly kind: 'voteResponse';
+      readonly granted: boolean;
+      readonly nonce: number;
+      /** For a candidate that has restarted since the last heartbeat (S-3). */
+      readonly spools?: readonly SpoolNotice[] | undefined;
+    }
   /** AppendEntries: contiguous entries after `prev`, possibly none. For `round`, see `Rounds`. */
   | {
       readonly kind: 'append';

@@ -48,8 +48,8 @@ export type Shared = {
   readonly disk: OwnDisk;
   /** The election timeout of the current or last leader; at first, this node's. */
   readonly lastLeader: { timeoutMs: number };
-  /** From the latest heartbeat that this node sent or received. */
-  readonly spools: { notices: readonly SpoolNotice[] | undefined };
+  /** From the latest heartbeat that this node sent or received. `areKnown`: the node has followed a leader since its start. */
+  readonly spools: { notices: readonly SpoolNotice[] | undefined; areKnown: boolean };
   /** `hasBegun`: the node is about to stop, and takes no more read leases. Set by the driver. */
   readonly shutdown: { hasBegun: boolean };
   /** Used only by a leader, but kept here because the same node may lead the next term (Q-8). */

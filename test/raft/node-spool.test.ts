@@ -182,6 +182,19 @@ describe('the leader', () => {
     expect(transfers).toHaveLength(1);
   });
 
+  it('sends the entries again after a broken connection, and none beyond a gap', async () => {
+    const { write, report, node, sent, index } = await startSender();
+    await write(10);
+    await report(0);
+    await report(4);
+    node.onUnreachable(other);
+    await write(10);
+    const sentCount = sent.length;
+    await report(6);
+    const first = sent.slice(sentCount).find(({ message }) => message.kind === 'spool');
+    expect(first.message.after).toBe(index + 6);
+  });
+
   it('keeps the log for a peer that is back on the log, although its spool still fills', async () => {
     const { write, report, respond, node, log, index, transfers } = await startSender();
     await report(0);

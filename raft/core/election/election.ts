@@ -148,12 +148,13 @@ export class Election {
       from: nodeId,
       to: from,
       term: this.term,
-      message: { kind: 'voteResponse', granted, nonce },
+      message: { kind: 'voteResponse', granted, nonce, spools: this.#shared.spools.notices },
     });
   }
 
   onVoteResponse(from: NodeId, message: MessageOf<'voteResponse'>, now: MonotonicMs): void {
     if (this.#role.kind !== 'candidate') return;
+    this.#shared.spools.notices ??= message.spools;
     this.#role.onVote(from, message);
     this.#countVotes(this.#role, now);
   }

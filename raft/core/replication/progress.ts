@@ -209,6 +209,7 @@ export class Progress {
   }
 
   onUnreachable(): void {
+    this.spool.onUnreachable();
     if (this.#state === 'replicate') this.probeFrom(asLogIndex(this.#matchIndex + 1));
   }
 

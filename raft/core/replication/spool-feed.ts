@@ -51,6 +51,12 @@ export class SpoolFeed {
     if (isNewRequest || this.#sentIndex < report.last) this.#sentIndex = report.last;
   }
 
+  /** The entries in flight may be lost, and the peer would discard all that follows them. */
+  onUnreachable(): void {
+    this.#inflight.clear();
+    this.#sentIndex = this.#report?.last ?? this.#sentIndex;
+  }
+
   /** The result of a transfer may arrive before the report that the replay has begun. */
   onSnapshotInstalled(index: LogIndex, base: LogIndex, round: number): void {
     if (this.#report === undefined && index < base) this.trend.onOverrun();

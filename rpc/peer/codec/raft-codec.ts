@@ -123,7 +123,14 @@ function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
     case 'requestVote':
       return { term, requestVote: voteToWire(message.last, message.nonce, message.transfer) };
     case 'voteResponse':
-      return { term, voteResponse: { granted: message.granted, nonce: toU64(message.nonce) } };
+      return {
+        term,
+        voteResponse: {
+          granted: message.granted,
+          nonce: toU64(message.nonce),
+          spools: message.spools?.slice(),
+        },
+      };
     case 'append':
       return {
         term,
@@ -255,10 +262,12 @@ function spoolFromWire({ after, last, requestId, isReplaying }: wire.SpoolReport
   };
 }
 
-function noticesFromWire({ spools }: wire.Heartbeat): readonly SpoolNotice[] | undefined {
+function noticesFromWire({
+  spools,
+}: Pick<wire.Heartbeat, 'spools'>): readonly SpoolNotice[] | undefined {
   if (spools.length === 0) return undefined;
   return spools.map(({ peer, index, isBehind }) => {
-    if (!isNodeId(peer)) throw new PeerProtocolError('malformed node id in a heartbeat');
+    if (!isNodeId(peer)) throw new PeerProtocolError('malformed node id of a spool');
     return { peer, index: logIndex(index), isBehind };
   });
 }
@@ -363,7 +372,8 @@ function rareKindFromWire(message: wire.RaftMessage): RaftMessage {
   }
   if (message.voteResponse) {
     const { granted, nonce } = message.voteResponse;
-    return { kind: 'voteResponse', granted, nonce: fromU64(nonce) };
+    const spools = noticesFromWire(message.voteResponse);
+    return { kind: 'voteResponse', granted, nonce: fromU64(nonce), spools };
   }
   if (message.readIndexRequest) {
     return { kind: 'readIndexRequest', requestId: fromU64(message.readIndexRequest.requestId) };

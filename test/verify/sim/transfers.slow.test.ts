@@ -6,6 +6,8 @@ test.each([
   ['the receiver of a second snapshot loses power', 1003],
   ['the receiver restarts, and ends its replay before the leader hears of it', 1041],
   ['a follower that has restarted becomes the leader', 1062],
+  ['a partition loses entries of a spool that is far behind', 2027],
+  ['the leader restarts and is elected again while the receiver is down', 2063],
 ])('a join keeps its progress when %s (S-5)', async (_, seed) => {
   const { finding, stats } = await simulate({
     seed,

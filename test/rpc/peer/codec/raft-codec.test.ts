@@ -56,6 +56,11 @@ const append: fc.Arbitrary<RaftMessage> = fc
     return { kind: 'append', prev, entries, commitIndex, round };
   });
 
+const spools = fc.option(
+  fc.array(fc.record({ peer: hash, index, isBehind: fc.boolean() }), { minLength: 1 }),
+  { nil: undefined },
+);
+
 const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
   preVote: fc.record({ kind: fc.constant('preVote'), last: id, nonce: count }),
   preVoteResponse: fc.record({
@@ -73,6 +78,7 @@ const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
     kind: fc.constant('voteResponse'),
     granted: fc.boolean(),
     nonce: count,
+    spools,
   }),
   append,
   appendAccepted: fc.record({
@@ -96,10 +102,7 @@ const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
     echo: fc.option(fc.record({ stamp: count, commitIndex: index }), { nil: undefined }),
     diverged: fc.record({ index, hash }),
     clockSkewMs: fc.maxSafeInteger(),
-    spools: fc.option(
-      fc.array(fc.record({ peer: hash, index, isBehind: fc.boolean() }), { minLength: 1 }),
-      { nil: undefined },
-    ),
+    spools,
     readLease: fc.oneof(
       fc.constantFrom(undefined, 'revoked' as const),
       fc.record({ stamp: count, durationMs: count, floor: index }),
