@@ -5,7 +5,13 @@
  */
 export { JsonError, parseJson } from './json-node.ts';
 export type { JsonNode } from './json-node.ts';
-export { formatKey, KeySyntaxError, parseKeyPath, parsePrefixPath } from './key-path.ts';
+export {
+  formatKey,
+  formatPart,
+  KeySyntaxError,
+  parseKeyPath,
+  parsePrefixPath,
+} from './key-path.ts';
 export { keyFromJson, keyToJson } from './keys.ts';
 export { depthMax, outlineOf, parsePlain } from './plain.ts';
 export { formatNumber, parseNumber } from './scalars.ts';

@@ -139,7 +139,7 @@ function unescapeString(segment: string, whole: string): string {
   }
 }
 
-function formatPart(part: KeyPart): string {
+export function formatPart(part: KeyPart): string {
   if (typeof part === 'string') return formatString(part);
   if (typeof part === 'number') return `#${formatNumber(part)}`;
   if (typeof part === 'bigint') return `${part}n`;

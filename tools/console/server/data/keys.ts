@@ -5,6 +5,7 @@ import { invariant } from '../../../../base/invariant.ts';
 import { decodeKey, encodeCursor, encodeKey, type KeyPart } from '../../../../api/model/index.ts';
 import {
   formatKey,
+  formatPart,
   formatNumber,
   KeySyntaxError,
   parseKeyPath,
@@ -50,7 +51,7 @@ export function pathOf(key: Uint8Array): string {
 }
 
 export function describePart(part: KeyPart): Part {
-  const segment = formatKey([part]);
+  const segment = formatPart(part);
   if (typeof part === 'string') return { type: 'string', text: part, segment };
   if (typeof part === 'number') return { type: 'number', text: formatNumber(part), segment };
   if (typeof part === 'bigint') return { type: 'bigint', text: `${part}n`, segment };
