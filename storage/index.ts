@@ -107,6 +107,7 @@ export { isUuid } from './kv/catalog/catalog-codec.ts';
 export type { Token } from './kv/catalog/catalog-record.ts';
 export type { SigningKey } from './kv/catalog/key-ring.ts';
 export { changesAccess } from './kv/model/catalog-command.ts';
+export { deriveNumber } from './kv/groups/history.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
 export { ChangeCursor, type ChangeSource } from './kv/catalog/change-journal.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';

@@ -1,6 +1,6 @@
 /** The databases of a run with groups. Those of the workloads move continually, and each group has one that stays. */
 import type { Clock } from '../../base/clock.ts';
-import { defaultDatabaseName } from '../../storage/index.ts';
+import { defaultDatabaseName, deriveNumber } from '../../storage/index.ts';
 import { poll } from '../../tools/launcher/index.ts';
 import { streamOf } from '../sim/index.ts';
 import { findUnfinished, resultOf } from './checks/moves.ts';
@@ -45,7 +45,8 @@ export class Moves {
         at === 0
           ? { name: defaultDatabaseName, id, token }
           : await createDatabase(admin, `db${at}`, group);
-      const number = await this.#findNewNumber(testbed.group(group));
+      const number = at === 0 ? 0 : deriveNumber(database.id, () => false);
+      await this.#awaitOwner(testbed.group(group), number);
       this.movers.push(
         new Mover(this.access, { ...database, number, group }, streamOf(seed, database.name)),
       );
@@ -85,12 +86,11 @@ export class Moves {
     this.access.close();
   }
 
-  /** Clients are not told a database's number, but the group's report has one number that no mover knows yet. */
-  async #findNewNumber(group: ChaosCluster): Promise<number> {
-    const known = new Set(this.movers.map(({ database }) => database.number));
-    return await group.until(`${group.name} to report its database`, recoveryMsMax, async () => {
-      const response = await this.access.ask(group, { report: true });
-      return response?.report?.databases.find(({ database }) => !known.has(database))?.database;
+  /** Clients are not told a database's number, so the group confirms the derived number. */
+  async #awaitOwner(group: ChaosCluster, number: number): Promise<void> {
+    await group.until(`${group.name} to own database ${number}`, recoveryMsMax, async () => {
+      const response = await this.access.ask(group, { inspect: number });
+      return response?.inspection?.isOwner === true || undefined;
     });
   }
 

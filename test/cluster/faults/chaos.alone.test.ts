@@ -14,15 +14,16 @@ const groups = ' --groups --databases 1';
 /** Regions take six nodes and their proxies. On two cores, the runner itself is then short of CPU. */
 const modes = ['', ' --backup', groups, ...(availableParallelism() >= 4 ? [' --regions'] : [])];
 // The share's low digits choose the faults, and every fault should meet every mode. Groups get the faults in moves.
-const mode = modes[Math.floor(seed / 1000) % modes.length];
-const kinds =
-  mode === groups
-    ? parseFaultKinds('moves', { hasGroups: true })
-    : parseFaultKinds('all', { hasRegions: mode === ' --regions' });
-const faults = shareOf(kinds, 4);
-const command = `chaos --seed ${seed} --minutes 0.5 --faults ${faults.join(',')}${mode}`;
+const chosen = modes[Math.floor(seed / 1000) % modes.length];
+const commands = (process.env.CHAOS_MODES === 'all' ? modes : [chosen]).map((mode) => {
+  const kinds =
+    mode === groups
+      ? parseFaultKinds('moves', { hasGroups: true })
+      : parseFaultKinds('all', { hasRegions: mode === ' --regions' });
+  return `chaos --seed ${seed} --minutes 0.5 --faults ${shareOf(kinds, 4).join(',')}${mode}`;
+});
 
-test(`kvorum ${command} passes every check`, { timeout: 600_000 }, async () => {
+test.each(commands)('kvorum %s passes every check', { timeout: 600_000 }, async (command) => {
   process.stdout.write(`Repeat: npx kvorum ${command}\n`);
   const folder = mkdtempSync(join(tmpdir(), 'kvorum-chaos-'));
   const dir = join(folder, 'run');
@@ -30,7 +31,8 @@ test(`kvorum ${command} passes every check`, { timeout: 600_000 }, async () => {
   const run = new TestProcess([...command.split(' '), ...place]);
   onTestFinished(async () => await run.kill());
   onTestFailed(() => void process.stderr.write(run.output));
-  expect((await run.exited).code).toBe(0);
+  const { code } = await run.exited;
+  expect(code, `the output ends with:\n${run.output.slice(-2000)}`).toBe(0);
   const record = JSON.parse(readFileSync(join(dir, 'record.json'), 'utf8'));
   expect(record.checks.filter(({ passed }) => passed).map(({ name }) => name)).toEqual(
     expect.arrayContaining(['linearizability', 'availability', 'health reports']),
