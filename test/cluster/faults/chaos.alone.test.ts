@@ -15,6 +15,7 @@ const groups = ' --groups --databases 1';
 const modes = ['', ' --backup', groups, ...(availableParallelism() >= 4 ? [' --regions'] : [])];
 // The share's low digits choose the faults, and every fault should meet every mode. Groups get the faults in moves.
 const chosen = modes[Math.floor(seed / 1000) % modes.length];
+// oxlint-disable-next-line node/no-process-env -- set by .ci/run
 const commands = (process.env.CHAOS_MODES === 'all' ? modes : [chosen]).map((mode) => {
   const kinds =
     mode === groups
