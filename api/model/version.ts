@@ -89,4 +89,6 @@ export const featureVersions = {
   resumedMoves: 5,
   /** A snapshot's list of files may span several chunks (S-16). */
   dividedFileLists: 5,
+  /** Separate commits may repeat a key, and have an expiry. */
+  repeatedCommits: 5,
 } as const;

@@ -11,13 +11,11 @@ import {
   versionstampAt,
 } from '../../api/model/index.ts';
 import type { AtomicResult, Enqueue, Mutation, Value } from '../../api/model/index.ts';
-import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { LogIndex, WallMs } from '../../base/brand.ts';
 import { indexNamedBy } from '../../base/pinned-messages.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import {
   bytesOfCheck,
-  textOfBytes,
   type AtomicCommand,
   type CommandCheck,
   type StoredEntry,
@@ -188,7 +186,7 @@ function decodeImportedIndex(
   return importedIndex;
 }
 
-/** Allows only mutations that only an index can refuse, and that do not overwrite each other. */
+/** Allows only mutations that only an index or a limit on size can refuse. */
 function requireSeparable(message: wire.AtomicRequest, mutations: readonly Mutation[]): void {
   const { checks, enqueues, acknowledge, returnValues } = message;
   requireValid(
@@ -197,19 +195,9 @@ function requireSeparable(message: wire.AtomicRequest, mutations: readonly Mutat
       !returnValues,
     'Separate commits need at least one mutation, and have no checks, enqueues, acknowledge or return_values.',
   );
-  const fingerprints = new Set<number>();
-  for (const { key } of mutations) fingerprints.add(fingerprintOf(key));
-  const keys = fingerprints.size < mutations.length ? new Set<string>() : undefined;
-  decodeEach('mutations', mutations, (mutation) => {
-    requireValid(
-      mutation.kind === 'delete' || (mutation.kind === 'set' && mutation.expiry === undefined),
-      'A separate commit is a set without expiry, or a delete.',
-    );
-    if (keys === undefined) return;
-    const key = textOfBytes(mutation.key);
-    requireValid(!keys.has(key), 'Separate commits of one request need different keys.');
-    keys.add(key);
-  });
+  decodeEach('mutations', mutations, ({ kind }) =>
+    requireValid(kind === 'delete' || kind === 'set', 'A separate commit is a set or a delete.'),
+  );
 }
 
 /** A `rejected` result is not a response but an error; see `toRefusalError`. */

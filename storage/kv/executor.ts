@@ -264,19 +264,19 @@ export class Executor {
 
   #commitSeparately(
     command: AtomicCommand,
-    { index, now }: ApplyPosition,
+    at: ApplyPosition,
     pointers: PointerDraft | undefined,
     full: Refusal | undefined,
   ): AtomicOutcome {
-    const refusals = findRefusals(command, pointers, full);
+    const refusals = findRefusals(command, at.now, pointers, full);
     const [first] = refusals;
     if (first !== undefined && command.isPartial !== true)
       return refused(refusalOfBatch(first, full));
-    commitSeparately(command, index, this.#separateWrites, refusals);
-    const result = { kind: 'committed', versionstamp: versionstampAt(index) } as const;
+    const expiring = commitSeparately(command, at, this.#separateWrites, refusals);
+    const result = { kind: 'committed', versionstamp: versionstampAt(at.index) } as const;
     return {
       result: first === undefined ? result : { ...result, refusals },
-      writes: joinWrites(this.#trackSeparate(now), pointers?.writes),
+      writes: joinWrites(this.#trackSeparate(at.now, expiring), pointers?.writes),
     };
   }
 
@@ -304,9 +304,12 @@ export class Executor {
   }
 
   /** Like `track`. It counts deletions as sets, which only makes scans skip less. */
-  #trackSeparate(now: WallMs): Writes {
+  #trackSeparate(now: WallMs, expiring?: Writes): Writes {
     const { keys } = this.#separateWrites;
-    const tracked = joinWrites(this.expiries.trackNonExpiring(keys), this.blobs.track(keys, now));
+    const tracked = joinWrites(
+      this.expiries.trackSeparate(keys, expiring),
+      this.blobs.track(keys, now),
+    );
     if (this.deletedRanges.tombstones.length === 0) return tracked;
     return joinWrites(tracked, this.deletedRanges.trackSets(keys));
   }

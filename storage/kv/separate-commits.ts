@@ -2,13 +2,25 @@
  * The fast path for an entry that batches independent commits (docs/internals/decisions.md). Only an index or a
  * limit on size can refuse one, so they are encoded straight into the write buffer. Under load, most writes take this path.
  */
-import type { LogIndex } from '../../base/brand.ts';
+import type { WallMs } from '../../base/brand.ts';
+import { fingerprintOf } from '../../base/byte-arrays.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
-import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
-import { setOrder, versionstampAt, versionstampWithin } from '../../api/model/index.ts';
-import type { Refusal, RefusedCommit } from '../../api/model/index.ts';
+import { textOfBytes, userDataPrefix, type KeyText } from './model/keyspace.ts';
+import { encodeRecord, type RecordText } from './model/record.ts';
+import {
+  featureVersions,
+  firstClusterVersion,
+  formatVersionstamp,
+  setOrder,
+  versionstampAt,
+  versionstampWithin,
+} from '../../api/model/index.ts';
+import type { Mutation, Refusal, RefusedCommit } from '../../api/model/index.ts';
+import { deadlineOf } from './commands/mutation-effects.ts';
+import type { Writes } from './effects.ts';
+import type { ApplyPosition } from './session/sessions.ts';
 import type { PointerDraft } from './indexes/pointer-draft.ts';
 
 /** In no database. The change log numbers commits by position, so a refused one deletes a key under this. */
@@ -21,9 +33,26 @@ const postponed: Refusal = {
 
 const noRefusals: readonly RefusedCommit[] = [];
 
+/** Returns the cluster version that these separate commits need. */
+export function versionOfSeparate({ mutations }: AtomicCommand): number {
+  const fingerprints = new Set<number>();
+  for (const { key } of mutations) fingerprints.add(fingerprintOf(key));
+  const repeatsKey =
+    fingerprints.size < mutations.length &&
+    new Set(mutations.map(({ key }) => textOfBytes(key))).size < mutations.length;
+  return repeatsKey || mutations.some(expires)
+    ? featureVersions.repeatedCommits
+    : firstClusterVersion;
+}
+
+function expires(mutation: Mutation): boolean {
+  return mutation.kind === 'set' && mutation.expiry !== undefined;
+}
+
 /** Adds each commit to `pointers`, and returns those that are refused (Y-4). With `full`, that is every set. */
 export function findRefusals(
   { database, mutations }: AtomicCommand,
+  now: WallMs,
   pointers: PointerDraft | undefined,
   full?: Refusal,
 ): readonly RefusedCommit[] {
@@ -32,11 +61,13 @@ export function findRefusals(
   const refusals: RefusedCommit[] = [];
   for (const [position, mutation] of mutations.entries()) {
     const value = mutation.kind === 'set' ? mutation.value : undefined;
+    // An entry whose deadline has passed gets no pointers.
+    const isDue = mutation.kind === 'set' && (deadlineOf(mutation.expiry, now) ?? Infinity) <= now;
     const refusal =
       (value && full) ??
       (pointers?.isSpent === true
         ? postponed
-        : pointers?.commit([[prefix + textOfBytes(mutation.key), value]]));
+        : pointers?.commit([[prefix + textOfBytes(mutation.key), isDue ? undefined : value]]));
     if (refusal !== undefined) refusals.push({ position, ...refusal });
   }
   return refusals;
@@ -51,15 +82,16 @@ export function refusalOfBatch({ message, code }: Refusal, full?: Refusal): Refu
   };
 }
 
-/** Adds a write for each mutation of the entry at `index`. */
+/** Adds a write for each mutation. Returns the records that have an expiry, unless a later commit replaces them. */
 export function commitSeparately(
   { database, mutations }: AtomicCommand,
-  index: LogIndex,
+  { index, now }: ApplyPosition,
   writes: EncodedWrites,
   refusals: readonly RefusedCommit[] = [],
-): void {
+): Writes | undefined {
   const prefix = userDataPrefix(database);
   const within = versionstampWithin(index, 1);
+  let expiring: Map<KeyText, RecordText | undefined> | undefined;
   let order = 0;
   let refusedCount = 0;
   for (const mutation of mutations) {
@@ -69,16 +101,23 @@ export function commitSeparately(
       writes.add(`${placeholderPrefix}${order}`, undefined);
       continue;
     }
+    expiring?.delete(prefix + textOfBytes(mutation.key));
     if (mutation.kind === 'delete') {
       writes.add(prefix + textOfBytes(mutation.key), undefined);
       continue;
     }
-    invariant(
-      mutation.kind === 'set' && mutation.expiry === undefined,
-      'a separate commit must be a delete or a set without expiry',
-    );
+    invariant(mutation.kind === 'set', 'a separate commit must be a set or a delete');
     setOrder(within, order);
     const versionstamp = order === mutations.length ? versionstampAt(index) : within;
-    writes.addValue(prefix, mutation.key, mutation.value, versionstamp);
+    if (mutation.expiry === undefined) {
+      writes.addValue(prefix, mutation.key, mutation.value, versionstamp);
+      continue;
+    }
+    const key = prefix + textOfBytes(mutation.key);
+    const deadline = deadlineOf(mutation.expiry, now);
+    const record = encodeRecord(mutation.value, formatVersionstamp(versionstamp), deadline);
+    writes.add(key, record);
+    (expiring ??= new Map()).set(key, record);
   }
+  return expiring;
 }

@@ -100,7 +100,8 @@ export class Blobs {
     for (const key of keys) {
       if (!isUserDataKey(key)) continue;
       const [before, after] = [findOwnedBlob(key, this.#find), owners?.get(key)];
-      if (before === after) continue;
+      // Separate commits may repeat a key.
+      if (before === after || writes.has(ownerKey(key))) continue;
       writes.set(ownerKey(key), after?.toString());
       if (before !== undefined)
         this.#move(

@@ -6,6 +6,7 @@ import { versionToLoad } from '../load/load-version.ts';
 import { bytesOfCheck, hasRangeChecks } from '../range-checks/checked-range.ts';
 import { hasDenoForms } from '../schedule/deno-forms.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
+import { versionOfSeparate } from '../separate-commits.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { backupCommands } from './backup.ts';
 import { blobCommands } from './blobs.ts';
@@ -81,6 +82,7 @@ export function clusterVersionOf(command: ClientCommand): number {
   let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
   if (hasRangeChecks(command)) version = featureVersions.rangeChecks;
   if (command.importedIndex !== undefined) version = featureVersions.versionstampJumps;
+  if (command.areSeparate === true) version = Math.max(version, versionOfSeparate(command));
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
   if (command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)
     version = Math.max(version, featureVersions.orderingKeys);

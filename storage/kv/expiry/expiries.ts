@@ -82,13 +82,17 @@ export class Expiries {
     return changes === undefined ? writes : new Map([...writes, ...this.#counted(changes)]);
   }
 
-  /** Returns the index updates for user keys that are deleted or set without a deadline. The caller must apply them. */
-  trackNonExpiring(dataKeys: readonly KeyText[]): Writes {
-    if (this.#count === 0) return noWrites;
-    const changes = new Map<KeyText, undefined>();
-    for (const dataKey of dataKeys) {
+  /** Returns the index updates for written user keys, of which only `expiring` have deadlines. The caller must apply them. */
+  trackSeparate(dataKeys: readonly KeyText[], expiring: Writes = noWrites): Writes {
+    if (this.#count + expiring.size === 0) return noWrites;
+    const changes = new Map<KeyText, RecordText | undefined>();
+    for (const dataKey of this.#count === 0 ? [] : dataKeys) {
       const replaced = keyOf(dataKey, this.#find(dataKey));
       if (replaced !== undefined) changes.set(replaced, undefined);
+    }
+    for (const [dataKey, record] of expiring) {
+      const added = keyOf(dataKey, record);
+      if (added !== undefined) changes.set(added, indexRecord);
     }
     return changes.size === 0 ? noWrites : this.#counted(changes);
   }

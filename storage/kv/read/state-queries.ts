@@ -81,10 +81,11 @@ export abstract class StateQueries {
   /** Returns true if an index or a limit on size would fail all these separate commits, were they the next entry. */
   refusesBatch(command: AtomicCommand, { stampedAt }: Entry): boolean {
     const { executor } = this.state;
-    const pointers = executor.draftPointers(laterOf(stampedAt, this.now));
+    const now = laterOf(stampedAt, this.now);
+    const pointers = executor.draftPointers(now);
     if (command.isPartial === true) return false;
     const full = executor.findSizeRefusal(command.database);
-    return findRefusals(executor.catalog.slots.resolve(command), pointers, full).length > 0;
+    return findRefusals(executor.catalog.slots.resolve(command), now, pointers, full).length > 0;
   }
 
   /** Returns the state hash at `index` (H-1), if it is among the last 1024 entries applied since the start. */

@@ -78,13 +78,8 @@ function findCommitProblem({
   enqueues,
   areSeparate,
 }: AtomicCommand): string | undefined {
-  if (
-    areSeparate === true &&
-    !mutations.every(
-      (each) => each.kind === 'delete' || (each.kind === 'set' && each.expiry === undefined),
-    )
-  )
-    return 'a separate commit must be a deletion, or a set without an expiry';
+  if (areSeparate === true && !mutations.every(({ kind }) => kind === 'delete' || kind === 'set'))
+    return 'a separate commit must be a set or a deletion';
   return enqueues?.some(
     ({ delayMs = 0, deduplication }) => delayMs + (deduplication?.windowMs ?? 0) >= numberMax,
   ) === true

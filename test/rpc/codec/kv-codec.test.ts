@@ -1,4 +1,3 @@
-import { fingerprintOf } from '../../../base/byte-arrays.ts';
 import { expect, test } from 'vitest';
 import { asLogIndex, asWallMs } from '../../../base/brand.ts';
 import { AtomicRequest, GetRequest } from '../../../protos/gen/kv.ts';
@@ -382,20 +381,11 @@ test.each([
   ['a check', { checks: [check] }, 'no checks'],
   ['an enqueue', { enqueues: [{ payload: Buffer.of(0xff, 0x0f, 0x30) }] }, 'no checks, enqueues'],
   ['return_values', { returnValues: true }, 'return_values'],
-  ['an expiry', { mutations: [{ ...set, expireInMs: 5 }] }, 'a set without expiry'],
-  ['a versionstamp in a key', { mutations: [{ ...set, kind: 9 }] }, 'a set without expiry'],
-  ['one key twice', { mutations: [set, { kind: 2, key: set.key }] }, 'different keys'],
+  ['a versionstamp in a key', { mutations: [{ ...set, kind: 9 }] }, 'a set or a delete'],
 ])('separate commits with %s are refused', (_, parts, message) => {
   const request = { mutations: [set], separate: true };
   expect(decodeAtomicRequest(AtomicRequest.encode(request).finish()).areSeparate).toBe(true);
   const decode = () => decodeAtomicRequest(AtomicRequest.encode({ ...request, ...parts }).finish());
   expect(decode).toThrow(InvalidRequestError);
   expect(decode).toThrow(message);
-});
-
-test('separate commits may have different keys with one fingerprint', () => {
-  const keys = [keyOf('k57593'), keyOf('k80858')];
-  expect(new Set(keys.map((key) => fingerprintOf(key))).size).toBe(1);
-  const request = { mutations: keys.map((key) => ({ kind: 2, key })), separate: true };
-  expect(decodeAtomicRequest(AtomicRequest.encode(request).finish()).mutations).toHaveLength(2);
 });

@@ -13,6 +13,7 @@ import {
 } from '../../../../storage/index.ts';
 import type { AtomicCommand } from '../../../../storage/index.ts';
 import { decodeIndex } from '../../../../storage/kv/indexes/index-record.ts';
+import { pick, seededRandom } from '../../../../verify/sim/seeded-random.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { atomic, setOf, u64, v8 } from '../../../support/storage/kv-fixture.ts';
 
@@ -437,3 +438,36 @@ test('only an index that is created from version 4 on takes an ArrayBuffer as by
   write(1, null);
   expect(await pointers()).toEqual([]);
 });
+
+test.each([1, 2, 3, 4])(
+  'separate commits of few keys equal single commits, with seed %d',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const [together, apart] = [await open({}), await open({})];
+    const large = 'x'.repeat(3000);
+    const draw = () => {
+      const id = pick(random, [1, 2, 3]);
+      const value = { email: pick(random, ['a', 'b', 'c']), text: pick(random, ['', '', large]) };
+      return pick(random, [remove(id), set(id, value), set(id, value, 0), set(id, value, 1e9)]);
+    };
+    const stateOf = async ({ driven: { machine }, pointers }) => ({
+      entries: [1, 2, 3]
+        .map((id) => machine.get(0, keyOf(id)))
+        .map((entry) => entry && [entry.value, entry.expiresAt > 0]),
+      pointers: await pointers(),
+      expiring: machine.expiringCount,
+    });
+    for (let round = 0; round < 60; round += 1) {
+      const mutations = times(pick(random, [2, 5, 12]), draw);
+      const { refusals = [] } = together.driven.apply(batch(mutations));
+      const results = mutations.map((mutation) =>
+        apart.driven.apply(atomic({ mutations: [mutation] })),
+      );
+      expect(refusals.map(({ position }) => position)).toEqual(
+        results.flatMap(({ kind }, position) => (kind === 'rejected' ? [position] : [])),
+      );
+      if (round % 7 === 0) await together.driven.machine.checkpoint();
+      expect(await stateOf(together)).toEqual(await stateOf(apart));
+    }
+  },
+);
