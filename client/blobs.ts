@@ -3,6 +3,7 @@
  * which every release reads and which needs no upload. Anything else is streamed (blob-streams.ts).
  */
 import { compareBytes } from '../base/byte-arrays.ts';
+import { isBlob, isBytes } from '../base/realms.ts';
 import { planSet } from './atomic-operation.ts';
 import {
   blobKeys,
@@ -39,7 +40,7 @@ export async function setBlob<Result>(
     readonly source: KvBlobSource;
     readonly options: KvSetOptions & KvCallOptions;
   },
-  commit: (mutations: readonly PlannedMutation[]) => Promise<Result>,
+  commit: (mutations: readonly PlannedMutation[], placed?: KvCallOptions) => Promise<Result>,
 ): Promise<Result> {
   const { source, options } = params;
   if (fitsEntries(source))
@@ -49,9 +50,13 @@ export async function setBlob<Result>(
     encodeOnlyMutation(planSet(calls.codec, each, null, options));
   const key = [...params.key];
   const { expireIn } = options;
-  return await uploadBlob(calls, params, ({ blob, bytes }) =>
-    commit([{ type: 'setBlob', key, blob, bytes, expireIn }]),
-  );
+  const upload = (placed: KvCallOptions): Promise<Result> =>
+    uploadBlob(calls, params, ({ blob, bytes }) =>
+      commit([{ type: 'setBlob', key, blob, bytes, expireIn }], placed),
+    );
+  // A stream may take any time, and may itself read the key.
+  const isStream = !isBytes(source) && !isBlob(source);
+  return await calls.holdKeys([encodeReadKey(key)], options, upload, isStream);
 }
 
 /** Implements `Kv.getBlob`. */

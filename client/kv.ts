@@ -26,6 +26,7 @@ import { checkCount, planExpiry } from './internal/expiry.ts';
 import { checkArguments } from './internal/signatures.ts';
 import type { Scope } from './internal/arguments.ts';
 import { checkPositive, KvListIterator, rangeOf } from './list-iterator.ts';
+import { holdsKeys, inTurn } from './order/held-keys.ts';
 import { KvQueue } from './queue.ts';
 import { listenToQueue } from './queue-listener.ts';
 import type { BeginCommit, KvQueueHandler } from './queue-listener.ts';
@@ -106,13 +107,9 @@ export class Kv {
   async get<T = unknown>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
     checkArguments('kv.get', arguments, this.#scope);
     const encoded = encodeReadKey(key);
-    this.#calls.checkOpen();
-    const batched = options ? undefined : this.#calls.sender.batching?.get(encoded);
-    if (batched) {
-      const entries = await batched.entries;
-      if (entries) return toEntryMaybe(this.#codec, entries[batched.position], key);
-    }
-    const [entry] = await this.#calls.get([encoded], options ?? {});
+    const entry = options
+      ? (await this.#calls.get([encoded], options))[0]
+      : await this.#calls.getOne(encoded);
     return toEntryMaybe(this.#codec, entry, key);
   }
 
@@ -247,8 +244,8 @@ export class Kv {
     options: KvSetOptions & KvCallOptions = {},
   ): Promise<KvCommitResult> {
     checkArguments('kv.setBlob', arguments, this.#scope);
-    return await setBlob(this.#calls, { key, source, options }, async (mutations) =>
-      committed(await this.#commit({ ...emptyPlan, mutations }, options)),
+    return await setBlob(this.#calls, { key, source, options }, async (mutations, placed) =>
+      committed(await this.#commit({ ...emptyPlan, mutations }, placed ?? options)),
     );
   }
 
@@ -510,6 +507,14 @@ export class Kv {
     await this.#calls.close();
   }
 
+  /** Implements `holdingKeys`. @internal */
+  async [holdsKeys]<T>(
+    keys: readonly KvKey[],
+    work: (options: KvCallOptions) => Promise<T>,
+  ): Promise<T> {
+    return await this.#calls.holdKeys(keys.map(encodeReadKey), {}, work);
+  }
+
   /** Implements `BeginCommit`. */
   #acknowledging(...[delivery, on]: Parameters<BeginCommit>): AtomicOperation {
     const commit: Commit = async (plan, options) => {
@@ -547,12 +552,13 @@ export class Kv {
     return this.#commit({ ...emptyPlan, mutations: [mutation] }, options ?? {});
   }
 
-  /** Commits one mutation, batched with others if there are no options. Throws synchronously for invalid input. */
+  /** Commits one mutation, batched with others unless it has limits of its own. Throws synchronously for invalid input. */
   #mutate(planned: PlannedMutation, options: KvCallOptions | undefined): Promise<KvCommitResult> {
     this.#calls.checkOpen();
     const mutation = encodeOnlyMutation(planned);
-    const batched =
-      options === undefined ? this.#calls.sender.batching?.write(mutation) : undefined;
+    const isLimited =
+      options && (options.timeoutMs !== undefined || options.signal || inTurn in options);
+    const batched = isLimited ? undefined : this.#calls.sender.writes?.add(mutation);
     if (batched !== undefined) {
       const { versionstamps, position } = batched;
       return versionstamps.then((all) => {

@@ -132,7 +132,8 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     if (this.#batchSize > batchSizeMax) {
       throw new TypeError(`Too many entries (max ${batchSizeMax})`);
     }
-    return { start, end, limit: this.#batchSize, reverse, keysOnly: this.#keysOnly };
+    const isContinued = this.#count > 0;
+    return { start, end, limit: this.#batchSize, reverse, keysOnly: this.#keysOnly, isContinued };
   }
 
   #findCursor(): string | undefined {

@@ -18,8 +18,6 @@ type Callback<T = void> = (error: unknown, result?: T) => void;
 type Version = { readonly key: KvKey; readonly versionstamp: string };
 
 const dayMs = 86_400_000;
-/** A text of this length fits an entry even with two bytes for each character. */
-const entryLengthMax = 32_000;
 /** About 300 years. */
 const lifeMsMax = 1e13;
 /** A cookie's date has whole seconds. */
@@ -56,16 +54,9 @@ export class SessionStore extends expressSession.Store {
   set(id: string, session: SessionData, callback?: Callback): unknown {
     return respond(callback, async () => {
       const [text, lifeMs] = [JSON.stringify(session), this.#lifeOf(session)];
-      const version = 'id' in session && session.id === id && this.#versions.get(session);
-      if (!version) return await this.#storage.set([id], text, lifeMs);
+      const wasRead = 'id' in session && session.id === id && this.#versions.has(session);
       // A request saves the session that it has read only if that still exists, or it would undo a sign-out.
-      if (text.length <= entryLengthMax) {
-        const ifPresent = (await this.#storage.kv()).atomic().setExpiry(version.key, null);
-        await ifPresent.set(version.key, text, expiryOf(lifeMs)).commit();
-      } else if (await this.#storage.stat([id])) {
-        // A blob cannot be written under a condition.
-        await this.#storage.set([id], text, lifeMs);
-      }
+      await this.#storage[wasRead ? 'replace' : 'set']([id], text, lifeMs);
     });
   }
 

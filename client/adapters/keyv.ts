@@ -109,8 +109,7 @@ export class KeyvKvorum {
   /** Deletes items, and reports whether they existed: for each key in Keyv 6, and for all together in Keyv 5. */
   async deleteMany(keys: readonly string[]): Promise<KeyvResult> {
     const paths = keys.map((key) => this.#pathOf(key));
-    const existed = await this.#storage.hasMany(paths);
-    await this.#storage.deleteMany(paths);
+    const existed = await this.#storage.takeMany(paths);
     return this.#isKeyv6 ? existed : existed.every(Boolean);
   }
 

@@ -6,7 +6,8 @@ import { encodeKey, uploadedBlob } from '../../api/model/index.ts';
 import { isBytes, isError } from '../../base/realms.ts';
 import { saysValueTooLarge } from '../../base/pinned-messages.ts';
 import type { Kv } from '../kv.ts';
-import type { KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
+import { holdingKeys } from '../order/held-keys.ts';
+import type { KvCallOptions, KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
 
 /** A `Kv` of either client. Each has its own class, and the compiler does not accept one class for the other. */
 type AnyKv = Pick<Kv, 'get' | 'setBlob' | 'deleteRange'>;
@@ -46,7 +47,12 @@ const readsMax = 100;
 const formats = { bytes: 0, text: 1, json: 2 } as const;
 const loneSurrogate = /\p{Surrogate}/u;
 
-/** In all methods, `lifeMs` is rounded up. Undefined and Infinity mean no expiry, and 0 or less has already passed. */
+/**
+ * In all methods, `lifeMs` is rounded up. Undefined and Infinity mean no expiry, and 0 or less has already passed.
+ *
+ * Each method awaits `kv()` once, and then takes its place in the order of the client's calls (A-12). A write of several
+ * requests holds its keys meanwhile.
+ */
 export class Storage {
   readonly prefix: KvKey;
   readonly #open: () => AnyKv | PromiseLike<AnyKv>;
@@ -107,47 +113,64 @@ export class Storage {
   async getMany(paths: readonly Path[]): Promise<unknown[]> {
     const kv = await this.kv();
     const values = [];
-    for (const entry of await this.#read(paths)) values.push(entry && (await valueOf(kv, entry)));
+    for (const entry of await this.#read(kv, paths))
+      values.push(entry && (await valueOf(kv, entry)));
     return values;
   }
 
-  /** Reads no blob. Like Keyv's `get`, it goes by this process's clock, without waiting for the node to remove an item. */
+  /** Reads no blob. */
   async hasMany(paths: readonly Path[]): Promise<boolean[]> {
-    return (await this.#read(paths)).map(
-      (entry) =>
-        entry !== undefined &&
-        entry.versionstamp !== null &&
-        (entry.expireAt ?? Infinity) > Date.now(),
-    );
+    return (await this.#read(await this.kv(), paths)).map(isPresent);
   }
 
   /** Only a string or a `Uint8Array` may exceed 64 KiB. */
   async set(path: Path, value: unknown, lifeMs?: number): Promise<void> {
-    for (const write of this.#plan({ path, value, lifeMs }))
-      await writeAlone(await this.kv(), write);
+    await this.setMany([{ path, value, lifeMs }]);
+  }
+
+  /** Like `set`, but writes nothing if the item is absent. Another client may delete a large item in between. */
+  async replace(path: Path, value: string, lifeMs: number): Promise<void> {
+    const [write] = this.#plan({ path, value, lifeMs });
+    const kv = await this.kv();
+    if (write === undefined) return;
+    const { key, expiry } = write;
+    if (shareOfCommit(write) <= 1) {
+      await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit();
+      return;
+    }
+    // A blob cannot be written under a condition.
+    await holdingKeys(kv, [key], async (call) => {
+      if ((await kv.get(key, call)).versionstamp !== null) await writeAlone(kv, write, call);
+    });
   }
 
   /** Writes in order, in as many commits as the limits require. Checks all keys and lives first. */
   async setMany(items: readonly Item[]): Promise<void> {
     const writes = items.flatMap((item) => this.#plan(item));
     const kv = await this.kv();
-    let batch = kv.atomic();
-    let used = 0;
-    for (const write of writes) {
-      const share = shareOfCommit(write);
-      if (used > 0 && used + share > 1) {
-        await batch.commit();
-        [batch, used] = [kv.atomic(), 0];
-      }
-      if (share > 1) {
-        await writeAlone(kv, write);
-        continue;
-      }
-      if (write.expiry?.expireIn === 0) batch.delete(write.key);
-      else batch.set(write.key, write.value, write.expiry);
-      used += share;
-    }
-    if (used > 0) await batch.commit();
+    const commits = divide(writes);
+    if (commits.length <= 1 && !writes.some(mayNeedBlob)) await writeAll(kv, commits, {});
+    else
+      await holdingKeys(
+        kv,
+        writes.map(({ key }) => key),
+        (call) => writeAll(kv, commits, call),
+      );
+  }
+
+  /** Deletes the items, and returns which of them existed. */
+  async takeMany(paths: readonly Path[]): Promise<boolean[]> {
+    const writes = paths.flatMap((path) => this.#plan({ path, value: '', lifeMs: 0 }));
+    const kv = await this.kv();
+    return await holdingKeys(
+      kv,
+      writes.map(({ key }) => key),
+      async (call) => {
+        const entries = await this.#read(kv, paths, call);
+        await writeAll(kv, divide(writes), call);
+        return entries.map(isPresent);
+      },
+    );
   }
 
   /** Unlike `delete`, this needs no right to read. */
@@ -194,13 +217,15 @@ export class Storage {
     }
   }
 
-  async #read(paths: readonly Path[]): Promise<(KvEntryMaybe<unknown> | undefined)[]> {
+  async #read(
+    kv: Kv,
+    paths: readonly Path[],
+    call: KvCallOptions = {},
+  ): Promise<(KvEntryMaybe<unknown> | undefined)[]> {
     const keys = paths.map((path) => this.keyOf(path));
-    const entries = await (
-      await this.kv()
-    ).getMany(
+    const entries = await kv.getMany(
       keys.filter((key) => key !== undefined),
-      { withExpiry: true },
+      { ...call, withExpiry: true },
     );
     let next = 0;
     return keys.map((key) => key && entries[next++]);
@@ -231,19 +256,69 @@ function shareOfCommit({ key, value }: Write): number {
   );
 }
 
-async function writeAlone(kv: Kv, { key, value, expiry }: Write): Promise<void> {
-  if (expiry?.expireIn === 0) return await kv.delete(key);
+/** Divides the writes into commits. */
+function divide(writes: readonly Write[]): Write[][] {
+  const commits: Write[][] = [];
+  let used = Infinity;
+  for (const write of writes) {
+    const share = shareOfCommit(write);
+    if (used + share > 1) {
+      commits.push([]);
+      used = 0;
+    }
+    commits.at(-1)?.push(write);
+    used += share;
+  }
+  return commits;
+}
+
+async function writeAll(kv: Kv, commits: readonly Write[][], call: KvCallOptions): Promise<void> {
+  for (const writes of commits) {
+    const [first, second] = writes;
+    if (first && !second) {
+      await writeAlone(kv, first, call);
+      continue;
+    }
+    const commit = kv.atomic();
+    for (const { key, value, expiry } of writes) {
+      if (expiry?.expireIn === 0) commit.delete(key);
+      else commit.set(key, value, expiry);
+    }
+    await commit.commit(call);
+  }
+}
+
+function mayNeedBlob({ value }: Write): boolean {
+  const bytesPerUnit = typeof value === 'string' ? 2 : 1;
+  const isSized = typeof value === 'string' || isBytes(value);
+  return isSized && bytesPerUnit * value.length + stringHeaderBytesMax > entryBytesMax;
+}
+
+async function writeAlone(
+  kv: Kv,
+  { key, value, expiry }: Write,
+  call: KvCallOptions,
+): Promise<void> {
+  if (expiry?.expireIn === 0) return await kv.delete(key, call);
+  const options = { ...call, ...expiry };
   const mayBeBlob = typeof value === 'string' || isBytes(value);
   if (!mayBeBlob || value.length <= entryBytesMax) {
     try {
-      await kv.set(key, value, expiry);
+      await kv.set(key, value, options);
       return;
     } catch (error) {
       // Only the serializer knows whether a character takes one byte or two. Nothing was sent.
       if (!mayBeBlob || !isError(error) || !saysValueTooLarge(error.message)) throw error;
     }
   }
-  await kv.setBlob(key, toBlob(value), expiry);
+  await kv.setBlob(key, toBlob(value), options);
+}
+
+/** Like Keyv's `get`, this goes by this process's clock, without waiting for the node to remove an item. */
+function isPresent(entry: KvEntryMaybe<unknown> | undefined): boolean {
+  return (
+    entry !== undefined && entry.versionstamp !== null && (entry.expireAt ?? Infinity) > Date.now()
+  );
 }
 
 function isKv(kv: unknown): kv is Kv {

@@ -59,6 +59,12 @@ export class KvorumCallError extends KvorumError {
   }
 }
 
+/** Returns true if the cluster gave no final response, so the error says nothing about the data. */
+export function isUnavailable(error: unknown): boolean {
+  if (!(error instanceof KvorumCallError)) return false;
+  return error.retryable || error.code === 'DEADLINE_EXCEEDED';
+}
+
 /** The failures that the client finds by itself: the gRPC status, and whether a retry may succeed. */
 const localFailures = {
   UNREACHABLE: [grpcCodes.UNAVAILABLE, true],

@@ -74,6 +74,15 @@ export class ClientSession<Options> {
     }
   }
 
+  /**
+   * Returns a call after which the next write cannot be applied any more: an empty write with the same number. It is
+   * refused if that write came first, or the session has ended.
+   */
+  fenceOfNext(options: Options): () => Promise<unknown> {
+    const session = { id: this.#id, seq: this.#lastSeq + 1, ackedUpTo: this.#ackedUpTo };
+    return async () => await this.#calls.atomic({ checks: [], mutations: [] }, session, options);
+  }
+
   /** A session that is not closed expires after its TTL. */
   async close(options: Options): Promise<void> {
     await this.#calls.close(this.#id, options);

@@ -4,10 +4,13 @@ import { InFlight } from '../../base/in-flight.ts';
 import type { Random } from '../../base/random.ts';
 import { isError } from '../../base/realms.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
+import { CallOrder } from '../order/call-order.ts';
+import { inTurn, unordered, type Placed } from '../order/held-keys.ts';
+import type { Fence, Turn } from '../order/turn.ts';
 import type { Scope } from './arguments.ts';
 import type { Sender } from './sender.ts';
 import { badArgument, wrongType, versionstampOf } from './keys.ts';
-import type { KvReadOptions } from '../types.ts';
+import type { KvCallOptions, KvReadOptions } from '../types.ts';
 import { retry } from '../core/attempt.ts';
 import { isControlFlow } from '../core/control-flow.ts';
 import { transferDeadline } from '../core/link-pace.ts';
@@ -33,6 +36,8 @@ export type CallsDeps = {
   readonly sender: (calls: Calls) => Sender;
   /** Lets any number of calls listen to a signal, in a runtime that would warn of a leak. */
   readonly shareSignal?: (signal: AbortSignal) => void;
+  /** See `CallOrder`. */
+  readonly isolatesRequests?: boolean;
   /** Keeps the process alive while calls are pending. */
   readonly hold?: { until<T>(work: Promise<T>): Promise<T>; take(): void; release(): void };
   /** Only a database in memory has one. */
@@ -58,6 +63,8 @@ export type RangeRead = {
   readonly reverse?: boolean;
   readonly keysOnly: boolean;
   readonly countOnly?: boolean;
+  /** An earlier batch of the list has waited for the client's writes. */
+  readonly isContinued?: boolean;
 };
 
 /** The entries of one snapshot, and its versionstamp. */
@@ -73,6 +80,8 @@ export class Calls {
   readonly random: Random;
   readonly time: TestTime | undefined;
   readonly #timeoutMs: number;
+  readonly order: CallOrder;
+  readonly isolatesRequests: boolean;
   readonly sender: Sender;
   readonly scope: Scope;
   readonly #deps: CallsDeps;
@@ -97,6 +106,9 @@ export class Calls {
     // Sessions, and the entries that a transaction has set, expire in the database's time.
     this.clock = time === undefined ? clock : withWall(clock, () => time.now());
     this.random = deps.random;
+    const { isolatesRequests = false } = deps;
+    this.isolatesRequests = isolatesRequests;
+    this.order = new CallOrder({ clock, isolatesRequests, movedAt: () => this.client.movedAt });
     this.sender = deps.sender(this);
   }
 
@@ -150,8 +162,9 @@ export class Calls {
   }
 
   async #close(): Promise<void> {
-    this.sender.batching?.flush();
+    this.sender.writes?.flush();
     this.#isClosed = true;
+    this.order.close();
     this.client.tokens?.close();
     for (const onClose of this.#onClose) onClose();
     const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
@@ -175,7 +188,10 @@ export class Calls {
   /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */
   async get(keys: readonly Uint8Array[], options: KvReadOptions): Promise<readonly ClientEntry[]> {
     const keyCount = Math.min(keys.length, keysPerReadMax);
-    return await this.#runRead(options, keyCount, async (readOptions, deadline) => {
+    const place = (turn: Turn): void => {
+      for (const key of keys) this.order.lines.addRead(turn, key);
+    };
+    return await this.#runRead(options, keyCount, place, async (readOptions, deadline) => {
       const entries: ClientEntry[] = [];
       for (let from = 0; from < keys.length; from += keysPerReadMax) {
         const part = keys.slice(from, from + keysPerReadMax);
@@ -186,10 +202,76 @@ export class Calls {
     });
   }
 
-  /** Runs a read when it is its turn. Its time limit starts then, unless it has one of its own. */
+  /** Like `get` without options, and batched with the other gets of this tick. */
+  async getOne(key: Uint8Array): Promise<ClientEntry | undefined> {
+    const { gets } = this.sender;
+    if (gets === undefined) return (await this.get([key], {}))[0];
+    this.checkOpen();
+    const turn = this.order.begin();
+    this.order.lines.addRead(turn, key);
+    let entries: readonly ClientEntry[] | undefined;
+    try {
+      const timeoutMs = turn.isWaiting ? await this.#wait(turn, {}) : this.#timeoutMs;
+      // A batch has the whole timeout.
+      if (timeoutMs > this.#timeoutMs / 2) {
+        const batched = gets.add(key);
+        entries = await batched.entries;
+        if (entries) return entries[batched.position];
+      }
+      entries = await this.get([key], { ...unordered, timeoutMs });
+      return entries[0];
+    } finally {
+      this.order.end(turn, entries !== undefined);
+    }
+  }
+
+  /**
+   * Runs `work` with the time that is left, once the earlier calls that `turn` follows are over (A-12). Then ends the turn.
+   * Calls `work` synchronously if it need not wait.
+   */
+  async inTurn<T>(
+    turn: Turn,
+    options: CallOptions,
+    work: (leftMs: number) => Promise<T>,
+  ): Promise<T> {
+    let hasSucceeded = false;
+    try {
+      const result = await work(
+        turn.isWaiting ? await this.#wait(turn, options) : this.timeoutOf(options),
+      );
+      hasSucceeded = turn.fence === undefined;
+      return result;
+    } finally {
+      this.order.end(turn, hasSucceeded);
+    }
+  }
+
+  /** Runs an operation of several requests in one turn. Its calls on `keys` must pass the options that `work` gets. */
+  holdKeys<T>(
+    keys: readonly Uint8Array[],
+    options: KvCallOptions & Placed,
+    work: (options: KvCallOptions & Placed) => Promise<T>,
+    letsReadsPass = false,
+  ): Promise<T> {
+    if (inTurn in options) return work(options);
+    const turn = this.order.begin();
+    for (const key of keys) this.order.lines.addWrite(turn, key, letsReadsPass);
+    const { timeoutMs, signal } = options;
+    return this.inTurn(turn, options, () => work({ timeoutMs, signal, [inTurn]: turn }));
+  }
+
+  #wait(turn: Turn, options: CallOptions): Promise<number> {
+    const { signal } = options;
+    const excludesQueueTime = options.timeoutMs === undefined;
+    const limits = { timeoutMs: this.timeoutOf(options), excludesQueueTime, signal };
+    return this.run(() => this.order.wait(turn, limits), signal);
+  }
+
+  /** Runs a read in its turn, and when the pacer has room. Its time limit starts then, unless it has one of its own. */
   #runRead<T>(
-    options: KvReadOptions,
+    options: KvReadOptions & Placed,
     keyCount: number | undefined,
+    place: ((turn: Turn) => void) | undefined,
     read: (readOptions: ReadOptions, deadline: number) => Promise<T>,
   ): Promise<T> {
     this.checkOpen();
@@ -198,11 +280,17 @@ export class Calls {
     const start = (leftMs: number): Promise<T> =>
       read(readOptions, this.clock.monotonic() + leftMs);
     const excludesQueueTime = options.timeoutMs === undefined;
-    const limits = { timeoutMs, excludesQueueTime, signal };
-    return this.run(
-      () => this.sender.pacing?.read(consistency, keyCount, limits, start) ?? start(timeoutMs),
-      signal,
-    );
+    const send = (leftMs: number): Promise<T> => {
+      const limits = { timeoutMs: leftMs, excludesQueueTime, signal };
+      return this.run(
+        () => this.sender.pacing?.read(consistency, keyCount, limits, start) ?? start(leftMs),
+        signal,
+      );
+    };
+    if (!place || consistency === 'eventual' || inTurn in options) return send(timeoutMs);
+    const turn = this.order.begin();
+    place(turn);
+    return this.inTurn(turn, options, send);
   }
 
   #leftMs({ timeoutMs = 0, excludesTransferTime }: ReadOptions, deadline: number): number {
@@ -242,31 +330,37 @@ export class Calls {
     empty: Total,
     add: (total: Total, page: ListPage) => Total,
   ): Promise<Total> {
-    return await this.#runRead(options, undefined, async (readOptions, deadline) => {
-      const leftMs = (): number => this.#leftMs(readOptions, deadline);
-      let hasPage = false;
-      const attempt = async (): Promise<Total> => {
-        hasPage = false;
-        let total = empty;
-        const measure = this.sender.pacing?.onRange();
-        const left = { ...readOptions, timeoutMs: leftMs() };
-        for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
-          hasPage = true;
-          measure?.(page.entries);
-          total = add(total, page);
-        }
-        measure?.();
-        return total;
-      };
-      const onFailure = (error: KvorumCallError, backoffMs: number): number => {
-        // The token expired midway. The next attempt renews the token.
-        if (hasPage && this.client.tokens && isTokenRefusal(error) && leftMs() > 0) return 0;
-        const isOver = this.#isClosed || leftMs() - backoffMs < retryMsMin;
-        if (isOver || !error.retryable) throw error;
-        return backoffMs;
-      };
-      return await retry(this.clock, { attempt, onFailure });
-    });
+    const place = (turn: Turn): void => this.order.lines.addRangeRead(turn, range);
+    return await this.#runRead(
+      options,
+      undefined,
+      range.isContinued ? undefined : place,
+      async (readOptions, deadline) => {
+        const leftMs = (): number => this.#leftMs(readOptions, deadline);
+        let hasPage = false;
+        const attempt = async (): Promise<Total> => {
+          hasPage = false;
+          let total = empty;
+          const measure = this.sender.pacing?.onRange();
+          const left = { ...readOptions, timeoutMs: leftMs() };
+          for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
+            hasPage = true;
+            measure?.(page.entries);
+            total = add(total, page);
+          }
+          measure?.();
+          return total;
+        };
+        const onFailure = (error: KvorumCallError, backoffMs: number): number => {
+          // The token expired midway. The next attempt renews the token.
+          if (hasPage && this.client.tokens && isTokenRefusal(error) && leftMs() > 0) return 0;
+          const isOver = this.#isClosed || leftMs() - backoffMs < retryMsMin;
+          if (isOver || !error.retryable) throw error;
+          return backoffMs;
+        };
+        return await retry(this.clock, { attempt, onFailure });
+      },
+    );
   }
 
   readEntries(range: RangeRead, options: KvReadOptions): Promise<Batch> {
@@ -278,23 +372,50 @@ export class Calls {
 
   /** See `CoreClient.validate`. */
   validate(checks: readonly ClientCheck[], options: KvReadOptions): Promise<readonly number[]> {
-    return this.#runRead(options, undefined, (limits) => this.client.validate(checks, limits));
+    return this.#runRead(options, undefined, undefined, (limits) =>
+      this.client.validate(checks, limits),
+    );
   }
 
   /** Commits at most once. Rejects with `OutcomeUnknownError` if that is the outcome. Throws if it cannot start. */
-  commit(write: AtomicWrite, options: CallOptions): Promise<AtomicOutcome> {
-    this.sender.batching?.flush();
-    const { signal } = options;
+  commit(
+    write: AtomicWrite,
+    options: CallOptions & Placed,
+    isTransaction = false,
+  ): Promise<AtomicOutcome> {
     const timeoutMs = this.timeoutOf(options);
+    const held = options[inTurn];
+    if (held) return this.send(write, options, held, timeoutMs);
+    this.checkOpen();
+    options.signal?.throwIfAborted();
+    this.sender.writes?.flush();
+    const turn = this.order.begin();
+    this.order.lines.addCommit(turn, write, isTransaction);
+    return this.inTurn(turn, options, (leftMs) => this.send(write, options, turn, leftMs));
+  }
+
+  /** Like `commit`, for a write whose turn has come. */
+  send(
+    write: AtomicWrite,
+    options: CallOptions,
+    turn: Turn,
+    timeoutMs: number,
+  ): Promise<AtomicOutcome> {
+    const { signal } = options;
     const excludesQueueTime = options.timeoutMs === undefined;
-    let isSent = false;
-    const onSent = (): void => {
-      isSent = true;
+    let sent: Fence | undefined;
+    const onSent = (fence: Fence): void => {
+      sent = fence;
+    };
+    const explain = (error: unknown): unknown => {
+      const explained = explainCommitFailure(error, sent !== undefined, signal);
+      if (explained instanceof OutcomeUnknownError) turn.fence = sent;
+      return explained;
     };
     return this.run(
       () => this.sender.commit(write, { timeoutMs, excludesQueueTime, signal }, onSent),
       signal,
-      (error) => explainCommitFailure(error, isSent, signal),
+      explain,
     );
   }
 

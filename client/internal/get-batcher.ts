@@ -8,7 +8,7 @@ import { KvorumCallError } from '../core/errors.ts';
 /** Keys per read. Their values total at most 4 MiB, half the response limit. */
 const keysMax = 64;
 
-export type BatchedGet = {
+type BatchedGet = {
   /** Undefined if a key belongs to an index that is not ready: each get must then be made alone. */
   readonly entries: Promise<readonly ClientEntry[] | undefined>;
   readonly position: number;

@@ -1,5 +1,6 @@
 /** The sender of a long-lived process: it batches and paces calls, and commits in sessions. */
 import { BadResource } from '../errors.ts';
+import { unordered } from '../order/held-keys.ts';
 import { bytesOfEntries, bytesOfWrite, SizeEstimate } from './call-sizes.ts';
 import type { Calls } from './calls.ts';
 import { GetBatcher } from './get-batcher.ts';
@@ -12,30 +13,23 @@ import { Writer } from './writer.ts';
 export function sessionSender(calls: Calls, defer: (task: () => void) => void): Sender {
   const { client, clock } = calls;
   const writer = new Writer(client, { clock });
-  const gets = new GetBatcher((keys) => calls.get(keys, {}), defer);
-  const writes = new WriteBatcher((write) => calls.commit(write, {}), defer);
   const newPacer = (): Pacer => new Pacer(clock, () => client.movedAt);
   // Separate, so that eventual reads go on while the others wait for a quorum.
   const pacers = { commit: newPacer(), strong: newPacer(), eventual: newPacer() };
   const entrySize = new SizeEstimate(2 * 1024);
   const rangeSize = new SizeEstimate(8 * 1024);
   return {
-    commit: (write, { timeoutMs, excludesQueueTime, signal }, onSent) => {
-      writes.onCommit(write);
-      return pacers.commit.run({
+    commit: (write, { timeoutMs, excludesQueueTime, signal }, onSent) =>
+      pacers.commit.run({
         bytes: () => bytesOfWrite(write),
         timeoutMs,
         excludesQueueTime,
         signal,
         start: (leftMs) =>
           writer.commit(write, { timeoutMs: leftMs, excludesQueueTime, signal }, onSent),
-      });
-    },
-    batching: {
-      get: (key) => gets.add(key),
-      write: (mutation) => writes.add(mutation),
-      flush: () => writes.flush(),
-    },
+      }),
+    gets: new GetBatcher((keys) => calls.get(keys, unordered), defer),
+    writes: new WriteBatcher(calls, defer),
     pacing: {
       read(consistency, keyCount, { timeoutMs, excludesQueueTime, signal }, start) {
         const bytes = (): number =>

@@ -1,155 +1,193 @@
 /**
- * Batches the sets or deletes of one event-loop tick into one request of separate commits. Each gets its own
- * versionstamp, but together they cost one session request and one log entry.
+ * Batches sets or deletes into one request of separate commits: those of one event-loop tick, and those that wait for the
+ * same key (A-12). Each gets its own versionstamp, but together they cost one request and one log entry.
  */
-import { compareBytes, fingerprintOf } from '../../base/byte-arrays.ts';
+import { fingerprintOf } from '../../base/byte-arrays.ts';
+import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { isError } from '../../base/realms.ts';
 import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts';
 import type { Mutation, Refusal } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
-import { KvorumCallError, notApplied } from '../core/errors.ts';
+import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
+import type { CallOptions } from '../core/router.ts';
+import type { CallOrder } from '../order/call-order.ts';
+import type { Turn } from '../order/turn.ts';
 
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;
-const bytesMax = 64 * 1024;
+const keyBytesMax = 64 * 1024;
+const tickBytesMax = 64 * 1024;
+/** Higher, because the next batch of the key waits for a round trip. */
+const waitingBytesMax = 512 * 1024;
+/** How long a refusal of repeated keys and expiries is remembered. */
+const olderClusterMs = 60_000;
 
-/** For each commit, its versionstamp, or its error if it failed alone. */
+/** For each commit, its versionstamp or its error. */
 type Results = readonly (string | Error)[];
 
-export type BatchedWrite = {
-  readonly versionstamps: Promise<Results>;
-  readonly position: number;
-};
+type BatchedWrite = { readonly versionstamps: Promise<Results>; readonly position: number };
 
 type Batch = {
+  readonly turn: Turn;
   readonly kind: Mutation['kind'];
   readonly mutations: Mutation[];
-  /** Key fingerprints. A collision only moves a key to the next batch. */
-  readonly keys: Set<number>;
-  bytes: number;
-  readonly versionstamps: BatchedWrite['versionstamps'];
-  readonly settle: ((versionstamps: BatchedWrite['versionstamps']) => void) | undefined;
+  bytesLeft: number;
+  keyBytes: number;
+  readonly versionstamps: Promise<Results>;
+  readonly settle: (versionstamps: Promise<Results>) => void;
 };
 
-type Commit = (write: AtomicWrite) => Promise<AtomicOutcome>;
+/** See the class `Calls`. */
+type Calls = {
+  readonly order: CallOrder;
+  readonly clock: Clock;
+  inTurn<T>(turn: Turn, options: CallOptions, work: (leftMs: number) => Promise<T>): Promise<T>;
+  send(
+    write: AtomicWrite,
+    options: CallOptions,
+    turn: Turn,
+    timeoutMs: number,
+  ): Promise<AtomicOutcome>;
+  timeoutOf(options: CallOptions): number;
+};
 
 export class WriteBatcher {
-  readonly #commit: Commit;
-  readonly #defer: (task: () => void) => void;
-  /** The batch that is not sent yet. */
+  readonly #calls: Calls;
+  readonly #defer: ((task: () => void) => void) | undefined;
+  readonly #unsent = new Map<Turn, Batch>();
+  /** The batch of this tick, which waits for no other call. */
   #open: Batch | undefined;
-  /** The sent batches of which a node may still postpone a part. */
-  readonly #unsettled = new Set<AtomicWrite>();
-  /** The oldest of those and every write since, so that batch's time limit bounds them. */
-  readonly #recent: AtomicWrite[] = [];
+  #isOlderUntil = -Infinity;
 
-  /** If `commit` fails, every commit in the batch fails. */
-  constructor(commit: Commit, defer: (task: () => void) => void) {
+  /** `defer` runs a task when the calls of this tick have been made. Without it, only writes that wait are batched. */
+  constructor(calls: Calls, defer?: (task: () => void) => void) {
+    this.#calls = calls;
     this.#defer = defer;
-    this.#commit = commit;
   }
 
   /** Returns undefined if the mutation must be committed on its own. */
   add(mutation: Mutation): BatchedWrite | undefined {
-    const bytes = bytesOf(mutation);
-    if (bytes === undefined || bytes > bytesMax) return undefined;
-    const key = fingerprintOf(mutation.key);
-    if (this.#open !== undefined && !fits(this.#open, { kind: mutation.kind, key, bytes }))
-      this.flush();
-    const batch = (this.#open ??= this.#begin(mutation.kind));
-    batch.keys.add(key);
-    batch.bytes += bytes;
-    return { versionstamps: batch.versionstamps, position: batch.mutations.push(mutation) - 1 };
+    if (mutation.kind !== 'set' && mutation.kind !== 'delete') return undefined;
+    const { key } = mutation;
+    const bytes = key.length + (mutation.kind === 'set' ? mutation.value.bytes.length : 0);
+    const { order, clock } = this.#calls;
+    const last = order.lines.lastOn(key);
+    let batch = last ? this.#unsent.get(last) : this.#open;
+    if (!last && (!this.#defer || bytes > tickBytesMax || expires(mutation))) return undefined;
+    const isNew = !batch || !fits(batch, mutation, bytes);
+    if (!batch || isNew)
+      batch = last ? this.#begin(mutation, waitingBytesMax) : this.#beginTick(mutation);
+    order.lines.addWrite(batch.turn, key);
+    batch.bytesLeft -= bytes;
+    batch.keyBytes += key.length;
+    const position = batch.mutations.push(mutation) - 1;
+    if (last && isNew) this.#sendInTurn(batch);
+    else if (last) batch.turn.calledAt = clock.monotonic();
+    return { versionstamps: batch.versionstamps, position };
   }
 
-  /** Sends the open batch now, so that the program's next write cannot overtake it. */
+  /** Sends the batch of this tick now. */
   flush(): void {
     const batch = this.#open;
     this.#open = undefined;
-    batch?.settle?.(this.#send(batch.mutations));
+    batch?.settle(this.#calls.inTurn(batch.turn, {}, (leftMs) => this.#send(batch, leftMs)));
   }
 
-  /** Must be called with every write as it starts, a batch too. */
-  onCommit(write: AtomicWrite): void {
-    if (this.#unsettled.size > 0) this.#recent.push(write);
+  #beginTick(first: Mutation): Batch {
+    this.flush();
+    this.#defer?.(() => this.flush());
+    return (this.#open = this.#begin(first, tickBytesMax));
   }
 
-  #begin(kind: Mutation['kind']): Batch {
-    let settle: Batch['settle'];
+  #begin({ kind }: Mutation, bytesLeft: number): Batch {
+    let settle!: Batch['settle'];
     const versionstamps = new Promise<Results>((resolve) => {
       settle = resolve;
     });
-    this.#defer(() => this.flush());
-    return { kind, mutations: [], keys: new Set(), bytes: 0, versionstamps, settle };
+    const turn = this.#calls.order.begin();
+    const batch = { turn, kind, mutations: [], bytesLeft, keyBytes: 0, versionstamps, settle };
+    this.#unsent.set(turn, batch);
+    return batch;
   }
 
-  async #send(mutations: readonly Mutation[]): Promise<Results> {
-    const write = { checks: [], mutations, areSeparate: mutations.length > 1, isPartial: true };
-    if (write.areSeparate) this.#unsettled.add(write);
-    try {
-      return await this.#conclude(write, await this.#commit(write));
-    } finally {
-      this.#unsettled.delete(write);
-      const oldest = this.#recent.findIndex((each) => this.#unsettled.has(each));
-      this.#recent.splice(0, oldest === -1 ? Infinity : oldest);
-    }
+  #sendInTurn(batch: Batch): void {
+    const sent = this.#calls.inTurn(batch.turn, {}, async (leftMs) => {
+      // The callers of the batch before this one may write the key again.
+      if (this.#defer) await new Promise<void>(this.#defer);
+      return await this.#send(batch, leftMs);
+    });
+    sent.catch(() => this.#unsent.delete(batch.turn));
+    batch.settle(sent);
   }
 
-  #conclude(write: AtomicWrite, outcome: AtomicOutcome): Results | Promise<Results> {
-    const { mutations } = write;
-    if (outcome.kind !== 'committed') throw new TypeError('Failed to set value');
-    // A single mutation, or an older node that applied the batch as one commit.
-    if (outcome.areSeparate !== true)
-      return mutations.map(() => formatVersionstamp(outcome.versionstamp));
-    const versionstamps = versionstampsUpTo(outcome.versionstamp, mutations.length);
-    const { refusals } = outcome;
-    if (refusals === undefined) return versionstamps;
-    const results: (string | Error)[] = [...versionstamps];
-    for (const refusal of refusals) results[refusal.position] = toError(refusal);
-    // The rest of a batch that changes too many index entries. It is shorter, so the resends end.
-    const postponed = refusals
-      .filter(({ code }) => code === 'OVERLOADED')
-      .map(({ position }) => position);
-    if (postponed.length === 0 || postponed.length === mutations.length) return results;
-    this.flush();
-    const due = withoutOvertaken(
-      mutations.filter((_, at) => postponed.includes(at)),
-      this.#recent.slice(this.#recent.indexOf(write) + 1),
-    );
-    if (due.length === 0) return results;
-    return this.#send(due)
-      .catch((error: unknown) => due.map(() => (isError(error) ? error : new Error(String(error)))))
-      .then((resent) => {
-        for (const [at, mutation] of mutations.entries()) {
-          const result = resent[due.indexOf(mutation)];
-          if (result !== undefined) results[at] = result;
+  /** Takes several requests if a node postpones the rest of the batch, or the cluster is older. */
+  async #send({ turn, mutations }: Batch, leftMs: number): Promise<Results> {
+    this.#unsent.delete(turn);
+    const calls = this.#calls;
+    let results: Results = [];
+    for (
+      let timeoutMs = leftMs;
+      results.length < mutations.length;
+      timeoutMs = calls.timeoutOf({})
+    ) {
+      const rest = mutations.slice(results.length);
+      const isOlder =
+        this.#isOlderUntil > -Infinity && calls.clock.monotonic() < this.#isOlderUntil;
+      const part = isOlder ? rest.slice(0, countPlain(rest)) : rest;
+      const write = { checks: [], mutations: part, areSeparate: part.length > 1, isPartial: true };
+      try {
+        results = results.concat(
+          resultsOf(part.length, await calls.send(write, {}, turn, timeoutMs)),
+        );
+      } catch (error) {
+        if (isRefusedForm(error) && countPlain(part) < part.length) {
+          this.#isOlderUntil = calls.clock.monotonic() + olderClusterMs;
+          continue;
         }
-        return results;
-      });
+        const failure = isError(error) ? error : new Error(String(error));
+        results = results.concat(part.map(() => failure));
+        if (turn.fence === undefined && !isUnavailable(error)) continue;
+        const unsent = turn.fence ? notApplied('DEADLINE_EXCEEDED', afterUnknown) : failure;
+        results = results.concat(rest.slice(part.length).map(() => unsent));
+      }
+    }
+    return results;
   }
 }
 
-/** Leaves out the mutations whose key a later write uses: sent again, they would be applied after it. */
-function withoutOvertaken(
-  postponed: readonly Mutation[],
-  later: readonly AtomicWrite[],
-): readonly Mutation[] {
-  // The fingerprints of a batch are distinct.
-  const due = new Map(postponed.map((mutation) => [fingerprintOf(mutation.key), mutation]));
-  for (const used of later.flatMap(({ checks, mutations }) => [...checks, ...mutations])) {
-    if ('end' in used) {
-      for (const [fingerprint, { key }] of due) {
-        if (compareBytes(used.key, key) <= 0 && compareBytes(key, used.end) < 0)
-          due.delete(fingerprint);
-      }
-    } else {
-      const fingerprint = fingerprintOf(used.key);
-      const same = due.get(fingerprint);
-      if (same !== undefined && compareBytes(same.key, used.key) === 0) due.delete(fingerprint);
-    }
-  }
-  return [...due.values()];
+const afterUnknown = 'an earlier write of its batch has an unknown outcome; this one was not sent';
+
+/** Leaves out the commits that the node postponed, because the batch changes too many index entries. */
+function resultsOf(count: number, outcome: AtomicOutcome): Results {
+  if (outcome.kind !== 'committed') throw new TypeError('Failed to set value');
+  // A single mutation, or an older node that applied the batch as one commit.
+  if (outcome.areSeparate !== true)
+    return Array.from({ length: count }, () => formatVersionstamp(outcome.versionstamp));
+  const results: (string | Error)[] = [...versionstampsUpTo(outcome.versionstamp, count)];
+  const { refusals = [] } = outcome;
+  for (const refusal of refusals) results[refusal.position] = toError(refusal);
+  const postponed = refusals.find(({ code }) => code === 'OVERLOADED')?.position ?? 0;
+  return postponed > 0 ? results.slice(0, postponed) : results;
+}
+
+function isRefusedForm(error: unknown): boolean {
+  return (
+    error instanceof KvorumCallError && ['INVALID_REQUEST', 'UPGRADE_REQUIRED'].includes(error.code)
+  );
+}
+
+/** Returns how many of the first mutations make a request below cluster version 5. */
+function countPlain(mutations: readonly Mutation[]): number {
+  const keys = new Set<number>();
+  const end = mutations.findIndex(
+    (mutation, at) => expires(mutation) || keys.add(fingerprintOf(mutation.key)).size === at,
+  );
+  return end === -1 ? mutations.length : Math.max(1, end);
+}
+
+function expires(mutation: Mutation): boolean {
+  return mutation.kind === 'set' && mutation.expiry !== undefined;
 }
 
 /** Returns the error that the commit would have had outside a batch. */
@@ -167,22 +205,8 @@ function toError({ code, message }: Refusal): Error {
   });
 }
 
-/** Returns undefined for a mutation that cannot be batched. */
-function bytesOf(mutation: Mutation): number | undefined {
-  if (mutation.kind === 'delete') return mutation.key.length;
-  if (mutation.kind !== 'set' || mutation.expiry !== undefined) return undefined;
-  return mutation.key.length + mutation.value.bytes.length;
-}
-
 /** Deletes are not mixed with sets, because a cluster with a full disk accepts only deletes. */
-function fits(
-  batch: Batch,
-  {
-    kind,
-    key,
-    bytes,
-  }: { readonly kind: Mutation['kind']; readonly key: number; readonly bytes: number },
-): boolean {
-  const hasCapacity = batch.mutations.length < commitsMax && batch.bytes + bytes <= bytesMax;
-  return hasCapacity && kind === batch.kind && !batch.keys.has(key);
+function fits(batch: Batch, { kind, key }: Mutation, bytes: number): boolean {
+  const hasRoom = bytes <= batch.bytesLeft && batch.keyBytes + key.length <= keyBytesMax;
+  return hasRoom && kind === batch.kind && batch.mutations.length < commitsMax;
 }

@@ -7,11 +7,12 @@ import { microtask } from '../../base/real-time.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { isError } from '../../base/realms.ts';
 import { BadResource } from '../errors.ts';
-import { notApplied, KvorumCallError } from '../core/errors.ts';
+import { isUnavailable, notApplied, KvorumCallError } from '../core/errors.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { transferDeadline } from '../core/link-pace.ts';
 import type { CallOptions } from '../core/router.ts';
 import type { ClientSession } from '../core/session.ts';
+import type { Fence } from '../order/turn.ts';
 import type { CoreClient } from '../core/client.ts';
 
 /** Longer than an election, so that a session outlives the failures that lose responses. */
@@ -83,7 +84,7 @@ export class Writer {
   async commit(
     write: AtomicWrite,
     options: CommitOptions,
-    onSent: () => void,
+    onSent: (fence: Fence) => void,
   ): Promise<AtomicOutcome> {
     const { timeoutMs, signal, excludesQueueTime = false } = options;
     const deadline = this.#clock.monotonic() + timeoutMs;
@@ -93,7 +94,7 @@ export class Writer {
       const now = this.#clock.monotonic();
       sentAt = this.#clock.wall();
       taken = pooled;
-      onSent();
+      onSent(pooled.session.fenceOfNext({}));
       const leftMs = excludesQueueTime ? timeoutMs : Math.max(0, deadline - now);
       return pooled.session.atomic(write, {
         timeoutMs: leftMs,
@@ -247,7 +248,7 @@ export class Writer {
       this.#sessions.add({ session, usedAt });
       return true;
     } catch (error) {
-      if (isTransient(error)) this.#openFailure = error;
+      if (error instanceof KvorumCallError && isUnavailable(error)) this.#openFailure = error;
       else this.#failAll(error);
       return false;
     }
@@ -277,11 +278,6 @@ export class Writer {
 
 function isExpired(error: unknown): error is KvorumCallError {
   return error instanceof KvorumCallError && error.code === 'SESSION_EXPIRED';
-}
-
-function isTransient(error: unknown): error is KvorumCallError {
-  if (!(error instanceof KvorumCallError)) return false;
-  return error.retryable || error.code === 'DEADLINE_EXCEEDED';
 }
 
 function tooMany(): KvorumCallError {

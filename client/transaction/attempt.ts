@@ -20,15 +20,8 @@ import type {
   KvTransactionListOptions,
   KvTransactionReadOptions,
 } from '../types.ts';
-import {
-  mayChangeIndex,
-  OwnWrites,
-  spanOfKey,
-  spanOfName,
-  touches,
-  unreadable,
-} from './own-writes.ts';
-import type { Span } from './own-writes.ts';
+import { spanOfKey, spanOfName, touches, type Span } from '../internal/spans.ts';
+import { mayChangeIndex, OwnWrites, unreadable } from './own-writes.ts';
 import { ReadSet } from './read-set.ts';
 
 export type Delivery = Parameters<BeginCommit>;
@@ -125,14 +118,16 @@ export class Attempt {
     };
   }
 
-  async #getStored(keys: readonly Uint8Array[], details: Details): Promise<readonly ClientEntry[]> {
+  async #getStored(
+    keys: readonly Uint8Array[],
+    details: Details,
+  ): Promise<readonly (ClientEntry | undefined)[]> {
     const [first] = keys;
     if (first === undefined) return [];
     const isPlain = keys.length === 1 && !details && !this.#limits;
-    const batched = isPlain ? this.#calls.sender.batching?.get(first) : undefined;
-    const entries =
-      (batched && (await batched.entries)?.slice(batched.position, batched.position + 1)) ??
-      (await this.#calls.get(keys, this.#optionsOf(details)));
+    const entries = isPlain
+      ? [await this.#calls.getOne(first)]
+      : await this.#calls.get(keys, this.#optionsOf(details));
     // A larger read may have been split.
     this.reads.snapshots += Math.ceil(keys.length / checksMax);
     keys.forEach((key, position) => this.reads.addKey(key, entries[position]?.versionstamp));

@@ -2,7 +2,7 @@
 import { checksMax } from '../../api/limits.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
-import { KvorumCallError, notApplied } from '../core/errors.ts';
+import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
 import { explainRefusedChecks } from '../core/older-nodes.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import type { Calls } from '../internal/calls.ts';
@@ -133,7 +133,7 @@ export class TransactionRun<T> {
     let outcome: AtomicOutcome | undefined;
     for (const [, on] of deliveries) on.begun();
     try {
-      outcome = await this.#calls.commit(write, limits);
+      outcome = await this.#calls.commit(write, limits, true);
       return outcome.kind === 'conflict' ? outcome : undefined;
     } finally {
       if (outcome?.kind !== 'committed') this.#unsettled.push(...deliveries);
@@ -207,12 +207,6 @@ export class TransactionRun<T> {
       `${late}: ${this.#conflicts} of its attempts conflicted with other writes; read less, or raise timeoutMs`,
     );
   }
-}
-
-/** Such an error says nothing about the data, so it needs no validation. */
-function isUnavailable(error: unknown): boolean {
-  if (!(error instanceof KvorumCallError)) return false;
-  return error.retryable || error.code === 'DEADLINE_EXCEEDED';
 }
 
 /** A read that timed out reports an unknown outcome, but its transaction has written nothing. */

@@ -1,12 +1,21 @@
 import type { Calls } from '../internal/calls.ts';
 import type { Sender } from '../internal/sender.ts';
+import { WriteBatcher } from '../internal/write-batcher.ts';
 
-/** Gives each commit a random idempotency key, so that it needs no session and shares nothing with other calls. */
-export function keyedSender({ client }: Calls): Sender {
+function randomKey(): Uint8Array {
+  return crypto.getRandomValues(new Uint8Array(16));
+}
+
+/** Gives each commit a random idempotency key, so that it needs no session. */
+export function keyedSender(calls: Calls, newKey: () => Uint8Array = randomKey): Sender {
+  const { client } = calls;
   return {
+    // A batch would belong to one request of workerd.
+    writes: calls.isolatesRequests ? undefined : new WriteBatcher(calls),
     commit(write, { timeoutMs, excludesQueueTime, signal }, onSent) {
-      const key = crypto.getRandomValues(new Uint8Array(16));
-      onSent();
+      const key = newKey();
+      // Once another commit has the key, this one is refused.
+      onSent(() => client.atomicOnce({ checks: [], mutations: [] }, key, {}));
       return client.atomicOnce(write, key, {
         timeoutMs,
         signal,

@@ -67,7 +67,7 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   return new Kv(
     new Calls(
       { ...settings, timeoutMs },
-      { client, clock, codec, random, shareSignal, sender: keyedSender },
+      { client, clock, codec, random, shareSignal, isolatesRequests, sender: keyedSender },
     ),
   );
 }

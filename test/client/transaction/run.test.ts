@@ -39,7 +39,7 @@ function setUp(latencyMs = 1) {
   const client = { get, close: () => undefined } as unknown as CoreClient;
   const sender = (): Sender => ({
     commit(write, _, onSent) {
-      onSent();
+      onSent(never);
       return commit(write);
     },
   });

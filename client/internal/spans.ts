@@ -1,0 +1,49 @@
+/** Ranges of encoded keys, and which mutations may change them. */
+import type { Mutation } from '../../api/model/index.ts';
+import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
+
+/** Encoded keys from `start` up to but excluding `end`. */
+export type Span = { readonly start: Uint8Array; readonly end: Uint8Array };
+
+type Change =
+  | Extract<Mutation, { kind: 'deleteRange' }>
+  | { readonly kind: Exclude<Mutation['kind'], 'deleteRange'>; readonly key: Uint8Array };
+
+/** The first byte of an encoded string. */
+const stringTag = 0x02;
+
+function followedBy(key: Uint8Array, ...bytes: number[]): Uint8Array {
+  return concatBytes([key, Uint8Array.from(bytes)]);
+}
+
+export function spanOfKey(key: Uint8Array): Span {
+  return { start: key, end: followedBy(key, 0x00) };
+}
+
+export function spanOfPrefix(prefix: Uint8Array): Span {
+  return { start: followedBy(prefix, 0x00), end: followedBy(prefix, 0xff) };
+}
+
+/** Returns the keys that share the span's first part, if the span could lie in an index of that name. */
+export function spanOfName({ start, end }: Span): Span | undefined {
+  if (start[0] !== stringTag) return undefined;
+  const name = start.subarray(0, start.indexOf(0x00) + 1);
+  const last = followedBy(name, 0xff);
+  return compareBytes(end, last) <= 0 ? { start: name, end: last } : undefined;
+}
+
+/** Returns true if the mutation may change a key of the span. */
+export function touches(mutation: Change, { start, end }: Span): boolean {
+  const { kind, key } = mutation;
+  if (kind === 'deleteRange') {
+    return compareBytes(key, end) < 0 && compareBytes(start, mutation.end) < 0;
+  }
+  if (kind !== 'setVersionstampedKey') {
+    return compareBytes(key, end) < 0 && compareBytes(start, key) <= 0;
+  }
+  // The last part is a string of hex digits, from "0" to below "g".
+  return (
+    compareBytes(followedBy(key, stringTag, 0x30), end) < 0 &&
+    compareBytes(start, followedBy(key, stringTag, 0x67)) < 0
+  );
+}

@@ -1,0 +1,21 @@
+/** Lets an operation of several requests keep one place in the order of calls. Adapters are bundled apart, hence `Symbol.for`. */
+import type { KvCallOptions, KvKey } from '../types.ts';
+import type { Turn } from './turn.ts';
+
+/** Marks the options of a call that has its place already. `null` is for a call that needs none. */
+export const inTurn = Symbol.for('kvorum.inTurn');
+export type Placed = { readonly [inTurn]?: Turn | null };
+export const unordered: KvCallOptions & Placed = { [inTurn]: null };
+
+/** Names a method of `Kv`. A client before 0.5.0 lacks it. */
+export const holdsKeys = Symbol.for('kvorum.holdsKeys');
+
+/** Runs `work` after the earlier calls on `keys`, and before the later ones. Its calls on them must pass `options`. */
+export function holdingKeys<T>(
+  kv: object,
+  keys: readonly KvKey[],
+  work: (options: KvCallOptions) => Promise<T>,
+): Promise<T> {
+  const holder: { [holdsKeys]?(...args: [typeof keys, typeof work]): Promise<T> } = kv;
+  return holder[holdsKeys]?.(keys, work) ?? work({});
+}

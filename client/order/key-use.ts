@@ -1,0 +1,103 @@
+/** What a call does with each of its keys, and which calls need no order among themselves. */
+import type { Mutation } from '../../api/model/index.ts';
+import { concatBytes, fingerprintOf } from '../../base/byte-arrays.ts';
+import { isBytes } from '../../base/realms.ts';
+import type { AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
+
+export type KeyUse = {
+  /** Empty for a read. Undefined if the call needs the key to itself, whatever it does. */
+  readonly mutations?: Mutation[];
+  /** All checks of a commit that both checks and writes the key. */
+  checks?: readonly ClientCheck[];
+};
+
+/** A key, or with `setVersionstampedKey` the keys that a commit may append to it. */
+export type Target = { readonly kind: 'set' | 'setVersionstampedKey'; readonly key: Uint8Array };
+
+export const reading: KeyUse = { mutations: [] };
+export const exclusive: KeyUse = {};
+
+/** Above every encoded key. */
+const messagePrefix = /* @__PURE__ */ Uint8Array.of(0xff, 0xff);
+
+export function fingerprintOfTarget({ kind, key }: Target): number {
+  return kind === 'set' ? fingerprintOf(key) : -1 - fingerprintOf(key);
+}
+
+/**
+ * Returns the uses of a commit, without its range deletions. A transaction has read its checked keys in their turns, and
+ * fails if they change, so they need no place.
+ */
+export function usesOf(
+  { checks, mutations, enqueues = [] }: AtomicWrite,
+  isTransaction: boolean,
+): Iterable<readonly [Target, KeyUse]> {
+  const uses = new Map<number, [Target, KeyUse]>();
+  const exclusives: [Target, KeyUse][] = [];
+  const useOf = (target: Target): KeyUse => {
+    const fingerprint = fingerprintOfTarget(target);
+    const known = uses.get(fingerprint);
+    if (known === undefined) {
+      const use = { mutations: [] };
+      uses.set(fingerprint, [target, use]);
+      return use;
+    }
+    if (!isEqual(known[0].key, target.key)) exclusives.push([target, exclusive]);
+    return known[1];
+  };
+  for (const mutation of mutations) {
+    const { kind, key } = mutation;
+    if (kind === 'deleteRange') continue;
+    useOf({ kind: kind === 'setVersionstampedKey' ? kind : 'set', key }).mutations?.push(mutation);
+  }
+  for (const { key } of checks) {
+    if (isTransaction) {
+      const fingerprint = fingerprintOf(key);
+      if (isEqual(uses.get(fingerprint)?.[0].key, key)) uses.delete(fingerprint);
+      continue;
+    }
+    const use = useOf({ kind: 'set', key });
+    if (isWrite(use)) use.checks = checks;
+  }
+  for (const { topic, orderingKey } of enqueues) {
+    if (orderingKey === undefined) continue;
+    const key = concatBytes([messagePrefix, new TextEncoder().encode(`${topic}\0${orderingKey}`)]);
+    exclusives.push([{ kind: 'set', key }, exclusive]);
+  }
+  return exclusives.length === 0 ? uses.values() : [...exclusives, ...uses.values()];
+}
+
+export function isWrite({ mutations }: KeyUse): boolean {
+  return mutations?.length !== 0;
+}
+
+/**
+ * Returns true if the key ends the same in either order: for reads, sums, and equal mutations. Of commits with equal
+ * checks at most one changes the key, so those that come after the first need no order either.
+ */
+export function needNoOrder(a: KeyUse, b: KeyUse): boolean {
+  if (a.checks ?? b.checks) return isEqual(a.checks, b.checks);
+  if (a.mutations === undefined || b.mutations === undefined) return false;
+  const [first] = a.mutations;
+  const all = [...a.mutations, ...b.mutations];
+  if (first === undefined || b.mutations.length === 0) return all.length === 0;
+  return all.every((each) => commutes(first, each)) || isEqual(a.mutations, b.mutations);
+}
+
+function commutes(a: Mutation, b: Mutation): boolean {
+  // Only the first increment of a key sets its expiry.
+  if (a.kind === 'increment') return b.kind === a.kind && isEqual(a.expiry, b.expiry);
+  return a.kind === b.kind && ['sum', 'min', 'max', 'setVersionstampedKey'].includes(a.kind);
+}
+
+/** Compares plain data. */
+export function isEqual(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || !a || !b) return a === b;
+  if (isBytes(a))
+    return isBytes(b) && a.length === b.length && a.every((byte, at) => byte === b[at]);
+  const fields = Object.entries(a);
+  return (
+    fields.length === Object.keys(b).length &&
+    fields.every(([name, value]) => isEqual(value, Reflect.get(b, name)))
+  );
+}
