@@ -7,6 +7,7 @@
  *   workload/         clients, watchers, queue consumers
  *   oracle/           invariants and models, checked during the run
  *   bookings/         transactions and their model; verify/chaos/ runs the same transactions
+ *   saves/            calls that are not awaited, and the check of their order
  *   groups/           a run of its own, with several Raft groups
  *   recoveries/       a run with groups that an operator puts back, restores and removes
  *   transfers/        a run in which a node joins for hours

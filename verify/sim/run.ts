@@ -6,6 +6,7 @@ import { decodeMembership } from '../../raft/index.ts';
 import type { Entry, EntryId, Envelope, LogWrite } from '../../raft/index.ts';
 import type { Applied, Delivery } from '../../storage/index.ts';
 import { hasBookings } from './bookings/booking-users.ts';
+import { hasSavers } from './saves/savers.ts';
 import { Cluster } from './cluster.ts';
 import type { Tally } from './node/node-process.ts';
 import type { NodeProbe } from './node/probe.ts';
@@ -57,6 +58,8 @@ export type RunOptions = RunChoice & {
   readonly ordering?: boolean;
   /** Overrides whether the run has the booking workload. */
   readonly bookings?: boolean;
+  /** Overrides whether programs save keys without waiting. */
+  readonly savers?: boolean;
   /** Overrides whether the run has live lists. */
   readonly liveLists?: boolean;
   /** Overrides whether signing keys are added and removed. */
@@ -114,6 +117,7 @@ class Run implements NodeProbe {
         ...this.#plan,
         indexes,
         bookings,
+        savers: options.savers ?? hasSavers(seed, bookings),
         ordering,
         liveLists: options.liveLists ?? hasLiveLists(seed),
         signingKeys: options.signingKeys ?? hasSigningKeys(seed),

@@ -35,6 +35,8 @@ export type SimMutant = {
   readonly ordering?: true;
   /** Every run has the booking workload. Otherwise none has. */
   readonly bookings?: true;
+  /** In every run, programs save keys without waiting. Otherwise in none. */
+  readonly savers?: true;
   /** Every run has live lists. Otherwise none has. */
   readonly liveLists?: true;
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
@@ -67,6 +69,7 @@ export function runOf(
     liveLists,
     ordering,
     recoveries,
+    savers,
     signingKeys,
     stage,
     transfers,
@@ -86,6 +89,7 @@ export function runOf(
     ...(signingKeys ? { signingKeys, upgradeAtMs: 0 } : { signingKeys: false }),
     ...(ordering ? { ordering, upgradeAtMs: 0 } : { ordering: false }),
     ...(bookings ? { bookings, upgradeAtMs: 0 } : { bookings: false }),
+    ...(savers ? { savers, upgradeAtMs: 0 } : { savers: false }),
   };
 }
 

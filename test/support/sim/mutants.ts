@@ -7,6 +7,7 @@ import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
 import { liveListMutants } from './live-list-mutants.ts';
+import { orderMutants } from './order-mutants.ts';
 import { transactionMutants } from './transaction-mutants.ts';
 import { transferMutants } from './transfer-mutants.ts';
 import { usageMutants } from './usage-mutants.ts';
@@ -646,6 +647,7 @@ export const simMutants: readonly SimMutant[] = [
   ...grayMutants,
   ...counterMutants,
   ...transactionMutants,
+  ...orderMutants,
   ...liveListMutants,
   ...usageMutants,
   ...signingKeyMutants,

@@ -1,14 +1,10 @@
 /** Runs bursts of concurrent transactions on one show, through the real `Kv` and any node's whole front end. */
-import { deserializeOrThrow, serialize } from '../../../api/values/index.ts';
 import type { Random } from '../../../base/random.ts';
-import { KvorumCallError } from '../../../client/core/index.ts';
-import { Calls, Kv, OutcomeUnknownError, sessionSender } from '../../../client/internal/index.ts';
-import type { Sender } from '../../../client/internal/index.ts';
-import { openClient } from '../groups/channel.ts';
+import { OutcomeUnknownError, type Kv } from '../../../client/internal/index.ts';
 import type { World } from '../groups/world.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
-import { clientClock } from '../workload/client-channel.ts';
 import { bytesOf, type User } from '../workload/client.ts';
+import { ignoreTransient, openRealKv, timeoutMs } from '../workload/real-clients.ts';
 import { receiptKey, type BookingModel } from './booking-model.ts';
 import {
   createBookingIndex,
@@ -22,18 +18,7 @@ const burstMs = 600;
 const burstSize = 3;
 /** No burst begins while this many transactions are pending, as during an outage. */
 const pendingMax = 6;
-const timeoutMs = 4000;
 const pausesMs = [0, 0, 5, 200];
-/** Any other error that is not retryable is a finding. */
-const transientCodes: ReadonlySet<string> = new Set([
-  'DEADLINE_EXCEEDED',
-  'DISK_FULL',
-  'GRPC',
-  'INDEX_NOT_READY',
-  'OUTCOME_UNKNOWN',
-  'TRANSACTION_CONFLICT',
-  'UPGRADE_REQUIRED',
-]);
 
 type Deps = Pick<World, 'seed' | 'cluster' | 'spawn'> & {
   readonly count: (name: 'transactions committed' | 'transactions validated') => void;
@@ -56,17 +41,12 @@ export class BookingUsers implements User {
 
   constructor(database: number, model: BookingModel, deps: Deps) {
     const random = streamOf(deps.seed, 'bookings');
-    const { hosts, scheduler } = deps.cluster;
-    const clock = clientClock(scheduler);
-    const codec = { serialize, deserialize: deserializeOrThrow };
-    const inSessions = (calls: Calls): Sender => sessionSender(calls, (task) => clock.soon(task));
     this.#model = model;
     this.#deps = deps;
     this.#random = random;
-    this.#kvs = [inSessions, inSessions, withKeys].map((sender) => {
-      const client = openClient({ database, random, hosts }, deps);
-      return new Kv(new Calls({ timeoutMs }, { client, codec, clock, random, sender }));
-    });
+    this.#kvs = [undefined, undefined, 'booking'].map((keyPrefix) =>
+      openRealKv({ database, random, keyPrefix }, deps),
+    );
   }
 
   get isIdle(): boolean {
@@ -127,21 +107,4 @@ export class BookingUsers implements User {
       throw error;
     }
   }
-}
-
-/** Like the sender of the web client, whose keys are random. */
-function withKeys({ client }: Calls): Sender {
-  let count = 0;
-  return {
-    commit: async (write, limits, onSent) => {
-      onSent();
-      return await client.atomicOnce(write, bytesOf(`booking ${(count += 1)}`), limits);
-    },
-  };
-}
-
-function ignoreTransient(error: unknown): void {
-  const isTransient =
-    error instanceof KvorumCallError && (error.retryable || transientCodes.has(error.code));
-  if (!isTransient && !(error instanceof OutcomeUnknownError)) throw error;
 }

@@ -3,6 +3,7 @@ import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import type { ClientEntry } from '../../../client/core/index.ts';
 import type { AtomicCommand } from '../../../storage/index.ts';
 import { BookingModel } from '../bookings/booking-model.ts';
+import { SaveModel } from '../saves/save-model.ts';
 import {
   indexOfVersionstamp,
   modelValue,
@@ -36,6 +37,7 @@ export class DatabaseModel {
   readonly queued = new Map<string, string | undefined>();
   /** It takes the commits of transactions, which have keys of their own. */
   readonly bookings: BookingModel;
+  readonly saves: SaveModel;
   /** The log time of its owner. */
   nowMs = 0;
   readonly #world: Pick<World, 'findings' | 'count'>;
@@ -48,6 +50,7 @@ export class DatabaseModel {
     this.number = number;
     this.#world = world;
     this.bookings = new BookingModel(world.findings);
+    this.saves = new SaveModel(world.findings);
   }
 
   get lastIndex(): number {
@@ -64,6 +67,8 @@ export class DatabaseModel {
     group: number,
   ): void {
     if (this.bookings.onCommitted(mutations, index)) return;
+    const usesQueue = enqueues.length + acknowledgements.length > 0;
+    if (!usesQueue && this.saves.onCommitted(mutations, index)) return;
     const [id = '', message = ''] = mutations.map((each) =>
       each.kind === 'set' ? textOf(each.value.bytes) : '',
     );

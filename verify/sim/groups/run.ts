@@ -2,6 +2,7 @@
 import { latestClusterVersion } from '../../../api/model/index.ts';
 import { recordKinds } from '../../../storage/index.ts';
 import { BookingUsers, hasBookings } from '../bookings/booking-users.ts';
+import { hasSavers, Savers } from '../saves/savers.ts';
 import { outageMs, replaceMember } from '../faults/group-faults.ts';
 import type { BackupChecker } from '../oracle/backup-checker.ts';
 import { readWhole } from '../oracle/read-whole.ts';
@@ -35,6 +36,7 @@ type Options = GroupRunOptions & {
   readonly signingKeys?: boolean;
   readonly ordering?: boolean;
   readonly bookings?: boolean;
+  readonly savers?: boolean;
   readonly liveLists?: boolean;
 };
 
@@ -47,6 +49,7 @@ export class GroupRun {
   readonly #operator: Operator;
   readonly #backups: BackupOperator;
   #bookings: BookingUsers | undefined;
+  #savers: Savers | undefined;
   #ambush: Ambush | undefined;
 
   constructor(options: Options) {
@@ -96,6 +99,9 @@ export class GroupRun {
     const booked = pick(streamOf(seed, 'booked database'), this.#ledger.models);
     if (bookings) this.#bookings = new BookingUsers(booked.number, booked.bookings, this.#world);
     this.#bookings?.start();
+    if (this.#options.savers ?? hasSavers(seed, bookings))
+      this.#savers = new Savers(booked.number, booked.saves, this.#world);
+    this.#savers?.start();
     const keyAdmin = new KeyAdmin(booked.number, this.#world);
     if (this.#options.signingKeys ?? hasSigningKeys(seed)) keyAdmin.start();
     this.#world.spawn(this.#operator.keepMoving(durationMs));
@@ -109,6 +115,7 @@ export class GroupRun {
     this.#backups.stop();
     this.#operator.stop();
     this.#bookings?.stop();
+    this.#savers?.stop();
     for (const tenant of this.#tenants) tenant.stop();
   }
 
@@ -233,6 +240,7 @@ export class GroupRun {
       const lagging = pendingCount > 0 ? 'call' : subscribers.findLagging();
       if (lagging !== undefined) return `a ${lagging} of database ${calls.model.number} hangs`;
     }
+    if (this.#savers?.isIdle === false) return 'a save hangs';
     return this.#bookings?.isIdle === false ? 'a transaction hangs' : undefined;
   }
 

@@ -45,6 +45,7 @@ import {
   isOutcome,
 } from './result-text.ts';
 import { BookingModel } from '../bookings/booking-model.ts';
+import { SaveModel } from '../saves/save-model.ts';
 import { IndexHistory } from '../indexes/index-history.ts';
 import { ScheduleChecker } from '../schedules/schedule-checker.ts';
 import { UsageChecker } from '../usage/usage-checker.ts';
@@ -76,6 +77,7 @@ export class ClientOracle {
   readonly schedules: ScheduleChecker;
   readonly indexes: IndexHistory;
   readonly bookings: BookingModel;
+  readonly saves: SaveModel;
   readonly usage: UsageChecker;
   readonly #gate: VersionGate;
   readonly #findings: Findings;
@@ -100,6 +102,7 @@ export class ClientOracle {
     this.schedules = new ScheduleChecker(findings);
     this.indexes = new IndexHistory(this.model, findings);
     this.bookings = new BookingModel(findings);
+    this.saves = new SaveModel(findings);
     this.usage = new UsageChecker({ model: this.model, catalog: this.catalog, findings });
     this.#gate = new VersionGate(findings);
     this.#now = now;
@@ -172,11 +175,14 @@ export class ClientOracle {
     this.model.advance(entry);
     this.model.stamps.apply(entry, logged, this.model.now);
     this.bookings.advance(this.model.now);
-    if (command?.kind === 'atomic' && applied.result?.kind === 'committed')
-      this.bookings.onCommitted(
-        command.mutations,
-        indexOfVersionstamp(applied.result.versionstamp),
+    if (command?.kind === 'atomic' && applied.result?.kind === 'committed') {
+      const { versionstamp, refusals } = applied.result;
+      this.bookings.onCommitted(command.mutations, indexOfVersionstamp(versionstamp));
+      const accepted = command.mutations.filter(
+        (_, at) => refusals?.some(({ position }) => position === at) !== true,
       );
+      this.saves.onCommitted(accepted, indexOfVersionstamp(versionstamp));
+    }
     const stamp = this.model.stamps.stampAt(entry.index);
     const at = { index: entry.index, term: entry.term, now: this.model.now, stamp };
     this.schedules.onApplied(command, at, this.#gate.version);

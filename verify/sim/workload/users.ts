@@ -1,5 +1,7 @@
 /** Everyone who uses the cluster in a run. A run with regions has only those whose writes can touch a strong read. */
 import { BookingUsers } from '../bookings/booking-users.ts';
+import type { World } from '../groups/world.ts';
+import { Savers } from '../saves/savers.ts';
 import type { Cluster } from '../cluster.ts';
 import { IndexUsers } from '../indexes/index-users.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
@@ -75,6 +77,7 @@ export class Users {
       readonly signingKeys: boolean;
       readonly ordering: boolean;
       readonly bookings: boolean;
+      readonly savers: boolean;
       readonly liveLists: boolean;
     },
     deps: UsersDeps,
@@ -102,6 +105,7 @@ export class Users {
       ...(plan.signingKeys ? [new KeyAdmin(0, { seed, cluster, findings })] : []),
       ...(isFull && usesQuotas(seed) ? [new QuotaUser(seed, deps)] : []),
       ...(plan.bookings ? [this.#bookingUsers()] : []),
+      ...(plan.savers ? [new Savers(0, oracle.saves, this.#world)] : []),
       ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),
     ];
     this.watchers = [
@@ -180,14 +184,22 @@ export class Users {
   }
 
   #bookingUsers(): BookingUsers {
-    const { cluster, oracle, findings } = this.#deps;
-    return new BookingUsers(0, oracle.bookings, {
+    return new BookingUsers(0, this.#deps.oracle.bookings, {
+      ...this.#world,
+      count: (name) => void (this.#transactions[name] += 1),
+    });
+  }
+
+  /** What the users of the real client need. */
+  get #world(): Pick<World, 'seed' | 'cluster' | 'findings' | 'spawn'> {
+    const { cluster, findings } = this.#deps;
+    return {
       seed: this.#seed,
       cluster,
-      count: (name) => void (this.#transactions[name] += 1),
+      findings,
       spawn: (task) =>
         void task.catch((error: unknown) => findings.report('unexpected error', String(error))),
-    });
+    };
   }
 
   /** Returns a writer for each session that clients use. */
