@@ -11,7 +11,14 @@ type Timers = {
   clearTimeout(this: void, timer: unknown): void;
 };
 
+type LocalStorage = {
+  run<T>(store: object, callback: () => T): T;
+  getStore(): object | undefined;
+  disable(): void;
+};
+
 type BuiltIns = {
+  async_hooks: { AsyncLocalStorage?: new () => LocalStorage };
   events: { setMaxListeners(count: number, signal: AbortSignal): void };
   net: { Socket: new () => { setTimeout(ms: number, callback: () => void): unknown } };
   perf_hooks: { performance: { now(): number } };

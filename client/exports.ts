@@ -12,6 +12,7 @@ export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
 export type { KvCronSchedule } from './internal/cron-object.ts';
 export type { KvSchedule, KvScheduleOptions } from './schedules.ts';
 export type { KvTransaction } from './transaction/transaction.ts';
+export type { KvConnection, KvConnectionState } from './core/connection.ts';
 export type { KvTokenFunction } from './core/token-source.ts';
 export { KvorumCallError } from './core/errors.ts';
 export type {

@@ -34,7 +34,7 @@ import { deleteSchedule, listSchedules, setSchedule } from './schedules.ts';
 import type { KvSchedule, KvScheduleOptions } from './schedules.ts';
 import type { Attempt, Delivery } from './transaction/attempt.ts';
 import { TransactionRun } from './transaction/run.ts';
-import { sendsBounds } from './internal/bounds-marker.ts';
+import { readsTime, sendsBounds } from './internal/markers.ts';
 import { KvTransaction } from './transaction/transaction.ts';
 import type {
   KvBlobSource,
@@ -70,6 +70,7 @@ import type {
 } from './types.ts';
 import { watchListStream, watchStream } from './watch-stream.ts';
 import type { ValueCodec } from './internal/values.ts';
+import type { KvConnection } from './core/connection.ts';
 import type { AtomicWrite } from './core/codec/kv-codec.ts';
 
 /**
@@ -94,6 +95,11 @@ export class Kv {
     this.#calls = calls;
     this.#codec = calls.codec;
     this.#scope = calls.scope;
+  }
+
+  /** Whether the cluster responds, to show an outage or to fail early. */
+  get connection(): KvConnection {
+    return this.#calls.connection.view;
   }
 
   /** With `withExpiry` or `withPrimaryKey`, reads one entry together with its `expireAt` or `primaryKey`. */
@@ -282,6 +288,8 @@ export class Kv {
    * Runs `callback` as a strictly serializable transaction, and returns its result. If another commit changes what the
    * callback has read, it runs again, so it should have no effects except through `tx`. If it throws, nothing is written.
    *
+   * @throws TypeError if the callback changes through this `Kv` what it has read through `tx`. With `strict`, also if it
+   * reads or writes anything through this `Kv`, or writes and returns without awaiting a read.
    * @throws KvorumCallError with the code `TRANSACTION_CONFLICT` if conflicts last until the timeout. Nothing was written.
    * @throws OutcomeUnknownError if the commit may or may not have been applied. The callback does not run again.
    */
@@ -510,9 +518,15 @@ export class Kv {
   /** Implements `holdingKeys`. @internal */
   async [holdsKeys]<T>(
     keys: readonly KvKey[],
+    limits: KvCallOptions,
     work: (options: KvCallOptions) => Promise<T>,
   ): Promise<T> {
-    return await this.#calls.holdKeys(keys.map(encodeReadKey), {}, work);
+    return await this.#calls.holdKeys(keys.map(encodeReadKey), limits, work);
+  }
+
+  /** @internal */
+  [readsTime](): number {
+    return this.#calls.clock.wall();
   }
 
   /** Implements `BeginCommit`. */
@@ -561,6 +575,8 @@ export class Kv {
     const batched = isLimited ? undefined : this.#calls.sender.writes?.add(mutation);
     if (batched !== undefined) {
       const { versionstamps, position } = batched;
+      const callers = this.#calls.callbacks.callers();
+      if (callers) this.#calls.callbacks.onWrite(callers, [mutation], versionstamps);
       return versionstamps.then((all) => {
         const versionstamp = all[position] ?? '';
         if (typeof versionstamp !== 'string') throw versionstamp;
@@ -575,10 +591,12 @@ export class Kv {
     options: KvCommitOptions,
   ): Promise<KvCommitResult | KvCommitError> {
     const { returnValues = false } = options;
-    const outcome = await this.#calls.commit(
+    const { callbacks } = this.#calls;
+    const outcome = this.#calls.commit(
       returnValues ? { returnsValues: true, ...write } : write,
       options,
     );
-    return toCommitResult(this.#codec, outcome, returnValues);
+    callbacks.onWrite(callbacks.callers(), write.mutations, outcome);
+    return toCommitResult(this.#codec, await outcome, returnValues);
   }
 }

@@ -20,7 +20,11 @@ const derivedBatchSizeMax = 500;
 const batchSizeMax = 1000;
 
 /** Returns a function that gives the entries of a range one by one, and then undefined. */
-type Scan = (range: RangeRead, options: KvListOptions) => () => Promise<ClientEntry | undefined>;
+type Scan = (
+  range: RangeRead,
+  options: KvListOptions,
+  selector: CopiedSelector,
+) => () => Promise<ClientEntry | undefined>;
 
 type Reading<Item> = {
   readonly keysOnly: boolean;
@@ -96,7 +100,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   /** Returns the next entry, and fetches another batch if necessary. */
   async next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#options.limit !== undefined && this.#count >= this.#options.limit) return done;
-    if (this.#scan) this.#scanNext ??= this.#scan(this.#nextRange(), this.#options);
+    if (this.#scan) this.#scanNext ??= this.#scan(this.#nextRange(), this.#options, this.#selector);
     else if (this.#position === this.#batch.length && !this.#isLastBatch) await this.#readBatch();
     const entry = this.#scanNext ? await this.#scanNext() : this.#batch[this.#position];
     if (entry === undefined) {

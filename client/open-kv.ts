@@ -19,12 +19,16 @@ import type {
   OpenKvOptions,
   OpenPathOptions,
 } from './target.ts';
-import { notApplied, KvorumCallError } from './core/errors.ts';
+import type { KvClient } from './core/client.ts';
+import { Connection } from './core/connection.ts';
+import { isUnavailable, notApplied, KvorumCallError } from './core/errors.ts';
+import { opensLazily } from './internal/markers.ts';
+import { lazyClient } from './lazy-client.ts';
 import { TokenSource } from './core/token-source.ts';
 import { TokenUse } from './core/token-use.ts';
 import { nativeRuntime, requireSockets, requireSupportedRuntime } from './native/runtime.ts';
 import { Spans } from './tracing/spans.ts';
-import { tracedKv } from './tracing/traced-kv.ts';
+import { tracedClient, tracedKv } from './tracing/traced-kv.ts';
 import { Channel } from './transport/channel.ts';
 import { ClusterPin } from './transport/cluster-pin.ts';
 import { findRoute } from './transport/url-route.ts';
@@ -37,6 +41,7 @@ const timeoutMsDefault = 10_000;
 
 type ConnectDeps = {
   readonly hold: ProcessHold;
+  readonly connection: Connection;
   readonly tokens?: TokenSource | undefined;
   /** Default: a new pin. */
   readonly pin?: ClusterPin;
@@ -47,6 +52,9 @@ type ConnectDeps = {
   readonly openChannel?: (endpoint: string) => Channel;
   readonly closeNode?: (last: Promise<void>) => Promise<void>;
 };
+
+/** A client that has reached a node. */
+type Opened = { readonly client: KvClient; readonly options: OpenKvOptions; readonly spans: Spans };
 
 type OpenUrlOptions = {
   readonly token: string | undefined;
@@ -79,7 +87,7 @@ class NotGrpcError extends TypeError {
  * const local = await openKv('./data');
  *
  * @throws TypeError if `target` is none of these, or the server is not Kvorum.
- * @throws KvorumCallError if no node is reachable or the token is rejected.
+ * @throws KvorumCallError if no node is reachable or the token is rejected, unless `lazy` is set.
  * @throws Error with `code` `LOCKED` if another process has the directory open. See docs/reference/errors.md for others.
  */
 export function openKv(
@@ -91,9 +99,37 @@ export function openKv(target: KvTarget): Promise<Kv>;
 export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   requireSupportedRuntime();
   const options = resolveTarget(...args);
-  const hold = new ProcessHold();
-  return await hold.until(
-    'path' in options ? openDirectory(options, args[0], hold) : openCluster(options, hold),
+  const deps = newDeps();
+  if ('path' in options) return await deps.hold.until(openDirectory(options, args[0], deps));
+  if (options.lazy === true) return openLazily(options);
+  try {
+    return toKv(await deps.hold.until(openCluster(options, deps)), deps);
+  } catch (error) {
+    let lazy: Kv | undefined;
+    const value = (): Kv => (lazy ??= openLazily(options));
+    throw isUnavailable(error) ? Object.defineProperty(error, opensLazily, { value }) : error;
+  }
+}
+
+function newDeps(): Pick<ConnectDeps, 'hold' | 'connection'> {
+  return { hold: new ProcessHold(), connection: new Connection(new ClientClock()) };
+}
+
+function openLazily(options: ClusterTarget): Kv {
+  requireSockets();
+  const deps = newDeps();
+  const { endpoints, database, timeoutMs = timeoutMsDefault } = options;
+  const open = async (): Promise<KvClient> => (await openCluster(options, deps)).client;
+  const client = lazyClient({ ...deps, open, clock: new ClientClock(), timeoutMs });
+  return toKv({ client, options, spans: new Spans(endpoints[0], database) }, deps);
+}
+
+function toKv({ client, options, spans }: Opened, deps: ConnectDeps): Kv {
+  const { timeoutMs = timeoutMsDefault } = options;
+  const clock = new ClientClock();
+  return tracedKv(
+    new Calls({ ...options, timeoutMs }, { client, clock, ...nativeRuntime, ...deps }),
+    spans,
   );
 }
 
@@ -115,7 +151,8 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const mayLeaveToDeno = token === denoToken && given.database === undefined;
   const named = splitEndpoints(env('KVORUM_ENDPOINT')?.trim() || undefined)?.map(parseEndpoint);
   const isDefault = urlsOf([env('DENO_KV_DEFAULT_PATH') ?? ''])?.[0]?.href === urls[0]?.href;
-  const hold = new ProcessHold();
+  const deps = newDeps();
+  const { hold } = deps;
   const wanted = {
     urls,
     named,
@@ -139,7 +176,8 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     ...(token !== undefined && { token }),
   };
   try {
-    return await hold.until(followRoute(route, claims, { hold, tokens, openMs: timeoutMsDefault }));
+    const opening = followRoute(route, claims, { ...deps, tokens, openMs: timeoutMsDefault });
+    return toKv(await hold.until(opening), deps);
   } catch (error) {
     // A proxy may pass only the paths of KV Connect.
     if (
@@ -167,14 +205,15 @@ function leaseFrom(env: OpenUrlOptions['env']): { readonly leaseMs?: number } {
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */
 async function openCluster(
   { urls, named, ...options }: ClusterTarget,
-  hold: ProcessHold,
-): Promise<Kv> {
+  given: ConnectDeps,
+): Promise<Opened> {
   requireSockets();
   const tokens = tokenSourceOf(options);
-  if (urls === undefined) return await connect(options, { hold, tokens });
+  const deps = { ...given, tokens };
+  if (urls === undefined) return await connect(options, deps);
   if (!options.endpoints.some(isWebEndpoint)) {
     try {
-      return await connect(options, { hold, tokens });
+      return await connect(options, deps);
     } catch (error) {
       if (!(error instanceof NotGrpcError)) throw error;
     }
@@ -182,7 +221,7 @@ async function openCluster(
   const { token, tls, timeoutMs = timeoutMsDefault } = options;
   const route = await findRouteWith(tokens ?? fixedToken(token), { urls, named, tls, timeoutMs });
   if (route.kind !== 'route') throw noRouteError(route, urls.at(-1)?.href ?? '');
-  return await followRoute(route, options, { hold, tokens });
+  return await followRoute(route, options, deps);
 }
 
 function fixedToken(token: ConnectOptions['token']): string | undefined {
@@ -215,7 +254,7 @@ async function followRoute(
   { endpoints, pin, database }: Route,
   options: Omit<OpenKvOptions, 'endpoints'>,
   deps: ConnectDeps,
-): Promise<Kv> {
+): Promise<Opened> {
   const target = { ...options, endpoints };
   if (database === undefined) return await connect(target, { ...deps, pin });
   if ((options.database ?? database) !== database) {
@@ -234,7 +273,7 @@ function noRouteError(found: NoRoute, endpoint: string): Error {
 async function openDirectory(
   { path, log, ...options }: OpenPathOptions,
   given: unknown,
-  hold: ProcessHold,
+  connectDeps: ConnectDeps,
 ): Promise<Kv> {
   // Imported lazily, so that a client of a cluster loads no server code.
   const { isDataDirectory, openEmbeddedNode, openMemoryNode } = await import('../node/index.ts');
@@ -245,16 +284,14 @@ async function openDirectory(
   const node = await (inMemory ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
   const dial = async (): Promise<ReturnType<typeof node.connect>> =>
     await Promise.resolve(node.connect());
+  const embedded = {
+    ...connectDeps,
+    openChannel: (endpoint: string) => new Channel(endpoint, {}, { clock, dial }),
+    closeNode: node.close,
+    time: node.time,
+  };
   try {
-    return await connect(
-      { ...options, endpoints: [path] },
-      {
-        hold,
-        openChannel: (endpoint) => new Channel(endpoint, {}, { clock, dial }),
-        closeNode: node.close,
-        time: node.time,
-      },
-    );
+    return toKv(await connect({ ...options, endpoints: [path] }, embedded), embedded);
   } catch (error) {
     await node.close();
     throw error;
@@ -268,7 +305,7 @@ function isNotGrpcListener(error: KvorumCallError): boolean {
   );
 }
 
-async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
+async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Opened> {
   const { endpoints, timeoutMs = timeoutMsDefault, monotonic = true } = target;
   const token = fixedToken(target.token);
   const options = { ...target, token, timeoutMs, monotonic, isBackground: true };
@@ -294,5 +331,5 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   const isEmbedded = deps.closeNode !== undefined;
   if (!isEmbedded) client.useNearestNodes();
   const spans = new Spans(isEmbedded ? undefined : endpoints[0], target.database);
-  return tracedKv(new Calls(options, { client, clock, ...nativeRuntime, ...deps }), spans);
+  return { client: tracedClient(client, spans), options, spans };
 }

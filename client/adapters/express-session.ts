@@ -15,11 +15,13 @@ export type SessionStoreOptions = StorageOptions & {
 
 /** Receives an error, or `null` and the result. */
 type Callback<T = void> = (error: unknown, result?: T) => void;
-type Version = { readonly key: KvKey; readonly versionstamp: string };
+type Version = { readonly key: KvKey; readonly versionstamp: string; readonly expireAt: number };
 
 const dayMs = 86_400_000;
 /** About 300 years. */
 const lifeMsMax = 1e13;
+/** A request renews its session only if that moves the expiry by more than this share of the lifetime. */
+const renewalShareMin = 0.02;
 /** A cookie's date has whole seconds. */
 const cookieResolutionMs = 1000;
 
@@ -33,7 +35,7 @@ export class SessionStore extends expressSession.Store {
   /** Creates a store to pass to the middleware as `store`. */
   constructor(options: SessionStoreOptions) {
     super();
-    this.#storage = new Storage(options, ['express-session']);
+    this.#storage = new Storage(options, ['express-session'], false);
     const { ttlMs = dayMs } = options;
     if (typeof ttlMs !== 'number' || !(ttlMs > 0))
       throw badArgument('ttlMs must be a positive number', ttlMs);
@@ -95,8 +97,8 @@ export class SessionStore extends expressSession.Store {
   override length(): Promise<number>;
   override length(callback: Callback<number>): void;
   override length(callback?: Callback<number>): unknown {
-    const { prefix } = this.#storage;
-    return respond(callback, async () => await (await this.#storage.kv()).count({ prefix }));
+    const { prefix, call } = this.#storage;
+    return respond(callback, async () => await (await this.#storage.kv()).count({ prefix }, call));
   }
 
   /** Deletes all sessions in one commit. */
@@ -119,7 +121,9 @@ export class SessionStore extends expressSession.Store {
 
   async #read(id: string): Promise<SessionData | null> {
     const key = this.#storage.keyOf([id]);
-    const entry = key && (await (await this.#storage.kv()).get(key, { withExpiry: true }));
+    const entry =
+      key &&
+      (await (await this.#storage.kv()).get(key, { ...this.#storage.call, withExpiry: true }));
     if (entry === undefined || entry.versionstamp === null) return null;
     const text = typeof entry.value === 'string' ? entry.value : await this.#storage.get([id]);
     if (text === undefined) return null;
@@ -128,7 +132,11 @@ export class SessionStore extends expressSession.Store {
     const expires = new Date(entry.expireAt ?? NaN);
     if (Math.abs(expires.getTime() - expiresOf(session)) > cookieResolutionMs)
       Object.assign(session.cookie, { expires: expires.toISOString() });
-    this.#versions.set(session, { key: entry.key, versionstamp: entry.versionstamp });
+    this.#versions.set(session, {
+      key: entry.key,
+      versionstamp: entry.versionstamp,
+      expireAt: expires.getTime(),
+    });
     return session;
   }
 
@@ -136,8 +144,11 @@ export class SessionStore extends expressSession.Store {
   async #renew(id: string, session: SessionData, lifeMs: number): Promise<boolean> {
     const version = this.#versions.get(session);
     if (version === undefined) return await this.#storage.touch([id], lifeMs);
-    const kv = await this.#storage.kv();
-    return (await kv.atomic().check(version).setExpiry(version.key, expiryOf(lifeMs)).commit()).ok;
+    const { key, versionstamp, expireAt } = version;
+    // In both directions, so that a clock that is behind the cluster's does not prevent renewals.
+    if (Math.abs(Date.now() + lifeMs - expireAt) < renewalShareMin * lifeMs) return true;
+    const renewal = (await this.#storage.kv()).atomic().check({ key, versionstamp });
+    return (await renewal.setExpiry(key, expiryOf(lifeMs)).commit(this.#storage.call)).ok;
   }
 
   /** A request's session, which has methods, is in use: its lifetime starts anew, whichever clock its date came from. */

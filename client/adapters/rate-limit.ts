@@ -32,7 +32,7 @@ export class RateLimiter {
   /** Creates a limiter. Throws `TypeError` for an invalid or unknown option. */
   constructor(options: RateLimiterOptions) {
     this.#limit = new Limit(new Storage(options, defaultPrefix), options);
-    checkKnownOptions(options, ['limit', 'windowMs', 'algorithm', 'timeoutMs']);
+    checkKnownOptions(options, ['limit', 'windowMs', 'algorithm']);
   }
 
   /** Counts a request of `id`, and decides whether it may pass. Rejects if the database fails. */
@@ -110,7 +110,7 @@ export class RateLimitStore {
     this.#storage = new Storage(options, defaultPrefix);
     if ('limit' in options || 'windowMs' in options)
       throw new TypeError('pass limit and windowMs to rateLimit(), not to its store');
-    checkKnownOptions(options, ['algorithm', 'timeoutMs']);
+    checkKnownOptions(options, ['algorithm']);
     this.#options = { ...options };
   }
 
@@ -133,6 +133,7 @@ export class RateLimitStore {
     }
     this.prefix = JSON.stringify([...this.#storage.prefix.map(String), this.#limit.name]);
     const decrements = options.skipFailedRequests || options.skipSuccessfulRequests;
+    if (decrements) this.#limit.memory.countsRefusals = true;
     if (decrements && this.#limit.window === sliding)
       this.#refusals = new RecentCache(refusalsBytesMax);
   }

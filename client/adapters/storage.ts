@@ -3,9 +3,11 @@
  * a streamed blob, whose chunks go with that entry, so any overwrite, expiry or deletion is atomic and leaves nothing behind.
  */
 import { encodeKey, uploadedBlob } from '../../api/model/index.ts';
-import { isBytes, isError } from '../../base/realms.ts';
+import { isBytes, isError, toObject } from '../../base/realms.ts';
 import { saysValueTooLarge } from '../../base/pinned-messages.ts';
 import type { Kv } from '../kv.ts';
+import { badArgument } from '../internal/keys.ts';
+import { opensLazily } from '../internal/markers.ts';
 import { holdingKeys } from '../order/held-keys.ts';
 import type { KvCallOptions, KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
 
@@ -21,6 +23,10 @@ export type StorageOptions = {
   readonly kv: AnyKv | PromiseLike<AnyKv> | (() => AnyKv | PromiseLike<AnyKv>);
   /** The first parts of every key. Keep nothing else under it: clearing deletes the whole range. */
   readonly prefix?: KvKey | undefined;
+  /** The time limit of each call to the database. Default: that of `kv`. */
+  readonly timeoutMs?: number | undefined;
+  /** Whether calls fail at once while the client is offline. Default: true, but false for sessions. */
+  readonly failFast?: boolean | undefined;
 };
 
 /** The parts of an item's key after the prefix. */
@@ -55,33 +61,47 @@ const loneSurrogate = /\p{Surrogate}/u;
  */
 export class Storage {
   readonly prefix: KvKey;
+  /** The options of each call. */
+  readonly call: KvCallOptions;
+  readonly #failsFast: boolean;
   readonly #open: () => AnyKv | PromiseLike<AnyKv>;
   readonly #prefixBytes: number;
   #opened: Promise<AnyKv> | undefined;
 
-  constructor(options: StorageOptions | undefined, defaultPrefix: KvKey) {
-    const { kv, prefix = defaultPrefix } = options ?? {};
+  constructor(options: StorageOptions | undefined, defaultPrefix: KvKey, failsFast = true) {
+    const { kv, prefix = defaultPrefix, timeoutMs, failFast = failsFast } = options ?? {};
     if (!kv || (typeof kv !== 'function' && !('then' in Object(kv)) && !isKv(kv))) throw notKv();
     // An empty prefix would let `clear` delete the whole database.
     if (!Array.isArray(prefix) || prefix.length === 0 || !prefix.every(isPart)) {
       throw new TypeError("the option prefix must be a key of at least one part, such as ['app']");
     }
+    if (timeoutMs !== undefined && !(typeof timeoutMs === 'number' && timeoutMs >= 0))
+      throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
+    if (typeof failFast !== 'boolean')
+      throw badArgument('failFast must be true or false', failFast);
+    this.call = timeoutMs === undefined ? {} : { timeoutMs };
+    this.#failsFast = failFast;
     this.prefix = [...prefix];
     this.#prefixBytes = encodeKey(prefix).length;
-    this.#open = typeof kv === 'function' ? kv : () => kv;
+    this.#open = typeof kv === 'function' ? kv : () => Promise.resolve(kv).catch(reopen);
     // Each call reports a failure to open, so it must not also be an unhandled rejection.
-    if (typeof kv !== 'function') this.kv().catch(() => undefined);
+    if (typeof kv !== 'function') this.kv(false).catch(() => undefined);
   }
 
-  async kv(): Promise<Kv> {
+  /** For a call that should not fail fast, such as a watch, `failsFast` is false. */
+  async kv(failsFast: boolean = this.#failsFast): Promise<Kv> {
+    let kv: AnyKv;
     try {
-      const kv = await (this.#opened ??= Promise.resolve(this.#open()));
+      kv = await (this.#opened ??= Promise.resolve(this.#open()));
       if (!isKv(kv)) throw notKv();
-      return kv;
     } catch (error) {
       this.#opened = undefined;
       throw error;
     }
+    // A client before 0.5.0 has no state.
+    const { connection }: Partial<Pick<Kv, 'connection'>> = toObject(kv);
+    if (failsFast && connection?.state === 'offline') await connection.check();
+    return kv;
   }
 
   /** Returns undefined if the key is too long. Such an item is absent, and only `set` fails. */
@@ -99,13 +119,13 @@ export class Storage {
   async get(path: Path): Promise<unknown> {
     const key = this.keyOf(path);
     const kv = await this.kv();
-    return key && (await valueOf(kv, await kv.get(key)));
+    return key && (await valueOf(kv, await this.#getEntry(kv, key), this.call));
   }
 
   /** Returns undefined if the item is absent. Reads no blob. */
   async stat(path: Path): Promise<{ expireAt: number | null; versionstamp: string } | undefined> {
     const key = this.keyOf(path);
-    const entry = key && (await (await this.kv()).get(key, { withExpiry: true }));
+    const entry = key && (await (await this.kv()).get(key, { ...this.call, withExpiry: true }));
     if (entry === undefined || entry.versionstamp === null) return undefined;
     return { expireAt: entry.expireAt ?? null, versionstamp: entry.versionstamp };
   }
@@ -114,7 +134,7 @@ export class Storage {
     const kv = await this.kv();
     const values = [];
     for (const entry of await this.#read(kv, paths))
-      values.push(entry && (await valueOf(kv, entry)));
+      values.push(entry && (await valueOf(kv, entry, this.call)));
     return values;
   }
 
@@ -135,11 +155,11 @@ export class Storage {
     if (write === undefined) return;
     const { key, expiry } = write;
     if (shareOfCommit(write) <= 1) {
-      await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit();
+      await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit(this.call);
       return;
     }
     // A blob cannot be written under a condition.
-    await holdingKeys(kv, [key], async (call) => {
+    await holdingKeys(kv, [key], this.call, async (call) => {
       if ((await kv.get(key, call)).versionstamp !== null) await writeAlone(kv, write, call);
     });
   }
@@ -149,11 +169,12 @@ export class Storage {
     const writes = items.flatMap((item) => this.#plan(item));
     const kv = await this.kv();
     const commits = divide(writes);
-    if (commits.length <= 1 && !writes.some(mayNeedBlob)) await writeAll(kv, commits, {});
+    if (commits.length <= 1 && !writes.some(mayNeedBlob)) await writeAll(kv, commits, this.call);
     else
       await holdingKeys(
         kv,
         writes.map(({ key }) => key),
+        this.call,
         (call) => writeAll(kv, commits, call),
       );
   }
@@ -165,6 +186,7 @@ export class Storage {
     return await holdingKeys(
       kv,
       writes.map(({ key }) => key),
+      this.call,
       async (call) => {
         const entries = await this.#read(kv, paths, call);
         await writeAll(kv, divide(writes), call);
@@ -183,7 +205,9 @@ export class Storage {
     const key = this.keyOf(path);
     const expiry = expiryOf(lifeMs);
     if (expiry?.expireIn === 0) return await this.delete(path);
-    return key !== undefined && (await (await this.kv()).setExpiry(key, expiry ?? null)).ok;
+    return (
+      key !== undefined && (await (await this.kv()).setExpiry(key, expiry ?? null, this.call)).ok
+    );
   }
 
   /** Returns false if the item was absent. */
@@ -191,19 +215,24 @@ export class Storage {
     const key = this.keyOf(path);
     const kv = await this.kv();
     // `setExpiry` makes the commit fail for an absent key.
-    return key !== undefined && (await kv.atomic().setExpiry(key, null).delete(key).commit()).ok;
+    return (
+      key !== undefined && (await kv.atomic().setExpiry(key, null).delete(key).commit(this.call)).ok
+    );
   }
 
   /** Deletes the items under `base` in one commit. */
   async clear(base: Path = []): Promise<void> {
     const prefix = this.keyOf(base);
-    if (prefix) await (await this.kv()).deleteRange({ prefix });
+    if (prefix) await (await this.kv()).deleteRange({ prefix }, this.call);
   }
 
   async *paths(base: Path = []): AsyncGenerator<Path, void> {
     const prefix = this.keyOf(base);
     if (!prefix) return;
-    for await (const { key } of (await this.kv()).listKeys({ prefix }, { batchSize: 500 }))
+    for await (const { key } of (await this.kv()).listKeys(
+      { prefix },
+      { ...this.call, batchSize: 500 },
+    ))
       yield this.pathOf(key);
   }
 
@@ -211,8 +240,8 @@ export class Storage {
     const prefix = this.keyOf(base);
     if (!prefix) return;
     const kv = await this.kv();
-    for await (const entry of kv.list({ prefix })) {
-      const value = await valueOf(kv, entry);
+    for await (const entry of kv.list({ prefix }, this.call)) {
+      const value = await valueOf(kv, entry, this.call);
       if (value !== undefined) yield [this.pathOf(entry.key), value];
     }
   }
@@ -220,7 +249,7 @@ export class Storage {
   async #read(
     kv: Kv,
     paths: readonly Path[],
-    call: KvCallOptions = {},
+    call: KvCallOptions = this.call,
   ): Promise<(KvEntryMaybe<unknown> | undefined)[]> {
     const keys = paths.map((path) => this.keyOf(path));
     const entries = await kv.getMany(
@@ -229,6 +258,11 @@ export class Storage {
     );
     let next = 0;
     return keys.map((key) => key && entries[next++]);
+  }
+
+  /** Only a get without options is batched. */
+  #getEntry(kv: Kv, key: KvKey): Promise<KvEntryMaybe<unknown>> {
+    return kv.get(key, this.call.timeoutMs === undefined ? undefined : this.call);
   }
 
   #plan({ path, value, lifeMs }: Item): Write[] {
@@ -321,6 +355,13 @@ function isPresent(entry: KvEntryMaybe<unknown> | undefined): boolean {
   );
 }
 
+/** An application that began during an outage must not stay broken. */
+function reopen(error: unknown): AnyKv {
+  const { [opensLazily]: open }: { [opensLazily]?: () => AnyKv } = toObject(error);
+  if (open === undefined) throw error;
+  return open();
+}
+
 function isKv(kv: unknown): kv is Kv {
   return 'setBlob' in Object(kv);
 }
@@ -361,11 +402,15 @@ function isBlobHead(value: unknown): boolean {
   );
 }
 
-async function valueOf(kv: Kv, first: KvEntryMaybe<unknown>): Promise<unknown> {
+async function valueOf(
+  kv: Kv,
+  first: KvEntryMaybe<unknown>,
+  call: KvCallOptions,
+): Promise<unknown> {
   let entry = first;
   for (let reads = 1; isBlobHead(entry.value); reads += 1) {
     try {
-      const { value } = await kv.getBlob(entry.key);
+      const { value } = await kv.getBlob(entry.key, call);
       return value === null ? undefined : fromBlob(value);
     } catch (error) {
       const mayBeReplaced =
@@ -373,7 +418,7 @@ async function valueOf(kv: Kv, first: KvEntryMaybe<unknown>): Promise<unknown> {
         (error.name === 'TypeError' || ('code' in error && error.code === 'BLOB_GONE'));
       if (!mayBeReplaced || reads === readsMax) throw error;
       const { versionstamp } = entry;
-      entry = await kv.get(entry.key);
+      entry = await kv.get(entry.key, call);
       if (entry.versionstamp === versionstamp) throw error;
     }
   }

@@ -72,6 +72,25 @@ type Resending = {
   readonly requestFor: (token: string | undefined) => Uint8Array;
 };
 
+/** What a `Kv` needs of its client. */
+export type KvClient = Pick<
+  CoreClient,
+  | 'tokens'
+  | 'movedAt'
+  | 'seenVersionstamp'
+  | 'call'
+  | 'get'
+  | 'validate'
+  | 'list'
+  | 'watch'
+  | 'watchList'
+  | 'changes'
+  | 'listen'
+  | 'atomicOnce'
+  | 'openSession'
+  | 'close'
+> & { readonly blobs: Pick<BlobClient, 'upload' | 'read'> };
+
 export class CoreClient {
   readonly blobs: BlobClient;
   readonly tokens: TokenSource | undefined;

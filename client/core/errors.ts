@@ -27,6 +27,11 @@ export class KvorumCallError extends KvorumError {
   /** With `UNIQUE_VIOLATION`, `INDEX_CONFLICT` or `INDEX_NOT_READY`: the name of the index. */
   override readonly index: string | undefined;
 
+  /** With `TRANSACTION_CONFLICT`: what the last attempt had read and another commit changed, as keys and selectors. */
+  declare readonly conflicts?: readonly Partial<
+    Record<'key' | 'prefix' | 'start' | 'end', readonly unknown[]>
+  >[];
+
   /** @internal */
   constructor(
     message: string,

@@ -13,6 +13,7 @@ import {
   leaderlessAttemptMsMin,
   retry,
 } from './attempt.ts';
+import type { Connection } from './connection.ts';
 import type { KvorumCallError } from './errors.ts';
 import { transferMsMax, type LinkPace } from './link-pace.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
@@ -52,6 +53,8 @@ export type RouterDeps = {
   readonly openChannel: (endpoint: string) => ClientChannel;
   /** Absent if the channels have a fixed token, or need none. */
   readonly tokens?: TokenSource | undefined;
+  /** Learns the outcome of each attempt. */
+  readonly connection?: Connection | undefined;
 };
 
 export class Router {
@@ -100,7 +103,7 @@ export class Router {
   }
 
   call<Value>(options: CallOptions, policy: RetryPolicy, call: Attempt<Value>): Promise<Value> {
-    const { clock, tokens } = this.#deps;
+    const { clock, tokens, connection } = this.#deps;
     const tokenUse = tokens && new TokenUse(tokens);
     const graceMsMax = options.excludesTransferTime === true ? transferMsMax : 0;
     const limits = { deadline: this.#deadlineOf(options), signal: options.signal, graceMsMax };
@@ -133,6 +136,8 @@ export class Router {
     const onFailure = (error: KvorumCallError, backoffMs: number): number => {
       if (tokenUse?.shouldRenew(error) === true) return 0;
       learn();
+      if (policy.mayBeImpossible !== true && limits.signal?.aborted !== true)
+        connection?.onFailure(error, attemptedAt);
       failures += 1;
       const failure = explainUnknownMutation(error);
       const reported = lastFailure.record(failure);
@@ -160,6 +165,7 @@ export class Router {
     };
     const onSuccess = (): void => {
       tokenUse?.onAccepted();
+      connection?.onResponse(policy.purpose !== 'eventual');
       learn();
     };
     return retry(clock, { attempt, onFailure, onSuccess });
@@ -175,7 +181,7 @@ export class Router {
 
   /** Returns the route of one new stream. */
   streamDeps(): ResumableDeps {
-    const { clock, tokens } = this.#deps;
+    const { clock, tokens, connection } = this.#deps;
     const route: StreamRouteDeps = {
       clock,
       nearest: this.nearest,
@@ -189,6 +195,7 @@ export class Router {
       endpoints: this.current().hidesConnections ? inTurn(route) : new StreamRoute(route),
       clock,
       tokens,
+      connection,
     };
   }
 

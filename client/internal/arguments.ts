@@ -33,6 +33,8 @@ export type Scope = {
   readonly strict?: boolean | undefined;
   readonly database?: string | undefined;
   readonly topic?: string | undefined;
+  /** Reports a method that is called in the wrong place. */
+  readonly checkCaller?: (method: string) => void;
 };
 
 /** An option that is unknown or has the wrong type, or without `name`, such an argument. */

@@ -7,6 +7,9 @@ import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
 import { inTurn, unordered, type Placed } from '../order/held-keys.ts';
 import type { Fence, Turn } from '../order/turn.ts';
+import { Callbacks } from '../transaction/callbacks.ts';
+import type { CallerContext } from '../transaction/caller-context.ts';
+import { Rivals } from '../transaction/rivals.ts';
 import type { Scope } from './arguments.ts';
 import type { Sender } from './sender.ts';
 import { badArgument, wrongType, versionstampOf } from './keys.ts';
@@ -25,17 +28,21 @@ import type {
   ListPage,
 } from '../core/codec/kv-codec.ts';
 import type { CallOptions } from '../core/router.ts';
-import type { CoreClient } from '../core/client.ts';
+import type { KvClient } from '../core/client.ts';
+import { Connection } from '../core/connection.ts';
 import type { ReadOptions } from '../core/reads.ts';
 
 export type CallsDeps = {
-  readonly client: CoreClient;
+  readonly client: KvClient;
   readonly codec: ValueCodec;
   readonly clock: Clock;
   readonly random: Random;
   readonly sender: (calls: Calls) => Sender;
   /** Lets any number of calls listen to a signal, in a runtime that would warn of a leak. */
   readonly shareSignal?: (signal: AbortSignal) => void;
+  /** The connection to which `client` reports. */
+  readonly connection?: Connection | undefined;
+  readonly callerContext?: CallerContext | undefined;
   /** See `CallOrder`. */
   readonly isolatesRequests?: boolean;
   /** Keeps the process alive while calls are pending. */
@@ -74,13 +81,17 @@ type Batch = {
 };
 
 export class Calls {
-  readonly client: CoreClient;
+  readonly client: KvClient;
   readonly codec: ValueCodec;
   readonly clock: Clock;
   readonly random: Random;
   readonly time: TestTime | undefined;
   readonly #timeoutMs: number;
+  readonly connection: Connection;
   readonly order: CallOrder;
+  readonly callbacks: Callbacks;
+  /** One request of workerd cannot wake another. */
+  readonly rivals: Rivals | undefined;
   readonly isolatesRequests: boolean;
   readonly sender: Sender;
   readonly scope: Scope;
@@ -98,7 +109,8 @@ export class Calls {
   constructor(options: Scope & { readonly timeoutMs: number }, deps: CallsDeps) {
     this.#timeoutMs = options.timeoutMs;
     this.#deps = deps;
-    this.scope = { strict: options.strict, database: options.database };
+    const checkCaller = (method: string): void => this.callbacks.check(method);
+    this.scope = { strict: options.strict, database: options.database, checkCaller };
     this.codec = deps.codec;
     this.client = deps.client;
     const { clock, time } = deps;
@@ -109,6 +121,11 @@ export class Calls {
     const { isolatesRequests = false } = deps;
     this.isolatesRequests = isolatesRequests;
     this.order = new CallOrder({ clock, isolatesRequests, movedAt: () => this.client.movedAt });
+    this.connection = deps.connection ?? new Connection(clock);
+    this.connection.probe = (timeoutMs) => this.client.get([], { timeoutMs });
+    const context = deps.callerContext;
+    this.callbacks = new Callbacks({ scope: this.scope, context, isolatesRequests });
+    this.rivals = isolatesRequests ? undefined : new Rivals(clock);
     this.sender = deps.sender(this);
   }
 
@@ -165,6 +182,7 @@ export class Calls {
     this.sender.writes?.flush();
     this.#isClosed = true;
     this.order.close();
+    this.connection.close();
     this.client.tokens?.close();
     for (const onClose of this.#onClose) onClose();
     const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
@@ -422,12 +440,12 @@ export class Calls {
   /** Runs `work`, whose calls each get the time limit. If it `isWrite`, it fails as a commit does. */
   async withClient<T>(
     options: CallOptions,
-    work: (client: Pick<CoreClient, 'call'>) => Promise<T>,
+    work: (client: Pick<KvClient, 'call'>) => Promise<T>,
     isWrite = false,
   ): Promise<T> {
     const excludesTransferTime = options.timeoutMs === undefined;
     const timed = { ...options, timeoutMs: this.timeoutOf(options), excludesTransferTime };
-    const call: CoreClient['call'] = (method, request) => {
+    const call: KvClient['call'] = (method, request) => {
       this.checkOpen();
       options.signal?.throwIfAborted();
       return this.client.call(method, request, timed);

@@ -13,7 +13,10 @@ export type CommonOptions = {
   readonly timeoutMs?: number | undefined;
   /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
   readonly monotonic?: boolean | undefined;
-  /** Makes `openKv`, and the methods that Deno lacks, refuse an unused argument instead of warning. Default: false. */
+  /**
+   * Refuses mistakes instead of warning: an unused argument of `openKv` or of a method that Deno lacks, and a mistake in a
+   * transaction's callback. Default: false.
+   */
   readonly strict?: boolean | undefined;
 };
 
@@ -25,6 +28,11 @@ export type AccessOptions = CommonOptions & {
   readonly accessToken?: string | undefined;
   /** The database's name. Default: the database in the URL, or else the token's database, or else `default`. */
   readonly database?: string | undefined;
+  /**
+   * Connects at the first call, so that `openKv` succeeds while the cluster is down. A wrong address or token then fails
+   * the calls. The web client always does this. Default: false.
+   */
+  readonly lazy?: boolean | undefined;
 };
 
 /** Where the cluster is. */
@@ -46,6 +54,7 @@ export const accessShape: ShapeOf<AccessOptions & { endpoints: unknown; env: obj
   token: 'parsed',
   accessToken: 'parsed',
   database: 'parsed',
+  lazy: 'boolean',
   ...commonShape,
 };
 

@@ -248,5 +248,6 @@ export function checkArguments(
   args: ArrayLike<unknown>,
   scope: Scope,
 ): void {
+  scope.checkCaller?.(method);
   checkSignature(method, signatures[method], args, scope);
 }

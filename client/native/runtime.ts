@@ -6,6 +6,7 @@ import { awaitingConsumers } from '../consumer-thread/client.ts';
 import type { CallsDeps } from '../internal/calls.ts';
 import { deno } from '../internal/deno-runtime.ts';
 import { sessionSender } from '../internal/session-sender.ts';
+import { callerContext } from '../transaction/caller-context.ts';
 import { deserializeV8, toBuffer } from './v8-reader.ts';
 import { serializeV8 } from './v8-writer.ts';
 
@@ -29,9 +30,11 @@ export function requireSockets(denoVersion = deno?.version.deno): void {
   );
 }
 
-export const nativeRuntime: Required<
-  Pick<CallsDeps, 'codec' | 'random' | 'sender' | 'shareSignal'>
+export const nativeRuntime: Pick<
+  CallsDeps,
+  'callerContext' | 'codec' | 'random' | 'sender' | 'shareSignal'
 > = {
+  callerContext,
   // Bun's engine is not V8.
   codec:
     'Bun' in globalThis

@@ -1,7 +1,7 @@
 /** Lets a call wait for its turn, and keeps a write of unknown outcome from landing after its successor. */
 import type { Clock, Timer } from '../../base/clock.ts';
 import { attemptMsMin } from '../core/attempt.ts';
-import { isUnavailable, notApplied } from '../core/errors.ts';
+import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
 import { KeyLines } from './key-lines.ts';
 import type { Turn } from './turn.ts';
 
@@ -140,7 +140,7 @@ export class CallOrder {
         // Any response of the cluster will do: the usual one refuses the fence, because the write came first.
         turn.fence?.().then(
           () => this.#release(turn),
-          (error: unknown) => (isUnavailable(error) ? (doubt.retryAt = now) : this.#release(turn)),
+          (error: unknown) => (isUnanswered(error) ? (doubt.retryAt = now) : this.#release(turn)),
         );
       }
     }
@@ -167,6 +167,12 @@ export class CallOrder {
       this.lines.end(turn);
     }
   }
+}
+
+function isUnanswered(error: unknown): boolean {
+  if (!(error instanceof KvorumCallError) || /^(?:SESSION|IDEMPOTENCY)_/.test(error.code))
+    return false;
+  return isUnavailable(error) || error.outcome === 'unknown';
 }
 
 function lateReason(timeoutMs: number): string {

@@ -14,8 +14,10 @@ export const holdsKeys = Symbol.for('kvorum.holdsKeys');
 export function holdingKeys<T>(
   kv: object,
   keys: readonly KvKey[],
+  limits: KvCallOptions,
   work: (options: KvCallOptions) => Promise<T>,
 ): Promise<T> {
-  const holder: { [holdsKeys]?(...args: [typeof keys, typeof work]): Promise<T> } = kv;
-  return holder[holdsKeys]?.(keys, work) ?? work({});
+  const holder: { [holdsKeys]?(...args: [typeof keys, KvCallOptions, typeof work]): Promise<T> } =
+    kv;
+  return holder[holdsKeys]?.(keys, limits, work) ?? work(limits);
 }

@@ -33,8 +33,11 @@ const spansByOwner = new WeakMap<object, Spans>();
 const ignore = (): void => undefined;
 
 export function tracedKv(calls: Calls, spans: Spans): Kv {
-  adopt(calls.client, spans);
   return adopt(new Kv(adopt(calls, spans)), spans);
+}
+
+export function tracedClient(client: ThreadedClient, spans: Spans): ThreadedClient {
+  return adopt(client, spans);
 }
 
 function adopt<T>(owner: T, spans: Spans): T {

@@ -13,18 +13,24 @@ import { KvorumCallError } from '../core/errors.ts';
 import type { IndexInfo } from '../core/index-calls.ts';
 import { withIndexes } from '../indexes.ts';
 import type { Calls, RangeRead } from '../internal/calls.ts';
+import { decodeStoredKey, encodeReadKey } from '../internal/keys.ts';
 import type { BeginCommit, KvMessage } from '../queue-listener.ts';
 import type {
   KvCallOptions,
+  KvKey,
   KvReadOptions,
   KvTransactionListOptions,
   KvTransactionReadOptions,
 } from '../types.ts';
 import { spanOfKey, spanOfName, touches, type Span } from '../internal/spans.ts';
+import { CallbackRun } from './callbacks.ts';
+import type { Subject } from './failures.ts';
 import { mayChangeIndex, OwnWrites, unreadable } from './own-writes.ts';
-import { ReadSet } from './read-set.ts';
+import { ReadSet, spanOfCheck } from './read-set.ts';
 
 export type Delivery = Parameters<BeginCommit>;
+
+const grownBatchMax = 1000;
 
 type Details = KvTransactionReadOptions | undefined;
 
@@ -39,6 +45,12 @@ export class Attempt {
   readFailure: KvorumCallError | undefined;
   /** The callback left work running that used the transaction after the end, so the writes are incomplete. */
   lateUse: TypeError | undefined;
+  readonly callback = new CallbackRun();
+  /** Set once the commit is applied. */
+  versionstamp: string | undefined;
+  /** The entries that showed the attempt's own writes, each with the number of mutations until then. */
+  readonly ownEntries: (readonly [{ readonly key: KvKey }, number])[] = [];
+  readonly #selectors = new Map<ClientRangeCheck, Subject>();
   readonly #calls: Calls;
   readonly #limits: KvCallOptions | undefined;
   readonly #listedBefore: number;
@@ -68,7 +80,36 @@ export class Attempt {
   /** Refuses further calls. Returns the reads in flight. */
   end(): ReadonlySet<Promise<unknown>> {
     this.#isOver = true;
+    this.#calls.callbacks.end(this.callback);
     return this.#pending;
+  }
+
+  /** At least the number of checks of the reads that have begun. */
+  get readCount(): number {
+    return this.#pending.size > 0 ? Infinity : this.reads.checks.length;
+  }
+
+  /** Gives the entries that show the committed values their real versionstamp. */
+  onCommitted(versionstamp: string): void {
+    this.versionstamp = versionstamp;
+    for (const [entry, mutationCount] of this.ownEntries) {
+      const span = spanOfKey(encodeReadKey(entry.key));
+      if (!this.mutations.some((mutation, at) => at >= mutationCount && touches(mutation, span)))
+        Reflect.set(entry, 'versionstamp', versionstamp);
+    }
+  }
+
+  subjectOf({ key, range }: ClientCheck): Subject {
+    return (range && this.#selectors.get(range)) ?? { key: decodeStoredKey(key) };
+  }
+
+  /** Returns true if the mutations may fail the check, also through an index. */
+  async isChangedBy(check: ClientCheck, mutations: readonly Mutation[]): Promise<boolean> {
+    const span = spanOfCheck(check);
+    if (mutations.some((mutation) => touches(mutation, span))) return true;
+    const name = mutations.length > 0 ? spanOfName(span) : undefined;
+    const index = name && (await this.#findIndex(name.start));
+    return index !== undefined && mutations.some((mutation) => mayChangeIndex(mutation, index));
   }
 
   /** Every read goes through this. A read that the callback does not await causes no unhandled rejection. */
@@ -90,7 +131,10 @@ export class Attempt {
   ): Promise<readonly (ClientEntry | undefined)[]> {
     if (this.mutations.length === 0) return await this.#getStored(keys, details);
     const wanted = await Promise.all(
-      keys.map(async (key) => ({ key, own: new OwnWrites(await this.#writesIn(spanOfKey(key))) })),
+      keys.map(async (key) => ({
+        key,
+        own: new OwnWrites(await this.#writesIn(spanOfKey(key)), this.#calls.codec),
+      })),
     );
     const needed = wanted.filter(({ key, own }) => !own.replaces(key)).map(({ key }) => key);
     const entries = await this.#getStored(needed, details);
@@ -103,17 +147,18 @@ export class Attempt {
   scan(
     range: RangeRead,
     options: KvTransactionListOptions,
+    selector: Subject,
   ): () => Promise<ClientEntry | undefined> {
     // After a conflict, a list aims at a single snapshot, which is quicker and may need no validation.
     const whole = Math.min(2 * this.#listedBefore, options.limit ?? Infinity);
     const limit = options.batchSize ?? Math.max(range.limit ?? 0, whole);
-    const entries = this.#merge({ ...range, limit }, options);
+    const entries = this.#merge({ ...range, limit }, options, selector);
     let last: Promise<ClientEntry | undefined> | undefined;
     const step = async (): Promise<ClientEntry | undefined> => (await entries.next()).value;
     return () => {
       this.checkActive();
       // Chained, because a generator that has failed would report the end of the range.
-      last = last?.then(step) ?? step();
+      last = this.#calls.callbacks.outside(() => last?.then(step) ?? step());
       return this.track(last);
     };
   }
@@ -135,21 +180,26 @@ export class Attempt {
   }
 
   /** Merges the stored entries with the written keys. The check grows only as entries are taken. */
-  async *#merge(range: RangeRead, details: Details): AsyncGenerator<ClientEntry, undefined> {
+  async *#merge(
+    range: RangeRead,
+    details: KvTransactionListOptions,
+    selector: Subject,
+  ): AsyncGenerator<ClientEntry, undefined> {
     const { start, end, reverse = false } = range;
     if (compareBytes(start, end) >= 0) return;
     const mutations = await this.#writesIn(range);
     if (mutations.some(({ kind }) => kind === 'setVersionstampedKey')) {
       throw unreadable('list a range in which it has set a key with commitVersionstamp()');
     }
-    const own = new OwnWrites(mutations, range.keysOnly && !details?.withExpiry);
+    const own = new OwnWrites(mutations, this.#calls.codec, range.keysOnly);
     const order: typeof compareBytes = reverse ? (a, b) => compareBytes(b, a) : compareBytes;
     const written = own.keys.toSorted(order);
     const check: ClientRangeCheck = { start, end, reverse, lastKey: undefined, entries: [] };
+    this.#selectors.set(check, selector);
     const nowMs = this.#calls.clock.wall();
     const take = (key: Uint8Array, stored?: ClientEntry): ClientEntry[] => {
       this.reads.extend(check, key, stored);
-      const entry = own.read(key, stored, nowMs, details?.withExpiry);
+      const entry = own.read(key, stored, nowMs, details.withExpiry);
       return entry ? [entry] : [];
     };
     for await (const stored of this.#listStored(range, details)) {
@@ -163,17 +213,23 @@ export class Attempt {
     this.reads.extend(check);
   }
 
-  async *#listStored(range: RangeRead, details: Details): AsyncGenerator<ClientEntry, undefined> {
+  async *#listStored(
+    range: RangeRead,
+    details: KvTransactionListOptions,
+  ): AsyncGenerator<ClientEntry, undefined> {
     const options = this.#optionsOf(details);
     for (let rest = range; compareBytes(rest.start, rest.end) < 0;) {
       const { entries: batch } = await this.#calls.readEntries(rest, options);
       this.reads.snapshots += 1;
       yield* batch;
       const last = batch.at(-1);
-      if (last === undefined || batch.length !== range.limit) return;
+      if (last === undefined || batch.length !== rest.limit) return;
+      // Batches grow, so that a long list takes few round trips.
+      const limit =
+        details.batchSize ?? Math.min(4 * batch.length, grownBatchMax, details.limit ?? Infinity);
       rest = range.reverse
-        ? { ...range, end: last.key }
-        : { ...range, start: spanOfKey(last.key).end };
+        ? { ...range, limit, end: last.key }
+        : { ...range, limit, start: spanOfKey(last.key).end };
     }
   }
 

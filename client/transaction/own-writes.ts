@@ -5,6 +5,8 @@ import type { ClientEntry } from '../core/codec/kv-codec.ts';
 import type { IndexInfo } from '../core/index-calls.ts';
 import { decodeStoredKey } from '../internal/keys.ts';
 import { spanOfKey, spanOfPrefix, touches } from '../internal/spans.ts';
+import type { ValueCodec } from '../internal/values.ts';
+import { combine } from './own-counters.ts';
 
 /** Stands in for the versionstamp of the commit. It is not null, because programs take null for an absent key. */
 export const pendingVersionstamp = /* @__PURE__ */ new Uint8Array(10).fill(0xff);
@@ -21,14 +23,20 @@ export function unreadable(what: string): TypeError {
   return new TypeError(`A transaction cannot ${what}; read before you write`);
 }
 
+function isReplacing({ kind }: Mutation): boolean {
+  return kind === 'set' || kind === 'delete' || kind === 'deleteRange';
+}
+
 /** The mutations that a read must show. Later mutations of the transaction do not change it. */
 export class OwnWrites {
   /** For each written key, its mutations and the range deletions that cover it, in order. */
   readonly #byKey = new Map<string, { readonly key: Uint8Array; readonly history: Mutation[] }>();
   readonly #rangeDeletes: Mutation[] = [];
+  readonly #codec: ValueCodec;
   readonly #keysOnly: boolean;
 
-  constructor(mutations: readonly Mutation[], keysOnly = false) {
+  constructor(mutations: readonly Mutation[], codec: ValueCodec, keysOnly = false) {
+    this.#codec = codec;
     this.#keysOnly = keysOnly;
     for (const mutation of mutations) {
       const { kind, key } = mutation;
@@ -48,7 +56,7 @@ export class OwnWrites {
 
   /** Returns true if the stored entry makes no difference to `read`. */
   replaces(key: Uint8Array): boolean {
-    return this.#historyOf(key).some(({ kind }) => kind !== 'setExpiry');
+    return this.#historyOf(key).some(isReplacing);
   }
 
   /** Returns the entry after the mutations. Expiries are estimated from `nowMs`. */
@@ -64,9 +72,7 @@ export class OwnWrites {
       return withExpiry ? { ...entry, expireAtMs } : entry;
     };
     const history = this.#historyOf(key);
-    const replacedAt = history.findLastIndex(
-      ({ kind }) => kind === 'set' || kind === 'delete' || kind === 'deleteRange',
-    );
+    const replacedAt = history.findLastIndex(isReplacing);
     let entry = replacedAt < 0 && stored?.versionstamp ? stored : undefined;
     for (const mutation of history.slice(Math.max(0, replacedAt))) {
       const { kind } = mutation;
@@ -74,13 +80,18 @@ export class OwnWrites {
         const { value, expiry } = mutation;
         entry = expiring({ key, value, versionstamp: pendingVersionstamp }, expiry);
       } else if (kind === 'setExpiry') entry &&= expiring(entry, mutation.expiry);
-      else if (kind !== 'delete' && kind !== 'deleteRange') {
-        if (!this.#keysOnly)
+      else if (kind !== 'setVersionstampedKey' && 'value' in mutation) {
+        const value = this.#keysOnly ? undefined : combine(this.#codec, mutation, entry?.value);
+        if (!this.#keysOnly && value === undefined)
           throw unreadable(
-            `read a key after its own ${kind === 'boundedIncrement' ? 'increment' : kind}, because the commit computes the value`,
+            `read a key after its own ${kind === 'boundedIncrement' ? 'increment' : kind} that does not fit the stored value`,
           );
-        const expiry = 'expiry' in mutation && !entry ? mutation.expiry : undefined;
-        entry = expiring({ key, value: undefined, versionstamp: pendingVersionstamp }, expiry);
+        const changed = { key, value, versionstamp: pendingVersionstamp };
+        // Only an increment keeps the expiry, and it gives one only to a new key.
+        const keepsExpiry = entry && (kind === 'increment' || kind === 'boundedIncrement');
+        entry = keepsExpiry
+          ? { ...entry, ...changed }
+          : expiring(changed, 'expiry' in mutation ? mutation.expiry : undefined);
       }
     }
     return entry;

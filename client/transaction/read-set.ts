@@ -9,6 +9,7 @@ import {
 import { compareBytes, hexOf } from '../../base/byte-arrays.ts';
 import type { ClientCheck, ClientEntry, ClientRangeCheck } from '../core/codec/kv-codec.ts';
 import { notApplied } from '../core/errors.ts';
+import { spanOfKey, type Span } from '../internal/spans.ts';
 
 const keyChecksMax = transactionChecksMax - rangeChecksMax;
 const noBytes = new Uint8Array(0);
@@ -18,8 +19,8 @@ export class ReadSet {
   readonly checks: ClientCheck[] = [];
   /** At least the number of snapshots that the reads came from. */
   snapshots = 0;
-  /** Two reads of a key differed, so no state can pass. */
-  isContradictory = false;
+  /** The position of a key of which two reads differed, so that no state can pass. */
+  contradicted: number | undefined;
   readonly #keys = new Map<string, ClientCheck>();
   readonly #ranges = new Set<ClientRangeCheck>();
   #entryCount = 0;
@@ -36,7 +37,7 @@ export class ReadSet {
     const id = hexOf(key);
     const earlier = this.#keys.get(id);
     if (earlier !== undefined) {
-      this.isContradictory ||= !passes(earlier, versionstamp);
+      if (!passes(earlier, versionstamp)) this.contradicted ??= this.checks.indexOf(earlier);
       return;
     }
     requireAtMost(this.#keys.size + 1, keyChecksMax, 'keys with get and getMany');
@@ -67,6 +68,14 @@ export class ReadSet {
     this.#entryCount += 1;
     range.entries.push({ key: stored.key, versionstamp: stored.versionstamp });
   }
+}
+
+/** Returns the keys whose change fails the check. */
+export function spanOfCheck({ key, range }: ClientCheck): Span {
+  if (range === undefined) return spanOfKey(key);
+  const { start, end, lastKey, reverse } = range;
+  if (lastKey === undefined) return range;
+  return reverse ? { start: lastKey, end } : { start, end: spanOfKey(lastKey).end };
 }
 
 /** A node accepts more checks than Deno only in a commit with a range check, so this adds an empty range if necessary. */

@@ -1,15 +1,23 @@
 /** Runs a transaction's callback until an attempt has read a consistent state (A-6, A-7). */
 import { checksMax } from '../../api/limits.ts';
+import { formatVersionstamp } from '../../api/model/index.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
-import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
+import { isUnavailable } from '../core/errors.ts';
 import { explainRefusedChecks } from '../core/older-nodes.ts';
 import { OutcomeUnknownError } from '../errors.ts';
+import { report } from '../internal/arguments.ts';
 import type { Calls } from '../internal/calls.ts';
 import { checkSizes } from '../internal/commit.ts';
+import { touches } from '../internal/spans.ts';
 import type { KvCallOptions } from '../types.ts';
 import { Attempt, type Delivery } from './attempt.ts';
-import { checksOfCommit, passes } from './read-set.ts';
+import type { Callers } from './callbacks.ts';
+import { asNotApplied, failedCondition, selfConflictError, timeoutError } from './failures.ts';
+import type { Conflict, Subject } from './failures.ts';
+import { checksOfCommit, passes, spanOfCheck } from './read-set.ts';
+import type { Place } from './rivals.ts';
 
 /** The longest pause, in multiples of the attempt's duration, grows by this factor with each conflict. */
 const backoffFactor = 4;
@@ -19,9 +27,14 @@ const backoffMsMax = 5000;
 const backoffShareMax = 0.25;
 /** A commit gets this long even at the deadline, because its timeout would leave the outcome unknown. */
 const commitMsMin = 1000;
+/** Where the caller of a write is unknown: the attempts in a row that may lose to a write of their own client. */
+const suspicionsMax = 3;
+const unawaitedRead =
+  "a transaction's callback wrote, and returned before one of its reads had ended";
+/** Stands in for the error of a timeout. */
+const timeUp = /* @__PURE__ */ new Error('timeout');
 
 type Result<T> = { readonly value: T } | { readonly error: unknown };
-type Conflict = Omit<Extract<AtomicOutcome, { kind: 'conflict' }>, 'kind'>;
 
 export class TransactionRun<T> {
   readonly #calls: Calls;
@@ -30,7 +43,17 @@ export class TransactionRun<T> {
   readonly #limits: KvCallOptions | undefined;
   readonly #timeoutMs: number;
   readonly #deadline: number;
-  #conflicts = 0;
+  /** The callbacks in which this transaction began. */
+  readonly #callers: Callers | undefined;
+  #conflicts: { readonly count: number; readonly last: readonly Subject[] } = {
+    count: 0,
+    last: [],
+  };
+  #pauses = 0;
+  #suspicions = 0;
+  #place: Place | undefined;
+  #attempt: Attempt | undefined;
+  #earlierWriteCount = 0;
   /** The deliveries of each commit that failed. */
   readonly #unsettled: Delivery[] = [];
 
@@ -42,6 +65,7 @@ export class TransactionRun<T> {
     const { timeoutMs, signal } = options;
     this.#calls = calls;
     this.#callback = callback;
+    this.#callers = calls.callbacks.callers();
     if (timeoutMs !== undefined || signal) {
       this.#limits = { ...(timeoutMs !== undefined && { timeoutMs }), ...(signal && { signal }) };
     }
@@ -50,71 +74,147 @@ export class TransactionRun<T> {
   }
 
   async run(): Promise<T> {
+    try {
+      return await this.#repeat();
+    } catch (error) {
+      // Created here, so that the stack has the caller.
+      throw error === timeUp
+        ? timeoutError(this.#timeoutMs, this.#conflicts, this.#writeCount)
+        : error;
+    } finally {
+      this.#place?.leave();
+    }
+  }
+
+  async #repeat(): Promise<T> {
     const { clock } = this.#calls;
     for (let listedBefore = 0; ;) {
       const startedAt = clock.monotonic();
       const attempt = new Attempt(this.#calls, this.#limits, listedBefore);
-      let result: Result<T> | undefined;
+      this.#earlierWriteCount = this.#writeCount;
+      this.#attempt = attempt;
+      let called: Result<T>;
       try {
-        result = await this.#untilDeadline(() => this.#call(attempt));
+        called = await this.#untilDeadline(() => this.#call(attempt));
       } finally {
         attempt.end();
       }
-      result = await this.#conclude(attempt, result);
-      if (result && 'value' in result) {
+      const result = await this.#conclude(attempt, called);
+      if ('value' in result) {
         for (const [, on] of this.#unsettled) on.superseded?.();
         return result.value;
       }
-      if (result) throw result.error;
-      this.#conflicts += 1;
+      if ('error' in result) throw result.error;
+      const failed = attempt.reads.checks.filter((_, at) => result.failedChecks.includes(at));
+      this.#conflicts = {
+        count: this.#conflicts.count + 1,
+        last: failed.map((check) => attempt.subjectOf(check)),
+      };
       listedBefore = attempt.reads.longestList;
-      await this.#backOff(clock.monotonic() - startedAt);
+      const attemptMs = clock.monotonic() - startedAt;
+      if (attempt.callback.writes.length > 0) await this.#refuseSelfConflict(attempt, failed);
+      else this.#suspicions = 0;
+      const first = this.#lineUp(attempt, failed);
+      await (first ? this.#untilDeadline(() => first) : this.#backOff(attemptMs));
     }
+  }
+
+  /** Throws if the callback's own write through `kv` caused the conflict: another attempt would repeat that write (A-13). */
+  async #refuseSelfConflict(attempt: Attempt, failed: readonly ClientCheck[]): Promise<void> {
+    for (const isCertain of [true, false]) {
+      for (const check of failed) {
+        const position = attempt.reads.checks.indexOf(check);
+        const mutations = attempt.callback.writes
+          .filter((write) => write.isCertain === isCertain && write.readCount > position)
+          .flatMap((write) => write.mutations);
+        if (!(await this.#untilDeadline(() => attempt.isChangedBy(check, mutations)))) continue;
+        if (!isCertain && ++this.#suspicions < suspicionsMax) return;
+        throw selfConflictError([attempt.subjectOf(check)], isCertain ? this.#writeCount : 0);
+      }
+    }
+    this.#suspicions = 0;
+  }
+
+  /** Returns the checks of what the attempt both reads and writes. Transactions that only read it do not disturb each other. */
+  #contested({ mutations }: Attempt, checks: readonly ClientCheck[]): readonly ClientCheck[] {
+    // The outer transaction may be first in the line.
+    if (this.#callers?.isCertain === true) return [];
+    return checks.filter((check) => {
+      const span = spanOfCheck(check);
+      return mutations.some((mutation) => touches(mutation, span));
+    });
+  }
+
+  /** Joins the line of this client's rivals. Returns undefined if there is no earlier rival to wait for. */
+  #lineUp(attempt: Attempt, failed: readonly ClientCheck[]): Promise<void> | undefined {
+    if (this.#place?.hasLeft === false) return undefined;
+    const [check] = this.#contested(attempt, failed);
+    this.#place = check && this.#calls.rivals?.join(idOf(check));
+    return this.#place?.first;
+  }
+
+  /** A new transaction must not overtake those that wait in line, so it gives way instead of committing. */
+  #giveWay(attempt: Attempt): Conflict | undefined {
+    const { rivals } = this.#calls;
+    if (!rivals || rivals.isEmpty || this.#place || attempt.callback.writeCount > 0)
+      return undefined;
+    const { checks } = attempt.reads;
+    const [check] = this.#contested(
+      attempt,
+      checks.filter((each) => rivals.has(idOf(each))),
+    );
+    return check && { failedChecks: [checks.indexOf(check)] };
   }
 
   /** Rejects if a read found the cluster unavailable. */
   async #call(attempt: Attempt): Promise<Result<T>> {
     let result: Result<T>;
     try {
-      result = { value: await this.#callback(attempt) };
+      const countReads = (): number => attempt.readCount;
+      const call = (): T | PromiseLike<T> => this.#callback(attempt);
+      result = { value: await this.#calls.callbacks.call(attempt.callback, countReads, call) };
     } catch (error) {
       result = { error };
     }
     const pending = attempt.end();
+    const isUnawaited = pending.size > 0 && attempt.hasWrites;
     if (pending.size > 0) {
       // The result may hold these promises, and the code that awaits them may go on to write.
       await Promise.allSettled(pending);
       await new Promise<void>((resolve) => this.#calls.clock.soon(resolve));
     }
-    const { readFailure, lateUse } = attempt;
+    const { readFailure, lateUse, callback } = attempt;
+    if (callback.mistake !== undefined) throw callback.mistake;
     if (readFailure && isUnavailable(readFailure)) throw readFailure;
     if (readFailure) return { error: asNotApplied(readFailure) };
-    return lateUse && 'value' in result ? { error: lateUse } : result;
+    if ('error' in result) return result;
+    if (lateUse) return { error: lateUse };
+    if (isUnawaited) report(unawaitedRead, this.#calls.scope, () => '; is an await missing?');
+    return result;
   }
 
-  /** Commits or validates. Returns what the caller gets, or undefined after a conflict. */
-  async #conclude(attempt: Attempt, result: Result<T>): Promise<Result<T> | undefined> {
+  /** Commits or validates. Returns what the caller gets, or the conflict. */
+  async #conclude(attempt: Attempt, result: Result<T>): Promise<Result<T> | Conflict> {
     const { reads, conditions } = attempt;
-    if (reads.isContradictory) return undefined;
-    if ('error' in result || (!attempt.hasWrites && conditions.length === 0)) {
-      const isConsistent = reads.snapshots <= 1 || !(await this.#validate(reads.checks));
-      return isConsistent ? result : undefined;
-    }
+    if (reads.contradicted !== undefined) return { failedChecks: [reads.contradicted] };
+    if ('error' in result || (!attempt.hasWrites && conditions.length === 0))
+      return reads.snapshots <= 1 ? result : ((await this.#validate(reads.checks)) ?? result);
     const checks = reads.checks.concat(conditions);
     let conflict: Conflict | undefined;
     try {
-      conflict = await (attempt.hasWrites ? this.#commit(attempt, checks) : this.#validate(checks));
+      conflict =
+        this.#giveWay(attempt) ??
+        (await (attempt.hasWrites ? this.#commit(attempt, checks) : this.#validate(checks)));
     } catch (error) {
-      if (error instanceof OutcomeUnknownError || isUnavailable(error)) throw error;
+      if (error === timeUp || error instanceof OutcomeUnknownError || isUnavailable(error))
+        throw error;
       // The refused writes may have been computed from inconsistent reads.
-      return (await this.#validate(reads.checks))
-        ? undefined
-        : { error: explainRefusedChecks(error) };
+      return (await this.#validate(reads.checks)) ?? { error: explainRefusedChecks(error) };
     }
     if (conflict === undefined) return result;
     const isCondition = (at: number): boolean => at >= reads.checks.length && at < checks.length;
-    if (!conflict.failedChecks.every(isCondition)) return undefined;
-    return { error: failedCondition(conflict, reads.checks.length) };
+    if (!conflict.failedChecks.every(isCondition)) return conflict;
+    return { error: failedCondition(conflict, reads.checks.length, this.#writeCount) };
   }
 
   async #commit(attempt: Attempt, checks: readonly ClientCheck[]): Promise<Conflict | undefined> {
@@ -133,7 +233,11 @@ export class TransactionRun<T> {
     let outcome: AtomicOutcome | undefined;
     for (const [, on] of deliveries) on.begun();
     try {
-      outcome = await this.#calls.commit(write, limits, true);
+      const committing = this.#calls.commit(write, limits, true);
+      this.#calls.callbacks.onWrite(this.#callers, mutations, committing);
+      outcome = await committing;
+      if (outcome.kind === 'committed')
+        attempt.onCommitted(formatVersionstamp(outcome.versionstamp));
       return outcome.kind === 'conflict' ? outcome : undefined;
     } finally {
       if (outcome?.kind !== 'committed') this.#unsettled.push(...deliveries);
@@ -164,7 +268,7 @@ export class TransactionRun<T> {
     const { clock, random } = this.#calls;
     const unitMs = Math.max(1, attemptMs);
     const windowMs = Math.min(
-      unitMs * Math.min(backoffFactor ** this.#conflicts, backoffMultipleMax),
+      unitMs * Math.min(backoffFactor ** (this.#pauses += 1), backoffMultipleMax),
       Math.max(unitMs, this.#requireTime() * backoffShareMax),
       backoffMsMax,
     );
@@ -181,7 +285,7 @@ export class TransactionRun<T> {
     let timer: Timer | undefined;
     const timed = (): Promise<Value> =>
       new Promise((resolve, reject) => {
-        timer = this.#calls.clock.after(this.#requireTime(), () => reject(this.#timeoutError()));
+        timer = this.#calls.clock.after(this.#requireTime(), () => reject(timeUp));
         // Deferred until `Calls.run` listens, because the callback may abort the signal or close the database.
         Promise.resolve().then(step).then(resolve, reject);
       });
@@ -195,38 +299,17 @@ export class TransactionRun<T> {
   /** Returns the time left. */
   #requireTime(): number {
     const leftMs = this.#deadline - this.#calls.clock.monotonic();
-    if (leftMs <= 0) throw this.#timeoutError();
+    if (leftMs <= 0) throw timeUp;
     return leftMs;
   }
 
-  #timeoutError(): KvorumCallError {
-    const late = `the transaction did not finish within ${this.#timeoutMs} ms, and wrote nothing`;
-    if (this.#conflicts === 0) return notApplied('DEADLINE_EXCEEDED', late);
-    return notApplied(
-      'TRANSACTION_CONFLICT',
-      `${late}: ${this.#conflicts} of its attempts conflicted with other writes; read less, or raise timeoutMs`,
-    );
+  /** The commits that the callback has made through `kv`. */
+  get #writeCount(): number {
+    return this.#earlierWriteCount + (this.#attempt?.callback.writeCount ?? 0);
   }
 }
 
-/** A read that timed out reports an unknown outcome, but its transaction has written nothing. */
-function asNotApplied(error: unknown): unknown {
-  const isUnknown = error instanceof KvorumCallError && error.outcome === 'unknown';
-  return isUnknown ? error.withOutcome('not-applied') : error;
-}
-
-function failedCondition(conflict: Conflict, readCount: number): KvorumCallError {
-  const {
-    failedChecks,
-    missingEntries = [],
-    outOfBounds = [],
-    failedAcknowledgements = [],
-  } = conflict;
-  const [reason] = [
-    ...failedAcknowledgements.map(() => 'an accepted message was already settled or redelivered'),
-    ...failedChecks.map((at) => `its check number ${at - readCount + 1} failed`),
-    ...missingEntries.map((at) => `its mutation number ${at + 1} is setExpiry of an absent key`),
-    ...outOfBounds.map((at) => `its mutation number ${at + 1} would put a counter out of bounds`),
-  ];
-  return notApplied('CHECK_FAILED', `the transaction wrote nothing, because ${reason}`);
+/** Names what the check covers. */
+function idOf({ key, range }: ClientCheck): string {
+  return range ? `${hexOf(range.start)} ${hexOf(range.end)}` : hexOf(key);
 }

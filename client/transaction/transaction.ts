@@ -1,3 +1,4 @@
+import { formatVersionstamp } from '../../api/model/index.ts';
 import { compareBytes } from '../../base/byte-arrays.ts';
 import { planDeleteRange, planIncrement, planMutation, planSet } from '../atomic-operation.ts';
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
@@ -13,6 +14,7 @@ import { encodeEnqueue, planEnqueue, undeliveredParts } from '../internal/enqueu
 import { toEntriesMaybe, toEntry, toEntryMaybe, toKeyEntry } from '../internal/entries.ts';
 import { planExpiry } from '../internal/expiry.ts';
 import { badArgument, checkKeys, encodeReadKey } from '../internal/keys.ts';
+import { report } from '../internal/arguments.ts';
 import { checkArguments } from '../internal/signatures.ts';
 import { KvU64 } from '../kv-u64.ts';
 import { KvListIterator } from '../list-iterator.ts';
@@ -24,6 +26,7 @@ import type {
   KvEnqueueOptions,
   KvEntriesMaybe,
   KvEntry,
+  KvEntryMaybe,
   KvDetailedEntry,
   KvExpiry,
   KvKey,
@@ -38,6 +41,8 @@ import type {
 import type { Attempt, Delivery } from './attempt.ts';
 import { pendingVersionstamp } from './own-writes.ts';
 import { passes } from './read-set.ts';
+
+const pendingText = /* @__PURE__ */ formatVersionstamp(pendingVersionstamp);
 
 /**
  * The argument of the callback of `Kv.transaction`. Its reads are strong, and see its earlier writes. Its writes are
@@ -56,11 +61,31 @@ export class KvTransaction {
     this.#deliveries = deliveries;
   }
 
-  /** Reads one entry. An entry that this transaction has set has the versionstamp `ffffffffffffffffffff`. */
+  /**
+   * The versionstamp of the commit, once `Kv.transaction` has resolved. It is `null` until then, and if the transaction
+   * wrote nothing.
+   */
+  get versionstamp(): string | null {
+    return this.#attempt.versionstamp ?? null;
+  }
+
+  /** Catches `const { value } = await tx.increment(key)`. @internal */
+  get value(): undefined {
+    if (this.#attempt.callback.countReads === undefined) return undefined;
+    report(
+      'the writes of a transaction have no result',
+      this.#calls.scope,
+      () => '; read the key with tx.get',
+    );
+    return undefined;
+  }
+
+  /** Reads one entry. An entry that this transaction has set has the versionstamp `ffffffffffffffffffff` until the commit. */
   get<T = unknown>(key: KvKey, options?: KvTransactionReadOptions): Promise<KvDetailedEntry<T>> {
     return this.#read('tx.get', arguments, async () => {
+      const note = this.#noteOwn();
       const [entry] = await this.#attempt.get([encodeReadKey(key)], options);
-      return toEntryMaybe<T>(this.#calls.codec, entry, key);
+      return note(toEntryMaybe<T>(this.#calls.codec, entry, key));
     });
   }
 
@@ -72,8 +97,11 @@ export class KvTransaction {
     return this.#read('tx.getMany', arguments, async () => {
       checkKeys(keys);
       const requested: readonly KvKey[] = [...keys];
+      const note = this.#noteOwn();
       const entries = await this.#attempt.get(requested.map(encodeReadKey), options);
-      return toEntriesMaybe<T>(this.#calls.codec, entries, requested);
+      const decoded = toEntriesMaybe<T>(this.#calls.codec, entries, requested);
+      for (const entry of decoded) note(entry);
+      return decoded;
     });
   }
 
@@ -86,7 +114,10 @@ export class KvTransaction {
     options: KvTransactionListOptions = {},
   ): KvListIterator<KvEntry<T>> {
     this.#begin('tx.list', arguments);
-    return this.#list(selector, options, false, (entry) => toEntry<T>(this.#calls.codec, entry));
+    const note = this.#noteOwn();
+    return this.#list(selector, options, false, (entry) =>
+      note(toEntry<T>(this.#calls.codec, entry)),
+    );
   }
 
   /** Like `list`, but does not fetch the values. */
@@ -95,7 +126,8 @@ export class KvTransaction {
     options: KvTransactionListOptions = {},
   ): KvListIterator<KvKeyEntry> {
     this.#begin('tx.listKeys', arguments);
-    return this.#list(selector, options, true, toKeyEntry);
+    const note = this.#noteOwn();
+    return this.#list(selector, options, true, (entry) => note(toKeyEntry(entry)));
   }
 
   /** Counts the entries that `listKeys` returns, and stops at `limit`. */
@@ -148,8 +180,8 @@ export class KvTransaction {
   }
 
   /**
-   * Adds `delta` to a counter without reading it, so concurrent increments cause no conflict. Reading the key later in
-   * the transaction throws, as it does after `sum`, `min` or `max`. If the result would be out of bounds, the transaction
+   * Adds `delta` to a counter without reading it, so concurrent increments cause no conflict. For the result, read the
+   * key afterwards; other writes of the key then conflict. If the result would be out of bounds, the transaction
    * fails with `CHECK_FAILED`.
    */
   increment(key: KvKey, delta?: KvCounterValue, options?: KvSetOptions & KvBounds): this {
@@ -214,7 +246,7 @@ export class KvTransaction {
     } catch (error) {
       return Promise.reject(error);
     }
-    return this.#attempt.track(read());
+    return this.#attempt.track(this.#calls.callbacks.outside(read));
   }
 
   #list<Item>(
@@ -226,8 +258,20 @@ export class KvTransaction {
     return new KvListIterator(this.#calls, selector, options, {
       keysOnly,
       toItem,
-      scan: (range, details) => this.#attempt.scan(range, details),
+      scan: (...args) => this.#attempt.scan(...args),
     });
+  }
+
+  /** Returns a function that remembers an entry of a read that begins now, if the entry shows an own write. */
+  #noteOwn(): <Entry extends Pick<KvEntryMaybe<unknown>, 'key' | 'versionstamp'>>(
+    entry: Entry,
+  ) => Entry {
+    const { mutations, ownEntries } = this.#attempt;
+    const { length } = mutations;
+    return (entry) => {
+      if (entry.versionstamp === pendingText) ownEntries.push([entry, length]);
+      return entry;
+    };
   }
 
   #add(planned: PlannedMutation): this {

@@ -3,6 +3,7 @@ import type { NodeStatus } from '../../api/index.ts';
 import { decodeStatusResponse, encodeStatusRequest, adminMethods } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CoreClient, type CoreOptions } from '../core/client.ts';
+import type { Connection } from '../core/connection.ts';
 import type { CallOptions } from '../core/router.ts';
 import type { TokenSource } from '../core/token-source.ts';
 import type { ClientChannel } from '../core/transport.ts';
@@ -19,6 +20,7 @@ export type KvorumClientDeps = {
   readonly pin?: ClusterPin;
   /** Replaces the option `token`. */
   readonly tokens?: TokenSource | undefined;
+  readonly connection?: Connection | undefined;
   /** Default: a gRPC `Channel`. */
   readonly openChannel?: (endpoint: string) => ClientChannel;
 };
@@ -30,7 +32,7 @@ export class KvorumClient extends CoreClient {
     const { clock, tokens, pin = new ClusterPin(options.endpoints) } = deps;
     const { openChannel = (endpoint) => new Channel(endpoint, options, { clock, pin, tokens }) } =
       deps;
-    super(options, { clock, openChannel, tokens });
+    super(options, { clock, openChannel, tokens, connection: deps.connection });
     this.#routeDeps = { clock, openChannel, endpoints: this.router.channels };
     this.router.hints = new LeaderRoute(this.#routeDeps);
   }

@@ -1,11 +1,13 @@
 import { toObject } from '../../base/realms.ts';
 import { CoreClient } from '../core/client.ts';
+import { Connection } from '../core/connection.ts';
 import { TokenSource, type KvTokenFunction } from '../core/token-source.ts';
 import { Calls } from '../internal/calls.ts';
 import { isAbsent, report, type ShapeOf } from '../internal/arguments.ts';
 import { accessShape, readSettings } from '../internal/settings.ts';
 import type { AccessOptions, Location } from '../internal/settings.ts';
 import { Kv } from '../kv.ts';
+import { callerContext } from '../transaction/caller-context.ts';
 import { cacheModes } from './fetch-cache.ts';
 import { fetchChannel, type FetchOptions } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
@@ -56,18 +58,30 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   if (typeof token === 'string') fields.push(['authorization', `Bearer ${token}`]);
   else tokens = new TokenSource(token, { clock, timeoutMs, isolatesRequests });
   if (database) fields.push(['kvorum-database', database]);
+  const connection = new Connection(clock);
   const client = new CoreClient(
     { endpoints, timeoutMs, monotonic },
     {
       clock,
       tokens,
+      connection,
       openChannel: (url) => fetchChannel(url, fields, endpoints.length > 1, clock, fetching),
     },
   );
   return new Kv(
     new Calls(
       { ...settings, timeoutMs },
-      { client, clock, codec, random, shareSignal, isolatesRequests, sender: keyedSender },
+      {
+        client,
+        clock,
+        codec,
+        random,
+        shareSignal,
+        isolatesRequests,
+        callerContext,
+        connection,
+        sender: keyedSender,
+      },
     ),
   );
 }

@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { RateLimiter } from '../../client/adapters/rate-limit.ts';
 import { notApplied } from '../../client/core/errors.ts';
-import { sendsBounds } from '../../client/internal/bounds-marker.ts';
+import { sendsBounds } from '../../client/internal/markers.ts';
 import { AtomicOperation, KvU64, openKv, OutcomeUnknownError } from '../../client/index.ts';
 
 const key = ['count'];

@@ -16,6 +16,7 @@ const intact: History = {
       (operation) => steps.map((step) => observe(operation, step, step)),
     ),
     observe('duplicate', 0, true),
+    ...steps.map((step) => observe('saves', step, true)),
     ...steps.map((step) => observe('ticket', step, step + 1)),
     observe('receive', 0, 1),
     observe('enqueue', 0, 2),
@@ -70,6 +71,7 @@ test.each<[string, Partial<History>]>([
 test.each<[Guarantee, Breach['kind'], Partial<History>]>([
   ['write', 'may be applied twice', applied(2)],
   ['write', 'is lost', applied(0)],
+  ['sequence', 'is out of order', edit('saves', 1, { value: false })],
   ['write', 'fails', edit('sum', 0, failure)],
   ['write', 'may have an unknown outcome', { ...edit('sum', 0, unknown), ...applied(0) }],
   ['write', 'waits for the node', edit('sum', 1, { endMs: 210 })],

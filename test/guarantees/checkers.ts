@@ -68,6 +68,13 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
     for (const read of select(history, 'get')) yield* isFresh(history, read);
   },
 
+  /** Calls on one key take effect in their order, although none is awaited. */
+  *sequence(history) {
+    yield* keepsGoing(history, 'saves');
+    if (select(history, 'saves').some(({ value }) => value === false))
+      yield { kind: 'is out of order', detail: 'saves: the get has not the last set' };
+  },
+
   /** A transaction is serializable, takes effect once, and does not fail. */
   *transaction(history) {
     yield* keepsGoing(history, 'ticket');

@@ -8,7 +8,7 @@ const situations = rounds.flatMap((round) =>
   cells.map((cell) => ({ ...cell, round, hasNewLeader: round.victims.includes('leader') })),
 );
 
-test('the rounds cover every pair of guarantee, client, route and event, except what Deno lacks', () => {
+test('the rounds cover every pair of guarantee, client, route and event, except what a client lacks', () => {
   const runs = situations.flatMap((it) =>
     guaranteesOf(it).map((guarantee): string[] => [guarantee, it.client, it.route, it.round.event]),
   );
@@ -21,9 +21,11 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
         .map((other) => [one, other]),
     ),
   );
-  expect(pairs).toHaveLength(204);
+  expect(pairs).toHaveLength(218);
   const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
   expect(missing).toEqual([
+    ['sequence', 'JSON'],
+    ['sequence', 'Deno'],
     ['transaction', 'Deno'],
     ['job', 'Deno'],
     ['renewal', 'Deno'],

@@ -4,6 +4,7 @@ export const guarantees = [
   'write',
   'duplicate',
   'read',
+  'sequence',
   'transaction',
   'job',
   'stream',

@@ -1,8 +1,8 @@
 /** A validated limit: its algorithm, and where the entries of each identifier are. */
 import { badArgument } from '../../internal/keys.ts';
-import type { KvCallOptions } from '../../types.ts';
 import type { Storage, StorageOptions } from '../storage.ts';
 import { fixed } from './fixed.ts';
+import { LimitMemory } from './memory.ts';
 import { sliding } from './sliding.ts';
 import type { Subject, Window } from './window.ts';
 
@@ -10,8 +10,6 @@ import type { Subject, Window } from './window.ts';
 export type RateLimitStoreOptions = StorageOptions & {
   /** `fixed`, the default, counts from an identifier's first request. `sliding` holds the limit in every span of time. */
   readonly algorithm?: 'fixed' | 'sliding' | undefined;
-  /** The time limit of each call to the database. Default: that of `kv`. */
-  readonly timeoutMs?: number | undefined;
 };
 
 /** The options of `RateLimiter`. The default `prefix` is `['rate-limit']`. */
@@ -31,14 +29,14 @@ const windowMsMax = 1e13;
 export class Limit {
   readonly window: Window;
   readonly limit: number;
+  readonly memory: LimitMemory = new LimitMemory();
   /** The key part after the prefix. Limits that differ do not share counts, even under one prefix. */
   readonly name: string;
   readonly #storage: Storage;
   readonly #windowMs: number;
-  readonly #call: KvCallOptions;
 
   constructor(storage: Storage, options: RateLimiterOptions) {
-    const { algorithm = 'fixed', limit, windowMs, timeoutMs } = options;
+    const { algorithm = 'fixed', limit, windowMs } = options;
     if (!Object.hasOwn(windows, algorithm))
       throw badArgument("algorithm must be 'fixed' or 'sliding'", algorithm);
     if (limit !== Infinity && !(Number.isInteger(limit) && limit >= 0))
@@ -50,18 +48,18 @@ export class Limit {
     this.name = `${algorithm} ${limit}/${windowMs}`;
     this.#storage = storage;
     this.#windowMs = Math.ceil(windowMs);
-    this.#call = timeoutMs === undefined ? {} : { timeoutMs };
   }
 
   async subjectOf(id: string | number): Promise<Subject> {
     const key = [...this.#storage.prefix, this.name, await partOf(id)];
     const kv = await this.#storage.kv();
-    return { kv, key, limit: this.limit, windowMs: this.#windowMs, call: this.#call };
+    const { call } = this.#storage;
+    return { kv, key, limit: this.limit, windowMs: this.#windowMs, call, memory: this.memory };
   }
 
   async clear(): Promise<void> {
     const prefix = [...this.#storage.prefix, this.name];
-    await (await this.#storage.kv()).deleteRange({ prefix }, this.#call);
+    await (await this.#storage.kv()).deleteRange({ prefix }, this.#storage.call);
   }
 }
 

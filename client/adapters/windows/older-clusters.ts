@@ -2,7 +2,7 @@
 import { saysBigintOverflow } from '../../../base/pinned-messages.ts';
 import { isError, toObject } from '../../../base/realms.ts';
 import type { AtomicOperation } from '../../atomic-operation.ts';
-import { sendsBounds } from '../../internal/bounds-marker.ts';
+import { sendsBounds } from '../../internal/markers.ts';
 import type { Kv } from '../../kv.ts';
 import type { KvCallOptions, KvCommitError, KvCommitResult, KvKey } from '../../types.ts';
 

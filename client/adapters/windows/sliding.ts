@@ -34,8 +34,9 @@ export const sliding: Window = {
         const used = await (state ? add(subject, state) : begin(subject));
         if (used !== undefined) return { used, resetIn: windowMs };
       } else {
+        let resetIn = state.firstLeavesAt - (subject.memory.estimateTime(subject.kv) ?? Infinity);
         // A read may still show a mark that is due. After this commit it does not.
-        const resetIn = state.firstLeavesAt - (await commitWithTime(subject)).now;
+        if (resetIn <= 0) resetIn = state.firstLeavesAt - (await commitWithTime(subject)).now;
         if (resetIn > 0) return { used: limit + 1, resetIn };
       }
     }

@@ -3,6 +3,7 @@ import { invariant } from '../../../base/invariant.ts';
 import type { AtomicOperation } from '../../atomic-operation.ts';
 import type { Kv } from '../../kv.ts';
 import type { KvCallOptions, KvCounter, KvKey } from '../../types.ts';
+import type { LimitMemory } from './memory.ts';
 import { commitByOverflow, withBounds, type BoundedChange } from './older-clusters.ts';
 
 /** One identifier under one limit. Its entries are at or under `key`. */
@@ -12,6 +13,7 @@ export type Subject = {
   readonly limit: number;
   readonly windowMs: number;
   readonly call: KvCallOptions;
+  readonly memory: LimitMemory;
 };
 
 export type Usage = { readonly used: number; readonly resetIn: number };
@@ -29,13 +31,16 @@ export const unused: Usage = { used: 0, resetIn: 0 };
 
 /** Commits `operation`, and returns its counters and the cluster's time, which the deadline of a new counter reveals. */
 export async function commitWithTime(
-  { kv, key, call }: Subject,
+  { kv, key, call, memory }: Subject,
   operation: AtomicOperation = kv.atomic(),
 ): Promise<{ now: number; counters: readonly KvCounter[] }> {
   const clock = [...key, 'clock'];
+  const onTime = memory.beginReading(kv);
   const result = await operation.increment(clock, 0, { expireIn: 1 }).delete(clock).commit(call);
   invariant(result.ok && result.counters !== undefined, 'an increment returns its counter');
-  return { now: Number(result.counters.at(-1)?.expireAt) - 1, counters: result.counters };
+  const now = Number(result.counters.at(-1)?.expireAt) - 1;
+  onTime(now);
+  return { now, counters: result.counters };
 }
 
 /**

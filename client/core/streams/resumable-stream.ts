@@ -9,6 +9,7 @@ import {
   idempotentAttemptMs,
   requireConnection,
 } from '../attempt.ts';
+import type { Connection } from '../connection.ts';
 import { isNonGrpcServer } from '../call-failures.ts';
 import { KvorumCallError, notApplied } from '../errors.ts';
 import { afterSilence } from '../link-pace.ts';
@@ -43,6 +44,7 @@ export type ResumableCall<Value> = StreamReadOptions & {
 export type ResumableDeps = {
   readonly clock: Clock;
   readonly tokens?: TokenSource | undefined;
+  readonly connection?: Connection | undefined;
   readonly endpoints: {
     readonly count: number;
     readonly current: () => ClientChannel;
@@ -55,7 +57,7 @@ export type ResumableDeps = {
 /** Ends normally when `signal` aborts. Rejects with `KvorumCallError` if the request is rejected or on timeout. */
 export async function* resumableStream<Value>(
   call: ResumableCall<Value>,
-  { clock, endpoints, tokens }: ResumableDeps,
+  { clock, endpoints, tokens, connection }: ResumableDeps,
 ): AsyncGenerator<Value, void, undefined> {
   const { timeoutMs, signal } = call;
   let servedAt = clock.monotonic();
@@ -88,6 +90,7 @@ export async function* resumableStream<Value>(
           endpointCount: endpoints.count,
           failoverCount,
         });
+        connection?.onResponse(false);
         servedAt = clock.monotonic();
         failoverCount = 0;
         silentCount = 0;
@@ -116,6 +119,7 @@ export async function* resumableStream<Value>(
       failoverCount += 1;
       continue;
     }
+    connection?.onFailure(failure, Math.max(beganAt, servedAt));
     const wasArriving = failoverCount === 0 && (channel.pace?.movedAt ?? -Infinity) > beganAt;
     if (servedAt <= beganAt && clock.monotonic() - beganAt > firstMs / 2) silentCount += 1;
     // The time spent detecting a silent node does not count, because the others have not been tried yet.

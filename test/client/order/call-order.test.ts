@@ -148,15 +148,15 @@ test('a line of any length ends at once', () => {
   expect(lines.size).toBe(0);
 });
 
-describe('after an unknown outcome', () => {
-  async function lose() {
-    const fake = openFake();
-    const lost = caught(put(fake.kv, a));
-    fake.commits[0].fail(deadlineError('', true));
-    await lost;
-    return fake;
-  }
+async function lose() {
+  const fake = openFake();
+  const lost = caught(put(fake.kv, a));
+  fake.commits[0].fail(deadlineError('', true));
+  await lost;
+  return fake;
+}
 
+describe('after an unknown outcome', () => {
   test('the next call on the key waits for a fence, and others do not', async () => {
     const { kv, clock, commits, fence } = await lose();
     void put(kv, b);

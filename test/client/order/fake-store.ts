@@ -10,7 +10,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 
 export function openFake({ isolatesRequests = false, clock = new ManualClock() } = {}) {
   const [commits, gets] = [[], []];
-  const fence = vi.fn(() => Promise.resolve());
+  const fence = vi.fn<() => Promise<void>>(() => Promise.resolve());
   const client = {
     movedAt: -Infinity,
     close: () => undefined,

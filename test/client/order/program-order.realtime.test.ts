@@ -23,6 +23,12 @@ async function runBothWays(seed, count, draw) {
   return [await run(`one ${seed}`, true), await run(`all ${seed}`, false)];
 }
 
+const open = (name) => ({
+  keyv: new KeyvKvorum({ kv, prefix: [name, 'keyv'] }),
+  driver: kvorumDriver({ kv, prefix: [name, 'driver'] }),
+  sessions: new SessionStore({ kv, prefix: [name, 'sessions'] }),
+});
+
 const ignore = () => undefined;
 
 test.each([1, 2, 3])('the calls of a client, with seed %d', async (seed) => {
@@ -85,11 +91,6 @@ test('an upload keeps its place, and a stream may read its own key', async () =>
 
 test.each([1, 2])('the writes of the adapters, with large items and seed %d', async (seed) => {
   const stores = new Map();
-  const open = (name) => ({
-    keyv: new KeyvKvorum({ kv, prefix: [name, 'keyv'] }),
-    driver: kvorumDriver({ kv, prefix: [name, 'driver'] }),
-    sessions: new SessionStore({ kv, prefix: [name, 'sessions'] }),
-  });
   const [expected, actual] = await runBothWays(10 + seed, 150, (choose, name, step) => {
     if (!stores.has(name)) stores.set(name, open(name));
     const { keyv, driver, sessions } = stores.get(name);

@@ -59,11 +59,30 @@ async function addOne(tx: KvTransaction) {
   return count;
 }
 
-test.each([0.5, 5, 40])('50 rivals need at most 300 commits, at %d ms a request', async (ms) => {
+test.each([0.5, 5, 40])('50 rivals need at most 100 commits, at %d ms a request', async (ms) => {
   const { kv, commit, settle } = setUp(ms);
   const all = Promise.all(Array.from({ length: 50 }, () => kv.transaction(addOne)));
   expect(await settle(all.then((counts) => new Set(counts).size))).toBe(50);
-  expect(commit.mock.calls.length).toBeLessThanOrEqual(300);
+  expect(commit.mock.calls.length).toBeLessThanOrEqual(100);
+});
+
+test('callers that come back at once do not overtake those in line', async () => {
+  const { kv, settle } = setUp(5);
+  const finished = [];
+  const loop = async (caller) => {
+    while (finished.length < 100) await kv.transaction(addOne).then(() => finished.push(caller));
+  };
+  await settle(Promise.all([0, 1, 2, 3, 4].map(loop)));
+  const counts = [0, 1, 2, 3, 4].map((caller) => finished.filter((each) => each === caller).length);
+  expect(Math.min(...counts)).toBeGreaterThanOrEqual(18);
+});
+
+test('a callback that hangs at the head of the line holds the others up for a second', async () => {
+  const { kv, settle } = setUp();
+  let attempts = 0;
+  const hanging = (tx) => (++attempts === 1 ? addOne(tx) : never());
+  const all = [addOne, hanging, addOne].map((callback) => kv.transaction(callback).catch(() => 0));
+  expect(await settle(all[2], 1100)).toBe(2);
 });
 
 test('the timeout ends conflicts, and a callback that hangs', async () => {
@@ -72,6 +91,8 @@ test('the timeout ends conflicts, and a callback that hangs', async () => {
   const outcome = 'not-applied';
   expect(await settle(kv.transaction(addOne, { timeoutMs: 200 }), 200)).toMatchObject({
     code: 'TRANSACTION_CONFLICT',
+    message: expect.stringContaining('the last on ["n"]'),
+    conflicts: [{ key: ['n'] }],
     outcome,
   });
   expect(await settle(kv.transaction(never))).toMatchObject({ code: 'DEADLINE_EXCEEDED', outcome });
@@ -92,7 +113,7 @@ test('an unknown outcome is reported, and nothing runs again', async () => {
 test.each(['signal', 'close'])('a %s ends the callback, the pause and the commit', async (how) => {
   const { kv, clock, commit, settle } = setUp();
   const stop = new AbortController();
-  commit.mockResolvedValueOnce(conflict).mockImplementation(never);
+  commit.mockImplementationOnce(never).mockResolvedValue(conflict);
   const all = [never, addOne, addOne].map((callback) =>
     kv.transaction(callback, { signal: stop.signal }).catch((error: unknown) => error),
   );
@@ -101,7 +122,7 @@ test.each(['signal', 'close'])('a %s ends the callback, the pause and the commit
   if (how === 'close') kv.close();
   else stop.abort(new RangeError('stop'));
   const reason = expect.any(how === 'close' ? BadResource : RangeError);
-  expect(await settle(Promise.all(all))).toEqual([reason, reason, expect.any(OutcomeUnknownError)]);
+  expect(await settle(Promise.all(all))).toEqual([reason, expect.any(OutcomeUnknownError), reason]);
   expect(commit).toHaveBeenCalledTimes(2);
 });
 

@@ -1,4 +1,5 @@
 /** Transactions through the public API, on an embedded node. */
+import { AsyncResource } from 'node:async_hooks';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { KvU64, openKv } from '../../../client/index.ts';
 import type { KvKey, KvTransaction } from '../../../client/index.ts';
@@ -14,7 +15,12 @@ beforeEach(async () => {
 });
 afterAll(async () => await kv[Symbol.asyncDispose]());
 
+const show = ({ value, expireAt }) => [value, typeof expireAt];
+
 type Callback = (tx: KvTransaction) => unknown;
+
+/** Makes a call as another part of the program, even from a callback. */
+const outside = AsyncResource.bind((call) => call());
 
 async function all(entries: AsyncIterable<{ key: KvKey; value: unknown }>) {
   const found = [];
@@ -27,7 +33,7 @@ async function disturbed(read: Callback, key: KvKey, finish: Callback) {
   let attempts = 0;
   const run = kv.transaction(async (tx) => {
     await read(tx);
-    if (++attempts === 1) await kv.transaction((other) => other.set(key, { mail: 'b' }));
+    if (++attempts === 1) await outside(() => kv.set(key, { mail: 'b' }));
     return await finish(tx);
   });
   const result = await run.catch((error: unknown) => error);
@@ -88,9 +94,9 @@ test.each<[string, Callback, KvKey, KvKey]>([
   ['a list up to an own write', (tx) => tx.set(['r', 1], 1).list(rows).next(), ['r', 2], ['r', 0]],
   ['an empty list', (tx) => tx.count({ prefix: ['e'] }), ['f'], ['e', 1]],
   ['an index', (tx) => tx.count({ prefix: ['by_mail'] }), ['f'], ['users', 2]],
-])('%s conflicts only with a write to what was read', async (_, read, outside, inside) => {
+])('%s conflicts only with a write to what was read', async (_, read, beside, inside) => {
   const attempts = [];
-  for (const key of [outside, inside])
+  for (const key of [beside, inside])
     attempts.push(await disturbed(read, key, (tx) => void tx.set(['w'], 1)));
   expect(attempts).toEqual([{ attempts: 1 }, { attempts: 2 }]);
 });
@@ -127,8 +133,8 @@ test.each<[string, Callback, object]>([
 });
 
 test.each<[string, Callback]>([
-  ['own sum', (tx) => tx.sum(['n'], 1n).get(['n'])],
-  ['own increment', (tx) => all(tx.increment(['r', 4]).list(rows))],
+  ['own sum', (tx) => tx.sum(['r', 2], 1n).get(['r', 2])],
+  ['own increment', (tx) => all(tx.increment(['users', 1]).list({ prefix: ['users'] }))],
   ['commitVersionstamp', (tx) => tx.set(['r', kv.commitVersionstamp()], 1).count(rows)],
   ['index "by_mail"', (tx) => tx.set(['users', 2], { mail: 'z' }).get(['by_mail', 'z'])],
   ['index "by_mail"', (tx) => tx.delete(['users', 1]).count({ prefix: ['by_mail', 'z'] })],
@@ -153,16 +159,16 @@ test('a loop over an index changes each entry once, after writes elsewhere', asy
 
 test('writes copy their arguments, and tx is unusable after the end', async () => {
   const expireAt = 4e12;
-  const { ended, list, unawaited } = await kv.transaction(async (tx) => {
+  const { ended, list } = await kv.transaction(async (tx) => {
     const [key, bytes] = [['b'], Uint8Array.of(1)];
     tx.set(key, bytes).setExpiry(key, { expireAt }).sum(['n'], 7n).min(['n'], 5n).max(['n'], 6n);
     [key[0], bytes[0]] = ['c', 2];
     const own = await tx.get(['b'], { withExpiry: true });
     expect(own).toMatchObject({ value: Uint8Array.of(1), expireAt });
-    return { ended: tx.check(own), list: tx.list(rows), unawaited: tx.get(['r', 2]) };
+    return { ended: tx.check(own), list: tx.list(rows) };
   });
-  const entries = [...(await kv.getMany([['b'], ['n']])), await unawaited];
-  expect(entries.map(({ value }) => value)).toEqual([Uint8Array.of(1), new KvU64(6n), 2]);
+  const entries = await kv.getMany([['b'], ['n']]);
+  expect(entries.map(({ value }) => value)).toEqual([Uint8Array.of(1), new KvU64(6n)]);
   expect(() => ended.delete(['b'])).toThrow('has ended');
   await expect(ended.get(['b'])).rejects.toThrow('has ended');
   await expect(list.next()).rejects.toThrow('has ended');
@@ -198,7 +204,7 @@ test('a long list finishes although its range changes in every attempt', async (
   let attempts = 0;
   const listed = await kv.transaction(async (tx) => {
     const entries = await all(tx.list(rows));
-    await kv.set(['r', 0], ++attempts);
+    await outside(() => kv.set(['r', 0], ++attempts));
     return entries.length;
   });
   expect([listed, attempts]).toEqual([600, 2]);
@@ -226,4 +232,64 @@ test('a transaction may reach all limits at once, and is told when it exceeds on
   await expect(kv.transaction((tx) => readMost(tx, 101, 1))).rejects.toThrow('100 lists');
   await expect(kv.transaction((tx) => readMost(tx, 11, 1000))).rejects.toThrow('10000 entries');
   await expect(kv.transaction((tx) => tx.getMany([...keys, ['x']]))).rejects.toThrow('1000 keys');
+});
+
+test.each([1, 2])(
+  'a read of an own counter shows what the commit stores, with seed %d',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const [key, large] = [['counter'], 2n ** 63n];
+    const expiry = { expireIn: 3_600_000 };
+    for (let round = 0; round < 60; round += 1) {
+      const start = pick(random, [null, 1.5, 7n, new KvU64(large)]);
+      await (start === null ? kv.delete(key) : kv.set(key, start, pick(random, [{}, expiry])));
+      const steps = [0, 1].map(() =>
+        pick<Callback>(random, [
+          (tx) => tx.increment(key, -2),
+          (tx) => tx.increment(key, 3n, expiry),
+          (tx) => tx.increment(key, 0.5),
+          (tx) => tx.increment(key, new KvU64(large)),
+          (tx) => tx.sum(key, large),
+          (tx) => tx.min(key, 4n),
+          (tx) => tx.max(key, 4n),
+        ]),
+      );
+      const read = kv.transaction((tx) => {
+        for (const step of steps) step(tx);
+        return tx.get(key, { withExpiry: true });
+      });
+      const own = await read.catch((error) => error);
+      const stored = show(await kv.get(key, { withExpiry: true }));
+      const isRefused = own instanceof TypeError;
+      expect(stored).toEqual(isRefused ? [start, stored[1]] : show(own));
+    }
+  },
+);
+
+test('the caller learns the versionstamp, and an own entry can be checked later', async () => {
+  const {
+    tx: ended,
+    early,
+    last,
+  } = await kv.transaction(async (tx) => {
+    const first = await tx.set(['form'], 1).get(['form']);
+    return { tx, early: first, last: await tx.set(['form'], 2).get(['form']) };
+  });
+  expect(last).toEqual(await kv.get(['form']));
+  expect([ended.versionstamp, early.versionstamp]).toEqual([last.versionstamp, 'f'.repeat(20)]);
+  expect((await kv.transaction((tx) => tx)).versionstamp).toBeNull();
+});
+
+test('buyers of one client wait in line, and need about two attempts each', async () => {
+  let attempts = 0;
+  const buy = (user) =>
+    kv.transaction(async (tx) => {
+      attempts += 1;
+      const isFree = (await tx.count({ prefix: ['seats'] })) < 40;
+      if (isFree) tx.set(['seats', user], true);
+      return isFree;
+    });
+  const bought = await Promise.all(Array.from({ length: 60 }, (_, user) => buy(user)));
+  expect(bought.filter(Boolean)).toHaveLength(40);
+  expect(attempts).toBeLessThanOrEqual(180);
 });

@@ -69,9 +69,12 @@ const scenarios: Record<string, Scenario> = {
   async *transactions(kv, own) {
     const all = { prefix: [own] };
     let attempts = 0;
+    let onCounted;
+    const rival = new Promise((resolve) => (onCounted = resolve)).then(() => kv.set([own, 2], 2));
     yield kv.transaction(async (tx) => {
       const count = await tx.set([own, 1], 1).count(all);
-      if (++attempts === 1) await kv.set([own, 2], 2);
+      onCounted();
+      if (++attempts === 1) await rival;
       return count;
     });
     yield kv.transaction(async (tx) => [await tx.count(all), await tx.get([own, 1])]);

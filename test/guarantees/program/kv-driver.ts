@@ -26,6 +26,10 @@ export function kvorumDriver(kv: Kv): Driver {
   return {
     ...denoDriver(kv),
     indexOf: (error) => (error as { index?: string }).index,
+    async saveEach(key, values) {
+      const calls = [...values.map((value) => kv.set(key, value)), kv.get(key)];
+      return (await Promise.all(calls)).map(({ versionstamp }) => versionstamp);
+    },
     async drawTicket(prefix, call) {
       return await kv.transaction(async (tx) => {
         let number = 1;

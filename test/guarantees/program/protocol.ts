@@ -28,6 +28,7 @@ export const operationsOf = {
   write: ['sum'],
   duplicate: ['duplicate'],
   read: ['get'],
+  sequence: ['saves'],
   transaction: ['ticket'],
   job: ['receive', 'peek', 'settle', 'enqueue'],
   stream: ['watch', 'feed'],

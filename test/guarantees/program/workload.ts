@@ -32,6 +32,8 @@ export type Driver = {
   sum(key: Key): Promise<void>;
   getMany(keys: readonly Key[]): Promise<unknown[]>;
   setMany(keys: readonly Key[], values: readonly string[]): Promise<void>;
+  /** Sets `key` to each value and then gets it, all without waiting. Returns the versionstamps, that of the get last. */
+  saveEach?(key: Key, values: readonly number[]): Promise<unknown[]>;
   /** Reads the field `index` of an error. */
   indexOf?(error: unknown): unknown;
   watch(keys: readonly Key[]): AsyncIterable<unknown[]>;
@@ -131,6 +133,17 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
 
   async read(): Promise<void> {
     await this.#repeat('get', async () => (await this.#driver.getMany([registerKey]))[0]);
+  }
+
+  async sequence(): Promise<void> {
+    await this.#repeat(
+      'saves',
+      async () => {
+        const stamps = (await this.#driver.saveEach?.([this.#cell.name, 'note'], [1, 2])) ?? [];
+        return String(stamps[0]) < String(stamps[1]) && stamps[1] === stamps[2];
+      },
+      2 * restMs,
+    );
   }
 
   /** Each call writes a key of its own, so only a range check keeps two calls from drawing the same number. */

@@ -17,6 +17,7 @@ type Deps = Pick<World, 'seed' | 'cluster' | 'spawn' | 'findings'>;
 type Note = {
   readonly kv: Kv;
   readonly key: KvKey;
+  readonly mayExpire: boolean;
   /** Resolves with the last of the saves so far that succeeded. */
   saved: Promise<number>;
 };
@@ -45,6 +46,7 @@ export class Savers implements User {
       return [0, 1].map((note) => ({
         kv,
         key: ['~notes', writer, note],
+        mayExpire: note === 1,
         saved: Promise.resolve(0),
       }));
     });
@@ -83,7 +85,12 @@ export class Savers implements User {
   async #save(note: Note): Promise<void> {
     const number = (this.#count += 1);
     // A short timeout leaves many outcomes unknown.
-    const options = pick(this.#random, [{}, {}, { expireIn: 86_400_000 }, { timeoutMs: 120 }]);
+    const options = pick(this.#random, [
+      {},
+      {},
+      note.mayExpire ? { expireIn: 500 } : {},
+      { timeoutMs: 120 },
+    ]);
     const set = note.kv.set(note.key, bytesOf(textOfSave(number)), options);
     const before = note.saved;
     note.saved = set.then(
@@ -98,11 +105,11 @@ export class Savers implements User {
     );
   }
 
-  async #read({ kv, key, saved }: Note): Promise<void> {
+  async #read({ kv, key, mayExpire, saved }: Note): Promise<void> {
     const { value } = await kv.get<Uint8Array>(key);
     const [seen, least] = [(value && numberOfSave(value)) ?? 0, await saved];
     this.#deps.findings.require(
-      seen >= least,
+      seen >= least || (mayExpire && value === null),
       'A-12',
       () => `a get returns save ${seen}, although save ${least} was called before it`,
     );

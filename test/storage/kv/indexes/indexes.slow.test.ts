@@ -439,6 +439,14 @@ test('only an index that is created from version 4 on takes an ArrayBuffer as by
   expect(await pointers()).toEqual([]);
 });
 
+const stateOf = async ({ driven: { machine }, pointers }) => ({
+  entries: [1, 2, 3]
+    .map((id) => machine.get(0, keyOf(id)))
+    .map((entry) => entry && [entry.value, entry.expiresAt > 0]),
+  pointers: await pointers(),
+  expiring: machine.expiringCount,
+});
+
 test.each([1, 2, 3, 4])(
   'separate commits of few keys equal single commits, with seed %d',
   async (seed) => {
@@ -450,13 +458,6 @@ test.each([1, 2, 3, 4])(
       const value = { email: pick(random, ['a', 'b', 'c']), text: pick(random, ['', '', large]) };
       return pick(random, [remove(id), set(id, value), set(id, value, 0), set(id, value, 1e9)]);
     };
-    const stateOf = async ({ driven: { machine }, pointers }) => ({
-      entries: [1, 2, 3]
-        .map((id) => machine.get(0, keyOf(id)))
-        .map((entry) => entry && [entry.value, entry.expiresAt > 0]),
-      pointers: await pointers(),
-      expiring: machine.expiringCount,
-    });
     for (let round = 0; round < 60; round += 1) {
       const mutations = times(pick(random, [2, 5, 12]), draw);
       const { refusals = [] } = together.driven.apply(batch(mutations));

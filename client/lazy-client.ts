@@ -1,0 +1,126 @@
+/** A client that finds and checks its cluster at the first call, and tries again at later calls until it has. */
+import type { Clock } from '../base/clock.ts';
+import { cancelledError } from './core/call-failures.ts';
+import type { KvClient } from './core/client.ts';
+import type { Connection } from './core/connection.ts';
+import { isUnavailable, KvorumCallError, notApplied } from './core/errors.ts';
+import type { CallOptions } from './core/router.ts';
+
+/** A call that waits looks this often at its signal and its deadline. */
+const checkMs = 250;
+
+type LazyDeps = {
+  readonly open: () => Promise<KvClient>;
+  readonly clock: Clock;
+  readonly connection: Connection;
+  readonly timeoutMs: number;
+};
+
+export function lazyClient({ open, clock, connection, timeoutMs }: LazyDeps): KvClient {
+  let opened: KvClient | undefined;
+  let opening: Promise<void> | undefined;
+  let failure = notApplied('UNREACHABLE', 'no node has responded yet');
+  let isClosed = false;
+  const waiters = new Set<(error?: unknown) => void>();
+
+  const tryOpen = async (): Promise<void> => {
+    let final: unknown;
+    try {
+      opened = await open();
+      if (isClosed) close();
+    } catch (error) {
+      if (error instanceof KvorumCallError && isUnavailable(error))
+        failure = error.withOutcome('not-applied');
+      else final = error;
+    }
+    opening = undefined;
+    if (opened || final !== undefined) for (const wake of waiters) wake(final);
+  };
+
+  const whenOpen = async ({
+    timeoutMs: limitMs = timeoutMs,
+    signal,
+  }: CallOptions = {}): Promise<KvClient> => {
+    for (const deadline = clock.monotonic() + limitMs; ;) {
+      if (opened) return opened;
+      const now = clock.monotonic();
+      if (isClosed || signal?.aborted === true) throw cancelledError('', false);
+      if (now >= deadline) throw failure;
+      opening ??= tryOpen();
+      await new Promise<void>((resolve, reject) => {
+        const wake = (error?: unknown): void => {
+          timer.cancel();
+          waiters.delete(wake);
+          if (error === undefined) resolve();
+          else reject(error);
+        };
+        const timer = clock.after(Math.min(checkMs, deadline - now), () => {
+          connection.onFailure(failure, now);
+          wake();
+        });
+        waiters.add(wake);
+      });
+    }
+  };
+
+  const call = <T>(
+    options: CallOptions | undefined,
+    use: (client: KvClient) => Promise<T>,
+  ): Promise<T> => (opened ? use(opened) : whenOpen(options).then(use));
+
+  /** Like the streams of an open client, this ends normally when the signal aborts. */
+  async function* streamOnceOpen<T>(
+    options: CallOptions | undefined,
+    use: (client: KvClient) => AsyncGenerator<T, void, undefined>,
+  ): AsyncGenerator<T, void, undefined> {
+    const client = await whenOpen(options).catch((error: unknown) => {
+      if (options?.signal?.aborted !== true) throw error;
+    });
+    if (client) yield* use(client);
+  }
+  const stream: typeof streamOnceOpen = (options, use) =>
+    opened ? use(opened) : streamOnceOpen(options, use);
+
+  function close(): void {
+    isClosed = true;
+    opened?.tokens?.close();
+    opened?.close();
+    for (const wake of waiters) wake();
+  }
+
+  return {
+    get tokens() {
+      return opened?.tokens;
+    },
+    get movedAt() {
+      return opened?.movedAt ?? -Infinity;
+    },
+    get seenVersionstamp() {
+      return opened?.seenVersionstamp ?? new Uint8Array(10);
+    },
+    call: (method, request, options) =>
+      call(options, (client) => client.call(method, request, options)),
+    get: (keys, options) => call(options, (client) => client.get(keys, options)),
+    validate: (checks, options) => call(options, (client) => client.validate(checks, options)),
+    atomicOnce: (write, key, options) =>
+      call(options, (client) => client.atomicOnce(write, key, options)),
+    openSession: (ttlMs, options) => call(options, (client) => client.openSession(ttlMs, options)),
+    list: (selector, options) => stream(options, (client) => client.list(selector, options)),
+    watch: (keys, options) => stream(options, (client) => client.watch(keys, options)),
+    watchList: (query, options) => stream(options, (client) => client.watchList(query, options)),
+    changes: (range, options) => stream(options, (client) => client.changes(range, options)),
+    // A consumer waits out any outage.
+    listen: (params) =>
+      call({ timeoutMs: Infinity, signal: params.signal }, (client) => client.listen(params)).catch(
+        (error: unknown) => {
+          if (opened || !(params.signal.aborted || isClosed)) throw error;
+        },
+      ),
+    blobs: {
+      upload: (source, commit, options) =>
+        call(options, (client) => client.blobs.upload(source, commit, options)),
+      read: (key, options) => stream(options, (client) => client.blobs.read(key, options)),
+    },
+    close,
+  };
+}
