@@ -37,7 +37,7 @@ type Doubt = { readonly since: number; retryAt: number };
 type Heartbeat = { at: number; timer: Timer };
 
 export class CallOrder {
-  readonly lines = new KeyLines();
+  readonly lines: KeyLines;
   readonly #deps: OrderDeps;
   /** The oldest first. A fence costs a commit, so it is sent only once some call waits. */
   readonly #doubts = new Map<Turn, Doubt>();
@@ -50,6 +50,7 @@ export class CallOrder {
 
   constructor(deps: OrderDeps) {
     this.#deps = deps;
+    this.lines = new KeyLines(() => deps.clock.monotonic());
   }
 
   /** The caller gives the turn its places in `lines`, and must `end` it. */

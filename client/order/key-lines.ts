@@ -20,9 +20,12 @@ import { Turn } from './turn.ts';
 
 /**
  * If reads and writes of a key alternate, each waits for a round trip, and a busy key would fall ever further behind. So
- * once they have queued up in this many ticks, reads stop holding writes back, until the key is idle.
+ * once they have queued up in this many ticks, reads stop holding writes back.
  */
 const backlogsMax = 4;
+/** A key stays busy this long after a read has last waited for a write. */
+const busyMs = 1000;
+const busyKeysMax = 1000;
 
 type Line = {
   /** Undefined if several keys have the fingerprint. */
@@ -35,6 +38,8 @@ type Line = {
   after: Turn | undefined;
   /** False for the first of several commits with equal checks, which goes alone. */
   isOpen: boolean;
+  /** A blob is being uploaded from a stream. */
+  isStreaming: boolean;
   backlogs: number;
   backlogTick: number;
 };
@@ -44,9 +49,16 @@ type RangeDelete = Extract<Mutation, { kind: 'deleteRange' }>;
 export class KeyLines {
   readonly #lines = new Map<number, Line>();
   readonly #rangeDeletes = new Map<Turn, readonly RangeDelete[]>();
+  /** When each busy key stops being busy. A line may end between two bursts. */
+  readonly #busyUntil = new Map<number, number>();
+  readonly #now: () => number;
   #turnCount = 0;
   #tick = 0;
   #isTickEnding = false;
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
 
   /** For tests. */
   get size(): number {
@@ -84,7 +96,7 @@ export class KeyLines {
   addWrite(turn: Turn, key: Uint8Array, letsReadsPass = false): void {
     const lastWrite = letsReadsPass ? this.#lines.get(fingerprintOf(key))?.lastWrite : undefined;
     const line = this.#add(turn, { kind: 'set', key }, exclusive);
-    if (letsReadsPass) Object.assign(line, { lastWrite, backlogs: backlogsMax, backlogTick: -1 });
+    if (letsReadsPass) Object.assign(line, { lastWrite, isStreaming: true });
   }
 
   /** Returns the youngest turn that a write of this key would follow. */
@@ -122,6 +134,7 @@ export class KeyLines {
         use,
         after,
         isOpen,
+        isStreaming: false,
         backlogs: 0,
         backlogTick: -1,
       };
@@ -131,8 +144,11 @@ export class KeyLines {
     }
     if (line.target && compareBytes(line.target.key, target.key) !== 0) line.target = undefined;
     if (line.last === turn) return line;
-    const isBusy = line.backlogs >= backlogsMax && line.backlogTick !== this.#tick;
-    if (isBusy && !lastWrite && !isCommit) {
+    if (
+      !lastWrite &&
+      !isCommit &&
+      (line.isStreaming || (line.lastWrite && this.#staysBusy(line, fingerprint)))
+    ) {
       turn.follow(line.lastWrite);
       return line;
     }
@@ -156,6 +172,19 @@ export class KeyLines {
   #followRangeDeletes(turn: Turn, overlaps: (range: RangeDelete) => boolean): void {
     for (const [earlier, ranges] of this.#rangeDeletes)
       if (ranges.some(overlaps)) turn.follow(earlier);
+  }
+
+  /** Call this for a read that follows a write. */
+  #staysBusy(line: Line, fingerprint: number): boolean {
+    const until = this.#busyUntil.get(fingerprint);
+    const hasBacklog = line.backlogs >= backlogsMax && line.backlogTick !== this.#tick;
+    if (until === undefined && !hasBacklog) return false;
+    const now = this.#now();
+    this.#busyUntil.delete(fingerprint);
+    if (!hasBacklog && now > (until ?? 0)) return false;
+    if (this.#busyUntil.size >= busyKeysMax) this.#busyUntil.clear();
+    this.#busyUntil.set(fingerprint, now + busyMs);
+    return true;
   }
 
   /** Calls without an `await` between them count once, however many they are. */

@@ -1,14 +1,14 @@
 /** What a call does with each of its keys, and which calls need no order among themselves. */
 import type { Mutation } from '../../api/model/index.ts';
-import { concatBytes, fingerprintOf } from '../../base/byte-arrays.ts';
+import { compareBytes, concatBytes, fingerprintOf } from '../../base/byte-arrays.ts';
 import { isBytes } from '../../base/realms.ts';
 import type { AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
 
 export type KeyUse = {
   /** Empty for a read. Undefined if the call needs the key to itself, whatever it does. */
-  readonly mutations?: Mutation[];
+  readonly mutations?: readonly Mutation[];
   /** All checks of a commit that both checks and writes the key. */
-  checks?: readonly ClientCheck[];
+  readonly checks?: readonly ClientCheck[];
 };
 
 /** A key, or with `setVersionstampedKey` the keys that a commit may append to it. */
@@ -32,9 +32,16 @@ export function usesOf(
   { checks, mutations, enqueues = [] }: AtomicWrite,
   isTransaction: boolean,
 ): Iterable<readonly [Target, KeyUse]> {
-  const uses = new Map<number, [Target, KeyUse]>();
+  const [[only], [check]] = [mutations, checks];
+  // Most commits have one key.
+  if (only && mutations.length === 1 && enqueues.length === 0 && only.kind !== 'deleteRange') {
+    if (check === undefined) return [[targetOf(only), { mutations }]];
+    const isRead = isTransaction && compareBytes(check.key, only.key) === 0;
+    if (isRead && only.kind !== 'setVersionstampedKey') return [];
+  }
+  const uses = new Map<number, [Target, { mutations: Mutation[]; checks?: typeof checks }]>();
   const exclusives: [Target, KeyUse][] = [];
-  const useOf = (target: Target): KeyUse => {
+  const useOf = (target: Target): { mutations: Mutation[]; checks?: typeof checks } => {
     const fingerprint = fingerprintOfTarget(target);
     const known = uses.get(fingerprint);
     if (known === undefined) {
@@ -42,18 +49,16 @@ export function usesOf(
       uses.set(fingerprint, [target, use]);
       return use;
     }
-    if (!isEqual(known[0].key, target.key)) exclusives.push([target, exclusive]);
+    if (compareBytes(known[0].key, target.key) !== 0) exclusives.push([target, exclusive]);
     return known[1];
   };
-  for (const mutation of mutations) {
-    const { kind, key } = mutation;
-    if (kind === 'deleteRange') continue;
-    useOf({ kind: kind === 'setVersionstampedKey' ? kind : 'set', key }).mutations?.push(mutation);
-  }
+  for (const mutation of mutations)
+    if (mutation.kind !== 'deleteRange') useOf(targetOf(mutation)).mutations.push(mutation);
   for (const { key } of checks) {
     if (isTransaction) {
       const fingerprint = fingerprintOf(key);
-      if (isEqual(uses.get(fingerprint)?.[0].key, key)) uses.delete(fingerprint);
+      const written = uses.get(fingerprint)?.[0].key;
+      if (written && compareBytes(written, key) === 0) uses.delete(fingerprint);
       continue;
     }
     const use = useOf({ kind: 'set', key });
@@ -65,6 +70,10 @@ export function usesOf(
     exclusives.push([{ kind: 'set', key }, exclusive]);
   }
   return exclusives.length === 0 ? uses.values() : [...exclusives, ...uses.values()];
+}
+
+function targetOf({ kind, key }: Mutation): Target {
+  return { kind: kind === 'setVersionstampedKey' ? kind : 'set', key };
 }
 
 export function isWrite({ mutations }: KeyUse): boolean {
@@ -79,9 +88,12 @@ export function needNoOrder(a: KeyUse, b: KeyUse): boolean {
   if (a.checks ?? b.checks) return isEqual(a.checks, b.checks);
   if (a.mutations === undefined || b.mutations === undefined) return false;
   const [first] = a.mutations;
-  const all = [...a.mutations, ...b.mutations];
-  if (first === undefined || b.mutations.length === 0) return all.length === 0;
-  return all.every((each) => commutes(first, each)) || isEqual(a.mutations, b.mutations);
+  if (first === undefined || b.mutations.length === 0)
+    return a.mutations.length === b.mutations.length;
+  const isSum = (each: Mutation): boolean => commutes(first, each);
+  return (
+    (a.mutations.every(isSum) && b.mutations.every(isSum)) || isEqual(a.mutations, b.mutations)
+  );
 }
 
 function commutes(a: Mutation, b: Mutation): boolean {
@@ -91,10 +103,9 @@ function commutes(a: Mutation, b: Mutation): boolean {
 }
 
 /** Compares plain data. */
-export function isEqual(a: unknown, b: unknown): boolean {
+function isEqual(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b) return a === b;
-  if (isBytes(a))
-    return isBytes(b) && a.length === b.length && a.every((byte, at) => byte === b[at]);
+  if (isBytes(a)) return isBytes(b) && compareBytes(a, b) === 0;
   const fields = Object.entries(a);
   return (
     fields.length === Object.keys(b).length &&

@@ -72,12 +72,22 @@ test.each([
 });
 
 test('reads and writes that alternate on a busy key do not fall behind', async () => {
-  const { kv, flush, drain } = openFake();
+  const { kv, clock, gets, commits, flush, drain } = openFake();
   for (let request = 0; request < 200; request += 1) {
     void Promise.all([kv.get(a), add(kv, 1)]);
     await flush();
   }
   expect((await drain()).length).toBeLessThan(15);
+  // The key is still busy in the next burst, and no longer after a pause.
+  for (const [pauseMs, rounds] of [
+    [0, [[1, 1], ['get']]],
+    [2000, [[1], ['get'], [1]]],
+  ]) {
+    await clock.advance(pauseMs);
+    [gets.length, commits.length] = [0, 0];
+    void Promise.all([add(kv, 1), kv.get(a), add(kv, 1)]);
+    expect(await drain()).toEqual(rounds);
+  }
 });
 
 test('a failed write does not fail the next', async () => {
@@ -141,7 +151,7 @@ test('closing fails the calls that wait, as not sent', async () => {
 });
 
 test('a line of any length ends at once', () => {
-  const lines = new KeyLines();
+  const lines = new KeyLines(() => 0);
   const turns = times(100_000, () => lines.newTurn());
   for (const turn of turns) lines.addWrite(turn, Uint8Array.of(1));
   for (const turn of turns.toReversed()) lines.end(turn);
