@@ -26,7 +26,7 @@ import { checkCount, planExpiry } from './internal/expiry.ts';
 import { checkArguments } from './internal/signatures.ts';
 import type { Scope } from './internal/arguments.ts';
 import { checkPositive, KvListIterator, rangeOf } from './list-iterator.ts';
-import { holdsKeys, inTurn } from './order/held-keys.ts';
+import { holdsKeys, isPlaced } from './order/held-keys.ts';
 import { KvQueue } from './queue.ts';
 import { listenToQueue } from './queue-listener.ts';
 import type { BeginCommit, KvQueueHandler } from './queue-listener.ts';
@@ -571,7 +571,7 @@ export class Kv {
     this.#calls.checkOpen();
     const mutation = encodeOnlyMutation(planned);
     const isLimited =
-      options && (options.timeoutMs !== undefined || options.signal || inTurn in options);
+      options && (options.timeoutMs !== undefined || options.signal || isPlaced(options));
     const batched = isLimited ? undefined : this.#calls.sender.writes?.add(mutation);
     if (batched !== undefined) {
       const { versionstamps, position } = batched;

@@ -47,10 +47,16 @@ const outageCodes: ReadonlySet<string> = new Set([
 
 type Failing = { readonly since: number; lastAt: number; last: KvorumCallError };
 
+type Prober = {
+  /** Makes a strong read, whose attempts are reported here like those of any call. */
+  probe(timeoutMs: number): Promise<unknown>;
+  /** Keeps the process alive until `work` settles. */
+  hold(work: Promise<void>): Promise<void>;
+};
+
 export class Connection {
   readonly view: KvConnection;
-  /** Makes a strong read, whose attempts are reported here like those of any call. */
-  probe: ((timeoutMs: number) => Promise<unknown>) | undefined;
+  prober: Prober | undefined;
   readonly #clock: Clock;
   readonly #listeners = new Set<{ readonly call: (state: KvConnectionState) => void }>();
   #state: KvConnectionState = 'connecting';
@@ -142,10 +148,11 @@ export class Connection {
   async #check(): Promise<void> {
     const probe = this.#state === 'offline' ? this.#probeIfDue() : undefined;
     if (probe) {
-      await new Promise<void>((resolve) => {
+      const waiting = new Promise<void>((resolve) => {
         const timer = this.#clock.after(probeWaitMs, resolve);
         void probe.then(resolve).finally(() => timer.cancel());
       });
+      await this.prober?.hold(waiting);
     }
     if (this.#state !== 'offline' || this.#failing === undefined) return;
     const { since, last } = this.#failing;
@@ -162,6 +169,6 @@ export class Connection {
     const onEnd = (): void => {
       this.#nextProbeAt = Math.max(now + probePauseMs, this.#clock.monotonic());
     };
-    return this.probe?.(probeTimeoutMs).then(onEnd, onEnd);
+    return this.prober?.probe(probeTimeoutMs).then(onEnd, onEnd);
   }
 }

@@ -5,7 +5,7 @@ import type { Random } from '../../base/random.ts';
 import { isError } from '../../base/realms.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
-import { inTurn, unordered, type Placed } from '../order/held-keys.ts';
+import { inTurn, isPlaced, unordered, type Placed } from '../order/held-keys.ts';
 import type { Fence, Turn } from '../order/turn.ts';
 import { Callbacks } from '../transaction/callbacks.ts';
 import type { CallerContext } from '../transaction/caller-context.ts';
@@ -122,7 +122,10 @@ export class Calls {
     this.isolatesRequests = isolatesRequests;
     this.order = new CallOrder({ clock, isolatesRequests, movedAt: () => this.client.movedAt });
     this.connection = deps.connection ?? new Connection(clock);
-    this.connection.probe = (timeoutMs) => this.client.get([], { timeoutMs });
+    this.connection.prober = {
+      probe: (timeoutMs) => this.client.get([], { timeoutMs }),
+      hold: (work) => this.holdProcess(work),
+    };
     const context = deps.callerContext;
     this.callbacks = new Callbacks({ scope: this.scope, context, isolatesRequests });
     this.rivals = isolatesRequests ? undefined : new Rivals(clock);
@@ -229,9 +232,10 @@ export class Calls {
     this.order.lines.addRead(turn, key);
     let entries: readonly ClientEntry[] | undefined;
     try {
-      const timeoutMs = turn.isWaiting ? await this.#wait(turn, {}) : this.#timeoutMs;
+      const wholeMs = this.timeoutOf({});
+      const timeoutMs = turn.isWaiting ? await this.#wait(turn, {}) : wholeMs;
       // A batch has the whole timeout.
-      if (timeoutMs > this.#timeoutMs / 2) {
+      if (timeoutMs > wholeMs / 2) {
         const batched = gets.add(key);
         entries = await batched.entries;
         if (entries) return entries[batched.position];
@@ -271,7 +275,7 @@ export class Calls {
     work: (options: KvCallOptions & Placed) => Promise<T>,
     letsReadsPass = false,
   ): Promise<T> {
-    if (inTurn in options) return work(options);
+    if (isPlaced(options)) return work(options);
     const turn = this.order.begin();
     for (const key of keys) this.order.lines.addWrite(turn, key, letsReadsPass);
     const { timeoutMs, signal } = options;
@@ -305,7 +309,7 @@ export class Calls {
         signal,
       );
     };
-    if (!place || consistency === 'eventual' || inTurn in options) return send(timeoutMs);
+    if (!place || consistency === 'eventual' || isPlaced(options)) return send(timeoutMs);
     const turn = this.order.begin();
     place(turn);
     return this.inTurn(turn, options, send);

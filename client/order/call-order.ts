@@ -16,8 +16,8 @@ const checkMs = 100;
 /** Where requests are isolated: the pause between two looks, and between two signs of life of a call. */
 const pollMs = 2;
 const heartbeatMs = 100;
-/** A call without a sign of life, or a fence without a result, for this long has ended with its request. */
-const abandonedMs = 500;
+/** A call without a sign of life, or a fence without a result, for twice this long has ended with its request. */
+const silenceMs = 250;
 
 export type WaitLimits = {
   readonly timeoutMs: number;
@@ -34,7 +34,7 @@ type OrderDeps = {
 };
 
 type Doubt = { readonly since: number; retryAt: number };
-type Heartbeat = { at: number; timer: Timer };
+type Heartbeat = { readonly at: number; readonly timer: Timer; missedAt?: number };
 
 export class CallOrder {
   readonly lines: KeyLines;
@@ -137,7 +137,7 @@ export class CallOrder {
     for (const [turn, doubt] of this.#doubts) {
       if (now > doubt.since + doubtMsMax) this.#release(turn);
       else if (now >= doubt.retryAt) {
-        doubt.retryAt = isolatesRequests === true ? now + abandonedMs : Infinity;
+        doubt.retryAt = isolatesRequests === true ? now + 2 * silenceMs : Infinity;
         // Any response of the cluster will do: the usual one refuses the fence, because the write came first.
         turn.fence?.().then(
           () => this.#release(turn),
@@ -162,8 +162,11 @@ export class CallOrder {
 
   #endAbandoned(): void {
     const now = this.#deps.clock.monotonic();
-    for (const [turn, { at }] of this.#heartbeats) {
-      if (now - at < abandonedMs) return;
+    for (const [turn, heartbeat] of this.#heartbeats) {
+      if (now - heartbeat.at < silenceMs) return;
+      // If the whole process has stalled, a live call's timer is about to fire.
+      heartbeat.missedAt ??= now;
+      if (now - heartbeat.missedAt < silenceMs) continue;
       this.#heartbeats.delete(turn);
       this.lines.end(turn);
     }

@@ -7,6 +7,11 @@ export const inTurn = Symbol.for('kvorum.inTurn');
 export type Placed = { readonly [inTurn]?: Turn | null };
 export const unordered: KvCallOptions & Placed = { [inTurn]: null };
 
+/** Deno's methods accept any value as their options. */
+export function isPlaced(options: KvCallOptions & Placed): boolean {
+  return options[inTurn] !== undefined;
+}
+
 /** Names a method of `Kv`. A client before 0.5.0 lacks it. */
 export const holdsKeys = Symbol.for('kvorum.holdsKeys');
 

@@ -33,6 +33,11 @@ async function write(c, options, url = new URL(c.env.KV_URL)) {
 }
 app.post('/handler/*', (c) => handle(kv, c.req.raw));
 app.post('/options', async (c) => write(c, await c.req.json(), c.req.query('url')));
+app.post('/save', async (c) => {
+  const saves = [1, 2, 3].map((value) => kv.set(['note'], value));
+  return c.json((await Promise.all([kv.get(['note']), ...saves]))[0].value);
+});
+app.post('/abandon', (c) => c.json(Boolean(kv.set(['note'], 3))));
 app.post('/global', (c) => write(c, { fetch }));
 app.post('/binding', (c) =>
   write(c, { fetch: (url, init) => c.env.KVORUM.fetch(url, init) }, new URL('/', c.req.url)));`;
@@ -96,6 +101,12 @@ describe.each([
     const counts = await Promise.all(numbers.map(() => post(`${url}/likes/tea`)));
     expect(new Set(counts)).toEqual(new Set(numbers));
     expect(await (await fetch(`${url}/likes/tea`)).json()).toBe(20);
+  });
+
+  test('calls keep their order across requests, and pass those of a request that has ended', async () => {
+    await post(`${url}/abandon`);
+    const saves = await Promise.all([1, 2, 3].map(() => post(`${url}/save`)));
+    expect(saves).toEqual([3, 3, 3]);
   });
 
   test('each method and value is as with sockets', async () => {

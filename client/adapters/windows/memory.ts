@@ -27,7 +27,7 @@ export class LimitMemory {
     if (this.#reading === undefined) return undefined;
     const elapsedMs = localTime(kv) - this.#reading.local;
     return elapsedMs >= 0 && elapsedMs <= offsetMsMax
-      ? this.#reading.cluster + elapsedMs
+      ? this.#reading.cluster + Math.ceil(elapsedMs)
       : undefined;
   }
 
