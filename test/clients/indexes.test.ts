@@ -368,6 +368,5 @@ test('a set that a node postpones never undoes a later write', async () => {
   ]);
   const entries = await kv.getMany(keys.slice(9));
   expect(entries.map(({ value }) => value)).toEqual(['later', null, null, heavy]);
-  const refused = { reason: { code: 'OVERLOADED', outcome: 'not-applied' } };
-  expect(sets.slice(9)).toMatchObject([refused, refused, refused, { value: { ok: true } }]);
+  expect(sets.filter(({ status }) => status !== 'fulfilled')).toEqual([]);
 });

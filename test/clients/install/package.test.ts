@@ -257,10 +257,11 @@ test('the programs in docs/guide/client.md run', async () => {
   writeFileSync(join(project, 'page.js'), all);
   const output = await run(process.execPath, ['page.js']);
   expect(blocks.length).toBeGreaterThan(8);
-  expect(output.split('\n').slice(1, 7)).toEqual([
+  expect(output.split('\n').slice(1, 8)).toEqual([
     'true',
     "ada { name: 'Ada', admin: true }",
     '2n',
+    'buy',
     '[ { value: -2, expireAt: null }, { value: 2, expireAt: null } ]',
     '[ 1 ]',
     '1',
