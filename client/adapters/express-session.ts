@@ -2,7 +2,9 @@
 // oxlint-disable typescript/no-misused-promises -- `respond` handles the promises that the middleware drops.
 import expressSession from 'express-session';
 import type { Session, SessionData, Store } from 'express-session';
+import { RecentCache } from '../../base/recent-cache.ts';
 import { badArgument } from '../internal/keys.ts';
+import { localTime } from '../internal/markers.ts';
 import type { KvKey } from '../types.ts';
 import { checkKnownOptions } from './known-options.ts';
 import { Storage, type StorageOptions } from './storage.ts';
@@ -16,12 +18,15 @@ export type SessionStoreOptions = StorageOptions & {
 /** Receives an error, or `null` and the result. */
 type Callback<T = void> = (error: unknown, result?: T) => void;
 type Version = { readonly key: KvKey; readonly versionstamp: string; readonly expireAt: number };
+type Renewal = { readonly key: string; readonly bytes: number; readonly at: number };
 
 const dayMs = 86_400_000;
 /** About 300 years. */
 const lifeMsMax = 1e13;
 /** A request renews its session only if that moves the expiry by more than this share of the lifetime. */
 const renewalShareMin = 0.02;
+const renewalsBytesMax = 8 * 2 ** 20;
+const renewalBytes = 128;
 /** A cookie's date has whole seconds. */
 const cookieResolutionMs = 1000;
 
@@ -31,6 +36,8 @@ export class SessionStore extends expressSession.Store {
   readonly #ttlMs: number;
   /** The entry from which each request's session was read. */
   readonly #versions = new WeakMap<SessionData, Version>();
+  /** When this store last wrote each session's expiry. */
+  readonly #renewals = new RecentCache<Renewal>(renewalsBytesMax);
 
   /** Creates a store to pass to the middleware as `store`. */
   constructor(options: SessionStoreOptions) {
@@ -59,6 +66,7 @@ export class SessionStore extends expressSession.Store {
       const wasRead = 'id' in session && session.id === id && this.#versions.has(session);
       // A request saves the session that it has read only if that still exists, or it would undo a sign-out.
       await this.#storage[wasRead ? 'replace' : 'set']([id], text, lifeMs);
+      this.#noteRenewal(id, await this.#storage.kv(false));
     });
   }
 
@@ -145,10 +153,19 @@ export class SessionStore extends expressSession.Store {
     const version = this.#versions.get(session);
     if (version === undefined) return await this.#storage.touch([id], lifeMs);
     const { key, versionstamp, expireAt } = version;
-    // In both directions, so that a clock that is behind the cluster's does not prevent renewals.
-    if (Math.abs(Date.now() + lifeMs - expireAt) < renewalShareMin * lifeMs) return true;
-    const renewal = (await this.#storage.kv()).atomic().check({ key, versionstamp });
-    return (await renewal.setExpiry(key, expiryOf(lifeMs)).commit(this.#storage.call)).ok;
+    const kv = await this.#storage.kv();
+    const [now, slackMs] = [localTime(kv), renewalShareMin * lifeMs];
+    // Alone, the expiry would deceive a server whose clock is behind the cluster's.
+    const isRecent = Math.abs(now - (this.#renewals.get(id)?.at ?? NaN)) < slackMs;
+    if (isRecent && Math.abs(now + lifeMs - expireAt) < slackMs) return true;
+    const renewal = kv.atomic().check({ key, versionstamp }).setExpiry(key, expiryOf(lifeMs));
+    const { ok } = await renewal.commit(this.#storage.call);
+    if (ok) this.#noteRenewal(id, kv);
+    return ok;
+  }
+
+  #noteRenewal(id: string, kv: object): void {
+    this.#renewals.add({ key: id, bytes: renewalBytes + 2 * id.length, at: localTime(kv) });
   }
 
   /** A request's session, which has methods, is in use: its lifetime starts anew, whichever clock its date came from. */

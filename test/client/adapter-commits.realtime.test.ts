@@ -32,6 +32,16 @@ test('a session is renewed only once its expiry would move', async () => {
   expect(await visit(0.5 * hourMs)).toBeLessThan(first);
 });
 
+test('a server whose clock is behind renews a session that only seems fresh', async () => {
+  const store = new SessionStore({ kv, prefix: ['skewed'] });
+  const session = { cookie: { originalMaxAge: hourMs } };
+  const { versionstamp } = await kv.set(['skewed', 'id'], JSON.stringify(session), {
+    expireIn: hourMs,
+  });
+  await store.touch('id', Object.assign(await store.get('id'), session));
+  expect((await kv.get(['skewed', 'id'])).versionstamp).not.toBe(versionstamp);
+});
+
 describe.each(['fixed', 'sliding'])('a %s window', (algorithm) => {
   const options = { kv, algorithm, limit: 2, windowMs: hourMs };
 

@@ -1,6 +1,6 @@
 /** What a limiter remembers, so that it can refuse a request after a read, without a commit. */
 import { RecentCache } from '../../../base/recent-cache.ts';
-import { readsTime } from '../../internal/markers.ts';
+import { localTime } from '../../internal/markers.ts';
 
 /** How long a reading of the cluster's clock is used. */
 const offsetMsMax = 10_000;
@@ -42,9 +42,4 @@ export class LimitMemory {
     this.#full.add(full);
     return full;
   }
-}
-
-function localTime(kv: object): number {
-  const timed: { [readsTime]?(): number } = kv;
-  return timed[readsTime]?.() ?? Date.now();
 }
