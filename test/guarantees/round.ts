@@ -50,7 +50,9 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
     const period = { fromMs: Date.now(), toMs: Infinity };
     const hasAdvanced = (situation: Situation): boolean => {
       const seen = seenBy(situation);
-      return (['write', 'read', 'transaction', 'stream', 'renewal', 'live list'] as const)
+      return (
+        ['write', 'read', 'sequence', 'transaction', 'stream', 'renewal', 'live list'] as const
+      )
         .filter((each) => guaranteesOf(situation).includes(each))
         .filter((each) => !(isOutage && isExcused(situation, each, 'waits for the node')))
         .flatMap<Operation>((each) => operationsOf[each])
