@@ -89,6 +89,12 @@ export class TooStaleError extends defineError('TooStaleError', 'TOO_STALE') {
   }
 }
 
+export class ViewNotFoundError extends defineError('ViewNotFoundError', 'VIEW_NOT_FOUND') {
+  constructor() {
+    super('this node does not keep that view: the view has ended, or is on another node');
+  }
+}
+
 /** This node runs without a change log. Use another node, or enable the log. */
 export class ChangesOffError extends defineError('ChangesOffError', 'CHANGES_OFF') {
   constructor() {

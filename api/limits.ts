@@ -31,6 +31,8 @@ export const transactionChecksMax = 1100;
 export const rangeChecksMax = 100;
 export const checkedEntriesMax = 10_000;
 export const rangeCheckBytesMax = 819_200;
+/** The total of the counts that one request checks. */
+export const countedEntriesMax = 100_000;
 /** Range deletions in one atomic write. */
 export const rangeDeletesMax = 100;
 export const blobChunkBytesMax = 256 * 1024;
@@ -140,6 +142,12 @@ export const changeReadersMax = 5000;
 export const writesInFlightMax = 10_000;
 /** Range checks that await the leader's verdict. Apply compares each write of their database with them. */
 export const undecidedRangesMax = 2048;
+/** The leader holds the keys of a checked count, so this many of them weigh as much as another range check. */
+export const countedEntriesPerRange = 500;
+/** Views that are kept between reads. A caller at its share loses its least recently used view. */
+export const keptViewsMax = 10_000;
+/** Transactions that have a turn or wait for one. A further commit asks for no turn. */
+export const turnsMax = 256;
 /** Client connections. A full port closes the oldest unauthenticated one, or else the new one. */
 export const connectionsMax = 10_000;
 /** Concurrent calls on one connection. Further calls wait silently in the client, so this exceeds `watchesMax`. */
@@ -189,6 +197,10 @@ export const watchCatchUpMs = 1000;
 export const listStallMs = 30_000;
 /** The maximum duration of a list or a chunked read. While it runs, LevelDB retains overwritten data. */
 export const streamedReadMsMax = 600_000;
+/** A kept view ends this long after its last read, and after `streamedReadMsMax` in any case. */
+export const viewIdleMsMax = 10_000;
+/** The longest turn of a transaction, and the longest that a commit waits for turns. */
+export const turnMsMax = 1500;
 /** A response, or the end of a stalled list, is dropped with its call if it stays unread for this long. */
 export const unreadMsMax = 30_000;
 /** Idle connections are pinged at this interval, and closed if they do not respond within the timeout. */

@@ -9,7 +9,7 @@ type Pooled = {
   compare(one: Uint8Array, other: Uint8Array): number;
   [Symbol.species]?: ViewClass;
 };
-type Encoding = 'hex' | 'base64' | 'utf8';
+type Encoding = 'hex' | 'base64' | 'utf8' | 'latin1';
 type Printable = { toString(encoding: Encoding): string; toJSON(): unknown };
 
 const runtime: { Buffer?: Pooled; Object: unknown } = globalThis;
@@ -62,12 +62,17 @@ export function bytesOfHex(text: string): Uint8Array {
   );
 }
 
+/** Returns one character for each byte. */
+export function latin1Of(bytes: Uint8Array): string {
+  return (
+    nativeText(bytes, 'latin1') ??
+    bytes.reduce((text, byte) => text + String.fromCharCode(byte), '')
+  );
+}
+
 /** The standard alphabet, with padding. */
 export function base64Of(bytes: Uint8Array): string {
-  return (
-    nativeText(bytes, 'base64') ??
-    btoa(bytes.reduce((text, byte) => text + String.fromCharCode(byte), ''))
-  );
+  return nativeText(bytes, 'base64') ?? btoa(latin1Of(bytes));
 }
 
 /** Reads the standard and the URL-safe alphabet. Malformed text gives arbitrary bytes, not an error. */

@@ -75,6 +75,8 @@ const requestErrors = {
   STOPPING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The node ended a list to install a snapshot or to free memory. Resume from the cursor. */
   VIEW_ENDED: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
+  /** The view has ended, or another node keeps it. Repeat the read on that node, or open a new view. */
+  VIEW_NOT_FOUND: ['not-applied', 'final', 'unavailable', 'FAILED_PRECONDITION', 409, 400, 409],
   /** The node is behind the read's bound, or is waiting for a snapshot. Use another node, or relax the bound. */
   TOO_STALE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The node is at a capacity limit, or its background work is behind. Back off. */

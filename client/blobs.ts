@@ -19,6 +19,7 @@ import type { Calls } from './internal/calls.ts';
 import { encodeOnlyMutation, type PlannedMutation } from './internal/commit.ts';
 import { toEntriesMaybe } from './internal/entries.ts';
 import { encodeReadKey } from './internal/keys.ts';
+import { inTurn, type Placed } from './order/held-keys.ts';
 import type {
   KvBlobSource,
   KvBlobStreamEntry,
@@ -50,10 +51,13 @@ export async function setBlob<Result>(
     encodeOnlyMutation(planSet(calls.codec, each, null, options));
   const key = [...params.key];
   const { expireIn } = options;
-  const upload = (placed: KvCallOptions): Promise<Result> =>
-    uploadBlob(calls, params, ({ blob, bytes }) =>
+  const upload = (placed: KvCallOptions & Placed): Promise<Result> => {
+    const turn = placed[inTurn];
+    if (turn) turn.isUpload = true;
+    return uploadBlob(calls, params, ({ blob, bytes }) =>
       commit([{ type: 'setBlob', key, blob, bytes, expireIn }], placed),
     );
+  };
   // A stream may take any time, and may itself read the key.
   const isStream = !isBytes(source) && !isBlob(source);
   return await calls.holdKeys([encodeReadKey(key)], options, upload, isStream);

@@ -50,6 +50,7 @@ export type {
   KvReceiveOptions,
   KvSetOptions,
   KvTransactionListOptions,
+  KvTransactionOptions,
   KvTransactionReadOptions,
   KvWatchListOptions,
   KvWatchOptions,

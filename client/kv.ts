@@ -65,6 +65,7 @@ import type {
   KvListSelector,
   KvReadOptions,
   KvSetOptions,
+  KvTransactionOptions,
   KvWatchListOptions,
   KvWatchOptions,
 } from './types.ts';
@@ -232,12 +233,7 @@ export class Kv {
     const range = rangeOf(selector);
     const limit = options?.limit;
     checkPositive('Limit', limit);
-    return await this.#calls.read(
-      { ...range, keysOnly: true, countOnly: true, limit },
-      options ?? {},
-      0,
-      (sum, page) => sum + (page.count ?? page.entries.length),
-    );
+    return await this.#calls.count({ ...range, limit }, options ?? {});
   }
 
   /**
@@ -295,7 +291,7 @@ export class Kv {
    */
   async transaction<T>(
     callback: (tx: KvTransaction) => T | PromiseLike<T>,
-    options?: KvCallOptions,
+    options?: KvTransactionOptions,
   ): Promise<T> {
     checkArguments('kv.transaction', arguments, this.#scope);
     if (typeof callback !== 'function')

@@ -162,7 +162,7 @@ export type CopiedSelector = {
 };
 
 /** Returns a defensive copy. Throws `TypeError` unless there is a prefix with at most one bound, or both bounds. */
-function copySelector(selector: KvListSelector): CopiedSelector {
+export function copySelector(selector: KvListSelector): CopiedSelector {
   const { prefix, start, end }: CopiedSelector = selector;
   if (prefix !== undefined && start !== undefined && end !== undefined) {
     throw new TypeError(

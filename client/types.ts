@@ -88,6 +88,12 @@ export type KvListOptions = KvReadOptions & {
   batchSize?: number | undefined;
 };
 
+/** The options of `transaction`. The time limit covers all attempts. */
+export type KvTransactionOptions = KvCallOptions & {
+  /** The callback cannot write. It reads one snapshot, in any amount, and no write makes it run again. */
+  readOnly?: boolean | undefined;
+};
+
 /** A transaction's reads are always strong, and have the transaction's time limit and signal. */
 export type KvTransactionReadOptions = Pick<KvReadOptions, 'withExpiry' | 'withPrimaryKey'>;
 /** The options of `list` and `listKeys` in a transaction. */

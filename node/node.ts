@@ -365,7 +365,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       receive(envelopes);
       return undefined;
     },
-    propose: async (term, command, user) => await gateway.proposeForwarded(term, command, user),
+    propose: async (...forwarded) => await gateway.proposeForwarded(...forwarded),
     logEnd: async () => await gateway.logEnd(),
     openDispatch: (handlers) => streams.dispatcher.open(handlers),
   };

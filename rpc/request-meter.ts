@@ -4,7 +4,7 @@ import type { Clock } from '../base/clock.ts';
 import { KvorumError } from '../base/errors.ts';
 import { Histogram, latencyBoundsMs } from '../base/metrics.ts';
 import type { CallHead } from '../net/index.ts';
-import { ReadCounts } from '../service/index.ts';
+import { ConflictCounts, ReadCounts } from '../service/index.ts';
 import type { HttpHead } from './http/http-port.ts';
 
 /** A `stream` lasts as long as its client wants, so it is not timed. */
@@ -106,6 +106,7 @@ export class RequestMeter {
   readonly operations: Readonly<Record<Operation, OperationMeter>>;
   /** Reads by how they were ordered; `LocalReads` counts them. */
   readonly reads = new ReadCounts();
+  readonly conflicts = new ConflictCounts();
   readonly #slow: SlowWatch = { thresholdMs: Infinity, onSlow: () => undefined };
 
   constructor(clock: Clock) {

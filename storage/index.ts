@@ -91,6 +91,7 @@ export type { CheckpointMark } from './kv/memtable/checkpoint-mark.ts';
 export { decodeChunk, encodeRecords } from './kv/snapshot/snapshot-format.ts';
 export type { StagedSnapshot } from './kv/snapshot/staging-sink.ts';
 export type { SnapshotRecord } from './kv/snapshot/snapshot-format.ts';
+export { fetchesAtOnceMax } from './engine/engine.ts';
 export type { Engine, EngineSnapshot, EngineWrite } from './engine/engine.ts';
 export { Generations } from './engine/generations.ts';
 export { openFilesWithin, stateDescriptorsWithin } from './engine/open-files.ts';
@@ -195,10 +196,13 @@ export type { StoredIndex } from './kv/indexes/index-record.ts';
 export type { CommandCheck } from './kv/model/command.ts';
 export {
   bytesOfCheck,
+  countCheckOf,
   hasRangeChecks,
+  isCountCheck,
   matchRange,
   rangeCheckOf,
 } from './kv/range-checks/checked-range.ts';
+export type { Contender } from './kv/range-checks/contender.ts';
 export type { TrackedRange } from './kv/range-checks/tracked-range.ts';
 export type { Touches } from './kv/touches/touches.ts';
 export { Footprint } from './kv/touches/footprint.ts';

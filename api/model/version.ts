@@ -91,4 +91,6 @@ export const featureVersions = {
   dividedFileLists: 5,
   /** Separate commits may repeat a key, and have an expiry. */
   repeatedCommits: 5,
+  /** A range check may be of the number of entries alone. */
+  countChecks: 5,
 } as const;

@@ -62,3 +62,4 @@ export { watchKeys } from './streams/watch.ts';
 export { isWebEndpoint } from '../transport/web-connection.ts';
 export { ContinuousBackupClient } from './admin/continuous-backup-client.ts';
 export { isUnknownMethod } from './older-nodes.ts';
+export { Connection } from './connection.ts';

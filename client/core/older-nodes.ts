@@ -67,6 +67,17 @@ export function explainRefusedChecks(error: unknown): unknown {
   return isOlder ? explainOlderNode(error, checkTransaction) : error;
 }
 
+/** Returns true if a node, its group or the cluster's version is too old for a view or a count check. */
+export function lacksViewsOrCounts(error: unknown): boolean {
+  if (!(error instanceof KvorumCallError) || error.outcome !== 'not-applied') return false;
+  const { code } = error;
+  return (
+    code === 'UPGRADE_REQUIRED' ||
+    lacksFeature(error, 'views') ||
+    lacksFeature(error, 'transactionChecks')
+  );
+}
+
 /** Explains an older node's refusal of a commit with these messages. */
 export function explainingOrdering<Result>(
   enqueues: readonly Pick<EnqueueRequest, 'topic' | 'orderingKey'>[] | undefined,

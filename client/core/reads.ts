@@ -10,6 +10,7 @@ import {
   type GetResult,
   type ListPage,
   type ListSelector,
+  type ReadAt,
   type ReadConsistency,
 } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
@@ -57,7 +58,7 @@ export class Reads {
       throw attempts.explain(error);
     }
     const result = decodeGetResponse(response);
-    attempts.succeed(result.readAt.stalenessMs);
+    attempts.succeed(result.readAt);
     seen.addEntries(result.entries, result.readAt.versionstamp);
     return requireExpiries(result, options);
   }
@@ -107,7 +108,7 @@ export class Reads {
     try {
       if (first.done === true) return;
       const page = decodeListResponse(first.value);
-      attempts.succeed(page.readAt.stalenessMs);
+      attempts.succeed(page.readAt);
       // A list also shows which keys are absent.
       seen.add(page.readAt.versionstamp);
       yield requireExpiries(page, selector);
@@ -136,6 +137,10 @@ class ReadAttempts implements RetryPolicy {
     this.#deps = deps;
   }
 
+  get channel(): ClientChannel | undefined {
+    return this.#read.view?.channel;
+  }
+
   /** Returns the attempt's timeout. It grows, because the node or the link may be slow. */
   begin(channel: ClientChannel): number {
     const isEventual = this.purpose === 'eventual';
@@ -147,10 +152,15 @@ class ReadAttempts implements RetryPolicy {
 
   mayRetry(error: KvorumCallError): boolean {
     if (error.code === 'TOO_STALE') this.#tooStale = error;
+    const { view } = this.#read;
+    const mayStillKeepView = ['OVERLOADED', 'RATE_LIMITED', 'VIEW_NOT_FOUND'].includes(error.code);
+    if (view && !mayStillKeepView) view.channel = undefined;
     return error.retryable || error.code === 'DEADLINE_EXCEEDED';
   }
 
-  succeed(stalenessMs: number | undefined): void {
+  succeed({ versionstamp, stalenessMs }: ReadAt): void {
+    const { view } = this.#read;
+    if (view) Object.assign(view, { versionstamp, channel: this.#channel });
     if (this.purpose === 'strong' || this.#channel === undefined) return;
     this.#deps.router.noteStaleness(this.#channel, stalenessMs);
     // Only now is the program's versionstamp known to belong to this cluster.

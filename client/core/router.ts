@@ -44,6 +44,8 @@ export type RetryPolicy = {
    * the node, and it is retried at the leader.
    */
   readonly mayBeImpossible?: boolean;
+  /** While set, attempts go to this channel. */
+  readonly channel?: ClientChannel | undefined;
 };
 
 type Attempt<Value> = (channel: ClientChannel, timing: CallTiming) => Promise<Value>;
@@ -117,7 +119,7 @@ export class Router {
     let failures = 0;
     const lastFailure = new LastFailure();
     const send = (token?: string): Promise<Value> => {
-      near = this.#nearFor(purpose);
+      near = policy.channel ?? this.#nearFor(purpose);
       channel = near ?? this.#otherFor(purpose);
       this.#lastPace = channel.pace;
       return connectAndCall(channel, token ? { token, ...limits } : limits, { clock, call });

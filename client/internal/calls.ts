@@ -25,6 +25,7 @@ import type {
   AtomicWrite,
   ClientCheck,
   ClientEntry,
+  ClientView,
   ListPage,
 } from '../core/codec/kv-codec.ts';
 import type { CallOptions } from '../core/router.ts';
@@ -80,6 +81,10 @@ type Batch = {
   readonly versionstamp?: Uint8Array | undefined;
 };
 
+/** Marks the options of a read in a transaction's view. */
+export const inView = Symbol('inView');
+export type ViewedOptions = KvReadOptions & Placed & { readonly [inView]?: ClientView };
+
 export class Calls {
   readonly client: KvClient;
   readonly codec: ValueCodec;
@@ -92,6 +97,8 @@ export class Calls {
   readonly callbacks: Callbacks;
   /** One request of workerd cannot wake another. */
   readonly rivals: Rivals | undefined;
+  /** Until this time, transactions use neither views nor count checks, which an older node has refused. */
+  suitsOlderNodesUntil = -Infinity;
   readonly isolatesRequests: boolean;
   readonly sender: Sender;
   readonly scope: Scope;
@@ -392,6 +399,18 @@ export class Calls {
     }));
   }
 
+  /** Opens a view that has this client's earlier writes, or keeps an open view from ending. */
+  async touchView(options: ViewedOptions): Promise<void> {
+    const place = (turn: Turn): void => this.order.lines.addViewRead(turn);
+    await this.#runRead(options, 0, place, (limits) => this.client.get([], limits));
+  }
+
+  /** Stops at the range's limit. */
+  count(range: Omit<RangeRead, 'keysOnly'>, options: KvReadOptions): Promise<number> {
+    const counted = { ...range, keysOnly: true, countOnly: true };
+    return this.read(counted, options, 0, (sum, page) => sum + (page.count ?? page.entries.length));
+  }
+
   /** See `CoreClient.validate`. */
   validate(checks: readonly ClientCheck[], options: KvReadOptions): Promise<readonly number[]> {
     return this.#runRead(options, undefined, undefined, (limits) =>
@@ -501,7 +520,7 @@ export class Calls {
     throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
   }
 
-  readOptionsOf(options: KvReadOptions): ReadOptions & { readonly timeoutMs: number } {
+  readOptionsOf(options: ViewedOptions): ReadOptions & { readonly timeoutMs: number } {
     const { consistency, maxStalenessMs, atLeastVersionstamp, monotonic, signal } = options;
     const timeoutMs = this.timeoutOf(options);
     return {
@@ -511,6 +530,7 @@ export class Calls {
       signal,
       withExpiry: options.withExpiry,
       withPrimaryKey: options.withPrimaryKey,
+      view: options[inView],
       ...(typeof monotonic === 'boolean' && { monotonic }),
       maxStalenessMs,
       ...(atLeastVersionstamp !== undefined && {

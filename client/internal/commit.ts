@@ -186,7 +186,7 @@ export function checkSizes({ checks, mutations, enqueues = [] }: AtomicWrite): v
     if ('end' in item) {
       totalBytes += item.end.length;
       rangeCount += 1;
-    } else if (!('range' in item)) checkWrittenKey(item.key);
+    } else if (!('range' in item || 'count' in item)) checkWrittenKey(item.key);
   }
   if (rangeCount > rangeDeletesMax) {
     throw new TypeError(`Too many range deletions (max ${rangeDeletesMax})`);

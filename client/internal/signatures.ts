@@ -33,6 +33,7 @@ const paging = {
   limit: 'parsed',
 } as const;
 const list: ShapeOf<types.KvListOptions> = { ...paging, ...read };
+const transaction: ShapeOf<types.KvTransactionOptions> = { readOnly: 'boolean', ...call };
 const transactionList: ShapeOf<types.KvTransactionListOptions> = { ...paging, ...details };
 const selector: ShapeOf<Merged<types.KvListSelector>> = {
   prefix: 'array',
@@ -191,7 +192,7 @@ const signatures = {
   'kv.indexes': own([call]),
   'kv.verifyIndex': own([null, call]),
   'kv.dropIndex': own([null, call], lostCondition),
-  'kv.transaction': own([null, call]),
+  'kv.transaction': own([null, transaction]),
   'kv.advanceTime': own([null]),
   'kv.seenVersionstamp': own([]),
 

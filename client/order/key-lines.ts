@@ -80,6 +80,13 @@ export class KeyLines {
     this.#followRangeDeletes(turn, (range) => touches(range, span));
   }
 
+  /** A view may be asked for any key. A transaction reads no blobs, so the view does not wait for uploads. */
+  addViewRead(turn: Turn): void {
+    for (const { lastWrite } of this.#lines.values())
+      if (lastWrite?.isUpload === false) turn.follow(lastWrite);
+    this.#followRangeDeletes(turn, () => true);
+  }
+
   addCommit(turn: Turn, write: AtomicWrite, isTransaction: boolean): void {
     const ranges = write.mutations.filter((mutation) => mutation.kind === 'deleteRange');
     for (const range of ranges) {

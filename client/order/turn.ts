@@ -16,6 +16,8 @@ export class Turn {
   calledAt = 0;
   /** Set if a write of the call has an unknown outcome. */
   fence: Fence | undefined = undefined;
+  /** The call uploads a blob, which may take long. */
+  isUpload = false;
   /** The earlier turns that must be over before the call starts. */
   #blockers = 0;
   /** The call itself, and the earlier turns that are not over. */

@@ -1,5 +1,5 @@
 /** One run of a transaction's callback: it performs and records the reads, and collects the writes. */
-import { checksMax } from '../../api/limits.ts';
+import { checksMax, countedEntriesMax } from '../../api/limits.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
 import { compareBytes } from '../../base/byte-arrays.ts';
@@ -25,8 +25,10 @@ import type {
 import { spanOfKey, spanOfName, touches, type Span } from '../internal/spans.ts';
 import { CallbackRun } from './callbacks.ts';
 import type { Subject } from './failures.ts';
-import { mayChangeIndex, OwnWrites, unreadable } from './own-writes.ts';
-import { ReadSet, spanOfCheck } from './read-set.ts';
+import { mayChangeIndex, OwnIndexWrites } from './own-index-writes.ts';
+import { OwnWrites, unreadable, type Overlay } from './own-writes.ts';
+import { passes, rangeOfCheck, ReadSet, spanOfCheck } from './read-set.ts';
+import { suitsOlderNodes, View } from './view.ts';
 
 export type Delivery = Parameters<BeginCommit>;
 
@@ -34,7 +36,18 @@ const grownBatchMax = 1000;
 
 type Details = KvTransactionReadOptions | undefined;
 
+type Plan = {
+  /** Undefined if the program set no limit, so that gets can be batched. */
+  readonly limits: KvCallOptions | undefined;
+  /** The length of the longest list of the previous attempt. */
+  readonly listedBefore: number;
+  readonly isReadOnly: boolean;
+  readonly wantsView: boolean;
+};
+
 export class Attempt {
+  readonly isReadOnly: boolean;
+  readonly view: View | undefined;
   readonly reads = new ReadSet();
   /** The program's own checks. */
   readonly conditions: ClientCheck[] = [];
@@ -50,16 +63,21 @@ export class Attempt {
   versionstamp: string | undefined;
   /** The entries that showed the attempt's own writes, each with the number of mutations until then. */
   readonly ownEntries: (readonly [{ readonly key: KvKey }, number])[] = [];
-  readonly #selectors = new Map<ClientRangeCheck, Subject>();
+  readonly #selectors = new Map<Span, Subject>();
   readonly #calls: Calls;
   readonly #limits: KvCallOptions | undefined;
   readonly #listedBefore: number;
   readonly #pending = new Set<Promise<unknown>>();
   #isOver = false;
   #indexes: Promise<readonly IndexInfo[]> | undefined;
+  /** The writes to the index that was read last, as of this many mutations. */
+  #indexed:
+    | { index: IndexInfo; mutationCount: number; writes: Promise<OwnIndexWrites> }
+    | undefined;
 
-  /** `listedBefore` is the length of the longest list of the previous attempt. */
-  constructor(calls: Calls, limits: KvCallOptions | undefined, listedBefore: number) {
+  constructor(calls: Calls, { limits, listedBefore, isReadOnly, wantsView }: Plan) {
+    this.isReadOnly = isReadOnly;
+    this.view = wantsView && !suitsOlderNodes(calls) ? new View(calls, limits) : undefined;
     this.#listedBefore = listedBefore;
     this.#calls = calls;
     this.#limits = limits;
@@ -99,8 +117,20 @@ export class Attempt {
     }
   }
 
-  subjectOf({ key, range }: ClientCheck): Subject {
-    return (range && this.#selectors.get(range)) ?? { key: decodeStoredKey(key) };
+  subjectOf(check: ClientCheck): Subject {
+    const range = rangeOfCheck(check);
+    return (range && this.#selectors.get(range)) ?? { key: decodeStoredKey(check.key) };
+  }
+
+  /** Returns the positions of the checks of keys that fail in the view, or else now. */
+  async findFailed(checks: readonly ClientCheck[], isInView: boolean): Promise<readonly number[]> {
+    const get = (options: KvReadOptions): Promise<readonly ClientEntry[]> =>
+      this.#calls.get(
+        checks.map(({ key }) => key),
+        options,
+      );
+    const entries = await (isInView ? this.#read(undefined, get) : get({ ...this.#limits }));
+    return checks.flatMap((check, at) => (passes(check, entries[at]?.versionstamp) ? [] : [at]));
   }
 
   /** Returns true if the mutations may fail the check, also through an index. */
@@ -133,14 +163,52 @@ export class Attempt {
     const wanted = await Promise.all(
       keys.map(async (key) => ({
         key,
-        own: new OwnWrites(await this.#writesIn(spanOfKey(key)), this.#calls.codec),
+        own: await this.#overlayOf(spanOfKey(key)),
       })),
     );
     const needed = wanted.filter(({ key, own }) => !own.replaces(key)).map(({ key }) => key);
-    const entries = await this.#getStored(needed, details);
+    const needsPrimaryKeys = wanted.some(({ own }) => own.needsPrimaryKeys);
+    const entries = await this.#getStored(
+      needed,
+      needsPrimaryKeys ? { ...details, withPrimaryKey: true } : details,
+    );
     const stored = new Map(needed.map((key, position) => [key, entries[position]]));
     const nowMs = this.#calls.clock.wall();
-    return wanted.map(({ key, own }) => own.read(key, stored.get(key), nowMs, details?.withExpiry));
+    return wanted.map(({ key, own }) =>
+      only(details, own.read(key, stored.get(key), nowMs, details?.withExpiry)),
+    );
+  }
+
+  /** Counts on the node, so that only the number is checked. Returns undefined if the caller must list the keys instead. */
+  async count(span: Span, limit: number, selector: Subject): Promise<number | undefined> {
+    const { start, end } = span;
+    if (compareBytes(start, end) >= 0) return 0;
+    const mutations = [...this.mutations];
+    const index = await this.#indexFor(span, mutations);
+    const own = mutations.filter((mutation) =>
+      index ? mayChangeIndex(mutation, index) : touches(mutation, span),
+    );
+    const hasUnknownKeys = own.some(
+      ({ kind }) => index || kind === 'deleteRange' || kind === 'setVersionstampedKey',
+    );
+    if (hasUnknownKeys || suitsOlderNodes(this.#calls)) return undefined;
+    const writes = new OwnWrites(own, this.#calls.codec, true);
+    const { keys } = writes;
+    const stored = await this.#getStored(keys, undefined);
+    const nowMs = this.#calls.clock.wall();
+    const added =
+      keys.filter((key, at) => writes.read(key, stored[at], nowMs)).length -
+      stored.filter((entry) => entry?.versionstamp).length;
+    const wanted = Math.max(1, limit - added);
+    const count = await this.#read(undefined, (options) => {
+      const max = this.#isChecked ? countedEntriesMax + 1 : 2 ** 32 - 1;
+      return this.#calls.count({ start, end, limit: Math.min(wanted, max) }, options);
+    });
+    this.reads.snapshots += 1;
+    const check = { start, end, count, atLeast: count === wanted };
+    this.#selectors.set(check, selector);
+    if (this.#isChecked) this.reads.addCount(check);
+    return Math.min(limit, count + added);
   }
 
   /** Returns a function that gives the next entry of a range. The limit of `range` is that of one batch. */
@@ -169,13 +237,14 @@ export class Attempt {
   ): Promise<readonly (ClientEntry | undefined)[]> {
     const [first] = keys;
     if (first === undefined) return [];
-    const isPlain = keys.length === 1 && !details && !this.#limits;
+    const isPlain = keys.length === 1 && !details && !this.#limits && !this.view;
     const entries = isPlain
       ? [await this.#calls.getOne(first)]
-      : await this.#calls.get(keys, this.#optionsOf(details));
+      : await this.#read(details, (options) => this.#calls.get(keys, options));
     // A larger read may have been split.
     this.reads.snapshots += Math.ceil(keys.length / checksMax);
-    keys.forEach((key, position) => this.reads.addKey(key, entries[position]?.versionstamp));
+    if (this.#isChecked)
+      keys.forEach((key, position) => this.reads.addKey(key, entries[position]?.versionstamp));
     return entries;
   }
 
@@ -187,22 +256,21 @@ export class Attempt {
   ): AsyncGenerator<ClientEntry, undefined> {
     const { start, end, reverse = false } = range;
     if (compareBytes(start, end) >= 0) return;
-    const mutations = await this.#writesIn(range);
-    if (mutations.some(({ kind }) => kind === 'setVersionstampedKey')) {
+    if (this.mutations.some((each) => each.kind === 'setVersionstampedKey' && touches(each, range)))
       throw unreadable('list a range in which it has set a key with commitVersionstamp()');
-    }
-    const own = new OwnWrites(mutations, this.#calls.codec, range.keysOnly);
+    const own = await this.#overlayOf(range, range.keysOnly);
     const order: typeof compareBytes = reverse ? (a, b) => compareBytes(b, a) : compareBytes;
     const written = own.keys.toSorted(order);
     const check: ClientRangeCheck = { start, end, reverse, lastKey: undefined, entries: [] };
     this.#selectors.set(check, selector);
     const nowMs = this.#calls.clock.wall();
     const take = (key: Uint8Array, stored?: ClientEntry): ClientEntry[] => {
-      this.reads.extend(check, key, stored);
-      const entry = own.read(key, stored, nowMs, details.withExpiry);
+      if (this.#isChecked) this.reads.extend(check, key, stored);
+      const entry = only(details, own.read(key, stored, nowMs, details.withExpiry));
       return entry ? [entry] : [];
     };
-    for await (const stored of this.#listStored(range, details)) {
+    const fetched = own.needsPrimaryKeys ? { ...details, withPrimaryKey: true } : details;
+    for await (const stored of this.#listStored(range, fetched)) {
       for (let key = written[0]; key && order(key, stored.key) <= 0; key = written[0]) {
         written.shift();
         if (order(key, stored.key) < 0) yield* take(key);
@@ -210,16 +278,18 @@ export class Attempt {
       yield* take(stored.key, stored);
     }
     for (const key of written) yield* take(key);
-    this.reads.extend(check);
+    if (this.#isChecked) this.reads.extend(check);
   }
 
   async *#listStored(
     range: RangeRead,
     details: KvTransactionListOptions,
   ): AsyncGenerator<ClientEntry, undefined> {
-    const options = this.#optionsOf(details);
     for (let rest = range; compareBytes(rest.start, rest.end) < 0;) {
-      const { entries: batch } = await this.#calls.readEntries(rest, options);
+      const part = rest;
+      const { entries: batch } = await this.#read(details, (options) =>
+        this.#calls.readEntries(part, options),
+      );
       this.reads.snapshots += 1;
       yield* batch;
       const last = batch.at(-1);
@@ -233,19 +303,42 @@ export class Attempt {
     }
   }
 
-  /** Returns the mutations so far that a read of `span` must show. Throws for an index that they may change. */
-  async #writesIn(span: Span): Promise<readonly Mutation[]> {
+  /** Returns what the mutations so far make of a read of `span`. */
+  async #overlayOf(span: Span, keysOnly = false): Promise<Overlay> {
     const mutations = [...this.mutations];
-    const name = spanOfName(span);
+    const index = await this.#indexFor(span, mutations);
+    if (index === undefined || !mutations.some((mutation) => mayChangeIndex(mutation, index))) {
+      const own = index ? [] : mutations.filter((mutation) => touches(mutation, span));
+      return new OwnWrites(own, this.#calls.codec, keysOnly);
+    }
+    if (this.#indexed?.index !== index || this.#indexed.mutationCount !== mutations.length) {
+      const writes = this.#writesTo(index, mutations);
+      this.#indexed = { index, mutationCount: mutations.length, writes };
+    }
+    return (await this.#indexed.writes).overlayOf(span);
+  }
+
+  async #writesTo(index: IndexInfo, all: readonly Mutation[]): Promise<OwnIndexWrites> {
+    const mutations = all.filter((mutation) => mayChangeIndex(mutation, index));
+    const own = new OwnWrites(mutations, this.#calls.codec);
+    const { keys } = own;
+    const needed = keys.filter((key) => !own.replaces(key));
+    const stored = await this.#getStored(needed, { withExpiry: true });
+    const nowMs = this.#calls.clock.wall();
+    const entries = keys.flatMap(
+      (key) => own.read(key, stored[needed.indexOf(key)], nowMs, true) ?? [],
+    );
+    return new OwnIndexWrites(index, mutations, entries);
+  }
+
+  /** Returns the index in which the span lies. Without mutations that makes no difference, and this does not ask. */
+  async #indexFor(span: Span, mutations: readonly Mutation[]): Promise<IndexInfo | undefined> {
+    const name = mutations.length > 0 ? spanOfName(span) : undefined;
     // A commit cannot write under the name of an index, so a written name needs no request.
     const mayBeIndex =
       name !== undefined &&
-      mutations.length > 0 &&
       !mutations.some((mutation) => mutation.kind !== 'deleteRange' && touches(mutation, name));
-    const index = mayBeIndex ? await this.#findIndex(name.start) : undefined;
-    if (index === undefined) return mutations.filter((mutation) => touches(mutation, span));
-    if (!mutations.some((mutation) => mayChangeIndex(mutation, index))) return [];
-    throw unreadable(`read the index "${index.name}" after a write under the indexed prefix`);
+    return mayBeIndex ? await this.#findIndex(name.start) : undefined;
   }
 
   async #findIndex(key: Uint8Array): Promise<IndexInfo | undefined> {
@@ -254,9 +347,22 @@ export class Attempt {
     return (await this.#indexes).find(({ name }) => compareBytes(encodeKey([name]), key) === 0);
   }
 
-  /** Takes only these two options from the program, so that every read is strong. */
-  #optionsOf(details: Details): KvReadOptions {
-    const { withExpiry = false, withPrimaryKey = false } = details ?? {};
-    return { withExpiry, withPrimaryKey, ...this.#limits };
+  /** The reads of an attempt that cannot write need no checks, if they come from one view. */
+  get #isChecked(): boolean {
+    return !this.isReadOnly || this.view?.isOpen !== true;
   }
+
+  /** Takes only these two options from the program, so that every read is strong. */
+  #read<T>(details: Details, read: (options: KvReadOptions) => Promise<T>): Promise<T> {
+    const { withExpiry = false, withPrimaryKey = false } = details ?? {};
+    const options = { withExpiry, withPrimaryKey, ...this.#limits };
+    return this.view ? this.view.read(options, read) : read(options);
+  }
+}
+
+/** Removes a primary key that only the attempt has asked for. */
+function only(details: Details, entry: ClientEntry | undefined): ClientEntry | undefined {
+  if (!entry?.primaryKey || details?.withPrimaryKey === true) return entry;
+  const { primaryKey: _, ...rest } = entry;
+  return rest;
 }

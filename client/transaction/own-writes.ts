@@ -2,22 +2,17 @@
 import type { Expiry, Mutation } from '../../api/model/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
-import type { IndexInfo } from '../core/index-calls.ts';
-import { decodeStoredKey } from '../internal/keys.ts';
-import { spanOfKey, spanOfPrefix, touches } from '../internal/spans.ts';
+import { spanOfKey, touches } from '../internal/spans.ts';
 import type { ValueCodec } from '../internal/values.ts';
 import { combine } from './own-counters.ts';
 
 /** Stands in for the versionstamp of the commit. It is not null, because programs take null for an absent key. */
 export const pendingVersionstamp = /* @__PURE__ */ new Uint8Array(10).fill(0xff);
 
-export function mayChangeIndex(mutation: Mutation, { prefix, depth }: IndexInfo): boolean {
-  const { kind, key } = mutation;
-  if (!touches(mutation, spanOfPrefix(prefix))) return false;
-  if (!depth || kind === 'deleteRange') return true;
-  const parts = decodeStoredKey(key).length + (kind === 'setVersionstampedKey' ? 1 : 0);
-  return parts === decodeStoredKey(prefix).length + depth;
-}
+/** What the transaction's earlier writes make of the stored entries in a read. */
+export type Overlay = Pick<OwnWrites, 'keys' | 'replaces' | 'read'> & {
+  readonly needsPrimaryKeys?: true;
+};
 
 export function unreadable(what: string): TypeError {
   return new TypeError(`A transaction cannot ${what}; read before you write`);

@@ -2,6 +2,7 @@
 import {
   checkedEntriesMax,
   checksMax,
+  countedEntriesMax,
   rangeCheckBytesMax,
   rangeChecksMax,
   transactionChecksMax,
@@ -25,6 +26,8 @@ export class ReadSet {
   readonly #ranges = new Set<ClientRangeCheck>();
   #entryCount = 0;
   #rangeBytes = 0;
+  #rangeCount = 0;
+  #countedTotal = 0;
 
   /** The most stored entries that one list has passed. */
   get longestList(): number {
@@ -58,9 +61,8 @@ export class ReadSet {
     requireAtMost(bytes, rangeCheckBytesMax, 'bytes of keys in its lists');
     if (stored) requireAtMost(this.#entryCount + 1, checkedEntriesMax, 'entries in its lists');
     if (isNew) {
-      requireAtMost(this.#ranges.size + 1, rangeChecksMax, 'lists');
+      this.#addRange({ range });
       this.#ranges.add(range);
-      this.checks.push({ key: noBytes, versionstamp: undefined, range });
     }
     this.#rangeBytes = bytes;
     range.lastKey = lastKey;
@@ -68,11 +70,31 @@ export class ReadSet {
     this.#entryCount += 1;
     range.entries.push({ key: stored.key, versionstamp: stored.versionstamp });
   }
+
+  addCount(count: NonNullable<ClientCheck['count']>): void {
+    const bytes = this.#rangeBytes + count.start.length + count.end.length;
+    requireAtMost(bytes, rangeCheckBytesMax, 'bytes of keys in its lists');
+    requireAtMost(this.#countedTotal + count.count, countedEntriesMax, 'entries in its counts');
+    this.#addRange({ count });
+    this.#rangeBytes = bytes;
+    this.#countedTotal += count.count;
+  }
+
+  #addRange(check: Pick<ClientCheck, 'range' | 'count'>): void {
+    requireAtMost(this.#rangeCount + 1, rangeChecksMax, 'lists and counts');
+    this.#rangeCount += 1;
+    this.checks.push({ key: noBytes, versionstamp: undefined, ...check });
+  }
+}
+
+/** Returns undefined for the check of a key. */
+export function rangeOfCheck({ range, count }: ClientCheck): Span | undefined {
+  return range ?? count;
 }
 
 /** Returns the keys whose change fails the check. */
-export function spanOfCheck({ key, range }: ClientCheck): Span {
-  if (range === undefined) return spanOfKey(key);
+export function spanOfCheck({ key, range, count }: ClientCheck): Span {
+  if (range === undefined) return count ?? spanOfKey(key);
   const { start, end, lastKey, reverse } = range;
   if (lastKey === undefined) return range;
   return reverse ? { start: lastKey, end } : { start, end: spanOfKey(lastKey).end };
@@ -81,7 +103,7 @@ export function spanOfCheck({ key, range }: ClientCheck): Span {
 /** A node accepts more checks than Deno only in a commit with a range check, so this adds an empty range if necessary. */
 export function checksOfCommit(checks: readonly ClientCheck[]): readonly ClientCheck[] {
   const key = checks[checksMax]?.key;
-  if (key === undefined || checks.some(({ range }) => range)) return checks;
+  if (key === undefined || checks.some(rangeOfCheck)) return checks;
   const range = { start: key, end: key, reverse: false, lastKey: undefined, entries: [] };
   return [...checks, { key: noBytes, versionstamp: undefined, range }];
 }
@@ -94,6 +116,6 @@ function requireAtMost(count: number, max: number, what: string): void {
   if (count <= max) return;
   throw notApplied(
     'LIMIT_EXCEEDED',
-    `a transaction can read at most ${max} ${what}; split the work into several transactions`,
+    `a transaction can read at most ${max} ${what}; split the work into several transactions, or pass readOnly: true if it writes nothing`,
   );
 }

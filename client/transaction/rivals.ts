@@ -1,13 +1,15 @@
 /** Lines up the transactions of one client that compete for the same key or range, so that only one of them retries. */
 import type { Clock, Timer } from '../../base/clock.ts';
 
-/** A transaction that is first in line for this long, as with a slow callback, lets the next one start. */
+/** A transaction that is first in line, and begins no attempt for this long, lets the next one start. */
 const turnMsMax = 1000;
 
 export type Place = {
   /** Resolves when the transaction is first in line. Undefined if it is first from the start. */
   readonly first: Promise<void> | undefined;
   readonly hasLeft: boolean;
+  /** Call this at the start of an attempt. */
+  renew(): void;
   /** Idempotent. */
   leave(): void;
 };
@@ -55,6 +57,11 @@ export class Rivals {
       first,
       get hasLeft() {
         return !line.has(member);
+      },
+      renew: () => {
+        if (!timer || !line.has(member)) return;
+        timer.cancel();
+        timer = this.#clock.after(turnMsMax, leave);
       },
       leave,
     };

@@ -1,23 +1,24 @@
 /** Runs a transaction's callback until an attempt has read a consistent state (A-6, A-7). */
-import { checksMax } from '../../api/limits.ts';
+import { checksMax, turnMsMax } from '../../api/limits.ts';
 import { formatVersionstamp } from '../../api/model/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
 import { isUnavailable } from '../core/errors.ts';
-import { explainRefusedChecks } from '../core/older-nodes.ts';
+import { explainRefusedChecks, lacksViewsOrCounts } from '../core/older-nodes.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import { report } from '../internal/arguments.ts';
 import type { Calls } from '../internal/calls.ts';
 import { checkSizes } from '../internal/commit.ts';
 import { touches } from '../internal/spans.ts';
-import type { KvCallOptions } from '../types.ts';
+import type { KvCallOptions, KvTransactionOptions } from '../types.ts';
 import { Attempt, type Delivery } from './attempt.ts';
 import type { Callers } from './callbacks.ts';
 import { asNotApplied, failedCondition, selfConflictError, timeoutError } from './failures.ts';
 import type { Conflict, Subject } from './failures.ts';
-import { checksOfCommit, passes, spanOfCheck } from './read-set.ts';
+import { checksOfCommit, rangeOfCheck, spanOfCheck } from './read-set.ts';
 import type { Place } from './rivals.ts';
+import { isViewLost, noteOlderNode } from './view.ts';
 
 /** The longest pause, in multiples of the attempt's duration, grows by this factor with each conflict. */
 const backoffFactor = 4;
@@ -27,6 +28,11 @@ const backoffMsMax = 5000;
 const backoffShareMax = 0.25;
 /** A commit gets this long even at the deadline, because its timeout would leave the outcome unknown. */
 const commitMsMin = 1000;
+/** After this many conflicts, a commit asks the leader for a turn (A-15). */
+const conflictsBeforeTurn = 2;
+/** A turn must last for a response, the callback and a commit: a multiple of the callback's duration, and a margin. */
+const turnFactor = 3;
+const turnMarginMs = 200;
 /** Where the caller of a write is unknown: the attempts in a row that may lose to a write of their own client. */
 const suspicionsMax = 3;
 const unawaitedRead =
@@ -49,6 +55,12 @@ export class TransactionRun<T> {
     count: 0,
     last: [],
   };
+  readonly #isReadOnly: boolean;
+  #wantsView: boolean;
+  #turnId: number | undefined;
+  /** The last commit asked for a turn and conflicted, so the leader now holds back the rivals. */
+  #hasTurn = false;
+  #callbackMs = 0;
   #pauses = 0;
   #suspicions = 0;
   #place: Place | undefined;
@@ -60,11 +72,13 @@ export class TransactionRun<T> {
   constructor(
     calls: Calls,
     callback: (attempt: Attempt) => T | PromiseLike<T>,
-    options: KvCallOptions,
+    options: KvTransactionOptions,
   ) {
     const { timeoutMs, signal } = options;
     this.#calls = calls;
     this.#callback = callback;
+    this.#isReadOnly = options.readOnly === true;
+    this.#wantsView = this.#isReadOnly;
     this.#callers = calls.callbacks.callers();
     if (timeoutMs !== undefined || signal) {
       this.#limits = { ...(timeoutMs !== undefined && { timeoutMs }), ...(signal && { signal }) };
@@ -90,16 +104,28 @@ export class TransactionRun<T> {
     const { clock } = this.#calls;
     for (let listedBefore = 0; ;) {
       const startedAt = clock.monotonic();
-      const attempt = new Attempt(this.#calls, this.#limits, listedBefore);
+      const attempt = new Attempt(this.#calls, {
+        limits: this.#limits,
+        listedBefore,
+        isReadOnly: this.#isReadOnly,
+        wantsView: this.#wantsView,
+      });
       this.#earlierWriteCount = this.#writeCount;
       this.#attempt = attempt;
-      let called: Result<T>;
+      this.#place?.renew();
+      let result: Result<T> | Conflict;
       try {
-        called = await this.#untilDeadline(() => this.#call(attempt));
+        const called = await this.#untilDeadline(() => this.#call(attempt));
+        this.#callbackMs = clock.monotonic() - startedAt;
+        result = await this.#conclude(attempt, called);
+      } catch (error) {
+        if (isRefusedCount(attempt, error)) noteOlderNode(this.#calls);
+        else if (!isViewLost(error)) throw error;
+        continue;
       } finally {
         attempt.end();
+        attempt.view?.close();
       }
-      const result = await this.#conclude(attempt, called);
       if ('value' in result) {
         for (const [, on] of this.#unsettled) on.superseded?.();
         return result.value;
@@ -111,12 +137,34 @@ export class TransactionRun<T> {
         last: failed.map((check) => attempt.subjectOf(check)),
       };
       listedBefore = attempt.reads.longestList;
+      // A view costs a round trip, so only a transaction that needs one takes it.
+      this.#wantsView = !attempt.hasWrites;
       const attemptMs = clock.monotonic() - startedAt;
       if (attempt.callback.writes.length > 0) await this.#refuseSelfConflict(attempt, failed);
       else this.#suspicions = 0;
       const first = this.#lineUp(attempt, failed);
-      await (first ? this.#untilDeadline(() => first) : this.#backOff(attemptMs));
+      if (first && !this.#hasTurn) await this.#untilDeadline(() => first);
+      else if (this.#needsPause) await this.#backOff(attemptMs);
     }
+  }
+
+  /** A view or a turn ends the conflicts, unless the cluster lacks them, or plain writes cause the conflicts. */
+  get #needsPause(): boolean {
+    const { count } = this.#conflicts;
+    return this.#wantsView ? count > 1 : !this.#hasTurn && count !== conflictsBeforeTurn;
+  }
+
+  /** Commits take turns to ask for a turn, and to use it. */
+  #askedTurn(): AtomicWrite['turn'] {
+    if (this.#conflicts.count < conflictsBeforeTurn) return undefined;
+    const { clock, random } = this.#calls;
+    const ageMs = clock.monotonic() + this.#timeoutMs - this.#deadline;
+    const keepMs = Math.min(turnFactor * this.#callbackMs + turnMarginMs, turnMsMax);
+    return {
+      id: (this.#turnId ??= Math.floor(random.next() * Number.MAX_SAFE_INTEGER)),
+      ageMs: Math.ceil(ageMs),
+      keepMs: this.#hasTurn ? 0 : Math.ceil(keepMs),
+    };
   }
 
   /** Throws if the callback's own write through `kv` caused the conflict: another attempt would repeat that write (A-13). */
@@ -185,7 +233,7 @@ export class TransactionRun<T> {
     }
     const { readFailure, lateUse, callback } = attempt;
     if (callback.mistake !== undefined) throw callback.mistake;
-    if (readFailure && isUnavailable(readFailure)) throw readFailure;
+    if (readFailure && (isUnavailable(readFailure) || isViewLost(readFailure))) throw readFailure;
     if (readFailure) return { error: asNotApplied(readFailure) };
     if ('error' in result) return result;
     if (lateUse) return { error: lateUse };
@@ -197,19 +245,31 @@ export class TransactionRun<T> {
   async #conclude(attempt: Attempt, result: Result<T>): Promise<Result<T> | Conflict> {
     const { reads, conditions } = attempt;
     if (reads.contradicted !== undefined) return { failedChecks: [reads.contradicted] };
+    const isInView = attempt.view?.isOpen === true;
+    const isConsistent = reads.snapshots <= 1 || isInView;
     if ('error' in result || (!attempt.hasWrites && conditions.length === 0))
-      return reads.snapshots <= 1 ? result : ((await this.#validate(reads.checks)) ?? result);
+      return isConsistent ? result : ((await this.#validate(attempt, reads.checks)) ?? result);
+    if (isInView && !attempt.hasWrites) {
+      const failedChecks = await this.#untilDeadline(() => attempt.findFailed(conditions, true));
+      if (failedChecks.length === 0) return result;
+      return { error: failedCondition({ failedChecks }, 0, this.#writeCount) };
+    }
     const checks = reads.checks.concat(conditions);
     let conflict: Conflict | undefined;
     try {
       conflict =
         this.#giveWay(attempt) ??
-        (await (attempt.hasWrites ? this.#commit(attempt, checks) : this.#validate(checks)));
+        (await (attempt.hasWrites
+          ? this.#commit(attempt, checks)
+          : this.#validate(attempt, checks)));
     } catch (error) {
       if (error === timeUp || error instanceof OutcomeUnknownError || isUnavailable(error))
         throw error;
+      if (isRefusedCount(attempt, error)) throw error;
       // The refused writes may have been computed from inconsistent reads.
-      return (await this.#validate(reads.checks)) ?? { error: explainRefusedChecks(error) };
+      return (
+        (await this.#validate(attempt, reads.checks)) ?? { error: explainRefusedChecks(error) }
+      );
     }
     if (conflict === undefined) return result;
     const isCondition = (at: number): boolean => at >= reads.checks.length && at < checks.length;
@@ -223,6 +283,7 @@ export class TransactionRun<T> {
     const write: AtomicWrite = {
       checks: checksOfCommit(checks),
       mutations,
+      turn: this.#askedTurn(),
       ...(enqueues.length > 0 && { enqueues }),
       ...(deliveries.length > 0 && { acknowledge: deliveries.map(([delivery]) => delivery) }),
     };
@@ -238,6 +299,7 @@ export class TransactionRun<T> {
       outcome = await committing;
       if (outcome.kind === 'committed')
         attempt.onCommitted(formatVersionstamp(outcome.versionstamp));
+      this.#hasTurn = (write.turn?.keepMs ?? 0) > 0;
       return outcome.kind === 'conflict' ? outcome : undefined;
     } finally {
       if (outcome?.kind !== 'committed') this.#unsettled.push(...deliveries);
@@ -248,17 +310,15 @@ export class TransactionRun<T> {
   }
 
   /** Evaluates the checks in one snapshot. Returns undefined if all pass. */
-  async #validate(checks: readonly ClientCheck[]): Promise<Conflict | undefined> {
+  async #validate(attempt: Attempt, checks: readonly ClientCheck[]): Promise<Conflict | undefined> {
     if (checks.length === 0) return undefined;
     const limits = this.#limits ?? {};
     const failedChecks = await this.#untilDeadline(async () => {
-      if (checks.length > checksMax || checks.some(({ range }) => range)) {
+      if (checks.length > checksMax || checks.some(rangeOfCheck)) {
         return await this.#calls.validate(checks, limits);
       }
       // Nodes of every release serve a get, and this many values always fit in one response.
-      const keys = checks.map(({ key }) => key);
-      const entries = await this.#calls.get(keys, limits);
-      return checks.flatMap((check, at) => (passes(check, entries[at]?.versionstamp) ? [] : [at]));
+      return await attempt.findFailed(checks, false);
     });
     return failedChecks.length > 0 ? { failedChecks } : undefined;
   }
@@ -310,6 +370,12 @@ export class TransactionRun<T> {
 }
 
 /** Names what the check covers. */
-function idOf({ key, range }: ClientCheck): string {
-  return range ? `${hexOf(range.start)} ${hexOf(range.end)}` : hexOf(key);
+function idOf(check: ClientCheck): string {
+  const range = rangeOfCheck(check);
+  return range ? `${hexOf(range.start)} ${hexOf(range.end)}` : hexOf(check.key);
+}
+
+/** The next attempt lists the keys instead. */
+function isRefusedCount({ reads }: Attempt, error: unknown): boolean {
+  return lacksViewsOrCounts(error) && reads.checks.some(({ count }) => count);
 }

@@ -17,7 +17,7 @@ import { badArgument, checkKeys, encodeReadKey } from '../internal/keys.ts';
 import { report } from '../internal/arguments.ts';
 import { checkArguments } from '../internal/signatures.ts';
 import { KvU64 } from '../kv-u64.ts';
-import { KvListIterator } from '../list-iterator.ts';
+import { copySelector, KvListIterator, rangeOf } from '../list-iterator.ts';
 import type { KvMessage } from '../queue-listener.ts';
 import type {
   AtomicCheck,
@@ -130,11 +130,13 @@ export class KvTransaction {
     return this.#list(selector, options, true, (entry) => note(toKeyEntry(entry)));
   }
 
-  /** Counts the entries that `listKeys` returns, and stops at `limit`. */
+  /** Counts the entries that `listKeys` returns, and stops at `limit`. The transaction depends only on the result. */
   count(selector: KvListSelector, options?: { limit?: number | undefined }): Promise<number> {
     return this.#read('tx.count', arguments, async () => {
       const limit = options?.limit ?? Number.MAX_SAFE_INTEGER;
       const keys = this.#list(selector, { limit }, true, (entry) => entry);
+      const counted = await this.#attempt.count(rangeOf(selector), limit, copySelector(selector));
+      if (counted !== undefined) return counted;
       let count = 0;
       while ((await keys.next()).done !== true) count += 1;
       return count;
@@ -228,6 +230,7 @@ export class KvTransaction {
    */
   accept(message: KvMessage): this {
     this.#begin('tx.accept', arguments);
+    this.#checkWritable();
     const operation = (message as Partial<KvMessage> | undefined)?.atomic?.();
     const delivery = operation && this.#deliveries.get(operation);
     if (!delivery) throw badArgument('The message must come from a queue of this Kv', message);
@@ -280,7 +283,13 @@ export class KvTransaction {
     return this;
   }
 
+  #checkWritable(): void {
+    if (this.#attempt.isReadOnly)
+      throw new TypeError('A transaction with readOnly: true cannot write');
+  }
+
   #checkRoom(): void {
+    this.#checkWritable();
     checkMutationCount(this.#attempt.mutations.length + this.#attempt.enqueues.length + 1);
   }
 }

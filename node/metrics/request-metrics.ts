@@ -25,6 +25,14 @@ export const requestMetrics: readonly Definition[] = [
     'Requests that failed, by error code. A failed check is no error.',
     (sample) => metersOf(sample).flatMap((meter) => errorsOf(meter)),
   ),
+  counter(
+    'kvorum_conflicts_total',
+    'Requests with a failed check, of the type commit or validation. A transaction then runs again.',
+    ({ requests }) => [
+      [{ type: 'commit' }, requests.conflicts.commits],
+      [{ type: 'validation' }, requests.conflicts.validations],
+    ],
+  ),
   histogram(
     'kvorum_request_duration_seconds',
     'Time from the arrival of a whole request to the start of its response.',

@@ -4,7 +4,7 @@ import { resolveSelector } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
 import type * as wire from '../../protos/gen/kv.ts';
-import { rangeCheckOf, type CommandCheck } from '../../storage/index.ts';
+import { countCheckOf, rangeCheckOf, type CommandCheck } from '../../storage/index.ts';
 import { requireAtMost } from './enqueue-codec.ts';
 import { requireKeySize, requireWrittenKey } from './mutation-codec.ts';
 
@@ -16,18 +16,30 @@ const boundBytesMax = limits.boundaryBytesMax + 22;
 export function requireTransactionLimits(checks: readonly wire.Check[]): void {
   requireAtMost(checks.length, limits.transactionChecksMax, 'checks');
   const ranges = checks.flatMap(({ range }) => range ?? []);
-  requireAtMost(ranges.length, limits.rangeChecksMax, 'range checks');
+  const counts = checks.flatMap(({ count }) => count ?? []);
+  requireAtMost(ranges.length + counts.length, limits.rangeChecksMax, 'range checks');
+  const counted = counts.reduce((sum, { count }) => sum + count, 0);
+  requireAtMost(counted, limits.countedEntriesMax, 'entries in count checks');
   let [count, bytes] = [0, 0];
-  for (const { prefix, start, end, lastKey, entries } of ranges) {
+  for (const { prefix, start, end } of [...ranges, ...counts])
+    for (const bound of [prefix, start, end]) bytes += bound?.length ?? 0;
+  for (const { lastKey, entries } of ranges) {
     count += entries.length;
-    for (const bound of [prefix, start, end, lastKey]) bytes += bound?.length ?? 0;
+    bytes += lastKey.length;
     for (const { key } of entries) bytes += key.length;
   }
   requireAtMost(count, limits.checkedEntriesMax, 'entries in range checks');
   requireAtMost(bytes, limits.rangeCheckBytesMax, 'bytes of keys in range checks');
 }
 
-export function decodeCheck({ key, versionstamp, range }: wire.Check): CommandCheck {
+export function decodeCheck({ key, versionstamp, range, count }: wire.Check): CommandCheck {
+  if (count !== undefined) {
+    requireValid(
+      key.length + versionstamp.length === 0 && range === undefined,
+      'A check with a count has no other field.',
+    );
+    return countCheckOf(decodeCheckedBounds(count), count);
+  }
   if (range !== undefined) {
     requireValid(
       key.length + versionstamp.length === 0,
@@ -64,8 +76,8 @@ function decodeRangeCheck(range: wire.RangeCheck): CommandCheck {
   return rangeCheckOf(bounds, entries);
 }
 
-export function decodeCheckedBounds(range: wire.RangeCheck): Bounds {
-  const { prefix, start, end, reverse, cursor, lastKey } = range;
+export function decodeCheckedBounds(range: Partial<wire.RangeCheck>): Bounds {
+  const { prefix, start, end, reverse = false, cursor = '', lastKey = new Uint8Array() } = range;
   for (const bound of [prefix, start, end, lastKey])
     if (bound !== undefined) requireKeySize(bound, boundBytesMax);
   const whole = resolveSelector({

@@ -32,9 +32,9 @@ import {
   writeBytes,
   writeTagged,
 } from '../../api/wire/index.ts';
-import { decodeReadOptions } from './read-options.ts';
+import { decodeViewOptions } from './read-options.ts';
 import { decodeIdempotency, decodeSessionRequest } from './session-codec.ts';
-import type { ReadConsistency } from '../../service/index.ts';
+import type { ReadConsistency, ViewRead } from '../../service/index.ts';
 import { tooManyKeys } from './messages.ts';
 
 const { AtomicResponse, GetResponse } = wire;
@@ -46,7 +46,7 @@ export type EntryDetails = { readonly withExpiry: boolean; readonly withPrimaryK
 
 export type GetCall = EntryDetails & {
   readonly keys: readonly Uint8Array[];
-  readonly readOptions: ReadConsistency;
+  readonly readOptions: ReadConsistency | ViewRead;
 };
 
 /** The state that was read, and its staleness; see GetResponse. */
@@ -62,7 +62,7 @@ export function decodeGetRequest(request: wire.GetRequest): GetCall {
   decodeEach('keys', keys, (key) => {
     requireKeySize(key, limits.keyBytesMax);
   });
-  return { keys, readOptions: decodeReadOptions(request), withExpiry, withPrimaryKey };
+  return { keys, readOptions: decodeViewOptions(request), withExpiry, withPrimaryKey };
 }
 
 /** Encodes one entry per key; `found` holds undefined for a missing key. */
@@ -129,7 +129,8 @@ export function decodeAtomicRequest(
   { database, now }: { readonly database: number; readonly now: WallMs },
 ): AtomicCommand {
   const { checks: wireChecks, mutations: wireMutations } = message;
-  if (wireChecks.some(({ range }) => range !== undefined)) requireTransactionLimits(wireChecks);
+  if (wireChecks.some(({ range, count }) => (range ?? count) !== undefined))
+    requireTransactionLimits(wireChecks);
   else requireAtMost(wireChecks.length, limits.checksMax, 'checks included in atomic write');
   const { enqueues: wireEnqueues } = message;
   requireAtMost(

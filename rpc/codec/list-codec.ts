@@ -9,8 +9,8 @@ import { encodeReadAt, encodeValue, hasDetails } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
 import type { EntryDetails, ReadAt } from './kv-codec.ts';
 import { encodeListMessage } from './entries-message.ts';
-import { decodeReadOptions } from './read-options.ts';
-import type { ReadConsistency } from '../../service/index.ts';
+import { decodeViewOptions } from './read-options.ts';
+import type { ReadConsistency, ViewRead } from '../../service/index.ts';
 
 export type ListCall = EntryDetails & {
   /** Inclusive. */
@@ -25,13 +25,13 @@ export type ListCall = EntryDetails & {
   readonly keysOnly: boolean;
   /** Implies `keysOnly`. */
   readonly countOnly: boolean;
-  readonly readOptions: ReadConsistency;
+  readonly readOptions: ReadConsistency | ViewRead;
 };
 
 /** Throws `InvalidRequestError`. */
 export function decodeListRequest(request: ListRequest): ListCall {
   const { cursor, reverse, limit, keysOnly, countOnly, withExpiry, withPrimaryKey } = request;
-  const readOptions = decodeReadOptions(request);
+  const readOptions = decodeViewOptions(request);
   const range = decodeRange(request, { reverse, cursor });
   return {
     start: range.start,

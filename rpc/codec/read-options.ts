@@ -4,7 +4,8 @@ import type { LogIndex } from '../../base/brand.ts';
 import { Consistency } from '../../protos/gen/kv.ts';
 import { logIndexOfVersionstamp, orderOfVersionstamp } from '../../api/model/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
-import type { ReadConsistency } from '../../service/index.ts';
+import { requireValid } from '../../api/wire/index.ts';
+import type { ReadConsistency, ViewRead } from '../../service/index.ts';
 
 // Enum numbers that are missing from this table are rejected.
 const kindByNumber: Readonly<Record<number, ReadConsistency['kind']>> = {
@@ -13,12 +14,26 @@ const kindByNumber: Readonly<Record<number, ReadConsistency['kind']>> = {
   [Consistency.CONSISTENCY_EVENTUAL]: 'eventual',
 };
 
-/** Throws `InvalidRequestError`. */
-export function decodeReadOptions(wire: {
+type WireOptions = {
   readonly consistency: number;
   readonly maxStalenessMs?: number | undefined;
   readonly atLeastVersionstamp: Uint8Array;
-}): ReadConsistency {
+};
+
+/** Like `decodeReadOptions`, for a method that can read a view. */
+export function decodeViewOptions(
+  wire: WireOptions & { readonly viewVersionstamp: Uint8Array },
+): ReadConsistency | ViewRead {
+  if (wire.consistency !== Consistency.CONSISTENCY_VIEW) {
+    requireValid(wire.viewVersionstamp.length === 0, 'A view needs the consistency VIEW.');
+    return decodeReadOptions(wire);
+  }
+  decodeReadOptions({ ...wire, consistency: Consistency.CONSISTENCY_STRONG });
+  return { kind: 'view', appliedIndex: decodeAtLeast(wire.viewVersionstamp) };
+}
+
+/** Throws `InvalidRequestError`. */
+export function decodeReadOptions(wire: WireOptions): ReadConsistency {
   const kind = kindByNumber[wire.consistency];
   if (kind === undefined) {
     throw new InvalidRequestError(`The consistency ${wire.consistency} is unknown.`);

@@ -10,11 +10,11 @@ import type {
   CommandResult,
   EncodedList,
   ListedEntry,
-  ReadView,
 } from '../../storage/index.ts';
 import {
   ClientData,
   readKeys,
+  readKeysIn,
   readsOfRanges,
   endOfError,
   stampedIndexOf,
@@ -28,6 +28,9 @@ import type {
   DataCommand,
   HandlerGateway,
   KeyReads,
+  LentView,
+  RequestTimes,
+  ViewRead,
   WithStaleness,
 } from '../../service/index.ts';
 import {
@@ -62,6 +65,14 @@ import { type StreamedMessage } from './stream-writer.ts';
 import type { Caller, Stream, Unary } from './routes.ts';
 import type * as wire from '../../protos/gen/kv.ts';
 
+type Scannable = Pick<LentView['view'], 'scan' | 'close'>;
+
+/** A whole list that fits one message, or the view in which to scan it. */
+type ListSource = { readonly appliedIndex: LogIndex } & (
+  | { readonly list: EncodedList }
+  | { readonly view: Scannable }
+);
+
 export class KvService {
   readonly #gateway: HandlerGateway;
   readonly #clock: Clock;
@@ -86,13 +97,12 @@ export class KvService {
   get(request: wire.GetRequest, deadline: MonotonicMs, access: Grant): Unary<Uint8Array> {
     const call = decodeGetRequest(request);
     const { keys, readOptions } = call;
+    if (readOptions.kind === 'view') return this.#getInView(call, readOptions, deadline, access);
     const { database, user } = access;
     let heldBytes = 0;
     const read = (state: KeyReads): FoundKeys => {
       // All gets behind one read barrier read before any of them responds, so their total needs a limit.
-      if (!this.#foundBytes.hasRoom(database, 1, user)) {
-        throw new OverloadedError('too many bytes are being read on this node; retry later');
-      }
+      this.#requireRoom(access);
       const found = readKeys(state, database, keys);
       heldBytes = found.bytes;
       this.#foundBytes.add(database, heldBytes, user);
@@ -111,6 +121,39 @@ export class KvService {
       count: keys.length,
     });
     return isPromise(dated) ? dated.then(encode) : encode(dated);
+  }
+
+  async #getInView(
+    call: GetCall,
+    at: ViewRead,
+    deadline: MonotonicMs,
+    access: Grant,
+  ): Promise<Uint8Array> {
+    const { keys } = call;
+    const { database, user } = access;
+    const { result: lent, stalenessMs } = await this.#data.readView(access, at, deadline, { keys });
+    let heldBytes = 0;
+    const hold = (bytes: number): void => {
+      this.#foundBytes.add(database, bytes - heldBytes, user);
+      heldBytes = bytes;
+    };
+    try {
+      const result = await readKeysIn(lent, database, keys, (bytes) => {
+        this.#requireRoom(access);
+        if (this.#clock.monotonic() >= deadline) throw new DeadlineExceededError('not-applied');
+        hold(bytes);
+      });
+      if (this.#gateway.isFenced) throw new DivergedError();
+      return encodeFound({ result, stalenessMs }, call);
+    } finally {
+      hold(0);
+      lent.view.close();
+    }
+  }
+
+  #requireRoom({ database, user }: Grant): void {
+    if (!this.#foundBytes.hasRoom(database, 1, user))
+      throw new OverloadedError('too many bytes are being read on this node; retry later');
   }
 
   /** Throws, or rejects with, a `KvorumError` whose outcome is "unknown" if the write may have been applied. */
@@ -149,8 +192,9 @@ export class KvService {
     const command = caller?.writeId ? { ...decoded, session: caller.writeId } : decoded;
     const encode = command.areSeparate ? encodeSeparate : encodeResult;
     const record = caller && this.#audit?.beginWrite(caller, command);
-    if (record === undefined) return this.#write(access, command, deadline, encode);
-    return this.#write(access, command, deadline, (result) => {
+    const times = { deadline, turn: request.turn && { ...request.turn, unprotected: [] } };
+    if (record === undefined) return this.#write(access, command, times, encode);
+    return this.#write(access, command, times, (result) => {
       const response = encode(result);
       record(
         result.kind === 'committed'
@@ -185,6 +229,7 @@ export class KvService {
       });
       const failedChecks = await result.finish();
       if (this.#gateway.isFenced) throw new DivergedError();
+      if (failedChecks.length > 0) this.#data.conflicts.validations += 1;
       return { failedChecks };
     } finally {
       this.#openLists.add(database, -1, user);
@@ -197,8 +242,11 @@ export class KvService {
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IOpenSessionResponse> {
-    return this.#write(access, decodeOpenSession(request, access.database), deadline, (result) =>
-      result.kind === 'sessionOpened' ? { session: result.session } : reject(result),
+    return this.#write(
+      access,
+      decodeOpenSession(request, access.database),
+      { deadline },
+      (result) => (result.kind === 'sessionOpened' ? { session: result.session } : reject(result)),
     );
   }
 
@@ -208,23 +256,26 @@ export class KvService {
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.ICloseSessionResponse> {
-    return this.#write(access, decodeCloseSession(request, access.database), deadline, (result) =>
-      result.kind === 'sessionClosed' ? {} : reject(result),
+    return this.#write(
+      access,
+      decodeCloseSession(request, access.database),
+      { deadline },
+      (result) => (result.kind === 'sessionClosed' ? {} : reject(result)),
     );
   }
 
   #write<Response>(
     access: Grant,
     command: DataCommand,
-    deadline: MonotonicMs,
+    times: RequestTimes,
     encode: (result: CommandResult) => Response,
   ): Promise<Response> {
     const written =
       command.kind === 'atomic' && hasRangeChecks(command)
-        ? this.#readAndWrite(access, command, deadline)
-        : this.#data.write(access, command, { deadline });
+        ? this.#readAndWrite(access, command, times)
+        : this.#data.write(access, command, times);
     return written.then(encode, (error: unknown) => {
-      throw this.#explainWriteFailure(error, deadline);
+      throw this.#explainWriteFailure(error, times.deadline);
     });
   }
 
@@ -232,13 +283,13 @@ export class KvService {
   async #readAndWrite(
     access: Grant,
     command: AtomicCommand,
-    deadline: MonotonicMs,
+    times: RequestTimes,
   ): Promise<CommandResult> {
     const { reads } = this.#gateway;
     const count = readsOfRanges(command.checks);
-    await reads.admit(command.database, count, deadline, access.user);
+    await reads.admit(command.database, count, times.deadline, access.user);
     reads.addAdmitted(command.database, count);
-    return await this.#data.write(access, command, { deadline });
+    return await this.#data.write(access, command, times);
   }
 
   /**
@@ -253,22 +304,9 @@ export class KvService {
     const { database, user } = access;
     const call = decodeListRequest(request);
     this.#openList(access);
-    let view: ReadView | undefined;
+    let view: Scannable | undefined;
     try {
-      const { result, stalenessMs } = await this.#data.read(access, call.readOptions, deadline, {
-        read: (state) => {
-          const { start, end, reverse, limit } = call;
-          return (
-            findList(state, database, call) ?? {
-              view: state.viewFor([{ database, start, end, reverse, limit }]),
-              appliedIndex: stampedIndexOf(state, database),
-            }
-          );
-        },
-        discard: (unusable) => {
-          if ('view' in unusable) unusable.view.close();
-        },
-      });
+      const { result, stalenessMs } = await this.#findSource(call, deadline, access);
       const readAt = { appliedIndex: result.appliedIndex, stalenessMs };
       if ('list' in result) {
         const { list } = result;
@@ -295,6 +333,28 @@ export class KvService {
       view?.close();
       this.#openLists.add(database, -1, user);
     }
+  }
+
+  #findSource(
+    call: ListCall,
+    deadline: MonotonicMs,
+    access: Grant,
+  ): Unary<WithStaleness<ListSource>> {
+    const { database } = access;
+    const { start, end, reverse, limit, readOptions } = call;
+    const list = { database, start, end, reverse, limit };
+    if (readOptions.kind === 'view')
+      return this.#data.readView(access, readOptions, deadline, { list });
+    return this.#data.read<ListSource>(access, readOptions, deadline, {
+      read: (state) =>
+        findList(state, database, call) ?? {
+          view: state.viewFor([list]),
+          appliedIndex: stampedIndexOf(state, database),
+        },
+      discard: (unusable) => {
+        if ('view' in unusable) unusable.view.close();
+      },
+    });
   }
 
   #openList({ database, user }: Grant): void {
@@ -355,7 +415,7 @@ function findList(
 }
 
 async function* listChunks(
-  view: ReadView,
+  view: Scannable,
   listing: {
     readonly database: number;
     readonly user: string | undefined;

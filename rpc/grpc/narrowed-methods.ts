@@ -17,9 +17,10 @@ export type Narrowing<Request, Response> = {
 export type NarrowedRule<Request, Response> = 'denied' | 'allowed' | Narrowing<Request, Response>;
 
 function commit(request: wire.AtomicRequest, prefixes: KeyPrefixes): wire.AtomicRequest {
-  const checks = request.checks.map(({ key, range }) =>
-    range === undefined ? { key } : { key, range: decodeCheckedBounds(range) },
-  );
+  const checks = request.checks.map(({ key, range, count }) => {
+    const bounds = count ?? range;
+    return bounds === undefined ? { key } : { key, range: decodeCheckedBounds(bounds) };
+  });
   // Refuses early: before the values are validated, and the range checks are paid for.
   prefixes.requireCommit({ ...request, checks });
   const { session, mutations, idempotencyKey: key } = request;

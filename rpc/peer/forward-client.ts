@@ -165,7 +165,10 @@ export class ForwardStream {
     this.#deps = deps;
   }
 
-  async send({ term, command, user }: ForwardCommand, database = 0): Promise<ForwardOutcome> {
+  async send(
+    { term, command, user, rivalry }: ForwardCommand,
+    database = 0,
+  ): Promise<ForwardOutcome> {
     if (this.#state.kind === 'closed') return refused('PEER_UNREACHABLE', 'this node is stopping');
     if (this.#state.kind === 'cooldown') return refused('PEER_UNREACHABLE', this.#state.reason);
     const full =
@@ -173,7 +176,7 @@ export class ForwardStream {
       !this.#bytes.hasRoom(database, command.length, user);
     if (full) return refused('OVERLOADED', 'too many commands are waiting for the leader');
     return await new Promise((settle) => {
-      this.#queued.push({ id: this.#nextId, term, command, database, user, settle });
+      this.#queued.push({ id: this.#nextId, term, command, database, user, rivalry, settle });
       this.#nextId += 1;
       this.#bytes.add(database, command.length, user);
       if (this.#state.kind === 'idle') this.#connect();

@@ -7,14 +7,19 @@ import type { Clock } from '../../base/clock.ts';
 import type { EntryId } from '../../raft/index.ts';
 import { takeBatch } from './channel.ts';
 import { encodeForwardAcceptance, encodeForwardOutcomes } from './codec/forward-codec.ts';
-import type { ForwardCommand, NumberedCommand, NumberedOutcome } from './codec/forward-codec.ts';
-import type { ForwardOutcome } from '../../service/index.ts';
+import type { NumberedCommand, NumberedOutcome } from './codec/forward-codec.ts';
+import type { ForwardOutcome, Rivalry } from '../../service/index.ts';
 
 /** Limit on one peer's undecided commands. The client enforces the same limit, so a correct peer never exceeds it. */
 const undecidedMax = 20_000;
 
 /** Proposes a command if this node leads in `term`. Must not reject: a rejection ends the process. */
-export type Propose = (term: Term, command: Uint8Array, user?: string) => Promise<ForwardOutcome>;
+export type Propose = (
+  term: Term,
+  command: Uint8Array,
+  user?: string,
+  rivalry?: Rivalry,
+) => Promise<ForwardOutcome>;
 
 export type ForwardSessionDeps = {
   readonly clock: Clock;
@@ -40,14 +45,14 @@ export class ForwardSession {
 
   receive(commands: readonly NumberedCommand[]): void {
     if (this.#closed) return;
-    for (const { id, term, command, user } of commands) {
+    for (const command of commands) {
       if (this.#undecided >= undecidedMax) {
         const message = 'too many forwarded commands are undecided';
-        this.#respond(id, { kind: 'refused', code: 'OVERLOADED', message });
+        this.#respond(command.id, { kind: 'refused', code: 'OVERLOADED', message });
         continue;
       }
       this.#undecided += 1;
-      void this.#propose(id, { term, command, user });
+      void this.#propose(command);
     }
   }
 
@@ -62,8 +67,8 @@ export class ForwardSession {
     if (!this.#closed) this.#deps.write(encodeForwardAcceptance(logEnd));
   }
 
-  async #propose(id: number, { term, command, user }: ForwardCommand): Promise<void> {
-    const outcome = await this.#deps.propose(term, command, user);
+  async #propose({ id, term, command, user, rivalry }: NumberedCommand): Promise<void> {
+    const outcome = await this.#deps.propose(term, command, user, rivalry);
     this.#undecided -= 1;
     this.#respond(id, outcome);
   }

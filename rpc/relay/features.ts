@@ -3,7 +3,7 @@ import { indexMethods, kvMethods, queueMethods, signingKeyMethods } from '../../
 import { featureVersions } from '../../api/model/index.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { Indexes } from '../../protos/gen/index_json.ts';
-import { MutationKind } from '../../protos/gen/kv.ts';
+import { Consistency, MutationKind } from '../../protos/gen/kv.ts';
 import { KV } from '../../protos/gen/kv_json.ts';
 import { Queue } from '../../protos/gen/queue_json.ts';
 import { hasDenoForms, parseTiming } from '../../storage/index.ts';
@@ -12,9 +12,34 @@ import type { Feature } from './ports.ts';
 
 type FindFeature = (request: Uint8Array, isJson: boolean) => Feature | undefined;
 
-const { Atomic, AtomicOnce, Validate, WatchList } = kvMethods;
+const { Atomic, AtomicOnce, Get, List, Validate, WatchList } = kvMethods;
 const { CreateIndex } = indexMethods;
 const { SetSchedule } = queueMethods;
+
+const countCheck = { name: 'a check of a count', version: featureVersions.countChecks };
+const view = { name: 'a read in a view', version: 5 };
+
+const inGet: FindFeature = (request, isJson) => {
+  const { consistency } = isJson
+    ? decodeRequest({ ...Get, request: KV.Get.request }, request)
+    : decodeRequest(Get, request);
+  return consistency === Consistency.CONSISTENCY_VIEW ? view : undefined;
+};
+
+const inList: FindFeature = (request, isJson) => {
+  const { consistency } = isJson
+    ? decodeRequest({ ...List, request: KV.List.request }, request)
+    : decodeRequest(List, request);
+  return consistency === Consistency.CONSISTENCY_VIEW ? view : undefined;
+};
+
+const inValidation: FindFeature = (request, isJson) => {
+  const { checks } = isJson
+    ? decodeRequest({ ...Validate, request: KV.Validate.request }, request)
+    : decodeRequest(Validate, request);
+  const hasCount = checks.some(({ count }) => count !== undefined);
+  return hasCount ? countCheck : { name: 'a validation of checks', version: 4 };
+};
 
 const inCommit: FindFeature = (request, isJson) => {
   const { checks, mutations, enqueues } = isJson
@@ -22,6 +47,7 @@ const inCommit: FindFeature = (request, isJson) => {
     : decodeRequest(Atomic, request);
   if (mutations.some(({ kind }) => kind === MutationKind.MUTATION_KIND_BOUNDED_INCREMENT))
     return { name: 'an increment with bounds', version: featureVersions.boundedIncrement };
+  if (checks.some(({ count }) => count !== undefined)) return countCheck;
   if (checks.some(({ range }) => range !== undefined))
     return { name: 'a range check', version: featureVersions.rangeChecks };
   return enqueues.some(({ orderingKey }) => orderingKey !== '')
@@ -60,7 +86,9 @@ const finders = new Map<string, FindFeature>([
   [AtomicOnce.path, inCommit],
   [CreateIndex.path, inIndex],
   [SetSchedule.path, inSchedule],
-  [Validate.path, () => ({ name: 'a validation of checks', version: 4 })],
+  [Get.path, inGet],
+  [List.path, inList],
+  [Validate.path, inValidation],
   [WatchList.path, () => ({ name: 'a live list', version: 4 })],
   ...Object.values(signingKeyMethods).map(({ path }) => [path, signingKey] as const),
 ]);

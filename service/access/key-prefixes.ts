@@ -126,6 +126,22 @@ export class KeyPrefixes {
     }
   }
 
+  /** Returns the positions of the checks that cover keys which the token may not write. */
+  unwritableOf(checks: Commit['checks']): readonly number[] {
+    const database = this.#database;
+    return checks.flatMap(({ key, range }, position) => {
+      const index =
+        range === undefined
+          ? this.#indexes().indexOfKey(database, key)
+          : this.#indexes().indexOfRange({ database, start: range.start, end: range.end });
+      const isWritable =
+        index === undefined
+          ? isCovered(this.#write, range?.start ?? key, range?.end)
+          : isCovered(this.#write, index.prefix);
+      return isWritable ? [] : [position];
+    });
+  }
+
   /** A session, an upload and a commit without mutations write no key, but take space. */
   requireWriter(): void {
     if (this.#write.length === 0)

@@ -6,8 +6,16 @@ import type { IndexStatus } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ClientCommand, CommandResult } from '../../storage/index.ts';
 import type { Grant } from '../ports/access.ts';
-import type { Gateway, KvReads, ReadConsistency, RequestTimes } from '../ports/gateway.ts';
+import type {
+  Gateway,
+  KvReads,
+  PlannedList,
+  ReadConsistency,
+  RequestTimes,
+  ViewRead,
+} from '../ports/gateway.ts';
 import type { Reading } from './holder-read.ts';
+import { KeptViews, type LentView } from './kept-views.ts';
 import { LocalReads, type WithStaleness } from './local-reads.ts';
 import { denyUngranted, NarrowedReads } from './narrowed-reads.ts';
 import { readBlobPart, type BlobPart, type BlobPosition } from './read-blob.ts';
@@ -33,12 +41,32 @@ const keylessKinds: ReadonlySet<DataCommand['kind']> = new Set([
   'abortBlob',
 ] as const);
 
+const anyState: ReadConsistency = {
+  kind: 'eventual',
+  maxStalenessMs: undefined,
+  atLeast: undefined,
+};
+
+/** The requests in which a check failed. */
+export class ConflictCounts {
+  commits = 0;
+  validations = 0;
+}
+
+type ClientDataDeps = ConstructorParameters<typeof LocalReads>[0] & {
+  readonly requests?: { readonly conflicts: ConflictCounts };
+};
+
 export class ClientData {
+  readonly conflicts: ConflictCounts;
   readonly #gateway: Gateway;
   readonly #reads: LocalReads;
   readonly #values: UserValues;
+  readonly #views: KeptViews;
 
-  constructor(deps: ConstructorParameters<typeof LocalReads>[0]) {
+  constructor(deps: ClientDataDeps) {
+    this.conflicts = deps.requests?.conflicts ?? new ConflictCounts();
+    this.#views = new KeptViews(deps.gateway.state, deps.clock);
     this.#gateway = deps.gateway;
     this.#reads = new LocalReads(deps);
     this.#values = new UserValues(deps.clock, deps.gateway.state);
@@ -63,6 +91,30 @@ export class ClientData {
       user,
       count,
     });
+  }
+
+  /** Returns a kept view, in which the caller reads only `keys` or `list`. */
+  async readView(
+    grant: Grant,
+    { appliedIndex }: ViewRead,
+    deadline: MonotonicMs,
+    { keys = [], list }: { readonly keys?: readonly Uint8Array[]; readonly list?: PlannedList },
+  ): Promise<WithStaleness<LentView>> {
+    const { database, prefixes, user } = grant;
+    const isNew = appliedIndex === undefined;
+    // Not `isKeyed`: later reads may be of any key, so a new view must have every acknowledged write.
+    const { result } = await this.#reads.run(isNew ? { kind: 'strong' } : anyState, deadline, {
+      read: () => {
+        prefixes?.requireKeys(keys);
+        if (list !== undefined) prefixes?.requireList(list);
+        return this.#views.lend(grant, appliedIndex);
+      },
+      discard: ({ view }) => view.close(),
+      database,
+      user,
+      count: keys.length,
+    });
+    return { result, stalenessMs: isNew ? 0 : undefined };
   }
 
   /** Reads what has no key, such as queues. A narrowed token is denied. */
@@ -140,12 +192,25 @@ export class ClientData {
     times: RequestTimes,
   ): Promise<CommandResult> {
     if (isReadOnly || command.database !== database) denyUngranted();
-    if (prefixes === undefined) return this.#gateway.write(command, times);
+    if (prefixes === undefined) return this.#write(command, times);
     if (command.kind === 'atomic') prefixes.requireCommit(command);
     else if (!keylessKinds.has(command.kind)) denyUngranted();
     if (command.kind !== 'closeSession') prefixes.requireWriter();
     const checked =
       command.kind === 'atomic' ? this.#values.require(command, prefixes.user) : command;
-    return this.#gateway.write(checked, { user: prefixes.user, ...times });
+    const turn = times.turn && {
+      ...times.turn,
+      unprotected: prefixes.unwritableOf(command.kind === 'atomic' ? command.checks : []),
+    };
+    return this.#write(checked, { user: prefixes.user, ...times, turn });
+  }
+
+  #write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+    const written = this.#gateway.write(command, times);
+    if (command.kind !== 'atomic' || command.checks.length === 0) return written;
+    return written.then((result) => {
+      if (result.kind === 'conflict' && result.failedChecks.length > 0) this.conflicts.commits += 1;
+      return result;
+    });
   }
 }

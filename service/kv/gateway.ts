@@ -37,6 +37,7 @@ import type {
   KvReads,
   ReadPermit,
   RequestTimes,
+  Rivalry,
 } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import { ReadMeter } from '../usage/read-meter.ts';
@@ -255,7 +256,12 @@ export class RequestGateway implements Gateway {
   }
 
   /** The leader's side of `forward`: proposes a peer's command if this node leads in exactly that term. */
-  async proposeForwarded(term: Term, command: Uint8Array, user?: string): Promise<ForwardOutcome> {
+  async proposeForwarded(
+    term: Term,
+    command: Uint8Array,
+    user?: string,
+    rivalry?: Rivalry,
+  ): Promise<ForwardOutcome> {
     const decoded = decodeForwarded(command);
     if (decoded instanceof KvorumError) {
       return { kind: 'refused', code: 'INVALID_REQUEST', message: decoded.message };
@@ -282,7 +288,7 @@ export class RequestGateway implements Gateway {
           // A fenced node's result may differ from the quorum's.
           resolve(isCommitted && this.isFenced ? { kind: 'unknown' } : toForwardOutcome(outcome));
         };
-        this.#resolver.propose(decoded, settle, { term, bytes: command }, user);
+        this.#resolver.propose(decoded, settle, { term, bytes: command }, user, rivalry);
       };
       if (gated === undefined || this.#gate.tryEnter(gated)) propose();
       else this.#gate.wait(gated, Infinity, propose);

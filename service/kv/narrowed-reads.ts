@@ -59,6 +59,7 @@ export class NarrowedReads implements KeyReads {
       appliedIndex: view.appliedIndex,
       scan: (range) =>
         lists.some((list) => contains(list, range)) ? view.scan(range) : denyUngranted(),
+      get: denyUngranted,
       scanStored: denyUngranted,
       indexesOf: denyUngranted,
       verifyIndex: denyUngranted,

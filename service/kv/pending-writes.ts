@@ -29,9 +29,10 @@ import {
   RateLimitedError,
   StoppingError,
   electionHoldMs,
+  turnMsMax,
   DatabaseMovingError,
 } from '../../api/index.ts';
-import type { RequestTimes } from '../ports/gateway.ts';
+import type { AskedTurn, RequestTimes, Rivalry } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import type { LeaderWaiters } from './leader-waiters.ts';
 import { refusals, tryDecode } from './proposal-outcomes.ts';
@@ -40,6 +41,8 @@ import { databaseOf } from './write-costs.ts';
 
 /** How often pending writes are checked for expired deadlines. */
 const sweepIntervalMs = 50;
+/** The time that a commit keeps for itself when it waits for a transaction's turn. */
+const commitMs = 500;
 
 /** The leader's refusals that go to the client. After any other, the write is sent again. */
 const clientRefusals = new Map<string, new (message: string) => KvorumError>([
@@ -56,6 +59,7 @@ type PendingWrite = {
   readonly deadline: MonotonicMs;
   readonly holdMs: number;
   readonly user: string | undefined;
+  readonly turn: AskedTurn | undefined;
   /** When it stops waiting for a leader. */
   heldUntil: MonotonicMs;
   readonly resolve: (result: CommandResult) => void;
@@ -91,6 +95,7 @@ export type PendingWritesDeps = {
       readonly term: Term;
       readonly command: Uint8Array;
       readonly user?: string | undefined;
+      readonly rivalry?: Rivalry | undefined;
     },
     database: number,
   ) => Promise<ForwardOutcome>;
@@ -139,7 +144,7 @@ export class PendingWrites {
   /** Resolves to the write's result, or rejects with an error that says whether it may have been applied. */
   add(
     command: ClientCommand,
-    { deadline, holdMs = electionHoldMs, user }: RequestTimes,
+    { deadline, holdMs = electionHoldMs, user, turn }: RequestTimes,
   ): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
       if (this.#stopping) {
@@ -156,6 +161,7 @@ export class PendingWrites {
         deadline,
         holdMs,
         user,
+        turn,
         heldUntil: this.#holdUntil({ deadline, holdMs }),
         resolve: (result) =>
           result.kind === 'notOwner' ? reject(new DatabaseMovingError()) : resolve(result),
@@ -229,6 +235,7 @@ export class PendingWrites {
         (outcome) => this.#onProposed(write, outcome),
         undefined,
         write.user,
+        this.#rivalryOf(write),
       );
     } else if (leader !== undefined) {
       this.#forward(write, leader, term);
@@ -253,7 +260,8 @@ export class PendingWrites {
     };
     // Not a spread: on Node.js 20, adding a key after one gives each object its own hidden class, which is slow.
     const command = encodeCommand(Object.assign({}, write.command, { origin }));
-    this.#deps.forward(leader, { term, command, user: write.user }, databaseOf(write.command)).then(
+    const forwarded = { term, command, user: write.user, rivalry: this.#rivalryOf(write) };
+    this.#deps.forward(leader, forwarded, databaseOf(write.command)).then(
       (outcome) => {
         // An attempt may be proven lost before its paused or partitioned leader responds. That late refusal must not
         // count for the current attempt. A result is valid from any attempt.
@@ -269,6 +277,14 @@ export class PendingWrites {
         this.#deps.logger.debug({ err: error }, 'forwarding failed');
       },
     );
+  }
+
+  /** The wait leaves time for the commit itself, whose timeout would make the outcome unknown. */
+  #rivalryOf({ command, deadline, turn }: PendingWrite): Rivalry | undefined {
+    if (command.kind !== 'atomic' || command.checks.length === 0) return undefined;
+    const leftMs = deadline - this.#deps.clock.monotonic();
+    const spareMs = Math.max(0, leftMs / 2, leftMs - commitMs);
+    return { waitMs: Math.floor(Math.min(spareMs, turnMsMax)), turn };
   }
 
   #onProposed(write: PendingWrite, outcome: ProposalOutcome<Applied>): void {

@@ -7,13 +7,15 @@
  */
 import { limits } from '../../api/index.ts';
 import type { Term } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { ProposalOutcome, RaftNode } from '../../raft/index.ts';
-import { encodeCommand, hasRangeChecks } from '../../storage/index.ts';
+import { encodeCommand, hasRangeChecks, isCountCheck } from '../../storage/index.ts';
 import type { Applied, AtomicCommand, ClientCommand, TrackedRange } from '../../storage/index.ts';
-import type { KvReads } from '../ports/gateway.ts';
+import type { KvReads, Rivalry } from '../ports/gateway.ts';
+import { TransactionTurns } from './transaction-turns.ts';
 import { databaseOf } from './write-costs.ts';
 
 type Settle = (outcome: ProposalOutcome<Applied>) => void;
@@ -22,6 +24,7 @@ type Settle = (outcome: ProposalOutcome<Applied>) => void;
 type Forwarded = { readonly term: Term; readonly bytes: Uint8Array };
 
 type ResolverDeps = {
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly state: Pick<KvReads, 'appliedIndex' | 'view' | 'trackedRanges'>;
   readonly node: () => Pick<
@@ -64,20 +67,41 @@ export class Resolver {
   readonly #rangeCounts = new FairShare(limits.undecidedRangesMax);
   /** By database. */
   readonly #rounds = new Map<number, Round>();
+  readonly #turns: TransactionTurns;
 
   constructor(deps: ResolverDeps) {
     this.#deps = deps;
+    this.#turns = new TransactionTurns(deps);
   }
 
-  /** Like `RaftNode.propose`. A database's commands keep their order, but may overtake a commit with range checks. */
-  propose(command: ClientCommand, settle: Settle, forwarded?: Forwarded, user?: string): void {
+  /** Like `RaftNode.propose`. A database's commands keep their order, but may overtake a commit with checks. */
+  propose(
+    command: ClientCommand,
+    settle: Settle,
+    forwarded?: Forwarded,
+    user?: string,
+    rivalry?: Rivalry,
+  ): void {
+    const leads = rivalry !== undefined && this.#deps.node().leadership().role === 'leader';
+    if (!leads || command.kind !== 'atomic') return this.#propose(command, settle, forwarded, user);
+    this.#turns.enter(command, user, rivalry, (onSettled) => {
+      const report: Settle = (outcome) => {
+        settle(outcome);
+        const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
+        onSettled?.(result?.kind === 'conflict' && result.failedChecks.length > 0);
+      };
+      this.#propose(command, report, forwarded, user);
+    });
+  }
+
+  #propose(command: ClientCommand, settle: Settle, forwarded?: Forwarded, user?: string): void {
     const node = this.#deps.node();
     if (command.kind === 'atomic' && hasRangeChecks(command)) {
       this.#begin(command, forwarded?.term ?? node.leadership().term, settle, user);
       return;
     }
     const held = this.#rounds.size === 0 ? undefined : this.#rounds.get(databaseOf(command))?.held;
-    if (held !== undefined) held.push(this.propose.bind(this, command, settle, forwarded));
+    if (held !== undefined) held.push(this.#propose.bind(this, command, settle, forwarded));
     else if (forwarded === undefined) node.propose(encodeCommand(command), settle);
     else node.proposeIn(forwarded.term, forwarded.bytes, settle);
   }
@@ -90,6 +114,7 @@ export class Resolver {
 
   /** Leaves nothing waiting: proposes the held commands, and refuses the undecided commits, which are then sent again. */
   flush(): void {
+    this.#turns.flush();
     const held = [...this.#rounds.values()].flatMap((round) => round.held ?? []);
     this.#rounds.clear();
     for (const propose of held) propose();
@@ -97,7 +122,13 @@ export class Resolver {
   }
 
   #begin(command: AtomicCommand, term: Term, settle: Settle, user: string | undefined): void {
-    const rangeCount = command.checks.filter(({ range }) => range !== undefined).length;
+    let rangeCount = 0;
+    for (const { range } of command.checks) {
+      if (range === undefined) continue;
+      rangeCount += 1;
+      if (isCountCheck(range))
+        rangeCount += Math.floor(range.count / limits.countedEntriesPerRange);
+    }
     if (!this.#rangeCounts.hasRoom(command.database, rangeCount, user)) {
       settle({ kind: 'refused', reason: 'overloaded' });
       return;

@@ -31,6 +31,9 @@ export type ReadConsistency =
       readonly atLeast: LogIndex | undefined;
     };
 
+/** A read of the view with this applied index, or else of a new view of the state that a strong read would see (A-14). */
+export type ViewRead = { readonly kind: 'view'; readonly appliedIndex: LogIndex | undefined };
+
 /** Permission to serve one strong read from the local state. */
 export interface ReadPermit {
   /** What proves that the state is current: the leader's lease, a read lease, or a round to a quorum. */
@@ -105,6 +108,22 @@ export interface KvReads
   indexProgress(): KvStateMachine['indexProgress'];
 }
 
+/** See Turn in protos/kv.proto. */
+export type AskedTurn = {
+  readonly id: number;
+  readonly ageMs: number;
+  readonly keepMs: number;
+  /** The positions of the checks whose keys the caller may not write. */
+  readonly unprotected: readonly number[];
+};
+
+/** How a commit with checks takes part in transactions' turns (A-15). */
+export type Rivalry = {
+  /** The longest wait for other transactions. */
+  readonly waitMs: number;
+  readonly turn?: AskedTurn | undefined;
+};
+
 /** A request's time limits, and who waits. */
 export type RequestTimes = {
   /** Whose shares and rate a write uses (U-4). Absent: the backend's. */
@@ -116,6 +135,7 @@ export type RequestTimes = {
    * `electionHoldMs`. The wait restarts for a write that was lost with its leader.
    */
   readonly holdMs?: number | undefined;
+  readonly turn?: AskedTurn | undefined;
 };
 
 /** When a wait for an index ends without it. */

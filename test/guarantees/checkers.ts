@@ -92,6 +92,28 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
     }
   },
 
+  /** A read-only transaction reads one snapshot, and does not fail. */
+  *report(history) {
+    yield* keepsGoing(history, 'report');
+    if (select(history, 'report').some(({ value }) => value === false))
+      yield { kind: 'is wrong', detail: 'report: the reads are of two states' };
+  },
+
+  /** A slow transaction commits beside a quick rival. */
+  *turn(history) {
+    yield* finishes(history, 'turn');
+  },
+
+  /** A callback that changes its own reads is stopped. */
+  *mistake(history) {
+    yield* finishes(history, 'mistake');
+  },
+
+  /** A client that is created during the event connects by itself, and knows its state. */
+  *'late start'(history) {
+    yield* finishes(history, 'late get');
+  },
+
   /** A job keeps its claim. */
   *job(history) {
     yield* finishes(history, 'receive');

@@ -21,12 +21,16 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
         .map((other) => [one, other]),
     ),
   );
-  expect(pairs).toHaveLength(218);
+  expect(pairs).toHaveLength(274);
   const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
   expect(missing).toEqual([
     ['sequence', 'JSON'],
     ['sequence', 'Deno'],
     ['transaction', 'Deno'],
+    ...['report', 'turn', 'mistake', 'late start'].flatMap((each) => [
+      [each, 'JSON'],
+      [each, 'Deno'],
+    ]),
     ['job', 'Deno'],
     ['renewal', 'Deno'],
     ['live list', 'Deno'],

@@ -51,7 +51,16 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
     const hasAdvanced = (situation: Situation): boolean => {
       const seen = seenBy(situation);
       return (
-        ['write', 'read', 'sequence', 'transaction', 'stream', 'renewal', 'live list'] as const
+        [
+          'write',
+          'read',
+          'sequence',
+          'transaction',
+          'report',
+          'stream',
+          'renewal',
+          'live list',
+        ] as const
       )
         .filter((each) => guaranteesOf(situation).includes(each))
         .filter((each) => !(isOutage && isExcused(situation, each, 'waits for the node')))

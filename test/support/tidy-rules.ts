@@ -28,6 +28,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'raft',
     'base',
     'protos/gen',
+    'api/indexed-fields',
     'api/model',
     'api/values',
   ],
@@ -36,6 +37,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   api: ['protos', 'protos/gen', 'base', 'api/model'],
   'api/model': ['base', 'protos/gen'],
   'api/values': ['base'],
+  'api/indexed-fields': ['base', 'api/model', 'api/values'],
   net: ['base'],
   service: [
     'api',
@@ -77,6 +79,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'client/core': ['client/transport', 'net', 'api', 'base', 'protos', 'protos/gen', 'api/model'],
   'client/transport': ['client/core', 'net', 'api', 'base', 'protos/gen', 'api/model'],
   client: [
+    'api/indexed-fields',
     'api/tagged-json',
     'client/core',
     'client/transport',

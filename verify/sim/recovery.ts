@@ -47,6 +47,7 @@ const drainMs = 30_000;
 const indexingMs = 30_000;
 /** Time limit for the slowest member to catch up. */
 const catchUpMs = 15_000;
+const contestMs = 240_000;
 const stepMs = 50;
 /**
  * At the end all peer connections are broken this often. The next two bound the silence before a reset, and the time
@@ -153,6 +154,17 @@ export class Recovery {
       () => 'a change reader never receives the last changes',
     );
     await backups?.checkEnd(async (holds) => await this.#until(serviceMs, holds));
+  }
+
+  /** In a run with bookings, lets transactions compete on the recovered cluster. */
+  async stageContest(): Promise<void> {
+    const { cluster, findings, users } = this.#deps;
+    const contest = findings.first === undefined ? users.newContest() : undefined;
+    if (contest === undefined) return;
+    cluster.trace(undefined, () => 'the contest of transactions begins');
+    contest.start();
+    const isDone = await this.#until(contestMs, () => contest.isDone);
+    findings.require(isDone, 'liveness', () => 'the contest of transactions never ends');
   }
 
   /** In some runs without regions, stages races on the recovered cluster. */

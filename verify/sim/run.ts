@@ -311,6 +311,8 @@ class Run implements NodeProbe {
     const isGray = chance(random, grayShare) && !this.#options.faults.without.has(gray.name);
     const staged = grayFailures.find(({ name }) => name === stage?.gray?.failure);
     await recovery.wholeCluster(staged ?? (isGray ? gray : undefined));
+    // A gray failure may still slow the disks.
+    if (staged === undefined && !isGray) await recovery.stageContest();
     await recovery.stageRaces();
   }
 

@@ -9,6 +9,7 @@ import type {
   Value,
 } from '../../../api/model/index.ts';
 import * as kvWire from '../../../protos/gen/kv.ts';
+import type { ClientChannel } from '../transport.ts';
 
 const emptyBytes = new Uint8Array(0);
 
@@ -25,6 +26,12 @@ export type ClientEntry = {
 
 type ClientConsistency = 'strong' | 'eventual';
 
+/** A view that a node keeps (A-14). Its first read, which must end before the next begins, fills it in. */
+export type ClientView = {
+  versionstamp?: Uint8Array | undefined;
+  channel?: ClientChannel | undefined;
+};
+
 /** The bounds apply only to eventual reads; see GetRequest. */
 export type ReadConsistency = {
   /** Default: strong. */
@@ -36,6 +43,8 @@ export type ReadConsistency = {
   /** Requests each entry's `expireAtMs`. */
   readonly withExpiry?: boolean | undefined;
   readonly withPrimaryKey?: boolean | undefined;
+  /** Takes the place of `consistency`. */
+  readonly view?: ClientView | undefined;
 };
 
 /** The snapshot that a read used; see GetResponse. */
@@ -92,11 +101,12 @@ export type ClientRangeCheck = {
   readonly entries: Pick<ClientEntry, 'key' | 'versionstamp'>[];
 };
 
-/** An absent versionstamp means that the key must not exist. With `range`, the key is empty. */
+/** An absent versionstamp means that the key must not exist. With `range` or `count`, the key is empty. */
 export type ClientCheck = {
   readonly key: Uint8Array;
   readonly versionstamp: Uint8Array | undefined;
   readonly range?: ClientRangeCheck;
+  readonly count?: Omit<kvWire.CountCheck, 'prefix'> & Pick<ClientRangeCheck, 'start' | 'end'>;
 };
 
 export type AtomicWrite = {
@@ -113,6 +123,7 @@ export type AtomicWrite = {
   readonly isPartial?: boolean;
   /** See `imported_index` in protos/kv.proto. */
   readonly importedIndex?: number;
+  readonly turn?: kvWire.Turn | undefined;
 };
 
 /** See Enqueue in protos/kv.proto. */
@@ -214,6 +225,7 @@ export function encodeAtomicRequest(
     areSeparate,
     isPartial,
     importedIndex,
+    turn,
   }: AtomicWrite,
   session?: SessionRequest,
   once?: Idempotency,
@@ -228,6 +240,7 @@ export function encodeAtomicRequest(
     acknowledge,
     returnValues: returnsValues,
     importedIndex,
+    turn,
     ...(areSeparate === true && { separate: true, partial: isPartial }),
   }).finish();
 }
@@ -271,8 +284,15 @@ function encodeEnqueue({ backoffMs, topic: name, ...enqueue }: EnqueueRequest): 
 export function encodeConsistency(
   options: ReadConsistency,
   atLeastVersionstamp = options.atLeastVersionstamp,
-): Pick<kvWire.IGetRequest, 'maxStalenessMs' | 'atLeastVersionstamp'> & { consistency: number } {
-  const { consistency, maxStalenessMs } = options;
+): Pick<kvWire.IGetRequest, 'maxStalenessMs' | 'atLeastVersionstamp' | 'viewVersionstamp'> & {
+  consistency: number;
+} {
+  const { consistency, maxStalenessMs, view } = options;
+  if (view)
+    return {
+      consistency: kvWire.Consistency.CONSISTENCY_VIEW,
+      viewVersionstamp: view.versionstamp,
+    };
   return {
     consistency:
       consistency === 'eventual'

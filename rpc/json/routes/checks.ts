@@ -22,19 +22,28 @@ const range = {
   entries: input.list(entry, limits.checkedEntriesMax),
 };
 
+const count = {
+  ...selector,
+  count: input.integer(0, limits.countedEntriesMax),
+  atLeast: input.optional(input.flag),
+};
+
 export const checkFields = {
   checks: input.optional(
     input.list(input.object({ key: input.key, versionstamp: input.nullable(input.versionstamp) })),
   ),
   rangeChecks: input.optional(input.list(input.object(range), limits.rangeChecksMax)),
+  countChecks: input.optional(input.list(input.object(count), limits.rangeChecksMax)),
 };
 
-/** The positions of the range checks follow those of the other checks. */
+/** The positions count on from the checks of keys to those of ranges, and then of counts. */
 export function checksOf({
   checks = [],
   rangeChecks = [],
+  countChecks = [],
 }: input.Read<typeof checkFields>): wire.ICheck[] {
-  return [...checks, ...rangeChecks.map(toRangeCheck)];
+  const counts = countChecks.map((given) => ({ count: { ...given, prefix: prefixOf(given) } }));
+  return [...checks, ...rangeChecks.map(toRangeCheck), ...counts];
 }
 
 function toRangeCheck(given: input.Read<typeof range>): wire.ICheck {
@@ -46,7 +55,7 @@ export const checkRoutes = {
     verb: 'POST',
     path: 'validate',
     summary:
-      'Evaluates checks in one state, and writes nothing. In failedChecks, rangeChecks count on from checks.',
+      'Evaluates checks in one state, and writes nothing. In failedChecks, rangeChecks and then countChecks count on from checks.',
     method: kvMethods.Validate,
     query: {},
     body: input.object(checkFields),

@@ -8,13 +8,14 @@ import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 import { decodeCopy, decodeKept, decodeWire, fromU64, toU64 } from './raft-codec.ts';
-import type { ForwardOutcome } from '../../../service/index.ts';
+import type { ForwardOutcome, Rivalry } from '../../../service/index.ts';
 
 /** A command that only the leader of exactly this term may propose. */
 export type ForwardCommand = {
   readonly term: Term;
   readonly command: Uint8Array;
   readonly user?: string | undefined;
+  readonly rivalry?: Rivalry | undefined;
 };
 
 export type NumberedCommand = ForwardCommand & { readonly id: number };
@@ -31,11 +32,12 @@ export function encodeForwardHandshake(handshake: Handshake): Uint8Array {
 export function encodeForwardCommands(commands: readonly NumberedCommand[]): Uint8Array {
   return wire.ForwardRequest.encode({
     commands: {
-      commands: commands.map(({ id, term, command, user }) => ({
+      commands: commands.map(({ id, term, command, user, rivalry }) => ({
         id: toU64(id),
         term: toU64(term),
         command,
         user,
+        rivalry,
       })),
     },
   }).finish();
@@ -48,11 +50,12 @@ export function decodeForward(bytes: Uint8Array): ForwardContent {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }
   if (!request.commands) throw new PeerProtocolError('the Forward message is empty');
-  const commands = request.commands.commands.map(({ id, term, command, user }) => ({
+  const commands = request.commands.commands.map(({ id, term, command, user, rivalry }) => ({
     id: fromU64(id),
     term: asTerm(fromU64(term)),
     command,
     user,
+    rivalry,
   }));
   return { kind: 'commands', commands };
 }

@@ -3,7 +3,7 @@ import { featureVersions, isSelective } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { versionToLoad } from '../load/load-version.ts';
-import { bytesOfCheck, hasRangeChecks } from '../range-checks/checked-range.ts';
+import { bytesOfCheck, isCountCheck } from '../range-checks/checked-range.ts';
 import { hasDenoForms } from '../schedule/deno-forms.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import { versionOfSeparate } from '../separate-commits.ts';
@@ -80,7 +80,11 @@ export function clusterVersionOf(command: ClientCommand): number {
     return featureVersions.denoCronForms;
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
-  if (hasRangeChecks(command)) version = featureVersions.rangeChecks;
+  for (const { range } of command.checks) {
+    if (range === undefined) continue;
+    const { countChecks, rangeChecks } = featureVersions;
+    version = Math.max(version, isCountCheck(range) ? countChecks : rangeChecks);
+  }
   if (command.importedIndex !== undefined) version = featureVersions.versionstampJumps;
   if (command.areSeparate === true) version = Math.max(version, versionOfSeparate(command));
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);

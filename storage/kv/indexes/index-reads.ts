@@ -8,9 +8,9 @@ import { withFacts } from '../../../base/errors.ts';
 import { IndexNotReadyError } from '../../../api/model/index.ts';
 import { fetchesAtOnceMax } from '../../engine/engine.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { userDataPrefixBytes } from '../model/keyspace.ts';
-import type { RecordText } from '../model/record.ts';
-import { isExpired } from '../model/record.ts';
+import { bytesOfText, userDataPrefixBytes } from '../model/keyspace.ts';
+import type { RecordText, StoredEntry } from '../model/record.ts';
+import { decodeRecord, isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden, visibleParts } from '../ranges/tombstone.ts';
 import type { ListedEntry, RangeScan, ScanLimit, Span } from '../read/range-scan.ts';
@@ -62,6 +62,26 @@ export function isLive(
   record: RecordText,
 ): boolean {
   return !isExpired(record, now) && !isHidden(tombstones, key, record);
+}
+
+/** Returns the live entry that a get of the storage key finds. Rejects with `IndexNotReadyError`. */
+export async function findEntry(
+  indexes: IndexSet,
+  key: KeyText,
+  records: ViewRecords,
+): Promise<StoredEntry | undefined> {
+  const findLive = async (dataKey: KeyText): Promise<StoredEntry | undefined> => {
+    const record = await records.find(dataKey);
+    const isFound = record !== undefined && isLive(records, dataKey, record);
+    return isFound ? decodeRecord(record) : undefined;
+  };
+  const index = indexes.findByKey(key);
+  if (index === undefined) return await findLive(key);
+  requireReady(index);
+  const pointer = await records.find(pointerKeyOfName(index, key));
+  if (pointer === undefined) return undefined;
+  const entry = await findLive(targetOf(index, pointer));
+  return entry && Object.assign(entry, { primaryKey: bytesOfText(pointer) });
 }
 
 /** Returns the encoded key under which clients see a pointer. */

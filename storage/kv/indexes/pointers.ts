@@ -1,4 +1,5 @@
 /** The pointers that one entry has in an index. index-record.ts has their layout. */
+import { readFields } from '../../../api/indexed-fields/index.ts';
 import { countKeyParts, indexKeyBytesMax, type Value } from '../../../api/model/index.ts';
 import { inlineChunkSuffixes } from '../commit-draft.ts';
 import type { KeyText } from '../model/keyspace.ts';
@@ -6,7 +7,6 @@ import { bytesOfText, userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { decodeRecord } from '../model/record.ts';
 import { contains } from '../ranges/tombstone.ts';
-import { readFields } from './fields.ts';
 import type { StoredIndex } from './index-record.ts';
 
 /** The encoded field values of each index key of an entry, or why the entry cannot be in the index. */

@@ -26,9 +26,11 @@ export type CheckedRange = {
   readonly start: Uint8Array;
   /** Exclusive. */
   readonly end: Uint8Array;
-  /** The number and the digest of the expected entries. */
+  /** The number and the digest of the expected entries. With an empty digest, only their number matters. */
   readonly count: number;
   readonly digest: Uint8Array;
+  /** With an empty digest: more entries pass too. */
+  readonly atLeast?: boolean | undefined;
   /** The verdict, which only the leader sets: the check passes if log time is below this. */
   readonly passesUntil: number;
 };

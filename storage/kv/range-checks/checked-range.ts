@@ -32,6 +32,18 @@ export function rangeCheckOf(
   return { key: new Uint8Array(), versionstamp: undefined, range };
 }
 
+export function countCheckOf(
+  { start, end }: Pick<CheckedRange, 'start' | 'end'>,
+  { count, atLeast }: { readonly count: number; readonly atLeast: boolean },
+): Required<CommandCheck> {
+  const range = { start, end, count, digest: new Uint8Array(), atLeast, passesUntil: 0 };
+  return { key: new Uint8Array(), versionstamp: undefined, range };
+}
+
+export function isCountCheck({ digest }: CheckedRange): boolean {
+  return digest.length === 0;
+}
+
 /** Stored request digests depend on this form, so it must never change. */
 function textOfEntry(key: string, versionstamp: string): string {
   return `${key.length}:${key}${versionstamp}`;
@@ -67,23 +79,21 @@ export async function matchRange(
   }
 }
 
-async function matchScan(
-  scan: RangeScan,
-  { count, digest }: CheckedRange,
-): Promise<MatchedRange | undefined> {
-  const hash = createHash('sha256');
+async function matchScan(scan: RangeScan, range: CheckedRange): Promise<MatchedRange | undefined> {
+  const { count, digest, atLeast = false } = range;
+  const hash = isCountCheck(range) ? undefined : createHash('sha256');
   const primaryKeys: string[] = [];
   let expiresAt = Number.MAX_SAFE_INTEGER;
-  while (primaryKeys.length <= count) {
-    const countMax = Math.min(count + 1 - primaryKeys.length, pageEntriesMax);
+  for (const wanted = atLeast ? count : count + 1; primaryKeys.length < wanted;) {
+    const countMax = Math.min(wanted - primaryKeys.length, pageEntriesMax);
     const entries = await scan.next({ countMax, bytesMax: pageBytesMax });
-    if (entries.length === 0)
-      return hash.digest().equals(digest) ? { primaryKeys, expiresAt } : undefined;
+    if (entries.length === 0) break;
     for (const { key, record, primaryKey } of entries) {
-      hash.update(textOfEntry(key, recordVersionstamp(record)), 'latin1');
+      hash?.update(textOfEntry(key, recordVersionstamp(record)), 'latin1');
       primaryKeys.push(primaryKey ?? key);
       expiresAt = Math.min(expiresAt, recordExpiresAt(record) ?? Infinity);
     }
   }
-  return undefined;
+  const matches = primaryKeys.length === count && hash?.digest().equals(digest) !== false;
+  return matches ? { primaryKeys, expiresAt } : undefined;
 }

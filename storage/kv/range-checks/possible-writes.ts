@@ -25,6 +25,8 @@ import { everything } from '../touches/touches.ts';
 export type PossibleWrite = Span & {
   /** `nothing`: it only removes or rewrites what is there. */
   readonly stores: Value | 'nothing' | 'number' | 'anything';
+  /** It leaves an entry that never expires under one known key. */
+  readonly isLasting?: boolean;
   /** Caches `pointersOf`. */
   pointers?: Map<StoredIndex, readonly Span[]>;
 };
@@ -47,7 +49,11 @@ export function possibleWritesOf(
 ): PossibleWrites {
   try {
     const command = decodeCommand(bytes);
-    if (command.kind === 'atomic') return writesOfCommit(command, applied, state);
+    if (command.kind === 'atomic') {
+      if (command.checks.some(({ range }) => range?.passesUntil === 0)) return none;
+      const writes = writesOfCommit(command, applied, state);
+      return { database: command.database, writes, databases: [] };
+    }
     // These touch reads only through their authorization.
     if (changesAccess(command)) return none;
     const { keys, spans: databases } = definitionOf(command.kind).touches(command, state);
@@ -66,12 +72,11 @@ export function possibleWritesOf(
   }
 }
 
-function writesOfCommit(
-  { database, checks, mutations }: AtomicCommand,
+export function writesOfCommit(
+  { database, mutations }: AtomicCommand,
   applied: LogIndex,
   { catalog: { slots } }: EarlierState,
-): PossibleWrites {
-  if (checks.some(({ range }) => range?.passesUntil === 0)) return none;
+): readonly PossibleWrite[] {
   const prefix = userDataPrefix(slots.of(database));
   const earliest = asLogIndex(applied + 1 + slots.offsetOf(database));
   const writes: PossibleWrite[] = [];
@@ -83,12 +88,13 @@ function writesOfCommit(
       // The suffix may be any later versionstamp, which is a string part with the tag 02.
       writes.push({
         stores,
+        isLasting: mutation.kind === 'set' && mutation.expiry === undefined && touched === key,
         start,
         end: mutation.kind === 'setVersionstampedKey' ? `${key}\x03` : end,
       });
     }
   }
-  return { database, writes, databases: [] };
+  return writes;
 }
 
 function storedBy(mutation: Mutation): PossibleWrite['stores'] {

@@ -1,54 +1,49 @@
 /** One range of a commit on the leader, from the start of its scan until its verdict (A-3). */
 import { indexOfSpan } from '../indexes/index-reads.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
-import { pointerKeyOfName } from '../indexes/pointers.ts';
+import { currentPointersOf } from '../indexes/pointers.ts';
 import type { Executor } from '../executor.ts';
 import type { CheckedRange } from '../model/command.ts';
-import { textOfBytes, userDataPrefix, type KeyText } from '../model/keyspace.ts';
-import { intersection } from '../ranges/tombstone.ts';
+import { userDataPrefix, type KeyText } from '../model/keyspace.ts';
+import { recordExpiresAt } from '../model/record.ts';
+import { contains, intersection } from '../ranges/tombstone.ts';
 import type { Span } from '../read/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import { partitionPoint } from '../search.ts';
-import { matchRange } from './checked-range.ts';
-import { pointersOf, type PossibleWrite } from './possible-writes.ts';
+import { isCountCheck, matchRange } from './checked-range.ts';
+import type { PossibleWrite } from './possible-writes.ts';
+import { mayStoreIn, scannedSpanOf, type ScannedSpan } from './scanned-span.ts';
 
-/** The range deletions that are remembered during a scan. A further one fails the check. */
-const deletionsMax = 4096;
+/** The changes that are remembered during a scan. A further one fails the check. */
+const deferredMax = 4096;
+
+type State = Pick<Executor, 'catalog' | 'indexes' | 'find' | 'findVisible'>;
 
 export class TrackedRange {
   readonly slot: number;
   readonly index: StoredIndex | undefined;
   readonly #database: number;
   readonly #range: CheckedRange;
-  readonly #state: Pick<Executor, 'catalog' | 'indexes'>;
+  readonly #state: State;
   readonly #replacedAt: number;
-  /** The range as storage keys. */
-  readonly #named: Span;
-  /** The records that a list scans: pointers in an index, and otherwise entries. */
-  readonly #scanned: Span;
-  /** The sorted storage keys of the entries, once the scan has matched. */
+  readonly #span: ScannedSpan;
+  /** The sorted storage keys of the entries, once the scan has matched. An index may have an entry several times. */
   #members: readonly KeyText[] | undefined;
-  readonly #deletions: Span[] = [];
-  #expiresAt = 0;
+  /** Until then, the tests of whether the changes since the scan's start affect the members. */
+  readonly #deferred: ((members: readonly KeyText[]) => boolean)[] = [];
+  #expiresAt = Number.MAX_SAFE_INTEGER;
   #isChanged: boolean;
 
-  constructor(database: number, range: CheckedRange, state: Pick<Executor, 'catalog' | 'indexes'>) {
-    const { catalog, indexes } = state;
+  constructor(database: number, range: CheckedRange, state: State) {
+    const { catalog } = state;
     this.#database = database;
     this.#range = range;
     this.#state = state;
     this.slot = catalog.slots.of(database);
     this.#replacedAt = catalog.slots.replacedAt(database);
     this.#isChanged = !catalog.isLive(database) || !catalog.directory.serves(database);
-    const prefix = userDataPrefix(this.slot);
-    const [start, end] = [prefix + textOfBytes(range.start), prefix + textOfBytes(range.end)];
-    this.#named = { start, end };
-    const index = indexOfSpan(indexes.set, this.#named);
-    this.index = index;
-    this.#scanned =
-      index === undefined
-        ? this.#named
-        : { start: pointerKeyOfName(index, start), end: pointerKeyOfName(index, end) };
+    this.#span = scannedSpanOf(this.slot, range, state);
+    this.index = this.#span.index;
   }
 
   /** The verdict for the applied state; see `CheckedRange`. */
@@ -57,8 +52,8 @@ export class TrackedRange {
     const isSameData =
       catalog.slots.of(this.#database) === this.slot &&
       catalog.slots.replacedAt(this.#database) === this.#replacedAt &&
-      indexOfSpan(indexes.set, this.#named)?.id === this.index?.id;
-    return isSameData && !this.#isChanged ? this.#expiresAt : 0;
+      indexOfSpan(indexes.set, this.#span.named)?.id === this.index?.id;
+    return isSameData && this.#members !== undefined && !this.#isChanged ? this.#expiresAt : 0;
   }
 
   /** The view must be of the state in which the tracking began. Throws `ViewEndedError`. */
@@ -67,29 +62,55 @@ export class TrackedRange {
     const matched = await matchRange(view, this.#database, this.#range);
     if (matched === undefined) return;
     const prefix = userDataPrefix(this.slot);
-    this.#expiresAt = matched.expiresAt;
+    this.#expiresAt = Math.min(this.#expiresAt, matched.expiresAt);
     this.#members = matched.primaryKeys.map((key) => prefix + key).toSorted();
-    for (const span of this.#deletions.splice(0)) this.onRangeDeleted(span);
+    for (const affects of this.#deferred.splice(0)) this.#examine(affects);
   }
 
   /** Takes the sorted keys of the entries that a log entry wrote, and of their old and new pointers. */
   onWritten(keys: readonly KeyText[]): void {
-    this.#isChanged ||= hasKeyIn(keys, this.#scanned);
+    if (this.#isChanged || !hasKeyIn(keys, this.#span.scanned)) return;
+    if (!isCountCheck(this.#range)) {
+      this.#isChanged = true;
+      return;
+    }
+    const entries = this.index?.entries ?? this.#span.named;
+    for (const key of keys) if (contains(entries, key)) this.#recount(key);
   }
 
   onRangeDeleted(span: Span): void {
-    if (intersection(span, this.index?.entries ?? this.#named) === undefined) return;
-    if (this.#members !== undefined) this.#isChanged ||= hasKeyIn(this.#members, span);
-    else if (this.#deletions.length < deletionsMax) this.#deletions.push(span);
-    else this.#isChanged = true;
+    if (intersection(span, this.index?.entries ?? this.#span.named) !== undefined)
+      this.#examine((members) => hasKeyIn(members, span));
   }
 
   /** Call after a scan that matched. */
   mayBeChangedBy(write: PossibleWrite): boolean {
-    if (hasKeyIn(this.#members ?? [], write)) return true;
-    if (write.stores === 'nothing') return false;
-    const added = this.index === undefined ? [write] : pointersOf(write, this.index);
-    return added.some((span) => intersection(span, this.#scanned) !== undefined);
+    const isUpdate = write.isLasting === true && this.index === undefined;
+    if (hasKeyIn(this.#members ?? [], write)) return !(isUpdate && isCountCheck(this.#range));
+    return this.#range.atLeast !== true && mayStoreIn(this.#span, write);
+  }
+
+  /** A count survives a write that leaves the entry in the range as often as it was. */
+  #recount(key: KeyText): void {
+    const { index, scanned } = this.#span;
+    // A record that has expired already counts too, and then fails the verdict by its time.
+    const record = this.#state.findVisible(key);
+    const listedAs = index === undefined ? [key] : currentPointersOf(index, key, this.#state);
+    const after = record === undefined ? 0 : listedAs.filter((at) => contains(scanned, at)).length;
+    if (record !== undefined && after > 0)
+      this.#expiresAt = Math.min(this.#expiresAt, recordExpiresAt(record) ?? Infinity);
+    this.#examine((members) => {
+      const before =
+        partitionPoint(members, (each) => each > key) -
+        partitionPoint(members, (each) => each >= key);
+      return this.#range.atLeast === true ? after < before : after !== before;
+    });
+  }
+
+  #examine(affects: (members: readonly KeyText[]) => boolean): void {
+    if (this.#members !== undefined) this.#isChanged ||= affects(this.#members);
+    else if (this.#deferred.length < deferredMax) this.#deferred.push(affects);
+    else this.#isChanged = true;
   }
 }
 

@@ -7,10 +7,11 @@ import type { Slots } from '../catalog/slots.ts';
 import type { Executor } from '../executor.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { currentPointersOf } from '../indexes/pointers.ts';
-import type { CheckedRange, Command } from '../model/command.ts';
+import type { AtomicCommand, CheckedRange, Command } from '../model/command.ts';
 import { isUserDataKey, userDataPrefix, wordAt, type KeyText } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
 import type { Span } from '../read/range-scan.ts';
+import { Contender } from './contender.ts';
 import { possibleWritesOf, type PossibleWrites } from './possible-writes.ts';
 import { TrackedRange } from './tracked-range.ts';
 
@@ -42,6 +43,10 @@ export class TrackedRanges {
     const ranges = this.#bySlot.get(tracked.slot);
     ranges?.delete(tracked);
     if (ranges?.size === 0) this.#bySlot.delete(tracked.slot);
+  }
+
+  contenderOf(command: AtomicCommand, unprotected: readonly number[]): Contender {
+    return new Contender(command, unprotected, this.#applied(), this.#state);
   }
 
   /** Call when the entry's writes can be read. */

@@ -19,7 +19,7 @@ import {
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
 import type { Slots } from '../catalog/slots.ts';
-import { indexOfSpan, IndexScan, type ViewRecords } from '../indexes/index-reads.ts';
+import { findEntry, indexOfSpan, IndexScan, type ViewRecords } from '../indexes/index-reads.ts';
 import { IndexSet } from '../indexes/index-set.ts';
 import { verifyPage, type VerifiedPage, type VerifyRequest } from '../indexes/verify.ts';
 import type { ListEncoding } from './list-page.ts';
@@ -27,7 +27,7 @@ import type { Memtable, Version } from '../memtable/memtable.ts';
 import type { CacheWriter } from './caching-scan.ts';
 import { cachingScan } from './caching-scan.ts';
 import { countingScan } from './counting-scan.ts';
-import type { RecordText } from '../model/record.ts';
+import type { RecordText, StoredEntry } from '../model/record.ts';
 import { isExpired, recordVersionstamp } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden, visibleParts } from '../ranges/tombstone.ts';
@@ -78,6 +78,8 @@ export interface ReadView {
   readonly appliedIndex: LogIndex;
   /** Every scan must be closed before its view. A range under an index's name may throw `IndexNotReadyError`. */
   scan(range: KeyRange): RangeScan;
+  /** Returns the key's entry. A key under an index's name may reject with `IndexNotReadyError`. */
+  get(database: number, key: Uint8Array): Promise<StoredEntry | undefined>;
   /** Scans the records in `span`, even expired and hidden ones, returning full storage keys. */
   scanStored(span: Span & Detail): RangeScan;
   indexesOf(database: number): readonly IndexStatus[];
@@ -196,6 +198,12 @@ class OpenView implements StateView {
     const cacheWriter =
       range.encoding && this.#source?.cacheWriterFor?.(range.encoding, this.appliedIndex);
     return cacheWriter === undefined ? scan : cachingScan(scan, span, cacheWriter);
+  }
+
+  async get(database: number, key: Uint8Array): Promise<StoredEntry | undefined> {
+    const { slots, indexes = noIndexes } = this.#requireSource();
+    const dataKey = userDataPrefix(slots?.of(database) ?? database) + textOfBytes(key);
+    return await findEntry(indexes, dataKey, this.#recordsFor({}));
   }
 
   scanStored({ start, end, headsOnly }: Span & Detail): RangeScan {

@@ -10,6 +10,7 @@ import type { DigestLanes } from '../digest.ts';
 import { Digest } from '../digest.ts';
 import type { ValueChecksums } from '../memtable/value-checksums.ts';
 import { isLarge } from '../model/record.ts';
+import { isCountCheck } from '../range-checks/checked-range.ts';
 
 /** Digests are stored, so these numbers must never change. */
 const enqueueNumber = 30;
@@ -43,6 +44,7 @@ export function digestRequest(
     digest.addBytes(range.start);
     digest.addBytes(range.end);
     digest.addBytes(range.digest);
+    if (isCountCheck(range)) digest.addText(`${range.count}${range.atLeast === true ? '+' : ''}`);
   }
   for (const mutation of mutations) {
     const definition = mutationOf(mutation);

@@ -9,7 +9,7 @@ import {
   Unreadable,
 } from '../../../api/values/index.ts';
 import { encodeJsonValue } from '../../../rpc/codec/json-codec.ts';
-import { parseValue } from '../../../storage/kv/indexes/fields-parser.ts';
+import { parseValue } from '../../../api/indexed-fields/parser.ts';
 import { valueToTyped } from '../../../tools/transfer/ndjson/typed-writer.ts';
 import { acceptedMutants, modestValues } from './mutated.ts';
 import { observe, serializeInV8 } from './samples.ts';

@@ -93,6 +93,8 @@ test.each<[string, Callback, KvKey, KvKey]>([
   ['a list of many pages', (tx) => all(tx.list(rows, { batchSize: 1 })), ['r'], ['r', 9]],
   ['a list up to an own write', (tx) => tx.set(['r', 1], 1).list(rows).next(), ['r', 2], ['r', 0]],
   ['an empty list', (tx) => tx.count({ prefix: ['e'] }), ['f'], ['e', 1]],
+  ['a count', (tx) => tx.count(rows), ['r', 2], ['r', 3]],
+  ['a count with own writes', (tx) => tx.set(['r', 1], 1).count(rows), ['r', 2], ['r', 3]],
   ['an index', (tx) => tx.count({ prefix: ['by_mail'] }), ['f'], ['users', 2]],
 ])('%s conflicts only with a write to what was read', async (_, read, beside, inside) => {
   const attempts = [];
@@ -126,7 +128,7 @@ test.each<[string, Callback, object]>([
     { code: 'CHECK_FAILED' },
   ],
 ])('%s reaches the caller only from a valid attempt', async (_, finish, result) => {
-  const reads: Callback[] = [(tx) => tx.get(['r', 2]), (tx) => tx.count(rows)];
+  const reads: Callback[] = [(tx) => tx.get(['r', 2]), (tx) => all(tx.list(rows))];
   for (const read of reads)
     expect(await disturbed(read, ['r', 2], finish)).toMatchObject({ attempts: 2, result });
   expect((await kv.get(['w'])).value).toBeNull();
@@ -136,11 +138,131 @@ test.each<[string, Callback]>([
   ['own sum', (tx) => tx.sum(['r', 2], 1n).get(['r', 2])],
   ['own increment', (tx) => all(tx.increment(['users', 1]).list({ prefix: ['users'] }))],
   ['commitVersionstamp', (tx) => tx.set(['r', kv.commitVersionstamp()], 1).count(rows)],
-  ['index "by_mail"', (tx) => tx.set(['users', 2], { mail: 'z' }).get(['by_mail', 'z'])],
-  ['index "by_mail"', (tx) => tx.delete(['users', 1]).count({ prefix: ['by_mail', 'z'] })],
-  ['index "by_mail"', (tx) => tx.deleteRange({ prefix: [] }).get(['by_mail', 'a'])],
+  [
+    'index',
+    (tx) => tx.set(['users', kv.commitVersionstamp()], { mail: 'z' }).get(['by_mail', 'z']),
+  ],
 ])('a read that cannot show a write names the %s', async (text, callback) => {
   await expect(kv.transaction(callback)).rejects.toThrow(text);
+});
+
+test('find or create works for several new addresses', async () => {
+  const ids = await kv.transaction(async (tx) => {
+    const found = [];
+    for (const [at, mail] of ['b', 'c', 'a', 'b'].entries()) {
+      const { primaryKey } = await tx.get(['by_mail', mail], { withPrimaryKey: true });
+      if (!primaryKey) tx.set(['users', 10 + at], { mail });
+      found.push(primaryKey?.[1] ?? 10 + at);
+    }
+    return found;
+  });
+  expect(ids).toEqual([10, 11, 1, 10]);
+});
+
+test.each([1, 2, 3])(
+  'an index shows own writes as after the commit, with seed %d',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const below = (count: number) => Math.floor(random.next() * count);
+    await kv.createIndex('by_tag', { on: ['t'], fields: ['tags[]', 'n'], where: { hidden: null } });
+    await kv.createIndex('by_sum', { on: ['s'], fields: ['.'], depth: 1 });
+    const tags = ['é', 'a\0', -0, 2n, Uint8Array.of(0), new Date(5), true, null];
+    const write = (tx: KvTransaction) => {
+      const [at, hidden] = [below(5), below(4) === 0 || undefined];
+      const value = { tags: [pick(random, tags), pick(random, tags)], n: below(2), hidden };
+      pick<() => unknown>(random, [
+        () => tx.set(['t', at], value),
+        () => tx.set(['t', at, 'x'], value, { expireIn: pick(random, [0, 3_600_000]) }),
+        () => tx.delete(['t', at]),
+        () => tx.deleteRange({ start: ['t', at], end: ['t', at + 1] }),
+        () => tx.increment(['s', at], below(3)).increment(['s', at, 'deeper']),
+      ])();
+    };
+    for (let round = 0; round < 25; round += 1) {
+      const [reverse, withPrimaryKey] = [below(2) === 0, below(2) === 0];
+      const read = async (from) => {
+        const found = [];
+        for (const prefix of [['by_tag'], ['by_tag', 'é'], ['by_sum']]) {
+          const options = { reverse, withPrimaryKey, withExpiry: true, batchSize: 2 };
+          for await (const entry of from.list({ prefix }, options)) {
+            const got = await from.get(entry.key, { withPrimaryKey });
+            found.push([entry.key, entry.primaryKey, show(entry), got.primaryKey, got.value]);
+          }
+          found.push(await from.count({ prefix }));
+        }
+        return found;
+      };
+      const own = await kv.transaction((tx) => {
+        for (let left = 1 + below(4); left > 0; left -= 1) write(tx);
+        return read(tx);
+      });
+      expect(own).toEqual(await read(kv));
+    }
+  },
+);
+
+test('a count stays on the node, whatever the size of its keys', async () => {
+  for (let from = 0; from < 11_000; from += 500) {
+    const commit = kv.atomic();
+    for (let at = from; at < from + 500; at += 1) commit.set(['many', 'x'.repeat(72), at], at);
+    await commit.commit();
+  }
+  const many = { prefix: ['many'] };
+  expect(await kv.transaction((tx) => tx.set(['w'], 1).count(many))).toBe(11_000);
+  await expect(kv.transaction((tx) => all(tx.list(many)))).rejects.toThrow('readOnly: true');
+  expect(await kv.transaction((tx) => all(tx.list(many)), { readOnly: true })).toHaveLength(11_000);
+});
+
+test('a count that reaches its limit ignores further entries', async () => {
+  const read: Callback = (tx) => tx.count(rows, { limit: 2 });
+  expect(await disturbed(read, ['r', 1], (tx) => void tx.set(['w'], 1))).toEqual({ attempts: 1 });
+});
+
+test.each([
+  [true, 1],
+  [false, 2],
+])('with readOnly: %s, a report reads one snapshot in attempt %d', async (readOnly, expected) => {
+  let attempts = 0;
+  const report = async (tx: KvTransaction) => {
+    attempts += 1;
+    const before = await tx.get(['r', 2]);
+    const mail = String(attempts);
+    await outside(() =>
+      kv
+        .atomic()
+        .increment(['r', 2])
+        .set(['r', 10 + attempts], 0)
+        .set(['users', 1], { mail })
+        .commit(),
+    );
+    const user = await tx.list<{ mail: string }>({ prefix: ['by_mail'] }).next();
+    const found = await tx.get(['by_mail', user.value?.value.mail ?? '']);
+    tx.check(before);
+    return [before.value, (await all(tx.list(rows)))[0], await tx.count(rows), found.value];
+  };
+  const [value, mail] = [1 + expected, readOnly ? 'a' : '1'];
+  expect(await kv.transaction(report, { readOnly })).toEqual([
+    value,
+    [2, value],
+    2 + expected,
+    { mail },
+  ]);
+  expect(attempts).toBe(expected);
+});
+
+test('a read-only transaction sees earlier writes that were not awaited, and cannot write', async () => {
+  const readOnly = { readOnly: true };
+  const sets = [1, 2, 3].map((value) => kv.atomic().set(['r', 2], value).commit());
+  const read = async (tx: KvTransaction) =>
+    (await tx.get(['x'])).value ?? (await tx.get(['r', 2])).value;
+  expect(await kv.transaction(read, readOnly)).toBe(3);
+  await Promise.all(sets);
+  await expect(kv.transaction((tx) => tx.enqueue(1), readOnly)).rejects.toThrow('cannot write');
+  const outdated = kv.transaction(
+    (tx) => read(tx.check({ key: ['r', 2], versionstamp: null })),
+    readOnly,
+  );
+  await expect(outdated).rejects.toMatchObject({ code: 'CHECK_FAILED' });
 });
 
 test('a loop over an index changes each entry once, after writes elsewhere', async () => {
@@ -225,7 +347,7 @@ test('a transaction may reach all limits at once, and is told when it exceeds on
   });
   const readMost = async (tx: KvTransaction, lists: number, limit: number) => {
     await tx.getMany(keys);
-    await Promise.all(keys.slice(0, lists).map(() => tx.count({ prefix: ['k'] }, { limit })));
+    await Promise.all(keys.slice(0, lists).map(() => all(tx.list({ prefix: ['k'] }, { limit }))));
     return tx.set(['w'], 1);
   };
   await kv.transaction((tx) => readMost(tx, 100, 100));

@@ -1,7 +1,8 @@
 /** Drives the clients that have Deno's API. */
 import { Buffer } from 'node:buffer';
-import type { Kv } from '../../../client/index.ts';
-import { blobKey, partsOf } from './protocol.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Kv, KvTransaction } from '../../../client/index.ts';
+import { blobKey, partsOf, ranking, registerKey } from './protocol.ts';
 import type { Driver } from './workload.ts';
 
 export function denoDriver(kv: Kv): Driver {
@@ -33,12 +34,31 @@ export function kvorumDriver(kv: Kv): Driver {
     async drawTicket(prefix, call) {
       return await kv.transaction(async (tx) => {
         let number = 1;
-        for await (const { key } of tx.list({ prefix }, { reverse: true, limit: 1 }))
-          number += Number(key.at(-2));
+        if (call % 2 === 1) number += await tx.count({ prefix });
+        else
+          for await (const { key } of tx.list({ prefix }, { reverse: true, limit: 1 }))
+            number += Number(key.at(-2));
         tx.set([...prefix, number, call], true);
         return number;
       });
     },
+    async report() {
+      const agrees = async (tx: KvTransaction) => {
+        const { value } = await tx.get(registerKey);
+        await sleep(500);
+        const top = await tx.list({ prefix: [ranking.index] }, { reverse: true, limit: 1 }).next();
+        return top.value?.value === value;
+      };
+      return await kv.transaction(agrees, { readOnly: true });
+    },
+    async addOne(key, midway) {
+      await kv.transaction(async (tx) => {
+        const { value } = await tx.get<number>(key);
+        await midway?.();
+        tx.set(key, (value ?? 0) + 1);
+      });
+    },
+    isConnected: () => kv.connection.state === 'connected',
     async *watchList(prefix, limit) {
       for await (const entries of kv.watchList({ prefix }, { reverse: true, limit }))
         yield entries.map(({ value }) => value);

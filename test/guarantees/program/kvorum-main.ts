@@ -11,9 +11,9 @@ const { build, client, isPage, firewall } = plan;
 if (isPage) Object.assign(globalThis, { location: new URL('https://localhost') });
 redirectConnections((port) => firewall[port]);
 
-await runWorkload(plan, async (endpoints, token) => {
+await runWorkload(plan, async (endpoints, token, lazy) => {
   if (client === 'JSON') return jsonDriver(endpoints, token);
   const folder = client === 'web' ? 'web' : 'client';
   const { openKv } = await import(join(build, 'dist', folder, 'index.js'));
-  return kvorumDriver(await openKv({ endpoints, token, timeoutMs }));
+  return kvorumDriver(await openKv({ endpoints, token, timeoutMs, lazy }));
 });

@@ -41,6 +41,11 @@ export type Driver = {
   watchList?(prefix: Key, limit: number): AsyncIterable<unknown[]>;
   /** Reads the last key `[...prefix, number, call]`, adds one with the next number, and returns that number. */
   drawTicket?(prefix: Key, call: number): Promise<number>;
+  /** Reads the register, and later the top of the ranking, in a read-only transaction. Returns true if they agree. */
+  report?(): Promise<boolean>;
+  /** Adds 1 to the key in a transaction, which runs `midway` between its read and its write. */
+  addOne?(key: Key, midway?: () => Promise<unknown>): Promise<void>;
+  isConnected?(): boolean;
   feed?(prefix: Key): AsyncIterable<number | 'resync'>;
   receive?(topic: string): Promise<Job>;
   enqueue?(value: number, options: { topic: string; orderingKey: string }): Promise<void>;
@@ -55,7 +60,7 @@ export const restMs = 1500;
 /** Prints `done` after the last call, and exits when the input closes. */
 export async function runWorkload(
   plan: Plan,
-  open: (endpoints: readonly string[], token: Token) => Promise<Driver> | Driver,
+  open: (endpoints: readonly string[], token: Token, lazy?: true) => Promise<Driver> | Driver,
 ): Promise<void> {
   const input = createInterface({ input: process.stdin }).on('close', () => process.exit(0));
   const cue = (name: Cue) =>
@@ -78,7 +83,13 @@ export async function runWorkload(
       const token = cell.guarantees.includes('renewal')
         ? () => sign(tokenMs)
         : await sign(3_600_000);
-      const workload = new Workload(cell, driver, await open(cell.endpoints, token), cues);
+      const workload = new Workload(
+        cell,
+        driver,
+        await open(cell.endpoints, token),
+        cues,
+        async () => await open(cell.endpoints, plan.token, true),
+      );
       await Promise.all(cell.guarantees.map(async (guarantee) => await workload[guarantee]()));
     }),
   );
@@ -91,13 +102,16 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
   /** The same client, with a signed token. */
   readonly #user: Driver;
   readonly #cues: Record<Cue, Promise<void>>;
+  readonly #openLazily: () => Promise<Driver>;
 
   constructor(
     cell: Plan['cells'][number],
     driver: Driver,
     user: Driver,
     cues: Record<Cue, Promise<void>>,
+    openLazily: () => Promise<Driver>,
   ) {
+    this.#openLazily = openLazily;
     this.#cell = cell;
     this.#driver = driver;
     this.#user = user;
@@ -156,6 +170,51 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
       const hasRival = calls % 4 === 0 && !isSlow;
       const numbers = await Promise.all([draw(), hasRival ? draw() : 0]);
       return Math.max(...numbers.map(Number));
+    });
+  }
+
+  async report(): Promise<void> {
+    await this.#repeat('report', async () => await this.#driver.report?.(), 2 * restMs);
+  }
+
+  /** The rival, which has no delay, would win every time. On the slow link an attempt outlasts a turn, so the rival stops. */
+  async turn(): Promise<void> {
+    const key = [this.#cell.name, 'stock'];
+    await this.#cueOfRefusals();
+    await this.#observe('turn', async () => {
+      const slow = { isDone: false };
+      let count = 1;
+      const rival = async (): Promise<void> => {
+        for (; !slow.isDone && !(this.#cell.isSlow && count > 2); count += 1) {
+          await this.#user.addOne?.(key);
+          await sleep(100);
+        }
+      };
+      const own = this.#driver.addOne?.(key, () => sleep(400));
+      await Promise.all([own?.finally(() => (slow.isDone = true)), rival()]);
+      return (await this.#driver.getMany([key]))[0] === count;
+    });
+  }
+
+  async mistake(): Promise<void> {
+    const [driver, key] = [this.#driver, [this.#cell.name, 'charges']];
+    await this.#cueOfRefusals();
+    await this.#observe('mistake', async () => {
+      const nested = driver.addOne?.(key, async () => await driver.addOne?.(key));
+      const error = await nested?.catch((failure: unknown) => failure);
+      if (!(error instanceof TypeError)) throw error ?? new Error('the transaction commits');
+      // A client that does not know its callers needs three attempts.
+      return [1, 3].includes(Number((await driver.getMany([key]))[0]));
+    });
+  }
+
+  async 'late start'(): Promise<void> {
+    await this.#cueOfRefusals();
+    await this.#observe('late get', async () => {
+      const late = await this.#openLazily();
+      const wasConnected = late.isConnected?.();
+      await late.getMany([registerKey]);
+      return wasConnected === false && late.isConnected?.();
     });
   }
 

@@ -6,6 +6,7 @@ import { asTerm } from '../../../base/brand.ts';
 import { ViewEndedError } from '../../../storage/errors.ts';
 import {
   clusterVersionOf,
+  countCheckOf,
   decodeCommandResult,
   encodeCommand,
   encodeDelivery,
@@ -13,6 +14,7 @@ import {
 } from '../../../storage/index.ts';
 import type { AtomicCommand, ClientCommand } from '../../../storage/index.ts';
 import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
+import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { creationOf, deleteUsers, key, setUser } from './indexed-users.ts';
 import { commitOf, mutation, ResolvingLeader } from './resolving-leader.ts';
 
@@ -123,6 +125,33 @@ describe.each(Object.entries(timings))('a write that is %s', (_, race) => {
   ])('does not conflict if it %s', async (_name, bounds, write) => {
     expect(await race(commitOf([], write), await checking(bounds))).toMatchObject(committed);
   });
+
+  test.each<[string, Bounds, boolean, Mutation, object]>([
+    ['updates an entry', users, false, setUser(1, {}), committed],
+    ['adds an entry', users, false, setUser(2, {}), conflict],
+    ['adds an entry', users, true, setUser(0, {}), committed],
+    ['deletes an entry', users, true, { kind: 'delete', key: key('users', 1) }, conflict],
+    ['deletes an absent key', users, false, { kind: 'delete', key: key('users', 2) }, committed],
+    ['deletes a range', users, false, deleteUsers(1, 2), conflict],
+    [
+      'lets an entry expire',
+      users,
+      false,
+      { ...setUser(1, {}), expiry: { kind: 'in', ms: 0 } } as Mutation,
+      conflict,
+    ],
+    ['keeps its index key', room, false, setUser(1, { room: 1 }), committed],
+    ['moves within the range', emails, false, setUser(1, { email: 'b' }), committed],
+    ['enters an index range', room, false, setUser(7, { room: 1 }), conflict],
+    ['leaves an index range', room, true, setUser(1, { room: 3 }), conflict],
+  ])(
+    'and %s in %j decides a count, with atLeast: %s',
+    async (_name, bounds, atLeast, write, result) => {
+      await raiseVersion(leader.node, 5);
+      const check = countCheckOf((await leader.list(...bounds)).range, { count: 1, atLeast });
+      expect(await race(commitOf([], write), commitOf([check], mark))).toMatchObject(result);
+    },
+  );
 
   test('conflicts if it stores an undelivered message in the range', async () => {
     const message = { payload: serialize({ room: 1 }), deadlineMs: 0, delayMs: 0, backoffMs: [] };

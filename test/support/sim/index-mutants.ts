@@ -126,7 +126,7 @@ export const indexMutants: readonly SimMutant[] = [
   },
   {
     rule: 'A-10: null matches any value that is no key part',
-    file: 'storage/kv/indexes/fields',
+    file: 'api/indexed-fields/fields',
     find: `return value === undefined`,
     replace: `return !isKeyPart(value)`,
     indexes: 'selective',

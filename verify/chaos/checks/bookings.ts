@@ -20,9 +20,9 @@ const effectsAllowed: Readonly<Record<BookingOutcome, readonly number[]>> = {
   unknown: [0, 1],
 };
 
-/** Takes the reads of an attempt that reached its caller. Only an audit has two, those of a pair of shows. */
+/** Takes the reads of an attempt that reached its caller. Only an audit or a report has two, those of a pair of shows. */
 export function findBookingViolation(readings: readonly Reading[]): string | undefined {
-  if (readings.some(({ found }) => found.length > capacity))
+  if (readings.some(({ found, count = found.length }) => count > capacity))
     return `a show is overbooked: ${describeReadings(readings)}`;
   const guests = readings.flatMap(({ found }) => found.filter(({ seat }) => seat === guestSeat));
   return readings.length === 2 && guests.length !== 1

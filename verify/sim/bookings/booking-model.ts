@@ -124,7 +124,8 @@ function readAgain(readings: readonly Reading[], state: State): string {
     readings.map(({ query }) => {
       const { show, seat, reverse, limit } = query;
       const all = state.filter((each) => each.show === show && each.seat === (seat ?? each.seat));
-      return { query, found: (reverse === true ? all.toReversed() : all).slice(0, limit) };
+      const found = (reverse === true ? all.toReversed() : all).slice(0, limit);
+      return query.isCount ? { query, found: [], count: found.length } : { query, found };
     }),
   );
 }

@@ -28,9 +28,16 @@ export type Query = {
   readonly seat?: number;
   readonly reverse?: boolean;
   readonly limit?: number;
+  /** Makes the query a count. */
+  readonly isCount?: true;
 };
 
-export type Reading = { readonly query: Query; readonly found: readonly Booking[] };
+/** A count has `count`, and finds nothing. */
+export type Reading = {
+  readonly query: Query;
+  readonly found: readonly Booking[];
+  readonly count?: number;
+};
 
 type Deps = {
   readonly random: Random;
@@ -73,6 +80,23 @@ export class Attempt {
     this.#put(show, pick(random, free), chance(random, 0.5) ? { expireIn } : {});
   }
 
+  /** Counts instead of listing, and may take a seat that is taken. */
+  async rush(show: number): Promise<void> {
+    const { random, pause } = this.#deps;
+    const query: Query = {
+      show,
+      isCount: true,
+      ...pick(random, [{}, { limit: capacity }, { limit: 1 }]),
+    };
+    const count = await this.#tx.count({ prefix: prefixOf(show) }, { limit: query.limit });
+    this.readings.push({ query, found: [], count });
+    await pause();
+    if (count >= capacity) throw new Declined(this);
+    // At its limit, the count does not show a vacancy.
+    if (count === query.limit) this.#writer();
+    else this.#put(show, pick(random, seats), chance(random, 0.3) ? { expireIn: holdMsMax } : {});
+  }
+
   /** Cancels the first or the last booking. */
   async cancel(show: number): Promise<void> {
     const [booking] = await this.#read({ show, limit: 1, reverse: chance(this.#deps.random, 0.7) });
@@ -106,6 +130,12 @@ export class Attempt {
     if (chance(this.#deps.random, 0.5)) throw new Declined(this);
   }
 
+  /** An audit with `readOnly`. */
+  async report(show: number): Promise<void> {
+    await this.#read(chance(this.#deps.random, 0.5) ? { show } : { show, seat: guestSeat });
+    await this.#read({ show: partnerOf(show) });
+  }
+
   async #requireVacancy(show: number): Promise<readonly Booking[]> {
     const taken = await this.#read({ show, reverse: chance(this.#deps.random, 0.3) });
     if (taken.length >= capacity) throw new Declined(this);
@@ -115,7 +145,7 @@ export class Attempt {
   async #read(query: Query): Promise<readonly Booking[]> {
     const { random, pause } = this.#deps;
     const { show, seat, reverse = false, limit } = query;
-    const prefix = [isIndexed(show) ? indexName : bookingsPrefix, show];
+    const prefix = prefixOf(show);
     const found: Booking[] = [];
     if (seat === undefined) {
       // A list stops early by its option, or because the loop ends.
@@ -143,12 +173,14 @@ export class Attempt {
 }
 
 const actions = [
-  { name: 'book', weight: 8 },
+  { name: 'book', weight: 6 },
+  { name: 'rush', weight: 5 },
   { name: 'cancel', weight: 2 },
   { name: 'confirm', weight: 1 },
   { name: 'clear', weight: 2 },
   { name: 'moveGuest', weight: 2 },
   { name: 'audit', weight: 3 },
+  { name: 'report', weight: 3 },
 ] as const;
 
 type Request = {
@@ -173,7 +205,7 @@ export async function transact(
     return attempt;
   };
   try {
-    return await kv.transaction(callback, { timeoutMs });
+    return await kv.transaction(callback, { timeoutMs, readOnly: action === 'report' });
   } catch (error) {
     if (error instanceof Declined) return error.attempt;
     throw error;
@@ -191,12 +223,19 @@ export function isIndexed(show: number): boolean {
 
 export function describeReadings(readings: readonly Reading[]): string {
   return readings
-    .map(({ query, found }) => `${JSON.stringify(query)} as [${found.map(({ id }) => id).join()}]`)
+    .map(
+      ({ query, found, count }) =>
+        `${JSON.stringify(query)} as ${count ?? `[${found.map(({ id }) => id).join()}]`}`,
+    )
     .join(' and ');
 }
 
 function partnerOf(show: number): number {
   return show % 2 === 0 ? show + 1 : show - 1;
+}
+
+function prefixOf(show: number): KvKey {
+  return [isIndexed(show) ? indexName : bookingsPrefix, show];
 }
 
 function keyOf(show: number, seat: number): KvKey {

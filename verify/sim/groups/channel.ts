@@ -1,7 +1,7 @@
 /** The real client behind a load balancer that knows nothing of groups, so its calls also reach former owners. */
 import { kvMethods } from '../../../api/index.ts';
 import type { Random } from '../../../base/random.ts';
-import { KvorumClient, type ClientChannel } from '../../../client/core/index.ts';
+import { KvorumClient, type ClientChannel, type Connection } from '../../../client/core/index.ts';
 import { endOfCall, type PortCall } from '../node/client-port.ts';
 import { between, chance, pick } from '../seeded-random.ts';
 import { clientClock, failure, isListening } from '../workload/client-channel.ts';
@@ -22,6 +22,7 @@ type Route = {
   readonly random: Random;
   readonly hosts: readonly Host[];
   readonly isReliable?: boolean;
+  readonly connection?: Connection;
 };
 
 export function openClient(route: Route, world: Deps): KvorumClient {
@@ -29,6 +30,7 @@ export function openClient(route: Route, world: Deps): KvorumClient {
     { endpoints: ['a', 'b', 'c'], timeoutMs },
     {
       clock: clientClock(world.cluster.scheduler),
+      connection: route.connection,
       openChannel: (endpoint) => new BalancedChannel(endpoint, route, world),
     },
   );

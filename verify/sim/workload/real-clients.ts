@@ -1,7 +1,7 @@
 /** The real `Kv`, on the simulator's clock and network. */
 import { deserializeOrThrow, serialize } from '../../../api/values/index.ts';
 import type { Random } from '../../../base/random.ts';
-import { KvorumCallError } from '../../../client/core/index.ts';
+import { Connection, KvorumCallError } from '../../../client/core/index.ts';
 import {
   Calls,
   keyedSender,
@@ -32,10 +32,12 @@ type Options = {
   readonly random: Random;
   /** Begins each idempotency key of a client that sends like the web client. Without it, the client uses sessions. */
   readonly keyPrefix?: string | undefined;
+  /** Its connections do not break at random. */
+  readonly isReliable?: boolean;
 };
 
 export function openRealKv(
-  { database, random, keyPrefix }: Options,
+  { database, random, keyPrefix, isReliable = false }: Options,
   deps: Pick<World, 'seed' | 'cluster' | 'spawn'>,
 ): Kv {
   const { hosts, scheduler } = deps.cluster;
@@ -46,8 +48,9 @@ export function openRealKv(
     keyPrefix === undefined
       ? sessionSender(calls, (task) => clock.soon(task))
       : keyedSender(calls, () => bytesOf(`${keyPrefix} ${(keyCount += 1)}`));
-  const client = openClient({ database, random, hosts }, deps);
-  return new Kv(new Calls({ timeoutMs }, { client, codec, clock, random, sender }));
+  const connection = new Connection(clock);
+  const client = openClient({ database, random, hosts, isReliable, connection }, deps);
+  return new Kv(new Calls({ timeoutMs }, { client, codec, clock, random, sender, connection }));
 }
 
 export function ignoreTransient(error: unknown): void {

@@ -1,5 +1,6 @@
 /** Everyone who uses the cluster in a run. A run with regions has only those whose writes can touch a strong read. */
 import { BookingUsers } from '../bookings/booking-users.ts';
+import { Contest } from '../bookings/contest.ts';
 import type { World } from '../groups/world.ts';
 import { Savers } from '../saves/savers.ts';
 import type { Cluster } from '../cluster.ts';
@@ -64,6 +65,7 @@ export class Users {
   readonly #indexUsers: IndexUsers | undefined;
   readonly #seed: number;
   readonly #plan: Plan;
+  readonly #hasBookings: boolean;
   readonly #deps: UsersDeps;
   readonly #writers: ReadonlyMap<number | undefined, SessionWriter>;
   readonly #ranges: RangeUsers;
@@ -84,6 +86,7 @@ export class Users {
   ) {
     this.#seed = seed;
     this.#plan = plan;
+    this.#hasBookings = plan.bookings;
     this.#deps = deps;
     const { cluster, oracle, findings } = deps;
     const { model, catalog } = oracle;
@@ -140,6 +143,11 @@ export class Users {
   stop(): void {
     this.schedules.stop();
     for (const each of [...this.clients, this.owner, this.tokenAdmin, this.queueUsers]) each.stop();
+  }
+
+  /** Returns undefined in a run without bookings. */
+  newContest(): Contest | undefined {
+    return this.#hasBookings ? new Contest(this.#world) : undefined;
   }
 
   /** Call it when the model has applied an entry. */

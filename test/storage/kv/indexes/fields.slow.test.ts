@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { encodeKey, parseField } from '../../../../api/model/index.ts';
 import type { KeyPart, Value } from '../../../../api/model/index.ts';
 import { partsOf } from '../../../../client/internal/keys.ts';
-import { readFields } from '../../../../storage/kv/indexes/fields.ts';
+import { readFields } from '../../../../api/indexed-fields/index.ts';
 import { damaged, golden, paths, stored, wellFormed } from './awkward-values.ts';
 
 const unreadable = 'the value is damaged, or in a V8 format that this cluster version cannot read';

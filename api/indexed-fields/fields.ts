@@ -2,30 +2,23 @@
  * Reads the indexed fields of a value as key parts (Y-2, Y-3). Sessions and failed builds store the reasons, so their
  * text belongs to the cluster version too.
  */
-import { indexedElementsMax, indexKeyBytesMax, parseField } from '../../../api/model/index.ts';
-import type {
-  FieldPath,
-  IndexCondition,
-  IndexDefinition,
-  KeyPart,
-  Value,
-} from '../../../api/model/index.ts';
-import { Unreadable } from '../../../api/values/index.ts';
-import { invariant } from '../../../base/invariant.ts';
-import { textOfBytes, type KeyText } from '../model/keyspace.ts';
-import { readU64 } from '../model/value-codec.ts';
-import { encodeField } from './fields-encoding.ts';
-import { Container, parseValue } from './fields-parser.ts';
-import type { Parsed, Wanted } from './fields-parser.ts';
+import { indexedElementsMax, indexKeyBytesMax, parseField } from '../model/index.ts';
+import type { FieldPath, IndexCondition, IndexDefinition, KeyPart, Value } from '../model/index.ts';
+import { Unreadable } from '../values/index.ts';
+import { latin1Of } from '../../base/byte-arrays.ts';
+import { invariant } from '../../base/invariant.ts';
+import { encodeField } from './encoding.ts';
+import { Container, parseValue } from './parser.ts';
+import type { Parsed, Wanted } from './parser.ts';
 
 export type FieldsOutcome =
-  /** The encoded field values of each key that the entry has in the index. They are distinct, and there may be none. */
-  | { readonly kind: 'parts'; readonly parts: readonly KeyText[] }
+  /** The encoded field values of each key that the entry has in the index, as Latin-1. They are distinct, and there may be none. */
+  | { readonly kind: 'parts'; readonly parts: readonly string[] }
   /** `reason` is a clause such as "the value is damaged". It does not name the index. */
   | { readonly kind: 'refused'; readonly reason: string };
 
 type Field = FieldPath & { readonly text: string };
-type Condition = FieldPath & { readonly equals: KeyText };
+type Condition = FieldPath & { readonly equals: string };
 
 /** Views can share their bytes. Those of one field may total this many times the size of the value. */
 const overlapMax = 8;
@@ -63,6 +56,11 @@ export function readFields(
   });
 }
 
+function readU64(bytes: Uint8Array): bigint | undefined {
+  if (bytes.length !== 8) return undefined;
+  return new DataView(bytes.buffer, bytes.byteOffset, 8).getBigUint64(0, true);
+}
+
 function fieldsOf(texts: readonly string[]): readonly Field[] {
   const known = parsedFields.get(texts);
   if (known !== undefined) return known;
@@ -75,7 +73,7 @@ function conditionsOf(where: readonly IndexCondition[] | undefined): readonly Co
   if (where === undefined) return [];
   const known = parsedConditions.get(where);
   if (known !== undefined) return known;
-  const all = where.map(({ field, equals }) => ({ equals: textOfBytes(equals), ...pathOf(field) }));
+  const all = where.map(({ field, equals }) => ({ equals: latin1Of(equals), ...pathOf(field) }));
   parsedConditions.set(where, all);
   return all;
 }
@@ -124,7 +122,7 @@ function partsOf(
     if (values === undefined)
       return refused(`field "${text}" has more than ${indexedElementsMax} elements`);
     let viewBytes = 0;
-    const encoded: KeyText[] = [];
+    const encoded: string[] = [];
     for (const value of values) {
       if (typeof value === 'object') viewBytes += value.length;
       if (viewBytes > overlapMax * valueBytes)

@@ -3,7 +3,7 @@
  * objects, because runtimes differ in which they accept. It checks only the structure, in one pass. What it accepts
  * belongs to the cluster version.
  */
-import type { KeyPart } from '../../../api/model/index.ts';
+import type { KeyPart } from '../model/index.ts';
 import {
   arrayIndexMax,
   check,
@@ -14,10 +14,9 @@ import {
   tags,
   Unreadable,
   viewFlags,
-} from '../../../api/values/index.ts';
-import { decodeUtf8 } from '../../../base/byte-arrays.ts';
-import { textOfBytes } from '../model/keyspace.ts';
-import { utf8TextOf } from './fields-encoding.ts';
+} from '../values/index.ts';
+import { decodeUtf8, latin1Of } from '../../base/byte-arrays.ts';
+import { utf8TextOf } from './encoding.ts';
 
 /** Not the codec's own tables, which depend on the runtime and may grow in any release. */
 const [versionMin, versionMax] = [13, 16];
@@ -122,7 +121,7 @@ class Parser extends ScalarReader {
     if (tag === tags.latin1 || (tag === tags.utf16 && bytes.length % 2 === 0)) return undefined;
     const text = decodeUtf8(bytes);
     // Only well-formed UTF-8 survives the round trip, however a decoder repairs the rest.
-    check(tag === tags.utf8 && utf8TextOf(text) === textOfBytes(bytes));
+    check(tag === tags.utf8 && utf8TextOf(text) === latin1Of(bytes));
     return text;
   }
 

@@ -1,0 +1,92 @@
+/** The snapshot from which an attempt reads (A-14). A node keeps the snapshot while the attempt goes on using it. */
+import { viewIdleMsMax } from '../../api/limits.ts';
+import type { Timer } from '../../base/clock.ts';
+import type { ClientView } from '../core/codec/kv-codec.ts';
+import { KvorumCallError } from '../core/errors.ts';
+import { lacksViewsOrCounts } from '../core/older-nodes.ts';
+import { inView, type Calls, type ViewedOptions } from '../internal/calls.ts';
+import { unordered } from '../order/held-keys.ts';
+import type { KvCallOptions, KvReadOptions } from '../types.ts';
+
+const keepAliveMs = viewIdleMsMax / 5;
+/** A load balancer may send each try to any node, and only one node has the view. */
+const triesMax = 20;
+/** An upgrade may have ended after this long. */
+const olderNodesMs = 60_000;
+
+export function suitsOlderNodes(calls: Calls): boolean {
+  return calls.clock.monotonic() < calls.suitsOlderNodesUntil;
+}
+
+export function noteOlderNode(calls: Calls): void {
+  calls.suitsOlderNodesUntil = calls.clock.monotonic() + olderNodesMs;
+}
+
+export function isViewLost(error: unknown): boolean {
+  return error instanceof KvorumCallError && error.code === 'VIEW_NOT_FOUND';
+}
+
+export class View {
+  readonly #calls: Calls;
+  readonly #limits: KvCallOptions | undefined;
+  readonly #handle: ClientView = {};
+  #opening: Promise<void> | undefined;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(calls: Calls, limits: KvCallOptions | undefined) {
+    this.#calls = calls;
+    this.#limits = limits;
+  }
+
+  /** False before the first read, and if the cluster has no views. Reads are then ordinary strong reads. */
+  get isOpen(): boolean {
+    return this.#handle.versionstamp !== undefined;
+  }
+
+  /** Runs `read` with options that lead into the view. */
+  async read<T>(options: KvReadOptions, read: (options: ViewedOptions) => Promise<T>): Promise<T> {
+    await (this.#opening ??= this.#open());
+    if (!this.isOpen) return await read(options);
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await read({ ...options, ...unordered, [inView]: this.#handle });
+      } catch (error) {
+        const isOlder = lacksViewsOrCounts(error);
+        if (!isOlder && !isViewLost(error)) throw error;
+        if (tries < triesMax && !this.#isClosed) continue;
+        if (!isOlder || !(error instanceof KvorumCallError)) throw error;
+        noteOlderNode(this.#calls);
+        throw Object.assign(error, { code: 'VIEW_NOT_FOUND' });
+      }
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  async #open(): Promise<void> {
+    try {
+      await this.#calls.touchView({ ...this.#limits, [inView]: this.#handle });
+      this.#keepAlive();
+    } catch (error) {
+      if (!lacksViewsOrCounts(error)) throw error;
+      noteOlderNode(this.#calls);
+    }
+  }
+
+  #keepAlive(): void {
+    if (this.#isClosed) return;
+    this.#timer = this.#calls.clock.after(keepAliveMs, () => {
+      // The next read reports a view that is lost.
+      this.read({}, (options) => this.#calls.touchView(options)).then(
+        () => this.#keepAlive(),
+        (error: unknown) => {
+          if (!isViewLost(error) && !this.#calls.isClosed) this.#keepAlive();
+        },
+      );
+    });
+  }
+}

@@ -1,0 +1,151 @@
+/**
+ * Gives a turn to a transaction that keeps losing (A-15). Its commit waits for the turn, and keeps the turn if it then
+ * conflicts. Until the transaction's next commit has a result, the leader holds back *rivals*: commits with checks that may
+ * change what the transaction checks. The checks still decide, so a turn may be lost or cut short at any time.
+ */
+import { limits } from '../../api/index.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
+import type { AtomicCommand, Contender } from '../../storage/index.ts';
+import type { KvReads, Rivalry } from '../ports/gateway.ts';
+
+/** Limit on the work of finding one commit's blocker. Beyond it, the commit does not wait. */
+const workMax = 65_536;
+
+/** Proposes the commit. `onSettled` learns whether a check failed. */
+type Propose = (onSettled?: (hasLost: boolean) => void) => void;
+
+type Commit = {
+  readonly database: number;
+  readonly user: string | undefined;
+  readonly contender: Contender;
+  /** When its transaction began. */
+  readonly since: number;
+  /** Present while it has a turn, or waits for one. */
+  claim: Claim | undefined;
+  /** Present while it waits. */
+  propose: Propose | undefined;
+  /** Ends its wait, and later its turn. */
+  timer: Timer | undefined;
+};
+
+type Claim = {
+  readonly name: string;
+  readonly keepMs: number;
+  /** The commits that it has held back. The limits on writes in flight bound them. */
+  readonly blocked: Commit[];
+};
+
+type TurnsDeps = { readonly clock: Clock; readonly state: Pick<KvReads, 'trackedRanges'> };
+
+export class TransactionTurns {
+  readonly #deps: TurnsDeps;
+  /** The commits with a claim, by database and by the claim's name. No map is empty. */
+  readonly #claimants = new Map<number, Map<string, Commit>>();
+  readonly #shares = new FairShare(limits.turnsMax);
+
+  constructor(deps: TurnsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Calls `propose` once: at once, or after a wait for turns. */
+  enter(
+    command: AtomicCommand,
+    user: string | undefined,
+    { waitMs, turn }: Rivalry,
+    propose: Propose,
+  ): void {
+    const { database } = command;
+    const { keepMs = 0, ageMs = 0, unprotected = [] } = turn ?? {};
+    if (keepMs === 0 && !this.#claimants.has(database)) return propose();
+    const name = `${turn?.id} ${user}`;
+    const earlier = turn && this.#claimants.get(database)?.get(name);
+    if (earlier !== undefined && earlier.propose === undefined) {
+      // With `keepMs`, this is a resent request.
+      return propose(keepMs > 0 ? undefined : () => this.#endClaim(earlier));
+    }
+    const { clock, state } = this.#deps;
+    const commit: Commit = {
+      database,
+      user,
+      contender: state.trackedRanges().contenderOf(command, unprotected),
+      since: clock.monotonic() - ageMs,
+      claim: undefined,
+      propose,
+      timer: clock.after(Math.min(waitMs, limits.turnMsMax), () => this.#giveUp(commit)),
+    };
+    if (keepMs > 0 && earlier === undefined && this.#shares.hasRoom(database, 1, user)) {
+      commit.claim = { name, keepMs: Math.min(keepMs, limits.turnMsMax), blocked: [] };
+      this.#shares.add(database, 1, user);
+      const claimants = this.#claimants.get(database) ?? new Map<string, Commit>();
+      this.#claimants.set(database, claimants.set(name, commit));
+    }
+    this.#advance(commit);
+  }
+
+  /** Ends all turns, and proposes the waiting commits. */
+  flush(): void {
+    const claimants = [...this.#claimants.values()].flatMap((each) => Array.from(each.values()));
+    const blocked = claimants.flatMap((claimant) => this.#removeClaim(claimant));
+    for (const commit of blocked) this.#release(commit);
+  }
+
+  #advance(commit: Commit): void {
+    if (commit.propose === undefined) return;
+    const blocker = this.#findBlocker(commit);
+    if (blocker === undefined) this.#release(commit);
+    else blocker.claim?.blocked.push(commit);
+  }
+
+  /** A commit waits for turns, and for older commits that wait for a turn. So the waits form no cycle. */
+  #findBlocker(commit: Commit): Commit | undefined {
+    const { contender, claim, user, since } = commit;
+    let work = 0;
+    for (const other of this.#claimants.get(commit.database)?.values() ?? []) {
+      if (other === commit || (other.propose !== undefined && other.since >= since)) continue;
+      // A user cannot hold up the backend.
+      if (other.user !== undefined && user === undefined) continue;
+      work += contender.workAgainst(other.contender) + other.contender.workAgainst(contender);
+      if (work > workMax) return undefined;
+      if (contender.disturbs(other.contender)) return other;
+      // The commit that uses a turn never waits, so it must not disturb a later turn.
+      if (claim !== undefined && other.contender.disturbs(contender)) return other;
+    }
+    return undefined;
+  }
+
+  #release(commit: Commit): void {
+    const { propose, claim } = commit;
+    commit.timer?.cancel();
+    commit.propose = undefined;
+    if (claim === undefined) return propose?.();
+    propose?.((hasLost) => {
+      if (!hasLost) this.#endClaim(commit);
+      else if (commit.claim !== undefined)
+        commit.timer = this.#deps.clock.after(claim.keepMs, () => this.#endClaim(commit));
+    });
+  }
+
+  #giveUp(commit: Commit): void {
+    this.#endClaim(commit);
+    this.#release(commit);
+  }
+
+  #endClaim(commit: Commit): void {
+    const blocked = this.#removeClaim(commit).toSorted((a, b) => a.since - b.since);
+    for (const each of blocked) this.#advance(each);
+  }
+
+  /** Returns the commits that the claim has held back. */
+  #removeClaim(commit: Commit): readonly Commit[] {
+    const { database, user, claim } = commit;
+    if (claim === undefined) return [];
+    commit.claim = undefined;
+    commit.timer?.cancel();
+    this.#shares.add(database, -1, user);
+    const claimants = this.#claimants.get(database);
+    claimants?.delete(claim.name);
+    if (claimants?.size === 0) this.#claimants.delete(database);
+    return claim.blocked;
+  }
+}
