@@ -13,7 +13,7 @@ import { openIdentity } from '../../../storage/identity.ts';
 import { ApplyJournal } from '../../../storage/kv/memtable/apply-journal.ts';
 import { encodeDatabase, encodeToken } from '../../../storage/kv/catalog/catalog-record.ts';
 import { encodeCheckpointMark } from '../../../storage/kv/memtable/checkpoint-mark.ts';
-import { rangeCheckOf } from '../../../storage/kv/range-checks/checked-range.ts';
+import { countCheckOf, rangeCheckOf } from '../../../storage/kv/range-checks/checked-range.ts';
 import { encodeCommand, encodeCommandResult } from '../../../storage/kv/command-codec.ts';
 import { encodeKey, formatVersionstamp, versionstampAt } from '../../../api/model/index.ts';
 import {
@@ -271,14 +271,18 @@ export async function encodeExamples(): Promise<ReadonlyMap<string, Uint8Array>>
         acknowledgements: [Uint8Array.of(7)],
       }),
     ],
-    ['command-range-check', encodeRangeCheck()],
+    [
+      'command-range-check',
+      encodeCheck(rangeCheckOf(aToB, [{ key: aToB.start, versionstamp: new Uint8Array(10) }])),
+    ],
+    ['command-count-check', encodeCheck(countCheckOf(aToB, { count: 3, atLeast: true }))],
     ['result', encodeCommandResult({ kind: 'committed', versionstamp })],
   ]);
 }
 
-function encodeRangeCheck(): Uint8Array {
-  const [start, end] = [Buffer.from('a'), Buffer.from('b')];
-  const check = rangeCheckOf({ start, end }, [{ key: start, versionstamp: new Uint8Array(10) }]);
+const aToB = { start: Buffer.from('a'), end: Buffer.from('b') };
+
+function encodeCheck(check: ReturnType<typeof rangeCheckOf>): Uint8Array {
   const checks = [{ ...check, range: { ...check.range, passesUntil: 258 } }];
   return encodeCommand({ kind: 'atomic', database: 0, checks, mutations: [] });
 }
