@@ -9,8 +9,6 @@ import type { Turn } from './turn.ts';
 const waitingMax = 65_536;
 /** The writes of unknown outcome that are remembered. */
 const doubtsMax = 4096;
-/** By then the session or the idempotency key of such a write has expired. */
-const doubtMsMax = 300_000;
 /** A waiting call looks this often for a fence to repeat, or a signal. The pause grows with the wait. */
 const checkMs = 100;
 /** Where requests are isolated: the pause between two looks, and between two signs of life of a call. */
@@ -33,7 +31,7 @@ type OrderDeps = {
   readonly isolatesRequests?: boolean | undefined;
 };
 
-type Doubt = { readonly since: number; retryAt: number };
+type Doubt = { retryAt: number };
 type Heartbeat = { readonly at: number; readonly timer: Timer; missedAt?: number };
 
 export class CallOrder {
@@ -117,7 +115,7 @@ export class CallOrder {
       this.lines.end(turn);
       return;
     }
-    this.#doubts.set(turn, { since: clock.monotonic(), retryAt: -Infinity });
+    this.#doubts.set(turn, { retryAt: -Infinity });
     this.#fencedAt = -Infinity;
     const [oldest = turn] = this.#doubts.keys();
     if (this.#doubts.size > doubtsMax) this.#release(oldest);
@@ -135,8 +133,7 @@ export class CallOrder {
     if (now < this.#fencedAt + checkMs) return;
     this.#fencedAt = now;
     for (const [turn, doubt] of this.#doubts) {
-      if (now > doubt.since + doubtMsMax) this.#release(turn);
-      else if (now >= doubt.retryAt) {
+      if (now >= doubt.retryAt) {
         doubt.retryAt = isolatesRequests === true ? now + 2 * silenceMs : Infinity;
         // Any response of the cluster will do: the usual one refuses the fence, because the write came first.
         turn.fence?.().then(

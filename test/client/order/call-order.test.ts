@@ -180,12 +180,12 @@ describe('after an unknown outcome', () => {
     expect([commits.length, fence.mock.calls.length]).toEqual([3, 2]);
   });
 
-  test('a key is free once the write has expired', async () => {
-    const { kv, clock, commits, fence, flush } = await lose();
-    await clock.advance(300_001);
+  test('the fence is sent however late the next call comes', async () => {
+    const { kv, clock, fence, flush } = await lose();
+    await clock.advance(3_600_000);
     void put(kv, a, 1);
     await flush();
-    expect([commits.length, fence.mock.calls.length]).toEqual([2, 0]);
+    expect(fence).toHaveBeenCalledTimes(1);
   });
 });
 
