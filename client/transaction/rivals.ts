@@ -10,16 +10,19 @@ export type Place = {
   readonly hasLeft: boolean;
   /** Call this at the start of an attempt. */
   renew(): void;
-  /** Idempotent. */
-  leave(): void;
+  /** Idempotent. `hasOnlyRead` is true for a transaction that has finished without a write. */
+  leave(hasOnlyRead?: boolean): void;
 };
 
-type Member = { readonly begin: () => void };
+type Line = {
+  /** Starts each waiting transaction, in order. Bounded by the transactions that the program has started. */
+  readonly waiting: Set<() => void>;
+  runningCount: number;
+};
 
 export class Rivals {
   readonly #clock: Clock;
-  /** Each line is bounded by the transactions that the program has started. */
-  readonly #lines = new Map<string, Set<Member>>();
+  readonly #lines = new Map<string, Line>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -34,36 +37,43 @@ export class Rivals {
   }
 
   join(subject: string): Place {
-    const line = this.#lines.get(subject) ?? new Set<Member>();
+    const line = this.#lines.get(subject) ?? { waiting: new Set(), runningCount: 0 };
+    this.#lines.set(subject, line);
     let timer: Timer | undefined;
     let onFirst: (() => void) | undefined;
-    const leave = (): void => {
-      if (!line.delete(member)) return;
-      const [next] = line;
-      if (next === undefined) this.#lines.delete(subject);
-      else if (timer) next.begin();
+    const begin = (): void => {
+      line.waiting.delete(begin);
+      line.runningCount += 1;
+      timer = this.#clock.after(turnMsMax, leave);
+      onFirst?.();
+    };
+    const leave = (hasOnlyRead = false): void => {
+      if (place.hasLeft) return;
+      place.hasLeft = true;
+      if (line.waiting.delete(begin)) return;
       timer?.cancel();
+      line.runningCount -= 1;
+      // Transactions that write nothing, as once the seats are sold out, do not conflict. So ever more of them run at once.
+      const wanted = hasOnlyRead ? line.runningCount + 2 : 1;
+      for (const next of line.waiting) {
+        if (line.runningCount >= wanted) break;
+        next();
+      }
+      if (line.runningCount === 0) this.#lines.delete(subject);
     };
-    const member = {
-      begin: () => {
-        timer = this.#clock.after(turnMsMax, leave);
-        onFirst?.();
-      },
-    };
-    this.#lines.set(subject, line.add(member));
-    const first = line.size > 1 ? new Promise<void>((resolve) => (onFirst = resolve)) : undefined;
-    if (first === undefined) member.begin();
-    return {
-      first,
-      get hasLeft() {
-        return !line.has(member);
-      },
+    const isFirst = line.runningCount === 0;
+    const place = {
+      first: isFirst ? undefined : new Promise<void>((resolve) => (onFirst = resolve)),
+      hasLeft: false,
       renew: () => {
-        if (!timer || !line.has(member)) return;
+        if (!timer || place.hasLeft) return;
         timer.cancel();
         timer = this.#clock.after(turnMsMax, leave);
       },
       leave,
     };
+    if (isFirst) begin();
+    else line.waiting.add(begin);
+    return place;
   }
 }

@@ -60,6 +60,7 @@ export class TransactionRun<T> {
   #turnId: number | undefined;
   /** The last commit asked for a turn and conflicted, so the leader now holds back the rivals. */
   #hasTurn = false;
+  #hasOnlyRead = false;
   #callbackMs = 0;
   #pauses = 0;
   #suspicions = 0;
@@ -96,7 +97,7 @@ export class TransactionRun<T> {
         ? timeoutError(this.#timeoutMs, this.#conflicts, this.#writeCount)
         : error;
     } finally {
-      this.#place?.leave();
+      this.#place?.leave(this.#hasOnlyRead);
     }
   }
 
@@ -126,6 +127,7 @@ export class TransactionRun<T> {
         attempt.end();
         attempt.view?.close();
       }
+      this.#hasOnlyRead = 'error' in result || ('value' in result && !attempt.hasWrites);
       if ('value' in result) {
         for (const [, on] of this.#unsettled) on.superseded?.();
         return result.value;

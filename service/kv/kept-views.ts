@@ -5,7 +5,7 @@
 import { limits, OverloadedError, ViewNotFoundError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { FairShare, partyKeyOf, type Party } from '../../base/fair-share.ts';
 import { ViewEndedError, type ReadView } from '../../storage/index.ts';
 import type { KvReads } from '../ports/gateway.ts';
@@ -36,7 +36,7 @@ export class KeptViews {
   /** By party, and by applied index; the least recently used first. No map is empty. */
   readonly #views = new Map<number | string, Map<LogIndex, Kept>>();
   readonly #shares = new FairShare(limits.keptViewsMax);
-  #sweep: Timer | undefined;
+  #isSweepDue = false;
 
   constructor(state: KvReads, clock: Clock) {
     this.#state = state;
@@ -101,13 +101,19 @@ export class KeptViews {
       this.#drop(oldest);
     }
     this.#shares.add(database, 1, user);
-    this.#sweep ??= this.#clock.after(sweepIntervalMs, () => this.#dropExpired());
+    this.#sweepLater();
     const usedAt = this.#clock.monotonic();
     const endsAt = usedAt + limits.streamedReadMsMax;
     return { party, appliedIndex, view: this.#state.view(user), endsAt, usedAt, holderCount: 1 };
   }
 
+  #sweepLater(): void {
+    if (!this.#isSweepDue) this.#clock.after(sweepIntervalMs, () => this.#dropExpired());
+    this.#isSweepDue = true;
+  }
+
   #dropExpired(): void {
+    this.#isSweepDue = false;
     const now = this.#clock.monotonic();
     for (const own of this.#views.values()) {
       for (const kept of own.values()) {
@@ -115,10 +121,7 @@ export class KeptViews {
         if (now >= Math.min(kept.endsAt, kept.usedAt + limits.viewIdleMsMax)) this.#drop(kept);
       }
     }
-    this.#sweep =
-      this.#views.size === 0
-        ? undefined
-        : this.#clock.after(sweepIntervalMs, () => this.#dropExpired());
+    if (this.#views.size > 0) this.#sweepLater();
   }
 
   #drop(kept: Kept): void {

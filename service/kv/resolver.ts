@@ -15,7 +15,7 @@ import type { ProposalOutcome, RaftNode } from '../../raft/index.ts';
 import { encodeCommand, hasRangeChecks, isCountCheck } from '../../storage/index.ts';
 import type { Applied, AtomicCommand, ClientCommand, TrackedRange } from '../../storage/index.ts';
 import type { KvReads, Rivalry } from '../ports/gateway.ts';
-import { TransactionTurns } from './transaction-turns.ts';
+import { TransactionTurns, type TurnEvents } from './transaction-turns.ts';
 import { databaseOf } from './write-costs.ts';
 
 type Settle = (outcome: ProposalOutcome<Applied>) => void;
@@ -46,6 +46,7 @@ type Commit = {
   readonly term: Term;
   readonly settle: Settle;
   readonly user: string | undefined;
+  readonly events: TurnEvents | undefined;
   readonly rangeCount: number;
   /** By the position of the check. */
   readonly ranges: Map<number, TrackedRange>;
@@ -84,26 +85,42 @@ export class Resolver {
   ): void {
     const leads = rivalry !== undefined && this.#deps.node().leadership().role === 'leader';
     if (!leads || command.kind !== 'atomic') return this.#propose(command, settle, forwarded, user);
-    this.#turns.enter(command, user, rivalry, (onSettled) => {
+    this.#turns.enter(command, user, rivalry, (events) => {
       const report: Settle = (outcome) => {
         settle(outcome);
         const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
-        onSettled?.(result?.kind === 'conflict' && result.failedChecks.length > 0);
+        events?.onSettled?.(result?.kind === 'conflict' && result.failedChecks.length > 0);
       };
-      this.#propose(command, report, forwarded, user);
+      this.#propose(command, events?.onSettled ? report : settle, forwarded, user, events);
     });
   }
 
-  #propose(command: ClientCommand, settle: Settle, forwarded?: Forwarded, user?: string): void {
+  #propose(
+    command: ClientCommand,
+    settle: Settle,
+    forwarded?: Forwarded,
+    user?: string,
+    events?: TurnEvents,
+  ): void {
     const node = this.#deps.node();
     if (command.kind === 'atomic' && hasRangeChecks(command)) {
-      this.#begin(command, forwarded?.term ?? node.leadership().term, settle, user);
+      this.#begin({
+        command,
+        term: forwarded?.term ?? node.leadership().term,
+        settle,
+        user,
+        events,
+      });
       return;
     }
     const held = this.#rounds.size === 0 ? undefined : this.#rounds.get(databaseOf(command))?.held;
-    if (held !== undefined) held.push(this.#propose.bind(this, command, settle, forwarded));
-    else if (forwarded === undefined) node.propose(encodeCommand(command), settle);
+    if (held !== undefined) {
+      held.push(() => this.#propose(command, settle, forwarded, user, events));
+      return;
+    }
+    if (forwarded === undefined) node.propose(encodeCommand(command), settle);
     else node.proposeIn(forwarded.term, forwarded.bytes, settle);
+    events?.onOrdered?.();
   }
 
   onApplied(): void {
@@ -121,7 +138,13 @@ export class Resolver {
     for (const commit of this.#commits) this.#refuse(commit, 'notLeader');
   }
 
-  #begin(command: AtomicCommand, term: Term, settle: Settle, user: string | undefined): void {
+  #begin({
+    command,
+    term,
+    settle,
+    user,
+    events,
+  }: Omit<Commit, 'rangeCount' | 'ranges' | 'hasWaitedWholeRound'>): void {
     let rangeCount = 0;
     for (const { range } of command.checks) {
       if (range === undefined) continue;
@@ -138,6 +161,7 @@ export class Resolver {
       term,
       settle,
       user,
+      events,
       rangeCount,
       ranges: new Map(),
       hasWaitedWholeRound: false,
@@ -188,7 +212,12 @@ export class Resolver {
     if (!this.#mayDecide(commit)) return true;
     const ranges = [...commit.ranges.values()];
     const hasFailed = ranges.some(({ passesUntil }) => passesUntil === 0);
-    if (!hasFailed && this.#isInDoubt(commit.command.database, ranges)) return false;
+    if (!hasFailed && this.#isInDoubt(commit.command.database, ranges)) {
+      // A commit that has got a turn holds back its rivals, so it does not wait: its next attempt will pass.
+      if (commit.events?.onSettled === undefined) return false;
+      this.#decide(commit, () => 0);
+      return true;
+    }
     this.#decide(commit, (position) => commit.ranges.get(position)?.passesUntil ?? 0);
     return true;
   }
@@ -211,6 +240,7 @@ export class Resolver {
     );
     this.#release(commit);
     this.#deps.node().proposeIn(term, encodeCommand({ ...command, checks }), settle);
+    commit.events?.onOrdered?.();
   }
 
   async #beginRound(database: number, commits: Commit[]): Promise<void> {

@@ -1,6 +1,6 @@
 /**
  * Gives a turn to a transaction that keeps losing (A-15). Its commit waits for the turn, and keeps the turn if it then
- * conflicts. Until the transaction's next commit has a result, the leader holds back *rivals*: commits with checks that may
+ * conflicts. Until the transaction's next commit is proposed, the leader holds back *rivals*: commits with checks that may
  * change what the transaction checks. The checks still decide, so a turn may be lost or cut short at any time.
  */
 import { limits } from '../../api/index.ts';
@@ -12,8 +12,14 @@ import type { KvReads, Rivalry } from '../ports/gateway.ts';
 /** Limit on the work of finding one commit's blocker. Beyond it, the commit does not wait. */
 const workMax = 65_536;
 
-/** Proposes the commit. `onSettled` learns whether a check failed. */
-type Propose = (onSettled?: (hasLost: boolean) => void) => void;
+export type TurnEvents = {
+  /** Of a commit that uses a turn: no later commit can overtake it any more. */
+  readonly onOrdered?: () => void;
+  /** Of a commit that has got a turn. */
+  readonly onSettled?: (hasLost: boolean) => void;
+};
+
+type Propose = (events?: TurnEvents) => void;
 
 type Commit = {
   readonly database: number;
@@ -62,7 +68,7 @@ export class TransactionTurns {
     const earlier = turn && this.#claimants.get(database)?.get(name);
     if (earlier !== undefined && earlier.propose === undefined) {
       // With `keepMs`, this is a resent request.
-      return propose(keepMs > 0 ? undefined : () => this.#endClaim(earlier));
+      return propose(keepMs > 0 ? {} : { onOrdered: () => this.#endClaim(earlier) });
     }
     const { clock, state } = this.#deps;
     const commit: Commit = {
@@ -119,11 +125,12 @@ export class TransactionTurns {
     commit.timer?.cancel();
     commit.propose = undefined;
     if (claim === undefined) return propose?.();
-    propose?.((hasLost) => {
+    const onSettled = (hasLost: boolean): void => {
       if (!hasLost) this.#endClaim(commit);
       else if (commit.claim !== undefined)
         commit.timer = this.#deps.clock.after(claim.keepMs, () => this.#endClaim(commit));
-    });
+    };
+    propose?.({ onSettled });
   }
 
   #giveUp(commit: Commit): void {

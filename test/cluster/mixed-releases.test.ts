@@ -160,6 +160,10 @@ async function post(node, token, path, body?) {
   return (await response.json()).error;
 }
 
+async function countTwice(tx) {
+  return [await tx.count({ prefix: ['users'] }), await tx.count({ prefix: ['by_email'] })];
+}
+
 async function contentOf(node, database) {
   await using kv = await open(node, database);
   const entries = [];
@@ -278,8 +282,18 @@ test.for([
   }
   if (between !== undefined) await restoreTooEarly(cluster, between, DIR);
 
+  for (const entry of versions[older] >= 4 ? groups : []) {
+    const connect = () => open(cluster.node(entry), `${older}-data`);
+    // Each client learns from its first refusal to do without views and count checks.
+    await using reporter = await connect();
+    await using counter = await connect();
+    expect(await reporter.transaction(countTwice, { readOnly: true })).toEqual([3, 3]);
+    expect(await counter.transaction((tx) => countTwice(tx.delete(['absent'])))).toEqual([3, 3]);
+  }
+
   const requests = [
     [5, 'increment/visits?max=1'],
+    [5, 'atomic', { countChecks: [{ prefix: 'seats', count: 0 }] }],
     [4, 'atomic', { rangeChecks: [{ prefix: 'seats', entries: [] }] }],
     [4, 'atomic', { enqueues: [{ value: 1, orderingKey: 'a' }] }],
   ].filter(([version]) => version > versions[older]);

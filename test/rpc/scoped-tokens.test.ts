@@ -73,6 +73,7 @@ async function setUp(version = 3) {
     lists,
     changes,
     queues,
+    requests,
     admin: new FakeAdmin(),
     onBug,
   });
@@ -157,7 +158,7 @@ async function setUp(version = 3) {
     return isResponse(admitted) ? admitted : await run(routes.handler(sent));
   };
   const http = async (...args: Parameters<typeof open>) => await run(collect(await open(...args)));
-  return { clock, watches, call, open, http, write, settle };
+  return { clock, watches, call, open, http, write, settle, requests };
 }
 
 describe('prefixes', () => {
@@ -231,6 +232,38 @@ describe('prefixes', () => {
       ];
       expect([path, ...answers.map((each) => each.code)]).toEqual([path, code, code, code]);
     }
+  });
+
+  test('a view and a count check need the rights of their reads', async () => {
+    const { call } = await setUp(5);
+    const inView = { consistency: 3 };
+    const [opened] = (await call('ada', Get, inView)).messages;
+    await call('whole', Atomic, { mutations: [set(own)] });
+    const view = { viewVersionstamp: opened?.readVersionstamp, ...inView };
+    const codesAt = async (token: string, at: Uint8Array) => {
+      const checks = [{ count: { prefix: at } }];
+      return [
+        await call(token, Get, { keys: [at], ...view }),
+        await call(token, List, { prefix: at, ...view }),
+        await call(token, Atomic, { checks }),
+        await call(token, kvMethods.Validate, { checks }),
+      ].map(({ code }) => code);
+    };
+    expect(await codesAt('ada', own)).toEqual([OK, OK, OK, OK]);
+    expect(await codesAt('ada', other)).toEqual([denied, denied, denied, denied]);
+    const notFound = grpcCodes.FAILED_PRECONDITION;
+    expect(await codesAt('adam', other)).toEqual([notFound, notFound, OK, OK]);
+  });
+
+  test('a count check works in JSON, and each conflict is counted', async () => {
+    const { http, requests } = await setUp(5);
+    const countChecks = [0, 1].map((count) => ({ prefix: 'public', count, atLeast: count > 0 }));
+    for (const path of ['atomic', 'validate']) {
+      const body = Buffer.from(JSON.stringify({ countChecks }));
+      const response = await http('ada', 'POST', `/v2/json/${path}`, body);
+      expect(Buffer.from(response.body).toString()).toContain('"failedChecks":[1]');
+    }
+    expect(requests.conflicts).toMatchObject({ commits: 1, validations: 1 });
   });
 
   test('a range check in JSON takes what its list returned', async () => {

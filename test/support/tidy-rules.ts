@@ -30,7 +30,6 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'protos/gen',
     'api/indexed-fields',
     'api/model',
-    'api/values',
   ],
   'storage/backup': ['storage', 'raft', 'base', 'api/model'],
   'storage/backup/continuous': ['storage/backup', 'base', 'api', 'api/model', 'storage', 'raft'],

@@ -77,6 +77,16 @@ test('callers that come back at once do not overtake those in line', async () =>
   expect(Math.min(...counts)).toBeGreaterThanOrEqual(18);
 });
 
+const buy = async (tx) => !(await tx.get(['n'])).value && tx.set(['n'], 1);
+
+test('once the seats are sold out, the line empties in a few round trips', async () => {
+  const { kv, settle } = setUp(10);
+  const all = Promise.all(Array.from({ length: 500 }, () => kv.transaction(buy)));
+  let isDone = false;
+  await settle(Promise.race([all.then(() => (isDone = true)), Promise.resolve()]), 200);
+  expect(isDone).toBe(true);
+});
+
 test('a callback that hangs at the head of the line holds the others up for a second', async () => {
   const { kv, settle } = setUp();
   let attempts = 0;
@@ -152,6 +162,33 @@ test('reads are strong, and only those of several snapshots are validated', asyn
   await settle(kv.transaction(async (tx) => [await tx.get(['a']), await tx.get(['b'])]));
   expect(get).toHaveBeenCalledTimes(4);
   expect(commit).not.toHaveBeenCalled();
+});
+
+test('after two conflicts, commits ask for a turn and use it, without a pause between', async () => {
+  const { kv, commit, settle } = setUp(10);
+  for (let left = 5; left > 0; left -= 1) commit.mockResolvedValueOnce(conflict);
+  expect(await settle(kv.transaction(addOne))).toBe(1);
+  const turns = commit.mock.calls.map(([{ turn }]) => turn);
+  expect(turns.map((turn) => turn?.keepMs)).toEqual([undefined, undefined, 230, 0, 230, 0]);
+  expect(turns[3]).toMatchObject({ id: turns[2]?.id, ageMs: (turns[2]?.ageMs ?? 0) + 10 });
+});
+
+test('a view is kept alive during a slow callback, and a lost view means another attempt', async () => {
+  const { kv, clock, get, settle } = setUp();
+  const lost = Object.assign(notApplied('LIMIT_EXCEEDED', ''), { code: 'VIEW_NOT_FOUND' });
+  let views = 0;
+  get.mockImplementation(async (keys, { view }) => {
+    view.versionstamp ??= Uint8Array.of((views += 1));
+    if (keys.length > 0 && views === 1) throw lost;
+    return await Promise.resolve(keys.map((key) => ({ key })));
+  });
+  const report = async (tx) => {
+    await tx.get(['a']).catch(() => undefined);
+    if (views > 1) await pause(clock, 5000);
+    return views;
+  };
+  expect(await settle(kv.transaction(report, { readOnly: true }), 60_000)).toBe(2);
+  expect(get.mock.calls.filter(([keys]) => keys.length === 0)).toHaveLength(4);
 });
 
 test('work that outlives the callback prevents the commit', async () => {

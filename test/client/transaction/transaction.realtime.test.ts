@@ -214,8 +214,12 @@ test('a count stays on the node, whatever the size of its keys', async () => {
 });
 
 test('a count that reaches its limit ignores further entries', async () => {
-  const read: Callback = (tx) => tx.count(rows, { limit: 2 });
-  expect(await disturbed(read, ['r', 1], (tx) => void tx.set(['w'], 1))).toEqual({ attempts: 1 });
+  const outcome = await disturbed(
+    (tx) => tx.count(rows, { limit: 2 }),
+    ['r', 1],
+    (tx) => void tx.set(['w'], 1),
+  );
+  expect(outcome).toEqual({ attempts: 1 });
 });
 
 test.each([
@@ -250,16 +254,17 @@ test.each([
   expect(attempts).toBe(expected);
 });
 
+const readSecond = async (tx: KvTransaction) =>
+  (await tx.get(['x'])).value ?? (await tx.get(['r', 2])).value;
+
 test('a read-only transaction sees earlier writes that were not awaited, and cannot write', async () => {
   const readOnly = { readOnly: true };
   const sets = [1, 2, 3].map((value) => kv.atomic().set(['r', 2], value).commit());
-  const read = async (tx: KvTransaction) =>
-    (await tx.get(['x'])).value ?? (await tx.get(['r', 2])).value;
-  expect(await kv.transaction(read, readOnly)).toBe(3);
+  expect(await kv.transaction(readSecond, readOnly)).toBe(3);
   await Promise.all(sets);
   await expect(kv.transaction((tx) => tx.enqueue(1), readOnly)).rejects.toThrow('cannot write');
   const outdated = kv.transaction(
-    (tx) => read(tx.check({ key: ['r', 2], versionstamp: null })),
+    (tx) => readSecond(tx.check({ key: ['r', 2], versionstamp: null })),
     readOnly,
   );
   await expect(outdated).rejects.toMatchObject({ code: 'CHECK_FAILED' });

@@ -22,6 +22,13 @@ export function denoDriver(kv: Kv): Driver {
   };
 }
 
+const agrees = async (tx: KvTransaction) => {
+  const { value } = await tx.get(registerKey);
+  await sleep(500);
+  const top = await tx.list({ prefix: [ranking.index] }, { reverse: true, limit: 1 }).next();
+  return top.value?.value === value;
+};
+
 /** For the main and the web client. */
 export function kvorumDriver(kv: Kv): Driver {
   return {
@@ -43,12 +50,6 @@ export function kvorumDriver(kv: Kv): Driver {
       });
     },
     async report() {
-      const agrees = async (tx: KvTransaction) => {
-        const { value } = await tx.get(registerKey);
-        await sleep(500);
-        const top = await tx.list({ prefix: [ranking.index] }, { reverse: true, limit: 1 }).next();
-        return top.value?.value === value;
-      };
       return await kv.transaction(agrees, { readOnly: true });
     },
     async addOne(key, midway) {

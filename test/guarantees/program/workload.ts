@@ -202,7 +202,7 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
     await this.#observe('mistake', async () => {
       const nested = driver.addOne?.(key, async () => await driver.addOne?.(key));
       const error = await nested?.catch((failure: unknown) => failure);
-      if (!(error instanceof TypeError)) throw error ?? new Error('the transaction commits');
+      if (!(error instanceof TypeError)) throw new Error('no TypeError', { cause: error });
       // A client that does not know its callers needs three attempts.
       return [1, 3].includes(Number((await driver.getMany([key]))[0]));
     });

@@ -94,7 +94,7 @@ test.each([
     { prefix, start: inside('m'), cursor: 'AmIA' },
     'cursor out of bounds',
   ],
-  ['an unknown consistency', { prefix, consistency: 3 }, 'The consistency 3 is unknown.'],
+  ['an unknown consistency', { prefix, consistency: 9 }, 'The consistency 9 is unknown.'],
 ])('a list with %s is refused', (_name, request, message) => {
   expect(() => decodeListRequest(ListRequest.encode(request).finish())).toThrow(refusal(message));
 });

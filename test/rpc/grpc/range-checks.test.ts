@@ -98,6 +98,8 @@ test.each(methods)(
     const cases: [wire.ICheck[], RegExp][] = [
       [[{ key: prefix, range: { prefix } }], /either a range/],
       [[{ range: {} }], /Selector must/],
+      [[{ key: prefix, count: { prefix } }], /no other field/],
+      [many(2, () => ({ count: { prefix, count: 50_001 } })), /100002, 100000 are/],
       [[{ range: { prefix, entries: entriesOf(2, 1) } }], /order of the list/],
       [[{ range: { prefix: key('email'), entries: entriesOf(1) } }], /entry .* outside/],
       [[{ range: { prefix, lastKey: key('z') } }], /last key .* outside/],

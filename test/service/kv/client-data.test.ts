@@ -1,11 +1,12 @@
 /** A handler that checks nothing still reaches only what its grant allows (U-3). */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { PermissionDeniedError } from '../../../api/index.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { KeyPrefixes } from '../../../service/access/key-prefixes.ts';
 import { ClientData, defaultAccess } from '../../../service/index.ts';
 import type { DataCommand, Grant, KeyReads } from '../../../service/index.ts';
+import { countCheckOf } from '../../../storage/index.ts';
 import { FakeGateway } from '../../rpc/grpc/fake-gateway.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -42,6 +43,19 @@ test('serves what the grant covers', async () => {
   expect(await data.write(grantOf(), deletionOf(own), { deadline })).toMatchObject({
     kind: 'committed',
   });
+});
+
+test("a user's turn protects only what the user may write", async () => {
+  const write = vi.spyOn(gateway, 'write');
+  const holder = { database: 0, secret: '', subject: 'ada', read: [own, other], write: [own] };
+  const grant = { ...defaultAccess, prefixes: new KeyPrefixes(holder, () => noIndexes) };
+  const checks = [own, other].flatMap((key) => [
+    { key, versionstamp: undefined },
+    countCheckOf(listOf(key), { count: 0, atLeast: false }),
+  ]);
+  const turn = { id: 1, ageMs: 0, keepMs: 1, unprotected: [] };
+  await data.write(grant, { ...deletionOf(own), checks } as DataCommand, { deadline, turn });
+  expect(write.mock.lastCall?.[1].turn?.unprotected).toEqual([2, 3]);
 });
 
 test.each<[string, (state: KeyReads) => unknown]>([

@@ -15,7 +15,7 @@ const stale = (name) => ({ key: key(name), versionstamp: new Uint8Array(10) });
 const on = (name) => commitOf([stale(name)], mutation('set', [name], 1));
 const turnOf = (id, more = {}) => ({ id, ageMs: 0, keepMs: 1000, unprotected: [], ...more });
 
-async function send(name, command, { leftMs = 10_000, ...times } = {} as Record<string, any>) {
+async function send(name, command, { leftMs = 10_000, ...times } = {}) {
   const { gateway, clock } = leader.node;
   const deadline = asMonotonicMs(clock.monotonic() + leftMs);
   const note = () => settled.push(name);

@@ -39,8 +39,8 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-3: a transaction's verdict ignores what unapplied entries add to an index",
-    file: 'storage/kv/range-checks/tracked-range',
-    find: `pointersOf(write, this.index)`,
+    file: 'storage/kv/range-checks/scanned-span',
+    find: `pointersOf(write, index)`,
     replace: `[]`,
     foundAs: 'A-1',
   },
