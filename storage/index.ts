@@ -170,7 +170,11 @@ export {
   readSummaries,
 } from './kv/queue/queue-reader.ts';
 export type { PageOf, StoredMessage } from './kv/queue/queue-reader.ts';
-export { attemptsOfMessage, decodeQueuedMessage } from './kv/queue/queued-message.ts';
+export {
+  attemptsOfMessage,
+  decodeQueuedMessage,
+  leaseOfMessage,
+} from './kv/queue/queued-message.ts';
 export type { QueuedMessage } from './kv/queue/queued-message.ts';
 export type { Schedule, ScheduleCommand, ScheduleResult } from './kv/model/schedule.ts';
 export type { IndexCommand } from './kv/model/index-command.ts';

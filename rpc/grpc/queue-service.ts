@@ -174,7 +174,10 @@ export class QueueService {
   ): Promise<wire.IExtendResponse> {
     const deliveries = requireDeliveries('deliveries', request.extend?.deliveries ?? []);
     const { slot, requireSame } = this.#pin(access);
-    const failed = await this.#deps.hub.extend(slot, deliveries, deadline);
+    const { gateway, hub } = this.#deps;
+    // A deposed leader would renew a lease whose end the next leader has already set.
+    if (!hub.areUnordered(slot, deliveries)) await gateway.readBarrier({ deadline });
+    const failed = await hub.extend(slot, deliveries, deadline);
     requireSame();
     return { failed };
   }

@@ -1,6 +1,6 @@
 /**
  * The queue dispatch protocol between a node with consumers and the leader, which may be the same node. The leader
- * tracks claims in memory only (N-4): a message whose claim is lost is delivered again.
+ * tracks claims in memory (N-4): a message whose claim is lost is delivered again, unless it is ordered (A-17).
  */
 import type { LogIndex } from '../../base/brand.ts';
 

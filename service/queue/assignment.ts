@@ -2,9 +2,9 @@
 import { claimsMax } from '../../api/index.ts';
 import { asTerm } from '../../base/brand.ts';
 import { Turns } from '../../base/turns.ts';
-import type { QueueChange } from '../../storage/index.ts';
-import { commitIndexOf, encodeDelivery, queueNameOf } from '../../storage/index.ts';
-import type { Claims } from './claims.ts';
+import type { Delivery, QueueChange } from '../../storage/index.ts';
+import { commitIndexOf, decodeQueueKey, encodeDelivery, queueNameOf } from '../../storage/index.ts';
+import { isLogged, type Claims } from './claims.ts';
 import type {
   Claim,
   Consumer,
@@ -12,7 +12,7 @@ import type {
   DispatcherDeps,
   Leadership,
 } from './dispatch-state.ts';
-import { QueueFeed } from './feed.ts';
+import { QueueFeed, type FoundMessage } from './feed.ts';
 
 /** The grace period for consumers to report their deliveries to a new leader. */
 const newLeaderGraceMs = 200;
@@ -85,13 +85,14 @@ export class Assignment {
     }
   }
 
-  /** While the slot was frozen, its messages changed without a report, and rejections had no effect. */
+  /** While the slot was frozen, its messages changed without a report, and entries had no effect. Leases are inherited anew. */
   thaw(slot: number): void {
     const { clock, state } = this.#deps;
     this.#thawing.set(slot, clock.monotonic() + moveGraceMs);
     for (const claim of this.#claims.byKey.values()) {
       if (claim.database !== slot) continue;
-      if (claim.consumer === undefined || !state.holds(claim)) this.#claims.release(claim);
+      if (claim.consumer === undefined || isLogged(claim) || !state.holds(claim))
+        this.#claims.release(claim);
     }
     for (const queue of this.#queues.values()) {
       if (queue.database !== slot) continue;
@@ -135,6 +136,7 @@ export class Assignment {
       return;
     }
     consumer.credit = Math.min(consumer.credit + count, claimsMax);
+    if (consumer.isLeasing === true) return;
     consumer.queue.waiting.add(consumer);
     this.#serveSoon(consumer.queue);
   }
@@ -156,13 +158,24 @@ export class Assignment {
 
   /** Makes these messages available to other consumers. */
   free(claims: readonly Claim[]): void {
+    this.#claims.endLeases(claims.filter(isLogged));
     for (const claim of claims) {
+      if (isLogged(claim)) continue;
       this.#claims.release(claim);
       const queue = this.#queues.get(queueNameOf(claim.key));
       if (queue === undefined) continue;
-      queue.feed.onChanged({ key: claim.key, attempts: claim.attempts });
+      queue.feed.onChanged({ key: claim.key, attempts: claim.attempts, leaseMs: claim.loggedMs });
       this.#serveSoon(queue);
     }
+  }
+
+  /** Claims a delivery that has no claim, if the log has a lease for it. */
+  inherit({ key, attempts }: Delivery): Claim | undefined {
+    const leaseMs = this.#deps.state.leaseOf({ key, attempts }) ?? 0;
+    if (leaseMs === 0) return undefined;
+    const { database, topic } = decodeQueueKey(key);
+    this.#claims.inherit(this.queueOf(database, topic), [{ key, attempts, leaseMs }]);
+    return this.#claims.byKey.get(key);
   }
 
   isOfThisTerm(key: string, slot: number): boolean {
@@ -202,29 +215,62 @@ export class Assignment {
       this.#paused.add(queue);
       return false;
     };
-    const assigned = new Map<Consumer, Uint8Array[]>();
+    const assigned = new Map<Consumer, Claim[]>();
+    const leased: FoundMessage[] = [];
     let done = work.queue;
     for (const consumer of waiting) {
       if (done >= workLeft && assigned.size > 0) {
         this.#serveSoon(queue);
         break;
       }
-      const message = feed.take(isAllowed);
+      let message = feed.take(isAllowed);
+      // One read of the feed bounds this loop.
+      for (; message?.leaseMs !== undefined && message.leaseMs > 0; message = feed.take(isAllowed))
+        leased.push(message);
       if (message === undefined) break;
-      this.#claims.add(consumer, message, false);
-      const deliveries = assigned.get(consumer) ?? [];
-      done += deliveries.length === 0 ? work.consumer : work.message;
-      deliveries.push(encodeDelivery(message));
-      assigned.set(consumer, deliveries);
+      const claims = assigned.get(consumer) ?? [];
+      done += claims.length === 0 ? work.consumer : work.message;
+      claims.push(this.#claims.add(consumer, message, false));
+      assigned.set(consumer, claims);
       consumer.credit -= 1;
       // Moves it to the end of the set, where this loop visits it again.
       waiting.delete(consumer);
       if (consumer.credit > 0) waiting.add(consumer);
     }
-    const { appliedIndex } = this.#deps.state;
-    for (const [{ id, handlers }, deliveries] of assigned) {
-      handlers.onEvent({ kind: 'handOut', consumer: id, deliveries, appliedIndex });
+    if (leased.length > 0) this.#claims.inherit(queue, leased);
+    for (const [consumer, claims] of assigned) {
+      const ordered = claims.filter((claim) => this.#claims.needsLog(claim));
+      if (ordered.length === 0) this.#handOut(consumer, claims);
+      else {
+        consumer.isLeasing = true;
+        waiting.delete(consumer);
+        this.#claims.logLeases(consumer, ordered, () => this.#onLeased(consumer, claims));
+      }
     }
     return done;
+  }
+
+  #onLeased(consumer: Consumer, claims: readonly Claim[]): void {
+    const { state } = this.#deps;
+    consumer.isLeasing = false;
+    const held = claims.filter(
+      (claim) => consumer.claims.has(claim) && this.#claims.byKey.get(claim.key) === claim,
+    );
+    if (!consumer.queue.consumers.has(consumer)) {
+      this.free(held);
+      return;
+    }
+    // After the seal of a move, the entry has no effect. `thaw` releases those claims.
+    const leased = held.filter((claim) => !isLogged(claim) || state.leaseOf(claim) !== 0);
+    const credit = consumer.credit + claims.length - leased.length;
+    consumer.credit = 0;
+    this.grant(consumer, credit);
+    if (leased.length > 0) this.#handOut(consumer, leased);
+  }
+
+  #handOut({ id, handlers }: Consumer, claims: readonly Claim[]): void {
+    const { appliedIndex } = this.#deps.state;
+    const deliveries = claims.map(encodeDelivery);
+    handlers.onEvent({ kind: 'handOut', consumer: id, deliveries, appliedIndex });
   }
 }

@@ -1,24 +1,46 @@
-/** The leader's claims: their leases, each database's share, and the rejection of a message whose claim is lost. */
+/** The leader's claims: their leases, each database's share, and the log entries that store or end a claim. */
 import { claimsMax } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
+import type { Term } from '../../base/brand.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { Delivery, InternalCommand } from '../../storage/index.ts';
 import { decodeDelivery, encodeCommand, encodeDelivery } from '../../storage/index.ts';
-import type { Claim, Consumer, DispatcherDeps, Leadership } from './dispatch-state.ts';
+import type { DispatchHandlers } from '../ports/dispatch.ts';
+import type {
+  Claim,
+  Consumer,
+  DispatchedQueue,
+  DispatcherDeps,
+  Leadership,
+} from './dispatch-state.ts';
+import type { FoundMessage } from './feed.ts';
 import { endOfBatch } from './rejection-batch.ts';
 
 /** How often claims are checked for expiry. */
 export const tickMs = 100;
-/** The delay before a failed rejection is proposed again. */
+/** The delay before a failed entry is proposed again. */
 const retryMs = 100;
 /** A database's dispatch pauses at its share of this many claims. Those of stateless consumers count toward no node's limit. */
 const clusterClaimsMax = 5 * claimsMax;
+/** Leases in one log entry, which stores their messages again. */
+const leasesMax = 64;
 const leaseExpired = 'the lease expired';
+const nobody: DispatchHandlers = { onEvent: () => undefined, onEnd: () => undefined };
+
+type Entry = { readonly count: number; readonly command: InternalCommand };
+
+export function isLogged({ loggedMs = 0 }: Claim): boolean {
+  return loggedMs > 0;
+}
 
 export class Claims {
+  /** Consumers that have lost their node and still have claims. */
+  readonly orphans = new Set<Consumer>();
   readonly #deps: DispatcherDeps;
   readonly #leadership: Readonly<Leadership>;
   readonly #byKey = new Map<string, Claim>();
+  /** Claims with a longer lease than the log has: after a resume, or from before the cluster version allowed it. */
+  readonly #unlogged = new Set<Claim>();
   #shares = new FairShare(clusterClaimsMax);
   #tickCount = 0;
 
@@ -37,14 +59,44 @@ export class Claims {
 
   clear(): void {
     this.#byKey.clear();
+    this.#unlogged.clear();
+    this.orphans.clear();
     this.#shares = new FairShare(clusterClaimsMax);
   }
 
   onTick(): void {
     this.#tickCount += 1;
+    if (this.#unlogged.size === 0 || !this.#logsLeases) return;
+    const holders = new Set(Array.from(this.#unlogged, ({ consumer }) => consumer));
+    for (const holder of holders) {
+      if (holder === undefined) continue;
+      const unlogged = [...holder.claims].filter((claim) => this.#unlogged.has(claim));
+      this.logLeases(holder, unlogged, () => undefined);
+    }
   }
 
-  add(consumer: Consumer, { key, attempts }: Delivery, isConfirmed: boolean): void {
+  /** No consumer outlives an embedded node, so it needs no lease in the log. */
+  get #logsLeases(): boolean {
+    const { state, isEmbedded = false } = this.#deps;
+    return !isEmbedded && state.clusterVersion >= featureVersions.orderedLeases;
+  }
+
+  /** True if the claim's lease belongs in the log, and is not there yet. */
+  needsLog(claim: Claim): boolean {
+    return this.#unlogged.has(claim) && this.#logsLeases;
+  }
+
+  /** Calls `onDone` once the entries are applied, or cannot be. Does not call it if the term ends first. */
+  logLeases(consumer: Consumer, claims: readonly Claim[], onDone: () => void): void {
+    for (const claim of claims) {
+      claim.loggedMs = consumer.claimMs;
+      this.#unlogged.delete(claim);
+    }
+    this.#propose(claims, (left) => this.#leaseEntry(left, consumer.claimMs), onDone);
+  }
+
+  add(consumer: Consumer, message: FoundMessage, isConfirmed: boolean): Claim {
+    const { key, attempts, leaseMs } = message;
     const until = this.leaseTime() + consumer.claimMs;
     const { database } = consumer.queue;
     const claim: Claim = {
@@ -58,11 +110,42 @@ export class Claims {
       isConfirmed,
       successors: undefined,
       isGivenBack: false,
+      loggedMs: leaseMs,
+      isInherited: false,
     };
-    // A resumed claim replaces an orphan's.
-    if (!this.#byKey.has(key)) this.#shares.add(database, 1);
+    this.#shares.add(database, 1);
     this.#byKey.set(key, claim);
+    this.#assign(claim, consumer);
+    return claim;
+  }
+
+  /** Claims messages for the unknown holders of the leases in their records. The leases count from `inheritedAt`. */
+  inherit(queue: DispatchedQueue, messages: readonly FoundMessage[]): void {
+    const holders = new Map<number, Consumer>();
+    for (const message of messages) {
+      const claimMs = message.leaseMs ?? 0;
+      const holder = holders.get(claimMs) ?? {
+        id: 0,
+        queue,
+        claimMs,
+        handlers: nobody,
+        claims: new Set(),
+        credit: 0,
+      };
+      holders.set(claimMs, holder);
+      const claim = this.add(holder, message, true);
+      claim.until = this.#leadership.inheritedAt + claimMs;
+      claim.isInherited = true;
+      queue.feed.withhold(message.key);
+    }
+    for (const holder of holders.values()) this.orphans.add(holder);
+    queue.orphanCount += holders.size;
+  }
+
+  #assign(claim: Claim, consumer: Consumer): void {
     consumer.claims.add(claim);
+    if (claim.loggedMs !== undefined && claim.loggedMs < consumer.claimMs)
+      this.#unlogged.add(claim);
   }
 
   /** Starts a new lease, held by `consumer`. */
@@ -74,14 +157,21 @@ export class Claims {
     claim.error = leaseExpired;
     claim.isConfirmed = true;
     claim.isGivenBack = false;
-    consumer.claims.add(claim);
+    claim.isInherited = false;
+    this.#unlogged.delete(claim);
+    this.#assign(claim, consumer);
   }
 
-  extend(database: number, deliveries: readonly Uint8Array[]): readonly number[] {
+  /** `inherit` is asked for a delivery that has no claim. */
+  extend(
+    database: number,
+    deliveries: readonly Uint8Array[],
+    inherit: (delivery: Delivery) => Claim | undefined,
+  ): readonly number[] {
     const now = this.leaseTime();
     return deliveries.flatMap((bytes, position) => {
       const delivery = decodeDelivery(database, bytes);
-      const claim = delivery && this.#byKey.get(delivery.key);
+      const claim = delivery && (this.#byKey.get(delivery.key) ?? inherit(delivery));
       const consumer = claim?.consumer;
       const isHeld = claim !== undefined && claim.attempts === delivery?.attempts;
       if (!isHeld || consumer === undefined) return [position];
@@ -92,6 +182,7 @@ export class Claims {
 
   release(claim: Claim): void {
     claim.consumer?.claims.delete(claim);
+    this.#unlogged.delete(claim);
     if (this.#byKey.delete(claim.key)) this.#shares.add(claim.database, -1);
   }
 
@@ -105,42 +196,78 @@ export class Claims {
     return this.#deps.isEmbedded === true ? this.#deps.clock.wall() + claimMs : 0;
   }
 
-  /** Rejects these messages. They stay claimed until the rejection is applied, so they are not redelivered early. */
+  /** Rejects these messages, except that an inherited lease uses up no attempt. */
   forfeit(claims: readonly Claim[]): void {
     if (claims.length === 0) return;
+    this.endLeases(claims.filter(({ isInherited }) => isInherited));
+    this.#end(
+      claims.filter(({ isInherited }) => !isInherited),
+      (left) => this.#rejectionEntry(left),
+    );
+  }
+
+  /** Takes these leases out of the log, which makes their messages available again. */
+  endLeases(claims: readonly Claim[]): void {
+    this.#end(claims, (left) => this.#leaseEntry(left, 0));
+  }
+
+  /** The messages stay claimed until the entry is applied, so they are not redelivered early. */
+  #end(claims: readonly Claim[], entryOf: (left: readonly Claim[]) => Entry): void {
     for (const claim of claims) {
       claim.consumer?.claims.delete(claim);
       claim.consumer = undefined;
     }
     for (const database of new Set(claims.map((claim) => claim.database))) {
       const lost = claims.filter((claim) => claim.database === database);
-      this.#reject(database, lost);
+      this.#propose(lost, entryOf, () => undefined);
     }
   }
 
-  /** Proposes one batch at a time, so that the resulting writes never flood the nodes. */
-  #reject(database: number, claims: readonly Claim[], start = 0): void {
-    const { clock, propose, state } = this.#deps;
-    const { term } = this.#leadership;
-    const end = endOfBatch(claims, start, state.sizeOfRejection);
-    if (end === start || this.#leadership.frozen.has(database)) return;
-    const batch = claims.slice(start, end);
-    const deliveries = batch.map(encodeDelivery);
+  #rejectionEntry(claims: readonly Claim[]): Entry {
+    const { state } = this.#deps;
+    const batch = claims.slice(0, endOfBatch(claims, 0, state.sizeOfRejection));
     const errors =
       state.clusterVersion < featureVersions.queueErrors ? [] : batch.map(({ error }) => error);
-    const command: InternalCommand = { kind: 'rejectMessages', term, database, deliveries, errors };
+    return {
+      count: batch.length,
+      command: { kind: 'rejectMessages', errors, ...this.#name(batch) },
+    };
+  }
+
+  #leaseEntry(claims: readonly Claim[], leaseMs: number): Entry {
+    const batch = claims.slice(0, leasesMax);
+    return {
+      count: batch.length,
+      command: { kind: 'leaseMessages', leaseMs, ...this.#name(batch) },
+    };
+  }
+
+  #name(batch: readonly Claim[]): { term: Term; database: number; deliveries: Uint8Array[] } {
+    const { term } = this.#leadership;
+    return { term, database: batch[0]?.database ?? 0, deliveries: batch.map(encodeDelivery) };
+  }
+
+  /** Proposes one entry at a time for the claims of one database, so that the resulting writes never flood the nodes. */
+  #propose(
+    claims: readonly Claim[],
+    entryOf: (left: readonly Claim[]) => Entry,
+    onDone: () => void,
+  ): void {
+    const { clock, propose } = this.#deps;
+    const { term, frozen } = this.#leadership;
+    // A message that was settled meanwhile has no claim.
+    const left = claims.filter((claim) => this.#byKey.get(claim.key) === claim);
+    if (left[0] === undefined || frozen.has(left[0].database)) {
+      onDone();
+      return;
+    }
+    const { count, command } = entryOf(left);
+    const continueAt = (start: number): void => {
+      if (term === this.#leadership.term) this.#propose(left.slice(start), entryOf, onDone);
+    };
     propose(term, encodeCommand(command), (isApplied) => {
-      if (term !== this.#leadership.term) return;
-      if (isApplied) {
-        this.#reject(database, claims, end);
-        return;
-      }
-      clock.after(retryMs, () => {
-        if (term !== this.#leadership.term) return;
-        // A message that was settled meanwhile has no claim.
-        const left = claims.slice(start).filter((claim) => this.#byKey.get(claim.key) === claim);
-        this.#reject(database, left);
-      });
+      if (isApplied) continueAt(count);
+      else if (term === this.#leadership.term) clock.after(retryMs, () => continueAt(0));
     });
   }
 }

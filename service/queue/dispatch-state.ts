@@ -8,7 +8,7 @@ import type { SizeOfRejection } from './rejection-batch.ts';
 
 export type Claim = Delivery & {
   readonly database: number;
-  /** Undefined while the message's rejection is pending. */
+  /** Undefined while the entry that ends the claim is pending. */
   consumer: Consumer | undefined;
   /** The expiry, in `Claims.leaseTime`. */
   until: number;
@@ -22,6 +22,10 @@ export type Claim = Delivery & {
   successors: readonly Consumer[] | undefined;
   /** A successor has given the message back since the last renewal. */
   isGivenBack: boolean;
+  /** The lease that is in the log, or on its way there; 0 if there is none. Undefined for an unordered message. */
+  loggedMs: number | undefined;
+  /** Only the log knows of this lease, so the message may never have reached a consumer. */
+  isInherited: boolean;
 };
 
 export type Consumer = {
@@ -33,6 +37,8 @@ export type Consumer = {
   claims: Set<Claim>;
   /** How many more messages it accepts. */
   credit: number;
+  /** Its messages wait for their leases to commit. It gets no others meanwhile, which would overtake them. */
+  isLeasing?: boolean;
 };
 
 export type DispatchedQueue = {
@@ -52,6 +58,11 @@ export type Leadership = {
   term: Term;
   /** The slots that a move has frozen. */
   frozen: ReadonlySet<number>;
+  /**
+   * The last time at which it may have taken over leases, in `Claims.leaseTime`: by an election, a move or a restore.
+   * Their holders may have renewed them until then, so they start again. That compares no two nodes' clocks.
+   */
+  inheritedAt: number;
 };
 
 export type DispatcherDeps = {
@@ -64,6 +75,8 @@ export type DispatcherDeps = {
     readonly now: number;
     readonly openView: () => ReadView;
     readonly holds: (delivery: Delivery) => boolean;
+    /** See `leaseOfMessage`. Undefined for a stale delivery too. */
+    readonly leaseOf: (delivery: Delivery) => number | undefined;
     readonly sizeOfRejection: SizeOfRejection;
   };
   readonly catalog: () => Pick<CatalogReads, 'directory' | 'slots'>;

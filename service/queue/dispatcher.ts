@@ -9,6 +9,9 @@
  *   the leader changes       consumers report what they hold, and all other messages are redelivered
  *   the database moves       nothing is delivered or rejected while it is frozen; then as after a change of leader
  *
+ * An ordered message is handed out only once the log has the length of its lease (A-17). A later leader that finds such
+ * a lease claims the message for the unknown holder. Renewals need no entry, because that leader starts the lease again.
+ *
  * A new leader dispatches nothing until it has applied an entry of its own term, because it may not have applied all
  * acknowledgements before that. It then gives consumers a grace period to report what they hold. Messages of its
  * own term need none, since no earlier leader can have delivered them.
@@ -20,26 +23,24 @@ import type { QueueChange } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
 import type { ConsumerEnd, DispatchHandlers, DispatchLink } from '../ports/dispatch.ts';
 import { Assignment } from './assignment.ts';
-import { Claims, tickMs } from './claims.ts';
+import { Claims, isLogged, tickMs } from './claims.ts';
 import { DispatchSession } from './dispatch-session.ts';
 import type { SessionPorts, StartRequest } from './dispatch-session.ts';
 import type { Claim, Consumer, DispatcherDeps, Leadership } from './dispatch-state.ts';
 import { inspect } from './inspection.ts';
 import { Presence } from './presence.ts';
 
-/** How long a claim outlives its node if the message is not known to have reached the client. */
+/** How long an unordered message's claim outlives its node if the message is not known to have reached the client. */
 export const unconfirmedGraceMs = 3000;
 
 const disconnected = 'the consumer disconnected';
 
 export class Dispatcher {
   readonly #deps: DispatcherDeps;
-  readonly #leadership: Leadership = { term: asTerm(0), frozen: new Set() };
+  readonly #leadership: Leadership = { term: asTerm(0), frozen: new Set(), inheritedAt: 0 };
   readonly #claims: Claims;
   readonly #assignment: Assignment;
   readonly #sessions = new Set<DispatchSession<Consumer>>();
-  /** Consumers that have lost their node and still have claims. */
-  readonly #orphans = new Set<Consumer>();
   #timer: Timer | undefined;
   #isStopped = false;
   readonly #presence: Presence;
@@ -96,6 +97,7 @@ export class Dispatcher {
     if (this.#leadership.term === 0) return;
     const before = this.#leadership.frozen;
     this.#leadership.frozen = frozen;
+    this.#leadership.inheritedAt = this.#claims.leaseTime();
     for (const slot of before) if (!frozen.has(slot)) this.#assignment.thaw(slot);
   }
 
@@ -124,7 +126,7 @@ export class Dispatcher {
   }
 
   #orphanedClaims(): Claim[] {
-    return [...this.#orphans].flatMap(({ claims }) => Array.from(claims));
+    return [...this.#claims.orphans].flatMap(({ claims }) => Array.from(claims));
   }
 
   /** Drops all sessions and claims for good: peers can still connect while the state machine closes. */
@@ -139,7 +141,6 @@ export class Dispatcher {
     this.#sessions.clear();
     this.#assignment.clear();
     this.#claims.clear();
-    this.#orphans.clear();
     this.#leadership.frozen = new Set();
     for (const session of sessions) session.onStepDown();
   }
@@ -150,12 +151,14 @@ export class Dispatcher {
     giveBack: (consumer, deliveries) => this.#giveBack(consumer, deliveries),
     end: (consumer, end) => this.#end(consumer, end),
     orphan: (consumer) => this.#orphan(consumer),
-    extend: (database, deliveries) => this.#claims.extend(database, deliveries),
+    extend: (database, deliveries) =>
+      this.#claims.extend(database, deliveries, (delivery) => this.#assignment.inherit(delivery)),
     inspect: (database, inspection) => {
       const parts = {
         claims: this.#claims,
         assignment: this.#assignment,
         presence: this.#presence,
+        leadership: this.#leadership,
       };
       return inspect({ ...this.#deps, ...parts }, database, inspection);
     },
@@ -163,25 +166,24 @@ export class Dispatcher {
 
   #start(request: StartRequest, handlers: DispatchHandlers): Consumer {
     const { consumer: id, database, topic, claimMs, held } = request;
+    const { state } = this.#deps;
     const queue = this.#assignment.queueOf(database, topic);
     const consumer: Consumer = { id, queue, claimMs, handlers, claims: new Set(), credit: 0 };
     queue.consumers.add(consumer);
     for (const bytes of held) {
       const delivery = decodeDelivery(database, bytes);
       // Skips settled messages. The first claim wins, unless it belongs to an orphan, which this consumer is resuming.
-      if (delivery === undefined || !this.#deps.state.holds(delivery)) continue;
+      if (delivery === undefined || !state.holds(delivery)) continue;
       const claim = this.#claims.byKey.get(delivery.key);
-      if (claim !== undefined) {
-        if (claim.consumer === undefined) continue;
-        if (!this.#orphans.has(claim.consumer)) {
-          claim.successors = [...(claim.successors ?? []).filter(isConnected), consumer];
-          this.#claims.renew(claim, claim.consumer);
-          continue;
-        }
-        claim.consumer.claims.delete(claim);
+      if (claim === undefined) {
+        queue.feed.withhold(delivery.key);
+        this.#claims.add(consumer, { leaseMs: state.leaseOf(delivery), ...delivery }, true);
+      } else if (claim.consumer === undefined) continue;
+      else if (this.#claims.orphans.has(claim.consumer)) this.#claims.renew(claim, consumer);
+      else {
+        claim.successors = [...(claim.successors ?? []).filter(isConnected), consumer];
+        this.#claims.renew(claim, claim.consumer);
       }
-      queue.feed.withhold(delivery.key);
-      this.#claims.add(consumer, delivery, true);
     }
     return consumer;
   }
@@ -229,12 +231,12 @@ export class Dispatcher {
     this.#passOn(consumer);
     const until = this.#claims.leaseTime() + unconfirmedGraceMs;
     for (const claim of consumer.claims) {
-      if (!claim.isConfirmed) claim.until = Math.min(claim.until, until);
+      if (!claim.isConfirmed && !isLogged(claim)) claim.until = Math.min(claim.until, until);
       claim.error = disconnected;
     }
     consumer.claims = new Set([...consumer.claims].toSorted((a, b) => a.until - b.until));
     if (consumer.claims.size > 0) {
-      this.#orphans.add(consumer);
+      this.#claims.orphans.add(consumer);
       consumer.queue.orphanCount += 1;
     }
     this.#assignment.leave(consumer);
@@ -250,10 +252,10 @@ export class Dispatcher {
       for (const { consumers } of this.#assignment.queues.values()) {
         for (const { claims } of consumers) this.#claims.forfeit(expiredOf(claims, now));
       }
-      for (const orphan of this.#orphans) {
+      for (const orphan of this.#claims.orphans) {
         this.#claims.forfeit(expiredOf(orphan.claims, now));
         if (orphan.claims.size > 0) continue;
-        this.#orphans.delete(orphan);
+        this.#claims.orphans.delete(orphan);
         orphan.queue.orphanCount -= 1;
         this.#assignment.closeIfUnused(orphan.queue);
       }

@@ -5,6 +5,7 @@
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import type {
+  Delivery,
   PageOf,
   QueueChange,
   QueueName,
@@ -14,6 +15,7 @@ import type {
 import {
   attemptsOfMessage,
   decodeQueueKey,
+  leaseOfMessage,
   messagesRange,
   readMessages,
   ViewEndedError,
@@ -27,6 +29,8 @@ const waitMsMax = 60_000;
 
 /** Sorts after every key, because key characters are bytes. */
 const afterAll = '\uFFFF';
+
+export type FoundMessage = Delivery & Pick<QueueChange, 'leaseMs'>;
 
 export type QueueFeedDeps = {
   readonly clock: Clock;
@@ -43,8 +47,8 @@ export type QueueFeedDeps = {
 export class QueueFeed {
   readonly #queue: QueueName;
   readonly #deps: QueueFeedDeps;
-  /** The messages found and not yet taken, in order, with their attempt counts. */
-  readonly #ready = new Map<string, number>();
+  /** The messages found and not yet taken, in order. */
+  readonly #ready = new Map<string, FoundMessage>();
   /** The cursor: every message with a smaller key has been found. */
   #next: string;
   /** Buffers changes during a read; undefined at other times. */
@@ -65,18 +69,15 @@ export class QueueFeed {
   }
 
   /** Returns the next message if `isAllowed`. If there is none, `onReady` is called when there may be one. */
-  take(
-    isAllowed: (key: string) => boolean,
-  ): { readonly key: string; readonly attempts: number } | undefined {
-    const [first] = this.#ready;
+  take(isAllowed: (key: string) => boolean): FoundMessage | undefined {
+    const [first] = this.#ready.values();
     if (first === undefined) {
       if (!this.#isDrained && this.#changed === undefined && !this.#isClosed) void this.#read();
       return undefined;
     }
-    const [key, attempts] = first;
-    if (!isAllowed(key)) return undefined;
-    this.#ready.delete(key);
-    return { key, attempts };
+    if (!isAllowed(first.key)) return undefined;
+    this.#ready.delete(first.key);
+    return first;
   }
 
   /** Call when a message was added, removed or released. */
@@ -116,9 +117,10 @@ export class QueueFeed {
   }
 
   /** Applies a change. While the queue is drained, a new due message becomes ready without a read. */
-  #applyChange({ key, attempts }: QueueChange): void {
+  #applyChange({ key, attempts, leaseMs }: QueueChange): void {
     this.#ready.delete(key);
-    if (attempts === undefined) return;
+    // A claimed message changes when its lease is written.
+    if (attempts === undefined || this.#deps.isClaimed(key)) return;
     if (key < this.#next) {
       this.#rewind(key);
       return;
@@ -129,7 +131,7 @@ export class QueueFeed {
     // A delayed message with a smaller key may have become due meanwhile, in which case the queue is reread.
     else if (this.#ready.size < readCountMax && key < this.#firstLater) {
       this.#next = `${key}\0`;
-      this.#ready.set(key, attempts);
+      this.#ready.set(key, { key, attempts, leaseMs });
     } else this.#isDrained = false;
   }
 
@@ -178,7 +180,9 @@ export class QueueFeed {
         return;
       }
       this.#next = `${key}\0`;
-      if (!isClaimed(key)) this.#ready.set(key, attemptsOfMessage(record));
+      if (isClaimed(key)) continue;
+      const attempts = attemptsOfMessage(record);
+      this.#ready.set(key, { key, attempts, leaseMs: leaseOfMessage(record) });
     }
   }
 

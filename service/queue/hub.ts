@@ -46,6 +46,8 @@ export type QueueHubDeps = {
   readonly gateway: Pick<Gateway, 'whenApplied' | 'state'>;
   readonly changes: Pick<QueueChanges, 'listen'>;
   readonly holds: (delivery: Delivery) => boolean;
+  /** See `leaseOfMessage`. Undefined for a stale delivery too. */
+  readonly leaseOf: (delivery: Delivery) => number | undefined;
   /** This node's dispatcher. */
   readonly dispatcher: Pick<
     Dispatcher,
@@ -199,6 +201,15 @@ export class QueueHub {
     if (options.claimMs <= unconfirmedGraceMs) return;
     // No extension has the number 0, so the response is ignored.
     this.#send([{ kind: 'extend', request: 0, database: options.database, deliveries }]);
+  }
+
+  /** False also if this node does not have one of the messages yet. */
+  areUnordered(database: number, deliveries: readonly Uint8Array[]): boolean {
+    const { holds, leaseOf } = this.#deps;
+    return deliveries.every((bytes) => {
+      const delivery = decodeDelivery(database, bytes);
+      return delivery === undefined || (holds(delivery) && leaseOf(delivery) === undefined);
+    });
   }
 
   /** Renews the claims on these deliveries. Returns the positions of those without one. Throws `NoLeaderError`. */

@@ -4,13 +4,14 @@ import { decodeDelivery, decodeQueueKey, queueNameOf } from '../../storage/index
 import type { Activity, Inspection } from '../ports/dispatch.ts';
 import type { Assignment } from './assignment.ts';
 import type { Claims } from './claims.ts';
-import type { DispatcherDeps } from './dispatch-state.ts';
+import type { DispatcherDeps, Leadership } from './dispatch-state.ts';
 import type { Presence } from './presence.ts';
 
 type Parts = Pick<DispatcherDeps, 'clock' | 'state'> & {
   readonly claims: Claims;
   readonly assignment: Assignment;
   readonly presence: Presence;
+  readonly leadership: Leadership;
 };
 
 export function inspect(
@@ -46,12 +47,14 @@ function stateOf(
   database: number,
   delivery: Delivery,
 ): 'running' | 'due' | 'delayed' | undefined {
-  const { clock, state, claims, assignment, presence } = parts;
+  const { clock, state, claims, assignment, presence, leadership } = parts;
   const { key, attempts } = delivery;
   const claim = claims.byKey.get(key);
   if (claim !== undefined)
     return claim.attempts === attempts && claim.consumer !== undefined ? 'running' : undefined;
   if (decodeQueueKey(key).deadlineMs > Math.max(clock.wall(), state.now)) return 'delayed';
+  const leaseMs = state.leaseOf(delivery) ?? 0;
+  if (leaseMs > 0 && claims.leaseTime() < leadership.inheritedAt + leaseMs) return 'running';
   const mayBeReported =
     presence.isMoving(database) ||
     (presence.isLeaderNew && !assignment.isOfThisTerm(key, database));

@@ -60,6 +60,12 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
       touchesOfRejections(state.catalog.slots.ownerOf(database), deliveries, state),
     apply,
   },
+  leaseMessages: {
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'leaseMessages', ...wire, term: decodeTerm(wire.term) }),
+    touches: () => nothing,
+    apply,
+  },
   endQueueTimers: {
     encode: (command) => command,
     decode: (wire) => ({ kind: 'endQueueTimers', ...wire, term: decodeTerm(wire.term) }),

@@ -77,6 +77,7 @@ export function ownedPartOf(
     case 'clearDatabase':
       return onlyIf(!directory.isFrozen(command.database));
     case 'rejectMessages':
+    case 'leaseMessages':
       return onlyIf(!isFrozenSlot(catalog, command.database));
     case 'enqueueTicks':
       return onlyIf(isOwnTimer(command.timer));

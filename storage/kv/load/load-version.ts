@@ -78,7 +78,8 @@ function versionOfQueueRecord(key: KeyText, record: RecordText): number {
   return Math.max(error === undefined ? 1 : 3, versionOfMessage(message));
 }
 
-function versionOfMessage({ tickMs, orderingKey }: QueuedMessage): number {
+function versionOfMessage({ tickMs, orderingKey, leaseMs }: QueuedMessage): number {
+  if (leaseMs !== undefined) return featureVersions.orderedLeases;
   if (orderingKey !== undefined) return featureVersions.orderingKeys;
   return tickMs === undefined ? 1 : 3;
 }

@@ -33,6 +33,13 @@ export type InternalQueueCommand =
       readonly errors?: readonly string[];
     }
   | {
+      /** Stores the length of these ordered messages' leases (A-17). 0 ends the deliveries, and uses up no attempt. */
+      readonly kind: 'leaseMessages';
+      readonly database: number;
+      readonly deliveries: readonly Uint8Array[];
+      readonly leaseMs: number;
+    }
+  | {
       /** Timer keys that appeared due, without their first byte. */
       readonly kind: 'endQueueTimers';
       readonly timers: readonly Uint8Array[];

@@ -5,10 +5,15 @@ import type { Writes } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isQueuesKey, textOfBytes } from '../model/keyspace.ts';
 import { isHeldKey, isMessageKey } from './queue-keys.ts';
-import { attemptsOfMessage } from './queued-message.ts';
+import { attemptsOfMessage, leaseOfMessage } from './queued-message.ts';
 
-/** `attempts` counts the message's failed deliveries; it is undefined if the message was deleted. */
-export type QueueChange = { readonly key: KeyText; readonly attempts: number | undefined };
+export type QueueChange = {
+  readonly key: KeyText;
+  /** The message's failed deliveries; undefined if the message was deleted. */
+  readonly attempts: number | undefined;
+  /** See `leaseOfMessage`. */
+  readonly leaseMs?: number | undefined;
+};
 
 /** Called during apply, so it must be fast and must not throw. */
 export interface QueueListener {
@@ -30,7 +35,9 @@ export class QueueChanges {
     const changes: QueueChange[] = [];
     for (const [key, record] of writes) {
       if (!isQueuesKey(key) || !isMessageKey(key)) continue;
-      changes.push({ key, attempts: record === undefined ? undefined : attemptsOfMessage(record) });
+      if (record === undefined) changes.push({ key, attempts: undefined });
+      else
+        changes.push({ key, attempts: attemptsOfMessage(record), leaseMs: leaseOfMessage(record) });
     }
     if (changes.length > 0) this.#listener.onChanged(changes);
   }
@@ -44,6 +51,7 @@ export class QueueChanges {
 const queueKinds: ReadonlySet<Command['kind']> = new Set([
   'settleMessages',
   'rejectMessages',
+  'leaseMessages',
   'changeDeadLetters',
   'clearDatabase',
   'enqueueTicks',

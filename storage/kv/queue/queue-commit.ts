@@ -184,6 +184,22 @@ export class QueueCommit {
     return true;
   }
 
+  /** Stores the length of an ordered message's lease, or with 0 ends the lease. Returns false for any other delivery. */
+  lease(delivery: Delivery, leaseMs: number): boolean {
+    const message = this.#findMessage(delivery);
+    if (message?.orderingKey === undefined || isHeldKey(delivery.key)) return false;
+    if (leaseMs > 0) {
+      this.#writes.set(delivery.key, encodeQueuedMessage({ ...message, leaseMs }));
+      return true;
+    }
+    // The new key makes the delivery stale, so that its last holder cannot extend or settle the next lease.
+    const place = decodeQueueKey(delivery.key);
+    const key = queueKey({ ...place, deadlineMs: place.deadlineMs + 1 });
+    this.#writes.set(delivery.key, undefined);
+    this.#writes.set(key, encodeQueuedMessage(message));
+    return true;
+  }
+
   /** Returns how many dead letters it found. */
   purgeDeadLetters(queue: QueueName, numbers: readonly number[]): number {
     return numbers.filter(
@@ -236,10 +252,12 @@ export class QueueCommit {
   readonly #find: FindRecord = (key) =>
     this.#writes.has(key) ? this.#writes.get(key) : this.#stored(key);
 
+  /** Leaves out the lease, which no retry or dead letter keeps. */
   #findMessage(delivery: Delivery): QueuedMessage | undefined {
     const record = this.#find(delivery.key);
     if (record === undefined || attemptsOfMessage(record) !== delivery.attempts) return undefined;
-    return decodeQueuedMessage(record);
+    const message = decodeQueuedMessage(record);
+    return message.leaseMs === undefined ? message : { ...message, leaseMs: undefined };
   }
 
   #remove(delivery: Delivery): QueuedMessage | undefined {

@@ -1,7 +1,7 @@
 /**
  * A stored queue message: space-separated ASCII. Its due time and identity are in its key (`queueKey`).
  *
- *     attempts backoff keys payload [deduplication [tick [ordering [due]]]]
+ *     attempts backoff keys payload [deduplication [tick [ordering [due [lease]]]]]
  *
  *     attempts       number of failed deliveries
  *     backoff        comma-separated ms before each redelivery; "-" if none
@@ -10,7 +10,8 @@
  *     deduplication  the deduplication key in base64url; "-" if none
  *     tick           the time of a schedule's tick; "-" if none; needs cluster version 3
  *     ordering       the ordering key in base64url; needs cluster version 4
- *     due            the deadline of a held message
+ *     due            the deadline of a held message; "-" if the message is not held
+ *     lease          the length in ms of an ordered message's lease; needs cluster version 5
  */
 import { isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -27,9 +28,13 @@ export type QueuedMessage = Pick<
   readonly deduplicationKey?: Uint8Array;
   /** Only in a held message, whose key has no deadline. */
   readonly dueMs?: number;
+  /** Only in an ordered message that a consumer may have (A-17). */
+  readonly leaseMs?: number | undefined;
 };
 
 const none = '-';
+const orderingField = 6;
+const leaseField = 8;
 
 export function encodeQueuedMessage(message: QueuedMessage): RecordText {
   const backoff = message.backoffMs.length === 0 ? none : message.backoffMs.join(',');
@@ -37,10 +42,11 @@ export function encodeQueuedMessage(message: QueuedMessage): RecordText {
   const keys =
     keysIfUndelivered.length === 0 ? none : keysIfUndelivered.map((key) => base64(key)).join(',');
   const text = `${message.attempts} ${backoff} ${keys} ${base64(message.payload)}`;
-  const { deduplicationKey, tickMs, orderingKey, dueMs } = message;
+  const { deduplicationKey, tickMs, orderingKey, dueMs, leaseMs } = message;
   const deduplication = deduplicationKey === undefined ? none : base64(deduplicationKey);
   if (orderingKey !== undefined) {
     const ordered = `${text} ${deduplication} ${tickMs ?? none} ${base64(Buffer.from(orderingKey))}`;
+    if (leaseMs !== undefined) return `${ordered} ${none} ${leaseMs}`;
     return dueMs === undefined ? ordered : `${ordered} ${dueMs}`;
   }
   if (tickMs !== undefined) return `${text} ${deduplication} ${tickMs}`;
@@ -52,8 +58,19 @@ export function attemptsOfMessage(record: RecordText): number {
 }
 
 export function orderingKeyOfMessage(record: RecordText): string | undefined {
-  const ordering = record.split(' ')[6];
+  const ordering = record.split(' ')[orderingField];
   return ordering === undefined ? undefined : decodeText(ordering);
+}
+
+/** Returns the length of an ordered message's lease, or 0 if it has none. Returns undefined for an unordered message. */
+export function leaseOfMessage(record: RecordText): number | undefined {
+  let start = 0;
+  // Every message passes here, so this allocates nothing for an unordered one.
+  for (let field = 1; field <= leaseField; field += 1) {
+    start = record.indexOf(' ', start) + 1;
+    if (start === 0) return field > orderingField ? 0 : undefined;
+  }
+  return decodeNumber(record.slice(start));
 }
 
 /** Estimates the bytes written if the message is dead-lettered: one copy, plus one per key in `keysIfUndelivered`. */
@@ -67,13 +84,16 @@ export function rejectionSize(record: RecordText): number {
 export function decodeQueuedMessage(record: RecordText): QueuedMessage {
   const [attempts, backoff, keys, payload, deduplicationKey = none, tick, ordering, due, ...rest] =
     record.split(' ');
+  const [lease] = rest;
   if (
     attempts === undefined ||
     backoff === undefined ||
     keys === undefined ||
     payload === undefined ||
     (tick === none && ordering === undefined) ||
-    rest.length > 0
+    (due === none) !== (lease !== undefined) ||
+    lease === '0' ||
+    rest.length > 1
   ) {
     throw malformed();
   }
@@ -85,7 +105,8 @@ export function decodeQueuedMessage(record: RecordText): QueuedMessage {
     ...(deduplicationKey !== none && { deduplicationKey: decodeBytes(deduplicationKey) }),
     ...(tick !== undefined && tick !== none && { tickMs: decodeNumber(tick) }),
     ...(ordering !== undefined && { orderingKey: decodeText(ordering) }),
-    ...(due !== undefined && { dueMs: decodeNumber(due) }),
+    ...(due !== undefined && due !== none && { dueMs: decodeNumber(due) }),
+    ...(lease !== undefined && { leaseMs: decodeNumber(lease) }),
   };
 }
 

@@ -14,7 +14,14 @@ import { featureVersions, versionstampAt } from '../../../api/model/index.ts';
 
 export type AnyQueueCommand = Extract<
   Command,
-  { kind: 'settleMessages' | 'changeDeadLetters' | 'rejectMessages' | 'endQueueTimers' }
+  {
+    kind:
+      | 'settleMessages'
+      | 'changeDeadLetters'
+      | 'rejectMessages'
+      | 'leaseMessages'
+      | 'endQueueTimers';
+  }
 >;
 
 export type QueuesState = {
@@ -64,6 +71,12 @@ export function executeQueueCommand(
       const failedReject = failures(deliveries, (one, position) =>
         commit.reject(one, command.errors?.[position], space),
       );
+      const result = { kind: 'messagesSettled', failedAcknowledge: [], failedReject } as const;
+      return { result, writes: commit.writes };
+    }
+    case 'leaseMessages': {
+      const deliveries = command.term === at.term ? command.deliveries : [];
+      const failedReject = failures(deliveries, (one) => commit.lease(one, command.leaseMs));
       const result = { kind: 'messagesSettled', failedAcknowledge: [], failedReject } as const;
       return { result, writes: commit.writes };
     }

@@ -19,7 +19,12 @@ import type { EncodedList, ListLimit } from './list-cache.ts';
 import { releaseSize } from '../queue/ordering.ts';
 import { isHeldKey, type Delivery } from '../queue/queue-keys.ts';
 import type { QueuedMessage } from '../queue/queued-message.ts';
-import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from '../queue/queued-message.ts';
+import {
+  attemptsOfMessage,
+  decodeQueuedMessage,
+  leaseOfMessage,
+  rejectionSize,
+} from '../queue/queued-message.ts';
 import { indexOfSpan } from '../indexes/index-reads.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { pointerKeyOfName, targetOf } from '../indexes/pointers.ts';
@@ -301,6 +306,13 @@ export abstract class StateQueries {
   isDeliveryCurrent({ key, attempts }: Delivery): boolean {
     const record = this.state.find(key);
     return record !== undefined && !isHeldKey(key) && attemptsOfMessage(record) === attempts;
+  }
+
+  /** Returns the message's `leaseOfMessage`, or undefined if the delivery is stale. Blocks for one lookup. */
+  leaseOf({ key, attempts }: Delivery): number | undefined {
+    const record = this.state.find(key);
+    if (record === undefined || attemptsOfMessage(record) !== attempts) return undefined;
+    return leaseOfMessage(record);
   }
 
   /** Returns the most that a rejection writes, or undefined if the message does not exist. */

@@ -33,6 +33,7 @@ import {
 import { isKey, keyBytesMax, numberMax, valueBytesMax, wordMax } from './bounds.ts';
 
 const orderingKeyBytesMax = 128;
+const leaseMsMax = 3_600_000;
 const listLengthMax = 10;
 
 export function isQueueRecord(key: KeyText, record: RecordText): boolean {
@@ -88,6 +89,7 @@ function isMessage(message: QueuedMessage): boolean {
   return (
     attempts < wordMax &&
     message.dueMs === undefined &&
+    (message.leaseMs ?? 0) <= leaseMsMax &&
     Buffer.byteLength(message.orderingKey ?? '') <= orderingKeyBytesMax &&
     payload.length <= valueBytesMax &&
     (deduplicationKey?.length ?? 0) <= keyBytesMax &&

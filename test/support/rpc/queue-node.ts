@@ -70,6 +70,7 @@ export class QueueNode {
         },
         openView: () => machine.openView(),
         holds: (delivery) => machine.isDeliveryCurrent(delivery),
+        leaseOf: (delivery) => machine.leaseOf(delivery),
         sizeOfRejection: (delivery) => machine.sizeOfRejection(delivery),
       },
       leaderTerm: () => {
@@ -119,6 +120,7 @@ export class QueueNode {
       gateway,
       changes: { listen: (listener) => void this.#listeners.push(listener) },
       holds: (delivery) => machine.isDeliveryCurrent(delivery),
+      leaseOf: (delivery) => machine.leaseOf(delivery),
       catalog: () => machine.catalog,
       ...deps,
     });

@@ -64,6 +64,7 @@ export class SessionModel {
       case 'settleMessages':
       case 'changeDeadLetters':
       case 'rejectMessages':
+      case 'leaseMessages':
       case 'endQueueTimers':
       case 'createDatabase':
       case 'loadDatabase':

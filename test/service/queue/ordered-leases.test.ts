@@ -1,0 +1,246 @@
+/** The lease of an ordered message outlasts its leader. A dispatcher that steps down forgets all its claims. */
+import { beforeEach, expect, test, vi } from 'vitest';
+import { NoLeaderError } from '../../../api/index.ts';
+import { asMonotonicMs } from '../../../base/brand.ts';
+import * as wire from '../../../protos/gen/queue.ts';
+import { defaultAccess } from '../../../service/index.ts';
+import { encodeCommand, type Command } from '../../../storage/index.ts';
+import { raiseVersion } from '../../support/rpc/kv-node.ts';
+import { QueueNode } from '../../support/rpc/queue-node.ts';
+import { comeBack, leave, seal, stay } from '../kv/move-commands.ts';
+
+const leaseMs = 20_000;
+const order = { orderingKey: 'order/7' };
+let node: QueueNode;
+beforeEach(async () => {
+  node = await QueueNode.start();
+  await raiseVersion(node.kv, 5);
+});
+
+const advance = (ms: number) => node.kv.clock.advance(ms);
+const call = () => [asMonotonicMs(node.kv.clock.monotonic() + 10_000), defaultAccess] as const;
+const textsOf = (messages: readonly wire.IMessage[]) =>
+  messages.map(({ payload }) => String(Buffer.from(payload ?? [])));
+
+async function receive() {
+  const bytes = wire.ReceiveRequest.encode({ limit: 10, leaseMs, waitMs: 400 }).finish();
+  const request = wire.ReceiveRequest.decode(bytes);
+  const response = node.service.receive(request, ...call());
+  await advance(400);
+  const { messages } = await node.kv.run(response);
+  const deliveries = (messages ?? []).map(({ delivery }) => delivery ?? new Uint8Array());
+  return { texts: textsOf(messages ?? []), deliveries };
+}
+
+async function extend(deliveries: Uint8Array[]) {
+  const response = node.service.extend({ extend: { deliveries } }, ...call());
+  return (await Promise.all([response, advance(100)]))[0].failed;
+}
+
+function changeLeader(): void {
+  const follower = { ...node.kv.raft.leadership(), role: 'follower' } as const;
+  vi.spyOn(node.kv.raft, 'leadership').mockReturnValueOnce(follower);
+  node.dispatcher.check();
+  node.hub.onEvent();
+}
+
+async function apply(...commands: readonly Command[]): Promise<void> {
+  const { raft, run } = node.kv;
+  const { term } = raft.leadership();
+  for (const command of commands) {
+    const bytes = encodeCommand({ ...command, term } as Command);
+    await run(new Promise((resolve) => raft.proposeInternal(term, bytes, resolve)));
+    node.hub.onApplied();
+  }
+}
+
+/** Delays the next proposal of the dispatcher until the result is called. */
+function delayProposal(): () => void {
+  const { raft } = node.kv;
+  const spy = vi.spyOn(raft, 'proposeInternal').mockImplementationOnce(() => undefined);
+  return () => raft.proposeInternal(...spy.mock.calls[0]!);
+}
+
+test('a new leader delivers neither the message nor its successor, and the holder can settle it', async () => {
+  await node.enqueue(['paid', 'shipped'], order);
+  const { deliveries } = await receive();
+  changeLeader();
+  const peek = wire.PeekRequest.decode(new Uint8Array());
+  expect((await node.kv.run(node.service.peek(peek, ...call()))).messages?.[0]?.state).toBe(
+    wire.MessageState.MESSAGE_STATE_RUNNING,
+  );
+  const other = await node.listen();
+  await node.enqueue(['unrelated'], { orderingKey: 'order/8' });
+  await advance(leaseMs - 500);
+  expect(other.texts).toEqual(['unrelated']);
+  other.send({ settle: { acknowledge: deliveries } });
+  await advance(50);
+  expect(other.texts).toEqual(['unrelated', 'shipped']);
+});
+
+test('an inherited lease that nobody renews ends its delivery, and uses up no attempt', async () => {
+  await node.enqueue(['paid'], { backoffMs: [], ...order });
+  const { deliveries } = await receive();
+  changeLeader();
+  await advance(leaseMs);
+  const other = await node.listen();
+  await advance(400);
+  expect(other.messages).toMatchObject([{ attempt: 1 }]);
+  expect(await extend(deliveries)).toEqual([0]);
+});
+
+test('a new leader extends a lease, whose expiry then uses up an attempt', async () => {
+  await node.enqueue(['paid'], order);
+  const { deliveries } = await receive();
+  changeLeader();
+  await advance(leaseMs / 2);
+  expect(await extend(deliveries)).toEqual([]);
+  const other = await node.listen();
+  await advance(leaseMs - 500);
+  expect(other.texts).toEqual([]);
+  await advance(1000);
+  expect(other.messages).toMatchObject([{ attempt: 2 }]);
+});
+
+test('a leader that may be deposed extends only unordered leases', async () => {
+  await node.enqueue(['plain']);
+  const plain = await receive();
+  await node.enqueue(['paid'], order);
+  const ordered = await receive();
+  vi.spyOn(node.kv.gateway, 'readBarrier').mockRejectedValue(new NoLeaderError());
+  expect(await extend(plain.deliveries)).toEqual([]);
+  await expect(extend(ordered.deliveries)).rejects.toThrow(NoLeaderError);
+});
+
+test.each(['reject', 'give back'])('after a %s, a new leader waits for no lease', async (how) => {
+  await node.enqueue(['paid'], order);
+  const first = await node.listen({ leaseMs, wanted: 1 });
+  if (how === 'reject') first.reject(0);
+  else first.send({ giveBack: { deliveries: first.deliveries([0]) } });
+  await advance(50);
+  changeLeader();
+  expect((await receive()).texts).toEqual(['paid']);
+});
+
+test('the lease outlasts the node through which the message went', async () => {
+  const link = node.dispatcher.open({ onEvent: () => undefined, onEnd: () => undefined });
+  link?.send([
+    { kind: 'start', consumer: 1, database: 0, topic: '', claimMs: leaseMs, held: [] },
+    { kind: 'grant', consumer: 1, count: 1 },
+  ]);
+  await node.enqueue(['paid'], order);
+  await advance(50);
+  link?.close();
+  const other = await node.listen();
+  await advance(leaseMs - 1000);
+  expect(other.texts).toEqual([]);
+  await advance(1500);
+  expect(other.texts).toEqual(['paid']);
+});
+
+test('a consumer that resumes with a longer lease keeps that one', async () => {
+  await node.enqueue(['paid'], order);
+  const { deliveries: held } = await receive();
+  const resumed = await node.listen({ held, leaseMs: 3 * leaseMs });
+  await advance(200);
+  resumed.isLost = true;
+  resumed.abort();
+  await advance(10);
+  changeLeader();
+  const other = await node.listen();
+  await advance(2 * leaseMs);
+  expect(other.texts).toEqual([]);
+});
+
+test('a lease from before the upgrade enters the log with cluster version 5', async () => {
+  node = await QueueNode.start();
+  await raiseVersion(node.kv, 4);
+  await node.enqueue(['paid'], order);
+  const { lastApplied } = node.kv.machine;
+  expect((await receive()).texts).toEqual(['paid']);
+  await advance(500);
+  expect(node.kv.machine.lastApplied).toBe(lastApplied);
+  await raiseVersion(node.kv, 5);
+  await advance(200);
+  changeLeader();
+  expect((await receive()).texts).toEqual([]);
+});
+
+test('an unordered message needs no log entry, and the ordered messages of a turn share one', async () => {
+  await node.enqueue(['plain']);
+  const before = node.kv.machine.lastApplied;
+  await receive();
+  expect(node.kv.machine.lastApplied).toBe(before);
+  for (const orderingKey of ['a', 'b', 'c']) await node.enqueue([orderingKey], { orderingKey });
+  expect((await receive()).texts).toEqual(['a', 'b', 'c']);
+  expect(node.kv.machine.lastApplied).toBe(before + 3 + 1);
+});
+
+test('no message overtakes one whose lease is being written', async () => {
+  const consumer = await node.listen();
+  const propose = delayProposal();
+  await node.enqueue(['paid'], order);
+  await node.enqueue(['plain']);
+  consumer.send({ want: { count: 1 } });
+  await advance(50);
+  expect(consumer.texts).toEqual([]);
+  propose();
+  await advance(50);
+  expect(consumer.texts).toEqual(['paid', 'plain']);
+});
+
+test('a consumer that leaves while its lease is written costs the message nothing', async () => {
+  const first = await node.listen({ leaseMs });
+  const propose = delayProposal();
+  await node.enqueue(['paid'], order);
+  first.abort();
+  const other = await node.listen();
+  propose();
+  await advance(50);
+  expect([first.messages, other.messages]).toMatchObject([[], [{ attempt: 1 }]]);
+});
+
+test('a cancel while the lease is written leaves the consumer its credit', async () => {
+  const consumer = await node.listen({ maxInFlight: 1 });
+  const propose = delayProposal();
+  await node.enqueue(['paid', 'shipped'], order);
+  const peek = wire.PeekRequest.decode(new Uint8Array());
+  const { messages } = await node.kv.run(node.service.peek(peek, ...call()));
+  consumer.send({ settle: { acknowledge: [messages?.[0]?.delivery ?? new Uint8Array()] } });
+  await advance(50);
+  propose();
+  await advance(50);
+  expect(consumer.texts).toEqual(['shipped']);
+});
+
+test.each([
+  ['an aborted move', () => [stay]],
+  ['a move', comeBack],
+])('after %s, the lease starts again', async (_, commands) => {
+  await apply(...leave);
+  await node.enqueue(['paid'], order);
+  await receive();
+  await apply(seal);
+  await advance(leaseMs / 2);
+  await apply(...commands());
+  const other = await node.listen();
+  await advance(leaseMs - 1000);
+  expect(other.texts).toEqual([]);
+  await advance(1500);
+  expect(other.messages).toMatchObject([{ attempt: 1 }]);
+});
+
+test('a lease that follows the seal of a move is not written, so its message is not delivered', async () => {
+  await apply(...leave);
+  const options = { database: 0, topic: '', inFlightMax: 1, claimMs: leaseMs, wanted: 1, held: [] };
+  const lagging = node.hub.begin({ onUpdate: () => undefined, ...options });
+  const propose = delayProposal();
+  await node.enqueue(['paid'], order);
+  await apply(seal);
+  propose();
+  await advance(50);
+  expect(lagging.deliveries).toEqual([]);
+  await apply(stay);
+  await advance(1000);
+  expect(lagging.deliveries).toHaveLength(1);
+});
