@@ -73,6 +73,8 @@ export const featureVersions = {
   boundedIncrement: 5,
   /** The lease of an ordered message is in the log. */
   orderedLeases: 5,
+  /** A released message keeps its own due time. */
+  keptDueTimes: 5,
   /** Stored results stay with their data, and are counted by caller. */
   resultSpaces: 5,
   /** Any group loads a database, and a swap claims a database that has no owner (Z-19, Z-20). */

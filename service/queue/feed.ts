@@ -2,6 +2,9 @@
  * Finds the due, unclaimed messages of one queue, in deadline order. A cursor scans the queue once: everything before
  * it is claimed, ready or gone, and `onChanged` reports what is inserted there. The feed therefore reads only as fast
  * as messages are dispatched, and uses bounded memory for any backlog.
+ *
+ * A released message keeps its due time, so it often appears before the cursor. Such messages take turns with the others:
+ * neither waits for the other's backlog (A-11), and the cursor need not go back.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import type {
@@ -49,6 +52,9 @@ export class QueueFeed {
   readonly #deps: QueueFeedDeps;
   /** The messages found and not yet taken, in order. */
   readonly #ready = new Map<string, FoundMessage>();
+  /** Ordered messages that appeared before the cursor, in that order. At most `readCountMax`. */
+  readonly #released = new Map<string, FoundMessage>();
+  #isTurnOfReleased = true;
   /** The cursor: every message with a smaller key has been found. */
   #next: string;
   /** Buffers changes during a read; undefined at other times. */
@@ -70,13 +76,17 @@ export class QueueFeed {
 
   /** Returns the next message if `isAllowed`. If there is none, `onReady` is called when there may be one. */
   take(isAllowed: (key: string) => boolean): FoundMessage | undefined {
-    const [first] = this.#ready.values();
-    if (first === undefined) {
-      if (!this.#isDrained && this.#changed === undefined && !this.#isClosed) void this.#read();
+    if (this.#changed !== undefined || this.#isClosed) return undefined;
+    if (this.#ready.size === 0 && !this.#isDrained) {
+      void this.#read();
       return undefined;
     }
-    if (!isAllowed(first.key)) return undefined;
-    this.#ready.delete(first.key);
+    const isReleased =
+      this.#released.size > 0 && (this.#isTurnOfReleased || this.#ready.size === 0);
+    const [first] = (isReleased ? this.#released : this.#ready).values();
+    if (first === undefined || !isAllowed(first.key)) return undefined;
+    this.#isTurnOfReleased = !isReleased;
+    this.withhold(first.key);
     return first;
   }
 
@@ -101,6 +111,7 @@ export class QueueFeed {
 
   /** Skips a message that a consumer already holds. */
   withhold(key: string): void {
+    this.#released.delete(key);
     this.#ready.delete(key);
   }
 
@@ -114,15 +125,18 @@ export class QueueFeed {
     this.#isClosed = true;
     this.#timer?.cancel();
     this.#ready.clear();
+    this.#released.clear();
   }
 
   /** Applies a change. While the queue is drained, a new due message becomes ready without a read. */
   #applyChange({ key, attempts, leaseMs }: QueueChange): void {
-    this.#ready.delete(key);
+    this.withhold(key);
     // A claimed message changes when its lease is written.
     if (attempts === undefined || this.#deps.isClaimed(key)) return;
     if (key < this.#next) {
-      this.#rewind(key);
+      if (leaseMs !== undefined && this.#released.size < readCountMax)
+        this.#released.set(key, { key, attempts, leaseMs });
+      else this.#rewind(key);
       return;
     }
     if (!this.#isDrained) return;
@@ -138,9 +152,8 @@ export class QueueFeed {
   /** Moves the cursor back to `key`. Ready messages after it will be found again, in order. */
   #rewind(key: string): void {
     this.#next = key;
-    for (const ready of this.#ready.keys()) {
-      if (ready > key) this.#ready.delete(ready);
-    }
+    for (const found of [this.#ready, this.#released])
+      for (const later of found.keys()) if (later > key) found.delete(later);
     this.#isDrained = false;
   }
 
@@ -164,7 +177,7 @@ export class QueueFeed {
     this.#advance(found);
     this.#changed = undefined;
     for (const change of changed) this.#applyChange(change);
-    if (this.#ready.size > 0 || !this.#isDrained) onReady();
+    if (this.#ready.size + this.#released.size > 0 || !this.#isDrained) onReady();
   }
 
   #advance({ items, hasMore }: PageOf<StoredMessage>): void {

@@ -5,7 +5,6 @@
  *
  * Clients see the rejection messages, which copy Deno KV's verbatim.
  */
-import type { WallMs } from '../../base/brand.ts';
 import type { Tally } from './commands/mutation-effects.ts';
 import { mutationOf } from './commands/mutations.ts';
 import { CommitDraft } from './commit-draft.ts';
@@ -22,7 +21,7 @@ import type { KeyText } from './model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import { recordVersionstamp } from './model/record.ts';
 import type { RecordText } from './model/record.ts';
-import { QueueCommit } from './queue/queue-commit.ts';
+import { QueueCommit, type QueueCommitAt } from './queue/queue-commit.ts';
 
 /** More checks read only the heads of records, and fill no cache: a thousand large values would block apply. */
 const cachedChecksMax = 100;
@@ -47,16 +46,13 @@ export function refused(refusal: Refusal): AtomicOutcome {
 /** Outcome of a write to a database that was dropped or never existed. */
 export const databaseNotFound = rejected('The database does not exist; it was dropped.');
 
-/** The commit's versionstamp and log time. */
-type CommitAt = { readonly versionstamp: Uint8Array; readonly now: WallMs };
-
 /** With `hasRawValues`, the outcome may have `largeValues`. */
-type AtomicAt = CommitAt & { readonly hasRawValues?: boolean };
+type AtomicAt = QueueCommitAt & { readonly hasRawValues?: boolean };
 
 /** Evaluates `command` against `stored`, treating expired records as absent (N-3). Does not handle separate commits. */
 export function executeAtomic(
   command: AtomicCommand,
-  { versionstamp, now, hasRawValues = false }: AtomicAt,
+  { versionstamp, now, hasRawValues = false, keepsDueTimes }: AtomicAt,
   stored: FindRecord,
   heads = stored,
 ): AtomicOutcome {
@@ -74,7 +70,7 @@ export function executeAtomic(
         : now < check.range.passesUntil;
     if (!passes) failedChecks.push(at);
   }
-  const queues = findQueueCommit(command, { versionstamp, now }, { stored, writes });
+  const queues = findQueueCommit(command, { versionstamp, now, keepsDueTimes }, { stored, writes });
   const failedAcknowledgements = queues?.findStale(command) ?? [];
   if (failedAcknowledgements.length > 0) {
     const result = { kind: 'conflict', failedChecks, failedAcknowledgements } as const;
@@ -112,7 +108,7 @@ export function executeAtomic(
 /** Returns undefined if the operation does not touch queues. */
 function findQueueCommit(
   { enqueues, acknowledgements }: AtomicCommand,
-  at: CommitAt,
+  at: QueueCommitAt,
   state: {
     readonly stored: FindRecord;
     readonly writes: Map<KeyText, RecordText | undefined>;

@@ -233,7 +233,8 @@ export class Executor {
     if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);
     const { hasRawValues } = this.#separateWrites;
-    const commitAt = { versionstamp, now, hasRawValues };
+    const keepsDueTimes = this.version.current >= featureVersions.keptDueTimes;
+    const commitAt = { versionstamp, now, hasRawValues, keepsDueTimes };
     const outcome = executeAtomic(resolved, commitAt, this.findVisible, this.#findVisibleHead);
     const { deletedRanges, blobOwners, largeValues } = outcome;
     const result = this.#withDuplicates(outcome);

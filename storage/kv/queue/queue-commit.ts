@@ -55,6 +55,8 @@ export type QueueCommitAt = {
   readonly versionstamp: Uint8Array;
   /** The commit's log time. */
   readonly now: WallMs;
+  /** See `featureVersions.keptDueTimes`. */
+  readonly keepsDueTimes?: boolean | undefined;
 };
 
 /** The queue-related fields of an atomic operation. */
@@ -296,8 +298,7 @@ export class QueueCommit {
     }
     this.#removeHeld(queue, list, next.key);
     const { dueMs = 0, ...message } = decodeQueuedMessage(next.record);
-    // With its old deadline, each message of a backlog would go ahead of all newer messages of other keys.
-    const deadlineMs = Math.max(dueMs, this.#at.now);
+    const deadlineMs = this.#at.keepsDueTimes === true ? dueMs : Math.max(dueMs, this.#at.now);
     const key = queueKey({ ...decodeQueueKey(next.key), deadlineMs });
     this.#writes.set(key, encodeQueuedMessage(message));
     this.#releasedBytes += next.record.length;

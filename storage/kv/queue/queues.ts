@@ -40,7 +40,11 @@ export function executeQueueCommand(
   { clusterVersion, find, isLive, pointers, space }: QueuesState,
 ): Effects {
   const commit = new QueueCommit(
-    { versionstamp: versionstampAt(at.index), now: at.now },
+    {
+      versionstamp: versionstampAt(at.index),
+      now: at.now,
+      keepsDueTimes: clusterVersion >= featureVersions.keptDueTimes,
+    },
     find,
     new Map(),
     pointers,

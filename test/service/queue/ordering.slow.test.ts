@@ -151,3 +151,30 @@ test('acknowledgements that release many large messages take several log entries
   });
   expect(write).toHaveBeenCalledTimes(2);
 });
+
+/** Acknowledges one message at a time, and returns the first `count` texts. */
+async function work(count: number, afterEach = async () => {}): Promise<readonly string[]> {
+  const consumer = await node.listen({ maxInFlight: 1 });
+  for (let position = 0; position < count - 1; position += 1) {
+    consumer.acknowledge(position);
+    await afterEach();
+    await node.kv.clock.advance(10);
+  }
+  return consumer.texts;
+}
+
+test('from cluster version 5, a released message does not wait for a steady backlog of later ones', async () => {
+  await raiseVersion(node.kv, 5);
+  await node.enqueue([...'0123456789'], ada);
+  await node.enqueue(thousand.slice(0, 300));
+  const texts = await work(20, () => node.enqueue(['x']));
+  expect(texts.filter((text) => text !== 'x').join('')).toBe('0123456789');
+});
+
+test('from cluster version 5, the older backlog of a key gets only every other turn', async () => {
+  await raiseVersion(node.kv, 5);
+  await node.enqueue(thousand, ada);
+  await node.kv.clock.advance(1000);
+  await node.enqueue([...'abc']);
+  expect((await work(8)).join('')).toMatch(/^x+ax+bx+cx+$/);
+});
