@@ -6,6 +6,7 @@ import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
+import { leaseMutants } from './lease-mutants.ts';
 import { liveListMutants } from './live-list-mutants.ts';
 import { orderMutants } from './order-mutants.ts';
 import { transactionMutants } from './transaction-mutants.ts';
@@ -646,6 +647,7 @@ export const simMutants: readonly SimMutant[] = [
   ...backupMutants,
   ...grayMutants,
   ...counterMutants,
+  ...leaseMutants,
   ...transactionMutants,
   ...orderMutants,
   ...liveListMutants,

@@ -98,7 +98,7 @@ export class ClientOracle {
   /** `now` returns the simulation's true time in milliseconds, and `committedIndex` the highest of any node. */
   constructor(findings: Findings, now: () => number, committedIndex: () => number = () => 0) {
     this.#findings = findings;
-    this.queues = new QueueChecker(findings);
+    this.queues = new QueueChecker(findings, () => this.#gate.version);
     this.schedules = new ScheduleChecker(findings);
     this.indexes = new IndexHistory(this.model, findings);
     this.bookings = new BookingModel(findings);

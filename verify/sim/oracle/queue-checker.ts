@@ -1,8 +1,9 @@
 /**
  * Checks the queues against the log. Settling a stale delivery has no effect. A node delivers a message only if it is
- * due and valid in that node's state. Everything acknowledged to a producer or consumer is in the log.
+ * due and valid in that node's state. Everything acknowledged to a producer or consumer is in the log. An ordered
+ * delivery reaches one consumer, and no leader ends it while that consumer's lease runs (A-17).
  */
-import { decodeQueueKey } from '../../../storage/index.ts';
+import { decodeDelivery, decodeQueueKey } from '../../../storage/index.ts';
 import type { Applied, AtomicCommand, Command, Delivery } from '../../../storage/index.ts';
 import type { Findings } from '../world/findings.ts';
 import { QueueModel } from './model/queue-model.ts';
@@ -12,14 +13,17 @@ import type { At, Settled } from './model/queue-model.ts';
 type Seen = { readonly where: string; readonly result: Applied['result'] };
 
 export class QueueChecker {
-  readonly model = new QueueModel();
+  readonly model: QueueModel;
   readonly #findings: Findings;
   /** The payloads acknowledged to producers, and to consumers. */
   readonly #sent = new Set<string>();
   readonly #done = new Set<string>();
+  /** The ordered deliveries that were sent, each with whether its consumer can still count on its lease. */
+  readonly #leases = new Map<string, () => boolean>();
   deliveredCount = 0;
 
-  constructor(findings: Findings) {
+  constructor(findings: Findings, version: () => number) {
+    this.model = new QueueModel(version);
     this.#findings = findings;
   }
 
@@ -38,7 +42,26 @@ export class QueueChecker {
       found === expected,
       () => `entry ${at.index} returns ${found} on ${where}, but ${expected} in the model`,
     );
+    const isEnd =
+      command?.kind === 'rejectMessages' ||
+      (command?.kind === 'leaseMessages' && command.leaseMs === 0);
+    if (isEnd && command.term === at.term) {
+      const ended = command.deliveries.filter(
+        (_, position) => !settled.failedReject.includes(position),
+      );
+      this.#findings.require(
+        namesOf(ended).every((name) => this.#leases.get(name)?.() !== true),
+        'A-17',
+        () => `entry ${at.index} ends the delivery of an ordered message whose lease runs`,
+      );
+    }
     return settled.writes;
+  }
+
+  /** A consumer was granted or extended these leases. */
+  onLeased(deliveries: readonly Uint8Array[], isRunning: () => boolean): void {
+    for (const name of namesOf(deliveries))
+      if (this.#leases.has(name)) this.#leases.set(name, isRunning);
   }
 
   /** True if the operation acknowledges a stale delivery, and so has no effect. Checks that the node agrees. */
@@ -68,6 +91,12 @@ export class QueueChecker {
       () =>
         `${where} delivers a message ahead of an earlier one with its key, at index ${lastApplied}`,
     );
+    this.#findings.require(
+      !this.#leases.has(nameOf(delivery)),
+      'A-17',
+      () => `${where} delivers an ordered message again, although no entry has ended its lease`,
+    );
+    if (this.model.hasLoggedLeases(delivery)) this.#leases.set(nameOf(delivery), () => false);
     const isValid = this.model.payloadAt(delivery, lastApplied) !== undefined;
     this.#require(
       isValid,
@@ -126,6 +155,14 @@ export class QueueChecker {
   #require(holds: boolean, what: () => string): void {
     this.#findings.require(holds, 'queue', what);
   }
+}
+
+function nameOf({ key, attempts }: Delivery): string {
+  return `${key} ${attempts}`;
+}
+
+function namesOf(deliveries: readonly Uint8Array[]): readonly string[] {
+  return deliveries.flatMap((bytes) => decodeDelivery(0, bytes) ?? []).map(nameOf);
 }
 
 export function describeSettled({

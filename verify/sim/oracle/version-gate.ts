@@ -39,6 +39,8 @@ export class VersionGate {
       this.#findings.report('N-6', `entry ${index} has a signing key before cluster version 4`);
     if (command.kind === 'recordBackup' && command.progress.running && this.version < 5)
       this.#findings.report('N-6', `entry ${index} has a running backup before cluster version 5`);
+    if (command.kind === 'leaseMessages' && this.version < 5)
+      this.#findings.report('N-6', `entry ${index} has a lease before cluster version 5`);
     if (command.kind === 'replaceDatabase' && this.version < 3)
       this.#findings.report('N-6', `entry ${index} replaces a database before cluster version 3`);
     if ((command.kind === 'createIndex' || command.kind === 'dropIndex') && this.version < 3)

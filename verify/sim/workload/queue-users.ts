@@ -24,6 +24,7 @@ import {
   streamOf,
 } from '../seeded-random.ts';
 import { clientClock } from './client-channel.ts';
+import { holdLeases } from './lease-holder.ts';
 import { increment } from './mutations.ts';
 import { queueChannel } from './queue-channel.ts';
 import { manageQueue } from './queue-manager.ts';
@@ -91,7 +92,9 @@ export class QueueUsers {
       void this.#consume(topic, streamOf(this.#seed, `queue consumer ${number}`));
     }
     const managing = streamOf(this.#seed, 'queue manager');
-    if (chance(managing, 0.5)) void this.#manage(managing);
+    if (chance(managing, 0.5)) void this.#repeat(manageQueue, managing);
+    const holding = streamOf(this.#seed, 'lease holder');
+    if (this.#deps.ordering && chance(holding, 0.5)) void this.#repeat(holdLeases, holding);
   }
 
   /** Stops the producers. Consumers then accept every message. */
@@ -135,9 +138,9 @@ export class QueueUsers {
     this.#senders -= 1;
   }
 
-  async #manage(random: Random): Promise<void> {
+  async #repeat(takeTurn: typeof manageQueue, random: Random): Promise<void> {
     while (!this.#isStopped) {
-      await manageQueue(pick(random, topics), random, this.#deps).catch(ignoreCallError);
+      await takeTurn(pick(random, topics), random, this.#deps).catch(ignoreCallError);
       await this.#sleep(between(random, 0, restMs));
     }
   }

@@ -16,8 +16,13 @@ type Attempt = {
   until: number;
 };
 
-/** `history` is empty while the message is held (A-11). */
-type Message = { readonly enqueue: Enqueue; readonly dueMs: number; readonly history: Attempt[] };
+/** `history` is empty while the message is held (A-11). `version` is the cluster version at the enqueue. */
+type Message = {
+  readonly enqueue: Enqueue;
+  readonly dueMs: number;
+  readonly history: Attempt[];
+  readonly version: number;
+};
 
 /** The entry being applied, and its log time. */
 export type At = {
@@ -32,7 +37,7 @@ export type At = {
 export type Settled = {
   readonly failedAcknowledge: readonly number[];
   readonly failedReject: readonly number[];
-  readonly writes: AtomicCommand;
+  readonly writes: AtomicCommand | undefined;
 };
 
 /** An index after every entry. */
@@ -57,6 +62,12 @@ export class QueueModel {
   acknowledgedCount = 0;
   undeliveredCount = 0;
   releasedCount = 0;
+  /** The cluster version after the last entry. */
+  readonly #version: () => number;
+
+  constructor(version: () => number) {
+    this.#version = version;
+  }
 
   get presentCount(): number {
     return this.#present.size;
@@ -109,6 +120,12 @@ export class QueueModel {
     return index < (message.history[0]?.from ?? Infinity);
   }
 
+  /** True if every lease of the message must be in the log (A-17). */
+  hasLoggedLeases(delivery: Delivery): boolean {
+    const message = this.#messages.get(nameOf(delivery));
+    return message?.enqueue.orderingKey !== undefined && message.version >= 5;
+  }
+
   /** Returns the positions of the acknowledgements whose deliveries are no longer valid. */
   findStale({ database, acknowledgements = [] }: AtomicCommand): readonly number[] {
     return acknowledgements.flatMap((bytes, position) =>
@@ -132,8 +149,9 @@ export class QueueModel {
     );
   }
 
-  /** Applies a command that acknowledges or rejects messages. Returns undefined for any other command. */
+  /** Applies a command that acknowledges, rejects or leases messages. Returns undefined for any other command. */
   settle(command: Command | undefined, at: At): Settled | undefined {
+    if (command?.kind === 'leaseMessages') return this.#lease(command, at);
     if (command?.kind !== 'settleMessages' && command?.kind !== 'rejectMessages') return undefined;
     const { database } = command;
     const [acknowledged, rejected] =
@@ -167,6 +185,24 @@ export class QueueModel {
     return { failedAcknowledge, failedReject, writes };
   }
 
+  #lease(command: Extract<Command, { kind: 'leaseMessages' }>, at: At): Settled {
+    const { database, term, deliveries, leaseMs } = command;
+    const failedReject = (term === at.term ? deliveries : []).flatMap((bytes, position) => {
+      const message = this.#find(database, bytes);
+      if (message?.enqueue.orderingKey === undefined) return [position];
+      if (leaseMs > 0) return [];
+      const { attempts, deadlineMs } = this.#endAttempt(message, at);
+      message.history.push({
+        attempts,
+        deadlineMs: deadlineMs + 1,
+        from: at.index,
+        until: Infinity,
+      });
+      return [];
+    });
+    return { failedAcknowledge: [], failedReject, writes: undefined };
+  }
+
   #find(database: number, bytes: Uint8Array, includesHeld = false): Message | undefined {
     const delivery = decodeDelivery(database, bytes);
     if (delivery !== undefined && isHeldKey(delivery.key)) {
@@ -187,6 +223,7 @@ export class QueueModel {
     const message = {
       enqueue,
       dueMs: deadlineMs,
+      version: this.#version(),
       history: this.#firstOfKey(enqueue) === undefined ? [attempt] : [],
     };
     if (enqueue.deduplication !== undefined) {
@@ -219,7 +256,7 @@ export class QueueModel {
     this.#present.delete(message);
     const first = this.#firstOfKey(message.enqueue);
     if (first?.history.length !== 0) return;
-    const deadlineMs = Math.max(first.dueMs, now);
+    const deadlineMs = this.#version() >= 5 ? first.dueMs : Math.max(first.dueMs, now);
     first.history.push({ attempts: 0, deadlineMs, from: index, until: Infinity });
     this.releasedCount += 1;
   }

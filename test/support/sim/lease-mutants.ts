@@ -1,0 +1,26 @@
+/** Mutants of the leases of ordered messages. */
+import type { SimMutant } from './apply-mutant.ts';
+
+const search = {
+  ordering: true,
+  workloads: ['queue users'],
+  foundAs: 'A-17',
+  seedsMax: 400,
+} as const;
+
+export const leaseMutants: readonly SimMutant[] = [
+  {
+    rule: 'A-17: a new leader delivers a message that has a lease in the log',
+    file: 'service/queue/assignment',
+    find: `message.leaseMs > 0`,
+    replace: `false`,
+    ...search,
+  },
+  {
+    rule: 'A-17: a new leader does not start an inherited lease again',
+    file: 'service/queue/claims',
+    find: `this.#leadership.inheritedAt + claimMs`,
+    replace: `0`,
+    ...search,
+  },
+];
