@@ -14,7 +14,10 @@ export type NodeStreamsDeps = {
   readonly gateway: RequestGateway;
   readonly stateMachine: KvStateMachine;
   /** Lazy, because the Raft node is started after these streams are built. */
-  readonly node: () => Pick<RaftNode<Applied>, 'leadership' | 'leaderTerm' | 'proposeInternal'>;
+  readonly node: () => Pick<
+    RaftNode<Applied>,
+    'leadership' | 'leaderTerm' | 'isTransferring' | 'proposeInternal'
+  >;
   readonly isSalvaged?: boolean;
   readonly isEmbedded?: boolean | undefined;
   /** Opens a stream to the dispatcher of another node. */
@@ -46,7 +49,7 @@ export class NodeStreams {
       changes: () => stateMachine.changes,
       catalog,
     });
-    this.dispatcher = makeDispatcher(deps);
+    this.dispatcher = makeDispatcher(deps, (unused) => this.#queueHub.returnLeases(unused));
     this.#queueHub = new QueueHub({
       clock,
       gateway,
@@ -134,7 +137,10 @@ export class NodeStreams {
   }
 }
 
-function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
+function makeDispatcher(
+  deps: NodeStreamsDeps,
+  onUnused: (unused: readonly Delivery[]) => void,
+): Dispatcher {
   const { clock, stateMachine, node, isEmbedded, onFatal } = deps;
   return new Dispatcher({
     clock,
@@ -159,6 +165,8 @@ function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
     },
     catalog: () => stateMachine.catalog,
     leaderTerm: () => node().leaderTerm,
+    isTransferring: () => node().isTransferring,
+    onUnused,
     propose: (term, command, settle) => {
       node().proposeInternal(term, command, ({ kind }) => settle(kind === 'committed'));
     },

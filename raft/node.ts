@@ -360,6 +360,10 @@ export class RaftNode<Result> {
     return this.#core.role === 'leader' ? this.#core.term : undefined;
   }
 
+  get isTransferring(): boolean {
+    return this.#core.transferTarget !== undefined;
+  }
+
   /** This node's state diverged from the quorum's; nothing may be served from it (H-2). */
   get isFenced(): boolean {
     return this.#core.isFenced;

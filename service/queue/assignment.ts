@@ -251,17 +251,20 @@ export class Assignment {
   }
 
   #onLeased(consumer: Consumer, claims: readonly Claim[]): void {
-    const { state } = this.#deps;
+    const { state, isTransferring } = this.#deps;
     consumer.isLeasing = false;
     const held = claims.filter(
       (claim) => consumer.claims.has(claim) && this.#claims.byKey.get(claim.key) === claim,
     );
-    if (!consumer.queue.consumers.has(consumer)) {
-      this.free(held);
-      return;
-    }
+    const isConnected = consumer.queue.consumers.has(consumer);
+    // A node closes its link when the term ends. A message that is lost there would wait for its whole lease.
+    const canSend = isConnected && !isTransferring();
+    if (!canSend) this.free(held);
+    if (!isConnected) return;
     // After the seal of a move, the entry has no effect. `thaw` releases those claims.
-    const leased = held.filter((claim) => !isLogged(claim) || state.leaseOf(claim) !== 0);
+    const leased = held.filter(
+      (claim) => canSend && (!isLogged(claim) || state.leaseOf(claim) !== 0),
+    );
     const credit = consumer.credit + claims.length - leased.length;
     consumer.credit = 0;
     this.grant(consumer, credit);
@@ -270,6 +273,7 @@ export class Assignment {
 
   #handOut({ id, handlers }: Consumer, claims: readonly Claim[]): void {
     const { appliedIndex } = this.#deps.state;
+    for (const claim of claims) claim.mayHaveHolder = true;
     const deliveries = claims.map(encodeDelivery);
     handlers.onEvent({ kind: 'handOut', consumer: id, deliveries, appliedIndex });
   }

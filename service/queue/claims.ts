@@ -58,6 +58,7 @@ export class Claims {
   }
 
   clear(): void {
+    this.#reportUnused([...this.#byKey.values()]);
     this.#byKey.clear();
     this.#unlogged.clear();
     this.orphans.clear();
@@ -111,6 +112,8 @@ export class Claims {
       successors: undefined,
       isGivenBack: false,
       loggedMs: leaseMs,
+      isLeaseApplied: leaseMs !== undefined && leaseMs > 0,
+      mayHaveHolder: isConfirmed,
       isInherited: false,
     };
     this.#shares.add(database, 1);
@@ -208,6 +211,7 @@ export class Claims {
 
   /** Takes these leases out of the log, which makes their messages available again. */
   endLeases(claims: readonly Claim[]): void {
+    for (const claim of claims) claim.mayHaveHolder = false;
     this.#end(claims, (left) => this.#leaseEntry(left, 0));
   }
 
@@ -221,6 +225,12 @@ export class Claims {
       const lost = claims.filter((claim) => claim.database === database);
       this.#propose(lost, entryOf, () => undefined);
     }
+  }
+
+  #reportUnused(claims: readonly Claim[]): void {
+    const { clock, onUnused } = this.#deps;
+    const unused = claims.filter((claim) => claim.isLeaseApplied && !claim.mayHaveHolder);
+    if (unused.length > 0) clock.soon(() => onUnused(unused));
   }
 
   #rejectionEntry(claims: readonly Claim[]): Entry {
@@ -266,6 +276,11 @@ export class Claims {
       if (term === this.#leadership.term) this.#propose(left.slice(start), entryOf, onDone);
     };
     propose(term, encodeCommand(command), (isApplied) => {
+      if (isApplied && command.kind === 'leaseMessages' && command.leaseMs > 0) {
+        const batch = left.slice(0, count);
+        for (const claim of batch) claim.isLeaseApplied = true;
+        if (term !== this.#leadership.term) this.#reportUnused(batch);
+      }
       if (isApplied) continueAt(count);
       else if (term === this.#leadership.term) clock.after(retryMs, () => continueAt(0));
     });

@@ -24,6 +24,10 @@ export type Claim = Delivery & {
   isGivenBack: boolean;
   /** The lease that is in the log, or on its way there; 0 if there is none. Undefined for an unordered message. */
   loggedMs: number | undefined;
+  /** An entry with a lease was applied, so no leader gives this delivery to anyone else. */
+  isLeaseApplied: boolean;
+  /** False until the message is handed out, and once it is given back. */
+  mayHaveHolder: boolean;
   /** Only the log knows of this lease, so the message may never have reached a consumer. */
   isInherited: boolean;
 };
@@ -84,6 +88,9 @@ export type DispatcherDeps = {
   readonly isEmbedded?: boolean | undefined;
   /** Returns the current term if this node is the leader. */
   readonly leaderTerm: () => Term | undefined;
+  readonly isTransferring: () => boolean;
+  /** Reports leases in the log that no consumer has, and that this node can no longer end because it has stepped down. */
+  readonly onUnused: (unused: readonly Delivery[]) => void;
   /** Proposes a command that is valid only in `term`. Calls `settle` once, with whether it was applied. */
   readonly propose: (term: Term, command: Uint8Array, settle: (isApplied: boolean) => void) => void;
   /** Reports a damaged state, after which the node must stop. */

@@ -4,10 +4,12 @@
  *
  * A delivery ends when this node applies its settlement (`QueueChanges`), regardless of who settled it.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { SetMap } from '../../base/set-map.ts';
 import { ChangeCursor } from '../../storage/index.ts';
@@ -18,7 +20,14 @@ import type {
   QueueChange,
   QueueChanges,
 } from '../../storage/index.ts';
-import { decodeDelivery, encodeDelivery, Miss, ViewEndedError } from '../../storage/index.ts';
+import {
+  decodeDelivery,
+  decodeQueueKey,
+  encodeDelivery,
+  Miss,
+  queueNameOf,
+  ViewEndedError,
+} from '../../storage/index.ts';
 import type {
   Activity,
   DispatchEvent,
@@ -40,6 +49,8 @@ const retryMs = { first: 50, max: 400 };
 const applyMsMax = 10_000;
 /** How long a listing waits for the leader's knowledge of consumers. */
 const inspectMsMax = 2000;
+/** How long the return of unused leases waits for a leader. */
+const returnMsMax = 10_000;
 
 export type QueueHubDeps = {
   readonly clock: Clock;
@@ -201,6 +212,35 @@ export class QueueHub {
     if (options.claimMs <= unconfirmedGraceMs) return;
     // No extension has the number 0, so the response is ignored.
     this.#send([{ kind: 'extend', request: 0, database: options.database, deliveries }]);
+  }
+
+  /** Asks the leader to end leases whose messages reached no client. If that fails, the leases run out. */
+  returnLeases(unused: readonly Delivery[]): void {
+    if (this.#isStopped) return;
+    const byQueue = new SetMap<string, Delivery>();
+    const leased = unused.filter((delivery) => (this.#deps.leaseOf(delivery) ?? 0) > 0);
+    for (const delivery of leased) byQueue.add(queueNameOf(delivery.key), delivery);
+    for (const name of new Set(leased.map(({ key }) => queueNameOf(key))))
+      void this.#returnLeases([...byQueue.of(name)]).catch(ignoreFailure);
+  }
+
+  /** Resumes the deliveries of one queue like a consumer, and gives them back once a leader knows that. */
+  async #returnLeases(deliveries: readonly Delivery[]): Promise<void> {
+    const { database, topic } = decodeQueueKey(deliveries[0]?.key ?? '');
+    const held = deliveries.map(encodeDelivery);
+    const consumer = this.begin({
+      database,
+      topic,
+      inFlightMax: held.length,
+      claimMs: returnMsMax,
+      wanted: 0,
+      held,
+      onUpdate: () => undefined,
+    });
+    const deadline = asMonotonicMs(this.#deps.clock.monotonic() + returnMsMax);
+    await this.#ask({ database, deliveries: [] }, deadline);
+    this.giveBack(consumer, held);
+    this.end(consumer, true);
   }
 
   /** False also if this node does not have one of the messages yet. */
@@ -380,10 +420,15 @@ export class QueueHub {
       return;
     }
     const deadline = asMonotonicMs(clock.monotonic() + applyMsMax);
+    const slot = this.#consumers.get(event.consumer)?.options.database;
+    // Below this version, a lease that appears later may be another consumer's.
+    const ownsLeases = gateway.state.clusterVersion >= featureVersions.orderedLeases;
     gateway.whenApplied(event.appliedIndex, { deadline }).then(
       () => {
         // A new leader has no such claim, and dispatches the message again.
         if (this.#link === from) this.#acceptWhenApplied(event, from);
+        else if (ownsLeases && slot !== undefined)
+          this.returnLeases(event.deliveries.flatMap((bytes) => decodeDelivery(slot, bytes) ?? []));
       },
       // The node is stopping.
       () => undefined,

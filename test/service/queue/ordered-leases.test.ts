@@ -213,6 +213,58 @@ test('a cancel while the lease is written leaves the consumer its credit', async
   expect(consumer.texts).toEqual(['shipped']);
 });
 
+test('a lease that commits after its leader has stepped down goes back to the next leader', async () => {
+  const consumer = await node.listen({ leaseMs });
+  const propose = delayProposal();
+  await node.enqueue(['paid'], order);
+  const { raft } = node.kv;
+  const spy = vi.spyOn(raft, 'leadership');
+  spy.mockReturnValue({ ...raft.leadership(), role: 'follower' });
+  node.hub.onEvent();
+  propose();
+  await advance(50);
+  expect(consumer.texts).toEqual([]);
+  spy.mockRestore();
+  node.hub.onEvent();
+  await advance(500);
+  expect(consumer.messages).toMatchObject([{ attempt: 1 }]);
+});
+
+test('during a transfer of leadership, a message waits for the next leader, but not for its lease', async () => {
+  const consumer = await node.listen({ leaseMs });
+  const propose = delayProposal();
+  await node.enqueue(['paid'], order);
+  const { raft } = node.kv;
+  vi.spyOn(raft, 'isTransferring', 'get').mockReturnValueOnce(true);
+  propose();
+  // The raft node would refuse the entry that ends the lease.
+  vi.spyOn(raft, 'proposeInternal').mockImplementationOnce(() => undefined);
+  await advance(50);
+  expect(consumer.texts).toEqual([]);
+  changeLeader();
+  await advance(500);
+  expect(consumer.messages).toMatchObject([{ attempt: 1 }]);
+});
+
+test('a node that drops a message of the old leader returns its lease', async () => {
+  const { gateway, machine } = node.kv;
+  const consumer = await node.listen({ leaseMs });
+  const propose = delayProposal();
+  await node.enqueue(['paid'], order);
+  let catchUp = (): void => undefined;
+  const applied = new Promise<void>((resolve) => (catchUp = resolve));
+  vi.spyOn(gateway, 'whenApplied').mockReturnValueOnce(applied);
+  const lag = vi.spyOn(gateway.state, 'appliedIndex', 'get').mockReturnValue(machine.lastApplied);
+  propose();
+  await advance(50);
+  expect(consumer.texts).toEqual([]);
+  lag.mockRestore();
+  changeLeader();
+  catchUp();
+  await advance(500);
+  expect(consumer.messages).toMatchObject([{ attempt: 1 }]);
+});
+
 test.each([
   ['an aborted move', () => [stay]],
   ['a move', comeBack],

@@ -77,6 +77,8 @@ export class QueueNode {
         const { role, term } = raft.leadership();
         return role === 'leader' ? term : undefined;
       },
+      isTransferring: () => raft.isTransferring,
+      onUnused: (unused) => this.hub.returnLeases(unused),
       propose: (term, command, settle) => {
         raft.proposeInternal(term, command, ({ kind }) => settle(kind === 'committed'));
       },
