@@ -1,9 +1,9 @@
-/** Ordering keys in the state machine (A-11). golden/ordering.json is never regenerated. */
+/** Ordering keys in the state machine (A-11). golden/ordering*.json are never regenerated. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { versionstampAt, type Enqueue } from '../../../../api/model/index.ts';
-import { asLogIndex, asWallMs } from '../../../../base/brand.ts';
+import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import {
   decodeCommand,
   decodeQueuedMessage,
@@ -233,8 +233,39 @@ test('a key needs version 4, and makes another request', () => {
   expect(new Set(commands.map((command) => digestRequest(command).low)).size).toBe(3);
 });
 
-test('the log that an earlier build wrote gives the same records', async () => {
-  const path = join(import.meta.dirname, '../../golden/ordering.json');
+test('only an ordered first message takes a lease, which needs version 5 and ends with its attempt', async () => {
+  const driven = await open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
+  const enqueues = [
+    message('1', 'a', { backoffMs: [5] }),
+    message('plain', undefined),
+    message('2', 'a'),
+  ];
+  driven.apply({ ...atomic({}), enqueues });
+  const versions = async () =>
+    (await driven.storedKeys('q')).map((key) => versionToMove(key, driven.machine.findStored(key)));
+  for (const failedReject of [
+    [1, 2],
+    [0, 2],
+  ]) {
+    const deliveries = (await read(driven)).messages.map(({ delivery }) => delivery);
+    const lease = { kind: 'leaseMessages', database: 0, deliveries, leaseMs: 1000 } as const;
+    driven.apply({ ...lease, term: asTerm(term + 1) });
+    expect(await versions()).not.toContain(5);
+    expect(driven.apply({ ...lease, term })).toMatchObject({ failedReject });
+    expect(await versions()).toContain(5);
+    const reject = deliveries.filter((_, position) => !failedReject.includes(position));
+    driven.apply({ kind: 'settleMessages', database: 0, acknowledge: [], reject });
+    expect(await versions()).not.toContain(5);
+  }
+  expect((await read(driven)).letters).toHaveLength(1);
+});
+
+test.each([
+  ['ordering', ['2', '3', '5', '6']],
+  ['ordering-5', ['2', '5', '4', '3']],
+])('the log that an earlier build wrote to %s.json gives the same records', async (name, texts) => {
+  const path = join(import.meta.dirname, `../../golden/${name}.json`);
   const { log, records } = JSON.parse(await readFile(path, 'utf8'));
   const driven = await open();
   for (const [now, command] of log) {
@@ -243,10 +274,5 @@ test('the log that an earlier build wrote gives the same records', async () => {
   }
   const keys = await driven.storedKeys('iqt');
   expect(keys.map((key) => [key, driven.machine.findStored(key)])).toEqual(records);
-  expect((await read(driven, 'mail')).messages.map(({ text }) => text)).toEqual([
-    '2',
-    '3',
-    '5',
-    '6',
-  ]);
+  expect((await read(driven, 'mail')).messages.map(({ text }) => text)).toEqual(texts);
 });

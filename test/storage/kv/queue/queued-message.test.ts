@@ -43,6 +43,10 @@ test.each([
   '0 -1 - AA',
   '0 - A AA',
   '0 - - !',
+  '0 - - AA - - YQ -',
+  '0 - - AA - - YQ - 0',
+  '0 - - AA - - YQ 5 1000',
+  '0 - - AA - - YQ - 1000 1',
 ])('"%s" is rejected as a message', (text) => {
   expect(() => decodeQueuedMessage(text)).toThrow(CorruptionError);
 });
