@@ -22,6 +22,8 @@ const intact: History = {
     ...(['turn', 'mistake', 'late get'] as const).map((each) => observe(each, 0, true)),
     observe('receive', 0, 1),
     observe('enqueue', 0, 2),
+    observe('receive ordered', 0, 1),
+    observe('settle ordered', 0, true),
     ...(['peek', 'settle', 'upload', 'download', 'large watch', 'rights'] as const).map(
       (operation) => observe(operation, 0, true),
     ),
@@ -35,6 +37,7 @@ const intact: History = {
   appliedOfUser: new Map(steps.map((step) => [step, 1])),
   tickets: steps.map((step) => ({ number: step + 1, call: step })),
   redeliveries: [],
+  orderedRedeliveries: 0,
   batches: [[0], [1]],
   isUploadIntact: true,
 };
@@ -100,6 +103,8 @@ test.each<[Guarantee, Breach['kind'], Partial<History>]>([
   ['job', 'is out of order', { batches: [[1], [0]] }],
   ['job', 'is out of order', { batches: [[0, 1]] }],
   ['job', 'hangs', edit('receive', 0)],
+  ['ordered job', 'may be delivered again', { orderedRedeliveries: 1 }],
+  ['ordered job', 'is wrong', edit('settle ordered', 0, { value: false })],
   ['stream', 'is out of order', edit('watch', 1, {}, { value: 0 })],
   ['stream', 'is out of order', edit('feed', 1, {}, {})],
   ['stream', 'is out of order', edit('watch', 1, {}, {})],

@@ -46,6 +46,8 @@ export type History = {
   readonly tickets: readonly { readonly number: number; readonly call: number }[];
   /** The attempts of the job that a second consumer got. */
   readonly redeliveries: readonly number[];
+  /** How often a second consumer got the ordered job. */
+  readonly orderedRedeliveries: number;
   /** The ordered jobs that each request for several returned, after the event. */
   readonly batches: readonly (readonly unknown[])[];
   readonly isUploadIntact: boolean;
@@ -127,6 +129,14 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
       const kind = attempt === received?.value ? 'may be delivered again' : 'loses an attempt';
       yield { kind, detail: `a second consumer got attempt ${attempt}` };
     }
+  },
+
+  /** An ordered job keeps its lease under any leader (A-17). */
+  *'ordered job'(history) {
+    yield* finishes(history, 'receive ordered');
+    yield* finishes(history, 'settle ordered');
+    if (history.orderedRedeliveries > 0)
+      yield { kind: 'may be delivered again', detail: 'a second consumer got the job' };
   },
 
   /** A stream resumes, or says why not. */

@@ -42,7 +42,7 @@ export function parseExceptions(page: string) {
 }
 
 function termsOf<Term extends string>(text: string | undefined, known: readonly Term[]): Term[] {
-  return (text ?? '').split(/,(?: or)?/).map((word) => {
+  return (text ?? '').split(/,(?: or )?/).map((word) => {
     const term = known.find((each) => each === word.trim());
     if (term === undefined) throw new Error(`"${word.trim()}" is none of: ${known.join(', ')}`);
     return term;

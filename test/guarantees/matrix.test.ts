@@ -21,7 +21,7 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
         .map((other) => [one, other]),
     ),
   );
-  expect(pairs).toHaveLength(274);
+  expect(pairs).toHaveLength(288);
   const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
   expect(missing).toEqual([
     ['sequence', 'JSON'],
@@ -32,6 +32,7 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
       [each, 'Deno'],
     ]),
     ['job', 'Deno'],
+    ['ordered job', 'Deno'],
     ['renewal', 'Deno'],
     ['live list', 'Deno'],
   ]);
@@ -53,6 +54,7 @@ test.each([
   ['Deno/leader', 'kill the leader', 'write', ['waits for the node', 'may be applied twice']],
   ['Deno/nginx', 'kill the leader', 'write', ['may have an unknown outcome']],
   ['main/follower', 'kill the leader', 'job', ['may be delivered again']],
+  ['JSON/leader', 'kill the leader', 'ordered job', []],
 ] as const)(
   'for %s in the round "%s", the manual allows a %s only %j',
   (cell, round, guarantee, allowed) => {

@@ -11,6 +11,7 @@ export const guarantees = [
   'mistake',
   'late start',
   'job',
+  'ordered job',
   'stream',
   'transfer',
   'signed token',

@@ -6,7 +6,7 @@ import { owner, type MatrixCluster, type Nodes } from './cluster.ts';
 import { guaranteesOf, isExcused, type Situation } from './exceptions.ts';
 import { cells, type Guarantee, type Round } from './matrix.ts';
 import { Network } from './network.ts';
-import { leaseMs, operationsOf, tokenMs, type Operation } from './program/protocol.ts';
+import { leasedTopic, leaseMs, operationsOf, tokenMs, type Operation } from './program/protocol.ts';
 import { Programs } from './programs.ts';
 import { Witness } from './witness.ts';
 
@@ -79,10 +79,13 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
   await Promise.all(workers.map(({ name }) => witness.enqueue(name)));
   await until(() =>
     workers.every((each) =>
-      seenBy(each).observations.some(({ operation }) => operation === 'receive'),
+      ['receive', 'receive ordered'].every((name) =>
+        seenBy(each).observations.some(({ operation }) => operation === name),
+      ),
     ),
   );
-  for (const { name } of workers) witness.compete(name);
+  for (const { name } of workers)
+    for (const topic of [name, leasedTopic(name)]) witness.compete(topic);
   programs.cue('transfer');
   await sleep(headStartMs);
 

@@ -9,6 +9,7 @@ import { kvorumDriver } from './program/kv-driver.ts';
 import {
   blobKey,
   isIntact,
+  leasedTopic,
   library,
   orderedTopic,
   partKeys,
@@ -62,6 +63,7 @@ export class Witness implements AsyncDisposable {
 
   async enqueue(topic: string): Promise<void> {
     await this.#kv.enqueue('job', { topic });
+    await this.#kv.enqueue('job', { topic: leasedTopic(topic), orderingKey: 'key' });
   }
 
   /** Settles nothing, so the first consumer's commit must succeed even after a redelivery. */
@@ -79,7 +81,13 @@ export class Witness implements AsyncDisposable {
   }: Cell): Promise<
     Pick<
       History,
-      'applied' | 'appliedOfUser' | 'tickets' | 'redeliveries' | 'batches' | 'isUploadIntact'
+      | 'applied'
+      | 'appliedOfUser'
+      | 'tickets'
+      | 'redeliveries'
+      | 'orderedRedeliveries'
+      | 'batches'
+      | 'isUploadIntact'
     >
   > {
     if (this.#failure !== undefined)
@@ -97,6 +105,8 @@ export class Witness implements AsyncDisposable {
       redeliveries: this.#redeliveries
         .filter(({ topic }) => topic === cell)
         .map(({ attempt }) => attempt),
+      orderedRedeliveries: this.#redeliveries.filter(({ topic }) => topic === leasedTopic(cell))
+        .length,
       batches: await this.#drain(orderedTopic(cell)),
       isUploadIntact: blob
         ? isIntact([Buffer.from(blob)], sizes.blob)

@@ -35,6 +35,7 @@ export const operationsOf = {
   mistake: ['mistake'],
   'late start': ['late get'],
   job: ['receive', 'peek', 'settle', 'enqueue'],
+  'ordered job': ['receive ordered', 'settle ordered'],
   stream: ['watch', 'feed'],
   transfer: ['upload', 'download', 'large watch'],
   'signed token': ['rights'],
@@ -64,6 +65,8 @@ export const tokenMs = 20_000;
 export const uniqueIndex = 'taken_claims';
 /** The queue of a cell's ordered jobs. */
 export const orderedTopic = (cell: string): string => `${cell}/ordered`;
+/** The queue of the ordered job that a cell holds through the event. */
+export const leasedTopic = (cell: string): string => `${cell}/leased`;
 /** The default. */
 export const leaseMs = 30_000;
 /** Of each call. It is long because the suite checks outcomes, not speed. */

@@ -6,6 +6,7 @@ import type { Guarantee } from '../matrix.ts';
 import {
   isIntact,
   library,
+  leasedTopic,
   orderedTopic,
   partKeys,
   partsOf,
@@ -249,6 +250,16 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
       }
     });
     await this.#observe('settle', async () => (await job?.acknowledge()) ?? false);
+  }
+
+  async 'ordered job'(): Promise<void> {
+    let job: Job | undefined;
+    await this.#observe('receive ordered', async () => {
+      job = await this.#driver.receive?.(leasedTopic(this.#cell.name));
+      return job?.attempt;
+    });
+    await this.#cues.end;
+    await this.#observe('settle ordered', async () => (await job?.acknowledge()) ?? false);
   }
 
   stream(): void {
