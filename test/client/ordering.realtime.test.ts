@@ -23,6 +23,27 @@ test('a retry does not let later jobs overtake, however they were enqueued', asy
   expect(finished).toEqual(['ada 1', 'ada 2', 'ada 3', 'ada 4', 'ada 5']);
 });
 
+test("the guide's numbered steps stop at a dead letter, and continue in order after a retry", async () => {
+  vi.spyOn(console, 'error').mockReturnValue();
+  await using kv = await openKv(':memory:');
+  for (const step of [0, 1, 2]) await kv.enqueue(step, ada);
+  let isBroken = true;
+  const finished: number[] = [];
+  void kv.listenQueue<number>(async (step, message) => {
+    const { value: next } = await kv.get(['next step']);
+    if (step !== (next ?? 0) || (isBroken && step === 1)) throw new Error('not now');
+    await message
+      .atomic()
+      .set(['next step'], step + 1)
+      .commit();
+    finished.push(step);
+  });
+  await expect.poll(() => kv.queue().deadLetters()).toMatchObject([{ value: 1 }, { value: 2 }]);
+  isBroken = false;
+  await kv.queue().retryDeadLetters();
+  await expect.poll(() => finished).toEqual([0, 1, 2]);
+});
+
 test('pull consumers get one message of a key at a time', async () => {
   await using kv = await openKv(':memory:');
   await using queue = kv.queue();

@@ -58,7 +58,7 @@ async function apply(...commands: readonly Command[]): Promise<void> {
 function delayProposal(): () => void {
   const { raft } = node.kv;
   const spy = vi.spyOn(raft, 'proposeInternal').mockImplementationOnce(() => undefined);
-  return () => raft.proposeInternal(...spy.mock.calls[0]!);
+  return () => raft.proposeInternal(...(spy.mock.calls[0] ?? expect.unreachable()));
 }
 
 test('a new leader delivers neither the message nor its successor, and the holder can settle it', async () => {
@@ -251,7 +251,7 @@ test('a node that drops a message of the old leader returns its lease', async ()
   const consumer = await node.listen({ leaseMs });
   const propose = delayProposal();
   await node.enqueue(['paid'], order);
-  let catchUp = (): void => undefined;
+  let catchUp: (() => void) | undefined;
   const applied = new Promise<void>((resolve) => (catchUp = resolve));
   vi.spyOn(gateway, 'whenApplied').mockReturnValueOnce(applied);
   const lag = vi.spyOn(gateway.state, 'appliedIndex', 'get').mockReturnValue(machine.lastApplied);
@@ -260,7 +260,7 @@ test('a node that drops a message of the old leader returns its lease', async ()
   expect(consumer.texts).toEqual([]);
   lag.mockRestore();
   changeLeader();
-  catchUp();
+  catchUp?.();
   await advance(500);
   expect(consumer.messages).toMatchObject([{ attempt: 1 }]);
 });

@@ -165,7 +165,10 @@ async function work(count: number, afterEach = async () => {}): Promise<readonly
 
 test('from cluster version 5, a released message does not wait for a steady backlog of later ones', async () => {
   await raiseVersion(node.kv, 5);
-  await node.enqueue([...'0123456789'], ada);
+  await node.enqueue(
+    Array.from({ length: 10 }, (_, step) => `${step}`),
+    ada,
+  );
   await node.enqueue(thousand.slice(0, 300));
   const texts = await work(20, () => node.enqueue(['x']));
   expect(texts.filter((text) => text !== 'x').join('')).toBe('0123456789');
@@ -175,6 +178,6 @@ test('from cluster version 5, the older backlog of a key gets only every other t
   await raiseVersion(node.kv, 5);
   await node.enqueue(thousand, ada);
   await node.kv.clock.advance(1000);
-  await node.enqueue([...'abc']);
+  await node.enqueue(['a', 'b', 'c']);
   expect((await work(8)).join('')).toMatch(/^x+ax+bx+cx+$/);
 });
