@@ -33,6 +33,13 @@ export class QueueChecker {
     at: At,
     { where, result }: Seen,
   ): AtomicCommand | undefined {
+    if (command?.kind === 'leaseMessages') {
+      this.#findings.require(
+        decodeAll(command.deliveries).every((one) => !this.model.isHeldAt(one, at.index)),
+        'A-11',
+        () => `entry ${at.index} leases a message ahead of an earlier one with its key`,
+      );
+    }
     const settled = this.model.settle(command, at);
     if (settled === undefined) return undefined;
     const found =
@@ -50,7 +57,7 @@ export class QueueChecker {
         (_, position) => !settled.failedReject.includes(position),
       );
       this.#findings.require(
-        namesOf(ended).every((name) => this.#leases.get(name)?.() !== true),
+        decodeAll(ended).every((one) => this.#leases.get(nameOf(one))?.() !== true),
         'A-17',
         () => `entry ${at.index} ends the delivery of an ordered message whose lease runs`,
       );
@@ -60,7 +67,7 @@ export class QueueChecker {
 
   /** A consumer was granted or extended these leases. */
   onLeased(deliveries: readonly Uint8Array[], isRunning: () => boolean): void {
-    for (const name of namesOf(deliveries))
+    for (const name of decodeAll(deliveries).map(nameOf))
       if (this.#leases.has(name)) this.#leases.set(name, isRunning);
   }
 
@@ -161,8 +168,8 @@ function nameOf({ key, attempts }: Delivery): string {
   return `${key} ${attempts}`;
 }
 
-function namesOf(deliveries: readonly Uint8Array[]): readonly string[] {
-  return deliveries.flatMap((bytes) => decodeDelivery(0, bytes) ?? []).map(nameOf);
+function decodeAll(deliveries: readonly Uint8Array[]): readonly Delivery[] {
+  return deliveries.flatMap((bytes) => decodeDelivery(0, bytes) ?? []);
 }
 
 export function describeSettled({
