@@ -58,7 +58,11 @@ async function apply(...commands: readonly Command[]): Promise<void> {
 function delayProposal(): () => void {
   const { raft } = node.kv;
   const spy = vi.spyOn(raft, 'proposeInternal').mockImplementationOnce(() => undefined);
-  return () => raft.proposeInternal(...(spy.mock.calls[0] ?? expect.unreachable()));
+  return () => {
+    const [delayed] = spy.mock.calls;
+    if (delayed === undefined) throw new Error('nothing was proposed');
+    raft.proposeInternal(...delayed);
+  };
 }
 
 test('a new leader delivers neither the message nor its successor, and the holder can settle it', async () => {
