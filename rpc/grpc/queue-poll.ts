@@ -59,10 +59,11 @@ export async function receive(
   const { waitMs, ...subscription } = toReceive(request);
   const now = deps.clock.monotonic();
   // Leaves time for the confirmation.
-  const until = now + Math.min(waitMs, 0.9 * (deadline - now));
+  const latest = now + 0.9 * (deadline - now);
+  const until = Math.min(now + waitMs, latest);
   const messages = await consumeOnce(
     { database, ...subscription },
-    { until, caller, requireSame },
+    { until, latest, caller, requireSame },
     deps,
   );
   if (messages.length === 0) {
@@ -80,13 +81,15 @@ async function consumeOnce(
   options: Subscription & { readonly database: number },
   call: Pick<PollCall, 'caller' | 'requireSame'> & {
     readonly until: number;
+    /** Replaces `until` while messages are on their way: a slow commit must not make a full queue seem empty. */
+    readonly latest?: number;
     readonly giveBack?: readonly Uint8Array[];
     readonly onEnd?: (given: readonly Uint8Array[]) => void;
   },
   deps: PollDeps,
 ): Promise<wire.IMessage[]> {
   const { clock, hub } = deps;
-  const { until, caller, requireSame, giveBack = [], onEnd } = call;
+  const { until, latest = until, caller, requireSame, giveBack = [], onEnd } = call;
   requireServing(deps);
   requireSame();
   let wake: (() => void) | undefined;
@@ -99,11 +102,12 @@ async function consumeOnce(
     hub.giveBack(consumer, giveBack);
     if (hasLeft()) return [];
     let messages = takeMessages(consumer, deps);
-    while (messages.length === 0 && options.wanted > 0 && clock.monotonic() < until) {
+    const leftMs = (): number => (consumer.awaitsLeases ? latest : until) - clock.monotonic();
+    while (messages.length === 0 && options.wanted > 0 && leftMs() > 0) {
       await new Promise<void>((resolve) => {
         wake = resolve;
         timer?.cancel();
-        timer = clock.after(Math.max(1, until - clock.monotonic()), resolve);
+        timer = clock.after(Math.max(1, leftMs()), resolve);
       });
       if (hasLeft()) break;
       requireServing(deps);

@@ -56,7 +56,10 @@ export type ConsumerEnd = {
 
 export type DispatchEvent =
   | {
-      /** Assigns deliveries to a consumer. A node has the messages once it has applied `appliedIndex`. */
+      /**
+       * Assigns deliveries to a consumer. A node has the messages once it has applied `appliedIndex`. Without deliveries, it
+       * announces ordered messages whose leases are being committed.
+       */
       readonly kind: 'handOut';
       readonly consumer: number;
       readonly deliveries: readonly Uint8Array[];

@@ -244,6 +244,7 @@ export class Assignment {
       else {
         consumer.isLeasing = true;
         waiting.delete(consumer);
+        this.#handOut(consumer, []);
         this.#claims.logLeases(consumer, ordered, () => this.#onLeased(consumer, claims));
       }
     }

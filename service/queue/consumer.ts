@@ -29,6 +29,8 @@ type Held = {
 export class QueueConsumer {
   readonly id: number;
   readonly options: ConsumerOptions;
+  /** The leader has announced messages, and sends them once their leases are committed. */
+  awaitsLeases = false;
   /** By message key. */
   readonly #held = new Map<string, Held>();
   /** The held messages that `next` has not returned yet. */
@@ -63,6 +65,7 @@ export class QueueConsumer {
   register(): readonly DispatchRequest[] {
     const { database, topic, claimMs } = this.options;
     this.#credit = 0;
+    this.awaitsLeases = false;
     const held = this.deliveries;
     return [
       { kind: 'start', consumer: this.id, database, topic, claimMs, held },
@@ -106,6 +109,7 @@ export class QueueConsumer {
 
   /** Uses up credit for messages that the leader has sent. `accept` follows for those that still exist. */
   onHandOut(count: number): void {
+    this.awaitsLeases = count === 0;
     this.#credit = Math.max(0, this.#credit - count);
   }
 

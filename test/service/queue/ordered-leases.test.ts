@@ -300,3 +300,14 @@ test('a lease that follows the seal of a move is not written, so its message is 
   await advance(1000);
   expect(lagging.deliveries).toHaveLength(1);
 });
+
+test('a receive outlasts its wait for a lease that is being committed', async () => {
+  await node.enqueue(['paid'], order);
+  const propose = delayProposal();
+  const request = wire.ReceiveRequest.encode({ limit: 1, leaseMs, waitMs: 400 }).finish();
+  const response = node.service.receive(wire.ReceiveRequest.decode(request), ...call());
+  await advance(2000);
+  propose();
+  await advance(100);
+  expect(textsOf((await node.kv.run(response)).messages ?? [])).toEqual(['paid']);
+});
