@@ -1,5 +1,5 @@
 /** Derives one state of a client's connection from the attempts of its calls and streams (A-16). */
-import type { Clock, Timer } from '../../base/clock.ts';
+import { pause, type Clock, type Timer } from '../../base/clock.ts';
 import { microtask } from '../../base/real-time.ts';
 import { idempotentAttemptMs } from './attempt.ts';
 import { notApplied, type KvorumCallError } from './errors.ts';
@@ -32,6 +32,7 @@ const failureGapMsMax = 15_000;
 const probeTimeoutMs = 5000;
 const probeWaitMs = 1000;
 const probePauseMs = 1000;
+const probePollMs = 5;
 
 /** These say that no node can serve the call now. Any other failure is a response. */
 const outageCodes: ReadonlySet<string> = new Set([
@@ -63,6 +64,7 @@ export class Connection {
   #failing: Failing | undefined;
   /** A time and not a promise, because a probe may vanish with its request in workerd. */
   #nextProbeAt = -Infinity;
+  #doubtfulUntil = -Infinity;
   #timer: Timer | undefined;
 
   constructor(clock: Clock) {
@@ -146,19 +148,25 @@ export class Connection {
   }
 
   async #check(): Promise<void> {
-    const probe = this.#state === 'offline' ? this.#probeIfDue() : undefined;
-    if (probe) {
-      const waiting = new Promise<void>((resolve) => {
-        const timer = this.#clock.after(probeWaitMs, resolve);
-        void probe.then(resolve).finally(() => timer.cancel());
-      });
-      await this.prober?.hold(waiting);
+    if (this.#state === 'offline') {
+      const now = this.#clock.monotonic();
+      const knownAt = Math.max(this.#nextProbeAt, this.#failing?.lastAt ?? 0);
+      // After a time without calls the outage may be over, so all callers wait for the probe.
+      if (now > knownAt + probePauseMs) this.#doubtfulUntil = now + probeWaitMs;
+      const until = this.#probeIfDue() ? now + probeWaitMs : this.#doubtfulUntil;
+      if (now < until) await this.prober?.hold(this.#awaitProbe(until));
     }
     if (this.#state !== 'offline' || this.#failing === undefined) return;
     const { since, last } = this.#failing;
     const seconds = Math.round((this.#clock.monotonic() - since) / 1000);
     const reason = `the cluster has been unavailable for ${seconds} s, so the call was not sent: ${last.message}`;
     throw notApplied('UNREACHABLE', reason, last.endpoint, last);
+  }
+
+  /** Polls, because one request of workerd cannot await another's promise. */
+  async #awaitProbe(until: number): Promise<void> {
+    while (this.#state === 'offline' && this.#clock.monotonic() < until)
+      await pause(this.#clock, Math.min(probePollMs, until - this.#clock.monotonic()));
   }
 
   /** Never rejects. */

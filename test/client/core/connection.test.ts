@@ -98,7 +98,8 @@ test('during an outage a cache fails at once, while one call probes', async () =
   expect(await after(5000, patient.get('page'))).toBe('pending');
   await clock.advance(3_600_000);
   node.failure = undefined;
-  expect(await after(0, cache.get('page'))).toBeUndefined();
+  const burst = Promise.all([cache.get('page'), cache.get('page')]);
+  expect(await after(5, burst)).toEqual([undefined, undefined]);
 });
 
 test('a lazy client opens at a call, and again after a failure', async () => {
