@@ -568,7 +568,9 @@ export class Kv {
     const mutation = encodeOnlyMutation(planned);
     const isLimited =
       options && (options.timeoutMs !== undefined || options.signal || isPlaced(options));
-    const batched = isLimited ? undefined : this.#calls.sender.writes?.add(mutation);
+    const batched = isLimited
+      ? undefined
+      : this.#calls.sender.writes?.add(mutation, options !== undefined);
     if (batched !== undefined) {
       const { versionstamps, position } = batched;
       const callers = this.#calls.callbacks.callers();

@@ -418,12 +418,11 @@ export class Calls {
     );
   }
 
-  /** Commits at most once. Rejects with `OutcomeUnknownError` if that is the outcome. Throws if it cannot start. */
-  commit(
-    write: AtomicWrite,
-    options: CallOptions & Placed,
-    isTransaction = false,
-  ): Promise<AtomicOutcome> {
+  /**
+   * Commits at most once. Rejects with `OutcomeUnknownError` if that is the outcome. Throws if it cannot start. The first
+   * `readCount` checks are the reads of a transaction.
+   */
+  commit(write: AtomicWrite, options: CallOptions & Placed, readCount = 0): Promise<AtomicOutcome> {
     const timeoutMs = this.timeoutOf(options);
     const held = options[inTurn];
     if (held) return this.send(write, options, held, timeoutMs);
@@ -431,8 +430,21 @@ export class Calls {
     options.signal?.throwIfAborted();
     this.sender.writes?.flush();
     const turn = this.order.begin();
-    this.order.lines.addCommit(turn, write, isTransaction);
-    return this.inTurn(turn, options, (leftMs) => this.send(write, options, turn, leftMs));
+    this.order.lines.addCommit(turn, write, readCount);
+    const committed = this.inTurn(turn, options, (leftMs) =>
+      this.send(write, options, turn, leftMs),
+    );
+    if (readCount > 0) committed.catch(() => this.#fenceAllKeys(write, turn));
+    return committed;
+  }
+
+  /** The keys that a transaction has read have no place, but after an unknown outcome their next call needs the fence too. */
+  #fenceAllKeys(write: AtomicWrite, { fence }: Turn): void {
+    if (fence === undefined) return;
+    const turn = this.order.begin();
+    this.order.lines.addCommit(turn, write, 0);
+    turn.fence = fence;
+    this.order.end(turn, false);
   }
 
   /** Like `commit`, for a write whose turn has come. */

@@ -66,16 +66,23 @@ export class WriteBatcher {
     this.#defer = defer;
   }
 
-  /** Returns undefined if the mutation must be committed on its own. */
-  add(mutation: Mutation): BatchedWrite | undefined {
+  /** Returns undefined if the mutation must be committed on its own. With `onlyWaiting`, it joins no batch of other keys. */
+  add(mutation: Mutation, onlyWaiting: boolean): BatchedWrite | undefined {
     if (mutation.kind !== 'set' && mutation.kind !== 'delete') return undefined;
     const { key } = mutation;
     const bytes = key.length + (mutation.kind === 'set' ? mutation.value.bytes.length : 0);
     const { order, clock } = this.#calls;
     const last = order.lines.lastOn(key);
     let batch = last ? this.#unsent.get(last) : this.#open;
-    if (!last && (!this.#defer || bytes > tickBytesMax || expires(mutation))) return undefined;
-    const isNew = !batch || !fits(batch, mutation, bytes);
+    if (onlyWaiting && batch === this.#open) batch = undefined;
+    if (!last && (onlyWaiting || !this.#defer || bytes > tickBytesMax || expires(mutation)))
+      return undefined;
+    // A batch has one timeout, of which a write that joins must have most.
+    const isOld =
+      last !== undefined &&
+      last.isWaiting &&
+      clock.monotonic() - last.calledAt > this.#calls.timeoutOf({}) / 4;
+    const isNew = !batch || isOld || !fits(batch, mutation, bytes);
     if (!batch || isNew)
       batch = last ? this.#begin(mutation, waitingBytesMax) : this.#beginTick(mutation);
     order.lines.addWrite(batch.turn, key);
@@ -83,7 +90,6 @@ export class WriteBatcher {
     batch.keyBytes += key.length;
     const position = batch.mutations.push(mutation) - 1;
     if (last && isNew) this.#sendInTurn(batch);
-    else if (last) batch.turn.calledAt = clock.monotonic();
     return { versionstamps: batch.versionstamps, position };
   }
 

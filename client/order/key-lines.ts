@@ -83,11 +83,11 @@ export class KeyLines {
   /** A view may be asked for any key. A transaction reads no blobs, so the view does not wait for uploads. */
   addViewRead(turn: Turn): void {
     for (const { lastWrite } of this.#lines.values())
-      if (lastWrite?.isUpload === false) turn.follow(lastWrite);
+      if (lastWrite?.isOnlyUpload === false) turn.follow(lastWrite);
     this.#followRangeDeletes(turn, () => true);
   }
 
-  addCommit(turn: Turn, write: AtomicWrite, isTransaction: boolean): void {
+  addCommit(turn: Turn, write: AtomicWrite, readCount: number): void {
     const ranges = write.mutations.filter((mutation) => mutation.kind === 'deleteRange');
     for (const range of ranges) {
       const span = spanOf(range);
@@ -95,7 +95,7 @@ export class KeyLines {
         if (!target || touches(target, span)) turn.follow(last);
       this.#followRangeDeletes(turn, (earlier) => touches(earlier, span));
     }
-    for (const [target, use] of usesOf(write, isTransaction)) this.#add(turn, target, use, true);
+    for (const [target, use] of usesOf(write, readCount)) this.#add(turn, target, use, true);
     if (ranges.length > 0) this.#rangeDeletes.set(turn, ranges);
   }
 
@@ -118,8 +118,9 @@ export class KeyLines {
   }
 
   end(turn: Turn): void {
+    // The calls after a range deletion also follow the earlier calls on their own keys, so it holds up nothing once it has ended.
+    if (this.#rangeDeletes.size > 0) this.#rangeDeletes.delete(turn);
     for (const over of turn.end()) {
-      if (this.#rangeDeletes.size > 0) this.#rangeDeletes.delete(over);
       for (const fingerprint of over.fingerprints)
         if (this.#lines.get(fingerprint)?.last === over) this.#lines.delete(fingerprint);
     }

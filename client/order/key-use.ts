@@ -25,18 +25,18 @@ export function fingerprintOfTarget({ kind, key }: Target): number {
 }
 
 /**
- * Returns the uses of a commit, without its range deletions. A transaction has read its checked keys in their turns, and
- * fails if they change, so they need no place.
+ * Returns the uses of a commit, without its range deletions. The first `readCount` checks are a transaction's reads. It has
+ * read those keys in their turns, and fails if they change, so they need no place.
  */
 export function usesOf(
   { checks, mutations, enqueues = [] }: AtomicWrite,
-  isTransaction: boolean,
+  readCount: number,
 ): Iterable<readonly [Target, KeyUse]> {
   const [[only], [check]] = [mutations, checks];
   // Most commits have one key.
   if (only && mutations.length === 1 && enqueues.length === 0 && only.kind !== 'deleteRange') {
     if (check === undefined) return [[targetOf(only), { mutations }]];
-    const isRead = isTransaction && compareBytes(check.key, only.key) === 0;
+    const isRead = readCount >= checks.length && compareBytes(check.key, only.key) === 0;
     if (isRead && only.kind !== 'setVersionstampedKey') return [];
   }
   const uses = new Map<number, [Target, { mutations: Mutation[]; checks?: typeof checks }]>();
@@ -54,8 +54,9 @@ export function usesOf(
   };
   for (const mutation of mutations)
     if (mutation.kind !== 'deleteRange') useOf(targetOf(mutation)).mutations.push(mutation);
-  for (const { key } of checks) {
-    if (isTransaction) {
+  for (const [position, { key }] of checks.entries()) {
+    if (key.length === 0) continue;
+    if (position < readCount) {
       const fingerprint = fingerprintOf(key);
       const written = uses.get(fingerprint)?.[0].key;
       if (written && compareBytes(written, key) === 0) uses.delete(fingerprint);

@@ -12,7 +12,7 @@ export class Turn {
   readonly fingerprints: number[] = [];
   /** Set while the call waits. */
   onReady: (() => void) | undefined = undefined;
-  /** When the call began to wait, or a further call joined it. */
+  /** When the call began to wait. */
   calledAt = 0;
   /** Set if a write of the call has an unknown outcome. */
   fence: Fence | undefined = undefined;
@@ -23,6 +23,7 @@ export class Turn {
   /** The call itself, and the earlier turns that are not over. */
   #holds = 1;
   #hasEnded = false;
+  #isBehindUpload = false;
   #followers: (readonly [turn: Turn, waits: boolean])[] | undefined;
 
   constructor(number: number) {
@@ -33,13 +34,19 @@ export class Turn {
     return this.#blockers > 0;
   }
 
+  /** True for an upload, and for a call that has given up waiting for one. */
+  get isOnlyUpload(): boolean {
+    return this.isUpload || (this.#hasEnded && this.#isBehindUpload);
+  }
+
   get hasFollowers(): boolean {
     return this.#followers !== undefined;
   }
 
   /** Without `waits`, the two calls run side by side. */
   follow(earlier: Turn | undefined, waits = true): void {
-    if (earlier === undefined || earlier === this || earlier.#holds === 0) return;
+    if (earlier === undefined || earlier === this || earlier.#holds <= 0) return;
+    this.#isBehindUpload ||= waits && (earlier.isUpload || earlier.#isBehindUpload);
     (earlier.#followers ??= []).push([this, waits]);
     this.#holds += 1;
     if (waits) this.#blockers += 1;
@@ -49,6 +56,8 @@ export class Turn {
   end(): readonly Turn[] {
     if (this.#hasEnded) return [];
     this.#hasEnded = true;
+    // Without a place in any line, it has no predecessors to pass on.
+    if (this.fingerprints.length === 0) this.#holds = 1;
     // Not recursive, because a line may be very long.
     const over: Turn[] = --this.#holds === 0 ? [this] : [];
     for (const turn of over) {

@@ -191,7 +191,8 @@ export class Attempt {
     const hasUnknownKeys = own.some(
       ({ kind }) => index || kind === 'deleteRange' || kind === 'setVersionstampedKey',
     );
-    if (hasUnknownKeys || suitsOlderNodes(this.#calls)) return undefined;
+    // Each written key needs a check of its own.
+    if (hasUnknownKeys || own.length > checksMax || suitsOlderNodes(this.#calls)) return undefined;
     const writes = new OwnWrites(own, this.#calls.codec, true);
     const { keys } = writes;
     const stored = await this.#getStored(keys, undefined);

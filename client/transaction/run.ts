@@ -296,7 +296,7 @@ export class TransactionRun<T> {
     let outcome: AtomicOutcome | undefined;
     for (const [, on] of deliveries) on.begun();
     try {
-      const committing = this.#calls.commit(write, limits, true);
+      const committing = this.#calls.commit(write, limits, attempt.reads.checks.length);
       this.#calls.callbacks.onWrite(this.#callers, mutations, committing);
       outcome = await committing;
       if (outcome.kind === 'committed')

@@ -1,7 +1,9 @@
 /** Which calls wait for which, by the requests that a client has in flight. */
 import { describe, expect, test } from 'vitest';
+import { encodeKey } from '../../../api/model/index.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
 import { notApplied } from '../../../client/core/errors.ts';
+import { inTurn } from '../../../client/order/held-keys.ts';
 import { KeyLines } from '../../../client/order/key-lines.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { caught, openFake, times } from './fake-store.ts';
@@ -50,6 +52,7 @@ test.each([
     (kv) => [kv.set(a, 1), kv.deleteRange({ prefix: ['k'] }), kv.set(b, 1), kv.set(['z'], 1)],
     [[1, 1], [1], [1]],
   ],
+  ['sets with options', (kv) => [kv.set(a, 1, {}), kv.set(b, 1), kv.set(b, 2, {})], [[1, 1], [1]]],
   ['ranges apart', (kv) => [1, 2, 1].map((n) => kv.deleteRange({ prefix: [n] })), [[1, 1], [1]]],
   [
     'ordered messages',
@@ -91,6 +94,38 @@ test('reads and writes that alternate on a busy key do not fall behind', async (
   }
 });
 
+test("a transaction's own check waits for earlier writes of its key", async () => {
+  const { kv, drain } = openFake();
+  void put(kv, a);
+  void kv.transaction((tx) => tx.check({ key: a, versionstamp: null }).set(a, 1));
+  expect(await drain()).toEqual([[1], [1]]);
+});
+
+test('a set that waits times out, although further sets join it', async () => {
+  const { kv, clock } = openFake();
+  void put(kv, a);
+  let failure;
+  kv.set(a, 0).catch((error) => (failure = error));
+  for (let value = 1; value <= 10; value += 1) {
+    void caught(kv.set(a, value));
+    await clock.advance(100);
+  }
+  expect(failure).toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+});
+
+test('calls that gave up behind an upload hold up neither other keys nor a view', async () => {
+  const { kv, calls, clock, gets, flush } = openFake();
+  void calls.holdKeys([encodeKey(a)], {}, (options) => {
+    options[inTurn].isUpload = true;
+    return new Promise(() => undefined);
+  });
+  void [kv.delete(a), kv.deleteRange({ prefix: ['k'] }), kv.set(b, 1)].map(caught);
+  await clock.advance(1000);
+  void [kv.get(b), calls.touchView({})].map(caught);
+  await flush();
+  expect(gets).toHaveLength(2);
+});
+
 test('a failed write does not fail the next', async () => {
   const { kv, commits, drain } = openFake();
   const results = [put(kv, a, 1), put(kv, a, 2)].map(caught);
@@ -127,16 +162,15 @@ test('a call does not time out while the calls before it succeed', async () => {
   expect(await Promise.all(results)).toHaveLength(5);
 });
 
-test('the last set of a batch has its whole timeout', async () => {
+test('a set does not join a batch that has used much of its timeout', async () => {
   const { kv, clock, commits, flush } = openFake();
-  void caught(put(kv, a));
-  void kv.set(a, 1);
-  await clock.advance(800);
+  void [put(kv, a), kv.set(a, 1)].map(caught);
+  await clock.advance(900);
   void kv.set(a, 2);
   await clock.advance(200);
   commits[0].fail(notApplied('UNREACHABLE', 'offline'));
   await flush();
-  expect(commits[1]).toMatchObject({ mutations: { length: 2 }, limits: { timeoutMs: 800 } });
+  expect(commits[1]).toMatchObject({ mutations: [{}], limits: { timeoutMs: 800 } });
 });
 
 test('closing fails the calls that wait, as not sent', async () => {
@@ -178,6 +212,20 @@ describe('after an unknown outcome', () => {
     expect(commits).toHaveLength(2);
     await clock.advance(200);
     expect([commits.length, fence.mock.calls.length]).toEqual([3, 2]);
+  });
+
+  test('of a transaction, a read of its key waits for the fence', async () => {
+    const { kv, commits, gets, fence, flush } = openFake();
+    const lost = caught(kv.transaction(async (tx) => tx.set(a, (await tx.get(a)).value)));
+    await flush();
+    gets[0].respond();
+    await flush();
+    commits[0].fail(deadlineError('', true));
+    await lost;
+    fence.mockReturnValue(new Promise(() => undefined));
+    void kv.get(a);
+    await flush();
+    expect([gets.length, fence.mock.calls.length > 0]).toEqual([1, true]);
   });
 
   test('the fence is sent however late the next call comes', async () => {

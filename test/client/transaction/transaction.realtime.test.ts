@@ -350,6 +350,11 @@ test('a transaction may reach all limits at once, and is told when it exceeds on
   await kv.transaction(async (tx) => {
     for (const { key } of await tx.getMany(keys)) tx.set(key, 1);
   });
+  await kv.transaction(async (tx) => {
+    await tx.get(['x']);
+    for (const key of keys) tx.set(key, 2);
+    expect(await tx.count({ prefix: ['k'] })).toBe(1000);
+  });
   const readMost = async (tx: KvTransaction, lists: number, limit: number) => {
     await tx.getMany(keys);
     await Promise.all(keys.slice(0, lists).map(() => all(tx.list({ prefix: ['k'] }, { limit }))));
