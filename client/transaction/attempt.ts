@@ -1,6 +1,6 @@
 /** One run of a transaction's callback: it performs and records the reads, and collects the writes. */
 import { checksMax, countedEntriesMax } from '../../api/limits.ts';
-import { encodeKey } from '../../api/model/index.ts';
+import { encodeKey, formatVersionstamp } from '../../api/model/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
 import { compareBytes } from '../../base/byte-arrays.ts';
 import type {
@@ -60,10 +60,10 @@ export class Attempt {
   lateUse: TypeError | undefined;
   readonly callback = new CallbackRun();
   /** Set once the commit is applied. */
-  versionstamp: string | undefined;
+  versionstamp: Uint8Array | undefined;
   /** The entries that showed the attempt's own writes, each with the number of mutations until then. */
   readonly ownEntries: (readonly [{ readonly key: KvKey }, number])[] = [];
-  readonly #selectors = new Map<Span, Subject>();
+  readonly #selectors: (readonly [Span, Subject])[] = [];
   readonly #calls: Calls;
   readonly #limits: KvCallOptions | undefined;
   readonly #listedBefore: number;
@@ -108,18 +108,20 @@ export class Attempt {
   }
 
   /** Gives the entries that show the committed values their real versionstamp. */
-  onCommitted(versionstamp: string): void {
+  onCommitted(versionstamp: Uint8Array): void {
     this.versionstamp = versionstamp;
     for (const [entry, mutationCount] of this.ownEntries) {
       const span = spanOfKey(encodeReadKey(entry.key));
       if (!this.mutations.some((mutation, at) => at >= mutationCount && touches(mutation, span)))
-        Reflect.set(entry, 'versionstamp', versionstamp);
+        Reflect.set(entry, 'versionstamp', formatVersionstamp(versionstamp));
     }
   }
 
   subjectOf(check: ClientCheck): Subject {
     const range = rangeOfCheck(check);
-    return (range && this.#selectors.get(range)) ?? { key: decodeStoredKey(check.key) };
+    return (
+      this.#selectors.find(([span]) => span === range)?.[1] ?? { key: decodeStoredKey(check.key) }
+    );
   }
 
   /** Returns the positions of the checks of keys that fail in the view, or else now. */
@@ -207,8 +209,10 @@ export class Attempt {
     });
     this.reads.snapshots += 1;
     const check = { start, end, count, atLeast: count === wanted };
-    this.#selectors.set(check, selector);
-    if (this.#isChecked) this.reads.addCount(check);
+    if (this.#isChecked) {
+      this.reads.addCount(check);
+      this.#selectors.push([check, selector]);
+    }
     return Math.min(limit, count + added);
   }
 
@@ -263,7 +267,7 @@ export class Attempt {
     const order: typeof compareBytes = reverse ? (a, b) => compareBytes(b, a) : compareBytes;
     const written = own.keys.toSorted(order);
     const check: ClientRangeCheck = { start, end, reverse, lastKey: undefined, entries: [] };
-    this.#selectors.set(check, selector);
+    if (this.#isChecked) this.#selectors.push([check, selector]);
     const nowMs = this.#calls.clock.wall();
     const take = (key: Uint8Array, stored?: ClientEntry): ClientEntry[] => {
       if (this.#isChecked) this.reads.extend(check, key, stored);

@@ -37,7 +37,8 @@ export class CallbackRun {
   mistake: Error | undefined;
   /** The run in which this transaction began, perhaps that of another client. */
   outer: CallbackRun | undefined;
-  /** Undefined once the callback has ended. */
+  /** These two are undefined once the callback has ended. */
+  owner: Callbacks | undefined;
   countReads: (() => number) | undefined;
 
   addWrite(
@@ -63,7 +64,6 @@ type CallbacksDeps = {
 
 export class Callbacks {
   readonly #deps: CallbacksDeps;
-  readonly #active = new WeakSet<CallbackRun>();
   /** Without a context, any of these may be the caller. */
   readonly #suspects = new Set<CallbackRun>();
   #activeCount = 0;
@@ -80,7 +80,7 @@ export class Callbacks {
     const before = this.#running;
     run.outer = this.#current();
     run.countReads = countReads;
-    this.#active.add(run);
+    run.owner = this;
     this.#activeCount += 1;
     if (!context && !isolatesRequests) this.#suspects.add(run);
     this.#running = run;
@@ -93,7 +93,8 @@ export class Callbacks {
 
   /** Idempotent. */
   end(run: CallbackRun): void {
-    if (!this.#active.delete(run)) return;
+    if (run.owner !== this) return;
+    run.owner = undefined;
     this.#activeCount -= 1;
     this.#suspects.delete(run);
     this.#deps.context?.release();
@@ -116,7 +117,7 @@ export class Callbacks {
   callers(): Callers | undefined {
     if (this.#activeCount === 0) return undefined;
     const runs = [];
-    for (let run = this.#current(); run; run = run.outer) if (this.#active.has(run)) runs.push(run);
+    for (let run = this.#current(); run; run = run.outer) if (run.owner === this) runs.push(run);
     if (runs.length > 0) return { runs, isCertain: true };
     return this.#suspects.size > 0 ? { runs: [...this.#suspects], isCertain: false } : undefined;
   }

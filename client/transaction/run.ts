@@ -1,6 +1,5 @@
 /** Runs a transaction's callback until an attempt has read a consistent state. */
 import { checksMax, turnMsMax } from '../../api/limits.ts';
-import { formatVersionstamp } from '../../api/model/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
@@ -299,8 +298,7 @@ export class TransactionRun<T> {
       const committing = this.#calls.commit(write, limits, attempt.reads.checks.length);
       this.#calls.callbacks.onWrite(this.#callers, mutations, committing);
       outcome = await committing;
-      if (outcome.kind === 'committed')
-        attempt.onCommitted(formatVersionstamp(outcome.versionstamp));
+      if (outcome.kind === 'committed') attempt.onCommitted(outcome.versionstamp);
       this.#hasTurn = (write.turn?.keepMs ?? 0) > 0;
       return outcome.kind === 'conflict' ? outcome : undefined;
     } finally {

@@ -66,7 +66,8 @@ export class KvTransaction {
    * wrote nothing.
    */
   get versionstamp(): string | null {
-    return this.#attempt.versionstamp ?? null;
+    const { versionstamp } = this.#attempt;
+    return versionstamp ? formatVersionstamp(versionstamp) : null;
   }
 
   /** Catches `const { value } = await tx.increment(key)`. @internal */
