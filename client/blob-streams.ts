@@ -3,6 +3,7 @@ import { isBlob, isBytes } from '../base/realms.ts';
 import { blobBytesMax } from '../api/limits.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
 import type { Calls } from './internal/calls.ts';
+import { iterableStream } from './internal/iterable-stream.ts';
 import { decodeStoredKey, badArgument, encodeReadKey } from './internal/keys.ts';
 import type {
   KvBlobSource,
@@ -72,23 +73,20 @@ export async function downloadBlob(
   const first = await next();
   if (first?.head === undefined) return { key, value: null, versionstamp: null };
   const { versionstamp, bytes: size, expireAtMs } = first.head;
-  const value = new ReadableStream<Uint8Array>(
-    {
-      start: (controller) => {
-        if (first.data.length > 0) controller.enqueue(plainBytes(first.data));
-      },
-      pull: async (controller) => {
-        const part = await next();
-        if (part === undefined) controller.close();
-        else controller.enqueue(plainBytes(part.data));
-      },
-      cancel: async () => {
-        end.abort();
-        await calls.holdProcess(parts.return());
-      },
+  const value = iterableStream<Uint8Array>({
+    start: (controller) => {
+      if (first.data.length > 0) controller.enqueue(plainBytes(first.data));
     },
-    { highWaterMark: 0 },
-  );
+    pull: async (controller) => {
+      const part = await next();
+      if (part === undefined) controller.close();
+      else controller.enqueue(plainBytes(part.data));
+    },
+    cancel: async () => {
+      end.abort();
+      await calls.holdProcess(parts.return());
+    },
+  });
   return {
     key: decodeStoredKey(encoded),
     value,

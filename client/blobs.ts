@@ -19,6 +19,7 @@ import type { Calls } from './internal/calls.ts';
 import { encodeOnlyMutation, type PlannedMutation } from './internal/commit.ts';
 import { toEntriesMaybe } from './internal/entries.ts';
 import { encodeReadKey } from './internal/keys.ts';
+import { iterableStream } from './internal/iterable-stream.ts';
 import { inTurn, type Placed } from './order/held-keys.ts';
 import type {
   KvBlobSource,
@@ -92,7 +93,7 @@ export async function getBlobStream(
   const whole = await readEntries(calls, key, options);
   if (whole === undefined) return await downloadBlob(calls, key, options);
   if (whole.versionstamp === null) return whole;
-  const value = new ReadableStream<Uint8Array>({
+  const value = iterableStream<Uint8Array>({
     start: (controller) => {
       if (whole.value.length > 0) controller.enqueue(whole.value);
       controller.close();

@@ -49,6 +49,7 @@ export type {
   KvReadOptions,
   KvReceiveOptions,
   KvSetOptions,
+  KvStream,
   KvTransactionListOptions,
   KvTransactionOptions,
   KvTransactionReadOptions,

@@ -34,6 +34,7 @@ import { deleteSchedule, listSchedules, setSchedule } from './schedules.ts';
 import type { KvSchedule, KvScheduleOptions } from './schedules.ts';
 import type { Attempt, Delivery } from './transaction/attempt.ts';
 import { TransactionRun } from './transaction/run.ts';
+import { iterableStream } from './internal/iterable-stream.ts';
 import { readsTime, sendsBounds } from './internal/markers.ts';
 import { KvTransaction } from './transaction/transaction.ts';
 import type {
@@ -65,6 +66,7 @@ import type {
   KvListSelector,
   KvReadOptions,
   KvSetOptions,
+  KvStream,
   KvTransactionOptions,
   KvWatchListOptions,
   KvWatchOptions,
@@ -309,14 +311,14 @@ export class Kv {
   watch<T extends readonly unknown[]>(
     keys: KvKeys<T>,
     options: KvWatchOptions = {},
-  ): ReadableStream<KvEntriesMaybe<T>> {
+  ): KvStream<KvEntriesMaybe<T>> {
     checkArguments('kv.watch', arguments, this.#scope);
     checkKeys(keys);
     this.#calls.checkOpen();
     const requested: readonly KvKey[] = [...keys];
     const encoded = requested.map(encodeReadKey);
     if (encoded.length === 0) {
-      return new ReadableStream({ start: (controller) => controller.close() });
+      return iterableStream({ start: (controller) => controller.close() });
     }
     return watchStream(this.#calls, { keys: encoded, options }, (entries) =>
       toEntriesMaybe<T>(this.#codec, entries, requested),
@@ -331,7 +333,7 @@ export class Kv {
   watchList<T = unknown>(
     selector: KvListSelector,
     options: KvWatchListOptions = {},
-  ): ReadableStream<KvListPage<T>> {
+  ): KvStream<KvListPage<T>> {
     checkArguments('kv.watchList', arguments, this.#scope);
     this.#calls.checkOpen();
     return watchListStream<T>(this.#calls, selector, options);

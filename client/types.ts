@@ -109,6 +109,9 @@ export type KvCountOptions = KvReadOptions & {
 /** An entry without its value, as `Kv.listKeys` returns it. */
 export type KvKeyEntry = Omit<KvEntry<unknown>, 'value'>;
 
+/** A `ReadableStream` that `for await` can read in every runtime. */
+export type KvStream<Chunk> = ReadableStream<Chunk> & AsyncIterable<Chunk>;
+
 /** The contents of a blob. An array must not change until the call ends. */
 export type KvBlobSource =
   | Uint8Array
@@ -118,7 +121,7 @@ export type KvBlobSource =
 
 /** A blob as a stream, which yields exactly `size` bytes or fails. Read it to the end, or cancel it. */
 export type KvBlobStreamEntry =
-  | (KvEntry<ReadableStream<Uint8Array>> & { size: number })
+  | (KvEntry<KvStream<Uint8Array>> & { size: number })
   | {
       key: KvKey;
       value: null;

@@ -1,12 +1,14 @@
 import { livePageEntriesMax } from '../api/limits.ts';
 import type { Calls } from './internal/calls.ts';
 import { toEntry, toListed, toReadVersionstamp } from './internal/entries.ts';
+import { iterableStream } from './internal/iterable-stream.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
 import { checkPositive, rangeOf } from './list-iterator.ts';
 import type {
   KvEntry,
   KvListPage,
   KvListSelector,
+  KvStream,
   KvWatchListOptions,
   KvWatchOptions,
 } from './types.ts';
@@ -17,7 +19,7 @@ export function watchStream<Chunk>(
   calls: Calls,
   params: { readonly keys: readonly Uint8Array[]; readonly options: KvWatchOptions },
   toChunk: (entries: readonly ClientEntry[]) => Chunk,
-): ReadableStream<Chunk> {
+): KvStream<Chunk> {
   const { keys, options } = params;
   const { signal, timeoutMs = Infinity } = options;
   return readableOf(calls, signal, async function* (end) {
@@ -31,7 +33,7 @@ export function watchListStream<T>(
   calls: Calls,
   selector: KvListSelector,
   options: KvWatchListOptions,
-): ReadableStream<KvListPage<T>> {
+): KvStream<KvListPage<T>> {
   const { limit, reverse, withExpiry, withPrimaryKey, signal, timeoutMs = Infinity } = options;
   const { start, end } = rangeOf(selector, options.cursor ?? '', reverse);
   checkPositive('Limit', limit);
@@ -54,20 +56,16 @@ function readableOf<Chunk>(
   calls: Calls,
   signal: AbortSignal | undefined,
   open: (end: AbortSignal) => AsyncGenerator<Chunk, void, undefined>,
-): ReadableStream<Chunk> {
+): KvStream<Chunk> {
   const chunks = longLivedStream(calls, signal, open);
-  return new ReadableStream<Chunk>(
-    {
-      pull: async (controller) => {
-        const next = await chunks.next();
-        if (next.done === true) controller.close();
-        else controller.enqueue(next.value);
-      },
-      cancel: async () => {
-        await chunks.return();
-      },
+  return iterableStream<Chunk>({
+    pull: async (controller) => {
+      const next = await chunks.next();
+      if (next.done === true) controller.close();
+      else controller.enqueue(next.value);
     },
-    // `chunks` already reads one ahead, so this stream pulls only on demand.
-    { highWaterMark: 0 },
-  );
+    cancel: async () => {
+      await chunks.return();
+    },
+  });
 }

@@ -23,6 +23,8 @@ export function longLivedStream<T>(
   let ahead = readNext();
   return {
     next: async () => {
+      // The value that was read ahead is of no interest any more.
+      if (signal?.aborted === true) return await calls.holdProcess(values.return());
       const result = ahead;
       ahead = readNext();
       return await calls.holdProcess(result);
