@@ -85,6 +85,8 @@ export class Kv {
   static {
     inheritFromDeno(this, 'Kv');
     Object.defineProperty(this.prototype, sendsBounds, { value: true });
+    // Like Vue's `markRaw`: the proxy of `ref()` could not reach the private fields.
+    Object.defineProperty(this.prototype, '__v_skip', { value: true });
   }
 
   readonly #calls: Calls;

@@ -3,11 +3,12 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
+import { toObject } from '../base/realms.ts';
 import type { InProcessServer } from '../rpc/index.ts';
 import { NodeEndedError } from '../api/index.ts';
 import { isStateDamage, LockedError, NodeDisk, PinnedDisk, realPathOf } from '../storage/index.ts';
 import type { CorruptionError, Disk } from '../storage/index.ts';
-import { firstClusterVersion } from '../api/model/index.ts';
+import { firstClusterVersion, latestClusterVersion } from '../api/model/index.ts';
 import { isOvergrown, whenReplayed } from './data-budget.ts';
 import { DataDirectory } from './data-directory.ts';
 import type { DataDirectoryDeps } from './data-directory.ts';
@@ -31,8 +32,10 @@ export type EmbeddedDeps = {
   readonly keepsVersion?: boolean;
 };
 
-/** By the real path of their directory. */
-const inProcess = new Map<string, SharedNode>();
+const registryName = Symbol.for(`kvorum.embeddedNodes.${latestClusterVersion}`);
+const registry: { [registryName]?: Map<string, SharedNode> } = toObject(globalThis);
+/** By the real path of their directory. Global, because a hot reload loads this module again. */
+const inProcess = (registry[registryName] ??= new Map<string, SharedNode>());
 
 /**
  * Opens the node in `path`, creating the directory if it is missing. Rejects with `LockedError` while it is open in

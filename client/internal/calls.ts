@@ -2,6 +2,7 @@
 import { withWall, type Clock, type TestTime } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import type { Random } from '../../base/random.ts';
+import { builtIn } from '../../base/real-time.ts';
 import { isError } from '../../base/realms.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
@@ -39,8 +40,6 @@ export type CallsDeps = {
   readonly clock: Clock;
   readonly random: Random;
   readonly sender: (calls: Calls) => Sender;
-  /** Lets any number of calls listen to a signal, in a runtime that would warn of a leak. */
-  readonly shareSignal?: (signal: AbortSignal) => void;
   /** The connection to which `client` reports. */
   readonly connection?: Connection | undefined;
   readonly callerContext?: CallerContext | undefined;
@@ -163,9 +162,13 @@ export class Calls {
     return end;
   }
 
-  /** Call this before listening to a signal that other calls may have too. */
+  /** Call this before listening to a signal that other calls may have too. Node.js 20 warns from the eleventh listener on. */
   share(signal: AbortSignal | undefined): void {
-    if (signal !== undefined) this.#deps.shareSignal?.(signal);
+    try {
+      if (signal !== undefined) builtIn('events')?.setMaxListeners(0, signal);
+    } catch {
+      // An imitation of Node.js, or the signal of a simulated DOM, has no such limit.
+    }
   }
 
   checkOpen(): void {

@@ -1,5 +1,4 @@
 /** What a `Kv` takes from Node.js, Deno or Bun. */
-import { setMaxListeners } from 'node:events';
 import { deserializeOrThrow, serialize } from '../../api/values/index.ts';
 import { nextTick, SystemRandom } from '../../base/system.ts';
 import { awaitingConsumers } from '../consumer-thread/client.ts';
@@ -30,10 +29,7 @@ export function requireSockets(denoVersion = deno?.version.deno): void {
   );
 }
 
-export const nativeRuntime: Pick<
-  CallsDeps,
-  'callerContext' | 'codec' | 'random' | 'sender' | 'shareSignal'
-> = {
+export const nativeRuntime: Pick<CallsDeps, 'callerContext' | 'codec' | 'random' | 'sender'> = {
   callerContext,
   // Bun's engine is not V8.
   codec:
@@ -42,5 +38,4 @@ export const nativeRuntime: Pick<
       : { serialize: serializeV8, deserialize: deserializeV8 },
   random: new SystemRandom(),
   sender: (calls) => awaitingConsumers(sessionSender(calls, nextTick)),
-  shareSignal: (signal) => setMaxListeners(0, signal),
 };

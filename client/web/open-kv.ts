@@ -11,7 +11,7 @@ import { callerContext } from '../transaction/caller-context.ts';
 import { cacheModes } from './fetch-cache.ts';
 import { fetchChannel, type FetchOptions } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
-import { clock, codec, isolatesRequests, random, shareSignal } from './runtime.ts';
+import { clock, codec, isolatesRequests, random } from './runtime.ts';
 
 /** The options of the web client's `openKv`. */
 export type OpenKvOptions = AccessOptions &
@@ -76,7 +76,6 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
         clock,
         codec,
         random,
-        shareSignal,
         isolatesRequests,
         callerContext,
         connection,

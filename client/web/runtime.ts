@@ -56,12 +56,3 @@ export function isBrowser(): boolean {
   // Libraries define a `location` in workerd too.
   return Boolean(location) && !isolatesRequests;
 }
-
-/** Node.js 20 warns of a leak from the eleventh listener on. */
-export function shareSignal(signal: AbortSignal): void {
-  try {
-    builtIn('events')?.setMaxListeners(0, signal);
-  } catch {
-    // An imitation of Node.js that has no such limit.
-  }
-}
