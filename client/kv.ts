@@ -107,6 +107,15 @@ export class Kv {
     return this.#calls.connection.view;
   }
 
+  /**
+   * Calls the `token` function now, as after the user's rights have changed. Later calls use the new token. Does nothing if
+   * `token` is not a function.
+   */
+  async renewToken(options?: KvCallOptions): Promise<void> {
+    checkArguments('kv.renewToken', arguments, this.#scope);
+    await this.#calls.renewToken(options ?? {});
+  }
+
   /** With `withExpiry` or `withPrimaryKey`, reads one entry together with its `expireAt` or `primaryKey`. */
   get<T = unknown>(
     key: KvKey,

@@ -23,6 +23,8 @@ const hungMsMax = 5000;
 const foreignMsMax = 250;
 /** How long calls wait for the successor of a token that seems to have expired, before they let a node decide. */
 const doubtMsMax = 1000;
+/** Denials cause a renewal at most this often. */
+const denialPauseMs = 2000;
 /** How often a waiting caller checks whether a renewal is due: less often in a long outage. */
 const pollMs = { first: 50, max: 1000 };
 
@@ -57,6 +59,9 @@ export class TokenSource {
   #renewals = 0;
   /** Undefined unless the last renewal is pending. */
   #askedAt: number | undefined;
+  /** The highest renewal that has ended. */
+  #settled = 0;
+  #deniedAt = -Infinity;
   #settledAt = -Infinity;
   #pauseMs = 0;
   #failure: KvorumCallError | undefined;
@@ -147,6 +152,41 @@ export class TokenSource {
     this.#pauseMs = pauseMs.first;
   }
 
+  /**
+   * The user may have gained a right since the token was issued (U-7). Returns the renewal to await, or undefined if the
+   * denial stands.
+   */
+  onDenied(token: HeldToken): number | undefined {
+    const now = this.clock.monotonic();
+    if (now >= this.#deniedAt + denialPauseMs && !this.#isClosed) {
+      this.#deniedAt = now;
+      void this.#renew();
+    } else if (token === this.#held && this.#askedAt === undefined) return undefined;
+    return this.#renewals;
+  }
+
+  /** Resolves when the renewal has ended, however it did, or after `limitMs`. */
+  async awaitRenewal(renewal: number, limitMs: number, signal?: AbortSignal): Promise<void> {
+    const until = this.clock.monotonic() + Math.min(limitMs, this.#hungMs);
+    while (this.#settled < renewal && !this.#isClosed && signal?.aborted !== true) {
+      const leftMs = until - this.clock.monotonic();
+      if (leftMs <= 0) return;
+      await this.#sleep(Math.min(leftMs, pollMs.first), undefined, signal);
+    }
+  }
+
+  /** Calls the function now. Rejects with `KvorumCallError`. */
+  renew(timeoutMs: number): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const timer = this.clock.after(timeoutMs, () =>
+        reject(unavailable('did not return in time', undefined)),
+      );
+      void this.#renew(reject)
+        .then(resolve)
+        .finally(() => timer.cancel());
+    });
+  }
+
   onRefused(token: HeldToken, refusal: KvorumCallError): void {
     token.refusal = refusal;
     const spare = this.#spare;
@@ -179,6 +219,7 @@ export class TokenSource {
     const result = await askForToken(this.#ask);
     if (typeof result === 'string') this.#hold(result, renewal);
     else onFailure?.(result);
+    this.#settled = Math.max(this.#settled, renewal);
     if (renewal === this.#renewals) {
       this.#failure = typeof result === 'string' ? undefined : result;
       this.#askedAt = undefined;

@@ -14,6 +14,9 @@ export class TokenUse {
   readonly #refusedMsMax: number;
   /** Undefined while the attempt has no token. */
   #held: HeldToken | undefined;
+  /** A call is repeated after one denial, once this renewal has ended. */
+  #awaited: number | undefined;
+  #wasDenied = false;
   #firstRefusal: { readonly at: number; readonly renewals: number } | undefined;
 
   constructor(source: TokenSource, refusedMsMax = 0) {
@@ -23,6 +26,12 @@ export class TokenUse {
 
   /** Returns the token of the next attempt, synchronously if possible. Rejects with `KvorumCallError`. */
   next(timeoutMs: number, signal?: AbortSignal): string | Promise<string> {
+    const awaited = this.#awaited;
+    this.#awaited = undefined;
+    if (awaited !== undefined) {
+      const renewed = this.#source.awaitRenewal(awaited, timeoutMs / 2, signal);
+      return renewed.then(() => this.next(timeoutMs / 2, signal));
+    }
     this.#held = this.#source.take();
     return (
       this.#held?.text ??
@@ -45,7 +54,11 @@ export class TokenUse {
     if (held === undefined) throw error;
     if (!isTokenRefusal(error)) {
       this.#firstRefusal = undefined;
-      return false;
+      if (error.code !== 'PERMISSION_DENIED' || error.outcome !== 'not-applied' || this.#wasDenied)
+        return false;
+      this.#wasDenied = true;
+      this.#awaited = source.onDenied(held);
+      return this.#awaited !== undefined;
     }
     source.onRefused(held, error);
     const now = source.clock.monotonic();

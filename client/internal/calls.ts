@@ -475,6 +475,11 @@ export class Calls {
     );
   }
 
+  async renewToken(options: CallOptions): Promise<void> {
+    const timeoutMs = this.timeoutOf(options);
+    await this.run(async () => await this.client.tokens?.renew(timeoutMs), options.signal);
+  }
+
   /** Runs `work`, whose calls each get the time limit. If it `isWrite`, it fails as a commit does. */
   async withClient<T>(
     options: CallOptions,

@@ -192,6 +192,7 @@ const signatures = {
   'kv.indexes': own([call]),
   'kv.verifyIndex': own([null, call]),
   'kv.dropIndex': own([null, call], lostCondition),
+  'kv.renewToken': own([call]),
   'kv.transaction': own([null, transaction]),
   'kv.advanceTime': own([null]),
   'kv.seenVersionstamp': own([]),

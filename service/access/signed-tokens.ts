@@ -120,7 +120,8 @@ export class SignedTokens {
     });
     try {
       const tried: SigningKey[] = [];
-      const isNew = (key: SigningKey): boolean => !tried.some((each) => isSameKey(each, key));
+      const isNew = (key: SigningKey): boolean =>
+        !tried.some((each) => each.database === key.database && isSameKey(each, key));
       // Reads the keys again after each wait: a call that has joined since may know of a newer key.
       for (;;) {
         const key = this.#candidatesFor(claims).findLast(isNew);
@@ -147,8 +148,9 @@ export class SignedTokens {
   }
 
   #accept(token: string, claims: Claims, signer: SigningKey): Verdict {
-    const { audience, subject, read, write, expiresMs } = claims;
+    const { audiences, subject, read, write, expiresMs } = claims;
     const { database } = signer;
+    const audience = audiences.find((name) => this.#numberOf(name) === database) ?? '';
     const secret = this.#deps.catalog().userSecretOf(database);
     if (secret === undefined) return noSigner;
     const prefixes = new KeyPrefixes({ database, secret, subject, read, write }, this.#deps.state);
@@ -164,12 +166,16 @@ export class SignedTokens {
     return access;
   }
 
-  /** The algorithm belongs to the key: the token's header only selects among the keys. */
-  #candidatesFor({ audience, algorithm, keyId }: Claims): readonly SigningKey[] {
-    const database = this.#numberOf(audience);
-    if (database === undefined) return [];
-    const keys = this.#deps.catalog().signingKeysOf(database);
-    return keys.filter((key) => key.algorithm === algorithm && key.id === (keyId ?? key.id));
+  /**
+   * The algorithm belongs to the key: the token's header only selects among the keys. The last candidate is tried first, so
+   * a token is for the first of its audiences that has its key.
+   */
+  #candidatesFor({ audiences, algorithm, keyId }: Claims): readonly SigningKey[] {
+    return audiences.toReversed().flatMap((audience) => {
+      const database = this.#numberOf(audience);
+      const keys = database === undefined ? [] : this.#deps.catalog().signingKeysOf(database);
+      return keys.filter((key) => key.algorithm === algorithm && key.id === (keyId ?? key.id));
+    });
   }
 
   #numberOf(name: string): number | undefined {

@@ -9,8 +9,8 @@ import { JsonError, keyFromJson, parseJson, type JsonNode } from '../../api/tagg
 export type Claims = {
   readonly algorithm: string;
   readonly keyId: string | undefined;
-  /** The database's name. */
-  readonly audience: string;
+  /** The database's name is among these (RFC 7519, 4.1.3). */
+  readonly audiences: readonly string[];
   readonly subject: string;
   readonly expiresMs: number;
   readonly notBeforeMs: number | undefined;
@@ -24,6 +24,9 @@ type Fields = ReadonlyMap<string, JsonNode>;
 
 /** The year 5138 in seconds, and 1973 in milliseconds. */
 const secondsMax = 1e11;
+
+/** Each may cost a verification for each of its database's keys. */
+const audiencesMax = 8;
 
 /** Strict, because a replacement character would merge different subjects. */
 const utf8 = new TextDecoder('utf-8', { fatal: true });
@@ -86,7 +89,7 @@ function claimsOf(header: Fields, payload: Fields): Claims {
   return {
     algorithm,
     keyId: header.get('kid')?.text,
-    audience: audienceOf(payload.get('aud')),
+    audiences: audiencesOf(payload.get('aud')),
     subject: subjectOf(payload.get('sub')),
     expiresMs,
     notBeforeMs: timeOf(payload, 'nbf'),
@@ -96,11 +99,14 @@ function claimsOf(header: Fields, payload: Fields): Claims {
   };
 }
 
-function audienceOf(node: JsonNode | undefined): string {
-  // Some libraries always write an array.
-  const name = node?.type === 'array' && node.size === 1 ? node.items()[0] : node;
-  if (name?.type === 'string') return name.text;
-  throw new ClaimError('"aud" must be the name of one database, such as "default"');
+function audiencesOf(node: JsonNode | undefined): readonly string[] {
+  const names = node?.type === 'array' ? node.items() : [node];
+  const texts = names.flatMap((name) => (name?.type === 'string' ? [name.text] : []));
+  if (texts.length === names.length && texts.length > 0 && texts.length <= audiencesMax)
+    return texts;
+  throw new ClaimError(
+    `"aud" must be the name of the database, such as "default", or up to ${audiencesMax} strings with that name among them`,
+  );
 }
 
 function subjectOf(node: JsonNode | undefined): string {

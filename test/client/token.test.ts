@@ -18,7 +18,7 @@ test.each([
   expect(claims).toEqual({
     algorithm: 'ES256',
     keyId: 'k1',
-    audience: 'shop',
+    audiences: ['shop'],
     subject: 'ada',
     issuedMs: expect.toSatisfy((ms: number) => ms > before - 1000 && ms <= Date.now()),
     expiresMs: expect.toSatisfy((ms: number) => ms >= before + 60_000 && ms < Date.now() + 61_000),

@@ -50,6 +50,17 @@ test.each(['ES256', 'EdDSA', 'RS256'] as const)(
   },
 );
 
+test('a token is for the first of its audiences that has its key', async () => {
+  const { fixture, accept } = setUp();
+  const sign = (...aud) => signClaims(first.privateKey, { ...claims, aud });
+  expect(await accept(sign('https://id.example/userinfo', 'blog', 'shop'))).toMatchObject({
+    database: 1,
+  });
+  fixture.addSigningKey(0, first.stored);
+  expect(await accept(sign('default', 'shop'))).toMatchObject({ database: 0 });
+  expect(await accept(sign('shop', 'default'))).toMatchObject({ database: 1 });
+});
+
 test('one refusal covers every wrong key, database and signature', async () => {
   const { tokens, accept } = setUp();
   await accept(token);
@@ -63,7 +74,9 @@ test('one refusal covers every wrong key, database and signature', async () => {
     }),
     signClaims(ofBlog.privateKey, claims),
     signClaims(first.privateKey, claims, { alg: 'RS256' }),
-    ...['blog', 'default', 'absent'].map((aud) => signClaims(first.privateKey, { ...claims, aud })),
+    ...['blog', 'default', 'absent', ['blog', 'absent']].map((aud) =>
+      signClaims(first.privateKey, { ...claims, aud }),
+    ),
   ];
   const verdicts = await Promise.all(wrong.map((each) => tokens.verify(each)));
   expect([...new Set(verdicts)]).toEqual([noSigner]);

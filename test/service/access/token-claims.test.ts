@@ -23,7 +23,8 @@ test.each<[string, object]>([
   ['"iat" must be a number of seconds since 1970, not of milliseconds', { iat: 2e12 }],
   ['"nbf" must be a number', { nbf: true }],
   ['"aud" must be', { aud: undefined }],
-  ['"aud" must be', { aud: ['shop', 'blog'] }],
+  ['"aud" must be', { aud: ['shop', 7] }],
+  ['"aud" must be', { aud: [] }],
   ['"sub" must', { sub: 42 }],
   ['"sub" must', { sub: '' }],
   ['"sub" must', { sub: 'a'.repeat(257) }],
@@ -51,7 +52,7 @@ test('refuses other algorithms, extensions, ambiguous JSON and a second spelling
 
 test('accepts what other libraries write', () => {
   expect(parse({ ...good, aud: ['shop'], exp: 2e9 + 0.5, read: null, iss: 'me' })).toMatchObject({
-    audience: 'shop',
+    audiences: ['shop'],
     expiresMs: 2e12 + 500,
     read: [],
     write: [],

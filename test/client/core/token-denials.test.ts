@@ -1,0 +1,64 @@
+/** A new right takes effect at once (U-7). */
+import { expect, test, vi } from 'vitest';
+import { notApplied } from '../../../client/core/errors.ts';
+import { TokenNode } from './token-node.ts';
+
+const denial = { code: 'PERMISSION_DENIED' };
+
+/** Only the tokens that are issued after `grant` have the right. */
+function setUp() {
+  const node = new TokenNode();
+  const granted = new Set<string | undefined>();
+  let isGranted = false;
+  const ask = vi.fn<() => string | Promise<string>>(() => {
+    const token = node.issue(600_000, 'ada');
+    if (isGranted) granted.add(token);
+    return token;
+  });
+  const require = (token) => {
+    if (!granted.has(token)) throw Object.assign(notApplied('UNAUTHENTICATED', 'denied'), denial);
+  };
+  const [unary, stream] = [node.unary.bind(node), node.stream.bind(node)];
+  node.unary = async (...call) => (require(call[2].token), await unary(...call));
+  node.stream = async function* (...call) {
+    require(call[2].token);
+    yield* stream(...call);
+  };
+  return { node, ask, grant: () => (isGranted = true), ...node.open(ask) };
+}
+
+test('calls and streams that are denied share one renewal, and are repeated', async () => {
+  const { node, kv, ask, grant } = setUp();
+  await node.settle(kv.renewToken());
+  grant();
+  const calls = [
+    kv.get(['a']),
+    kv.set(['b'], 1),
+    kv
+      .watch([['a']])
+      .getReader()
+      .read(),
+  ];
+  expect(await node.settle(Promise.all(calls), 500)).toHaveLength(3);
+  expect([ask.mock.calls.length, node.applied.length]).toEqual([2, 1]);
+});
+
+test('a denial that stands causes few renewals, and the program can ask for one', async () => {
+  const { node, kv, ask, grant } = setUp();
+  for (let call = 0; call < 10; call += 1)
+    expect(await node.settle(kv.get(['a']))).toMatchObject(denial);
+  expect(ask).toHaveBeenCalledTimes(2);
+  grant();
+  await node.settle(kv.renewToken());
+  expect(await node.settle(kv.get(['a']))).toMatchObject({ value: null });
+});
+
+test('a token function that hangs ends neither in a hang nor in another error', async () => {
+  const { node, kv, ask } = setUp();
+  await node.settle(kv.renewToken());
+  ask.mockReturnValue(new Promise(() => undefined));
+  expect(await node.settle(kv.get(['a']), 6000)).toMatchObject(denial);
+  expect(await node.settle(kv.renewToken({ timeoutMs: 50 }))).toMatchObject({
+    code: 'TOKEN_UNAVAILABLE',
+  });
+});
