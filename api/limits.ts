@@ -136,6 +136,8 @@ export const watchesMax = 10_000;
 /** Keys across all watches, and their bytes. */
 export const watchedKeysMax = 100_000;
 export const watchedKeyBytesMax = 16 * 1024 * 1024;
+/** Entries in the last pages of the live lists that get differences. A further list gets whole pages. */
+export const comparedEntriesMax = 2_000_000;
 /** Open change streams. */
 export const changeReadersMax = 5000;
 /** Writes that await their outcome. */

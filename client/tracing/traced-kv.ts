@@ -165,7 +165,7 @@ function wrap<T extends object>(
   }
 }
 
-wrap<Omit<Kv, 'listenQueue' | 'advanceTime'>>(Kv.prototype, {
+wrap<Omit<Kv, 'listenQueue' | 'advanceTime' | 'renewToken'>>(Kv.prototype, {
   get: request,
   getMany: request,
   set: request,

@@ -6,6 +6,8 @@ import type { ListQuery, LivePage } from '../../service/index.ts';
 import { encodeReadAt, type EntryDetails } from './kv-codec.ts';
 import { decodeRange, encodeListed } from './list-codec.ts';
 
+const digestCharactersMax = 64;
+
 /** Equal lists get the same page object. It has at most one message for each choice of details. */
 const messages = new WeakMap<LivePage, Uint8Array[]>();
 
@@ -16,6 +18,7 @@ export function decodeWatchListRequest(request: WatchListRequest, database: numb
     limit <= limits.livePageEntriesMax,
     `Too many entries in a live list: ${limits.livePageEntriesMax} are allowed.`,
   );
+  requireWithin(request.digest.length <= digestCharactersMax, 'The digest is too long.');
   const range = decodeRange(request, { reverse, cursor: '' });
   // Copies, because the query may outlive the request.
   const [start, end] = [Uint8Array.from(range.start), Uint8Array.from(range.end)];

@@ -1,4 +1,6 @@
 /** `KV.WatchList`: decodes the request and encodes the stream of pages. */
+import { limits } from '../../api/index.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import type { WatchListRequest } from '../../protos/gen/kv.ts';
 import { grantedLists, LongLivedStream } from '../../service/index.ts';
 import type {
@@ -6,10 +8,12 @@ import type {
   GrantedLists,
   ListsPort,
   ListUpdate,
+  LivePage,
   LongLivedStreamDeps,
   Receiver,
   Sink,
 } from '../../service/index.ts';
+import { PageDifferences } from '../codec/page-differences.ts';
 import { encodeKeepAlive } from '../codec/watch-codec.ts';
 import { decodeWatchListRequest, encodePage } from '../codec/watch-list-codec.ts';
 import type { LongLivedCall } from './routes.ts';
@@ -23,6 +27,7 @@ export type WatchListServiceDeps = LongLivedStreamDeps & {
 export class WatchListService {
   readonly #deps: Omit<WatchListServiceDeps, 'lists'>;
   readonly #watch: GrantedLists;
+  readonly #compared = new FairShare(limits.comparedEntriesMax);
 
   constructor(deps: WatchListServiceDeps) {
     this.#deps = deps;
@@ -41,16 +46,35 @@ export class WatchListService {
     // The keepalive has the same field number as in a watch.
     const keepAlive = (): Uint8Array => encodeKeepAlive(gateway.ageMs());
     const rewind = new RewindMarker(request.since);
+    let comparedCount = 0;
+    const resize = (count: number): boolean => {
+      const { database, user } = grant;
+      this.#compared.add(database, -comparedCount, user);
+      const hasRoom = count === 0 || this.#compared.hasRoom(database, count, user);
+      comparedCount = hasRoom ? count : 0;
+      this.#compared.add(database, comparedCount, user);
+      return hasRoom;
+    };
+    const differences = request.differences
+      ? new PageDifferences(request.digest, details, resize)
+      : undefined;
+    const encode = (page: LivePage): Uint8Array =>
+      differences?.encode(page) ?? encodePage(page, details);
     const options = {
       grant,
       deadline,
       open: (receiver: Receiver<ListUpdate>, how: { readonly isCaughtUp: boolean }) => {
         rewind.isCaughtUp = how.isCaughtUp;
-        return this.#watch(grant, query, receiver);
+        const source = this.#watch(grant, query, receiver);
+        const close = (): void => {
+          resize(0);
+          source.close();
+        };
+        return { pull: () => source.pull(), close };
       },
       encoder: {
         encode: (update: ListUpdate) =>
-          update === 'building' ? keepAlive() : rewind.mark(encodePage(update, details), update),
+          update === 'building' ? keepAlive() : rewind.mark(encode(update), update),
       },
       encodeKeepAlive: keepAlive,
     };

@@ -2,8 +2,8 @@
 import { compareBytes } from '../../../base/byte-arrays.ts';
 import { kvMethods } from '../../../api/methods.ts';
 import { noBytes } from '../../../protos/codec.ts';
-import type { IWatchListRequest } from '../../../protos/gen/kv.ts';
-import { decodeEntry, isStateMessage, type ClientEntry } from '../codec/kv-codec.ts';
+import { Entry, type IWatchListRequest, type Splice } from '../../../protos/gen/kv.ts';
+import { decodeEntry, type ClientEntry } from '../codec/kv-codec.ts';
 import { explainUnknownMethod } from '../older-nodes.ts';
 import { failureAt, requireFresh, resumableStream } from './resumable-stream.ts';
 import type { ResumableCall, ResumableDeps, ServingNode } from './resumable-stream.ts';
@@ -20,35 +20,95 @@ type WatchListOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'> & {
   readonly seen?: SeenCommits;
 };
 
-/** See `CoreClient.watchList`. */
+type Page = WatchedPage & { readonly digest: string };
+
+/** See `CoreClient.watchList`. Every difference must be read, so this reads on while the caller is busy, and keeps the latest page. */
 export async function* watchPages(
-  { query, timeoutMs, signal, seen }: WatchListOptions,
+  options: WatchListOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<WatchedPage, void, undefined> {
+  const { signal } = options;
+  const end = new AbortController();
+  const onAbort = (): void => end.abort();
+  signal?.addEventListener('abort', onAbort);
+  if (signal?.aborted === true) onAbort();
+  const state: { latest?: Page; ending?: { readonly error?: unknown }; wake?: () => void } = {};
+  const readAll = async (): Promise<void> => {
+    try {
+      for await (state.latest of readPages({ ...options, signal: end.signal }, deps))
+        state.wake?.();
+      state.ending = {};
+    } catch (error) {
+      state.ending = { error: explainUnknownMethod(error, 'serve a live list') };
+    }
+    state.wake?.();
+  };
+  void readAll();
+  try {
+    for (let digest: string | undefined; !end.signal.aborted;) {
+      const { latest, ending } = state;
+      if (latest !== undefined && latest.digest !== digest) {
+        ({ digest } = latest);
+        yield { entries: latest.entries, versionstamp: latest.versionstamp };
+      } else if (ending === undefined) await new Promise<void>((resolve) => (state.wake = resolve));
+      else if ('error' in ending) throw ending.error;
+      else return;
+    }
+  } finally {
+    signal?.removeEventListener('abort', onAbort);
+    end.abort();
+  }
+}
+
+function readPages(
+  { query, timeoutMs, signal, seen }: WatchListOptions,
+  deps: ResumableDeps,
+): AsyncGenerator<Page, void, undefined> {
   const { path, request, response } = kvMethods.WatchList;
   let newest: Uint8Array = noBytes;
-  let digest: string | undefined;
-  const read = (message: Uint8Array, node: ServingNode): WatchedPage | undefined => {
+  let last: Page | undefined;
+  const read = (message: Uint8Array, node: ServingNode): Page | undefined => {
     const { page, keepAlive, rewound } = response.decode(message);
     if (page === undefined) {
       requireFresh(keepAlive?.stalenessMs, node);
       return undefined;
     }
-    const isOld = rewound !== true && compareBytes(page.readVersionstamp, newest) < 0;
-    if (!isOld) newest = Uint8Array.from(page.readVersionstamp);
-    if (page.digest === digest) return undefined;
+    const { digest, baseDigest, readVersionstamp: versionstamp } = page;
+    const isOld = rewound !== true && compareBytes(versionstamp, newest) < 0;
+    if (!isOld) newest = Uint8Array.from(versionstamp);
+    if (digest === last?.digest) return undefined;
     // Skipping the page is not enough: if the list returns to that page, the node sees no change to send.
     if (isOld) throw failureAt(node.channel, 'is behind the page that the list last emitted');
-    ({ digest } = page);
+    if (baseDigest !== undefined && baseDigest !== last?.digest)
+      throw failureAt(node.channel, 'sent the difference from another page');
     seen?.add(newest);
-    return { entries: page.entries.map(decodeEntry), versionstamp: page.readVersionstamp };
+    const sent = page.entries.map((entry) => decodeEntry(copyOf(entry)));
+    const entries =
+      baseDigest === undefined ? sent : spliced(last?.entries ?? [], page.splices, sent);
+    return (last = { entries, versionstamp, digest });
   };
-  const encode = (): Uint8Array =>
-    request.encode({ ...query, since: newest.length > 0 ? newest : undefined }).finish();
-  const call = { path, request: encode, read, timeoutMs, signal, isNewest: isStateMessage };
-  try {
-    yield* resumableStream(call, deps);
-  } catch (error) {
-    throw explainUnknownMethod(error, 'serve a live list');
+  const encode = (): Uint8Array => {
+    const since = newest.length > 0 ? newest : undefined;
+    return request.encode({ ...query, since, differences: true, digest: last?.digest }).finish();
+  };
+  return resumableStream({ path, request: encode, read, timeoutMs, signal }, deps);
+}
+
+function spliced(
+  before: readonly ClientEntry[],
+  splices: readonly Splice[],
+  inserted: readonly ClientEntry[],
+): readonly ClientEntry[] {
+  const entries: ClientEntry[] = [];
+  let [from, taken] = [0, 0];
+  for (const { start, deleteCount, insertCount } of splices) {
+    entries.push(...before.slice(from, start), ...inserted.slice(taken, (taken += insertCount)));
+    from = start + deleteCount;
   }
+  return entries.concat(before.slice(from));
+}
+
+/** An entry may stay for many pages, and as a view would retain its whole message. */
+function copyOf(entry: Entry): Entry {
+  return Entry.decode(new Uint8Array(Entry.encode(entry).finish()));
 }
