@@ -56,10 +56,14 @@ export class KeptViews {
     this.#views.set(partyKeyOf(party.database, party.user), own.set(appliedIndex, kept));
     kept.usedAt = this.#clock.monotonic();
     kept.holderCount += 1;
+    kept.view.setIdleSince?.(undefined);
     let isOpen = true;
     const close = (): void => {
-      if (isOpen) release(kept);
+      if (!isOpen) return;
       isOpen = false;
+      // Most views are of transactions that have ended, and must not crowd out a long read.
+      if (kept.holderCount === 2) kept.view.setIdleSince?.(this.#clock.monotonic());
+      release(kept);
     };
     const { view } = kept;
     return {

@@ -39,6 +39,7 @@ export class ScanScheduler {
     return {
       appliedIndex: view.appliedIndex,
       scan: (range) => this.#wrapScan(view.scan(range), range.database, user),
+      setIdleSince: (time) => view.setIdleSince?.(time),
       get: (database, key) => view.get(database, key),
       scanStored: (range) => this.#wrapScan(view.scanStored(range), noDatabase),
       indexesOf: (database) => view.indexesOf(database),

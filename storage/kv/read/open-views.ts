@@ -36,7 +36,9 @@ export class OpenViews {
   /** Ends views until the rest pin at most `bytesMax` besides `current`. Returns how many it ended. */
   endOldest(bounds: { readonly current: readonly Memtable[]; readonly bytesMax: number }): number {
     const isLast = (view: StateView): boolean => this.#forPeers.has(view);
-    const views = [...this.#views].toSorted((a, b) => Number(isLast(a)) - Number(isLast(b)));
+    const views = [...this.#views].toSorted(
+      (a, b) => Number(isLast(a)) - Number(isLast(b)) || lastUseOf(a) - lastUseOf(b),
+    );
     const ending = findViewsToEnd(views, bounds);
     for (const view of ending) {
       view.end('the view was read too slowly and was closed to free memory');
@@ -51,4 +53,8 @@ export class OpenViews {
       this.#views.delete(view);
     }
   }
+}
+
+function lastUseOf({ idleSince }: StateView): number {
+  return idleSince ?? Number.MAX_SAFE_INTEGER;
 }

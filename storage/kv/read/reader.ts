@@ -76,6 +76,8 @@ export function spanOf({
  */
 export interface ReadView {
   readonly appliedIndex: LogIndex;
+  /** With a time: nobody has read the view since then. If memory is short, such views end first. */
+  setIdleSince?(time: number | undefined): void;
   /** Every scan must be closed before its view. A range under an index's name may throw `IndexNotReadyError`. */
   scan(range: KeyRange): RangeScan;
   /** Returns the key's entry. A key under an index's name may reject with `IndexNotReadyError`. */
@@ -98,6 +100,7 @@ export interface StateView extends ReadView {
   /** The memtables that it pins; none once it has ended. */
   readonly memtables: readonly Memtable[];
   readonly hasEnded: boolean;
+  readonly idleSince: number | undefined;
   /** Releases its memory and scans. Readers get `reason` as the error message. Safe to call twice. */
   end(reason: string): void;
 }
@@ -161,6 +164,7 @@ function leave({ epoch, memtables, appliedIndex }: ViewSource): void {
 
 class OpenView implements StateView {
   readonly appliedIndex: LogIndex;
+  idleSince: number | undefined;
   /** Cleared when the view ends, so that references to the view or its scans pin nothing. */
   #source: ViewSource | undefined;
   readonly #onClose: () => void;
@@ -183,6 +187,10 @@ class OpenView implements StateView {
 
   get hasEnded(): boolean {
     return this.#source === undefined;
+  }
+
+  setIdleSince(time: number | undefined): void {
+    this.idleSince = time;
   }
 
   scan(range: KeyRange): RangeScan {
