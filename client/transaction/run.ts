@@ -3,7 +3,7 @@ import { checksMax, turnMsMax } from '../../api/limits.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
-import { isUnavailable } from '../core/errors.ts';
+import { isUnavailable, KvorumCallError } from '../core/errors.ts';
 import { explainRefusedChecks, lacksViewsOrCounts } from '../core/older-nodes.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import { report } from '../internal/arguments.ts';
@@ -267,6 +267,8 @@ export class TransactionRun<T> {
       if (error === timeUp || error instanceof OutcomeUnknownError || isUnavailable(error))
         throw error;
       if (isRefusedCount(attempt, error)) throw error;
+      // No other reads would help.
+      if (error instanceof KvorumCallError && error.code === 'UPGRADE_REQUIRED') return { error };
       // The refused writes may have been computed from inconsistent reads.
       return (
         (await this.#validate(attempt, reads.checks)) ?? { error: explainRefusedChecks(error) }

@@ -13,7 +13,7 @@ const [left, right] = [
 ];
 /** The quick caller commits several times within this. */
 const slowMs = 250;
-/** A turn comes with the fourth attempt. The margin is for a view or a turn that is lost by chance. */
+/** A turn comes with the fourth attempt. The margin is for a turn that is lost by chance. */
 const attemptsMax = 8;
 const options = { timeoutMs: 60_000 };
 
@@ -82,13 +82,15 @@ export class Contest {
   ): Promise<T> {
     let attempts = 0;
     const counted = async (tx: KvTransaction): Promise<T> => {
+      // An attempt that loses its view throws. The simulated nodes have so little memory for views that this is common.
+      const result = await callback(tx);
       attempts += 1;
       this.#deps.findings.require(
         attempts <= attemptsMax,
         rule,
         () => `a slow transaction beside a quick one has lost ${attemptsMax} times`,
       );
-      return await callback(tx);
+      return result;
     };
     return await this.#slow.transaction(counted, { ...options, readOnly });
   }
