@@ -168,9 +168,9 @@ export class TokenSource {
   /** Resolves when the renewal has ended, however it did, or after `limitMs`. */
   async awaitRenewal(renewal: number, limitMs: number, signal?: AbortSignal): Promise<void> {
     const until = this.clock.monotonic() + Math.min(limitMs, this.#hungMs);
-    while (this.#settled < renewal && !this.#isClosed && signal?.aborted !== true) {
+    while (this.#settled < renewal && !this.#isClosed) {
       const leftMs = until - this.clock.monotonic();
-      if (leftMs <= 0) return;
+      if (leftMs <= 0 || signal?.aborted === true) return;
       await this.#sleep(Math.min(leftMs, pollMs.first), undefined, signal);
     }
   }
