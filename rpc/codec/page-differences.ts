@@ -90,7 +90,7 @@ function compare(
   let [start, insertCount] = [0, 0];
   const keep = (position: number): void => {
     if (position > start || insertCount > 0)
-      splices.push({ start, deleteCount: position - start, insertCount });
+      splices.push({ position: start, deleteCount: position - start, insertCount });
     [start, insertCount] = [position + 1, 0];
   };
   for (const [at, entry] of entries.entries()) {

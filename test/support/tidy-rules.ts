@@ -289,7 +289,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'tools/console/server': anything,
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
-  client: ['buffer', 'events', 'fs', 'v8', 'worker_threads'],
+  client: ['buffer', 'fs', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path', 'v8'],
   deploy: ['http', 'https'],
   examples: [],

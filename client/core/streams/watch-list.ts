@@ -101,9 +101,9 @@ function spliced(
 ): readonly ClientEntry[] {
   const entries: ClientEntry[] = [];
   let [from, taken] = [0, 0];
-  for (const { start, deleteCount, insertCount } of splices) {
-    entries.push(...before.slice(from, start), ...inserted.slice(taken, (taken += insertCount)));
-    from = start + deleteCount;
+  for (const { position, deleteCount, insertCount } of splices) {
+    entries.push(...before.slice(from, position), ...inserted.slice(taken, (taken += insertCount)));
+    from = position + deleteCount;
   }
   return entries.concat(before.slice(from));
 }

@@ -5,8 +5,13 @@ const listed = { liveLists: true, foundAs: 'A-9', seedsMax: 200 } as const;
 const repeats = {
   ...listed,
   file: 'client/core/streams/watch-list',
-  find: `page.digest === digest`,
+  find: `digest === last?.digest`,
   replace: `false`,
+  also: {
+    file: 'client/core/streams/watch-list',
+    find: `latest.digest !== digest`,
+    replace: `latest !== state.emitted && (state.emitted = latest)`,
+  },
 };
 
 export const liveListMutants: readonly SimMutant[] = [
@@ -17,8 +22,15 @@ export const liveListMutants: readonly SimMutant[] = [
     rule: 'A-9: a live list takes an older page from a node that lags',
     indexes: true,
     file: 'client/core/streams/watch-list',
-    find: `compareBytes(page.readVersionstamp, newest) < 0`,
+    find: `compareBytes(versionstamp, newest) < 0`,
     replace: `false`,
+  },
+  {
+    ...listed,
+    rule: 'A-18: a difference misses a changed value',
+    file: 'rpc/codec/page-differences',
+    find: `{primaryKey}\${record}`,
+    replace: `{primaryKey}`,
   },
   {
     ...listed,
