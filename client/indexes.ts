@@ -1,5 +1,5 @@
 /** Implements the methods of `Kv` for indexes. The node checks the definition. */
-import { decodeWhere, encodeWhere, validateDepth } from '../api/model/index.ts';
+import { decodeWhere, encodeWhere, validatePartCounts } from '../api/model/index.ts';
 import { IndexCalls } from './core/index-calls.ts';
 import type { Calls } from './internal/calls.ts';
 import { checkArray, checkStrings, decodeStoredKey, encodeReadKey } from './internal/keys.ts';
@@ -18,6 +18,11 @@ export type KvIndexOptions = {
   readonly unique?: boolean | undefined;
   /** Covers only keys with exactly this many parts after `on`. Default: keys of any length. */
   readonly depth?: number | undefined;
+  /**
+   * Puts this many key parts after `on` before the fields. With 1, `['tasks', board, id]` appears under `[name, board]`,
+   * which a token may read if it may read `['tasks', board]`. The index covers only keys with more parts.
+   */
+  readonly leadingParts?: number | undefined;
   /** Covers only entries whose fields equal these values, by path. `null` also matches an absent field. */
   readonly where?:
     | Readonly<Record<string, WhereValue | Date | ArrayBuffer | ArrayBufferView>>
@@ -34,6 +39,8 @@ export type KvIndex = Pick<KvIndexOptions, 'on' | 'fields'> & {
   readonly unique: boolean;
   /** The `depth` with which the index was created, if any. */
   readonly depth?: number;
+  /** The `leadingParts` with which the index was created, if any. */
+  readonly leadingParts?: number;
   /** The `where` with which the index was created, if any. A Date is listed as its milliseconds. */
   readonly where?: Readonly<Record<string, WhereValue>>;
   /** `building`, `ready` or `failed`. */
@@ -56,19 +63,22 @@ export async function createIndex(
   // oxlint-disable-next-line typescript/no-useless-default-assignment -- the node explains what is missing
   const { on = [], fields = [], wait = true } = options;
   checkArray(fields);
-  const depth = options.depth ?? undefined;
-  // Protobuf would round the number.
-  const problem = validateDepth(depth);
+  const counts = {
+    depth: options.depth ?? undefined,
+    leadingParts: options.leadingParts ?? undefined,
+  };
+  // Protobuf would round the numbers.
+  const problem = validatePartCounts(counts);
   if (problem !== undefined) throw new TypeError(problem);
   const where = encodeWhere(options.where ?? {});
-  const definition = { ...options, name, prefix: encodeReadKey(on), depth, where };
+  const definition = { ...options, name, prefix: encodeReadKey(on), ...counts, where };
   await withIndexes(calls, [name, ...fields], options, (all) => all.create(definition), true);
   if (wait) await withIndexes(calls, [], options, (all) => all.untilReady(name));
 }
 
 export async function listIndexes(calls: Calls, options: KvCallOptions): Promise<KvIndex[]> {
   const indexes = await withIndexes(calls, [], options, (all) => all.list());
-  return indexes.map(({ prefix, readsBuffers, depth, where, ...index }) => ({
+  return indexes.map(({ prefix, readsBuffers, depth, leadingParts, where, ...index }) => ({
     name: index.name,
     fields: index.fields,
     unique: index.unique,
@@ -77,6 +87,7 @@ export async function listIndexes(calls: Calls, options: KvCallOptions): Promise
     failure: index.failure,
     on: decodeStoredKey(prefix),
     ...(depth !== undefined && { depth }),
+    ...(leadingParts !== undefined && { leadingParts }),
     ...(where.length > 0 && { where: decodeWhere(where) }),
     failedKeys: index.failedKeys.map(decodeStoredKey),
     ...(!readsBuffers && { skipsArrayBuffers: true }),

@@ -17,7 +17,7 @@ import {
   indexKeyBytesMax,
   indexNameCharactersMax,
 } from './index-limits.ts';
-import { selectionOf, validateDepth, type IndexSelection } from './index-selection.ts';
+import { selectionOf, validatePartCounts, type IndexSelection } from './index-selection.ts';
 import { countKeyParts, encodeKey, validateKey } from './key-codec.ts';
 
 export type IndexDefinition = IndexSelection & {
@@ -79,12 +79,12 @@ export function validateIndexName(name: string): string | undefined {
 
 /** Returns why no database can have this index, or undefined if it is valid. */
 export function validateIndex(index: IndexDefinition): string | undefined {
-  const { name, prefix, fields, depth } = index;
+  const { name, prefix, fields } = index;
   return (
     validateIndexName(name) ??
     validatePrefix(prefix, name) ??
     validateFields(fields) ??
-    validateDepth(depth) ??
+    validatePartCounts(index) ??
     validateWhere(index)
   );
 }
@@ -154,10 +154,10 @@ function hasElements(field: string): boolean {
 
 /** Returns a text that is equal for two definitions exactly if they are the same. */
 export function identityOfIndex(index: IndexDefinition): string {
-  const { depth, where } = selectionOf(index);
+  const { depth, leadingParts, where } = selectionOf(index);
   const conditions = where?.map(({ field, equals }) => [field, [...equals]]);
   const { name, prefix, fields, unique } = index;
-  return JSON.stringify([name, [...prefix], fields, unique, depth, conditions]);
+  return JSON.stringify([name, [...prefix], fields, unique, depth, leadingParts, conditions]);
 }
 
 export function isSameIndex(one: IndexDefinition, other: IndexDefinition): boolean {

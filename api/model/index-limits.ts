@@ -8,6 +8,7 @@ export const indexFieldsMax = 8;
 export const fieldCharactersMax = 256;
 export const fieldNamesMax = 8;
 export const indexDepthMax = 64;
+export const indexLeadingPartsMax = 8;
 /** Conditions in the `where` of one index, and the encoded bytes of all their fields and values. */
 export const indexConditionsMax = 8;
 export const indexConditionBytesMax = 2048;

@@ -1,9 +1,10 @@
-/** Which of the entries under its prefix an index covers (A-10). */
+/** Which of the entries under its prefix an index covers (A-10), and with which of their key parts its keys begin (A-19). */
 import { bytesOfHex, hexOf } from '../../base/byte-arrays.ts';
 import { classOf, isA, toObject } from '../../base/realms.ts';
 import type { ICreateIndexRequest } from '../../protos/gen/index.ts';
-import { indexDepthMax } from './index-limits.ts';
+import { indexDepthMax, indexLeadingPartsMax } from './index-limits.ts';
 import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
+import { featureVersions } from './version.ts';
 
 export type IndexCondition = {
   readonly field: string;
@@ -14,6 +15,8 @@ export type IndexCondition = {
 export type IndexSelection = {
   /** The number of key parts after the prefix. */
   readonly depth?: number | undefined;
+  /** The number of key parts after the prefix that come before the fields. Only longer keys are covered. */
+  readonly leadingParts?: number | undefined;
   /** An entry must meet every condition. */
   readonly where?: readonly IndexCondition[] | undefined;
 };
@@ -26,34 +29,54 @@ const canonicalNumbers: Readonly<Record<string, string>> = {
   '210007ffffffffffff': '21fff8000000000000',
 };
 
-export function isSelective({ depth, where = [] }: IndexSelection): boolean {
-  return depth !== undefined || where.length > 0;
+export function isSelective({ depth, leadingParts, where = [] }: IndexSelection): boolean {
+  return depth !== undefined || leadingParts !== undefined || where.length > 0;
+}
+
+/** Returns the lowest cluster version that can have the index. */
+export function versionOfIndex(index: IndexSelection): number {
+  if (index.leadingParts !== undefined) return featureVersions.leadingParts;
+  return isSelective(index) ? featureVersions.selectiveIndexes : featureVersions.indexes;
 }
 
 /** Returns a copy in canonical form, without the properties that select nothing. */
-export function selectionOf({ depth, where = [] }: IndexSelection): IndexSelection {
+export function selectionOf({ depth, leadingParts, where = [] }: IndexSelection): IndexSelection {
   const conditions = where
     .map(({ field, equals }) => {
       const hex = hexOf(equals);
       return { field, equals: Uint8Array.from(bytesOfHex(canonicalNumbers[hex] ?? hex)) };
     })
     .toSorted((one, other) => (one.field < other.field ? -1 : 1));
-  return { ...(depth !== undefined && { depth }), ...(where.length > 0 && { where: conditions }) };
+  return {
+    ...(depth !== undefined && { depth }),
+    ...(leadingParts !== undefined && { leadingParts }),
+    ...(where.length > 0 && { where: conditions }),
+  };
 }
 
 /** The prefix moves into the selection, so that a node which would ignore the selection refuses the request. */
 export function toCreateRequest(index: NewIndex): ICreateIndexRequest {
-  const { name, prefix, fields, unique, depth, where } = index;
+  const { name, prefix, fields, unique, depth, leadingParts: parts, where } = index;
+  if (parts !== undefined)
+    return { name, fields, unique, selection: { leading: { prefix, parts }, depth, where } };
   return isSelective(index)
     ? { name, fields, unique, selection: { prefix, depth, where } }
     : { name, prefix, fields, unique };
 }
 
-/** Returns why no index can have this depth, or undefined if it is valid. */
-export function validateDepth(depth: number | undefined): string | undefined {
-  return depth === undefined || (Number.isInteger(depth) && depth >= 1 && depth <= indexDepthMax)
+/** Returns why no index can have these numbers, or undefined if they are valid. */
+export function validatePartCounts({ depth, leadingParts }: IndexSelection): string | undefined {
+  if (!isCount(depth, indexDepthMax))
+    return `"depth" counts the key parts after the prefix, and must be a whole number from 1 to ${indexDepthMax}`;
+  if (!isCount(leadingParts, indexLeadingPartsMax))
+    return `"leadingParts" counts key parts after the prefix, and must be a whole number from 1 to ${indexLeadingPartsMax}`;
+  return (depth ?? Infinity) > (leadingParts ?? 0)
     ? undefined
-    : `"depth" counts the key parts after the prefix, and must be a whole number from 1 to ${indexDepthMax}`;
+    : '"depth" includes the leading parts, so it must be greater than "leadingParts"';
+}
+
+function isCount(count: number | undefined, most: number): boolean {
+  return count === undefined || (Number.isInteger(count) && count >= 1 && count <= most);
 }
 
 /** Reads an object of values by field. Throws `TypeError`, or `RangeError` for a huge bigint. */

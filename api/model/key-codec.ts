@@ -150,6 +150,17 @@ export function countKeyParts(bytes: Uint8Array): number | undefined {
   return count;
 }
 
+/** Returns the length of the first `count` parts of an encoded key, or undefined if it has fewer or is malformed. */
+export function lengthOfKeyParts(bytes: Uint8Array, count: number): number | undefined {
+  let position = 0;
+  for (let left = count; left > 0; left -= 1) {
+    const end = position < bytes.length ? partEnd(bytes, position) : endOfFile;
+    if (typeof end === 'string') return undefined;
+    position = end;
+  }
+  return position;
+}
+
 const endOfFile = 'unexpected end of file';
 const notMinimal = 'bigint is not minimal';
 

@@ -97,4 +97,8 @@ export const featureVersions = {
   repeatedCommits: 5,
   /** A range check may be of the number of entries alone. */
   countChecks: 5,
+  /** An index key may begin with parts of the primary key. */
+  leadingParts: 5,
+  /** A database may trust the tokens of an identity provider (U-6). */
+  issuers: 5,
 } as const;

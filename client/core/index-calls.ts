@@ -27,12 +27,12 @@ export class IndexCalls {
     return this.#client
       .call(indexMethods.CreateIndex, toCreateRequest(definition))
       .catch((error: unknown) => {
-        throw definition.prefix?.length ? explainUnknownSelection(error) : error;
+        throw definition.prefix?.length ? explainUnknownSelection(error, definition) : error;
       });
   }
 
   async list(filter: wire.IListIndexesRequest = {}): Promise<readonly IndexInfo[]> {
-    const request = { withSelection: true, ...filter };
+    const request = { withSelection: true, withLeadingParts: true, ...filter };
     return (await this.#client.call(indexMethods.ListIndexes, request)).indexes;
   }
 

@@ -1,4 +1,5 @@
 /** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
+import type { IndexSelection } from '../../api/model/index.ts';
 import type { Method } from '../../api/methods.ts';
 import { isTopic } from '../../api/model/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
@@ -26,9 +27,10 @@ export function explainUnknownMethod(error: unknown, what: string): unknown {
 }
 
 /** For a request whose prefix is in its selection. Returns any other error unchanged. */
-export function explainUnknownSelection(error: unknown): unknown {
+export function explainUnknownSelection(error: unknown, { leadingParts }: IndexSelection): unknown {
+  const what = leadingParts === undefined ? 'depth or where' : 'leading parts';
   return error instanceof KvorumCallError && lacksFeature(error, 'indexSelection')
-    ? explainOlderNode(error, 'create an index with depth or where')
+    ? explainOlderNode(error, `create an index with ${what}`)
     : error;
 }
 

@@ -1,6 +1,6 @@
 /** How the mutations of a transaction change what it reads in an index. */
 import { readFields } from '../../api/indexed-fields/index.ts';
-import { encodeKey, type Mutation, type Value } from '../../api/model/index.ts';
+import { encodeKey, lengthOfKeyParts, type Mutation, type Value } from '../../api/model/index.ts';
 import { compareBytes, concatBytes, hexOf } from '../../base/byte-arrays.ts';
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
 import type { IndexInfo } from '../core/index-calls.ts';
@@ -8,12 +8,16 @@ import { decodeStoredKey } from '../internal/keys.ts';
 import { spanOfKey, spanOfPrefix, touches, type Span } from '../internal/spans.ts';
 import { unreadable, type Overlay } from './own-writes.ts';
 
-export function mayChangeIndex(mutation: Mutation, { prefix, depth }: IndexInfo): boolean {
+export function mayChangeIndex(
+  mutation: Mutation,
+  { prefix, depth, leadingParts = 0 }: IndexInfo,
+): boolean {
   const { kind, key } = mutation;
   if (!touches(mutation, spanOfPrefix(prefix))) return false;
-  if (!depth || kind === 'deleteRange') return true;
+  if ((!depth && !leadingParts) || kind === 'deleteRange') return true;
   const parts = decodeStoredKey(key).length + (kind === 'setVersionstampedKey' ? 1 : 0);
-  return parts === decodeStoredKey(prefix).length + depth;
+  const found = parts - decodeStoredKey(prefix).length;
+  return depth ? found === depth : found > leadingParts;
 }
 
 export class OwnIndexWrites {
@@ -27,14 +31,16 @@ export class OwnIndexWrites {
   constructor(index: IndexInfo, mutations: readonly Mutation[], entries: readonly ClientEntry[]) {
     this.#mutations = mutations;
     for (const entry of entries) {
-      const tail = entry.key.subarray(index.unique ? entry.key.length : index.prefix.length);
-      for (const head of entry.value ? headsOf(index, entry.value) : []) {
+      const tail = entry.key.subarray(
+        index.unique ? entry.key.length : endOfLead(index, entry.key),
+      );
+      for (const head of entry.value ? headsOf(index, entry.key, entry.value) : []) {
         const key = concatBytes([head, tail]);
         this.#entries.set(hexOf(key), { ...entry, key, primaryKey: entry.key });
       }
     }
     this.#unknown = mutations.flatMap((mutation) =>
-      mutation.kind === 'setVersionstampedKey' ? headsOf(index, mutation.value) : [],
+      mutation.kind === 'setVersionstampedKey' ? headsOf(index, mutation.key, mutation.value) : [],
     );
   }
 
@@ -68,10 +74,19 @@ export class OwnIndexWrites {
   }
 }
 
-/** Returns the name and the fields of each key that the value has in the index. The commit of a refused value fails. */
-function headsOf(index: IndexInfo, value: Value): Uint8Array[] {
+function endOfLead({ prefix, leadingParts = 0 }: IndexInfo, key: Uint8Array): number {
+  return prefix.length + (lengthOfKeyParts(key.subarray(prefix.length), leadingParts) ?? 0);
+}
+
+/** Returns each key that the entry has in the index, up to the end of its fields. The commit of a refused value fails. */
+function headsOf(index: IndexInfo, key: Uint8Array, value: Value): Uint8Array[] {
+  const lead = key.subarray(index.prefix.length, endOfLead(index, key));
   const [outcome] = readFields(value, [index]);
   return (outcome?.kind === 'parts' ? outcome.parts : []).map((part) =>
-    concatBytes([encodeKey([index.name]), Uint8Array.from(part, (each) => each.charCodeAt(0))]),
+    concatBytes([
+      encodeKey([index.name]),
+      lead,
+      Uint8Array.from(part, (each) => each.charCodeAt(0)),
+    ]),
   );
 }

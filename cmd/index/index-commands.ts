@@ -1,5 +1,6 @@
 /** Declares the `index` commands. Their actions are in `indexes.ts`. */
 import { Command } from 'commander';
+import { collect } from '../common/collect.ts';
 import type { Run } from '../common/context.ts';
 import { indexCreateHelp, indexHelp } from '../help.ts';
 import { createIndex, dropIndex, listIndexes, verifyIndex } from './indexes.ts';
@@ -16,6 +17,7 @@ export function indexCommand(run: Run): Command {
       collect,
     )
     .option('--depth <parts>', 'index only keys with exactly this many parts after the prefix')
+    .option('--leading-parts <parts>', 'put this many key parts after the prefix before the fields')
     .option(
       '--where <field=value>',
       'index only entries with this value; repeat it for several',
@@ -51,8 +53,4 @@ export function indexCommand(run: Run): Command {
     .addCommand(list)
     .addCommand(verify)
     .addCommand(drop);
-}
-
-function collect(value: string, earlier: readonly string[] | undefined): readonly string[] {
-  return [...(earlier ?? []), value];
 }

@@ -1,5 +1,5 @@
 /** Actions of the `index` commands. Each returns an exit code, or throws on failure. */
-import { indexDepthMax, type IndexSelection } from '../../api/model/index.ts';
+import { indexDepthMax, indexLeadingPartsMax, type IndexSelection } from '../../api/model/index.ts';
 import { keyToJson, parseWhere, whereToJson } from '../../api/tagged-json/index.ts';
 import { reasonOf } from '../../base/errors.ts';
 import { formatTimeLeft } from '../../base/format.ts';
@@ -23,6 +23,7 @@ export type CreateOptions = {
   readonly field: readonly string[];
   readonly unique?: boolean;
   readonly depth?: string;
+  readonly leadingParts?: string;
   readonly where?: readonly string[];
   readonly wait: boolean;
 };
@@ -32,14 +33,14 @@ export type DropOptions = { readonly dryRun?: boolean; readonly yes?: boolean };
 export async function createIndex(
   context: Context,
   name: string,
-  { on, field: fields, unique, wait, depth, where }: CreateOptions,
+  { on, field: fields, unique, wait, ...others }: CreateOptions,
 ): Promise<ExitCode> {
   const { client, output, onSending } = context;
   const prefix = encode(parsePrefix(on));
   // Other options take such lists, and this one would give an index that stays empty.
   if (fields.some((field) => field.includes(',')))
     throw new UsageError('--field takes one path: repeat it for each field');
-  const selection = readSelection(depth, where);
+  const selection = readSelection(others);
   const indexes = new IndexCalls(client);
   onSending('indexes');
   const { created } = await indexes.create({ name, prefix, fields, unique, ...selection });
@@ -60,10 +61,18 @@ export async function createIndex(
   return exitCodes.done;
 }
 
-function readSelection(depth: string | undefined, where: readonly string[] = []): IndexSelection {
-  const range = { min: 1, max: indexDepthMax };
+function readCount(flag: string, text: string | undefined, max: number): number | undefined {
+  return text === undefined ? undefined : valueOf(flag, parseInteger(text, { min: 1, max }));
+}
+
+function readSelection({
+  depth,
+  leadingParts,
+  where = [],
+}: Pick<CreateOptions, 'depth' | 'leadingParts' | 'where'>): IndexSelection {
   return {
-    depth: depth === undefined ? undefined : valueOf('--depth', parseInteger(depth, range)),
+    depth: readCount('--depth', depth, indexDepthMax),
+    leadingParts: readCount('--leading-parts', leadingParts, indexLeadingPartsMax),
     where: where.flatMap((text) => {
       try {
         return parseWhere(text);
@@ -158,9 +167,11 @@ export async function dropIndex(
   return exitCodes.done;
 }
 
-function describeEntries({ prefix, depth, where }: IndexInfo): string {
+function describeEntries({ prefix, depth, leadingParts, where }: IndexInfo): string {
   const words = [`${pathOf(prefix)}/`];
   if (depth !== undefined) words.push(`at depth ${depth}`);
+  if (leadingParts !== undefined)
+    words.push(`with ${leadingParts} leading ${leadingParts === 1 ? 'part' : 'parts'}`);
   if (where.length > 0) words.push(`where ${escapeControls(JSON.stringify(whereToJson(where)))}`);
   return words.join(' ');
 }

@@ -30,6 +30,7 @@ const firstPollMs = 8;
 const pathCharactersMax = 128;
 /** See `with_selection` in index.proto. */
 const selectionNote = '[has depth or where: upgrade this client]';
+const leadingNote = '[has leading parts: upgrade this client]';
 
 type Deps = {
   readonly clock: Clock;
@@ -50,10 +51,11 @@ export class IndexService {
 
   createIndex(request: wire.CreateIndexRequest): Action<Promise<wire.ICreateIndexResponse>> {
     const definition = readDefinition(request);
-    const { name, prefix, fields, unique, depth, where } = definition;
+    const { name, prefix, fields, unique, depth, leadingParts, where } = definition;
     // The audit log has no values.
     const selection = {
       ...(depth !== undefined && { depth }),
+      ...(leadingParts !== undefined && { leadingParts }),
       ...(where && { where: where.map(({ field }) => field) }),
     };
     return {
@@ -96,12 +98,12 @@ export class IndexService {
   }
 
   async listIndexes(
-    { name, wait, withSelection, withProgress }: wire.ListIndexesRequest,
+    { name, wait, withProgress, ...understood }: wire.ListIndexesRequest,
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IListIndexesResponse> {
     const describe = async (index: IndexStatus): Promise<wire.IIndex> => {
-      const listed = toWireIndex(index, withSelection);
+      const listed = toWireIndex(index, understood);
       // The estimate may reveal the size of the whole database.
       if (withProgress !== true || index.state !== 'building' || access.prefixes !== undefined)
         return listed;
@@ -176,11 +178,24 @@ function readDefinition({ selection, ...request }: wire.CreateIndexRequest): Ind
     selection === undefined || request.prefix.length === 0,
     'With a selection, give the prefix only there: an older node would index all entries under the other prefix.',
   );
+  const { leading } = selection ?? {};
+  requireValid(
+    leading === undefined || selection?.prefix.length === 0,
+    'With leading parts, give the prefix only there: an older node would leave the parts out.',
+  );
+  requireValid(
+    !request.fields.includes(leadingNote),
+    'This definition was listed without its leading parts; upgrade the client to copy the index.',
+  );
   requireValid(
     !request.fields.includes(selectionNote),
     'This definition was listed without its depth and where; upgrade the client to copy the index.',
   );
-  const given = { ...request, ...selection };
+  const given = {
+    ...request,
+    ...selection,
+    ...(leading && { prefix: leading.prefix, leadingParts: leading.parts }),
+  };
   refuse(validateIndex(given));
   return { ...request, prefix: given.prefix, ...selectionOf(given) };
 }
@@ -207,13 +222,22 @@ function refuse(problem: string | undefined): void {
   if (problem !== undefined) throw new InvalidRequestError(problem);
 }
 
-function toWireIndex({ failure, ...status }: IndexStatus, withSelection: boolean): wire.IIndex {
-  const note = isSelective(status) && !withSelection ? [selectionNote] : [];
+function toWireIndex(
+  { failure, ...status }: IndexStatus,
+  {
+    withSelection,
+    withLeadingParts,
+  }: Pick<wire.ListIndexesRequest, 'withSelection' | 'withLeadingParts'>,
+): wire.IIndex {
+  const [note, isUnderstood] =
+    status.leadingParts === undefined
+      ? [selectionNote, withSelection || !isSelective(status)]
+      : [leadingNote, withLeadingParts === true];
   return {
     failure: failure?.reason,
     failedKeys: failure?.keys,
     ...status,
-    fields: [...note, ...status.fields],
+    fields: isUnderstood ? status.fields : [note, ...status.fields],
   };
 }
 

@@ -4,8 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 import { PermissionDeniedError } from '../../api/index.ts';
-import { mutationNumberByKind, type Mutation } from '../../api/model/index.ts';
-import { textOfBytes } from '../../storage/index.ts';
+import { countKeyParts, encodeKey, mutationNumberByKind } from '../../api/model/index.ts';
+import type { IndexDefinition, Mutation } from '../../api/model/index.ts';
+import { bytesOfText, textOfBytes } from '../../storage/index.ts';
 import type { KvReads } from '../ports/gateway.ts';
 import { SealedIds } from './sealed-ids.ts';
 
@@ -33,7 +34,12 @@ type Holder = {
   readonly secret: string;
 } & (
   | { readonly tokenId: string; readonly prefixes: Prefixes }
-  | { readonly subject: string; readonly read: Prefixes; readonly write: Prefixes }
+  | {
+      readonly subject: string;
+      readonly issuer?: string | undefined;
+      readonly read: Prefixes;
+      readonly write: Prefixes;
+    }
 );
 
 /** The result or the failure of any other kind reveals something about the entry, so the token must be able to read it. */
@@ -63,7 +69,10 @@ export class KeyPrefixes {
     this.#database = holder.database;
     this.#indexes = indexes;
     if ('subject' in holder) {
-      this.user = `subject:${holder.subject}`;
+      const { issuer, subject } = holder;
+      // Two issuers may give different users the same subject.
+      this.user =
+        issuer === undefined ? `subject:${subject}` : `issuer:${JSON.stringify([issuer, subject])}`;
       this.digest = digestOf(this.user);
       this.ids = new SealedIds(holder.secret + this.digest);
       this.cursorIds = new SealedIds(`${holder.secret}${this.digest} cursor`);
@@ -85,11 +94,15 @@ export class KeyPrefixes {
     return isCovered(this.#read, key, end);
   }
 
+  readsPartOf(index: IndexDefinition): boolean {
+    return prefixesIn(index, this.#read).length > 0;
+  }
+
   /** For gets, watches and checks. */
   requireKeys(keys: readonly Uint8Array[]): void {
     for (const key of keys) {
       const index = this.#indexes().indexOfKey(this.#database, key);
-      if (!this.covers(index?.prefix ?? key)) throw this.#outside('key');
+      if (!isCovered(prefixesIn(index, this.#read), key)) throw this.#outside('key');
     }
   }
 
@@ -98,8 +111,7 @@ export class KeyPrefixes {
     // A cursor may leave nothing to read.
     if (Buffer.compare(start, end) >= 0) return;
     const index = this.#indexes().indexOfRange({ database: this.#database, start, end });
-    if (index === undefined) this.requireStored({ start, end });
-    else if (!this.covers(index.prefix)) throw this.#outside('range');
+    if (!isCovered(prefixesIn(index, this.#read), start, end)) throw this.#outside('range');
   }
 
   /** For feeds, which follow no index. */
@@ -134,10 +146,7 @@ export class KeyPrefixes {
         range === undefined
           ? this.#indexes().indexOfKey(database, key)
           : this.#indexes().indexOfRange({ database, start: range.start, end: range.end });
-      const isWritable =
-        index === undefined
-          ? isCovered(this.#write, range?.start ?? key, range?.end)
-          : isCovered(this.#write, index.prefix);
+      const isWritable = isCovered(prefixesIn(index, this.#write), range?.start ?? key, range?.end);
       return isWritable ? [] : [position];
     });
   }
@@ -166,6 +175,23 @@ export class KeyPrefixes {
 
 const readNeeded =
   'a sum, min, max, increment, change of expiry or If-Match depends on the entry, so the key must also be within one of the token\'s "read" prefixes';
+
+/** Returns the prefixes of the index keys under which all entries lie within `prefixes` (A-19). Without an index, `prefixes`. */
+function prefixesIn(
+  index: IndexDefinition | undefined,
+  prefixes: readonly string[],
+): readonly string[] {
+  if (index === undefined) return prefixes;
+  const { name, prefix, leadingParts = 0 } = index;
+  if (isCovered(prefixes, prefix)) return [''];
+  const [root, on] = [textOfBytes(encodeKey([name])), textOfBytes(prefix)];
+  return prefixes.flatMap((own) => {
+    const lead = own.slice(on.length);
+    // The rest of a longer string is malformed, and has no count.
+    const count = own.startsWith(on) ? countKeyParts(bytesOfText(lead)) : undefined;
+    return count !== undefined && count <= leadingParts ? [root + lead] : [];
+  });
+}
 
 function isCovered(prefixes: readonly string[], key: Uint8Array, end?: Uint8Array): boolean {
   const first = textOfBytes(key);

@@ -171,12 +171,14 @@ export class ClientData {
     });
     if (prefixes === undefined) return all;
     return all.flatMap((index) => {
-      if (!prefixes.covers(index.prefix)) return [];
+      if (!prefixes.readsPartOf(index)) return [];
+      // The count includes the entries of others.
+      const shown = prefixes.covers(index.prefix) ? index : { ...index, scanned: 0 };
       const { failure } = index;
-      if (failure === undefined) return [index];
+      if (failure === undefined) return [shown];
       // A build also fails on an entry under the index's name.
       const keys = failure.keys.filter((key) => prefixes.covers(key));
-      return [{ ...index, failure: { ...failure, keys } }];
+      return [{ ...shown, failure: { ...failure, keys } }];
     });
   }
 

@@ -3,8 +3,8 @@
  * transactions of one caller share it, and any node that has exactly that state can serve it.
  */
 import { limits, OverloadedError, ViewNotFoundError } from '../../api/index.ts';
+import { identityOfIndex } from '../../api/model/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
-import { hexOf } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare, partyKeyOf, type Party } from '../../base/fair-share.ts';
 import { ViewEndedError, type ReadView } from '../../storage/index.ts';
@@ -61,7 +61,7 @@ export class KeptViews {
     const close = (): void => {
       if (!isOpen) return;
       isOpen = false;
-      // Most views are of transactions that have ended, and must not crowd out a long read.
+      // Most views are of transactions that have ended, and must not evict a long read.
       if (kept.holderCount === 2) kept.view.setIdleSince?.(this.#clock.monotonic());
       release(kept);
     };
@@ -147,6 +147,6 @@ function release(kept: Kept): void {
 function describeIndexes(view: ReadView, database: number): string {
   return view
     .indexesOf(database)
-    .map(({ name, prefix, state }) => `${name} ${hexOf(prefix)} ${state}`)
+    .map((index) => `${identityOfIndex(index)} ${index.state}`)
     .join();
 }

@@ -52,8 +52,8 @@ export type RunOptions = RunChoice & {
   readonly upgradeAtMs?: number;
   /** Overrides whether the run has the index workload. */
   readonly indexes?: boolean;
-  /** Overrides whether that workload uses `depth` and `where`. */
-  readonly selectiveIndexes?: boolean;
+  /** Overrides whether that workload uses `depth` and `where`, or leading parts. */
+  readonly selectiveIndexes?: boolean | 'leading';
   /** Overrides whether queue messages have ordering keys. */
   readonly ordering?: boolean;
   /** Overrides whether the run has the booking workload. */

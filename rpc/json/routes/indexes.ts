@@ -1,6 +1,6 @@
 /** The routes that manage indexes. */
 import { indexMethods } from '../../../api/index.ts';
-import { indexDepthMax, toCreateRequest } from '../../../api/model/index.ts';
+import { indexDepthMax, indexLeadingPartsMax, toCreateRequest } from '../../../api/model/index.ts';
 import { whereToJson } from '../../../api/tagged-json/index.ts';
 import type { Index } from '../../../protos/gen/index.ts';
 import * as input from '../inputs.ts';
@@ -14,15 +14,17 @@ const index = output.mapped(
     fields: output.list(output.text),
     unique: output.flag,
     depth: output.optional(output.integer),
+    leadingParts: output.optional(output.integer),
     where: output.optional(output.conditions),
     state: output.text,
     scanned: output.integer,
     failure: output.text,
     failedKeys: output.list(output.key),
   }),
-  ({ prefix, depth, where, ...found }: Index) => ({
+  ({ prefix, depth, leadingParts, where, ...found }: Index) => ({
     on: prefix,
     depth,
+    leadingParts,
     where: whereToJson(where),
     ...found,
   }),
@@ -41,6 +43,7 @@ export const indexRoutes = {
       fields: input.list(input.text),
       unique: input.optional(input.flag),
       depth: input.optional(input.integer(1, indexDepthMax)),
+      leadingParts: input.optional(input.integer(1, indexLeadingPartsMax)),
       where: input.optional(input.conditions),
     }),
     request: ({ name }, { on, ...others }) => toCreateRequest({ name, prefix: on, ...others }),
@@ -55,7 +58,7 @@ export const indexRoutes = {
     method: indexMethods.ListIndexes,
     query: { name: input.optional(input.text), wait: input.optional(input.flag) },
     rest: 'name',
-    request: (query) => ({ withSelection: true, ...query }),
+    request: (query) => ({ withSelection: true, withLeadingParts: true, ...query }),
     output: output.object({ indexes: output.list(index) }),
     result: (response) => response,
   }),

@@ -13,10 +13,10 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     storesMore: true,
     cost: () => 'exempt',
     encode: (command) => command,
-    decode: ({ depth, where, ...wire }) => ({
+    decode: ({ depth, leadingParts, where, ...wire }) => ({
       kind: 'createIndex',
       ...wire,
-      ...selectionOf({ depth, where }),
+      ...selectionOf({ depth, leadingParts, where }),
     }),
     touches: ({ database }) => wholeDatabase(database),
     apply(command, at, state) {

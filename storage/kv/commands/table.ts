@@ -1,5 +1,5 @@
 /** All log commands. The compiler rejects a kind without a complete definition. */
-import { featureVersions, isSelective } from '../../../api/model/index.ts';
+import { featureVersions, versionOfIndex } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { versionToLoad } from '../load/load-version.ts';
@@ -74,8 +74,7 @@ export function clusterVersionOf(command: ClientCommand): number {
     return featureVersions.narrowedTokens;
   if (command.kind === 'loadDatabase')
     return Math.max(commands.loadDatabase.since, versionToLoad(command.action));
-  if (command.kind === 'createIndex' && isSelective(command))
-    return featureVersions.selectiveIndexes;
+  if (command.kind === 'createIndex') return versionOfIndex(command);
   if (command.kind === 'setSchedule' && hasDenoForms(command.cron))
     return featureVersions.denoCronForms;
   if (command.kind !== 'atomic') return commands[command.kind].since;

@@ -5,7 +5,13 @@
  *     "p" slot id parts after the name   a pointer: the entry's encoded key
  *     "p" slot id ff entry's key         the field values of a large entry, so that its removal need not read it
  */
-import { encodeKey, isSelective, selectionOf } from '../../../api/model/index.ts';
+import {
+  encodeKey,
+  featureVersions,
+  isSelective,
+  selectionOf,
+  versionOfIndex,
+} from '../../../api/model/index.ts';
 import type { IndexState, IndexStatus } from '../../../api/model/index.ts';
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
@@ -76,23 +82,35 @@ export function encodeIndex(index: IndexRecord): RecordText {
     ...index,
     state: numberByState[index.state],
     next: bytesOfText(index.next),
-    ...(isSelective(index) && { prefix: undefined, selectedPrefix: index.prefix }),
+    ...(isSelective(index) && {
+      prefix: undefined,
+      [index.leadingParts === undefined ? 'selectedPrefix' : 'leadingPrefix']: index.prefix,
+    }),
   };
   return asBuffer(wire.IndexRecord.encode(message).finish()).toString('base64url');
 }
 
-/** Returns true for the record of an index that nodes below cluster version 4 would maintain differently. */
-export function isIndexOfVersion4(key: KeyText, record: RecordText | undefined): boolean {
-  if (record === undefined || !key.startsWith(indexesPrefix)) return false;
-  const index = decodeIndex(key, record);
-  return index.readsBuffers === true || isSelective(index);
+/** Returns the lowest cluster version whose nodes would keep the pointers of a stored index as they are. */
+export function versionToMaintain(index: StoredIndex): number {
+  return Math.max(
+    versionOfIndex(index),
+    index.readsBuffers === true ? featureVersions.indexedBuffers : 1,
+  );
 }
 
 /** Throws `CorruptionError` if the key or the record is malformed. */
 export function decodeIndex(key: KeyText, record: RecordText): StoredIndex {
   try {
-    const { failure, readsBuffers, depth, where, selectedPrefix, ...message } =
-      wire.IndexRecord.decode(Buffer.from(record, 'base64url'));
+    const {
+      failure,
+      readsBuffers,
+      depth,
+      leadingParts,
+      where,
+      selectedPrefix,
+      leadingPrefix,
+      ...message
+    } = wire.IndexRecord.decode(Buffer.from(record, 'base64url'));
     const state = nameOf(numberByState, message.state);
     if (state === undefined) throw new RangeError('unknown state');
     const place = asBuffer(bytesOfText(key.slice(indexesPrefix.length)));
@@ -100,8 +118,8 @@ export function decodeIndex(key: KeyText, record: RecordText): StoredIndex {
       ...message,
       ...(failure && { failure }),
       ...(readsBuffers && { readsBuffers }),
-      ...selectionOf({ depth, where }),
-      prefix: selectedPrefix ?? message.prefix,
+      ...selectionOf({ depth, leadingParts, where }),
+      prefix: leadingPrefix ?? selectedPrefix ?? message.prefix,
       slot: place.readUInt32BE(0),
       id: place.readUInt32BE(4),
       state,

@@ -1,5 +1,5 @@
 /** Derives index keys outside a node, for an export. It does not load the storage engine. */
-import type { IndexDefinition, Value } from '../../../api/model/index.ts';
+import { selectionOf, type IndexDefinition, type Value } from '../../../api/model/index.ts';
 import {
   bytesOfText,
   textOfBytes,
@@ -13,7 +13,7 @@ import { covers, partsOf, pointerKey } from './pointers.ts';
 export type IndexKeysOf = (key: Uint8Array, value: Value) => readonly Uint8Array[] | string;
 
 export function indexKeysOf(definition: IndexDefinition): IndexKeysOf {
-  const { name, prefix, fields, unique, readsBuffers, depth, where } = definition;
+  const { name, prefix, fields, unique, readsBuffers } = definition;
   const unstored = { slot: 0, id: 0, createdAt: 0, scanned: 0, isDropped: false, next: '' };
   const index = withSpans({
     name,
@@ -21,8 +21,7 @@ export function indexKeysOf(definition: IndexDefinition): IndexKeysOf {
     fields,
     unique,
     readsBuffers,
-    depth,
-    where,
+    ...selectionOf(definition),
     state: 'ready',
     ...unstored,
   });

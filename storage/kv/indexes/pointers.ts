@@ -1,6 +1,11 @@
 /** The pointers that one entry has in an index. index-record.ts has their layout. */
 import { readFields } from '../../../api/indexed-fields/index.ts';
-import { countKeyParts, indexKeyBytesMax, type Value } from '../../../api/model/index.ts';
+import {
+  countKeyParts,
+  indexKeyBytesMax,
+  lengthOfKeyParts,
+  type Value,
+} from '../../../api/model/index.ts';
 import { inlineChunkSuffixes } from '../commit-draft.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { bytesOfText, userDataPrefixBytes } from '../model/keyspace.ts';
@@ -16,6 +21,8 @@ export type Parts = readonly KeyText[] | string;
 export function covers(index: StoredIndex, dataKey: KeyText): boolean {
   if (!contains(index.entries, dataKey)) return false;
   if (index.depth !== undefined && depthOf(index, dataKey) !== index.depth) return false;
+  if (index.leadingParts !== undefined && (depthOf(index, dataKey) ?? 0) <= index.leadingParts)
+    return false;
   return !inlineChunkSuffixes.some((suffix) => dataKey.endsWith(suffix));
 }
 
@@ -30,7 +37,7 @@ export function partsOf(
     const outcome = outcomes[position];
     if (outcome?.kind !== 'parts') return outcome?.reason ?? [];
     const nameBytes = index.names.start.length - userDataPrefixBytes;
-    const bytesMax = indexKeyBytesMax - nameBytes - tailOf(index, dataKey).length;
+    const bytesMax = indexKeyBytesMax - nameBytes - ownPartsOf(index, dataKey).length;
     return outcome.parts.every((part) => part.length <= bytesMax)
       ? outcome.parts
       : `the index key is too large (max ${indexKeyBytesMax} bytes)`;
@@ -38,7 +45,16 @@ export function partsOf(
 }
 
 export function pointerKey(index: StoredIndex, dataKey: KeyText, part: KeyText): KeyText {
-  return index.pointers.start + part + tailOf(index, dataKey);
+  const own = ownPartsOf(index, dataKey);
+  const { length } = leadOf(index, dataKey);
+  return index.pointers.start + own.slice(0, length) + part + own.slice(length);
+}
+
+/** Returns the key parts that come before the fields (A-19). */
+export function leadOf({ prefix, leadingParts }: StoredIndex, dataKey: KeyText): KeyText {
+  if (leadingParts === undefined) return '';
+  const rest = dataKey.slice(userDataPrefixBytes + prefix.length);
+  return rest.slice(0, lengthOfKeyParts(bytesOfText(rest), leadingParts));
 }
 
 /** Returns the storage keys of a whole record's pointers, or why it can have none. */
@@ -103,6 +119,9 @@ function depthOf({ prefix }: StoredIndex, dataKey: KeyText): number | undefined 
   return countKeyParts(bytesOfText(dataKey.slice(userDataPrefixBytes + prefix.length)));
 }
 
-function tailOf({ unique, prefix }: StoredIndex, dataKey: KeyText): KeyText {
-  return unique ? '' : dataKey.slice(userDataPrefixBytes + prefix.length);
+/** Returns the parts of the primary key that an index key has. */
+function ownPartsOf(index: StoredIndex, dataKey: KeyText): KeyText {
+  return index.unique
+    ? leadOf(index, dataKey)
+    : dataKey.slice(userDataPrefixBytes + index.prefix.length);
 }

@@ -1,7 +1,7 @@
 /** Keeps restored and moved records out of the log of a group whose nodes could not read them (N-6). */
-import { featureVersions, isSelective, type LoadAction } from '../../../api/model/index.ts';
+import { featureVersions, versionOfIndex, type LoadAction } from '../../../api/model/index.ts';
 import { isMoved, type MovedKind } from '../groups/database-records.ts';
-import { decodeIndex, isIndexOfVersion4 } from '../indexes/index-record.ts';
+import { decodeIndex, versionToMaintain } from '../indexes/index-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import {
@@ -24,8 +24,7 @@ const versionOf: ByKind<'load', 'first' | 'records', (key: KeyText, record: Reco
     entry: () => 1,
     idempotency: () => featureVersions.resultSpaces,
     slot: () => 3,
-    index: (key, record) =>
-      isSelective(decodeIndex(key, record)) ? featureVersions.selectiveIndexes : 3,
+    index: (key, record) => versionOfIndex(decodeIndex(key, record)),
     queue: versionOfQueueRecord,
   };
 
@@ -52,7 +51,7 @@ const movedVersionOf: Readonly<
   entry: () => 1,
   idempotency: (_, record) => (isPlainResult(record) ? 1 : featureVersions.resultSpaces),
   // Unlike a load, a move does not build an index anew.
-  index: (key, record) => (isIndexOfVersion4(key, record) ? featureVersions.indexedBuffers : 1),
+  index: (key, record) => versionToMaintain(decodeIndex(key, record)),
   pointer: () => 1,
   queue: versionOfQueueRecord,
   session: () => 1,

@@ -7,7 +7,7 @@ import type { EarlierState } from '../commands/definition.ts';
 import { mutationOf } from '../commands/mutations.ts';
 import { definitionOf } from '../commands/table.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
-import { covers, partsOf, pointerKey } from '../indexes/pointers.ts';
+import { covers, leadOf, partsOf, pointerKey } from '../indexes/pointers.ts';
 import { changesAccess } from '../model/catalog-command.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import {
@@ -136,7 +136,7 @@ function findPointers({ start, end, stores }: PossibleWrite, index: StoredIndex)
   if (typeof stores === 'string') return [index.pointers];
   const [parts = []] = partsOf([index], start, stores);
   if (typeof parts === 'string') return [index.pointers];
-  const { start: first } = index.pointers;
+  const first = index.pointers.start + leadOf(index, start);
   return parts.map((part) =>
     isKeyKnown
       ? spanOfKey(pointerKey(index, start, part))

@@ -28,7 +28,7 @@ export type SimMutant = {
   /** Every run with groups has an operator's recoveries. Otherwise none has. */
   readonly recoveries?: true;
   /** Every run has the index workload. Otherwise none has, which saves time. */
-  readonly indexes?: true | 'selective';
+  readonly indexes?: true | 'selective' | 'leading';
   /** Every run changes signing keys. Otherwise none does. */
   readonly signingKeys?: true;
   /** Queue messages have ordering keys. Otherwise none has. */
@@ -84,7 +84,11 @@ export function runOf(
     liveLists: liveLists === true,
     stage,
     ...(indexes
-      ? { indexes: true, selectiveIndexes: indexes === 'selective', upgradeAtMs: 0 }
+      ? {
+          indexes: true,
+          selectiveIndexes: indexes === 'leading' ? indexes : indexes === 'selective',
+          upgradeAtMs: 0,
+        }
       : { indexes: false }),
     ...(signingKeys ? { signingKeys, upgradeAtMs: 0 } : { signingKeys: false }),
     ...(ordering ? { ordering, upgradeAtMs: 0 } : { ordering: false }),

@@ -3,6 +3,14 @@ import type { SimMutant } from './apply-mutant.ts';
 
 export const indexMutants: readonly SimMutant[] = [
   {
+    rule: 'A-19: a unique index leaves out its leading parts',
+    file: 'storage/kv/indexes/pointers',
+    find: `? leadOf(index, dataKey)`,
+    replace: `? ''`,
+    indexes: 'leading',
+    seedsMax: 100,
+  },
+  {
     rule: 'Y-1: an update keeps the pointers of the old value',
     file: 'storage/kv/indexes/pointer-draft',
     find: `hasPointers ? without(old, fresh) : old`,

@@ -1,6 +1,11 @@
 /** The index keys of an entry (Y-3). The runtime's V8 reads the value, so that no code is shared with the nodes. */
 import { deserialize } from 'node:v8';
-import { decodeKey, encodeKey, type IndexSelection } from '../../../api/model/index.ts';
+import {
+  decodeKey,
+  encodeKey,
+  type IndexSelection,
+  type KeyPart,
+} from '../../../api/model/index.ts';
 import { textOf, type ModelValue } from '../oracle/model/model-key.ts';
 
 /** `root`, which is the key `[name]`, and `prefix` are model keys. No field has an escape. */
@@ -13,29 +18,33 @@ export type ModelDefinition = IndexSelection & {
 
 /** Returns undefined if the index covers the key, but the value cannot be read. */
 export function indexKeysOf(
-  { root, prefix, fields, unique, depth, where = [] }: ModelDefinition,
+  { root, prefix, fields, unique, depth, leadingParts = 0, where = [] }: ModelDefinition,
   key: string,
   stored: ModelValue | undefined,
 ): readonly string[] | undefined {
   if (stored === undefined || key === prefix || !key.startsWith(prefix)) return [];
-  if (depth !== undefined && countParts(key.slice(prefix.length)) !== depth) return [];
+  const rest = key.slice(prefix.length);
+  const own = partsOf(rest);
+  if (own.length !== (depth ?? own.length) || (leadingParts > 0 && own.length <= leadingParts))
+    return [];
+  const lead = textOf(encodeKey(own.slice(0, leadingParts)));
   const value = readValue(stored);
   if (value === undefined) return undefined;
   for (const { field, equals } of where) {
     const [found = null] = follow(value, field);
     if ((found === null ? '' : encodePart(found)[0]) !== textOf(equals)) return [];
   }
-  let keys = [root];
+  let keys = [root + lead];
   for (const field of fields) {
     const parts = follow(value, field).flatMap(encodePart);
     keys = keys.flatMap((start) => parts.map((part) => start + part));
   }
-  return [...new Set(keys)].map((start) => (unique ? start : start + key.slice(prefix.length)));
+  return [...new Set(keys)].map((start) => (unique ? start : start + rest.slice(lead.length)));
 }
 
-function countParts(key: string): number {
+function partsOf(key: string): readonly KeyPart[] {
   const decoded = decodeKey(Buffer.from(key, 'latin1'));
-  return decoded.kind === 'key' ? decoded.parts.length : 0;
+  return decoded.kind === 'key' ? decoded.parts : [];
 }
 
 /** The workload stores only counters and V8 values under an indexed prefix. */

@@ -73,6 +73,7 @@ export class IndexModel {
     fields,
     unique,
     depth,
+    leadingParts,
     where,
     ...command
   }: CommandOf<'createIndex'>): boolean | undefined {
@@ -84,6 +85,7 @@ export class IndexModel {
         (same.prefix === prefix &&
           same.unique === unique &&
           same.depth === depth &&
+          same.leadingParts === leadingParts &&
           JSON.stringify(same.where) === JSON.stringify(where) &&
           same.fields.join() === fields.join()) ||
         undefined
@@ -99,6 +101,7 @@ export class IndexModel {
       fields,
       unique,
       depth,
+      leadingParts,
       where,
     };
     const build = { unread: new Set(this.#entries.keys), next: userDataPrefix(slot) + own };

@@ -41,12 +41,27 @@ export const selections = {
   p_top: { depth: 1 },
 };
 
+/** What they add in a run with leading parts (A-19). */
+export const leadingSelections = {
+  p_email: { leadingParts: 1, where: encodeWhere({ deletedAt: null }) },
+  p_phone: { leadingParts: 1 },
+  p_place: { leadingParts: 1, depth: 2 },
+  p_tag: { leadingParts: 1 },
+  p_top: { leadingParts: 1 },
+};
+
+export type Selectivity = boolean | 'leading';
+
 /** Every message of this queue fails, and so is written to its `keysIfUndelivered`. */
 export const failingTopic = 'indexed';
 
 const ids = Array.from({ length: 10 }, (_, id) => `${id}`);
 const people = ids.map((id) => keyOf('people', id));
 const nestedPeople = [...people.slice(0, 7), ...ids.slice(7).map((id) => keyOf('people', '1', id))];
+const groupedPeople = [
+  keyOf('people', 'x'),
+  ...ids.slice(1).map((id) => keyOf('people', id < '6' ? 'x' : 'y', id)),
+];
 const points = ids.slice(0, 5).map((id) => keyOf('points', id));
 const emails = [...ids, 'a', 'b'].map((id) => `${id}@`);
 const words = ['x', 'y', 'z'];
@@ -78,11 +93,11 @@ export class IndexScript implements Script {
   #personCount = 0;
   #lastRead: Read | undefined;
 
-  constructor(random: Random, oracle: ClientOracle, isSelective: boolean) {
+  constructor(random: Random, oracle: ClientOracle, selectivity: Selectivity) {
     this.#random = random;
     this.#oracle = oracle;
-    this.#isSelective = isSelective;
-    this.#people = isSelective ? nestedPeople : people;
+    this.#isSelective = selectivity !== false;
+    this.#people = selectivity === 'leading' ? groupedPeople : selectivity ? nestedPeople : people;
   }
 
   next(client: number): Operation {

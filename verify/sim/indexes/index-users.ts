@@ -3,7 +3,12 @@
  * drops the indexes, a writer whose sets the node batches, and a consumer that fails every message.
  */
 import { indexMethods, kvMethods, queueMethods, type Method } from '../../../api/index.ts';
-import { encodeKey, encodeMutation, type Mutation } from '../../../api/model/index.ts';
+import {
+  encodeKey,
+  encodeMutation,
+  type IndexSelection,
+  type Mutation,
+} from '../../../api/model/index.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import type { Random } from '../../../base/random.ts';
 import { IndexCalls } from '../../../client/core/index.ts';
@@ -24,7 +29,9 @@ import {
   definitions,
   failingTopic,
   IndexScript,
+  leadingSelections,
   selections,
+  type Selectivity,
   watchableKeys,
 } from './index-script.ts';
 
@@ -44,8 +51,9 @@ export function hasIndexes(seed: number, upgradeAtMs: number): boolean {
   return upgradeAtMs <= 5000 && chance(streamOf(seed, 'indexes: present'), 0.4);
 }
 
-export function hasSelectiveIndexes(seed: number): boolean {
-  return chance(streamOf(seed, 'indexes: with selection'), 0.5);
+export function hasSelectiveIndexes(seed: number): Selectivity {
+  const random = streamOf(seed, 'indexes: with selection');
+  return chance(random, 0.5) && (chance(random, 0.4) ? 'leading' : true);
 }
 
 export class IndexUsers implements User {
@@ -53,7 +61,7 @@ export class IndexUsers implements User {
   readonly #deps: Deps;
   readonly #random: Random;
   readonly #script: IndexScript;
-  readonly #isSelective: boolean;
+  readonly #selections: Readonly<Record<string, IndexSelection>> | undefined;
   readonly #clients: readonly Client[];
   /** They act only during builds, which are too short to meet many other operations. By client number. */
   readonly #racers: ReadonlyMap<number, Client>;
@@ -65,7 +73,7 @@ export class IndexUsers implements User {
 
   constructor(
     seed: number,
-    { session, selectiveIndexes }: Plan & { readonly selectiveIndexes: boolean },
+    { session, selectiveIndexes }: Plan & { readonly selectiveIndexes: Selectivity },
     deps: Deps,
   ) {
     const random = streamOf(seed, 'index users');
@@ -82,7 +90,8 @@ export class IndexUsers implements User {
     this.#deps = deps;
     this.#random = random;
     this.#script = script;
-    this.#isSelective = selectiveIndexes;
+    if (selectiveIndexes !== false)
+      this.#selections = selectiveIndexes === 'leading' ? leadingSelections : selections;
     this.#clients = [
       clientOf(firstClient),
       clientOf(firstClient + 1),
@@ -168,7 +177,7 @@ export class IndexUsers implements User {
       prefix: encodeKey([on]),
       fields,
       unique: unique !== isFlipped,
-      ...(this.#isSelective && chance(random, 0.8) && selections[name]),
+      ...(this.#selections && chance(random, 0.8) && this.#selections[name]),
     });
   }
 

@@ -4,6 +4,7 @@ import { Contest } from '../bookings/contest.ts';
 import type { World } from '../groups/world.ts';
 import { Savers } from '../saves/savers.ts';
 import type { Cluster } from '../cluster.ts';
+import type { Selectivity } from '../indexes/index-script.ts';
 import { IndexUsers } from '../indexes/index-users.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
 import type { HistoryRecorder } from '../oracle/history-recorder.ts';
@@ -75,7 +76,7 @@ export class Users {
     seed: number,
     plan: Plan & {
       readonly indexes: boolean;
-      readonly selectiveIndexes: boolean;
+      readonly selectiveIndexes: Selectivity;
       readonly signingKeys: boolean;
       readonly ordering: boolean;
       readonly bookings: boolean;

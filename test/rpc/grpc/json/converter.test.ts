@@ -107,7 +107,7 @@ test('a field is converted exactly if its name says so', () => {
     const request = converted(method.resolvedRequestType);
     const both = [...request, ...converted(method.resolvedResponseType)];
     for (const type of both) types.add(type);
-    const keys = row === indexMethods.CreateIndex ? 3 : 0;
+    const keys = row === indexMethods.CreateIndex ? 4 : 0;
     if ('audit' in row ? both.length > keys : row === queueMethods.Listen && request.length > 0)
       unconverted.push(row.path);
   }

@@ -3,7 +3,11 @@ import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
 import { indexMethods } from '../../../../api/index.ts';
-import { indexDepthMax, type IndexCondition } from '../../../../api/model/index.ts';
+import {
+  indexDepthMax,
+  indexLeadingPartsMax,
+  type IndexCondition,
+} from '../../../../api/model/index.ts';
 import { parseWhere, whereToJson } from '../../../../api/tagged-json/index.ts';
 import { hexOf } from '../../../../base/byte-arrays.ts';
 import { reasonOf } from '../../../../base/errors.ts';
@@ -21,6 +25,9 @@ const createBody = v.object({
   fields: v.array(v.string()),
   unique: v.boolean(),
   depth: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(indexDepthMax))),
+  leadingParts: v.optional(
+    v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(indexLeadingPartsMax)),
+  ),
   where: v.optional(v.string()),
 });
 const dropBody = v.object({ name: v.string() });
@@ -78,6 +85,7 @@ function describeIndex(index: IndexInfo): Index {
     fields,
     unique,
     depth,
+    leadingParts: index.leadingParts,
     ...(where.length > 0 && { where: JSON.stringify(whereToJson(where)) }),
     state: state === 'ready' || state === 'failed' ? state : 'building',
     scanned,

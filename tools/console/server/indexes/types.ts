@@ -14,6 +14,7 @@ export type NewIndex = {
   readonly fields: readonly string[];
   readonly unique: boolean;
   readonly depth?: number | undefined;
+  readonly leadingParts?: number | undefined;
   /** Conditions as on the command line. A listed index has them as a JSON object. */
   readonly where?: string | undefined;
 };

@@ -19,6 +19,7 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
   const [typedName, setName] = useState<string>();
   const [unique, setUnique] = useState(false);
   const [depth, setDepth] = useState('');
+  const [leadingParts, setLeadingParts] = useState('');
   const [where, setWhere] = useState('');
   const fields =
     typedFields
@@ -30,13 +31,13 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
   const name = typedName ?? (fields.length > 0 ? suggestName(prefix, fields) : '');
   const create = useMutation({
     mutationFn: async () => {
-      if (!/^\d*$/.test(depth.trim())) throw new Error('The depth must be a whole number.');
       const index: NewIndex = {
         name: name.trim(),
         prefix: prefix.trim(),
         fields,
         unique,
-        depth: depth.trim() === '' ? undefined : Number(depth),
+        depth: readCount(depth, 'The depth'),
+        leadingParts: readCount(leadingParts, 'The number of leading parts'),
         where: where.trim() || undefined,
       };
       return await api
@@ -83,6 +84,17 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
         }
       />
       <TextField
+        label="Leading parts"
+        placeholder="None"
+        value={leadingParts}
+        onChange={setLeadingParts}
+        hint={
+          <>
+            Key parts before the fields: 1 keeps each board of <code>tasks/board/7</code> apart.
+          </>
+        }
+      />
+      <TextField
         label="Where"
         placeholder="All entries"
         value={where}
@@ -117,6 +129,11 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
       </p>
     </FormDialog>
   );
+}
+
+function readCount(text: string, what: string): number | undefined {
+  if (!/^\d*$/.test(text.trim())) throw new Error(`${what} must be a whole number.`);
+  return text.trim() === '' ? undefined : Number(text);
 }
 
 /** `users_by_email` */

@@ -59,9 +59,10 @@ export function IndexesPage(): ReactNode {
     },
     {
       header: 'Covers',
-      render: ({ depth, where }) => (
+      render: ({ depth, leadingParts, where }) => (
         <span className="row">
           {depth === undefined ? <span className="muted">Any depth</span> : `Depth ${depth}`}
+          {leadingParts !== undefined && <span>Leading parts: {leadingParts}</span>}
           {where !== undefined && (
             <code className="conditions">
               <Visible text={where} />
@@ -143,7 +144,7 @@ export function IndexesPage(): ReactNode {
         </Loaded>
       </Card>
       {query.data?.map(
-        ({ name, prefix, fields, unique, depth, where, failure }) =>
+        ({ name, prefix, fields, unique, depth, leadingParts, where, failure }) =>
           failure && (
             <Card
               key={name}
@@ -155,7 +156,15 @@ export function IndexesPage(): ReactNode {
                   disabled={isReadOnly}
                   busy={rebuild.isPending}
                   onClick={() =>
-                    rebuild.mutate({ name, prefix: pathOf(prefix), fields, unique, depth, where })
+                    rebuild.mutate({
+                      name,
+                      prefix: pathOf(prefix),
+                      fields,
+                      unique,
+                      depth,
+                      leadingParts,
+                      where,
+                    })
                   }
                 >
                   Build again
