@@ -124,3 +124,8 @@ export class SystemRandom implements Random {
     return Math.random();
   }
 }
+
+/** Returns the total time that this thread has worked. */
+export function activeMs(): number {
+  return performance.eventLoopUtilization().active;
+}

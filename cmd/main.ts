@@ -9,7 +9,7 @@ import { ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';
 import { memoryBudgetBytesMin } from '../base/memory-budget.ts';
 import { readThreads } from '../base/read-threads.ts';
-import { SystemClock, SystemRandom } from '../base/system.ts';
+import { activeMs, SystemClock, SystemRandom } from '../base/system.ts';
 import { ClusterClient, KvorumClient } from '../client/core/index.ts';
 import { ProcessSpawner } from './up/node-spawner.ts';
 import { onTerminalKey } from './up/terminal-keys.ts';
@@ -107,7 +107,7 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   tuneV8(process.versions.v8, memoryBudgetBytes);
   optimizeUnderLoad(process.versions.v8, {
     clock: new SystemClock({ isBackground: true }),
-    activeMs: () => performance.eventLoopUtilization().active,
+    activeMs,
   });
   if (memoryBudgetBytes !== undefined) sizeHeap(memoryBudgetBytes, nodeOptions);
   const sized = Object.freeze({ ...config, memoryBudgetBytes });

@@ -2,6 +2,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Clock } from '../base/clock.ts';
+import { activeMs } from '../base/system.ts';
 import { codeOf } from '../base/errors.ts';
 import { measureLargeEngine } from '../storage/index.ts';
 import type { Generations } from '../storage/index.ts';
@@ -28,6 +29,8 @@ export type ProcessStats = {
   readonly directoryBytes: (directory: string, measure?: MeasureFolder) => Promise<number>;
   readonly memoryBytes: () => number;
   readonly cpuUs: () => number;
+  /** The total time that the main thread has worked. */
+  readonly activeMs?: () => number;
 };
 
 export const systemStats: ProcessStats = {
@@ -37,6 +40,7 @@ export const systemStats: ProcessStats = {
     const { user, system } = process.cpuUsage();
     return user + system;
   },
+  activeMs,
 };
 
 /** Measures the data directory periodically, so that reading its size costs nothing. */

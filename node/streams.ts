@@ -18,6 +18,7 @@ export type NodeStreamsDeps = {
     RaftNode<Applied>,
     'leadership' | 'leaderTerm' | 'isTransferring' | 'proposeInternal'
   >;
+  readonly activeMs?: (() => number) | undefined;
   readonly isSalvaged?: boolean;
   readonly isEmbedded?: boolean | undefined;
   /** Opens a stream to the dispatcher of another node. */
@@ -37,11 +38,18 @@ export class NodeStreams {
   readonly #queueHub: QueueHub;
 
   constructor(deps: NodeStreamsDeps) {
-    const { clock, gateway, stateMachine, node, connect, onDelivery } = deps;
+    const { clock, gateway, stateMachine, node, connect, onDelivery, activeMs } = deps;
     const { watchedKeys, watchedRanges, watchedPages, queueChanges } = stateMachine;
     const catalog = (): CatalogReads => stateMachine.catalog;
     this.watches = new WatchHub({ clock, gateway, watchedKeys, catalog });
-    this.lists = new ListHub({ clock, gateway, watchedPages, catalog, watches: this.watches });
+    this.lists = new ListHub({
+      clock,
+      gateway,
+      watchedPages,
+      catalog,
+      activeMs,
+      watches: this.watches,
+    });
     this.changes = new ChangesHub({
       clock,
       gateway,

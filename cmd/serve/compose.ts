@@ -7,6 +7,7 @@
 import { InvalidRequestError } from '../../api/index.ts';
 import { KeptBackups, openFullBackup } from '../../storage/backup/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import { activeMs } from '../../base/system.ts';
 import type { Logger } from '../../base/logger.ts';
 import { memorySizes } from '../../base/memory-budget.ts';
 import type { Random } from '../../base/random.ts';
@@ -243,7 +244,7 @@ async function openClientPorts(
     clock,
     node: parts.node,
     machine: parts.stores.stateMachine,
-    activeMs: () => performance.eventLoopUtilization().active,
+    activeMs,
   });
   opened.add(load.stop);
   const onBug = (error: unknown): void => {

@@ -37,6 +37,8 @@ export type ListDeps = {
   readonly clock: Clock;
   readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
   readonly watchedPages: WatchedPages;
+  /** See `ListPace`. */
+  readonly activeMs?: (() => number) | undefined;
   readonly watches: Pick<WatchHub, 'reserve'>;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
 };

@@ -21,7 +21,7 @@ export class ListHub implements ListsPort {
     this.#deps = {
       ...deps,
       queue: new WaitQueue({ clock, catalog, reads: gateway.reads, onTurn: () => undefined }),
-      pace: new ListPace(clock),
+      pace: new ListPace(clock, deps.activeMs),
       firstRounds: new ListRounds(clock),
       laterRounds: new ListRounds(clock, 1),
     };

@@ -3,6 +3,8 @@
  * for several times what the update has cost. The pause grows with the number of groups that pause, so that all busy
  * groups together take about as much time as one. A change of a quiet list is not delayed.
  *
+ * That is the pause of a busy node. It shrinks to nothing while the main thread has time to spare.
+ *
  * A database's backend has such a budget, and its users divide another one evenly (U-4).
  */
 import { limits } from '../../api/index.ts';
@@ -12,6 +14,12 @@ import { laneKeyOf } from '../../base/turns.ts';
 /** The pause for each part of an update, in milliseconds. A read counts as `messagesPerRead` messages. */
 const pauseMs = { message: 0.5, entry: 0.1, byte: 1 / 16_384 };
 const messagesPerRead = 2;
+
+/** The main thread counts as busy above this share of a sample's time. The rest is headroom, which keeps writes prompt. */
+const busyShareMin = 0.6;
+const sampleMs = 250;
+/** The part of a pause that is taken. Each busy sample multiplies it, and it fades in idle samples. */
+const pressure = { first: 1 / 32, growth: 4, halfLifeMs: 500 };
 
 /** The groups of several users together count as this user. */
 export const severalUsers = '';
@@ -32,8 +40,14 @@ export class ListPace {
   /** By `laneKeyOf`, then by user. Nothing in it is empty. */
   readonly #lanes = new Map<number, Map<string | undefined, Set<Timer>>>();
 
-  constructor(clock: Clock) {
+  readonly #activeMs: (() => number) | undefined;
+  #sample: { readonly at: number; readonly activeMs: number; readonly pressure: number };
+
+  /** `activeMs` returns the total time that the main thread has worked. Without it, the node always counts as busy. */
+  constructor(clock: Clock, activeMs?: () => number) {
     this.#clock = clock;
+    this.#activeMs = activeMs;
+    this.#sample = { at: clock.monotonic(), activeMs: activeMs?.() ?? 0, pressure: 0 };
   }
 
   /** Calls `onEnd` after the pause that `cost` has earned. */
@@ -52,11 +66,25 @@ export class ListPace {
       users.delete(user);
       if (users.size === 0) this.#lanes.delete(key);
     };
-    const timer = this.#clock.after(Math.ceil(delayMs), () => {
+    const timer = this.#clock.after(Math.ceil(delayMs * this.#measurePressure()), () => {
       cancel();
       onEnd();
     });
     pauses.add(timer);
     return { cancel };
+  }
+
+  #measurePressure(): number {
+    if (this.#activeMs === undefined) return 1;
+    const last = this.#sample;
+    const at = this.#clock.monotonic();
+    if (at < last.at + sampleMs) return last.pressure;
+    const activeMs = this.#activeMs();
+    const next =
+      activeMs - last.activeMs > busyShareMin * (at - last.at)
+        ? Math.min(1, Math.max(pressure.first, last.pressure * pressure.growth))
+        : last.pressure / 2 ** ((at - last.at) / pressure.halfLifeMs);
+    this.#sample = { at, activeMs, pressure: next };
+    return next;
   }
 }
