@@ -72,8 +72,8 @@ export const tokenLabelCharactersMax = 128;
 /** The prefixes of one token, and their total encoded bytes. Every node keeps all tokens in memory. */
 export const tokenPrefixesMax = 16;
 export const tokenPrefixBytesMax = 1024;
-/** A signed token. Half of the 8 KiB that common proxies allow for a header or a URL. */
-export const signedTokenCharactersMax = 4096;
+/** A signed token. It holds the most prefixes, with a UUID in each, and leaves 4 KiB of a request's head. */
+export const signedTokenCharactersMax = 12_288;
 /** In each of the claims `read` and `write`. */
 export const signedTokenPrefixesMax = 64;
 export const subjectCharactersMax = 256;

@@ -123,6 +123,9 @@ export const signingKeyMethods = /* @__PURE__ */ withPolicies(SigningKeys, {
     metric: 'admin',
     audit: 'signingKey.remove',
   },
+  SetIssuer: { access: 'write', retry: 'idempotent', metric: 'admin', audit: 'issuer.set' },
+  ListIssuers: { access: 'write', retry: 'read', metric: 'admin' },
+  RemoveIssuer: { access: 'write', retry: 'idempotent', metric: 'admin', audit: 'issuer.remove' },
 });
 
 const cluster = { access: 'admin', retry: 'write', metric: 'admin' } as const;

@@ -88,6 +88,15 @@ Examples:
   kvorum token create --read-only --prefix users/ada --expire-in 1h
   kvorum token create --from-file /run/secrets/kvorum-token --token-file admin-token`;
 
+export const issuerHelp = `
+A user's token from the provider then opens the given prefixes. In a prefix, a part such as $sub stands for the claim of
+that name; put the prefix in single quotes. The nodes fetch the keys, so set needs an admin token unless you give --keys.
+
+Examples:
+  kvorum issuer set https://id.example/ --db shop --audience shop --read 'users/$sub' --write 'users/$sub'
+  kvorum issuer list --db shop
+  kvorum issuer remove https://id.example/ --db shop`;
+
 export const signingKeyHelp = `
 An application signs a token (a JWT) for each user with its private key. The cluster stores only the public key, and no
 such token. These commands need an admin token, or the database's own full token without prefixes or an expiry.
@@ -115,6 +124,9 @@ it is unique, the rest of the entry's key.
 With --depth 1, an index on users/ covers users/ada, but not users/ada/orders/1. A value in --where is text, unless
 it is JSON such as 42, true or '"42"', or a bigint such as 42n. null also matches an absent field. --where also takes
 a JSON object.
+
+With --leading-parts 1, an index on tasks/ has tasks/board1/7 under NAME/board1/. A token that may read tasks/board1/
+may then read that part of the index, and --unique applies within each board.
 
 Writes go on during the build, and Ctrl-C does not stop it. If the index exists with this definition, it is kept.
 

@@ -8,6 +8,7 @@ import type { RandomBytes } from './access-token.ts';
 import { declareBench } from './bench/bench-options.ts';
 import type { RawBenchOptions } from './bench/bench-options.ts';
 import { databaseCommand, tokenCommand } from './catalog/catalog-commands.ts';
+import { issuerCommand } from './catalog/issuer-commands.ts';
 import { signingKeyCommand } from './catalog/signing-key-commands.ts';
 import { choiceOption } from './common/choice-option.ts';
 import { findClientToken } from './common/client-token.ts';
@@ -173,6 +174,7 @@ class ProgramRun {
         databaseCommand(this.#run),
         tokenCommand(this.#run).addCommand(resetAdminCommand(this.#offlineContext)),
         signingKeyCommand(this.#run),
+        issuerCommand(this.#run),
       ],
       'Deploy a cluster:': [...setupCommands(this.#deps), startNode],
       'Operate a cluster:': [

@@ -43,7 +43,7 @@ import { startHealing } from './heal/wiring.ts';
 import { startHealth } from './health/wiring.ts';
 import { startLeaderJobs } from './leader-jobs.ts';
 import type { LeaderJobs } from './leader-jobs.ts';
-import { logClock } from './log-clock.ts';
+import { logClock, tokenTime } from './log-clock.ts';
 import { LogRepair } from './log-repair.ts';
 import { watchRoomForSnapshots } from './outdated-state.ts';
 import { openPeerClients } from './peer-clients.ts';
@@ -84,6 +84,7 @@ export type NodeParts = CoreParts & {
   readonly status: () => NodeStatus;
   /** The clock for responses to clients; see `logClock`. */
   readonly callerClock: Clock;
+  readonly tokenTime: () => number;
   /** Transfers leadership if this node leads, then closes everything in `opened`. */
   readonly close: () => Promise<void>;
 };
@@ -197,6 +198,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     gateway,
     stateMachine,
     node: () => node,
+    activeMs: stats.activeMs,
     isEmbedded: settings.isEmbedded,
     isSalvaged: dataDir.isSalvaged,
     connect: (leader, handlers) =>
@@ -392,6 +394,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     receive,
     status,
     callerClock: logClock(clock, stateMachine),
+    tokenTime: () => tokenTime(clock.wall(), stateMachine.now, () => node.status()),
     close: async () => {
       health.stop();
       replica?.lifecycle.stop();

@@ -7,6 +7,7 @@ export * from './database-id.ts';
 export * from './index-definition.ts';
 export * from './index-limits.ts';
 export * from './index-selection.ts';
+export * from './issuer.ts';
 export * from './key-codec.ts';
 export * from './load.ts';
 export * from './selector.ts';

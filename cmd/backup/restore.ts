@@ -42,6 +42,8 @@ export type RawRestoreOptions = RawTarget & {
 /** Builds the state in the directory `path`, passes it to `use`, and closes it. */
 type WithState = <T>(path: string, use: (state: RestoredState) => Promise<T>) => Promise<T>;
 
+const oldKeys =
+  'the signing keys, issuers and tokens are those of the backup; remove again any that were removed after it';
 const noAdminToken =
   'the backup of one database has no admin token, so the new cluster serves gRPC without a token. To require one, start it with --admin-token-file';
 
@@ -229,6 +231,7 @@ async function intoDirectory(
       signal.throwIfAborted();
       const only = state.header.database;
       if (only !== undefined) io.writeError(`warning: ${noAdminToken}\n`);
+      if (state.machine.catalog.countKeyRings() > 0) io.writeError(`warning: ${oldKeys}\n`);
       const group = detachedGroupOf(state.machine);
       if (group !== undefined)
         return {

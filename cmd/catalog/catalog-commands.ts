@@ -1,5 +1,6 @@
 /** Declares the `db` and `token` commands. */
 import { Command } from 'commander';
+import { collect } from '../common/collect.ts';
 import type { Run } from '../common/context.ts';
 import {
   databaseHelp,
@@ -89,7 +90,7 @@ export function tokenCommand(run: Run): Command {
       .option(
         '--prefix <key>',
         'grant access only to this key and those under it; repeat it for several',
-        (prefix: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), prefix],
+        collect,
       )
       .option('--read-only', 'grant read-only access to the database')
       .option('--admin', 'grant access to all databases and to cluster administration')

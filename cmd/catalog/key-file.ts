@@ -1,6 +1,8 @@
 /** Loaded on demand, because other commands start faster without the server's code. */
 import { InvalidRequestError } from '../../api/index.ts';
-import { readSigningKey } from '../../rpc/index.ts';
+import type { Clock } from '../../base/clock.ts';
+import { reasonOf } from '../../base/errors.ts';
+import { discoverKeysUrl, readKeySet, readSigningKey } from '../../rpc/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { readTextFile, type FileInput } from '../input/text.ts';
 
@@ -10,8 +12,28 @@ export async function readKeyFile(
   id: string | undefined,
 ): Promise<ReturnType<typeof readSigningKey>> {
   const text = await readTextFile(path, input);
+  return asUsage(path, () => readSigningKey(text, id));
+}
+
+/** Returns the text of a JWK Set with only the public keys, so that no secret is sent by mistake. */
+export async function readKeySetFile(path: string, input: FileInput): Promise<string> {
+  const text = await readTextFile(path, input);
+  const keys = asUsage(path, () => readKeySet(text));
+  return `{"keys":[${keys.map(({ id, publicKey }) => `{"kid":${JSON.stringify(id)},${publicKey.slice(1)}`).join()}]}`;
+}
+
+export async function findKeysUrl(issuer: string, clock: Clock): Promise<string> {
+  return await discoverKeysUrl(issuer, clock).catch((cause: unknown) => {
+    throw new UsageError(
+      `${reasonOf(cause)} (without OpenID discovery, give --keys-url or --keys)`,
+      { cause },
+    );
+  });
+}
+
+function asUsage<Result>(path: string, read: () => Result): Result {
   try {
-    return readSigningKey(text, id);
+    return read();
   } catch (error) {
     throw error instanceof InvalidRequestError
       ? new UsageError(`${path}: ${error.message}`)

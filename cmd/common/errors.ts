@@ -61,6 +61,10 @@ const changes = {
     unknown: 'the change may have been made: check kvorum signing-key list before retrying',
     interrupted: 'the change may have been made',
   },
+  issuers: {
+    unknown: 'the change may have been made: check kvorum issuer list, or repeat the command',
+    interrupted: 'the change may have been made',
+  },
   groups: {
     unknown: 'the change may have been made: check kvorum group list, or repeat the command',
     interrupted: 'the change may have been made; if it has started, it will continue',

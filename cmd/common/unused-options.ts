@@ -6,7 +6,7 @@ import type { GlobalOptions, RawGlobalOptions } from './global-options.ts';
 
 /** The commands that use `--db`, or refuse it. */
 const takesDatabase =
-  /^(?:kv|index|queue|signing-key|import|export|bench|console|backup (?!keygen)|token (?:create|list))/;
+  /^(?:kv|index|queue|signing-key|issuer|import|export|bench|console|backup (?!keygen)|token (?:create|list))/;
 
 /** Only a warning, because a script may pass the same options to every command. */
 export function warnOfUnusedDatabase(command: Command, io: Pick<CommandIo, 'writeError'>): void {

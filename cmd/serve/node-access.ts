@@ -4,8 +4,8 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { memorySizes } from '../../base/memory-budget.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
-import { CatalogAccess } from '../../service/index.ts';
-import { CallAudit, CatalogService, makeDroppedBodyHandler } from '../../rpc/index.ts';
+import { CatalogAccess, IssuerKeys } from '../../service/index.ts';
+import { CallAudit, CatalogService, fetchKeySet, makeDroppedBodyHandler } from '../../rpc/index.ts';
 import { ConnectionGate } from '../../net/index.ts';
 import { connectionsMax } from '../../api/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
@@ -13,7 +13,14 @@ import type { CatalogReads } from '../../storage/index.ts';
 import { findOutdatedAddresses } from './address-warning.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { clientConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
-import { findDamage, findFailedIndexes, findOpenPorts, logWarnings } from './node-warnings.ts';
+import {
+  findDamage,
+  findFailedIndexes,
+  findLogTimeAhead,
+  findOpenPorts,
+  findStaleKeys,
+  logWarnings,
+} from './node-warnings.ts';
 import { FileTokens } from './file-tokens.ts';
 import { reloadInput } from '../process-io.ts';
 import { asClusterId } from '../../base/brand.ts';
@@ -83,6 +90,15 @@ export function startAccess(
     },
   });
   opened.add(() => fileTokens.stop());
+  const issuerKeys = new IssuerKeys({
+    catalog: reads,
+    clock,
+    logger,
+    fetchKeys: async (url) => await fetchKeySet(url, clock),
+    write: async (command, deadline) => await parts.groups.catalog.write(command, deadline),
+    isInCharge: () => parts.node.leaderTerm !== undefined && reads().directory.isAuthority,
+  });
+  opened.add(() => issuerKeys.stop());
   const leaderExpectedUntil = clock.monotonic() + leaderExpectedMs;
   const access = new CatalogAccess({
     clusterId,
@@ -97,6 +113,8 @@ export function startAccess(
     isAlwaysClosed: config.adminTokenFile !== undefined || config.adminTokenHash !== undefined,
     tokenCacheBytes: memorySizes(config.memoryBudgetBytes).tokenCacheBytes,
     isCreating: (hash) => fileTokens.isCreating(hash),
+    refreshKeys: async (issuer) => await issuerKeys.refreshForToken(issuer),
+    tokenTime: parts.tokenTime,
     gateway,
     clock,
   });
@@ -116,6 +134,8 @@ export function startAccess(
       ...open,
       ...findDamage(parts),
       ...findFailedIndexes(parts.stores.stateMachine.indexes.failedCount),
+      ...findStaleKeys(issuerKeys.failures),
+      ...findLogTimeAhead(gateway.state.now - parts.tokenTime()),
       ...findOutdatedAddresses(config, listed),
     ];
   };

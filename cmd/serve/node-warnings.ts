@@ -1,4 +1,5 @@
 /** Operator warnings for the log and `status`, such as unprotected ports that listen beyond loopback. */
+import type { IssuerKeys } from '../../service/index.ts';
 import { BlockList, isIP } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -74,6 +75,20 @@ export function findDamage(node: {
 export function findFailedIndexes(count: number): NodeWarning[] {
   const message = `indexes whose build has failed: ${count}. Correct the entries that kvorum index list names, and create each index again, or drop it`;
   return count === 0 ? [] : [{ code: 'INDEX_FAILED', message }];
+}
+
+export function findStaleKeys(failures: IssuerKeys['failures']): NodeWarning[] {
+  const [first] = failures;
+  if (first === undefined) return [];
+  const others = failures.length > 1 ? ` and of ${failures.length - 1} more` : '';
+  const message = `the keys of the issuer ${first.issuer.name}${others} cannot be refreshed, so tokens of a new key will be refused. ${first.reason}`;
+  return [{ code: 'ISSUER_UNREACHABLE', message }];
+}
+
+export function findLogTimeAhead(aheadMs: number): NodeWarning[] {
+  const minutes = Math.floor(aheadMs / 60_000);
+  const message = `log time is ${minutes} min ahead of the clocks, because a clock was once ahead or is now behind. Until real time catches up, expiries, delays and schedules wait`;
+  return minutes > 0 ? [{ code: 'LOG_TIME_AHEAD', message }] : [];
 }
 
 /** Logs each warning when it appears and when it clears. Returns a function that stops the checks. */

@@ -4,10 +4,15 @@
  */
 import { createHash, createPublicKey, type KeyObject } from 'node:crypto';
 import { InvalidRequestError } from '../../api/index.ts';
-import type { PublicSigningKey, SigningAlgorithm } from '../../api/model/index.ts';
+import {
+  issuerKeysMax,
+  type PublicSigningKey,
+  type SigningAlgorithm,
+} from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 
 const textCharactersMax = 32 * 1024;
+export const keySetCharactersMax = 256 * 1024;
 const idCharactersMax = 128;
 /** One key as a private key, a public key and a certificate. */
 const pemBlocksMax = 3;
@@ -66,6 +71,40 @@ export function readPublicKey(text: string, id?: string): PublicSigningKey {
     'This is a private key, and nothing was stored. Send only the public key: a JWK without "d", or PEM with "BEGIN PUBLIC KEY".',
   );
   return read.key;
+}
+
+/** Returns the keys for signatures. A provider's set may also have others, such as keys for encryption. One key is a set too. */
+export function readKeySet(text: string): PublicSigningKey[] {
+  requireValid(
+    text.length <= keySetCharactersMax,
+    `The keys have over ${keySetCharactersMax} characters.`,
+  );
+  if (!/"keys\\?"\s*:/.test(text)) return [readPublicKey(text)];
+  const listed = membersOf(
+    attempt(() => parseQuoted(text.trim()), 'The JWK Set is not valid JSON.'),
+  )['keys'];
+  const all: unknown[] = Array.isArray(listed) ? listed : [];
+  requireValid(all.length <= 4 * issuerKeysMax, `The JWK Set has over ${4 * issuerKeysMax} keys.`);
+  requireValid(
+    !all.some((each) => privateMembers.some((name) => Boolean(membersOf(each)[name]))),
+    'The JWK Set has a private key, and nothing was stored.',
+  );
+  let problem = '';
+  const keys = all.flatMap((each) => {
+    try {
+      return [readPublicKey(JSON.stringify(each))];
+    } catch (error) {
+      if (!(error instanceof InvalidRequestError)) throw error;
+      problem = ` ${error.message}`;
+      return [];
+    }
+  });
+  requireValid(keys.length > 0, `The JWK Set has no usable key.${problem || ` ${noSecrets}`}`);
+  requireValid(
+    keys.length <= issuerKeysMax,
+    `The JWK Set has over ${issuerKeysMax} keys for signatures.`,
+  );
+  return keys;
 }
 
 export function requireKeyId(id: unknown): string {

@@ -72,6 +72,7 @@ export class ClientServices {
       new AdminService(deps),
       deps.catalog,
       deps.catalog?.signingKeys,
+      deps.catalog?.issuers,
       deps.catalog && deps.groups && new GroupService(deps.groups, deps.catalog),
       openBackup && new BackupService({ ...deps, openBackup }),
       continuousBackup && new ContinuousBackupService(continuousBackup, deps.groups),

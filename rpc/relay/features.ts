@@ -59,6 +59,8 @@ const inIndex: FindFeature = (request, isJson) => {
   const { selection } = isJson
     ? decodeRequest({ ...CreateIndex, request: Indexes.CreateIndex.request }, request)
     : decodeRequest(CreateIndex, request);
+  if (selection?.leading !== undefined)
+    return { name: 'an index with leading parts', version: featureVersions.leadingParts };
   return (
     selection && { name: 'an index with depth or where', version: featureVersions.selectiveIndexes }
   );
@@ -80,6 +82,8 @@ const signingKey: FindFeature = () => ({
   version: featureVersions.signingKeys,
 });
 
+const issuer: FindFeature = () => ({ name: 'an issuer', version: featureVersions.issuers });
+
 /** By the path of the method's binary form. */
 const finders = new Map<string, FindFeature>([
   [Atomic.path, inCommit],
@@ -90,7 +94,9 @@ const finders = new Map<string, FindFeature>([
   [List.path, inList],
   [Validate.path, inValidation],
   [WatchList.path, () => ({ name: 'a live list', version: 4 })],
-  ...Object.values(signingKeyMethods).map(({ path }) => [path, signingKey] as const),
+  ...Object.entries(signingKeyMethods).map(
+    ([name, { path }]) => [path, name.includes('Issuer') ? issuer : signingKey] as const,
+  ),
 ]);
 
 export function featureOf(path: string, request: Uint8Array, isJson: boolean): Feature | undefined {

@@ -25,11 +25,12 @@ type Deps = { readonly relay: Relay; readonly calls: CallWrapper; readonly clock
 
 const { Settle, DeleteSchedule } = queueMethods;
 const { DropIndex } = indexMethods;
-const { RemoveSigningKey } = signingKeyMethods;
+const { RemoveIssuer, RemoveSigningKey } = signingKeyMethods;
 
 const absenceTests = new Map<string, (response: Uint8Array) => boolean>([
   [DeleteSchedule.path, (bytes) => !DeleteSchedule.response.decode(bytes).existed],
   [DropIndex.path, (bytes) => !DropIndex.response.decode(bytes).existed],
+  [RemoveIssuer.path, (bytes) => !RemoveIssuer.response.decode(bytes).existed],
   [RemoveSigningKey.path, (bytes) => !RemoveSigningKey.response.decode(bytes).existed],
   [
     Settle.path,

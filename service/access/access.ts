@@ -43,7 +43,7 @@ import {
 /** Read and write access to the default database, forever. */
 export const defaultAccess: Grant = { database: 0, isReadOnly: false, recheck: () => undefined };
 
-/** For a database inside its only client's process. */
+/** Grants every call. */
 export const openGuard: CallGuard = {
   authorize: () => defaultAccess,
   admit: () => defaultAccess,
@@ -52,7 +52,7 @@ export const openGuard: CallGuard = {
 
 export type CatalogAccessDeps = Pick<
   ConstructorParameters<typeof SignedTokens>[0],
-  'isSignedBy'
+  'isSignedBy' | 'refreshKeys'
 > & {
   readonly clusterId: ClusterId;
   readonly catalog: () => CatalogReads;
@@ -76,6 +76,8 @@ export type CatalogAccessDeps = Pick<
   readonly isAlwaysClosed?: boolean;
   /** Returns true for the SHA-256 of a token from this node's token files that is still being created. */
   readonly isCreating?: (hash: string) => boolean;
+  /** See `tokenTime`. Default: the later of this node's clock and log time. */
+  readonly tokenTime?: () => number;
   /** Size of the cache of verified signed tokens. */
   readonly tokenCacheBytes?: number;
 };
@@ -128,7 +130,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
   #hasCaughtUpOnce = false;
 
   constructor(deps: CatalogAccessDeps) {
-    const tokenDeps = { ...deps, state: () => deps.gateway.state };
+    const tokenDeps = { ...deps, state: () => deps.gateway.state, now: this.#now };
     this.#deps = deps;
     this.#stored = new StoredTokens(tokenDeps);
     this.#signed = new SignedTokens(tokenDeps);
@@ -348,7 +350,17 @@ export class CatalogAccess implements AccessControl, CallGuard {
       this.#requireSame(credentials, asked, rights);
       at = this.#version;
     };
-    const grant = { database, isReadOnly, prefixes, expiresMs, user: prefixes?.user, recheck };
+    // Only an open port grants a call without a token.
+    const isAllowedAll = credentials.authorization === undefined || isAdmin(asked.verdict);
+    const grant = {
+      database,
+      isReadOnly,
+      prefixes,
+      expiresMs,
+      user: prefixes?.user,
+      isAdmin: isAllowedAll,
+      recheck,
+    };
     seen.granted = { grant, at, need: asked.need, credentials };
     return grant;
   }
@@ -471,10 +483,13 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return !this.#hasCaughtUpOnce && (!hasState || expectsLeader?.() === true);
   }
 
-  /** Goes by the later of this node's clock and log time, so that a slow clock revives no token. */
+  readonly #now = (): number => {
+    const { clock, gateway, tokenTime } = this.#deps;
+    return tokenTime?.() ?? Math.max(clock.wall(), gateway.state.now);
+  };
+
   #isExpired({ expiresMs }: Rights): boolean {
-    const { clock, gateway } = this.#deps;
-    return expiresMs !== undefined && Math.max(clock.wall(), gateway.state.now) >= expiresMs;
+    return expiresMs !== undefined && this.#now() >= expiresMs;
   }
 }
 
@@ -486,7 +501,7 @@ function isData(need: RequiredAccess): boolean {
   return need === 'data' || rulesOf(need) === httpRules;
 }
 
-function isAdmin(holder: Holder | undefined): boolean {
+function isAdmin(holder: Verdict): boolean {
   return holder !== undefined && 'stored' in holder && holder.stored.tokenKind === 'admin';
 }
 

@@ -1,13 +1,13 @@
 /** Checks the signature of a JWT. jose is loaded at the first check, because most nodes never make one. */
 import type * as Jose from 'jose';
+import type { PublicSigningKey } from '../../api/model/index.ts';
 import { toObject } from '../../base/realms.ts';
-import type { SigningKey } from '../../storage/index.ts';
 import { namesOf } from './token-claims.ts';
 
 let jose: typeof Jose | undefined;
-const importedKeys = new WeakMap<SigningKey, ReturnType<typeof Jose.importJWK>>();
+const importedKeys = new WeakMap<PublicSigningKey, ReturnType<typeof Jose.importJWK>>();
 
-export async function isSignedBy(token: string, key: SigningKey): Promise<boolean> {
+export async function isSignedBy(token: string, key: PublicSigningKey): Promise<boolean> {
   jose ??= await import('jose');
   try {
     const imported =

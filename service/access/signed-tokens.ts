@@ -1,14 +1,14 @@
 /**
- * Verifies the tokens that applications sign for their users (U-1), and remembers the recent ones. The cache holds only
+ * Verifies the tokens that applications sign for their users (U-1) or that trusted providers issue (U-6), and remembers the recent ones. The cache holds only
  * which key signed a token. Every use checks the expiry and that key, so no change of the catalog has to clear it.
  */
 import { OverloadedError } from '../../api/index.ts';
-import type { Clock } from '../../base/clock.ts';
+import { fillPrefixes, type PublicSigningKey } from '../../api/model/index.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { RecentCache } from '../../base/recent-cache.ts';
 import { Turns } from '../../base/turns.ts';
-import { defaultDatabaseName, type CatalogReads, type SigningKey } from '../../storage/index.ts';
+import { defaultDatabaseName, type CatalogReads, type StoredIssuer } from '../../storage/index.ts';
 import { KeyPrefixes, type IndexLookup } from './key-prefixes.ts';
 import { isSignedBy } from './signature.ts';
 import { parseClaims, type Claims } from './token-claims.ts';
@@ -20,13 +20,16 @@ export type SignedAccess = {
   readonly isReadOnly: false;
   readonly prefixes: KeyPrefixes;
   readonly expiresMs: number;
+  readonly subject: string;
   /** The state of the catalog on which this access rests. */
-  readonly basis: {
-    readonly audience: string;
-    readonly signer: SigningKey;
-    readonly secret: string;
-  };
+  readonly basis: Candidate & { readonly secret: string };
 };
+
+/** A key that may have signed a token: a signing key of the database with the name `audience`, or a key of an issuer. */
+type Candidate = { readonly database: number; readonly signer: PublicSigningKey } & (
+  | { readonly audience: string; readonly issuer?: undefined }
+  | { readonly issuer: StoredIssuer }
+);
 
 /** Unless `isFinal`, the key or the database may be in entries that this node has not applied. */
 export type TokenRefusal = { readonly refusal: string; readonly isFinal: boolean };
@@ -34,10 +37,15 @@ export type TokenRefusal = { readonly refusal: string; readonly isFinal: boolean
 type Verdict = SignedAccess | TokenRefusal;
 
 type Deps = {
-  readonly catalog: () => Pick<CatalogReads, 'findByName' | 'signingKeysOf' | 'userSecretOf'>;
-  readonly clock: Pick<Clock, 'wall'>;
-  /** `now` is log time. */
-  readonly state: () => IndexLookup & { readonly now: number };
+  readonly catalog: () => Pick<
+    CatalogReads,
+    'findByName' | 'signingKeysOf' | 'issuersOf' | 'issuersNamed' | 'userSecretOf'
+  >;
+  /** The Unix time by which tokens expire. */
+  readonly now: () => number;
+  readonly state: () => IndexLookup;
+  /** See `IssuerKeys.refreshForToken`. */
+  readonly refreshKeys?: ((issuer: StoredIssuer) => Promise<void>) | undefined;
   /** Replaces Web Crypto, whose threads no simulation controls. */
   readonly isSignedBy?: typeof isSignedBy | undefined;
   readonly tokenCacheBytes?: number;
@@ -61,6 +69,9 @@ const noSigner: TokenRefusal = {
   isFinal: false,
 };
 
+const noIssuer =
+  'the token is not valid: no database trusts its "iss" and "aud" with its key, and no signing key of the database in its "aud" verifies it. Compare the token with `kvorum issuer list` or `kvorum signing-key list`';
+
 export class SignedTokens {
   readonly #deps: Deps;
   readonly #cache: RecentCache<{ key: string; bytes: number; access: SignedAccess }>;
@@ -82,13 +93,13 @@ export class SignedTokens {
 
   /** Returns why `access` has ended, or undefined while it lasts. */
   refusalOf({ database, expiresMs, basis }: SignedAccess): TokenRefusal | undefined {
-    if (this.#now() >= expiresMs) return expired;
+    if (this.#deps.now() >= expiresMs) return expired;
     const catalog = this.#deps.catalog();
     const isUnchanged =
-      this.#numberOf(basis.audience) === database &&
       catalog.userSecretOf(database) === basis.secret &&
-      catalog.signingKeysOf(database).some((key) => isSameKey(key, basis.signer));
-    return isUnchanged ? undefined : noSigner;
+      this.#currentKeysOf(basis).some((key) => isSameKey(key, basis.signer));
+    if (isUnchanged) return undefined;
+    return basis.issuer === undefined ? noSigner : { refusal: noIssuer, isFinal: false };
   }
 
   /** Concurrent calls with one token share a verification. Rejects with `OverloadedError` if too many wait. */
@@ -100,39 +111,56 @@ export class SignedTokens {
     const claims = parseClaims(token);
     if ('problem' in claims)
       return { refusal: `the token is not valid: ${claims.problem}`, isFinal: true };
-    const untimely = refusalAt(this.#now(), claims);
+    const untimely = refusalAt(this.#deps.now(), claims);
     if (untimely !== undefined) return untimely;
-    const [candidate] = this.#candidatesFor(claims);
-    if (candidate === undefined) return noSigner;
-    const { database } = candidate;
+    const { database } = this.#candidatesFor(claims)[0] ?? this.#findIssuer(claims) ?? {};
+    if (database === undefined) return unverified(claims);
     if (!this.#share.hasRoom(database))
       throw new OverloadedError('too many new tokens are waiting for verification on this node');
     this.#share.add(database, 1);
-    const verdict = this.#verifyInTurn(token, claims, database);
+    const verdict = this.#verifyNew(token, claims, database);
     this.#pending.set(token, verdict);
     return verdict;
   }
 
-  async #verifyInTurn(token: string, claims: Claims, database: number): Promise<Verdict> {
+  async #verifyNew(token: string, claims: Claims, database: number): Promise<Verdict> {
+    const tried: Candidate[] = [];
+    try {
+      const verdict = await this.#verifyInTurn(token, claims, database, tried);
+      const issuer = verdict === undefined ? this.#findIssuer(claims) : undefined;
+      if (issuer === undefined) return verdict ?? unverified(claims);
+      // The provider may have a new key. The wait holds no turn, so a slow provider delays no other token.
+      await this.#deps.refreshKeys?.(issuer);
+      return (await this.#verifyInTurn(token, claims, database, tried)) ?? unverified(claims);
+    } finally {
+      this.#pending.delete(token);
+      this.#share.add(database, -1);
+    }
+  }
+
+  /** Returns undefined if no key verifies the token. */
+  async #verifyInTurn(
+    token: string,
+    claims: Claims,
+    database: number,
+    tried: Candidate[],
+  ): Promise<Verdict | undefined> {
     await new Promise<void>((resolve) => {
       this.#waiting.add(database, resolve);
       this.#runWaiting();
     });
     try {
-      const tried: SigningKey[] = [];
-      const isNew = (key: SigningKey): boolean =>
-        !tried.some((each) => each.database === key.database && isSameKey(each, key));
+      const isNew = (key: Candidate): boolean =>
+        !tried.some((each) => each.database === key.database && isSameKey(each.signer, key.signer));
       // Reads the keys again after each wait: a call that has joined since may know of a newer key.
       for (;;) {
-        const key = this.#candidatesFor(claims).findLast(isNew);
-        if (key === undefined) return noSigner;
-        if (await (this.#deps.isSignedBy ?? isSignedBy)(token, key))
-          return this.#accept(token, claims, key);
-        tried.push(key);
+        const candidate = this.#candidatesFor(claims).find(isNew);
+        if (candidate === undefined) return undefined;
+        if (await (this.#deps.isSignedBy ?? isSignedBy)(token, candidate.signer))
+          return this.#accept(token, claims, candidate);
+        tried.push(candidate);
       }
     } finally {
-      this.#pending.delete(token);
-      this.#share.add(database, -1);
       this.#running -= 1;
       this.#runWaiting();
     }
@@ -147,15 +175,27 @@ export class SignedTokens {
     });
   }
 
-  #accept(token: string, claims: Claims, signer: SigningKey): Verdict {
-    const { audiences, subject, read, write, expiresMs } = claims;
-    const { database } = signer;
-    const audience = audiences.find((name) => this.#numberOf(name) === database) ?? '';
+  #accept(token: string, claims: Claims, candidate: Candidate): Verdict {
+    const { subject, expiresMs, provider } = claims;
+    const { database, issuer } = candidate;
     const secret = this.#deps.catalog().userSecretOf(database);
-    if (secret === undefined) return noSigner;
-    const prefixes = new KeyPrefixes({ database, secret, subject, read, write }, this.#deps.state);
-    const basis = { audience, signer, secret };
-    const access: SignedAccess = { database, isReadOnly: false, prefixes, expiresMs, basis };
+    if (secret === undefined) return unverified(claims);
+    // A user may have a say in a provider's claims, so only the database's own terms grant anything.
+    const [read, write] =
+      issuer === undefined || provider === undefined
+        ? [claims.read, claims.write]
+        : [fillPrefixes(issuer.read, provider.find), fillPrefixes(issuer.write, provider.find)];
+    const holder = { database, secret, subject, issuer: issuer?.name, read, write };
+    const prefixes = new KeyPrefixes(holder, this.#deps.state);
+    const basis = { secret, ...candidate };
+    const access: SignedAccess = {
+      database,
+      isReadOnly: false,
+      prefixes,
+      expiresMs,
+      subject,
+      basis,
+    };
     const refusal = this.refusalOf(access);
     if (refusal !== undefined) return refusal;
     // The subject may be a slice that retains the decoded payload.
@@ -167,25 +207,61 @@ export class SignedTokens {
   }
 
   /**
-   * The algorithm belongs to the key: the token's header only selects among the keys. The last candidate is tried first, so
-   * a token is for the first of its audiences that has its key.
+   * The algorithm belongs to the key: the token's header only selects among the keys. A token is for the first of its
+   * audiences that has its key. Issuers come last, so that no tenant can claim the tokens of another's signing key.
    */
-  #candidatesFor({ audiences, algorithm, keyId }: Claims): readonly SigningKey[] {
-    return audiences.toReversed().flatMap((audience) => {
+  #candidatesFor(claims: Claims): readonly Candidate[] {
+    const { audiences, algorithm, keyId } = claims;
+    const own = audiences.flatMap((audience): Candidate[] => {
       const database = this.#numberOf(audience);
-      const keys = database === undefined ? [] : this.#deps.catalog().signingKeysOf(database);
-      return keys.filter((key) => key.algorithm === algorithm && key.id === (keyId ?? key.id));
+      if (database === undefined) return [];
+      return this.#deps
+        .catalog()
+        .signingKeysOf(database)
+        .map((signer) => ({ database, signer, audience }))
+        .toReversed();
     });
+    const issuer = this.#findIssuer(claims);
+    const issued =
+      issuer?.keys.map((signer) => ({ database: issuer.database, signer, issuer })) ?? [];
+    // A key from PEM lacks the id that its provider uses.
+    const isOnlyKey = issuer?.keysUrl === '' && issued.length === 1;
+    const isNamed = ({ signer }: Candidate): boolean => signer.id === (keyId ?? signer.id);
+    return [...own.filter(isNamed), ...(isOnlyKey ? issued : issued.filter(isNamed))].filter(
+      ({ signer }) => signer.algorithm === algorithm,
+    );
+  }
+
+  #findIssuer({ provider }: Claims): StoredIssuer | undefined {
+    if (provider === undefined) return undefined;
+    const issuers = this.#deps.catalog().issuersNamed(provider.issuer);
+    for (const audience of issuers.length === 0 ? [] : provider.audiences) {
+      const issuer = issuers.find(({ audiences }) => audiences.includes(audience));
+      if (issuer !== undefined) return issuer;
+    }
+    return undefined;
+  }
+
+  #currentKeysOf(basis: Candidate): readonly PublicSigningKey[] {
+    const catalog = this.#deps.catalog();
+    const { database, issuer } = basis;
+    if (issuer !== undefined)
+      return (
+        catalog.issuersOf(database).find(({ requestId }) => requestId === issuer.requestId)?.keys ??
+        []
+      );
+    return this.#numberOf(basis.audience) === database ? catalog.signingKeysOf(database) : [];
   }
 
   #numberOf(name: string): number | undefined {
     return name === defaultDatabaseName ? 0 : this.#deps.catalog().findByName(name)?.number;
   }
+}
 
-  /** The later of this node's clock and log time, so that a slow clock revives no token. */
-  #now(): number {
-    return Math.max(this.#deps.clock.wall(), this.#deps.state().now);
-  }
+function unverified({ provider }: Claims): TokenRefusal {
+  if (provider === undefined) return noSigner;
+  const hint = provider.problem === undefined ? '' : `. For a signing key, ${provider.problem}`;
+  return { refusal: noIssuer + hint, isFinal: false };
 }
 
 function refusalAt(
@@ -201,6 +277,6 @@ function refusalAt(
   return issuedMs > now + issuedSkewMs ? early('iat', issuedMs) : undefined;
 }
 
-function isSameKey(one: SigningKey, other: SigningKey): boolean {
+function isSameKey(one: PublicSigningKey, other: PublicSigningKey): boolean {
   return one.id === other.id && one.publicKey === other.publicKey;
 }

@@ -3,7 +3,7 @@
  * nothing about the cluster.
  */
 import { limits } from '../../api/index.ts';
-import { encodeKey, signingAlgorithms } from '../../api/model/index.ts';
+import { encodeKey, signingAlgorithms, type KeyPart } from '../../api/model/index.ts';
 import { JsonError, keyFromJson, parseJson, type JsonNode } from '../../api/tagged-json/index.ts';
 
 export type Claims = {
@@ -18,6 +18,15 @@ export type Claims = {
   /** Encoded keys. */
   readonly read: readonly Uint8Array[];
   readonly write: readonly Uint8Array[];
+  /** Present if the token may be that of an identity provider (U-6). */
+  readonly provider?: {
+    readonly issuer: string;
+    readonly audiences: readonly string[];
+    /** Returns the claim as a key part. */
+    readonly find: (name: string) => KeyPart | undefined;
+    /** Why the token cannot be that of a signing key. It then has no `audiences` or prefixes of its own. */
+    readonly problem: string | undefined;
+  };
 };
 
 type Fields = ReadonlyMap<string, JsonNode>;
@@ -89,21 +98,72 @@ function claimsOf(header: Fields, payload: Fields): Claims {
   return {
     algorithm,
     keyId: header.get('kid')?.text,
-    audiences: audiencesOf(payload.get('aud')),
+    ...rightsOf(payload),
     subject: subjectOf(payload.get('sub')),
     expiresMs,
     notBeforeMs: timeOf(payload, 'nbf'),
     issuedMs: timeOf(payload, 'iat'),
-    read: prefixesOf(payload, 'read'),
-    write: prefixesOf(payload, 'write'),
   };
 }
 
+function rightsOf(payload: Fields): Pick<Claims, 'audiences' | 'read' | 'write' | 'provider'> {
+  const issuer = payload.get('iss');
+  const providerWith = (problem?: string): Pick<Claims, 'provider'> => {
+    if (issuer?.type !== 'string') return {};
+    // The tokens of some providers, such as Clerk and Cognito, name only the application that they were issued to.
+    const audiences = textsOf(payload.get('aud') ?? payload.get('azp') ?? payload.get('client_id'));
+    return {
+      provider: {
+        issuer: issuer.text,
+        audiences,
+        problem,
+        find: (name) => findPart(payload, name),
+      },
+    };
+  };
+  try {
+    return {
+      audiences: audiencesOf(payload.get('aud')),
+      read: prefixesOf(payload, 'read'),
+      write: prefixesOf(payload, 'write'),
+      ...providerWith(),
+    };
+  } catch (error) {
+    const { provider } = error instanceof ClaimError ? providerWith(error.message) : {};
+    if (provider === undefined) throw error;
+    return { audiences: [], read: [], write: [], provider };
+  }
+}
+
+function textsOf(node: JsonNode | undefined): string[] {
+  const items = node?.type === 'array' ? node.items() : [node];
+  return items.flatMap((item) => (item?.type === 'string' ? [item.text] : []));
+}
+
+/** A name may have dots, as a URL does. Otherwise a dot leads into an object. */
+function findPart(fields: Fields, name: string): KeyPart | undefined {
+  const node = fields.get(name);
+  if (node?.type === 'string')
+    return node.text === '' || /\p{Surrogate}/u.test(node.text) ? undefined : node.text;
+  // Another spelling could round to the number of another user.
+  if (node?.type === 'number')
+    return /^(?:0|-?[1-9]\d{0,14})$/.test(node.source) ? Number(node.source) : undefined;
+  for (const [outer, inner] of fields) {
+    if (inner.type !== 'object' || !name.startsWith(`${outer}.`)) continue;
+    try {
+      return findPart(inner.fields(), name.slice(outer.length + 1));
+    } catch (error) {
+      // The object has a field twice.
+      if (!(error instanceof JsonError)) throw error;
+    }
+  }
+  return undefined;
+}
+
 function audiencesOf(node: JsonNode | undefined): readonly string[] {
-  const names = node?.type === 'array' ? node.items() : [node];
-  const texts = names.flatMap((name) => (name?.type === 'string' ? [name.text] : []));
-  if (texts.length === names.length && texts.length > 0 && texts.length <= audiencesMax)
-    return texts;
+  const texts = textsOf(node);
+  const isAllText = node?.type !== 'array' || texts.length === node.items().length;
+  if (isAllText && texts.length > 0 && texts.length <= audiencesMax) return texts;
   throw new ClaimError(
     `"aud" must be the name of the database, such as "default", or up to ${audiencesMax} strings with that name among them`,
   );

@@ -25,6 +25,7 @@ export type Actor = {
   readonly tokenId?: string;
   readonly label?: string;
   readonly subject?: string;
+  readonly issuer?: string;
   readonly keyId?: string;
   readonly address?: string | undefined;
 };

@@ -14,6 +14,7 @@ import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { dataReplaced } from '../../base/pinned-messages.ts';
 import { notJoinedError } from './routing.ts';
 import {
+  changesKeyRing,
   decodeCommandResult,
   encodeCommand,
   takesDatabases,
@@ -90,8 +91,7 @@ export class ClusterCatalog {
     const { directory, isIsolated, deps } = this.#context;
     this.#requireEnlisted();
     if (directory.identity === undefined) return await deps.gateway.write(command, { deadline });
-    if (command.kind === 'addSigningKey' || command.kind === 'removeSigningKey')
-      return await this.#changeKeys(command, deadline);
+    if (changesKeyRing(command)) return await this.#changeKeys(command, deadline);
     if (isIsolated && ['createToken', 'revokeToken', 'setBackup'].includes(command.kind))
       return await deps.gateway.write(command, { deadline });
     if (command.kind !== 'setQuota') this.#context.requireConnected();
@@ -164,11 +164,13 @@ export class ClusterCatalog {
   /** This group owns the database. It stores no keys below their cluster version, whatever the first group does. */
   async #changeKeys(command: ClientCommand, deadline: MonotonicMs): Promise<CommandResult> {
     const { isIsolated, deps } = this.#context;
-    const needed = featureVersions.signingKeys;
+    const needed = featureVersions[command.kind === 'changeIssuer' ? 'issuers' : 'signingKeys'];
     if (isIsolated) {
       const result = await deps.gateway.write(command, { deadline });
       if (command.kind === 'removeSigningKey')
         this.requireRevokedEverywhere('signing key', 'remove');
+      if (command.kind === 'changeIssuer' && command.action.kind === 'remove')
+        this.requireRevokedEverywhere('issuer', 'remove');
       return result;
     }
     await awaitClusterVersion(needed, { deadline }, deps);

@@ -11,6 +11,7 @@ import { ignoreFailure } from '../../base/errors.ts';
 import { changeCommitted } from '../../base/pinned-messages.ts';
 import {
   awaitsRestore,
+  changesKeyRing,
   forcedEpochs,
   ownedEpochOf,
   takesDatabases,
@@ -119,8 +120,7 @@ export class DatabaseAdmin {
   /** Returns the database whose groups must confirm the command. */
   #findAffected(command: ClientCommand): number | undefined {
     const { catalog } = this.#context.deps.machine;
-    if (command.kind === 'addSigningKey' || command.kind === 'removeSigningKey')
-      return command.database;
+    if (changesKeyRing(command)) return command.database;
     if (command.kind === 'dropDatabase') return catalog.findById(command.id)?.number;
     const token = command.kind === 'revokeToken' ? catalog.findTokenById(command.id) : undefined;
     return token?.tokenKind === 'admin' ? undefined : token?.database;

@@ -311,13 +311,15 @@ export class Sender {
   #requireKeySupport(): void {
     const context = this.#context;
     const { target, targetVersion, records } = this.#attempt.facts;
-    const needed = featureVersions.signingKeys;
+    const { catalog } = context.deps.machine;
+    const hasIssuers = catalog.issuersOf(records.database).length > 0;
+    const needed = hasIssuers ? featureVersions.issuers : featureVersions.signingKeys;
     if (
       targetVersion < needed &&
-      context.deps.machine.catalog.signingKeysOf(records.database).length > 0
+      (hasIssuers || catalog.signingKeysOf(records.database).length > 0)
     )
       throw new GroupConflictError(
-        `the signing keys of the database need cluster version ${needed} in group ${context.nameOfGroup(target)}; finish its upgrade`,
+        `the ${hasIssuers ? 'issuers' : 'signing keys'} of the database need cluster version ${needed} in group ${context.nameOfGroup(target)}; finish its upgrade`,
       );
   }
 

@@ -38,6 +38,8 @@ export type Rights = {
 export type Grant = Rights & {
   /** Whose shares and rates the call uses (U-4). Absent: the backend's. */
   readonly user?: string | undefined;
+  /** The caller may also administer the cluster. */
+  readonly isAdmin?: boolean;
   /**
    * Throws a `KvorumError` once the token has expired, or the token, its signing key or the database was removed. Cheap
    * enough for every message of a stream.

@@ -4,12 +4,19 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as limits from '../../api/limits.ts';
 import * as index from '../../api/model/index-limits.ts';
+import * as issuer from '../../api/model/issuer.ts';
 import * as queue from '../../api/queue-limits.ts';
 import { loadIdleMs, uploadedBlob } from '../../api/model/index.ts';
 import { holdMs } from '../../rpc/kvconnect/limits.ts';
 import * as relay from '../../rpc/relay/limits.ts';
 
-const groups: Record<string, Record<string, unknown>> = { index, queue, relay, uploadedBlob };
+const groups: Record<string, Record<string, unknown>> = {
+  index,
+  issuer,
+  queue,
+  relay,
+  uploadedBlob,
+};
 const ungrouped: Record<string, unknown> = { ...limits, holdMs, loadIdleMs };
 const units: Record<string, number> = { KiB: 1024, MiB: 1024 ** 2, s: 1000, days: 86_400_000 };
 const markedNumber = /\d[\d,.]*(?=(?: (\w+))?<!-- (?:(\w+)\.)?(\w+) -->)/g;

@@ -41,7 +41,7 @@ const refused = [
   ['has expired', sign({ exp: 1e9 }), 'the token has expired'],
   ['is not valid yet', sign({ nbf: 3e9 }), 'not valid yet'],
   ['never expires', sign({ exp: undefined }), 'is required'],
-  ['is too long', sign({ note: 'a'.repeat(3000) }), '4096 are allowed'],
+  ['is too long', sign({ note: 'a'.repeat(9200) }), '12288 are allowed'],
   ['was altered', alter(sign(), { ...claims, read: [[]] }), unverified],
   ['is unsigned', `${encodeToken({ alg: 'none' }, claims)}.`, 'must be one of ES256'],
   ['lost its signature', sign().replace(/[^.]+$/, ''), unverified],
@@ -125,7 +125,7 @@ test.skipIf(lacksPython).each(keys)(
 );
 
 test('unmodified Deno reads with a valid token, and shows why another is refused', async () => {
-  const cases = [['', sign({ note: 'a'.repeat(2800) }), value] as const, ...refused];
+  const cases = [['', sign({ note: 'a'.repeat(8900) }), value] as const, ...refused];
   const callers = groups.flatMap((group) => cases.map(([, token]) => at(group, token)));
   expect(await readInDeno(callers, cluster.group('g1').directory)).toEqual(
     groups.flatMap(() => cases.map((each): unknown => expect.stringContaining(each[2]))),
@@ -324,7 +324,7 @@ describe.each(['open', 'closed'])('while the gRPC port is %s, every front end', 
     });
   });
 
-  test.each([0, 2800])('accepts a token with %i more characters', async (length) => {
+  test.each([0, 8900])('accepts a token with %i more characters', async (length) => {
     expect(await readsUnlike(value, () => sign({ note: 'a'.repeat(length) }))).toEqual([]);
   });
 

@@ -1,4 +1,4 @@
-/** Manages the signing keys of the client's database. */
+/** Manages the signing keys and issuers of the client's database. */
 import { signingKeyMethods } from '../../../api/index.ts';
 import { hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/signing.ts';
@@ -29,6 +29,25 @@ export class SigningKeyClient {
   async remove(id: string): Promise<boolean> {
     const request = { id, requestId: newRequestId() };
     return (await this.#client.call(signingKeyMethods.RemoveSigningKey, request)).existed;
+  }
+
+  async setIssuer(
+    issuer: Omit<wire.ISetIssuerRequest, 'requestId'>,
+  ): Promise<wire.SetIssuerResponse> {
+    return await this.#client.call(signingKeyMethods.SetIssuer, {
+      requestId: newRequestId(),
+      ...issuer,
+    });
+  }
+
+  async listIssuers(): Promise<readonly wire.Issuer[]> {
+    return (await this.#client.call(signingKeyMethods.ListIssuers, {})).issuers;
+  }
+
+  /** Returns false if there is no such issuer. */
+  async removeIssuer(name: string): Promise<boolean> {
+    const request = { name, requestId: newRequestId() };
+    return (await this.#client.call(signingKeyMethods.RemoveIssuer, request)).existed;
   }
 }
 

@@ -95,10 +95,11 @@ export class CallAudit {
     if (token === undefined) return { kind: 'invalidToken', address };
     if ('stored' in token)
       return { kind: 'token', tokenId: token.stored.id, label: token.stored.label, address };
-    const { prefixes, basis } = token;
+    const { subject, basis } = token;
     return {
       kind: 'user',
-      subject: prefixes.user.slice('subject:'.length),
+      subject,
+      ...(basis.issuer && { issuer: basis.issuer.name }),
       keyId: basis.signer.id,
       address,
     };

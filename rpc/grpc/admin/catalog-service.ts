@@ -57,7 +57,9 @@ import type { TokenRequest } from '../../../api/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import type { Action } from '../routes.ts';
-import { SigningKeyService } from './signing-key-service.ts';
+import { fetchKeySet } from '../../http/provider-documents.ts';
+import { IssuerService } from './issuer-service.ts';
+import { SigningKeyService, type KeyServiceDeps } from './signing-key-service.ts';
 import { isRegionName, regionNameRule } from '../../../base/region.ts';
 
 export type CatalogServiceDeps = {
@@ -97,17 +99,23 @@ const searchCharactersMax = 256;
 /** All calls reject with a `KvorumError`. */
 export class CatalogService {
   readonly signingKeys: SigningKeyService;
+  readonly issuers: IssuerService;
   readonly #deps: CatalogServiceDeps;
   readonly #reads: LocalReads;
 
   constructor(deps: CatalogServiceDeps) {
     this.#deps = deps;
     this.#reads = new LocalReads(deps);
-    this.signingKeys = new SigningKeyService({
+    const keyDeps: KeyServiceDeps = {
       reads: this.#reads,
       catalog: () => deps.catalog(),
       write: async (command, deadline) => await this.#write(command, deadline),
       secretHex: deps.secretHex ?? ((byteCount) => randomBytes(byteCount).toString('hex')),
+    };
+    this.signingKeys = new SigningKeyService(keyDeps);
+    this.issuers = new IssuerService({
+      ...keyDeps,
+      fetchKeys: async (url) => await fetchKeySet(url, deps.clock),
     });
   }
 

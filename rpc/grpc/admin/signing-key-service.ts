@@ -20,7 +20,7 @@ import { requireLabel } from '../../codec/catalog-codec.ts';
 import { readPublicKey, requireKeyId } from '../../codec/signing-key-codec.ts';
 import type { Action } from '../routes.ts';
 
-type Deps = {
+export type KeyServiceDeps = {
   readonly reads: LocalReads;
   readonly catalog: () => CatalogReads;
   readonly write: (command: ClientCommand, deadline: MonotonicMs) => Promise<CatalogResult>;
@@ -28,16 +28,16 @@ type Deps = {
 };
 
 export class SigningKeyService {
-  readonly #deps: Deps;
+  readonly #deps: KeyServiceDeps;
 
-  constructor(deps: Deps) {
+  constructor(deps: KeyServiceDeps) {
     this.#deps = deps;
   }
 
   addSigningKey(request: wire.AddSigningKeyRequest): Action<Promise<wire.IAddSigningKeyResponse>> {
     const { label } = request;
     requireLabel(label);
-    const requestId = this.#requestIdOf(request);
+    const requestId = requestIdOf(request, this.#deps);
     return {
       describe: (database) => ({ database, label }),
       describeResult: ({ id, algorithm }) => ({ id, algorithm }),
@@ -79,7 +79,7 @@ export class SigningKeyService {
     request: wire.RemoveSigningKeyRequest,
   ): Action<Promise<wire.IRemoveSigningKeyResponse>> {
     const id = requireKeyId(request.id);
-    const requestId = this.#requestIdOf(request);
+    const requestId = requestIdOf(request, this.#deps);
     return {
       describe: (database) => ({ database, id }),
       run: async (deadline, grant) => {
@@ -98,26 +98,38 @@ export class SigningKeyService {
     };
   }
 
-  /** Authorizes after a strong read, so that a revoked token cannot add a key through a node that lags. */
   async #read(grant: Grant, deadline: MonotonicMs): Promise<readonly SigningKey[]> {
-    if (grant.expiresMs !== undefined)
-      throw new PermissionDeniedError(
-        'a token with an expiry cannot manage signing keys, because a key would outlast the token',
-      );
-    const { database } = grant;
-    const read = (): readonly SigningKey[] => this.#deps.catalog().signingKeysOf(database);
-    const { result } = await this.#deps.reads.run({ kind: 'strong' }, deadline, { database, read });
-    grant.recheck();
-    return result;
+    await authorizeKeyCall(grant, deadline, this.#deps);
+    return this.#deps.catalog().signingKeysOf(grant.database);
   }
+}
 
-  #requestIdOf({ requestId }: { readonly requestId: string }): string {
-    requireValid(
-      /^(?:[0-9a-f]{16})?$/.test(requestId),
-      'The request id must be 16 lowercase hex digits.',
+/** Authorizes after a strong read, so that a revoked token cannot add a key through a node that lags. */
+export async function authorizeKeyCall(
+  grant: Grant,
+  deadline: MonotonicMs,
+  { reads }: KeyServiceDeps,
+): Promise<void> {
+  if (grant.expiresMs !== undefined)
+    throw new PermissionDeniedError(
+      'a token with an expiry cannot manage signing keys or issuers, because they would outlast the token',
     );
-    return requestId || this.#deps.secretHex(8);
-  }
+  await reads.run({ kind: 'strong' }, deadline, {
+    database: grant.database,
+    read: () => undefined,
+  });
+  grant.recheck();
+}
+
+export function requestIdOf(
+  { requestId }: { readonly requestId: string },
+  { secretHex }: KeyServiceDeps,
+): string {
+  requireValid(
+    /^(?:[0-9a-f]{16})?$/.test(requestId),
+    'The request id must be 16 lowercase hex digits.',
+  );
+  return requestId || secretHex(8);
 }
 
 function refusalOf(

@@ -22,7 +22,7 @@ const signingKey = output.mapped(
 );
 
 /** Chosen here, because a relay may repeat the call. */
-function newRequestId(): string {
+export function newRequestId(): string {
   return randomBytes(8).toString('hex');
 }
 

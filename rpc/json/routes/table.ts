@@ -4,6 +4,7 @@ import { indexRoutes } from './indexes.ts';
 import { queueRoutes } from './queues.ts';
 import { readRoutes } from './reads.ts';
 import { scheduleRoutes } from './schedules.ts';
+import { issuerRoutes } from './issuers.ts';
 import { signingKeyRoutes } from './signing-keys.ts';
 import { streamRoutes } from './streams.ts';
 import { writeRoutes } from './writes.ts';
@@ -18,4 +19,5 @@ export const routes: Readonly<Record<string, Route>> = {
   ...scheduleRoutes,
   ...indexRoutes,
   ...signingKeyRoutes,
+  ...issuerRoutes,
 };

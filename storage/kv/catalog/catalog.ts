@@ -49,7 +49,7 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import { SortedMap } from '../sorted-map.ts';
 import { ChangeJournal, type ChangeSource } from './change-journal.ts';
 import { effectsOf, type Stored } from './catalog-effects.ts';
-import type { SigningKey } from './key-ring.ts';
+import type { SigningKey, StoredIssuer } from './key-ring.ts';
 import { KeyRings } from './key-rings.ts';
 import type { TokenLimits } from './token-shares.ts';
 import { Tokens, type TokenOwner } from './tokens.ts';
@@ -110,7 +110,11 @@ export interface CatalogReads {
   countTokens(database: number): number;
   /** Oldest first. A dropped database has none. */
   signingKeysOf(database: number): readonly SigningKey[];
-  /** See `KeyRing.secret`. Undefined until the database gets its first signing key. */
+  /** These three leave out dropped databases. The first two return the oldest first. */
+  issuersOf(database: number): readonly StoredIssuer[];
+  issuersNamed(name: string): readonly StoredIssuer[];
+  allIssuers(): readonly StoredIssuer[];
+  /** See `KeyRing.secret`. Undefined until the database gets its first signing key or issuer. */
   userSecretOf(database: number): string | undefined;
   /** Counts the live databases that have, or have had, a signing key. */
   countKeyRings(): number;
@@ -264,6 +268,18 @@ export class Catalog implements CatalogReads {
     return this.#keyRings.find(database)?.keys ?? [];
   }
 
+  issuersOf(database: number): readonly StoredIssuer[] {
+    return this.#keyRings.find(database)?.issuers ?? [];
+  }
+
+  issuersNamed(name: string): readonly StoredIssuer[] {
+    return this.#keyRings.issuersNamed(name);
+  }
+
+  allIssuers(): readonly StoredIssuer[] {
+    return this.#keyRings.allIssuers();
+  }
+
   userSecretOf(database: number): string | undefined {
     return this.#keyRings.find(database)?.secret;
   }
@@ -364,6 +380,8 @@ export class Catalog implements CatalogReads {
         return this.#keyRings.add(command, at.now);
       case 'removeSigningKey':
         return this.#keyRings.remove(command, at.now);
+      case 'changeIssuer':
+        return this.#keyRings.changeIssuer(command, at.now);
     }
   }
 

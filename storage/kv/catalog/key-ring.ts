@@ -1,7 +1,9 @@
-/** A key ring is the one record with all the signing keys of a database (U-2). */
+/** A key ring is the one record with all the signing keys (U-2) and issuers (U-6) of a database. */
 import {
+  issuersMax,
   signingAlgorithms,
   signingKeysMax,
+  type Issuer,
   type PublicSigningKey,
 } from '../../../api/model/index.ts';
 import * as wire from '../../../protos/gen/storage.ts';
@@ -21,29 +23,63 @@ export type SigningKey = PublicSigningKey & {
   readonly requestId: string;
 };
 
+export type StoredIssuer = Issuer & {
+  readonly database: number;
+  readonly createdAt: number;
+  /** Of the request that set the issuer. */
+  readonly requestId: string;
+  /** Counts the changes of its keys. */
+  readonly revision: number;
+};
+
 export type KeyRing = {
   /** Random, and never shown. It keys the ids of users' sessions and uploads, so it outlives every key. */
   readonly secret: string;
   /** Oldest first. */
   readonly keys: readonly SigningKey[];
+  /** Oldest first. */
+  readonly issuers: readonly StoredIssuer[];
   /** The latest requests that must not take effect again, oldest first: removals, the additions that they undid, and duplicates. */
   readonly retired: readonly wire.RetiredRequest[];
 };
 
 export function encodeKeyRing(ring: KeyRing): RecordText {
-  return encodeMessage(wire.KeyRing, ring);
+  const issuers = ring.issuers.map((issuer) => ({ trust: issuer, ...issuer }));
+  return encodeMessage(wire.KeyRing, { ...ring, issuers });
 }
 
 /** Throws `CorruptionError` if the record is malformed. */
 export function decodeKeyRing(key: KeyText, record: RecordText): KeyRing {
   const database = wordAt(key, keyRingsPrefix.length);
   const ring = decodeMessage(wire.KeyRing, record);
-  const keys = ring.keys.map((stored): SigningKey => {
-    const algorithm = signingAlgorithms.find((name) => name === stored.algorithm);
-    if (algorithm === undefined) throw new CorruptionError('a stored signing key is malformed');
-    return { ...stored, algorithm, database };
+  const keys = decodeKeys(ring.keys, malformed).map((stored) => ({ ...stored, database }));
+  const issuers = ring.issuers.map(({ trust, ...stored }): StoredIssuer => {
+    if (trust === undefined) throw malformed();
+    return { ...stored, ...decodeTrust(trust, malformed), database };
   });
-  return { ...ring, keys };
+  return { ...ring, keys, issuers };
+}
+
+export function decodeKeys<Key extends wire.IssuerKey>(
+  keys: readonly Key[],
+  toError: () => Error,
+): (Key & PublicSigningKey)[] {
+  return keys.map((key) => {
+    const algorithm = signingAlgorithms.find((name) => name === key.algorithm);
+    if (algorithm === undefined) throw toError();
+    return { ...key, algorithm };
+  });
+}
+
+export function decodeTrust(trust: wire.Trust, toError: () => Error): Omit<Issuer, 'name'> {
+  const [read = [], write = []] = [trust.read, trust.write].map((all) =>
+    all.map((prefix) => Uint8Array.from(prefix)),
+  );
+  return { ...trust, keys: decodeKeys(trust.keys, toError), read, write };
+}
+
+function malformed(): Error {
+  return new CorruptionError('a stored signing key is malformed');
 }
 
 export function isRetired({ retired }: KeyRing, requestId: string): boolean {
@@ -66,11 +102,21 @@ export function mergeKeyRings(own: KeyRing, given: KeyRing): KeyRing {
     .filter((key) => !mayHaveRemoved(own, key) && !mayHaveRemoved(given, key))
     .toSorted((a, b) => a.createdAt - b.createdAt)
     .filter((key, at, all) => !all.slice(at + 1).some((newer) => areRivals(key, newer)));
-  return withRetired({ ...given, keys: keys.slice(-signingKeysMax) }, own.retired);
+  const issuers = [...own.issuers, ...given.issuers]
+    .filter((issuer) => !mayHaveRemoved(own, issuer) && !mayHaveRemoved(given, issuer))
+    .toSorted((a, b) => a.createdAt - b.createdAt || a.revision - b.revision)
+    .filter(({ name }, at, all) => !all.slice(at + 1).some((newer) => newer.name === name));
+  return withRetired(
+    { ...given, keys: keys.slice(-signingKeysMax), issuers: issuers.slice(-issuersMax) },
+    own.retired,
+  );
 }
 
-function mayHaveRemoved(ring: KeyRing, { requestId, createdAt }: SigningKey): boolean {
-  if (ring.keys.some((key) => key.requestId === requestId)) return false;
+function mayHaveRemoved(
+  ring: KeyRing,
+  { requestId, createdAt }: SigningKey | StoredIssuer,
+): boolean {
+  if ([...ring.keys, ...ring.issuers].some((each) => each.requestId === requestId)) return false;
   const forgottenUntil = ring.retired.at(-retiredMax)?.retiredAt ?? -1;
   return isRetired(ring, requestId) || createdAt <= forgottenUntil;
 }

@@ -1,12 +1,17 @@
-/** The signing keys of the catalog. The proposer validates a key: apply only compares texts, so it needs no cryptography (N-1). */
+/** The signing keys and issuers of the catalog. The proposer validates a key: apply only compares texts, so it needs no cryptography (N-1). */
 import { signingKeysMax } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { noWrites, type Effects, type Writes } from '../effects.ts';
-import type { AddSigningKeyCommand, RemoveSigningKeyCommand } from '../model/catalog-command.ts';
+import type {
+  AddSigningKeyCommand,
+  ChangeIssuerCommand,
+  RemoveSigningKeyCommand,
+} from '../model/catalog-command.ts';
 import { keyRingsPrefix, textOfWord, wordAt, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import { effectsOf } from './catalog-effects.ts';
+import { changeIssuer } from './issuers.ts';
 import {
   areRivals,
   decodeKeyRing,
@@ -14,6 +19,7 @@ import {
   isRetired,
   withRetired,
   type KeyRing,
+  type StoredIssuer,
 } from './key-ring.ts';
 
 type Host = {
@@ -27,6 +33,8 @@ export class KeyRings {
   readonly #rings = new Map<number, KeyRing>();
   /** The live databases among those. */
   readonly #live = new Set<number>();
+  /** The databases whose rings have an issuer, by its name. No set is empty. */
+  readonly #trusting = new Map<string, Set<number>>();
   readonly #host: Host;
 
   constructor(host: Host) {
@@ -45,6 +53,19 @@ export class KeyRings {
     return this.#live.size;
   }
 
+  /** Of live databases; oldest first. */
+  issuersNamed(name: string): StoredIssuer[] {
+    return [...(this.#trusting.get(name) ?? [])]
+      .flatMap(
+        (database) => this.find(database)?.issuers.filter((each) => each.name === name) ?? [],
+      )
+      .toSorted((a, b) => a.createdAt - b.createdAt || a.database - b.database);
+  }
+
+  allIssuers(): StoredIssuer[] {
+    return [...this.#trusting.keys()].flatMap((name) => this.issuersNamed(name));
+  }
+
   /** Call when the database has been created or dropped. */
   recount(database: number): void {
     if (this.find(database) === undefined) this.#live.delete(database);
@@ -54,7 +75,7 @@ export class KeyRings {
   add(command: AddSigningKeyCommand, now: number): Effects {
     const { database, requestId, id, algorithm, publicKey, label, secret } = command;
     if (!this.#host.isLive(database)) return effectsOf('notFound', '');
-    const ring = this.#rings.get(database) ?? { secret, keys: [], retired: [] };
+    const ring = this.#rings.get(database) ?? emptyRing(secret);
     const rival = ring.keys.find((key) => areRivals(key, command));
     if (rival !== undefined) {
       if (rival.id !== id || rival.publicKey !== publicKey)
@@ -80,6 +101,16 @@ export class KeyRings {
     return this.#store(database, withRetired({ ...ring, keys }, ended));
   }
 
+  changeIssuer(command: ChangeIssuerCommand, now: number): Effects {
+    const { database, name, action } = command;
+    if (!this.#host.isLive(database)) return effectsOf('notFound', '');
+    const ring = this.#rings.get(database) ?? emptyRing(action.kind === 'set' ? action.secret : '');
+    const others = this.issuersNamed(name).filter((each) => each.database !== database);
+    const changed = changeIssuer(ring, command, others, now);
+    if (changed === 'taken') return effectsOf('exists', name);
+    return typeof changed === 'string' ? effectsOf(changed, '') : this.#store(database, changed);
+  }
+
   /** Removes the ring of a dropped database. */
   forget(database: number): Writes {
     return this.#rings.has(database) ? this.putRecord(keyOf(database), undefined) : noWrites;
@@ -94,6 +125,12 @@ export class KeyRings {
       if (before === undefined) this.#host.markChanged(database);
       else this.#host.markRevoked(database);
     }
+    for (const { name } of before?.issuers ?? []) {
+      const databases = this.#trusting.get(name);
+      if (databases?.delete(database) === true && databases.size === 0) this.#trusting.delete(name);
+    }
+    for (const { name } of ring?.issuers ?? [])
+      this.#trusting.set(name, (this.#trusting.get(name) ?? new Set<number>()).add(database));
     if (ring === undefined) this.#rings.delete(database);
     else this.#rings.set(database, ring);
     this.recount(database);
@@ -103,6 +140,10 @@ export class KeyRings {
   #store(database: number, ring: KeyRing): Effects {
     return effectsOf('done', '', this.putRecord(keyOf(database), encodeKeyRing(ring)));
   }
+}
+
+function emptyRing(secret: string): KeyRing {
+  return { secret, keys: [], issuers: [], retired: [] };
 }
 
 function keyOf(database: number): KeyText {

@@ -2,6 +2,7 @@ import { featureVersions, signingAlgorithms } from '../../../api/model/index.ts'
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
+import { decodeKeys, decodeTrust } from '../catalog/key-ring.ts';
 import { decodeCount, decodeTerm, encodeCount, unknown } from '../codec-fields.ts';
 import { joinWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -165,7 +166,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     encode: (command) => command,
     decode(fields) {
       const algorithm = signingAlgorithms.find((name) => name === fields.algorithm);
-      if (algorithm === undefined) throw unknown('a signing key of an unknown algorithm');
+      if (algorithm === undefined) throw unknownAlgorithm();
       return { kind: 'addSigningKey', ...fields, algorithm };
     },
     touches: () => nothing,
@@ -181,7 +182,33 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     touches: ({ database }) => wholeDatabase(database),
     apply,
   },
+  changeIssuer: {
+    since: featureVersions.issuers,
+    // A full disk must keep neither a removal nor a rotation from taking effect.
+    storesMore: false,
+    cost: () => 'exempt',
+    encode: ({ action, ...command }) => ({ ...command, ...action }),
+    decode({ database, requestId, name, trust, mayShare, secret, revision, keys }) {
+      const command = { kind: 'changeIssuer', database, requestId, name } as const;
+      if (trust !== undefined)
+        return {
+          ...command,
+          action: { kind: 'set', trust: decodeTrust(trust, unknownAlgorithm), mayShare, secret },
+        };
+      if (revision === undefined) return { ...command, action: { kind: 'remove' } };
+      return {
+        ...command,
+        action: { kind: 'refresh', revision, keys: decodeKeys(keys, unknownAlgorithm) },
+      };
+    },
+    touches: ({ database }) => wholeDatabase(database),
+    apply,
+  },
 };
+
+function unknownAlgorithm(): Error {
+  return unknown('a signing key of an unknown algorithm');
+}
 
 function apply(command: Change, at: ApplyPosition, state: Executor): Effects {
   const { catalog, version, find } = state;

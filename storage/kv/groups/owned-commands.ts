@@ -69,6 +69,7 @@ export function ownedPartOf(
     case 'revokeToken':
     case 'addSigningKey':
     case 'removeSigningKey':
+    case 'changeIssuer':
       // An operator may need a new admin token in order to reconnect.
       return onlyIf(directory.isAuthority || directory.isIsolated);
     case 'replaceDatabase':

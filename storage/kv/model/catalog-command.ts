@@ -3,6 +3,7 @@
  * ids, which makes the commands idempotent.
  */
 import type {
+  Issuer,
   PublicSigningKey,
   Replacement,
   TokenKind,
@@ -33,9 +34,29 @@ export type RemoveSigningKeyCommand = KeyChange & {
   readonly id: string;
 };
 
+type IssuerAction =
+  /** `mayShare`: other databases may trust the same name. `secret`: as for a signing key. */
+  | {
+      readonly kind: 'set';
+      readonly trust: Omit<Issuer, 'name'>;
+      readonly mayShare: boolean;
+      readonly secret: string;
+    }
+  /** The request id is that of the issuer. Does nothing unless the issuer has this revision. */
+  | { readonly kind: 'refresh'; readonly revision: number; readonly keys: Issuer['keys'] }
+  | { readonly kind: 'remove' };
+
+/** With `exists`, the result has the name if another database trusts the issuer. */
+export type ChangeIssuerCommand = Omit<KeyChange, 'id'> & {
+  readonly kind: 'changeIssuer';
+  readonly name: string;
+  readonly action: IssuerAction;
+};
+
+type KeyRingCommand = AddSigningKeyCommand | RemoveSigningKeyCommand | ChangeIssuerCommand;
+
 export type CatalogCommand =
-  | AddSigningKeyCommand
-  | RemoveSigningKeyCommand
+  | KeyRingCommand
   | (Replacement & { readonly kind: 'replaceDatabase'; readonly origin?: Origin })
   | {
       readonly kind: 'createDatabase';
@@ -90,11 +111,13 @@ export type CatalogResult = {
 };
 
 /** Returns true if the command only changes who has access. */
-export function changesAccess({ kind }: { readonly kind: string }): boolean {
+export function changesAccess(command: { readonly kind: string }): boolean {
   return (
-    kind === 'createToken' ||
-    kind === 'revokeToken' ||
-    kind === 'addSigningKey' ||
-    kind === 'removeSigningKey'
+    command.kind === 'createToken' || command.kind === 'revokeToken' || changesKeyRing(command)
   );
+}
+
+export function changesKeyRing(command: { readonly kind: string }): command is KeyRingCommand {
+  const { kind } = command;
+  return kind === 'addSigningKey' || kind === 'removeSigningKey' || kind === 'changeIssuer';
 }

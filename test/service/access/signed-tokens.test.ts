@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { assert, expect, test, vi } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
-import { asWallMs } from '../../../base/brand.ts';
 import { isSignedBy } from '../../../service/access/signature.ts';
 import { SignedTokens } from '../../../service/access/signed-tokens.ts';
 import { CatalogFixture } from '../../support/rpc/catalog-fixture.ts';
@@ -22,8 +21,8 @@ function setUp(check = isSignedBy) {
   const time = { wall: 1_000_000, log: 0 };
   const tokens = new SignedTokens({
     catalog: () => fixture.catalog,
-    clock: { wall: () => asWallMs(time.wall) },
-    state: () => ({ now: time.log, indexOfKey: () => undefined, indexOfRange: () => undefined }),
+    now: () => Math.max(time.wall, time.log),
+    state: () => ({ indexOfKey: () => undefined, indexOfRange: () => undefined }),
     isSignedBy: check,
   });
   const accept = async (text: string) => {

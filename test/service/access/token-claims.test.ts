@@ -36,7 +36,7 @@ test.each<[string, object]>([
   ['cannot be represented exactly', { read: [['users', 2 ** 60]] }],
   ['"read" has an invalid key part', { read: [[{ $bigint: '9'.repeat(1000) }]] }],
   ['"read" may have 64 prefixes', { read: Array.from({ length: 65 }, () => ['a']) }],
-  ['4096 are allowed', { note: 'a'.repeat(3100) }],
+  ['12288 are allowed', { note: 'a'.repeat(9300) }],
 ])('explains: %s', (text, claims) => {
   expect(parse({ ...good, ...claims })).toEqual(problem(text));
 });

@@ -160,7 +160,7 @@ test.each([
   const { send, lines } = setUp();
   expect(await send(name, bytes(Buffer.of(0x0f)), 'read-secret')).toBe('the token is read-only');
   expect(lines).toMatchObject(
-    /DeadLetters|Cancel|Purge|Index|SigningKey/.test(name) ? [{ outcome: 'refused' }] : [],
+    /DeadLetters|Cancel|Purge|Index|SigningKey|Issuer/.test(name) ? [{ outcome: 'refused' }] : [],
   );
 });
 
@@ -169,25 +169,24 @@ test('the manual lists every action', () => {
   expect(actions.filter(([, { action }]) => !page.includes(`\`${action}\``))).toEqual([]);
 });
 
-test.each(actions.filter(([name]) => !/DeadLetters|Cancel|Purge|Index|SigningKey/.test(name)))(
-  'a refused %s is logged with its caller',
-  async (name, { action }) => {
-    const { send, lines } = setUp();
-    for (const token of ['', 'wrong-secret', 'shop-secret'])
-      await send(name, bytes(Buffer.of()), token);
-    expect(lines).toMatchObject([
-      {
-        action,
-        outcome: 'refused',
-        code: 'UNAUTHENTICATED',
-        actor: { kind: 'anonymous', address },
-      },
-      { action, outcome: 'refused', actor: { kind: 'invalidToken', address } },
-      { action, outcome: 'refused', code: 'PERMISSION_DENIED', actor: { tokenId: tokenIdOf(2) } },
-    ]);
-    expect(JSON.stringify(lines)).not.toContain('secret');
-  },
-);
+test.each(
+  actions.filter(([name]) => !/DeadLetters|Cancel|Purge|Index|SigningKey|Issuer/.test(name)),
+)('a refused %s is logged with its caller', async (name, { action }) => {
+  const { send, lines } = setUp();
+  for (const token of ['', 'wrong-secret', 'shop-secret'])
+    await send(name, bytes(Buffer.of()), token);
+  expect(lines).toMatchObject([
+    {
+      action,
+      outcome: 'refused',
+      code: 'UNAUTHENTICATED',
+      actor: { kind: 'anonymous', address },
+    },
+    { action, outcome: 'refused', actor: { kind: 'invalidToken', address } },
+    { action, outcome: 'refused', code: 'PERMISSION_DENIED', actor: { tokenId: tokenIdOf(2) } },
+  ]);
+  expect(JSON.stringify(lines)).not.toContain('secret');
+});
 
 test('a revoked token adds no signing key through a node that lags', async () => {
   const { send, gateway, fixture, lines } = setUp();

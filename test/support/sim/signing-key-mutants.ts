@@ -1,7 +1,13 @@
-/** Mutants of signing keys (U-2). */
+/** Mutants of signing keys (U-2) and issuers (U-6). */
 import type { SimMutant } from './apply-mutant.ts';
 
 const mutants: readonly Omit<SimMutant, 'seedsMax'>[] = [
+  {
+    rule: 'U-6: a late retry brings back a removed issuer',
+    file: 'storage/kv/catalog/issuers',
+    find: `retiring(old.requestId, requestId)`,
+    replace: `retiring(requestId)`,
+  },
   {
     rule: 'U-2: a late retry brings back a removed signing key',
     file: 'storage/kv/catalog/key-rings',

@@ -47,6 +47,11 @@ const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
       runbook: 'an-index-has-failed',
     },
   ],
+  [
+    'ISSUER_UNREACHABLE',
+    { severity: 'warning', command: null, runbook: 'an-issuer-is-unreachable' },
+  ],
+  ['LOG_TIME_AHEAD', { severity: 'warning', command: null, runbook: 'clocks' }],
   ['ADDRESS_OUTDATED', { severity: 'warning', command: null, runbook: 'move-a-node' }],
 ]);
 /** For a warning of a later version. */

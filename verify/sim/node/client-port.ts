@@ -40,12 +40,14 @@ export function openClientPort(
     stores,
     groups,
     hasState,
+    tokenTime,
   }: NodeParts,
   { host, onFatal }: { readonly host: Host; readonly onFatal: (error: unknown) => void },
 ): ClientPort {
   const access = new CatalogAccess({
     clusterId,
     hasState,
+    tokenTime,
     gateway,
     clock: host.clock,
     catalog: () => stores.stateMachine.catalog,

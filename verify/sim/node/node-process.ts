@@ -278,6 +278,15 @@ export class NodeProcess {
     this.watches = new WatchService({ watch: streams.watches, gateway, clock });
     this.changes = new ChangesService({ changes: streams.changes, gateway, clock });
     this.queues = streams.queues;
+    const { signingKeys, issuers } = new CatalogService({
+      gateway,
+      clock,
+      random,
+      clusterId,
+      catalog,
+      groups: parts.groups.catalog,
+      secretHex: (byteCount) => '00'.repeat(byteCount),
+    });
     this.#routes = routesOf([
       this.service,
       this.blobs,
@@ -285,15 +294,8 @@ export class NodeProcess {
       new ScheduleService({ gateway, clock, queues: this.queues }),
       new IndexService({ gateway, clock, queues: this.queues }),
       new CatalogService({ gateway, clock, random, clusterId, catalog }),
-      new CatalogService({
-        gateway,
-        clock,
-        random,
-        clusterId,
-        catalog,
-        groups: parts.groups.catalog,
-        secretHex: (byteCount) => '00'.repeat(byteCount),
-      }).signingKeys,
+      signingKeys,
+      issuers,
     ]);
   }
 

@@ -212,7 +212,7 @@ export class ClientOracle {
     );
     if (command?.kind === 'revokeToken' && token?.startsWith('done') === true)
       this.access.onLost(entry.index);
-    if (command?.kind === 'removeSigningKey')
+    if (command?.kind === 'removeSigningKey' || command?.kind === 'changeIssuer')
       this.access.onLost(entry.index, this.catalog.slotOf(command.database));
     const dropped =
       command?.kind === 'dropDatabase' ? this.catalog.numberOf(command.id) : undefined;

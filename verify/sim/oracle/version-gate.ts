@@ -37,6 +37,8 @@ export class VersionGate {
       this.#findings.report('N-6', `entry ${index} has a range check before cluster version 4`);
     if (command.kind.endsWith('SigningKey') && this.version < 4)
       this.#findings.report('N-6', `entry ${index} has a signing key before cluster version 4`);
+    if (command.kind === 'changeIssuer' && this.version < 5)
+      this.#findings.report('N-6', `entry ${index} has an issuer before cluster version 5`);
     if (command.kind === 'recordBackup' && command.progress.running && this.version < 5)
       this.#findings.report('N-6', `entry ${index} has a running backup before cluster version 5`);
     if (command.kind === 'leaseMessages' && this.version < 5)
@@ -47,6 +49,8 @@ export class VersionGate {
       this.#findings.report('N-6', `entry ${index} has an index before cluster version 3`);
     if (command.kind === 'createIndex' && (command.depth ?? command.where) && this.version < 4)
       this.#findings.report('N-6', `entry ${index} has a selective index before cluster version 4`);
+    if (command.kind === 'createIndex' && command.leadingParts !== undefined && this.version < 5)
+      this.#findings.report('N-6', `entry ${index} has leading parts before cluster version 5`);
     if ((command.kind === 'setQuota' || command.kind === 'addReads') && this.version < 3)
       this.#findings.report('N-6', `entry ${index} has ${command.kind} before cluster version 3`);
     if (command.kind === 'atomic' && this.version < 3) {

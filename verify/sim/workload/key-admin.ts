@@ -1,15 +1,17 @@
 /**
- * Adds and removes a database's signing keys through any node, one change at a time, while earlier requests arrive again.
- * Every list must show exactly the acknowledged changes (U-2).
+ * Adds and removes a database's signing keys and issuers through any node, one change at a time, while earlier requests arrive again.
+ * Every list must show exactly the acknowledged changes (U-2, U-6).
  */
 import { signingKeyMethods, type Method } from '../../../api/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { Random } from '../../../base/random.ts';
 import type { World } from '../groups/world.ts';
 import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 import type { User } from './client.ts';
 import { callMethod, ignoreCallError } from './single-call.ts';
 
-const { AddSigningKey, ListSigningKeys, RemoveSigningKey } = signingKeyMethods;
+const { AddSigningKey, ListSigningKeys, RemoveSigningKey, SetIssuer, ListIssuers, RemoveIssuer } =
+  signingKeyMethods;
 const ids = ['a', 'b', 'c'];
 /** Fewer than the requests that a database remembers. */
 const changesMax = 90;
@@ -27,12 +29,15 @@ export class KeyAdmin implements User {
   readonly #database: number;
   readonly #deps: Deps;
   readonly #random: Random;
+  /** It manages issuers in place of signing keys. */
+  readonly #hasIssuers: boolean;
   #isStopped = false;
 
   constructor(database: number, deps: Deps) {
     this.#database = database;
     this.#deps = deps;
     this.#random = streamOf(deps.seed, 'key admin');
+    this.#hasIssuers = chance(streamOf(deps.seed, 'key admin: issuers'), 0.4);
   }
 
   start(): void {
@@ -53,22 +58,43 @@ export class KeyAdmin implements User {
       const id = pick(random, ids);
       const request = { id, requestId: String(changes.length).padStart(16, '0') };
       if (!expected.delete(id)) expected.add(id);
-      const change: () => Promise<object> = expected.has(id)
-        ? () => this.#call(AddSigningKey, { publicKey: publicKeyOf(id), ...request })
-        : () => this.#call(RemoveSigningKey, request);
+      const isAdded = expected.has(id);
+      const change = async (): Promise<object> => await this.#change(request, isAdded);
       await this.#insist(change);
       changes.push(change);
-      const listed = await this.#insist(() => this.#call(ListSigningKeys, {}));
+      const listed = await this.#insist(() => this.#list());
       if (listed === undefined) return;
-      const [found, wanted] = [listed.keys.map((key) => key.id).join(), [...expected].join()];
+      const [found, wanted] = [listed.join(), [...expected].join()];
       findings.require(
         found === wanted,
-        'U-2',
-        () => `the signing keys are "${found}", but "${wanted}" were acknowledged`,
+        this.#hasIssuers ? 'U-6' : 'U-2',
+        () => `the list is "${found}", but "${wanted}" were acknowledged`,
       );
       if (chance(random, 0.5)) void pick(random, changes)().catch(ignoreCallError);
       await cluster.scheduler.sleep(between(random, 0, restMsMax));
     }
+  }
+
+  async #change(
+    request: { readonly id: string; readonly requestId: string },
+    isAdded: boolean,
+  ): Promise<object> {
+    const { id: name, requestId } = request;
+    const publicKey = publicKeyOf(name);
+    if (!this.#hasIssuers)
+      return await (isAdded
+        ? this.#call(AddSigningKey, { publicKey, ...request })
+        : this.#call(RemoveSigningKey, request));
+    const terms = { audiences: ['app'], keys: publicKey, read: [encodeKey(['$sub'])] };
+    return await (isAdded
+      ? this.#call(SetIssuer, { name, requestId, ...terms })
+      : this.#call(RemoveIssuer, { name, requestId }));
+  }
+
+  async #list(): Promise<readonly string[]> {
+    return this.#hasIssuers
+      ? (await this.#call(ListIssuers, {})).issuers.map(({ name }) => name)
+      : (await this.#call(ListSigningKeys, {})).keys.map(({ id }) => id);
   }
 
   /** Returns undefined once stopped. */

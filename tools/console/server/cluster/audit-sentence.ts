@@ -54,6 +54,8 @@ const phrases: Readonly<Record<string, string>> = {
   'backup.save': 'save saved a backup[ of the database $database]',
   'signingKey.add': 'add added the signing key[ $id][ to the database $database]',
   'signingKey.remove': 'remove removed the signing key[ $id][ from the database $database]',
+  'issuer.set': 'trust trusted the issuer[ $name][ in the database $database]',
+  'issuer.remove': 'remove removed the issuer[ $name][ from the database $database]',
   'index.create': 'declare declared the index[ $name][ on $on][ in the database $database]',
   'index.drop': 'drop dropped the index[ $name][ in the database $database]',
   'range.delete': 'delete deleted keys[ in the database $database][: $ranges]',

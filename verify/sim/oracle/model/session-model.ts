@@ -75,6 +75,7 @@ export class SessionModel {
       case 'revokeToken':
       case 'addSigningKey':
       case 'removeSigningKey':
+      case 'changeIssuer':
       case 'reclaimRanges':
       case 'beginBlob':
       case 'writeBlob':

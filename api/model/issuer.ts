@@ -1,0 +1,84 @@
+/** An identity provider whose tokens a database accepts (U-6). Needs cluster version 5. */
+import type { PublicSigningKey } from './catalog.ts';
+import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
+
+/** For each database. Apply enforces this limit, so changing it needs a new cluster version. */
+export const issuersMax = 4;
+export const issuerAudiencesMax = 8;
+export const issuerKeysMax = 16;
+/** For reading, and again for writing. */
+export const issuerPrefixesMax = 16;
+const prefixBytesMax = 512;
+const textCharactersMax = 512;
+
+export type Issuer = {
+  /** The `iss` of its tokens. */
+  readonly name: string;
+  /** A token must be for one of these. */
+  readonly audiences: readonly string[];
+  /** Where the nodes fetch the keys. Empty if the keys are fixed. */
+  readonly keysUrl: string;
+  readonly keys: readonly PublicSigningKey[];
+  /** Encoded keys. A string part such as `$sub` stands for a claim, and `$$` begins a part with a literal `$`. */
+  readonly read: readonly Uint8Array[];
+  readonly write: readonly Uint8Array[];
+};
+
+/** Returns why no database can trust this issuer, or undefined if it is valid. */
+export function validateIssuer(issuer: Omit<Issuer, 'keys'>): string | undefined {
+  const { name, audiences, keysUrl, read, write } = issuer;
+  if (!isText(name))
+    return `The issuer must be the "iss" of its tokens, in 1 to ${textCharactersMax} printable characters.`;
+  if (audiences.length === 0 || audiences.length > issuerAudiencesMax || !audiences.every(isText))
+    return `An issuer needs 1 to ${issuerAudiencesMax} audiences, each the "aud" of its tokens. Otherwise tokens for other applications would be accepted.`;
+  if (read.length + write.length === 0)
+    return 'An issuer needs a prefix that its users may read or write.';
+  if (Math.max(read.length, write.length) > issuerPrefixesMax)
+    return `An issuer may have ${issuerPrefixesMax} prefixes for reading, and as many for writing.`;
+  for (const prefix of [...read, ...write]) {
+    const decoded = decodeKey(prefix);
+    if (decoded.kind !== 'key' || prefix.length > prefixBytesMax)
+      return `A prefix must be a key of at most ${prefixBytesMax} bytes.`;
+    if (decoded.parts.includes('$'))
+      return 'A "$" in a prefix needs the name of a claim, as in "$sub".';
+  }
+  return keysUrl === '' ? undefined : validateKeysUrl(keysUrl);
+}
+
+/** Whoever could alter the response could sign in as any user. */
+export function validateKeysUrl(text: string): string | undefined {
+  const url = isText(text) && URL.canParse(text) ? new URL(text) : undefined;
+  const isLoopback = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(url?.hostname ?? '');
+  const isSafe = url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback);
+  return isSafe && url.username + url.password === ''
+    ? undefined
+    : 'The URL of the keys must begin with https://, or with http:// on this machine, and have no password.';
+}
+
+/** Returns a text that is equal for two issuers exactly if they differ at most in their keys. */
+export function termsOfIssuer({ name, audiences, keysUrl, read, write }: Issuer): string {
+  const prefixes = [read, write].map((keys) => keys.map((key) => key.join()));
+  return JSON.stringify([name, audiences, keysUrl, prefixes]);
+}
+
+/** Returns the prefixes with their claims filled in. A prefix whose claim is missing is left out. */
+export function fillPrefixes(
+  prefixes: readonly Uint8Array[],
+  findClaim: (name: string) => KeyPart | undefined,
+): Uint8Array[] {
+  return prefixes.flatMap((prefix) => {
+    const decoded = decodeKey(prefix);
+    if (decoded.kind !== 'key') return [];
+    const parts = decoded.parts.map((part) => {
+      if (typeof part !== 'string' || !part.startsWith('$')) return part;
+      return part.startsWith('$$') ? part.slice(1) : findClaim(part.slice(1));
+    });
+    return parts.every((part) => part !== undefined) ? [encodeKey(parts)] : [];
+  });
+}
+
+function isText(text: string): boolean {
+  return (
+    text.length <= textCharactersMax && /^[^\p{C}\uFFFD]+$/u.test(text) && text === text.trim()
+  );
+}

@@ -1,0 +1,141 @@
+/** The calls of the SigningKeys service about issuers (U-6). They are authorized and committed like those about keys. */
+import {
+  AlreadyExistsError,
+  CatalogFullError,
+  DatabaseNotFoundError,
+  PermissionDeniedError,
+} from '../../../api/index.ts';
+import { issuersMax, validateIssuer, type Issuer } from '../../../api/model/index.ts';
+import { requireValid } from '../../../api/wire/index.ts';
+import type { MonotonicMs } from '../../../base/brand.ts';
+import type * as wire from '../../../protos/gen/signing.ts';
+import type { Grant } from '../../../service/index.ts';
+import type { CatalogResult, StoredIssuer } from '../../../storage/index.ts';
+import { encodeKeyPath } from '../../codec/json-codec.ts';
+import { readKeySet } from '../../codec/signing-key-codec.ts';
+import type { Action } from '../routes.ts';
+import { authorizeKeyCall, requestIdOf, type KeyServiceDeps } from './signing-key-service.ts';
+
+type Deps = KeyServiceDeps & { readonly fetchKeys: (url: string) => Promise<Issuer['keys']> };
+
+export class IssuerService {
+  readonly #deps: Deps;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  setIssuer(request: wire.SetIssuerRequest): Action<Promise<wire.ISetIssuerResponse>> {
+    const { name, audiences, keysUrl, read, write } = request;
+    const problem = validateIssuer(request);
+    requireValid(problem === undefined, problem ?? '');
+    requireValid(
+      (keysUrl === '') !== (request.keys === ''),
+      'Give either the keys of the issuer, or their URL.',
+    );
+    const requestId = requestIdOf(request, this.#deps);
+    return {
+      describe: (database) => ({
+        database,
+        name,
+        audiences,
+        keysUrl,
+        read: read.map(encodeKeyPath),
+        write: write.map(encodeKeyPath),
+      }),
+      run: async (deadline, grant) => {
+        await authorizeKeyCall(grant, deadline, this.#deps);
+        const { database, isAdmin = false } = grant;
+        if (keysUrl !== '' && !isAdmin)
+          throw new PermissionDeniedError(
+            'the nodes will call the URL of the keys, so this needs an admin token; or give the keys themselves',
+          );
+        const keys =
+          keysUrl === '' ? readKeySet(request.keys) : await this.#deps.fetchKeys(keysUrl);
+        // The token may have been revoked during the fetch.
+        grant.recheck();
+        const trust = { audiences, keysUrl, keys, read, write };
+        const action = {
+          kind: 'set',
+          trust,
+          mayShare: isAdmin,
+          secret: this.#deps.secretHex(16),
+        } as const;
+        const result = await this.#deps.write(
+          { kind: 'changeIssuer', database, requestId, name, action },
+          deadline,
+        );
+        if (result.outcome !== 'done') throw refusalOf(result, isAdmin);
+        return { keyIds: keys.map(({ id }) => id) };
+      },
+    };
+  }
+
+  async listIssuers(
+    _: unknown,
+    deadline: MonotonicMs,
+    grant: Grant,
+  ): Promise<wire.IListIssuersResponse> {
+    await authorizeKeyCall(grant, deadline, this.#deps);
+    return { issuers: this.#deps.catalog().issuersOf(grant.database).map(toWireIssuer) };
+  }
+
+  removeIssuer(request: wire.RemoveIssuerRequest): Action<Promise<wire.IRemoveIssuerResponse>> {
+    const { name } = request;
+    const requestId = requestIdOf(request, this.#deps);
+    requireValid(name !== '' && name.length <= 1024, 'Give the issuer as the list shows it.');
+    return {
+      describe: (database) => ({ database, name }),
+      run: async (deadline, grant) => {
+        await authorizeKeyCall(grant, deadline, this.#deps);
+        const { database } = grant;
+        const { outcome } = await this.#deps.write(
+          { kind: 'changeIssuer', database, requestId, name, action: { kind: 'remove' } },
+          deadline,
+        );
+        if (outcome === 'exists') throw changedSince();
+        return { existed: outcome === 'done' };
+      },
+    };
+  }
+}
+
+function toWireIssuer({
+  name,
+  audiences,
+  keysUrl,
+  keys,
+  read,
+  write,
+  createdAt,
+}: StoredIssuer): wire.IIssuer {
+  return {
+    name,
+    audiences,
+    keysUrl,
+    keyIds: keys.map(({ id }) => id),
+    read,
+    write,
+    createdMs: createdAt,
+  };
+}
+
+function changedSince(): Error {
+  return new AlreadyExistsError(
+    'the issuer was changed after this request was first applied; send a new request',
+  );
+}
+
+function refusalOf({ outcome, id }: CatalogResult, isAdmin: boolean): Error {
+  if (outcome === 'notFound') return new DatabaseNotFoundError('the database was dropped');
+  if (outcome === 'limit')
+    return new CatalogFullError(
+      `a database can trust at most ${issuersMax} issuers; remove one first`,
+    );
+  if (id === '') return changedSince();
+  return new AlreadyExistsError(
+    isAdmin
+      ? 'another database trusts this issuer with one of these audiences; a token must lead to one database, so give each database its own audience'
+      : 'another database trusts this issuer, so this needs an admin token',
+  );
+}

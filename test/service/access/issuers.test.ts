@@ -1,0 +1,264 @@
+/** The tokens of identity providers (U-6): the catalog, the verification, and the refresh of keys. */
+import * as fc from 'fast-check';
+import { expect, test, vi } from 'vitest';
+import { decodeKey, encodeKey, fillPrefixes, validateIssuer } from '../../../api/model/index.ts';
+import { readKeySet } from '../../../rpc/index.ts';
+import { IssuerKeys, keyRefreshMs } from '../../../service/access/issuer-keys.ts';
+import { SignedTokens } from '../../../service/access/signed-tokens.ts';
+import { decodeCommand, encodeCommand } from '../../../storage/index.ts';
+import { decodeKeyRing, mergeKeyRings } from '../../../storage/kv/catalog/key-ring.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { CatalogFixture, tokenIdOf } from '../../support/rpc/catalog-fixture.ts';
+import { makeKey, signClaims } from '../../support/signing.ts';
+
+const [old, next] = [makeKey('old'), makeKey('next')];
+const name = 'https://id.example/';
+const own = [encodeKey(['users', '$sub'])];
+const trust = {
+  audiences: ['api'],
+  keysUrl: 'https://id.example/keys',
+  keys: [old.stored],
+  read: own,
+  write: own,
+};
+const sign = (claims = {}, { privateKey } = old) =>
+  signClaims(privateKey, { iss: name, aud: 'api', sub: 'ada', exp: 4e9, ...claims });
+const refused = { refusal: expect.stringContaining('no database trusts'), isFinal: false };
+
+const state = () => ({ indexOfKey: () => undefined, indexOfRange: () => undefined });
+
+function setUp(changes = {}) {
+  const fixture = new CatalogFixture();
+  fixture.clusterVersion = 5;
+  fixture.createDatabases('shop', 'blog');
+  let requestCount = 0;
+  const apply = (command) => fixture.apply(decodeCommand(encodeCommand(command))).outcome;
+  const change = (database, action, requestId = tokenIdOf(++requestCount), issuer = name) =>
+    apply({ kind: 'changeIssuer', database, requestId, name: issuer, action });
+  const set = (database, others = {}, requestId?, mayShare = true) =>
+    change(
+      database,
+      { kind: 'set', trust: { ...trust, ...others }, mayShare, secret: 's' },
+      requestId,
+    );
+  set(1, changes);
+  const clock = new ManualClock();
+  const provider = {
+    isInCharge: true,
+    fetchKeys: vi.fn<(...args: any[]) => unknown>(() => Promise.resolve([old.stored])),
+  };
+  const catalog = () => fixture.catalog;
+  const logger = {
+    info: vi.fn<(...args: any[]) => unknown>(),
+    warn: vi.fn<(...args: any[]) => unknown>(),
+  };
+  const keys = new IssuerKeys({
+    catalog,
+    clock,
+    logger,
+    fetchKeys: provider.fetchKeys,
+    write: (command) => Promise.resolve(apply(command)),
+    isInCharge: () => provider.isInCharge,
+  });
+  const tokens = new SignedTokens({
+    catalog,
+    now: () => 0,
+    state,
+    refreshKeys: (issuer) => keys.refreshForToken(issuer),
+  });
+  return { fixture, change, set, clock, provider, keys, tokens };
+}
+
+test.each([
+  ['Auth0', { aud: ['api', `${name}userinfo`], azp: 'client', scope: 'openid' }],
+  ['Clerk', { aud: undefined, azp: 'api', sid: 'session' }],
+  ['Cognito', { aud: undefined, client_id: 'api' }],
+  ['Keycloak', { aud: ['account', 'api'], realm_access: { roles: ['user'] } }],
+  ['Supabase', { role: 'authenticated', user_metadata: {}, read: true }],
+  ['a user who chooses claims', { read: [[]], write: [[]] }],
+])('a token like those of %s opens the prefixes of its user, and no others', async (_, claims) => {
+  const { database, prefixes } = await setUp().tokens.verify(sign(claims));
+  expect([
+    database,
+    ...['ada', 'bob', '$sub'].map((user) => prefixes.covers(encodeKey(['users', user]))),
+  ]).toEqual([1, true, false, false]);
+});
+
+test.each([
+  { iss: 'https://id.example' },
+  { iss: [name] },
+  { aud: 'other' },
+  { aud: 'other', azp: 'api' },
+  { aud: 'shop' },
+  { aud: undefined },
+])('a token with %j is refused, and causes no fetch', async (claims) => {
+  const { tokens, provider } = setUp();
+  expect(await tokens.verify(sign(claims))).toHaveProperty('refusal');
+  expect(provider.fetchKeys).not.toHaveBeenCalled();
+});
+
+test.each([
+  ['$org', { org: 'a/b' }, 'a/b'],
+  ['$org', { org: 7 }, 7],
+  ['$https://a.example/org', { 'https://a.example/org': 'x' }, 'x'],
+  ['$meta.org.id', { meta: { org: { id: 'x' } } }, 'x'],
+  ['$$org', {}, '$org'],
+  ...[undefined, null, '', ['x'], { x: 1 }, true, 1.5, 2 ** 60, '\uD800'].map((org) => [
+    '$org',
+    { org },
+    undefined,
+  ]),
+])('%s with %j is %j', async (part, claims, filled) => {
+  const { prefixes } = await setUp({ read: [encodeKey(['orgs', part])] }).tokens.verify(
+    sign(claims),
+  );
+  const covers = (...key) => prefixes.covers(encodeKey(['orgs', ...key]));
+  expect([covers(), covers(''), covers(filled ?? 'x')]).toEqual([
+    false,
+    false,
+    filled !== undefined,
+  ]);
+});
+
+test('any claim fills exactly one key part', () => {
+  fc.assert(
+    fc.property(fc.string({ unit: 'binary' }), (claim) => {
+      const [prefix] = fillPrefixes([encodeKey(['a', '$x', 'b'])], () => claim);
+      expect(decodeKey(prefix)).toMatchObject({ parts: ['a', claim, 'b'] });
+    }),
+    { seed: 6 },
+  );
+});
+
+test("a token leads to one database, and no tenant can take another's users", async () => {
+  const { fixture, set, change, tokens } = setUp();
+  expect([
+    set(2),
+    set(2, { audiences: ['blog'] }, undefined, false),
+    set(2, { audiences: ['blog', 'shop'] }),
+  ]).toEqual(['exists', 'exists', 'done']);
+  expect(await tokens.verify(sign({ aud: 'blog' }))).toMatchObject({ database: 2 });
+  fixture.addSigningKey(1, old.stored);
+  const [ofKey, ofIssuer] = [
+    await tokens.verify(sign({ aud: 'shop' })),
+    await tokens.verify(sign()),
+  ];
+  expect([
+    ofKey.database,
+    ofIssuer.database,
+    ofKey.prefixes.user === ofIssuer.prefixes.user,
+  ]).toEqual([1, 1, false]);
+  fixture.dropDatabase(1);
+  expect([tokens.refusalOf(ofIssuer), set(2)]).toEqual([refused, 'done']);
+  const add = (issuer) =>
+    change(2, { kind: 'set', trust, mayShare: false, secret: '' }, undefined, issuer);
+  expect(['a', 'b', 'c', 'd'].map(add)).toEqual(['done', 'done', 'done', 'limit']);
+});
+
+test('the same terms end no token, other terms do, and a late retry undoes nothing', async () => {
+  const { set, change, tokens } = setUp();
+  const access = await tokens.verify(sign());
+  expect([set(1, {}, 'same'), tokens.refusalOf(access)]).toEqual(['done', undefined]);
+  expect([set(1, { read: [] }, 'narrow'), tokens.refusalOf(access)]).toEqual(['done', refused]);
+  expect([set(1, {}, 'same'), set(1, {}, tokenIdOf(1))]).toEqual(['exists', 'exists']);
+  expect((await tokens.verify(sign())).prefixes.covers(encodeKey(['users', 'ada']))).toBe(false);
+  expect([change(1, { kind: 'remove' }, 'removal'), set(1, { read: [] }, 'narrow')]).toEqual([
+    'done',
+    'exists',
+  ]);
+  expect(await tokens.verify(sign())).toEqual(refused);
+  expect([set(1), change(1, { kind: 'remove' }, 'removal')]).toEqual(['done', 'exists']);
+});
+
+test('after two histories, the newer keys and a removal hold (Z-15)', () => {
+  const { fixture, change } = setUp();
+  const ring = () => decodeKeyRing(...[...fixture.stored].find(([key]) => key.startsWith('mk')));
+  const first = ring();
+  const refresh = (keys) => change(1, { kind: 'refresh', revision: 0, keys }, tokenIdOf(1));
+  expect([refresh([next.stored]), refresh([old.stored])]).toEqual(['done', 'notFound']);
+  const refreshed = ring();
+  change(1, { kind: 'remove' });
+  for (const [other, issuers] of [
+    [refreshed, refreshed.issuers],
+    [ring(), []],
+  ])
+    expect([mergeKeyRings(first, other).issuers, mergeKeyRings(other, first).issuers]).toEqual([
+      issuers,
+      issuers,
+    ]);
+});
+
+test("the first tokens of a new key share a fetch, and the leader's refresh ends those of a removed key", async () => {
+  const { tokens, provider, clock } = setUp();
+  provider.fetchKeys.mockResolvedValue([next.stored, old.stored]);
+  const accepted = await Promise.all(
+    [sign({}, next), sign({ sub: 'bob' }, next), sign()].map((token) => tokens.verify(token)),
+  );
+  expect(provider.fetchKeys).toHaveBeenCalledOnce();
+  provider.fetchKeys.mockResolvedValue([next.stored]);
+  provider.isInCharge = false;
+  await clock.advance(2 * keyRefreshMs);
+  expect(provider.fetchKeys).toHaveBeenCalledOnce();
+  provider.isInCharge = true;
+  await clock.advance(keyRefreshMs / 2);
+  expect(accepted.map((access) => tokens.refusalOf(access))).toEqual([
+    undefined,
+    undefined,
+    refused,
+  ]);
+});
+
+test('bad tokens cause few fetches, and a provider that hangs or fails delays no valid token', async () => {
+  const { tokens, provider, clock, keys } = setUp();
+  for (let count = 0; count < 10; count += 1)
+    expect(await tokens.verify(sign({ count }, next))).toEqual(refused);
+  expect(provider.fetchKeys).toHaveBeenCalledTimes(3);
+  provider.isInCharge = false;
+  await clock.advance(10_000);
+  let fail;
+  provider.fetchKeys.mockReturnValue(new Promise((_, reject) => (fail = reject)));
+  const waiting = Array.from({ length: 40 }, (_, count) => tokens.verify(sign({ count }, next)));
+  expect(await tokens.verify(sign())).toMatchObject({ database: 1 });
+  await clock.advance(3000);
+  expect(await Promise.all(waiting)).toEqual(waiting.map(() => refused));
+  fail(new Error('it is down'));
+  provider.isInCharge = true;
+  await clock.advance(keyRefreshMs);
+  expect(keys.failures).toEqual([]);
+  await clock.advance(3 * keyRefreshMs);
+  expect([keys.failures, await tokens.verify(sign({ sub: 'bob' }))]).toMatchObject([
+    [{ reason: 'it is down' }],
+    { database: 1 },
+  ]);
+  provider.fetchKeys.mockResolvedValue([old.stored]);
+  await clock.advance(2 * keyRefreshMs);
+  expect(keys.failures).toEqual([]);
+});
+
+test.each([
+  [{ audiences: [] }, 'audiences'],
+  [{ name: ' a' }, '"iss"'],
+  [{ read: [], write: [] }, 'needs a prefix'],
+  [{ read: [encodeKey(['$'])] }, 'name of a claim'],
+  ...[
+    'http://id.example/keys',
+    'http://127.0.0.1.example/',
+    'https://a:b@id.example/',
+    'file:///keys',
+    'keys',
+  ].map((keysUrl) => [{ keysUrl }, 'https://']),
+])('%j is invalid', (changes, problem) => {
+  expect(validateIssuer({ name, ...trust, ...changes })).toContain(problem);
+});
+
+const read = (...keys) =>
+  readKeySet(`\uFEFF${JSON.stringify({ keys }, undefined, 1)}\r\n`).map(({ id }) => id);
+
+test('a key set may have keys for other purposes, but no private key', () => {
+  const jwk = { ...JSON.parse(old.stored.publicKey), kid: 'old' };
+  expect(read({ ...jwk, kid: 'other', use: 'enc' }, { kty: 'oct', k: 'AA' }, null, jwk)).toEqual([
+    'old',
+  ]);
+  expect(() => read()).toThrow('no usable key');
+  expect(() => read(jwk, JSON.parse(next.privateKey))).toThrow('private key');
+});
