@@ -78,3 +78,18 @@ export function isA<Name extends keyof typeof probes>(
     return false;
   }
 }
+
+/** Makes `instanceof` accept the instances of every copy of a class, as when a test mixes `kvorum` and `kvorum-web`. */
+export function matchCopies(type: { readonly prototype: object }, name: string): void {
+  const brand = Symbol.for(`kvorum.${name}`);
+  Object.defineProperty(type.prototype, brand, { value: true });
+  Object.defineProperty(type, Symbol.hasInstance, {
+    value(this: typeof type, value: unknown): boolean {
+      if (typeof value !== 'object' || value === null) return false;
+      // A subclass inherits this method.
+      return this === type
+        ? brand in value
+        : Object.prototype.isPrototypeOf.call(this.prototype, value);
+    },
+  });
+}

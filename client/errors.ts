@@ -1,5 +1,6 @@
 /** The client's error classes. Invalid arguments throw `TypeError` with Deno's messages instead. */
 import { KvorumError } from '../base/errors.ts';
+import { matchCopies } from '../base/realms.ts';
 import { deno } from './internal/deno-runtime.ts';
 
 /**
@@ -8,6 +9,10 @@ import { deno } from './internal/deno-runtime.ts';
  * `cause` is the underlying failure.
  */
 export class OutcomeUnknownError extends KvorumError {
+  static {
+    matchCopies(this, 'OutcomeUnknownError');
+  }
+
   /** The name of the error's class. */
   override readonly name = 'OutcomeUnknownError';
   /** The stable code of this error. */
@@ -20,6 +25,10 @@ export class OutcomeUnknownError extends KvorumError {
 
 /** Thrown by `Kv.changes` when a commit holds a value that this runtime cannot deserialize. `cause` says why. */
 export class UnreadableChangeError extends TypeError {
+  static {
+    matchCopies(this, 'UnreadableChangeError');
+  }
+
   /** The name of the error's class. */
   override readonly name = 'UnreadableChangeError';
   /** The commit's versionstamp. Pass it as `since` to resume after that commit. */
@@ -36,6 +45,10 @@ const BadResourceBase: ErrorConstructor = deno?.errors.BadResource ?? Error;
 
 /** The database or queue is closed. Under Deno it is a `Deno.errors.BadResource`. */
 export class BadResource extends BadResourceBase {
+  static {
+    matchCopies(this, 'BadResource');
+  }
+
   /** The name of the error's class. */
   override readonly name = 'BadResource';
 

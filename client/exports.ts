@@ -53,6 +53,7 @@ export type {
   KvTransactionListOptions,
   KvTransactionOptions,
   KvTransactionReadOptions,
+  KvUser,
   KvWatchListOptions,
   KvWatchOptions,
 } from './types.ts';

@@ -68,6 +68,7 @@ import type {
   KvSetOptions,
   KvStream,
   KvTransactionOptions,
+  KvUser,
   KvWatchListOptions,
   KvWatchOptions,
 } from './types.ts';
@@ -92,11 +93,14 @@ export class Kv {
   readonly #calls: Calls;
   readonly #codec: ValueCodec;
   readonly #scope: Scope;
+  /** Only a database in memory has one. */
+  readonly #openAsUser: Kv['asUser'] | undefined;
   /** Lets a transaction find the delivery of a message, through `KvMessage.atomic`. */
   readonly #deliveries = new WeakMap<object, Delivery>();
 
   /** Use `openKv` to create one. @internal */
-  constructor(calls: Calls) {
+  constructor(calls: Calls, openAsUser?: Kv['asUser']) {
+    this.#openAsUser = openAsUser;
     this.#calls = calls;
     this.#codec = calls.codec;
     this.#scope = calls.scope;
@@ -505,6 +509,21 @@ export class Kv {
     if (time === undefined)
       throw new TypeError("advanceTime needs a database from openKv(':memory:') of 'kvorum'");
     await this.#calls.run(() => time.advance(ms, this.#calls.timeoutOf({})), undefined);
+  }
+
+  /**
+   * For tests: opens a `:memory:` database again, with only the rights of a user. `user` may also be a signed token, whose
+   * signature is not checked. The new handle closes with this one.
+   *
+   * @throws TypeError for any other database.
+   */
+  async asUser(user: KvUser | string): Promise<Kv> {
+    checkArguments('kv.asUser', arguments, this.#scope);
+    this.#calls.checkOpen();
+    const openAsUser = this.#openAsUser;
+    if (openAsUser === undefined)
+      throw new TypeError("asUser needs a database from openKv(':memory:') of 'kvorum'");
+    return await openAsUser(user);
   }
 
   /** Closes the database: pending calls reject and watches end. Throws `BadResource` if it is already closed. */

@@ -6,6 +6,7 @@ import { claimMsMax, claimMsMin } from '../api/queue-limits.ts';
 import { withWall, type TestTime } from '../base/clock.ts';
 import { grpcCodes } from '../base/error-codes.ts';
 import { ClientClock, ProcessHold, SystemRandom } from '../base/system.ts';
+import { report } from './internal/arguments.ts';
 import { Calls } from './internal/calls.ts';
 import type { Kv } from './kv.ts';
 import { headerValue } from './core/header-value.ts';
@@ -19,10 +20,12 @@ import type {
   OpenKvOptions,
   OpenPathOptions,
 } from './target.ts';
+import type { KvUser } from './types.ts';
 import type { KvClient } from './core/client.ts';
 import { Connection } from './core/connection.ts';
 import { isUnavailable, notApplied, KvorumCallError } from './core/errors.ts';
 import { opensLazily } from './internal/markers.ts';
+import { unsignedTokenOf } from './internal/unsigned-token.ts';
 import { lazyClient } from './lazy-client.ts';
 import { TokenSource } from './core/token-source.ts';
 import { TokenUse } from './core/token-use.ts';
@@ -47,7 +50,8 @@ type ConnectDeps = {
   readonly pin?: ClusterPin;
   /** The time limit for reaching a node. Default: that of a call. */
   readonly openMs?: number;
-  /** These three are for an embedded node. */
+  /** The others are for an embedded node. */
+  readonly openAsUser?: Kv['asUser'] | undefined;
   readonly time?: TestTime | undefined;
   readonly openChannel?: (endpoint: string) => Channel;
   readonly closeNode?: (last: Promise<void>) => Promise<void>;
@@ -130,6 +134,7 @@ function toKv({ client, options, spans }: Opened, deps: ConnectDeps): Kv {
   return tracedKv(
     new Calls({ ...options, timeoutMs }, { client, clock, ...nativeRuntime, ...deps }),
     spans,
+    deps.openAsUser,
   );
 }
 
@@ -231,9 +236,14 @@ function fixedToken(token: ConnectOptions['token']): string | undefined {
 function tokenSourceOf({
   token,
   timeoutMs = timeoutMsDefault,
+  strict,
 }: ConnectOptions): TokenSource | undefined {
   if (typeof token !== 'function') return undefined;
-  return new TokenSource(token, { clock: new ClientClock(), timeoutMs });
+  return new TokenSource(token, {
+    clock: new ClientClock(),
+    timeoutMs,
+    onOtherUser: (problem) => report(problem, { strict }),
+  });
 }
 
 async function findRouteWith(
@@ -282,16 +292,33 @@ async function openDirectory(
   // In version 0.1.0, `{ path: ':memory:' }` created a directory, whose data must stay reachable.
   const inMemory = given === memoryPath || (path === memoryPath && !isDataDirectory(path));
   const node = await (inMemory ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
-  const dial = async (): Promise<ReturnType<typeof node.connect>> =>
-    await Promise.resolve(node.connect());
-  const embedded = {
-    ...connectDeps,
-    openChannel: (endpoint: string) => new Channel(endpoint, {}, { clock, dial }),
-    closeNode: node.close,
-    time: node.time,
+  const { time } = node;
+  const open = async (token: string | undefined, own: ConnectDeps): Promise<Kv> => {
+    const dial = async (): Promise<ReturnType<typeof node.connect>> =>
+      await Promise.resolve(node.connect(token));
+    const openChannel = (endpoint: string): Channel => new Channel(endpoint, {}, { clock, dial });
+    const embedded = { ...own, openChannel, time };
+    return toKv(await connect({ ...options, endpoints: [path] }, embedded), embedded);
+  };
+  const users = new Set<Kv>();
+  const openAsUser = async (user: KvUser | string): Promise<Kv> => {
+    const leave = async (last: Promise<void>): Promise<void> =>
+      await last.then(() => void users.delete(kv));
+    const kv = await open(unsignedTokenOf(user, time?.now() ?? 0), {
+      ...newDeps(),
+      closeNode: leave,
+    });
+    users.add(kv);
+    return kv;
+  };
+  const closeNode = async (last: Promise<void>): Promise<void> => {
+    const closing = [...users].map(async (kv) => await kv[Symbol.asyncDispose]());
+    await node.close(
+      closing.length === 0 ? last : Promise.all([last, ...closing]).then(() => undefined),
+    );
   };
   try {
-    return toKv(await connect({ ...options, endpoints: [path] }, embedded), embedded);
+    return await open(undefined, { ...connectDeps, closeNode, openAsUser: time && openAsUser });
   } catch (error) {
     await node.close();
     throw error;

@@ -1,16 +1,10 @@
 /** `kvorum/token`: signs a user's token (U-1) in any runtime that has Web Crypto, without calling the cluster. */
 import { CompactSign, importJWK, type JWK } from 'jose';
-import {
-  signedTokenCharactersMax,
-  signedTokenPrefixesMax,
-  subjectCharactersMax,
-} from '../api/limits.ts';
+import { signedTokenCharactersMax } from '../api/limits.ts';
 import { signingAlgorithms } from '../api/model/index.ts';
-import { keyToJson } from '../api/tagged-json/index.ts';
 import { encodeUtf8 } from '../base/byte-arrays.ts';
-import { reasonOf } from '../base/errors.ts';
-import { checkSignature, isAbsent, type ShapeOf } from './internal/arguments.ts';
-import { decodeStoredKey, encodeParts, partsOf } from './internal/keys.ts';
+import { checkSignature, type ShapeOf } from './internal/arguments.ts';
+import { claimsOf } from './internal/user-claims.ts';
 import type { KvKey } from './types.ts';
 
 /** Whom a token is for, and what it allows. */
@@ -41,56 +35,22 @@ const algorithmByType: Readonly<Record<string, string>> = {
   RSA: 'RS256',
 };
 
-/** Less than `Date.now()`, so that a time is not taken for a duration. */
-const expireInMax = 3653 * 86_400_000;
-
 /**
  * Returns a JWT for one user. `key` is the private JWK that `kvorum signing-key create` printed, as text or parsed.
  * Rejects with a `TypeError` for an invalid argument.
  */
 export async function signToken(key: string | object, options: SignTokenOptions): Promise<string> {
   checkSignature('signToken', { parameters: [null, shape] }, arguments, { strict: true });
-  const claims = JSON.stringify(claimsOf({ ...options }));
+  const claims = JSON.stringify(claimsOf({ ...options }, Date.now(), invalid));
   const { header, privateKey } = await importKey(key);
-  const token = await new CompactSign(encodeUtf8(claims))
+  // Under jsdom, encoded text is no instance of the global `Uint8Array`, which jose requires.
+  const token = await new CompactSign(new Uint8Array(encodeUtf8(claims)))
     .setProtectedHeader(header)
     .sign(privateKey);
   if (token.length <= signedTokenCharactersMax) return token;
   throw invalid(
     `the token has ${token.length} characters, and ${signedTokenCharactersMax} are allowed; use fewer or shorter prefixes`,
   );
-}
-
-function claimsOf({ database, subject, expireIn, read, write }: SignTokenOptions): object {
-  if (!database) throw invalid('"database" must be the name of a database, such as "default"');
-  if (!subject || subject.length > subjectCharactersMax || /\p{Surrogate}/u.test(subject))
-    throw invalid(`"subject" must identify the user, in 1 to ${subjectCharactersMax} characters`);
-  if (!(expireIn > 0 && expireIn <= expireInMax))
-    throw invalid('"expireIn" must be a duration in milliseconds, above 0 and up to 10 years');
-  const now = Date.now();
-  return {
-    aud: database,
-    sub: subject,
-    iat: Math.floor(now / 1000),
-    exp: Math.ceil((now + expireIn) / 1000),
-    read: prefixesOf(read, 'read'),
-    write: prefixesOf(write, 'write'),
-  };
-}
-
-function prefixesOf(keys: unknown, name: string): readonly unknown[] | undefined {
-  if (isAbsent(keys)) return undefined;
-  if (!Array.isArray(keys) || !keys.every((key) => Array.isArray(key)))
-    throw invalid(`"${name}" must be an array of keys, such as [['users', 'ada']]`);
-  if (keys.length > signedTokenPrefixesMax)
-    throw invalid(`"${name}" may have ${signedTokenPrefixesMax} prefixes`);
-  try {
-    // Through the encoding, so that a prefix means what the same key means in a call.
-    const encoded = Array.from(keys, (key) => encodeParts(partsOf(key)));
-    return encoded.map((bytes) => keyToJson(partsOf(decodeStoredKey(bytes))));
-  } catch (error) {
-    throw invalid(`"${name}" has an invalid key part: ${reasonOf(error)}`);
-  }
 }
 
 async function importKey(key: string | object): Promise<{

@@ -368,3 +368,17 @@ export type KvCommitOptions = KvCallOptions & {
   /** Returns the result of each `sum`, `min` and `max` in `values`. */
   returnValues?: boolean | undefined;
 };
+
+/** A user and the user's rights, for `asUser`. The options of `signToken` fit. */
+export type KvUser = {
+  /** Identifies the user. */
+  subject: string;
+  /** The key prefixes that the user may read. */
+  read?: readonly KvKey[] | undefined;
+  /** The key prefixes that the user may write. Writing does not imply reading. */
+  write?: readonly KvKey[] | undefined;
+  /** The milliseconds until the rights expire, in the database's time. Default: 10 years. */
+  expireIn?: number | undefined;
+  /** Ignored. */
+  database?: string | undefined;
+};

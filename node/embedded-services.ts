@@ -7,7 +7,7 @@ import { reasonOf } from '../base/errors.ts';
 import type { WriteOutcome } from '../base/errors.ts';
 import type { LogFields, Logger } from '../base/logger.ts';
 import { ClientServices, InProcessServer, noDialer } from '../rpc/index.ts';
-import { openGuard } from '../service/index.ts';
+import { embeddedGuard } from '../service/index.ts';
 import { NodeEndedError } from '../api/index.ts';
 import type { ClientConnection } from '../net/index.ts';
 import { isStateDamage } from '../storage/index.ts';
@@ -50,8 +50,8 @@ export type EmbeddedLog = (
 export type EmbeddedNode = {
   /** Only a node in memory has one. */
   readonly time?: TestTime;
-  /** Connects to the node's services. After a fatal error every call fails with NODE_ENDED. */
-  readonly connect: () => ClientConnection;
+  /** Connects to the node's services. After a fatal error every call fails with NODE_ENDED. See `embeddedGuard` for the token. */
+  readonly connect: (token?: string) => ClientConnection;
   /**
    * Waits for `last`, during which the node still serves; then releases the node. The last user's `close` makes
    * everything durable and releases the directory. Never rejects; safe to call twice.
@@ -107,7 +107,7 @@ export async function startServices(
     lists,
     changes,
     queues,
-    guard: openGuard,
+    guard: embeddedGuard(() => gateway.state, parts.tokenTime),
     clock,
     onBug: onFatal,
   });

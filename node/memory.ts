@@ -60,7 +60,7 @@ export async function openMemoryNode(deps: Omit<EmbeddedDeps, 'disk'>): Promise<
     }
     opened.add(() => time.stop());
     time.start(parts, onFatal);
-    return { connect: () => server.connect(), close, time };
+    return { connect: (token) => server.connect(token), close, time };
   } catch (error) {
     await close();
     throw error;

@@ -21,6 +21,7 @@ for (const { name, esm, esmTypes, cjs, cjsTypes } of entryPoints) {
       bundle: true,
       packages: 'external',
       format: 'cjs',
+      inject: [join(import.meta.dirname, 'lib/sandbox-globals.mjs')],
       platform: 'node',
       // Jest has no import() by default.
       supported: { 'dynamic-import': false },
@@ -29,7 +30,6 @@ for (const { name, esm, esmTypes, cjs, cjsTypes } of entryPoints) {
       ...(isWeb ? { minifyWhitespace: true, lineLimit: 500 } : { keepNames: true }),
     });
   }
-  // A second copy of the declarations would not do: classes with private fields are compatible only with themselves.
   const reexport = (what) =>
     `// @ts-ignore With "module": "node16", TypeScript reports this import, but resolves it.\nexport ${what} from './${basename(esmTypes, '.d.ts')}.js';\n`;
   const hasDefault = /^export default |\bas default\b/m.test(readFileSync(join(dist, esm), 'utf8'));

@@ -14,6 +14,8 @@ export type KvConnectionState = 'connecting' | 'connected' | 'offline' | 'closed
 export type KvConnection = {
   /** The present state. */
   readonly state: KvConnectionState;
+  /** While the client is offline, the last failure. */
+  readonly error: KvorumCallError | undefined;
   /**
    * Calls `listener` after each change of the state. Returns a function that ends the subscription. While there are
    * listeners, an offline client probes the cluster by itself.
@@ -67,12 +69,20 @@ export class Connection {
   #doubtfulUntil = -Infinity;
   #timer: Timer | undefined;
 
-  constructor(clock: Clock) {
+  readonly #onNeverConnected: ((error: KvorumCallError) => void) | undefined;
+
+  constructor(clock: Clock, onNeverConnected?: (error: KvorumCallError) => void) {
     this.#clock = clock;
+    this.#onNeverConnected = onNeverConnected;
+    const getError = (): KvorumCallError | undefined =>
+      this.#state === 'offline' ? this.#failing?.last : undefined;
     const getState = (): KvConnectionState => this.#state;
     this.view = {
       get state() {
         return getState();
+      },
+      get error() {
+        return getError();
       },
       subscribe: (listener) => this.#subscribe(listener),
       check: () => this.#check(),
@@ -107,7 +117,9 @@ export class Connection {
         ? this.#failing.since
         : Math.max(beganAt, now - idempotentAttemptMs);
     this.#failing = { since, lastAt: now, last: error };
-    if (now - since >= outageMs) this.#change('offline');
+    if (now - since < outageMs) return;
+    if (this.#state === 'connecting') this.#onNeverConnected?.(error);
+    this.#change('offline');
   }
 
   close(): void {

@@ -1,6 +1,7 @@
 import { grpcCodes } from '../../base/error-codes.ts';
 import { KvorumError, type WriteOutcome, factsOf, type ErrorFacts } from '../../base/errors.ts';
 import { indexNamedBy } from '../../base/pinned-messages.ts';
+import { matchCopies } from '../../base/realms.ts';
 
 /**
  * A call failed, and the client has stopped retrying. Repeat a write only if `outcome` is "not-applied"; `retryable`
@@ -8,6 +9,10 @@ import { indexNamedBy } from '../../base/pinned-messages.ts';
  * be reached in time, and `GRPC` that the error came from the transport or a proxy.
  */
 export class KvorumCallError extends KvorumError {
+  static {
+    matchCopies(this, 'KvorumCallError');
+  }
+
   /** The name of the error's class. */
   override readonly name = 'KvorumCallError';
   /** A stable name for the cause, such as `NO_LEADER`. Test this instead of the message. */

@@ -8,7 +8,7 @@ import { headerValue } from './header-value.ts';
 import { cancelledError } from './call-failures.ts';
 import { isControlFlow } from './control-flow.ts';
 import { notApplied, type KvorumCallError } from './errors.ts';
-import { lifetimeOf } from './token-claims.ts';
+import { isOtherUser, lifetimeOf } from './token-claims.ts';
 
 /** Returns a new access token, or null if the user has signed out. */
 export type KvTokenFunction = () => string | null | PromiseLike<string | null>;
@@ -45,6 +45,8 @@ type TokenSourceOptions = {
   readonly timeoutMs: number;
   /** As in workerd: a promise belongs to one request, and may never settle once that request has ended. */
   readonly isolatesRequests?: boolean;
+  /** Told of a token for another user than the last. If it throws, the token is not used. */
+  readonly onOtherUser?: (problem: string) => void;
 };
 
 export class TokenSource {
@@ -53,6 +55,7 @@ export class TokenSource {
   readonly #timeoutMs: number;
   readonly #hungMs: number;
   readonly #isolatesRequests: boolean;
+  readonly #onOtherUser: TokenSourceOptions['onOtherUser'];
   #held: HeldToken | undefined;
   /** The last token that worked, in case a node refuses its successor. */
   #spare: HeldToken | undefined;
@@ -75,6 +78,7 @@ export class TokenSource {
     this.#timeoutMs = options.timeoutMs;
     this.#hungMs = Math.max(foreignMsMax, Math.min(options.timeoutMs, hungMsMax));
     this.#isolatesRequests = options.isolatesRequests === true;
+    this.#onOtherUser = options.onOtherUser;
   }
 
   /** The latest token, for a call that neither waits nor retries. */
@@ -216,7 +220,7 @@ export class TokenSource {
   async #renew(onFailure?: (failure: Error) => void): Promise<void> {
     const renewal = ++this.#renewals;
     this.#askedAt = this.clock.monotonic();
-    const result = await askForToken(this.#ask);
+    const result = this.#checkUser(await askForToken(this.#ask));
     if (typeof result === 'string') this.#hold(result, renewal);
     else onFailure?.(result);
     this.#settled = Math.max(this.#settled, renewal);
@@ -227,6 +231,20 @@ export class TokenSource {
       this.#pauseMs = Math.min(2 * this.#pauseMs || pauseMs.first, pauseMs.max);
     }
     if (!this.#isolatesRequests) for (const wake of this.#wakers) wake();
+  }
+
+  /** Another user may have signed in, in another tab (U-7). */
+  #checkUser(result: string | KvorumCallError): string | KvorumCallError {
+    if (typeof result !== 'string' || !this.#held || !isOtherUser(this.#held.text, result))
+      return result;
+    const problem =
+      'the token function returned the token of another user; close the client, and open a new client';
+    try {
+      this.#onOtherUser?.(problem);
+      return result;
+    } catch {
+      return notApplied('UNAUTHENTICATED', problem);
+    }
   }
 
   #hold(text: string, renewal: number): void {

@@ -88,6 +88,7 @@ const index: ShapeOf<KvIndexOptions> = {
   fields: 'parsed',
   unique: 'boolean',
   depth: 'parsed',
+  leadingParts: 'parsed',
   where: 'parsed',
   wait: 'boolean',
 };
@@ -195,6 +196,7 @@ const signatures = {
   'kv.renewToken': own([call]),
   'kv.transaction': own([null, transaction]),
   'kv.advanceTime': own([null]),
+  'kv.asUser': own([null]),
   'kv.seenVersionstamp': own([]),
 
   'atomic.sum': fromDeno(null, null),

@@ -32,8 +32,8 @@ type Wrappers<T> = { readonly [K in keyof T]?: Wrapper } & {
 const spansByOwner = new WeakMap<object, Spans>();
 const ignore = (): void => undefined;
 
-export function tracedKv(calls: Calls, spans: Spans): Kv {
-  return adopt(new Kv(adopt(calls, spans)), spans);
+export function tracedKv(calls: Calls, spans: Spans, openAsUser?: Kv['asUser']): Kv {
+  return adopt(new Kv(adopt(calls, spans), openAsUser), spans);
 }
 
 export function tracedClient(client: ThreadedClient, spans: Spans): ThreadedClient {
@@ -165,7 +165,7 @@ function wrap<T extends object>(
   }
 }
 
-wrap<Omit<Kv, 'listenQueue' | 'advanceTime' | 'renewToken'>>(Kv.prototype, {
+wrap<Omit<Kv, 'listenQueue' | 'advanceTime' | 'asUser' | 'renewToken'>>(Kv.prototype, {
   get: request,
   getMany: request,
   set: request,

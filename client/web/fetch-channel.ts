@@ -62,7 +62,7 @@ export function fetchChannel(
 ): ClientChannel {
   const isInBrowser = isBrowser();
   const multiplexer = isInBrowser ? multiplexerOf(endpoint, clock, options) : undefined;
-  let mayBeUntrusted = /^https:/i.test(endpoint);
+  let hasEverResponded = false;
   const pace = multiplexer?.pace ?? new LinkPace(clock);
   let lastRoundTripMs = Infinity;
   /** A single slow response may be the node's fault. */
@@ -74,7 +74,9 @@ export function fetchChannel(
   const silenceHint = (): string =>
     streamCount === browserConnectionsMax
       ? '; over HTTP/1.1 a browser opens only six connections to a host, and watches or feeds hold all six: upgrade the cluster, or use HTTPS with HTTP/2'
-      : '';
+      : isInBrowser && /^http:/i.test(endpoint)
+        ? '; without HTTPS a browser opens only six connections to a host, and each tab with open streams holds one'
+        : '';
   const failure = (what: string, httpStatus?: number, cause?: unknown): KvorumCallError => {
     const isRefusal = refusals.includes(httpStatus ?? 0);
     return new KvorumCallError(`${endpoint} ${what}`, {
@@ -128,7 +130,7 @@ export function fetchChannel(
         ...cacheOptions(isCached, options.cache),
       });
       hasResponse = true;
-      mayBeUntrusted = false;
+      hasEverResponded = true;
       if (deadline === Infinity) streamCount += 1;
       const { status: httpStatus, body } = response;
       if (httpStatus === 401)
@@ -145,7 +147,7 @@ export function fetchChannel(
     } catch (error) {
       if (error instanceof KvorumCallError || isControlFlow(error)) throw error;
       if (end.signal.aborted) throw end.signal.reason;
-      const { reason, isUnsent, isFinal } = diagnose(error, mayBeUntrusted);
+      const { reason, isUnsent, isFinal } = diagnose(error, hasEverResponded ? '' : endpoint);
       if (hasResponse || !isUnsent) throw failure(`did not respond: ${reason}`, undefined, error);
       throw new KvorumCallError(`no connection to ${endpoint}: ${reason}`, {
         code: 'GRPC',

@@ -1,4 +1,4 @@
-import { isError } from '../../base/realms.ts';
+import { isError, toObject } from '../../base/realms.ts';
 import { isBrowser, isolatesRequests } from './runtime.ts';
 
 type Diagnosis = {
@@ -18,8 +18,8 @@ const workerdCacheError = /The 'cache' field .* is not implemented|Unsupported c
 /** All that older workerd, Chromium, Firefox and Safari say of a certificate, and of other failures too. */
 const opaqueErrors = /internal error|Failed to fetch|NetworkError|Load failed/;
 
-/** Explains a rejection of `fetch`. `mayBeUntrusted` means that the URL has TLS, and has never responded. */
-export function diagnose(error: unknown, mayBeUntrusted = false): Diagnosis {
+/** Explains a rejection of `fetch`. `unproven` is the URL, if it has never responded. */
+export function diagnose(error: unknown, unproven = ''): Diagnosis {
   // Node.js says only "fetch failed", and has the reason in the cause.
   const cause = isError(error) && isError(error.cause) ? error.cause : error;
   const code = isError(cause) && 'code' in cause ? String(cause.code) : '';
@@ -35,11 +35,22 @@ export function diagnose(error: unknown, mayBeUntrusted = false): Diagnosis {
   if (isUntrusted) return refused(certificateAdvice(`${code} ${reason}`));
   if (workerdCacheError.test(reason))
     return refused('omit the option cache: reads are fresh without it');
-  const mayHideCertificate = mayBeUntrusted && opaqueErrors.test(reason);
-  const hint = mayHideCertificate
-    ? `; if the server's certificate is from a private CA, ${trustAdvice()}`
-    : '';
-  return { reason: reason + hint, isUnsent: isUnconnected, isFinal: false };
+  const hints = unproven !== '' && opaqueErrors.test(reason) ? hiddenCausesAt(unproven) : [];
+  return { reason: [reason, ...hints].join('; '), isUnsent: isUnconnected, isFinal: false };
+}
+
+function hiddenCausesAt(url: string): string[] {
+  const { location }: { readonly location?: { readonly origin?: string } } = toObject(globalThis);
+  const own = isBrowser() ? location?.origin : undefined;
+  const { origin, protocol } = new URL(url);
+  return [
+    ...(own !== undefined && own !== origin
+      ? [`if the cluster is up, the likely cause is that its nodes lack --cors-origins ${own}`]
+      : []),
+    ...(protocol === 'https:'
+      ? [`if the server's certificate is from a private CA, ${trustAdvice()}`]
+      : []),
+  ];
 }
 
 function certificateAdvice(problem: string): string {

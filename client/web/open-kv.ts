@@ -11,7 +11,7 @@ import { callerContext } from '../transaction/caller-context.ts';
 import { cacheModes } from './fetch-cache.ts';
 import { fetchChannel, type FetchOptions } from './fetch-channel.ts';
 import { keyedSender } from './keyed-sender.ts';
-import { clock, codec, isolatesRequests, random } from './runtime.ts';
+import { clock, codec, isBrowser, isolatesRequests, random } from './runtime.ts';
 
 /** The options of the web client's `openKv`. */
 export type OpenKvOptions = AccessOptions &
@@ -56,9 +56,18 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   const fields: [string, string][] = [];
   let tokens: TokenSource | undefined;
   if (typeof token === 'string') fields.push(['authorization', `Bearer ${token}`]);
-  else tokens = new TokenSource(token, { clock, timeoutMs, isolatesRequests });
+  else
+    tokens = new TokenSource(token, {
+      clock,
+      timeoutMs,
+      isolatesRequests,
+      onOtherUser: (problem) => report(problem, settings),
+    });
   if (database) fields.push(['kvorum-database', database]);
-  const connection = new Connection(clock);
+  // Otherwise a page with only live lists would stay empty without a word.
+  const connection = new Connection(clock, ({ message }) => {
+    if (isBrowser()) report(`cannot connect: ${message}`, {});
+  });
   const client = new CoreClient(
     { endpoints, timeoutMs, monotonic },
     {

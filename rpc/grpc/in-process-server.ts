@@ -37,7 +37,12 @@ export class InProcessServer {
     this.#deps = deps;
   }
 
-  connect(): ClientConnection {
+  /** Without a token the caller has full access, as access to the data directory implies. */
+  connect(token?: string): ClientConnection {
+    const head = {
+      authorization: token === undefined ? undefined : `Bearer ${token}`,
+      database: undefined,
+    };
     const calls = new Set<InProcessCall>();
     let isOpen = true;
     return {
@@ -50,6 +55,7 @@ export class InProcessServer {
       stream: (path, handler, options) => {
         const timeoutMs = options?.timeoutMs;
         const call = this.#begin(path, handler, {
+          head,
           timeoutMs: timeoutMs === Infinity ? undefined : timeoutMs,
           onClosed: () => {
             calls.delete(call);
@@ -80,7 +86,7 @@ export class InProcessServer {
   #begin(
     path: string,
     client: CallHandler,
-    options: { readonly timeoutMs: number | undefined; readonly onClosed: () => void },
+    options: Pick<ServerCall, 'head' | 'timeoutMs'> & { readonly onClosed: () => void },
   ): InProcessCall {
     const { clock, handlers, whenReady } = this.#deps;
     const failure = this.#failure && toCallFailure(this.#failure('not-applied'));
@@ -114,8 +120,7 @@ function toCallEnd({ code, message, details }: CallFailure): CallEnd {
 
 /** Both sides of one call. */
 class InProcessCall implements ServerCall {
-  /** No token: access to the data directory implies full access. */
-  readonly head = { authorization: undefined, database: undefined };
+  readonly head: ServerCall['head'];
   readonly timeoutMs: number | undefined;
   onCancelled: (() => void) | undefined = undefined;
   readonly request: RequestStream;
@@ -137,10 +142,12 @@ class InProcessCall implements ServerCall {
     options: {
       readonly clock: Clock;
       readonly whenReady: InProcessServerDeps['whenReady'];
+      readonly head: ServerCall['head'];
       readonly timeoutMs: number | undefined;
       readonly onClosed: () => void;
     },
   ) {
+    this.head = options.head;
     this.#client = client;
     this.#clock = options.clock;
     this.timeoutMs = options.timeoutMs;

@@ -49,7 +49,7 @@ test.each<[string, object]>([
   ['"read" must be an array of keys', { read: ['users'] }],
   ['"write" has an invalid key part', { write: [['users', undefined]] }],
   ['"read" may have 64 prefixes', { read: Array.from({ length: 65 }, () => ['a']) }],
-  ['4096 are allowed', { read: [['a'.repeat(3000)]] }],
+  ['12288 are allowed', { read: [['a'.repeat(9200)]] }],
 ])('refuses options: %s', async (text, wrong) => {
   const given: SignTokenOptions = { ...options, ...wrong };
   await expect(signToken(privateKey, given)).rejects.toThrow(text);
@@ -66,4 +66,18 @@ test.each<[string, unknown]>([
   const message = await signToken(key as string, options).catch(String);
   expect(message).toMatch(new RegExp(`^TypeError: signToken: .*${text}`));
   expect(message).not.toContain(jwk.d);
+});
+
+test('the most prefixes fit into a token, with a UUID in each', async () => {
+  const prefixes = Array.from({ length: 64 }, () => ['projects', crypto.randomUUID(), 'tasks']);
+  const most = {
+    database: 'shop',
+    subject: crypto.randomUUID(),
+    expireIn: 1000,
+    read: prefixes,
+    write: prefixes,
+  };
+  expect((await signToken(makeKey('key', 'RS256').privateKey, most)).length).toBeGreaterThan(
+    10_000,
+  );
 });

@@ -14,6 +14,9 @@ declare const key: string, token: string, show: string, user: string;
 declare const cleanUp: () => void, render: () => void;
 declare const Deno: { openKv: typeof openKv; test(name: string, options: object, run: () => unknown): void };
 declare const { test, expect, vi: jest }: typeof import('vitest');
+declare module '*/board.js' {
+  export const Board: (props: { kv: import('kvorum-web').Kv; board: string }) => import('react').ReactNode;
+}
 declare module 'cloudflare:workers' {
   export const env: { KV_URL: string; KV_TOKEN: string };
 }

@@ -72,6 +72,12 @@ describe('types', () => {
     ]);
   });
 
+  test('the `Kv` of each package fits the type of the other', async () => {
+    const program = `import type { Kv } from 'kvorum'; import type { Kv as WebKv } from 'kvorum-web';
+      declare const main: Kv, web: WebKv; main satisfies WebKv; web satisfies Kv;`;
+    expect(await compile({ 'both.ts': program })).toEqual([]);
+  });
+
   test('every option may be undefined, and an optional result needs no narrowing', async () => {
     const program = `import type * as k from 'kvorum';
       type Refusing<T> = T extends ArrayLike<unknown> ? never : T extends object ? { [K in keyof T]-?: {} extends Pick<T, K> ? Record<K, undefined> extends Pick<T, K> ? never : K : never }[keyof T] : never;

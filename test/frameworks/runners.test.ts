@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { denoPath, root } from '../clients/client-process.ts';
 import { clusterToken, slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { makeKey } from '../support/signing.ts';
+import { examplesOf } from './examples.ts';
 import { Project, setUpMsMax } from './project.ts';
 import { runnerCases } from './runner-cases.ts';
 
@@ -71,8 +73,15 @@ let cluster: Awaited<ReturnType<typeof startKvCluster>>;
 
 beforeAll(async () => {
   cluster = await startKvCluster({ ...slowElections, count: 1 });
-  await project.install('kvorum', 'jest@30.5.2', '@sinonjs/fake-timers@15.5.0');
-  symlinkSync(join(root, 'node_modules/vitest'), project.file('node_modules/vitest'));
+  await project.install(
+    'kvorum',
+    'jest@30.5.2',
+    '@sinonjs/fake-timers@15.5.0',
+    'kvorum-web',
+    'jest-environment-jsdom@30.5.2',
+  );
+  for (const name of ['vitest', 'happy-dom', 'react', 'react-dom', '@testing-library'])
+    symlinkSync(join(root, 'node_modules', name), project.file(`node_modules/${name}`));
 }, setUpMsMax);
 
 afterAll(async () => {
@@ -100,3 +109,48 @@ test.each(runners)(
     expect(output).not.toMatch(/open handle|torn down|did not exit|cannot use a thread/);
   },
 );
+
+const inPage = `test('a user of both clients', async () => {
+  const [{ openKv }, web, { signToken }] = await Promise.all(['kvorum', 'kvorum-web', 'kvorum/token'].map(load));
+  const kv = await openKv(':memory:', { strict: true });
+  const own = ['users', 'é'];
+  const ada = await kv.asUser(await signToken(${makeKey('any').privateKey}, { database: 'a', subject: 'ada', expireIn: 6e5, read: [own], write: [own] }));
+  const value = { at: new Date(1), bytes: Uint8Array.of(1), list: ['é'] };
+  await ada.set([...own, 1], value);
+  await ada.transaction(async (tx) => tx.set([...own, 2], (await tx.get([...own, 1])).value));
+  for await (const page of ada.watchList({ prefix: own }, { signal: new AbortController().signal })) {
+    expect(page.map((entry) => entry.value)).toStrictEqual([value, value]);
+    break;
+  }
+  await expect(ada.get(['other'])).rejects.toBeInstanceOf(web.KvorumCallError);
+  kv.close();
+});`;
+
+test.each(['jsdom', 'happy-dom'])(
+  "Vitest with %s runs the guide's test of a component",
+  async (environment) => {
+    const examples = {
+      ...examplesOf('', guide),
+      ...examplesOf('', readFileSync(join(root, 'docs/guide/react.md'), 'utf8')),
+    };
+    project.write({
+      [`${environment}/board.tsx`]: examples['/board.tsx'],
+      [`${environment}/board.test.tsx`]: examples['/board.test.tsx']
+        .replace('jsdom', environment)
+        .replace("findByText('Buy tea'", '$&, {}, { timeout: 60000 }'),
+      [`${environment}/user.test.mjs`]: `${imports} import { expect, test } from 'vitest'; ${inPage}`,
+      'tsconfig.json': JSON.stringify({ compilerOptions: { jsx: 'react-jsx' } }),
+    });
+    const [command, ...args] = runners[1].command;
+    expect(
+      await project.run(command, [...args, `--environment=${environment}`, `${environment}/`]),
+    ).toMatch(/Tests +2 passed/);
+  },
+);
+
+test('Jest with jsdom loads both clients', async () => {
+  project.write({ 'jest-page/user.test.js': `const load = (name) => require(name); ${inPage}` });
+  expect(await project.run('jest', ['--env=jsdom', '--testTimeout=120000', 'jest-page/'])).toMatch(
+    /Tests: +1 passed/,
+  );
+});

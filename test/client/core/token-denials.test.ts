@@ -1,6 +1,7 @@
 /** A new right takes effect at once (U-7). */
 import { expect, test, vi } from 'vitest';
 import { notApplied } from '../../../client/core/errors.ts';
+import { TokenSource } from '../../../client/core/token-source.ts';
 import { TokenNode } from './token-node.ts';
 
 const denial = { code: 'PERMISSION_DENIED' };
@@ -62,3 +63,27 @@ test('a token function that hangs ends neither in a hang nor in another error', 
     code: 'TOKEN_UNAVAILABLE',
   });
 });
+
+test.each([true, false])(
+  'a token of another user is reported, and refused if that throws: %s',
+  async (isStrict) => {
+    const node = new TokenNode();
+    const tokens = ['ada', 'ada', 'bob'].map((user) => node.issue(600_000, user));
+    const onOtherUser = vi.fn<(...args: any[]) => unknown>(() => {
+      if (isStrict) throw new TypeError('strict');
+    });
+    let asked = 0;
+    const source = new TokenSource(() => tokens[asked++], {
+      clock: node.clock,
+      timeoutMs: 1000,
+      onOtherUser,
+    });
+    for (let count = 0; count < 2; count += 1) await source.renew(1000);
+    expect(onOtherUser).not.toHaveBeenCalled();
+    const code = await source.renew(1000).catch((error) => error.code);
+    expect([code, source.latest]).toEqual(
+      isStrict ? ['UNAUTHENTICATED', tokens[1]] : [undefined, tokens[2]],
+    );
+    expect(onOtherUser).toHaveBeenCalledOnce();
+  },
+);

@@ -134,7 +134,7 @@ test.each([
   [new TypeError('Failed to fetch'), false, /fetch$/],
   [failed(coded('ECONNREFUSED')), true, /REFUSED$/],
 ])('failure %# gets the advice that fits it', (error, mayBeUntrusted, advice) => {
-  expect(diagnose(error, mayBeUntrusted).reason).toMatch(advice);
+  expect(diagnose(error, mayBeUntrusted ? 'https://n1' : '').reason).toMatch(advice);
 });
 
 test('opening creates no object that a worker binds to a request', async () => {

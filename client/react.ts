@@ -1,0 +1,47 @@
+'use client';
+/** `kvorum/react`: hooks that follow an entry, a live list or the connection, with a `Kv` of either client. */
+import { useCallback, useMemo, useSyncExternalStore } from 'react';
+import type { KvConnectionState } from './core/connection.ts';
+import type { Kv } from './kv.ts';
+import { entryStore, idOf, listStore, type Store } from './react/stores.ts';
+import type { LiveEntry, LiveList, LiveListOptions } from './react/types.ts';
+import type { KvKey, KvListSelector } from './types.ts';
+
+export type * from './react/types.ts';
+
+/** Follows one key. While `kv` or `key` is null or undefined, the hook stays loading. */
+export function useEntry<T = unknown>(
+  kv: Pick<Kv, 'watch'> | null | undefined,
+  key: KvKey | null | undefined,
+): LiveEntry<T> {
+  // The key is usually a new array in each render.
+  return useStore(useMemo(() => entryStore<T>(kv, key), [kv, idOf(key)]));
+}
+
+/** Follows the first entries of a prefix, a range or an index. While `kv` or `selector` is null or undefined, the hook stays loading. */
+export function useLiveList<T = unknown>(
+  kv: Pick<Kv, 'watchList'> | null | undefined,
+  selector: KvListSelector | null | undefined,
+  options: LiveListOptions = {},
+): LiveList<T> {
+  return useStore(
+    useMemo(() => listStore<T>(kv, selector, options), [kv, idOf([selector, options])]),
+  );
+}
+
+/** Returns the state of the client's connection. On a server, and without `kv`, it is `connecting`. */
+export function useConnection(kv: Pick<Kv, 'connection'> | null | undefined): KvConnectionState {
+  const connection = kv?.connection;
+  return useSyncExternalStore(
+    useCallback(
+      (onChange: () => void) => connection?.subscribe(onChange) ?? (() => undefined),
+      [connection],
+    ),
+    () => connection?.state ?? 'connecting',
+    () => 'connecting',
+  );
+}
+
+function useStore<State>({ subscribe, current, first }: Store<State>): State {
+  return useSyncExternalStore(subscribe, current, () => first);
+}
