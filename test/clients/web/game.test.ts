@@ -1,4 +1,4 @@
-/** Runs examples/game unmodified: in Chromium through faults, and as `npm run game`. */
+/** Runs examples/game unmodified: in Chromium through faults, in three engines, and as `npm run game`. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { findUsedPorts, planNodes, tryListen } from '../../../tools/launcher/index.ts';
 import { program, waitFor } from '../../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../../support/cluster/group-cluster.ts';
+import { engines, openBrowser } from '../../support/engines.ts';
 import { freeBasePort, freePorts } from '../../support/free-ports.ts';
 import { expectAccessible, launchChromium } from '../../tools/console/support/browser.ts';
 import { root } from '../client-process.ts';
@@ -180,6 +181,46 @@ test("two players see each other's scores through an expiry, the leader's death 
   await ada.page.getByRole('button', { name: 'Sign out' }).click();
   await ada.page.getByLabel('Name').waitFor();
   await expectAccessible(ada.page);
+});
+
+test('players in three engines see one leaderboard', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'kvorum-game-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [port] = await freePorts(1);
+  const url = await startGame({
+    GAME_PORT: String(port),
+    GAME_CLUSTER_PORT: String(await freeBasePort()),
+    GAME_DATA: join(folder, 'game'),
+  }).url();
+  const pages = [];
+  for (const [round, engine] of engines.entries()) {
+    const page = await openBrowser(engine);
+    pages.push(page);
+    await page.go(url);
+    await page.type('#name', engine);
+    await page.type('#password', password);
+    await page.click('#sign-in button');
+    const number = await win(async (guess) => {
+      await page.evaluate(
+        `document.querySelector('#verdict').textContent = document.querySelector('#number').value = ''`,
+      );
+      await page.type('#number', String(guess));
+      await page.click('#guess button');
+      return await waitFor(
+        'a verdict',
+        async () => (await page.texts('#error, #verdict')).join('') || undefined,
+      );
+    });
+    await expect
+      .poll(() => page.texts('#inbox li'))
+      .toEqual([`You won round ${round + 1} with ${number}.`]);
+  }
+  for (const page of pages) {
+    await expect
+      .poll(async () => new Set(await page.texts('#leaderboard li')))
+      .toEqual(new Set(engines.map((engine) => `${engine} 1`)));
+    expect(await page.texts('[role=alert]')).toEqual(['', '']);
+  }
 });
 
 test('`npm run game` names a busy port, keeps its data for the next start, and leaves no process', async () => {

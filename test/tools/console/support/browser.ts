@@ -7,18 +7,9 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import { startConsole } from '../../../../tools/console/index.ts';
 import type { Backend, RunningConsole } from '../../../../tools/console/index.ts';
+import { chromiumFlags } from '../../../support/engines.ts';
 
 const programs = ['chromium', 'chromium-browser', 'google-chrome'];
-const flags = [
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-  '--disable-quic',
-  '--no-first-run',
-  // The browser can reach nothing but loopback.
-  '--no-proxy-server',
-  '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
-];
 const waitMs = 30_000;
 
 export function launchChromium(): Promise<Browser> {
@@ -31,7 +22,7 @@ export function launchChromium(): Promise<Browser> {
       `these tests need one of ${programs.join(', ')} on PATH; on Debian, run apt-get install chromium`,
     );
   }
-  return chromium.launch({ executablePath, args: flags });
+  return chromium.launch({ executablePath, args: chromiumFlags });
 }
 
 type TestBrowser = {
