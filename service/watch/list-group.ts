@@ -221,7 +221,8 @@ export class ListGroup {
 
   #pauseIfNeeded(): void {
     if (this.#cost === 0 || this.#pause !== undefined) return;
-    this.#pause = this.#deps.pace.pause(this.query.database, this.#findPayer(), this.#cost, () => {
+    const update = { cost: this.#cost, readers: this.lists.size };
+    this.#pause = this.#deps.pace.pause(this.query.database, this.#findPayer(), update, () => {
       this.#pause = undefined;
       if (!this.#isChanged) this.#cost = 0;
       this.#wakeIfChanged();

@@ -3,7 +3,7 @@
  * for several times what the update has cost. The pause grows with the number of groups that pause, so that all busy
  * groups together take about as much time as one. A change of a quiet list is not delayed.
  *
- * That is the pause of a busy node. It shrinks to nothing while the main thread has time to spare.
+ * That is the pause of a busy node. It shrinks while the main thread has time to spare, down to `leastPauseOf`.
  *
  * A database's backend has such a budget, and its users divide another one evenly (U-4).
  */
@@ -19,10 +19,14 @@ const messagesPerRead = 2;
 const busyShareMin = 0.6;
 const sampleMs = 250;
 /** The part of a pause that is taken. Each busy sample multiplies it, and it fades in idle samples. */
-const pressure = { first: 1 / 32, growth: 4, halfLifeMs: 500 };
+const pressure = { first: 1 / 8, growth: 4, halfLifeMs: 1000 };
+
+const crowd = { readersMin: 16, pauseMsPerReader: 1 };
 
 /** The groups of several users together count as this user. */
 export const severalUsers = '';
+
+type Update = { readonly cost: number; readonly readers: number };
 
 export type PageSize = { readonly entries: number; readonly bytes: number };
 
@@ -33,6 +37,11 @@ export function costOfMessage({ entries, bytes }: PageSize): number {
 
 export function costOfUpdate(size: PageSize, messages: number): number {
   return (messagesPerRead + messages) * costOfMessage(size);
+}
+
+/** A crowd's readers may all be in one process, which then has no time for its writes. The node cannot see that load. */
+function leastPauseOf(readers: number): number {
+  return Math.max(0, readers - crowd.readersMin) * crowd.pauseMsPerReader;
 }
 
 export class ListPace {
@@ -50,8 +59,13 @@ export class ListPace {
     this.#sample = { at: clock.monotonic(), activeMs: activeMs?.() ?? 0, pressure: 0 };
   }
 
-  /** Calls `onEnd` after the pause that `cost` has earned. */
-  pause(database: number, user: string | undefined, cost: number, onEnd: () => void): Timer {
+  /** Calls `onEnd` after the pause that the update has earned. */
+  pause(
+    database: number,
+    user: string | undefined,
+    { cost, readers }: Update,
+    onEnd: () => void,
+  ): Timer {
     const key = laneKeyOf(database, user);
     const users = this.#lanes.get(key) ?? new Map<string | undefined, Set<Timer>>();
     const pauses = users.get(user) ?? new Set();
@@ -60,13 +74,17 @@ export class ListPace {
     // A user always waits for the user's own lists, however many there are.
     const leastMs = user === undefined || user === severalUsers ? 0 : ownMs;
     const delayMs = Math.max(leastMs, Math.min(ownMs * users.size, limits.liveListPauseMsMax));
+    const takenMs = Math.max(
+      delayMs * this.#measurePressure(),
+      Math.min(delayMs, leastPauseOf(readers)),
+    );
     const cancel = (): void => {
       timer.cancel();
       if (!pauses.delete(timer) || pauses.size > 0) return;
       users.delete(user);
       if (users.size === 0) this.#lanes.delete(key);
     };
-    const timer = this.#clock.after(Math.ceil(delayMs * this.#measurePressure()), () => {
+    const timer = this.#clock.after(Math.ceil(takenMs), () => {
       cancel();
       onEnd();
     });
