@@ -9,6 +9,9 @@ export const issuerKeysMax = 16;
 /** For reading, and again for writing. */
 export const issuerPrefixesMax = 16;
 const prefixBytesMax = 512;
+/** These two bound the prefixes of one token. */
+const claimsPerPrefixMax = 4;
+export const claimCharactersMax = 256;
 const textCharactersMax = 512;
 
 export type Issuer = {
@@ -39,8 +42,14 @@ export function validateIssuer(issuer: Omit<Issuer, 'keys'>): string | undefined
     const decoded = decodeKey(prefix);
     if (decoded.kind !== 'key' || prefix.length > prefixBytesMax)
       return `A prefix must be a key of at most ${prefixBytesMax} bytes.`;
-    if (decoded.parts.includes('$'))
-      return 'A "$" in a prefix needs the name of a claim, as in "$sub".';
+    const texts = decoded.parts
+      .filter((part) => typeof part === 'string')
+      .filter((text) => !text.startsWith('$$'));
+    // As plain text, `user_$sub` would give all users the same prefix.
+    if (texts.some((text) => /^\$(?:$|\{)|.\$/s.test(text)))
+      return 'A claim must be a whole part of a prefix: "$" and the name of the claim, as in users/$sub.';
+    if (texts.filter((text) => text.startsWith('$')).length > claimsPerPrefixMax)
+      return `A prefix may have ${claimsPerPrefixMax} claims.`;
   }
   return keysUrl === '' ? undefined : validateKeysUrl(keysUrl);
 }
@@ -61,7 +70,7 @@ export function termsOfIssuer({ name, audiences, keysUrl, read, write }: Issuer)
   return JSON.stringify([name, audiences, keysUrl, prefixes]);
 }
 
-/** Returns the prefixes with their claims filled in. A prefix whose claim is missing is left out. */
+/** Returns the prefixes with their claims filled in. A prefix whose claim is missing or too long is left out. */
 export function fillPrefixes(
   prefixes: readonly Uint8Array[],
   findClaim: (name: string) => KeyPart | undefined,
@@ -71,7 +80,9 @@ export function fillPrefixes(
     if (decoded.kind !== 'key') return [];
     const parts = decoded.parts.map((part) => {
       if (typeof part !== 'string' || !part.startsWith('$')) return part;
-      return part.startsWith('$$') ? part.slice(1) : findClaim(part.slice(1));
+      if (part.startsWith('$$')) return part.slice(1);
+      const claim = findClaim(part.slice(1));
+      return typeof claim === 'string' && claim.length > claimCharactersMax ? undefined : claim;
     });
     return parts.every((part) => part !== undefined) ? [encodeKey(parts)] : [];
   });

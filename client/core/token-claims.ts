@@ -1,7 +1,9 @@
 /** What a client reads from its own token. Nothing is verified here: only a node decides whether a token is valid. */
 import { toObject } from '../../base/realms.ts';
 
-type Claims = { readonly [Name in 'iss' | 'aud' | 'sub' | 'iat' | 'exp']?: unknown };
+type Claims = {
+  readonly [Name in 'iss' | 'aud' | 'sub' | 'iat' | 'exp' | 'read' | 'write']?: unknown;
+};
 
 /** If a new token has less time left by the device's clock, that clock is probably wrong. */
 const plausibleMsMin = 1000;
@@ -29,11 +31,16 @@ export function lifetimeOf(token: string, nowMs: number, mayBeOld: boolean): num
   return usesClock ? Math.min(leftMs, wholeMs) : wholeMs;
 }
 
+/** A node ignores the `iss` of a token with its own prefixes, so a backend may vary it. */
+function issuerOf({ iss, read, write }: Claims): unknown {
+  return (read ?? write) === undefined ? iss : undefined;
+}
+
 /** Returns true if both tokens name a user, and not the same one. */
 export function isOtherUser(one: string, other: string): boolean {
   const [first, second] = [claimsOf(one), claimsOf(other)];
   if (typeof first.sub !== 'string' || typeof second.sub !== 'string') return false;
-  return first.sub !== second.sub || first.iss !== second.iss;
+  return first.sub !== second.sub || issuerOf(first) !== issuerOf(second);
 }
 
 /** Returns true if the two tokens are known to share their idempotency keys and the ids of their blobs. */
@@ -43,7 +50,7 @@ export function isSameUser(one: string | undefined, other: string | undefined): 
   return (
     typeof first.sub === 'string' &&
     first.sub === second.sub &&
-    first.iss === second.iss &&
+    issuerOf(first) === issuerOf(second) &&
     String(first.aud) === String(second.aud)
   );
 }

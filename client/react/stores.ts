@@ -22,11 +22,12 @@ export function entryStore<T>(
 ): Store<LiveEntry<T>> {
   return new StreamStore<Omit<LiveEntry<T>, keyof LiveState>>(
     { value: undefined, versionstamp: undefined },
-    async function* (signal) {
-      if (!kv || !key) return;
-      for await (const [{ value, versionstamp }] of kv.watch<[T]>([key], { signal }))
-        yield { value, versionstamp };
-    },
+    kv &&
+      key &&
+      async function* (signal) {
+        for await (const [{ value, versionstamp }] of kv.watch<[T]>([key], { signal }))
+          yield { value, versionstamp };
+      },
   );
 }
 
@@ -36,37 +37,55 @@ export function listStore<T>(
   selector: KvListSelector | null | undefined,
   options: LiveListOptions,
 ): Store<LiveList<T>> {
+  type Data = Omit<LiveList<T>, keyof LiveState>;
   const step = options.limit ?? Infinity;
-  let shown = step;
+  // The client refuses an invalid limit.
+  const isPaged = Number.isInteger(step) && step > 0 && step <= livePageEntriesMax;
+  let [shown, most] = isPaged ? [Math.min(step, shownMax), shownMax] : [Infinity, Infinity];
   let known = new Map<string, KvEntry<T>>();
   const loadMore = (): void => {
     if (store.current().isLoading || store.current().loadMore === undefined) return;
-    shown += step;
+    shown = Math.min(shown + step, most);
     store.restart();
   };
-  const empty = { entries: [], hasMore: false, loadMore: undefined };
-  const store: StreamStore<Omit<LiveList<T>, keyof LiveState>> = new StreamStore<
-    Omit<LiveList<T>, keyof LiveState>
-  >(empty, async function* (signal) {
-    if (!kv || !selector) return;
-    // The client refuses an invalid limit.
-    const isPaged = Number.isInteger(step) && step > 0 && step <= livePageEntriesMax;
-    const count = isPaged ? Math.min(shown, shownMax) : Infinity;
-    const limit = isPaged ? count + 1 : options.limit;
-    for await (const page of kv.watchList<T>(selector, { ...options, limit, signal })) {
-      const before = known;
-      known = new Map();
-      const entries = page.slice(0, count).map((entry) => {
-        const { key, versionstamp, expireAt }: KvEntry<T> & { expireAt?: unknown } = entry;
-        const id = idOf([key, versionstamp, expireAt]);
-        const kept = before.get(id) ?? entry;
-        known.set(id, kept);
-        return kept;
-      });
-      const hasMore = page.length > count;
-      yield { entries, hasMore, loadMore: hasMore && count < shownMax ? loadMore : undefined };
-    }
-  });
+  const toData = (page: readonly KvEntry<T>[]): Data => {
+    const before = known;
+    known = new Map();
+    const entries = page.slice(0, shown).map((entry) => {
+      const { key, versionstamp, expireAt }: KvEntry<T> & { expireAt?: unknown } = entry;
+      const id = idOf([key, versionstamp, expireAt]);
+      const kept = before.get(id) ?? entry;
+      known.set(id, kept);
+      return kept;
+    });
+    const hasMore = page.length > shown;
+    return { entries, hasMore, loadMore: hasMore && shown < most ? loadMore : undefined };
+  };
+  const store: StreamStore<Data> = new StreamStore<Data>(
+    { entries: [], hasMore: false, loadMore: undefined },
+    kv &&
+      selector &&
+      async function* (signal) {
+        for (;;) {
+          try {
+            const limit = isPaged ? shown + 1 : options.limit;
+            for await (const page of kv.watchList<T>(selector, { ...options, limit, signal }))
+              if (!signal.aborted) yield toData(page);
+            return;
+          } catch (error) {
+            if (
+              !isError(error) ||
+              !('code' in error) ||
+              error.code !== 'ANSWER_TOO_LARGE' ||
+              shown <= step
+            )
+              throw error;
+            // The list stays at a length that fits in a page.
+            most = shown = Math.max(step, shown - step);
+          }
+        }
+      },
+  );
   return store;
 }
 
@@ -81,14 +100,17 @@ export function idOf(value: unknown): string {
   return `{${Object.entries(value).map(idOf).toSorted().join()}}`;
 }
 
+/** Absent: the store stays loading. */
+type Open<Data> = ((signal: AbortSignal) => AsyncIterable<Data>) | null | undefined;
+
 class StreamStore<Data extends object> implements Store<Data & LiveState> {
   readonly first: Data & LiveState;
-  readonly #open: (signal: AbortSignal) => AsyncIterable<Data>;
+  readonly #open: Open<Data>;
   readonly #listeners = new Set<() => void>();
   #state: Data & LiveState;
   #running: AbortController | undefined;
 
-  constructor(empty: Data, open: (signal: AbortSignal) => AsyncIterable<Data>) {
+  constructor(empty: Data, open: Open<Data>) {
     const retry = (): void => {
       if (this.#state.error !== undefined) this.restart();
     };
@@ -119,11 +141,13 @@ class StreamStore<Data extends object> implements Store<Data & LiveState> {
   }
 
   async #follow(): Promise<void> {
+    if (!this.#open) return;
     this.#running?.abort();
     const { signal } = (this.#running = new AbortController());
     try {
       for await (const data of this.#open(signal))
         if (!signal.aborted) this.#change({ ...this.first, ...data, isLoading: false });
+      if (this.#state.isLoading) throw new Error('the client was closed');
     } catch (thrown) {
       const error = isError(thrown) ? thrown : new Error(String(thrown));
       // The user may have lost the right to see the data.

@@ -24,7 +24,7 @@ export type LiveList<T> = LiveState & {
   readonly entries: readonly KvEntry<T>[];
   /** True if the range has more entries than `entries`. */
   readonly hasMore: boolean;
-  /** Lengthens the list by `limit`. Undefined if there are no more entries, or the list has its greatest length, 999. */
+  /** Lengthens the list by `limit`. Undefined if there are no more entries, or a page cannot hold more. */
   readonly loadMore: (() => void) | undefined;
 };
 

@@ -51,9 +51,11 @@ export async function setIssuer(
 /** A shell turns an unquoted `users/$sub` into `users/`, which would open every user's data to every other. */
 function readPrefixes(flag: string, texts: readonly string[] = []): Uint8Array[] {
   return texts.map((text) => {
-    if (/^\/|\/\/|^$/.test(text.trim()) || (text.trim().endsWith('/') && !text.includes('$')))
+    const path = text.trim();
+    const hasGap = /^\/|\/\/|^$/.test(path) || (path.endsWith('/') && !path.includes('$'));
+    if (hasGap && !path.startsWith('['))
       throw new UsageError(
-        `${flag} ${text}: the shell may have removed a claim. Write a claim in single quotes, as in 'users/$sub'. Write a prefix for all users without a final slash`,
+        `${flag} ${text}: the shell may have removed a claim. Write a claim in single quotes, as in 'users/$sub', with %2F for a slash in its name. Write a prefix for all users without a final slash`,
       );
     return encode(parsePrefix(text));
   });

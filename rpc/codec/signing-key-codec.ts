@@ -79,7 +79,13 @@ export function readKeySet(text: string): PublicSigningKey[] {
     text.length <= keySetCharactersMax,
     `The keys have over ${keySetCharactersMax} characters.`,
   );
-  if (!/"keys\\?"\s*:/.test(text)) return [readPublicKey(text)];
+  if (!/"keys\\?"\s*:/.test(text)) {
+    requireValid(
+      (text.match(/BEGIN PUBLIC KEY/g)?.length ?? 0) <= 1,
+      'Give several keys as a JWK Set.',
+    );
+    return [readPublicKey(text)];
+  }
   const listed = membersOf(
     attempt(() => parseQuoted(text.trim()), 'The JWK Set is not valid JSON.'),
   )['keys'];

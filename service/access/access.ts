@@ -367,6 +367,9 @@ export class CatalogAccess implements AccessControl, CallGuard {
 
   /** Throws if a new call with the same headers would be rejected, or would reach other data. */
   #requireSame(credentials: Credentials, { need, verdict: first }: Asked, before: Rights): void {
+    // Retryable, so that a stream resumes under the new terms.
+    if (isSigned(first) && this.#signed.isSuperseded(first))
+      throw new NoLeaderError("the settings of the token's issuer have changed");
     const verdict = isSigned(first) ? first : this.holderOf(credentials, rulesOf(need));
     const now = this.#decide(credentials, {
       need,

@@ -102,6 +102,15 @@ export class SignedTokens {
     return basis.issuer === undefined ? noSigner : { refusal: noIssuer, isFinal: false };
   }
 
+  /** Returns true if the issuer of `access` now has other terms, under which the token may still be valid. */
+  isSuperseded({ database, basis: { issuer } }: SignedAccess): boolean {
+    if (issuer === undefined) return false;
+    const current = this.#deps.catalog().issuersOf(database);
+    return current.some(
+      ({ name, requestId }) => name === issuer.name && requestId !== issuer.requestId,
+    );
+  }
+
   /** Concurrent calls with one token share a verification. Rejects with `OverloadedError` if too many wait. */
   async verify(token: string): Promise<Verdict> {
     return await (this.find(token) ?? this.#pending.get(token) ?? this.#start(token));

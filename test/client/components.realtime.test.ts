@@ -57,7 +57,7 @@ test('an entry follows its key, with one stream under StrictMode, until the comp
 
 test('one change among 500 entries renders one row', async () => {
   const kv = await open(500);
-  const onRender = vi.fn<(...args: any[]) => unknown>(({ entry }) =>
+  const onRender = vi.fn<(...args: never[]) => unknown>(({ entry }) =>
     createElement('li', null, entry.value),
   );
   const Row = memo(onRender);
@@ -146,7 +146,7 @@ test('a server renders the loading state without a call, and a page follows the 
     0,
     0,
   ]);
-  const onRecoverableError = vi.fn<(...args: any[]) => unknown>();
+  const onRecoverableError = vi.fn<(...args: never[]) => unknown>();
   render(createElement(Page), { container, hydrate: true, onRecoverableError });
   await until(() => expect(container.textContent).toBe('connected,false,1'));
   kv.close();
@@ -175,4 +175,28 @@ test("the guide's composable works with a client in a ref", async () => {
       expect(tasks.value.map(({ value }) => value)).toEqual([{ name, tags: ['a'] }]),
     );
   }
+});
+
+test('"load more" keeps the list if a longer page would be too large', async () => {
+  const kv = await open();
+  for (let id = 0; id < 45; id += 1) await kv.set(['tasks', id], 'x'.repeat(60_000));
+  const { result } = renderHook(() => useLiveList(kv, { prefix: ['tasks'] }, { limit: 20 }));
+  await until(() => expect(result.current.entries).toHaveLength(20));
+  act(() => result.current.loadMore());
+  await until(() => expect(result.current.isLoading).toBe(false));
+  expect(result.current).toMatchObject({
+    entries: { length: 20 },
+    hasMore: true,
+    loadMore: undefined,
+    error: undefined,
+  });
+});
+
+test('a hook whose client closes before the first data has an error', async () => {
+  const kv = await open();
+  const { result } = renderHook(() => useEntry(kv, ['a']));
+  kv.close();
+  await until(() =>
+    expect(result.current).toMatchObject({ isLoading: false, error: expect.anything() }),
+  );
 });

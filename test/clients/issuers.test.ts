@@ -95,6 +95,15 @@ test('the first token after a rotation works, and so do the streams of the old k
   await expectEverywhere(secondToken, value);
 });
 
+test('a stream resumes when the settings change', async () => {
+  const ada = await openClient('web', at('g1', firstToken));
+  const watch = ada.watch([key]).getReader();
+  await watch.read();
+  expect(await trust(admin, ' --read ["teams","$https://app.example/team"]')).toMatch(/^0 /);
+  await ada.set(key, `${value}, later`);
+  expect((await watch.read()).value?.[0].value).toContain('later');
+});
+
 test("the guide's route exchanges a token for one with the user's boards", async () => {
   const source = examplesOf('', readFileSync(join(root, 'docs/guide/sign-in.md'), 'utf8'))[
     '/exchange.ts'

@@ -386,7 +386,10 @@ export class CatalogService {
             : `the same token exists with the id ${stored.id}, for another database, or of another kind or scope; revoke it first`,
         );
       case 'notFound':
-        requireValid(stored.id !== id, "The token's expiry is in the past by the cluster's clock.");
+        requireValid(
+          stored.id !== id,
+          "The token's expiry is in the past by the cluster's clock. If `kvorum doctor` reports LOG_TIME_AHEAD, choose a later expiry.",
+        );
         throw noDatabase(request.database ?? '');
       case 'limit':
         // Only a group with shares returns the id. A full cluster that has just been upgraded is about to get them.

@@ -10,11 +10,17 @@ import { requireValid } from '../../../api/wire/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type * as wire from '../../../protos/gen/signing.ts';
 import type { Grant } from '../../../service/index.ts';
-import type { CatalogResult, StoredIssuer } from '../../../storage/index.ts';
+import {
+  defaultDatabaseName,
+  type CatalogResult,
+  type StoredIssuer,
+} from '../../../storage/index.ts';
 import { encodeKeyPath } from '../../codec/json-codec.ts';
 import { readKeySet } from '../../codec/signing-key-codec.ts';
 import type { Action } from '../routes.ts';
 import { authorizeKeyCall, requestIdOf, type KeyServiceDeps } from './signing-key-service.ts';
+
+const namedOthersMax = 10;
 
 type Deps = KeyServiceDeps & { readonly fetchKeys: (url: string) => Promise<Issuer['keys']> };
 
@@ -65,7 +71,8 @@ export class IssuerService {
           { kind: 'changeIssuer', database, requestId, name, action },
           deadline,
         );
-        if (result.outcome !== 'done') throw refusalOf(result, isAdmin);
+        if (result.outcome !== 'done')
+          throw refusalOf(result, isAdmin ? this.#othersTrusting(name, database) : undefined);
         return { keyIds: keys.map(({ id }) => id) };
       },
     };
@@ -98,6 +105,15 @@ export class IssuerService {
       },
     };
   }
+
+  #othersTrusting(name: string, own: number): string {
+    const catalog = this.#deps.catalog();
+    const others = catalog.issuersNamed(name).filter(({ database }) => database !== own);
+    return others
+      .slice(0, namedOthersMax)
+      .map(({ database }) => catalog.find(database)?.name ?? defaultDatabaseName)
+      .join(', ');
+  }
 }
 
 function toWireIssuer({
@@ -126,7 +142,8 @@ function changedSince(): Error {
   );
 }
 
-function refusalOf({ outcome, id }: CatalogResult, isAdmin: boolean): Error {
+/** Only an admin learns the `others`. */
+function refusalOf({ outcome, id }: CatalogResult, others: string | undefined): Error {
   if (outcome === 'notFound') return new DatabaseNotFoundError('the database was dropped');
   if (outcome === 'limit')
     return new CatalogFullError(
@@ -134,8 +151,8 @@ function refusalOf({ outcome, id }: CatalogResult, isAdmin: boolean): Error {
     );
   if (id === '') return changedSince();
   return new AlreadyExistsError(
-    isAdmin
-      ? 'another database trusts this issuer with one of these audiences; a token must lead to one database, so give each database its own audience'
-      : 'another database trusts this issuer, so this needs an admin token',
+    others === undefined
+      ? 'another database trusts this issuer, so this needs an admin token'
+      : `another database trusts this issuer (${others}). A token must lead to one database, so an admin must set the issuer in each, with different audiences`,
   );
 }

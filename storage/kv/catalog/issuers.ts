@@ -39,17 +39,23 @@ export function changeIssuer(
       : { ...retiring(old.requestId, requestId), issuers: rest };
   }
   const issuer = { name, ...action.trust };
-  const isSame = old !== undefined && termsOfIssuer(old) === termsOfIssuer(issuer);
+  const { mayShare } = action;
+  const isSame =
+    old !== undefined &&
+    termsOfIssuer(old) === termsOfIssuer(issuer) &&
+    (old.mayShare || !mayShare);
   if (old?.requestId === requestId) return 'done';
   if (isRetired(ring, requestId)) return isSame ? 'done' : 'exists';
   // A backend may set its issuer at every start, which must end no stream.
   if (isSame) return { ...retiring(requestId), issuers: withKeys(old, issuer.keys) };
   if (rest.length >= issuersMax) return 'limit';
   // A token must lead to one database, and no tenant may draw the users of another into its own.
-  const isRival = ({ audiences }: StoredIssuer): boolean =>
-    !action.mayShare || audiences.some((audience) => issuer.audiences.includes(audience));
+  const isRival = (other: StoredIssuer): boolean =>
+    !mayShare ||
+    !other.mayShare ||
+    other.audiences.some((audience) => issuer.audiences.includes(audience));
   if (others.some(isRival)) return 'taken';
-  const added = { ...issuer, database, requestId, createdAt: now, revision: 0 };
+  const added = { ...issuer, database, requestId, createdAt: now, revision: 0, mayShare };
   return { ...(old === undefined ? ring : retiring(old.requestId)), issuers: [...rest, added] };
 }
 

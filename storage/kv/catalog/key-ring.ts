@@ -30,6 +30,8 @@ export type StoredIssuer = Issuer & {
   readonly requestId: string;
   /** Counts the changes of its keys. */
   readonly revision: number;
+  /** An admin has set the issuer, so other databases may trust the same name. */
+  readonly mayShare: boolean;
 };
 
 export type KeyRing = {

@@ -35,7 +35,7 @@ export type RemoveSigningKeyCommand = KeyChange & {
 };
 
 type IssuerAction =
-  /** `mayShare`: other databases may trust the same name. `secret`: as for a signing key. */
+  /** `mayShare`: see `StoredIssuer`. `secret`: as for a signing key. */
   | {
       readonly kind: 'set';
       readonly trust: Omit<Issuer, 'name'>;

@@ -1,7 +1,9 @@
 /** A new right takes effect at once (U-7). */
 import { expect, test, vi } from 'vitest';
 import { notApplied } from '../../../client/core/errors.ts';
+import { isOtherUser } from '../../../client/core/token-claims.ts';
 import { TokenSource } from '../../../client/core/token-source.ts';
+import { encodeToken } from '../../support/signing.ts';
 import { TokenNode } from './token-node.ts';
 
 const denial = { code: 'PERMISSION_DENIED' };
@@ -69,7 +71,7 @@ test.each([true, false])(
   async (isStrict) => {
     const node = new TokenNode();
     const tokens = ['ada', 'ada', 'bob'].map((user) => node.issue(600_000, user));
-    const onOtherUser = vi.fn<(...args: any[]) => unknown>(() => {
+    const onOtherUser = vi.fn<(...args: never[]) => unknown>(() => {
       if (isStrict) throw new TypeError('strict');
     });
     let asked = 0;
@@ -87,3 +89,10 @@ test.each([true, false])(
     expect(onOtherUser).toHaveBeenCalledOnce();
   },
 );
+
+test("the issuer tells users apart, unless the token has a signing key's prefixes", () => {
+  const pairs = [{}, { read: [] }].map((claims) =>
+    ['a', 'b'].map((iss) => encodeToken({}, { iss, sub: 'ada', ...claims })),
+  );
+  expect(pairs.map(([one, other]) => isOtherUser(one, other))).toEqual([true, false]);
+});

@@ -45,12 +45,12 @@ function setUp(changes = {}) {
   const clock = new ManualClock();
   const provider = {
     isInCharge: true,
-    fetchKeys: vi.fn<(...args: any[]) => unknown>(() => Promise.resolve([old.stored])),
+    fetchKeys: vi.fn<(...args: never[]) => unknown>(() => Promise.resolve([old.stored])),
   };
   const catalog = () => fixture.catalog;
   const logger = {
-    info: vi.fn<(...args: any[]) => unknown>(),
-    warn: vi.fn<(...args: any[]) => unknown>(),
+    info: vi.fn<(...args: never[]) => unknown>(),
+    warn: vi.fn<(...args: never[]) => unknown>(),
   };
   const keys = new IssuerKeys({
     catalog,
@@ -103,17 +103,15 @@ test.each([
   ['$https://a.example/org', { 'https://a.example/org': 'x' }, 'x'],
   ['$meta.org.id', { meta: { org: { id: 'x' } } }, 'x'],
   ['$$org', {}, '$org'],
-  ...[undefined, null, '', ['x'], { x: 1 }, true, 1.5, 2 ** 60, '\uD800'].map((org) => [
-    '$org',
-    { org },
-    undefined,
-  ]),
+  ...[undefined, null, '', ['x'], { x: 1 }, true, 1.5, 2 ** 60, 'x'.repeat(257), '\uD800'].map(
+    (org) => ['$org', { org }, undefined],
+  ),
 ])('%s with %j is %j', async (part, claims, filled) => {
   const { prefixes } = await setUp({ read: [encodeKey(['orgs', part])] }).tokens.verify(
     sign(claims),
   );
   const covers = (...key) => prefixes.covers(encodeKey(['orgs', ...key]));
-  expect([covers(), covers(''), covers(filled ?? 'x')]).toEqual([
+  expect([covers(), covers(''), covers(filled ?? 'x') || covers('x'.repeat(257))]).toEqual([
     false,
     false,
     filled !== undefined,
@@ -122,7 +120,7 @@ test.each([
 
 test('any claim fills exactly one key part', () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), (claim) => {
+    fc.property(fc.string({ unit: 'binary', maxLength: 100 }), (claim) => {
       const [prefix] = fillPrefixes([encodeKey(['a', '$x', 'b'])], () => claim);
       expect(decodeKey(prefix)).toMatchObject({ parts: ['a', claim, 'b'] });
     }),
@@ -239,7 +237,8 @@ test.each([
   [{ audiences: [] }, 'audiences'],
   [{ name: ' a' }, '"iss"'],
   [{ read: [], write: [] }, 'needs a prefix'],
-  [{ read: [encodeKey(['$'])] }, 'name of a claim'],
+  ...['$', '${sub}', 'user_$sub'].map((part) => [{ read: [encodeKey([part])] }, 'a whole part']),
+  [{ read: [encodeKey(Array(5).fill('$sub'))] }, '4 claims'],
   ...[
     'http://id.example/keys',
     'http://127.0.0.1.example/',
@@ -261,4 +260,16 @@ test('a key set may have keys for other purposes, but no private key', () => {
   ]);
   expect(() => read()).toThrow('no usable key');
   expect(() => read(jwk, JSON.parse(next.privateKey))).toThrow('private key');
+});
+
+test('a tenant that came first does not get the users of a database that an admin sets up', () => {
+  const { change, set } = setUp();
+  change(1, { kind: 'remove' });
+  const ofTenant = { audiences: ['account'] };
+  expect([set(2, ofTenant, undefined, false), set(1), set(2, ofTenant), set(1)]).toEqual([
+    'done',
+    'exists',
+    'done',
+    'done',
+  ]);
 });
