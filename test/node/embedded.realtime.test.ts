@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -211,7 +211,8 @@ test('a directory that was removed while open is not shared', async () => {
   const client = clientOf(first);
   await client.atomic(write);
   client.close();
-  rmSync(directory, { recursive: true });
+  // Node.js 26 stops without an error at a file that the running node has just renamed or removed.
+  while (existsSync(directory)) rmSync(directory, { recursive: true, maxRetries: 5 });
   await expect(openEmbeddedNode(directory, deps)).rejects.toMatchObject({ code: 'LOCKED' });
   await first.close();
   await (await openEmbeddedNode(directory, deps)).close();
