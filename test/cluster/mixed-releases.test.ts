@@ -51,10 +51,14 @@ const script = `
   signing-key add $DIR/key.json --id k --db $DB ? UPGRADE_REQUIRED
   signing-key list --db $DB ? UPGRADE_REQUIRED
   signing-key remove k --db $DB --yes ? UPGRADE_REQUIRED
+  issuer set id-$DB --audience app --read users/$sub --keys $DIR/key.json --db $DB ? UPGRADE_REQUIRED
+  issuer list --db $DB ? UPGRADE_REQUIRED
+  issuer remove id-$DB --db $DB --yes ? UPGRADE_REQUIRED
   export $DIR/$DB.ndjson --db $GROUP-data --prefix users/
   import $DIR/$DB.ndjson --db $DB
   index create plain --on users/ --field email --db $DB
   index create live --on users/ --field email --depth 1 --db $DB ? UPGRADE_REQUIRED
+  index create led --on users/ --field email --leading-parts 1 --db $DB ? UPGRADE_REQUIRED
   index list --db $DB
   index verify --db $DB
   index drop plain --db $DB --yes
