@@ -294,6 +294,7 @@ test('every route checks the token, its database and its right to write', async 
   const bodies: Fields = {
     createIndex: '{"on":"users","fields":["email"]}',
     addSigningKey: '{"key":{}}',
+    setIssuer: '{"name":"a","audiences":["a"],"read":["a"],"keys":{}}',
     getManyByBody: '{"keys":["a"]}',
     extend: '{"deliveries":[]}',
     schedule: '{"cron":"0 0 * * *","value":1}',
@@ -313,7 +314,9 @@ test('every route checks the token, its database and its right to write', async 
     }
     const allowed = ['get', 'listIndexes', 'verifyIndex'].includes(name) ? 404 : 200;
     const isRead =
-      (method === 'GET' && path !== 'signing-keys') || path === 'entries' || path === 'validate';
+      (method === 'GET' && !['signing-keys', 'issuers'].includes(path)) ||
+      path === 'entries' ||
+      path === 'validate';
     expect([name, ...statuses]).toEqual([name, 401, 401, 404, isRead ? allowed : 403]);
   }
   expect((await fetch(`${url}/v2/json/list?access_token=${token}`)).status).toBe(400);
