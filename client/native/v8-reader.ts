@@ -7,8 +7,7 @@ import { denoSerializer } from '../internal/deno-runtime.ts';
  * Jest runs modules in a realm of their own, where an array or a date from V8's reader is no `Array` or `Date`. Vitest
  * takes `Uint8Array` from the realm of jsdom.
  */
-const isOtherRealm =
-  Deserializer.constructor !== Function || !(Buffer.prototype instanceof Uint8Array);
+const isOtherRealm = Deserializer.constructor !== Function || Uint8Array.constructor !== Function;
 
 /** Returns a value that shares no memory with `stored`. Throws `TypeError` if this runtime cannot read it. */
 export function deserializeV8(stored: Uint8Array): unknown {
