@@ -192,7 +192,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     if (
       this.#isStillAnonymous() &&
       this.#exchanges.length > 1 &&
-      this.#pendingBytes > anonymousBounds.headBytesMax
+      this.#pendingBytes > anonymousBounds.pipelinedBytesMax
     )
       this.destroy();
   }

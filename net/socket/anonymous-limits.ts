@@ -11,8 +11,10 @@ export const anonymousBounds = {
   requestBytesMax: 16_384,
   /** A head up to this size is bounded by `callsMax` alone. */
   smallHeadBytesMax: 512,
-  /** All larger heads together. */
-  headBytesMax: 16_384,
+  /** All larger heads together. Several calls with the largest token must still learn that it has expired. */
+  headBytesMax: 49_152,
+  /** Requests that wait behind another over HTTP/1.1. */
+  pipelinedBytesMax: 16_384,
   /** Bytes of responses that the client has not read. */
   unreadBytesMax: 16_384,
   /** The connection starts draining after this long. */

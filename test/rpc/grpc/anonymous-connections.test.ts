@@ -264,7 +264,7 @@ describe('our own gRPC server, before authentication,', () => {
   test('closes a connection that keeps large header blocks open', async () => {
     const { server } = await start();
     using client = new RawClient(server.port);
-    for (let n = 0; n < 3; n += 1) client.open(atomic, bearer(String(n).repeat(8000)));
+    for (let n = 0; n < 7; n += 1) client.open(atomic, bearer(String(n).repeat(8000)));
     expect((await once(client.session, 'goaway'))[0]).toBe(11);
   });
 
