@@ -67,11 +67,12 @@ function withImports(paths) {
 
 // dist/web is also a package of its own.
 const webTypes = withImports(webEntryPoints.map(({ esmTypes }) => esmTypes));
-// A class with private fields is compatible only with itself. Without them, one type serves the `Kv` of both packages.
+// A class with private fields, or with methods under our own symbols, is compatible only with itself. Without them, one type
+// serves the `Kv` of both packages.
 for (const path of webTypes)
   writeFileSync(
     join(dist, path),
-    readFileSync(join(dist, path), 'utf8').replaceAll(/^ *#private;\n/gm, ''),
+    readFileSync(join(dist, path), 'utf8').replaceAll(/^ *(?:#private|\[\w+\][<(].*);\n/gm, ''),
   );
 for (const path of [...webTypes, ...webEntryPoints.map(({ cjsTypes }) => cjsTypes)])
   cpSync(join(dist, path), join(dist, 'web/types', path));
