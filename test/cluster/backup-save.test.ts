@@ -89,7 +89,9 @@ test('a save outlives its node, and has the last acknowledged write', async () =
   await follower.kill();
   child.kill('SIGCONT');
   const { code, stderr } = await done;
-  expect(stderr).toMatch(new RegExp(`^${follower.endpoint} failed .*; starting again\n$`));
+  // A busy machine also prints progress.
+  const notes = stderr.replaceAll(/^saving: .*\n/gm, '');
+  expect(notes).toMatch(new RegExp(`^${follower.endpoint} failed .*; starting again\n$`));
   expect(code).toBe(0);
   const { items } = await read(readFileSync(join(cluster.directory, 'whole.kvbackup')));
   const entries = (items as [string, string][]).filter(([key]) =>
