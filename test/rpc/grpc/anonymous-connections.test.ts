@@ -262,10 +262,13 @@ describe('our own gRPC server, before authentication,', () => {
   });
 
   test('closes a connection that keeps large header blocks open', async () => {
-    const { server } = await start();
+    const { server, clock } = await start();
     using client = new RawClient(server.port);
+    let code;
+    client.session.once('goaway', (given) => (code = given));
     for (let n = 0; n < 7; n += 1) client.open(atomic, bearer(String(n).repeat(8000)));
-    expect((await once(client.session, 'goaway'))[0]).toBe(11);
+    // The server reads this much in several turns.
+    await expect.poll(() => clock.run().then(() => code)).toBe(11);
   });
 
   test('closes a connection that requests much and keeps its window closed', async () => {
