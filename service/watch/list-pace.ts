@@ -21,7 +21,7 @@ const sampleMs = 250;
 /** The part of a pause that is taken. Each busy sample multiplies it, and it fades in idle samples. */
 const pressure = { first: 1 / 8, growth: 4, halfLifeMs: 1000 };
 
-const crowd = { readersMin: 16, pauseMsPerReader: 1 };
+const manyReaders = { readersMin: 16, pauseMsPerReader: 1 };
 
 /** The groups of several users together count as this user. */
 export const severalUsers = '';
@@ -39,9 +39,9 @@ export function costOfUpdate(size: PageSize, messages: number): number {
   return (messagesPerRead + messages) * costOfMessage(size);
 }
 
-/** A crowd's readers may all be in one process, which then has no time for its writes. The node cannot see that load. */
+/** Many readers may all be in one process, which then has no time for its writes. The node cannot see that load. */
 function leastPauseOf(readers: number): number {
-  return Math.max(0, readers - crowd.readersMin) * crowd.pauseMsPerReader;
+  return Math.max(0, readers - manyReaders.readersMin) * manyReaders.pauseMsPerReader;
 }
 
 export class ListPace {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ListPace } from '../../../service/watch/list-pace.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-test('a list pauses only while the main thread is busy, or it has a crowd of readers (A-18)', async () => {
+test('a list pauses only while the main thread is busy, or it has many readers (A-18)', async () => {
   const clock = new ManualClock();
   let activeMs = 0;
   const pace = new ListPace(clock, () => activeMs);
