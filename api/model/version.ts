@@ -73,7 +73,7 @@ export const featureVersions = {
   boundedIncrement: 5,
   /** The lease of an ordered message is in the log. */
   orderedLeases: 5,
-  /** A released message keeps its own due time. */
+  /** A released message keeps its own due time, and a retry is never due before the failed attempt. */
   keptDueTimes: 5,
   /** Stored results stay with their data, and are counted by caller. */
   resultSpaces: 5,

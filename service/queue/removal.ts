@@ -22,6 +22,8 @@ type Page = {
   readonly items: readonly StoredMessage[];
   /** Undefined at the end of the search. */
   readonly next: string | undefined;
+  /** Where to search again. Before `keptDueTimes`, skewed clocks can make a retry move a message to an earlier key. */
+  readonly repeatFrom?: string;
   /** Where the other messages start, if more held messages follow. */
   readonly headsFrom?: string;
 };
@@ -64,6 +66,7 @@ export async function removeMessages(removal: Removal, ports: RemovalPorts): Pro
       const {
         items,
         next: afterPage,
+        repeatFrom,
         headsFrom,
       } = await ports.read(
         isStrong,
@@ -76,7 +79,7 @@ export async function removeMessages(removal: Removal, ports: RemovalPorts): Pro
       const stale = found.length === 0 ? [] : await ports.acknowledge(deliveries);
       count += found.length - stale.length;
       isStrong = stale.length > 0;
-      if (stale[0] !== undefined) next = found[stale[0]]?.key;
+      if (stale[0] !== undefined) next = repeatFrom ?? found[stale[0]]?.key;
       else if (mayDetour && headsFrom !== undefined) {
         mayDetour = false;
         afterDetour = afterPage;
@@ -102,7 +105,7 @@ async function readPage(view: ReadView, queue: QueueName, from: string): Promise
     return items.length > 0 ? { items, next: start } : await readPage(view, queue, start);
   }
   const { items, hasMore } = await readMessages(view, queue, { from, ...page });
-  return { items, next: hasMore ? keyAfter(items) : undefined };
+  return { items, next: hasMore ? keyAfter(items) : undefined, repeatFrom: from };
 }
 
 function keyAfter(items: readonly StoredMessage[]): string {

@@ -178,9 +178,12 @@ export class QueueCommit {
       return true;
     }
     const place = decodeQueueKey(delivery.key);
+    // The leader delivers by its own clock, which may be ahead of log time. A search would miss an earlier key.
+    const { now, keepsDueTimes } = this.#at;
+    const failedAt = keepsDueTimes === true ? Math.max(now, place.deadlineMs) : now;
     this.#writes.set(delivery.key, undefined);
     this.#writes.set(
-      queueKey({ ...place, deadlineMs: this.#at.now + waitMs }),
+      queueKey({ ...place, deadlineMs: failedAt + waitMs }),
       encodeQueuedMessage({ ...message, attempts }),
     );
     return true;

@@ -264,10 +264,10 @@ export class QueueModel {
   /** Schedules a retry. If none is left, drops the message and returns the writes to `keysIfUndelivered`. */
   #reject(message: Message, at: At): readonly Mutation[] {
     const { enqueue, history } = message;
-    const { attempts } = this.#endAttempt(message, at);
+    const { attempts, deadlineMs: dueMs } = this.#endAttempt(message, at);
     const waitMs = enqueue.backoffMs[attempts];
     if (waitMs !== undefined) {
-      const deadlineMs = at.now + waitMs;
+      const deadlineMs = (this.#version() >= 5 ? Math.max(at.now, dueMs) : at.now) + waitMs;
       history.push({ attempts: attempts + 1, deadlineMs, from: at.index, until: Infinity });
       return [];
     }
