@@ -244,7 +244,7 @@ export class Kv {
     });
   }
 
-  /** Counts the entries of a range in one snapshot. Reads every key, so the cost grows with the count. */
+  /** Counts the entries of a range in one snapshot. The first count reads every key, and later counts only the edges of the range. */
   async count(selector: KvListSelector, options?: KvCountOptions): Promise<number> {
     checkArguments('kv.count', arguments, this.#scope);
     const range = rangeOf(selector);

@@ -229,7 +229,7 @@ export type { KeyWatch } from './kv/changes/watched-keys.ts';
 export type { PageWatch, WatchedPages } from './kv/changes/watched-pages.ts';
 export { WatchedRanges } from './kv/changes/watched-ranges.ts';
 export type { Origin } from './kv/model/origin.ts';
-export type { ListedEntry, RangeScan } from './kv/read/range-scan.ts';
+export { countOfListed, type ListedEntry, type RangeScan } from './kv/read/range-scan.ts';
 export { isBlobRecordKey } from './kv/blobs/blob-record.ts';
 export { encodeBlobHeader, readInlineBlobSize, readUploadedBlobSize } from './kv/model/blob.ts';
 export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';

@@ -4,12 +4,14 @@
  */
 import {
   recordEncodingNumber,
+  recordExpiresAt,
   recordValueBytes,
   writeRecordValue,
   writeRecordVersionstamp,
 } from '../../storage/index.ts';
 import type { EncodedList, ListedEntry, ListEncoding, StoredEntry } from '../../storage/index.ts';
 import { encodingNumber } from '../../api/model/index.ts';
+import { Entry } from '../../protos/gen/kv.ts';
 import { limits } from '../../api/index.ts';
 import {
   fieldBytes,
@@ -29,6 +31,7 @@ const tagEnd = 0x01;
 const entryKey = 0x0a;
 const entryValue = 0x12;
 const entryVersionstamp = 0x1a;
+const entryExpiry = 0x20;
 const valueData = 0x0a;
 const valueEncoding = 0x10;
 
@@ -38,30 +41,65 @@ const encodingFieldBytes = 2;
 /** Identifies the state that was read. */
 type ReadAtFields = { readonly readVersionstamp?: Uint8Array; readonly stalenessMs?: number };
 
-/** The fields of a `ListResponse` that follow its entries; `keysOnly` omits the values. */
+/** The fields of a `ListResponse` that follow its entries, and the encoding of the entries. */
 type Rest = ReadAtFields & {
-  readonly keysOnly: boolean;
+  readonly encoding: ListEncoding;
   /** Omitted if empty, as in proto3. */
   readonly cursor: string;
 };
 
-/** Encodes an entry with its value. */
-export const listEncoding: ListEncoding = {
-  bytesOf: ({ key, record }) => fieldBytes(entryBytes(key, recordValueBytes(record))),
-  write: (message, at, entry) => writeEntry(message, at, entry, recordValueBytes(entry.record)),
-};
+type EntryForm = { readonly keysOnly: boolean; readonly withExpiry: boolean };
 
-/** An `EncodedList` must have been encoded with `listEncoding`. */
+function newEncoding({ keysOnly, withExpiry }: EntryForm): ListEncoding {
+  const dataBytesOf = (record: string): number | undefined =>
+    keysOnly ? undefined : recordValueBytes(record);
+  const expiryOf = (record: string): Uint8Array => (withExpiry ? encodeExpiry(record) : noField);
+  return {
+    bytesOf: ({ key, record }) =>
+      fieldBytes(entryBytes(key, dataBytesOf(record)) + expiryOf(record).length),
+    write: (message, start, { key, record }) => {
+      const dataBytes = dataBytesOf(record);
+      const expiry = expiryOf(record);
+      const bytes = entryBytes(key, dataBytes) + expiry.length;
+      let at = writeTagged(message, start, responseEntries, bytes);
+      at = writeText(message, at, entryKey, key);
+      if (dataBytes !== undefined) at = writeValue(message, at, record, dataBytes);
+      at = writeTagged(message, at, entryVersionstamp, limits.versionstampBytes);
+      writeRecordVersionstamp(record, message, at);
+      at += limits.versionstampBytes;
+      if (withExpiry) message.set(expiry, at);
+      return at + expiry.length;
+    },
+  };
+}
+
+const noField = new Uint8Array();
+const noExpiry = Uint8Array.of(entryExpiry, 0);
+
+function encodeExpiry(record: string): Uint8Array {
+  const expireAtMs = recordExpiresAt(record);
+  return expireAtMs === undefined ? noExpiry : Entry.encode({ expireAtMs }).finish();
+}
+
+const plainEncoding = newEncoding({ keysOnly: false, withExpiry: false });
+const expiryEncoding = newEncoding({ keysOnly: false, withExpiry: true });
+
+/** An encoding with values is a constant, and so can have a list cache. */
+export function listEncodingOf(form: EntryForm): ListEncoding {
+  if (form.keysOnly) return newEncoding(form);
+  return form.withExpiry ? expiryEncoding : plainEncoding;
+}
+
 export function encodeListMessage(
   entries: readonly ListedEntry[] | EncodedList,
   rest: Rest,
 ): Uint8Array {
-  const { keysOnly, cursor } = rest;
+  const { encoding, cursor } = rest;
   const restBytes = (cursor === '' ? 0 : fieldBytes(cursor.length)) + readAtBytes(rest);
   const message =
     'slices' in entries
       ? copyEntries(entries, restBytes)
-      : writeEntries(entries, { keysOnly, restBytes });
+      : writeEntries(entries, encoding, restBytes);
   let at = message.length - restBytes;
   if (cursor !== '') at = writeText(message, at, responseCursor, cursor);
   writeReadAt(message, at, rest);
@@ -137,34 +175,15 @@ function copyEntries({ slices, bytes }: EncodedList, restBytes: number): Buffer 
 /** Like `copyEntries`, for entries that are not yet encoded. */
 function writeEntries(
   entries: readonly ListedEntry[],
-  { keysOnly, restBytes }: { readonly keysOnly: boolean; readonly restBytes: number },
+  { bytesOf, write }: ListEncoding,
+  restBytes: number,
 ): Buffer {
   let total = restBytes;
-  const dataLengths = entries.map(({ key, record }) => {
-    const dataBytes = keysOnly ? undefined : recordValueBytes(record);
-    total += fieldBytes(entryBytes(key, dataBytes));
-    return dataBytes;
-  });
+  for (const entry of entries) total += bytesOf(entry);
   const message = Buffer.allocUnsafe(total);
   let at = 0;
-  let position = 0;
-  for (const entry of entries) at = writeEntry(message, at, entry, dataLengths[position++]);
+  for (const entry of entries) at = write(message, at, entry);
   return message;
-}
-
-/** `dataBytes` is undefined if the value is omitted. */
-function writeEntry(
-  message: Buffer,
-  start: number,
-  { key, record }: ListedEntry,
-  dataBytes: number | undefined,
-): number {
-  let at = writeTagged(message, start, responseEntries, entryBytes(key, dataBytes));
-  at = writeText(message, at, entryKey, key);
-  if (dataBytes !== undefined) at = writeValue(message, at, record, dataBytes);
-  at = writeTagged(message, at, entryVersionstamp, limits.versionstampBytes);
-  writeRecordVersionstamp(record, message, at);
-  return at + limits.versionstampBytes;
 }
 
 function writeValue(message: Buffer, start: number, record: string, dataBytes: number): number {

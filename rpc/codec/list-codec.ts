@@ -1,14 +1,19 @@
 /** The messages of `KV.List`. */
 import { invariant } from '../../base/invariant.ts';
 import { type IEntry, type ListRequest, ListResponse } from '../../protos/gen/kv.ts';
-import { decodeRecord, recordExpiresAt, recordVersionstamp } from '../../storage/index.ts';
+import {
+  countOfListed,
+  decodeRecord,
+  recordExpiresAt,
+  recordVersionstamp,
+} from '../../storage/index.ts';
 import type { EncodedList, ListedEntry } from '../../storage/index.ts';
 import { encodeCursor, resolveSelector, type SelectorOutcome } from '../../api/model/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
-import { encodeReadAt, encodeValue, hasDetails } from './kv-codec.ts';
+import { encodeReadAt, encodeValue } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
 import type { EntryDetails, ReadAt } from './kv-codec.ts';
-import { encodeListMessage } from './entries-message.ts';
+import { encodeListMessage, listEncodingOf } from './entries-message.ts';
 import { decodeViewOptions } from './read-options.ts';
 import type { ReadConsistency, ViewRead } from '../../service/index.ts';
 
@@ -66,7 +71,7 @@ export function decodeRange(
   return range;
 }
 
-/** Leaves the cursor empty when the range is exhausted. An `EncodedList` has no details. */
+/** Leaves the cursor empty when the range is exhausted. An `EncodedList` has no primary keys. */
 export function encodeListResponse(
   entries: readonly ListedEntry[] | EncodedList,
   {
@@ -75,19 +80,26 @@ export function encodeListResponse(
     exhausted,
   }: { readonly call: ListCall; readonly readAt: ReadAt; readonly exhausted: boolean },
 ): Uint8Array {
-  const { keysOnly, commonPrefix } = call;
+  const { commonPrefix } = call;
   const lastKey = 'slices' in entries ? entries.lastKey : entries.at(-1)?.key;
   const cursor =
     exhausted || lastKey === undefined
       ? ''
       : encodeCursor(Buffer.from(lastKey, 'latin1'), commonPrefix);
-  if (!hasDetails(call) && !call.countOnly) {
-    return encodeListMessage(entries, { keysOnly, cursor, ...encodeReadAt(readAt) });
+  if (!call.withPrimaryKey && !call.countOnly) {
+    return encodeListMessage(entries, {
+      encoding: listEncodingOf(call),
+      cursor,
+      ...encodeReadAt(readAt),
+    });
   }
-  invariant(!('slices' in entries), 'a count or a list with details is not served from the cache');
+  invariant(
+    !('slices' in entries),
+    'a count or a list with primary keys is not served from the cache',
+  );
   return ListResponse.encode({
     ...(call.countOnly
-      ? { count: entries.length }
+      ? { count: countOfListed(entries) }
       : { entries: entries.map((entry) => encodeListed(entry, call)) }),
     ...(cursor !== '' && { cursor }),
     ...encodeReadAt(readAt),

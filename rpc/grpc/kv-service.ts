@@ -4,12 +4,13 @@ import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
-import { hasRangeChecks } from '../../storage/index.ts';
+import { countOfListed, hasRangeChecks } from '../../storage/index.ts';
 import type {
   AtomicCommand,
   CommandResult,
   EncodedList,
   ListedEntry,
+  ListEncoding,
 } from '../../storage/index.ts';
 import {
   ClientData,
@@ -57,7 +58,7 @@ import {
   type ReadAt,
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
-import { listEncoding } from '../codec/entries-message.ts';
+import { listEncodingOf } from '../codec/entries-message.ts';
 import { toRefusalError } from '../codec/refusals.ts';
 import { decodeCloseSession, decodeOpenSession, toSessionError } from '../codec/session-codec.ts';
 import type { CallAudit } from './admin/call-audit.ts';
@@ -397,17 +398,22 @@ function encodeFound({ result, stalenessMs }: WithStaleness<FoundKeys>, call: Ge
     : encodeGetResponse(call.keys, entries, readAt);
 }
 
+function cachedEncodingOf(call: ListCall): ListEncoding | undefined {
+  return call.keysOnly || call.withPrimaryKey ? undefined : listEncodingOf(call);
+}
+
 /** Returns the whole list if it is in memory and fits one message. */
 function findList(
   state: KeyReads,
   database: number,
   call: ListCall,
 ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
-  if (call.keysOnly || hasDetails(call)) return undefined;
+  const encoding = cachedEncodingOf(call);
+  if (encoding === undefined) return undefined;
   const { start, end, reverse, limit } = call;
   const countMax = Math.min(limit, limits.listChunkEntriesMax);
   const list = state.findList(
-    { database, start, end, reverse, encoding: listEncoding },
+    { database, start, end, reverse, encoding },
     { countMax, bytesMax: limits.instantListBytesMax },
   );
   if (list === undefined || (list.count === countMax && countMax < limit)) return undefined;
@@ -425,10 +431,10 @@ async function* listChunks(
   reads: ClientReads,
 ): AsyncGenerator<StreamedMessage, void, undefined> {
   const { database, user, call, readAt } = listing;
-  const { start, end, reverse, keysOnly: headsOnly, countOnly } = call;
-  const encoding = call.keysOnly || hasDetails(call) ? undefined : listEncoding;
-  const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly });
-  let remaining = call.limit;
+  const { start, end, reverse, keysOnly: headsOnly, countOnly, limit } = call;
+  const encoding = cachedEncodingOf(call);
+  const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly, limit });
+  let remaining = limit;
   // The request itself has counted as one read.
   let prepaid = 1;
   const encode = (entries: readonly ListedEntry[], exhausted: boolean): Uint8Array => {
@@ -439,7 +445,7 @@ async function* listChunks(
   const pull = async (): Promise<readonly ListedEntry[]> => {
     const countMax = Math.min(limits.listChunkEntriesMax, remaining);
     const entries = await scan.next({ countMax, bytesMax: limits.listChunkBytesMax });
-    remaining -= entries.length;
+    remaining -= countOnly ? countOfListed(entries) : entries.length;
     return entries;
   };
   try {

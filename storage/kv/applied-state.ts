@@ -24,6 +24,7 @@ import { encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import { readingOf } from './command-codec.ts';
 import { executeCommand } from './commands/table.ts';
 import type { Applied, Command } from './model/command.ts';
+import { SpanCounts } from './counts/span-counts.ts';
 import type { Effects } from './effects.ts';
 import { noWrites } from './effects.ts';
 import { EncodedWrites } from './memtable/encoded-writes.ts';
@@ -69,6 +70,8 @@ import type { StoredState, StoredStateDeps, StoredStateOptions } from './stored-
 export type AppliedStateOptions = StoredStateOptions & {
   /** Approximate size limit of each read cache: the row cache, and one list cache per encoding. */
   readonly cacheBytesMax: number;
+  /** See `SpanCountsOptions`. */
+  readonly spanRecords?: number;
 };
 
 export type AppliedStateDeps = StoredStateDeps & {
@@ -113,8 +116,9 @@ export class AppliedState {
   readonly #cacheBytesMax: number;
   readonly #isSalvaged: boolean;
   readonly #rows: RowCache;
-  /** One per wire protocol. */
+  /** One per encoding. */
   readonly #lists: ListCache[] = [];
+  readonly #counts: SpanCounts;
   #applied: Position;
   #checkpointed: LogIndex;
   /** The last entry since the start that deleted a range. */
@@ -135,6 +139,10 @@ export class AppliedState {
       { engine: stored.engine, findRecent: this.findRecent, clock: deps.clock },
     );
     this.#rows = new RowCache(this.#findStored, options.cacheBytesMax);
+    this.#counts = new SpanCounts(
+      { spanRecords: options.spanRecords ?? 256, bytesMax: options.cacheBytesMax / 8 },
+      () => this.#applied.index,
+    );
     this.prefetcher = new Prefetcher(options.cacheBytesMax, {
       state: this,
       engine: stored.engine,
@@ -231,6 +239,7 @@ export class AppliedState {
     const hasStubs = this.clusterVersion >= featureVersions.valueStubs;
     writes.clear(this.hasFormat5, hasStubs ? new ValueChecksums(entry) : undefined);
     const indexes = this.executor.indexes.set;
+    if (!this.#counts.isEmpty && !indexes.isEmpty) this.executor.storedPointers = new Map();
     const effects =
       command === undefined
         ? this.#applyRaftEntry(entry, now)
@@ -254,6 +263,8 @@ export class AppliedState {
     }
     this.#hash.onApplied(entry, { result, writes }, this.executor.usage);
     this.#applied = { index, term, now };
+    this.#counts.onApplied(writes.keys, this.#changeOfCount);
+    this.executor.storedPointers = undefined;
     this.coldReads.onWritten(writes.keys);
     this.prefetcher.onApplied(index);
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
@@ -412,13 +423,28 @@ export class AppliedState {
    * Returns false only if deleting `key` would leave the engine as it is (D-7). The answer holds until the checkpoint is
    * written, since nothing else adds a memtable's key to the engine. A damaged record counts as stored.
    */
-  readonly #mayBeStored = (key: KeyText): boolean => {
+  readonly #mayBeStored = (key: KeyText): boolean => this.#isInEngine(key) ?? true;
+
+  /** Returns undefined if the disk is slow or the lookup fails. */
+  #isInEngine(key: KeyText): boolean | undefined {
     try {
-      return !this.engine.mayBlock() || hostOf(this.#deps.directory.engine).get(key) !== undefined;
+      if (!this.engine.mayBlock()) return undefined;
+      return hostOf(this.#deps.directory.engine).get(key) !== undefined;
     } catch (error) {
-      if (error instanceof CorruptionError || error instanceof IoError) return true;
+      if (error instanceof CorruptionError || error instanceof IoError) return undefined;
       throw error;
     }
+  }
+
+  /** Returns what the last entry's write to `key` added to the number of stored records, or NaN if that is unknown. */
+  readonly #changeOfCount = (key: KeyText): number => {
+    const before = findInMemtables(this.#memtables, key, asLogIndex(this.#applied.index - 1));
+    const wasStored =
+      before === undefined
+        ? (this.executor.storedPointers?.get(key) ?? this.#isInEngine(key))
+        : before.record !== undefined;
+    if (wasStored === undefined) return Number.NaN;
+    return Number(this.findRecent(key)?.record !== undefined) - Number(wasStored);
   };
 
   /** Deletes trimmed changes without a checkpoint. Everything applied must be checkpointed. A failure is fatal. */
@@ -464,6 +490,7 @@ export class AppliedState {
       indexes: this.executor.indexes.set,
       epoch: this.#epoch,
       shadowedRuns: this.#shadowedRuns,
+      counts: this.#counts,
       latest: this.engine,
       cacheWriterFor: this.#cacheWriterFor,
       pause: this.#pause,

@@ -70,6 +70,8 @@ export class Executor {
   readonly find: FindRecord;
   readonly findHead: FindRecord;
   readonly findUncached: FindRecord;
+  /** If set, index upkeep notes here whether a pointer was stored before the entry. That saves counts a lookup (D-11). */
+  storedPointers: Map<KeyText, boolean> | undefined;
   readonly #separateWrites: EncodedWrites;
   readonly #sessionIndex: SessionIndex;
 
@@ -284,7 +286,8 @@ export class Executor {
   /** Whatever writes or removes a user key must pass it to such a draft, and store its writes. Undefined without indexes. */
   draftPointers(now: WallMs, deletedRanges?: readonly Span[]): PointerDraft | undefined {
     const { set } = this.indexes;
-    return set.isEmpty ? undefined : new PointerDraft(set, this.sourceAt(now, deletedRanges));
+    if (set.isEmpty) return undefined;
+    return new PointerDraft(set, this.sourceAt(now, deletedRanges), this.storedPointers);
   }
 
   sourceAt(now: WallMs, deletedRanges?: readonly Span[]): DraftSource {

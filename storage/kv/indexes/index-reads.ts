@@ -46,6 +46,22 @@ export function indexOfSpan(indexes: IndexSet, { start, end }: Span): StoredInde
   return index !== undefined && start < end && end <= index.names.end ? index : undefined;
 }
 
+export type ScannedSpan = {
+  /** The range as storage keys. */
+  readonly named: Span;
+  readonly index: StoredIndex | undefined;
+  /** The records that a list scans: pointers in an index, and otherwise entries. */
+  readonly scanned: Span;
+};
+
+export function resolveSpan(named: Span, indexes: IndexSet): ScannedSpan {
+  const { start, end } = named;
+  const index = indexOfSpan(indexes, named);
+  if (index === undefined) return { named, index, scanned: named };
+  const scanned = { start: pointerKeyOfName(index, start), end: pointerKeyOfName(index, end) };
+  return { named, index, scanned };
+}
+
 /** Throws `IndexNotReadyError` (Y-6). */
 export function requireReady({ name, state, failure }: StoredIndex): void {
   if (state === 'ready') return;

@@ -103,6 +103,7 @@ export class PointerDraft {
   readonly writes = new Map<KeyText, RecordText | undefined>();
   readonly #indexes: IndexSet;
   readonly #source: DraftSource;
+  readonly #storedPointers: Map<KeyText, boolean> | undefined;
   /** Of the commit in progress. */
   #staged = new Map<KeyText, RecordText | undefined>();
   #claims: Claim[] = [];
@@ -111,7 +112,9 @@ export class PointerDraft {
   readonly #work = new Tally();
   #readBytes = 0;
 
-  constructor(indexes: IndexSet, source: DraftSource) {
+  /** See `Executor.storedPointers`. A draft with that map must not `fill`. */
+  constructor(indexes: IndexSet, source: DraftSource, storedPointers?: Map<KeyText, boolean>) {
+    this.#storedPointers = storedPointers;
     this.#indexes = indexes;
     this.#source = source;
   }
@@ -245,11 +248,15 @@ export class PointerDraft {
       const hasPointers = before.isLive && isBuiltAt(index, key);
       for (const part of hasPointers ? without(old, fresh) : old) {
         const pointer = pointerKey(index, key, part);
+        if (hasPointers) this.#noteStored(pointer, true);
         if (hasPointers || !index.unique || this.#holderOf(index, pointer) === key)
           this.#staged.set(pointer, undefined);
       }
-      for (const part of hasPointers ? without(fresh, old) : fresh)
-        this.#claims.push({ index, key, pointer: pointerKey(index, key, part) });
+      for (const part of hasPointers ? without(fresh, old) : fresh) {
+        const pointer = pointerKey(index, key, part);
+        if (!index.unique && (hasPointers || before === absent)) this.#noteStored(pointer, false);
+        this.#claims.push({ index, key, pointer });
+      }
       const stored = before.isLarge ? encodeParts(old) : undefined;
       const wanted = after.isLarge ? encodeParts(fresh) : undefined;
       if (stored !== wanted) this.#staged.set(partsKey(index, key), wanted);
@@ -273,7 +280,13 @@ export class PointerDraft {
   #holderOf(index: StoredIndex, pointer: KeyText): KeyText | undefined {
     const drafted: Writes = this.#staged.has(pointer) ? this.#staged : this.writes;
     const record = drafted.has(pointer) ? drafted.get(pointer) : this.#source.find(pointer);
+    if (!drafted.has(pointer)) this.#noteStored(pointer, record !== undefined);
     return record === undefined ? undefined : targetOf(index, record);
+  }
+
+  #noteStored(pointer: KeyText, isStored: boolean): void {
+    if (this.#storedPointers !== undefined && !this.writes.has(pointer))
+      this.#storedPointers.set(pointer, isStored);
   }
 }
 

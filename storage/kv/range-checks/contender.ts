@@ -6,7 +6,8 @@ import type { AtomicCommand } from '../model/command.ts';
 import { intersection } from '../ranges/tombstone.ts';
 import type { Span } from '../read/range-scan.ts';
 import { writesOfCommit, type PossibleWrite } from './possible-writes.ts';
-import { mayStoreIn, scannedSpanOf, type ScannedSpan } from './scanned-span.ts';
+import type { ScannedSpan } from '../indexes/index-reads.ts';
+import { mayStoreIn, scannedSpanOf } from './scanned-span.ts';
 
 export class Contender {
   readonly #writes: readonly PossibleWrite[];

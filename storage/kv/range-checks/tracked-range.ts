@@ -12,7 +12,8 @@ import type { ReadView } from '../read/reader.ts';
 import { partitionPoint } from '../search.ts';
 import { isCountCheck, matchRange } from './checked-range.ts';
 import type { PossibleWrite } from './possible-writes.ts';
-import { mayStoreIn, scannedSpanOf, type ScannedSpan } from './scanned-span.ts';
+import type { ScannedSpan } from '../indexes/index-reads.ts';
+import { mayStoreIn, scannedSpanOf } from './scanned-span.ts';
 
 /** The changes that are remembered during a scan. A further one fails the check. */
 const deferredMax = 4096;

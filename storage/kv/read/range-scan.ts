@@ -13,7 +13,13 @@ export type ListedEntry = {
   readonly primaryKey?: string;
   /** With `headsOnly`: how much of the record is missing. */
   readonly cutBytes?: number;
+  /** With `countOnly`: the number of entries that this entry stands for, if the scan has skipped any. */
+  readonly weight?: number;
 };
+
+export function countOfListed(entries: readonly ListedEntry[]): number {
+  return entries.reduce((sum, { weight = 1 }) => sum + weight, 0);
+}
 
 export type ScanLimit = { readonly countMax: number; readonly bytesMax: number };
 

@@ -19,14 +19,23 @@ import {
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
 import type { Slots } from '../catalog/slots.ts';
-import { findEntry, indexOfSpan, IndexScan, type ViewRecords } from '../indexes/index-reads.ts';
+import {
+  findEntry,
+  indexOfSpan,
+  IndexScan,
+  requireReady,
+  resolveSpan,
+  type ViewRecords,
+} from '../indexes/index-reads.ts';
 import { IndexSet } from '../indexes/index-set.ts';
 import { verifyPage, type VerifiedPage, type VerifyRequest } from '../indexes/verify.ts';
 import type { ListEncoding } from './list-page.ts';
 import type { Memtable, Version } from '../memtable/memtable.ts';
 import type { CacheWriter } from './caching-scan.ts';
 import { cachingScan } from './caching-scan.ts';
-import { countingScan } from './counting-scan.ts';
+import { countingScan } from '../counts/counting-scan.ts';
+import { SkippingScan } from '../counts/skipping-scan.ts';
+import type { SpanCounts } from '../counts/span-counts.ts';
 import type { RecordText, StoredEntry } from '../model/record.ts';
 import { isExpired, recordVersionstamp } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
@@ -51,8 +60,10 @@ export type KeyRange = Detail & {
   readonly end: Uint8Array;
   /** Descending from `end`. */
   readonly reverse: boolean;
-  /** The caller needs only keys, so a record may also be empty. */
+  /** The caller needs only the number of entries, so a record may be empty, and an entry may have a `weight`. */
   readonly countOnly?: boolean | undefined;
+  /** With `countOnly`: the number at which the caller stops. */
+  readonly limit?: number | undefined;
   /** Lets the results be cached for `findList`. Must be a constant, because each encoding object gets its own cache. */
   readonly encoding?: ListEncoding | undefined;
 };
@@ -118,6 +129,7 @@ export type ViewSource = {
   readonly memtables: readonly Memtable[];
   readonly epoch: EngineEpoch;
   readonly shadowedRuns?: ShadowedRuns;
+  readonly counts?: SpanCounts;
   /** The engine as it is now. */
   readonly latest: Pick<
     CheckedEngine,
@@ -200,7 +212,7 @@ class OpenView implements StateView {
       index === undefined
         ? this.#scanVisible(span, detail)
         : new IndexScan(index, span, this.#recordsFor(detail));
-    if (range.countOnly === true) return this.#count(open);
+    if (range.countOnly === true) return this.#count(range, span, open);
     const scan = open(range);
     if (index !== undefined || range.headsOnly === true) return scan;
     const cacheWriter =
@@ -253,13 +265,25 @@ class OpenView implements StateView {
     this.#onClose();
   }
 
-  #count(open: (detail: ScanDetail) => RangeScan): RangeScan {
-    const { now, tombstones = noTombstones, hasDeadlines } = this.#requireSource();
+  #count(range: KeyRange, span: Span, open: (detail: ScanDetail) => RangeScan): RangeScan {
+    const { hasDeadlines, counts, indexes = noIndexes } = this.#requireSource();
     if (hasDeadlines === undefined) return open({ headsOnly: true });
-    return countingScan(
-      { now, tombstones, hasDeadlines, scanStored: (span) => this.scanStored(span) },
-      (omitsValue) => open({ headsOnly: true, omitsValue }),
-    );
+    const resolved = resolveSpan(span, indexes);
+    if (resolved.index !== undefined) requireReady(resolved.index);
+    const view = {
+      // The pointers of a dead entry follow from its value.
+      records: this.#recordsFor({ headsOnly: resolved.index === undefined }),
+      hasDeadlines,
+      scanKeys: ({ start, end }: Span) =>
+        this.#openScan({ ...wholeKeys, start, end, headsOnly: true, omitsValue: () => true }),
+    };
+    const openPlain = (): RangeScan =>
+      countingScan(view, (omitsValue) => open({ headsOnly: true, omitsValue }));
+    const { reverse, limit = Infinity } = range;
+    if (!counts || reverse || limit <= 4 * counts.spanRecords || span.start >= span.end)
+      return openPlain();
+    const viewIndex = this.appliedIndex;
+    return new SkippingScan(resolved, limit, { view, viewIndex, counts, openPlain });
   }
 
   #recordsFor(detail: ScanDetail): ViewRecords {

@@ -3,7 +3,11 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { GetResponse, ListResponse } from '../../../protos/gen/kv.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
-import { encodeGetMessage, encodeListMessage } from '../../../rpc/codec/entries-message.ts';
+import {
+  encodeGetMessage,
+  encodeListMessage,
+  listEncodingOf,
+} from '../../../rpc/codec/entries-message.ts';
 import { bytesValue, keyOf, listedEntry, stamp } from '../grpc/fake-gateway.ts';
 
 const numbers = { v8: 1, le64: 2, bytes: 3 } as const;
@@ -37,7 +41,7 @@ test.each([false, true])(
         const message = encodeListMessage(
           entries.map(({ key, value, versionstamp }) => listedEntry(key, value, versionstamp)),
           {
-            keysOnly,
+            encoding: listEncodingOf({ keysOnly, withExpiry: false }),
             cursor: next,
             ...(at.readVersionstamp !== undefined && { readVersionstamp: at.readVersionstamp }),
             ...(at.stalenessMs !== undefined && { stalenessMs: at.stalenessMs }),
@@ -97,12 +101,12 @@ test('a page of thousands is one buffer without a gap', () => {
   const entries = Array.from({ length: 5000 }, (_, at) =>
     listedEntry(keyOf(`k${at}`), bytesValue(`v${at}`), stamp(at + 1)),
   );
-  const message = encodeListMessage(entries, { keysOnly: false, cursor: '' });
+  const message = encodeListMessage(entries, { encoding: listEncodingOf({}), cursor: '' });
   expect(ListResponse.decode(message).entries).toHaveLength(5000);
 });
 
 test('a corrupt record is not sent', () => {
-  const options = { keysOnly: false, cursor: '' };
+  const options = { encoding: listEncodingOf({}), cursor: '' };
   expect(() => encodeListMessage([{ key: 'k', record: '\u0009' }], options)).toThrow(
     CorruptionError,
   );

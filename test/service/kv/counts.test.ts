@@ -90,14 +90,14 @@ describe.each(['users', 'email'])('large values under %s', (name) => {
   });
 });
 
-test('a count of an index looks up only the entries that may be gone (Y-5)', async () => {
+test('a count that scans an index looks up only the entries that may be gone (Y-5)', async () => {
   const directory = new MemoryDirectory();
   const users = await IndexedUsers.open(directory);
   const lookups = vi.spyOn(directory.engine, 'get');
   const countAndLookups = async () => {
     await users.machine.checkpoint();
     lookups.mockClear();
-    return [await count(users, { prefix: key('email') }), lookups.mock.calls.length];
+    return [await count(users, { prefix: key('email'), reverse: true }), lookups.mock.calls.length];
   };
   users.fill(1500);
   expect(await countAndLookups()).toEqual([1500, 0]);
@@ -106,10 +106,10 @@ test('a count of an index looks up only the entries that may be gone (Y-5)', asy
   users.commit(setUser(11, { email: 11 }), setUser(13, { email: 13 }));
   expect(await countAndLookups()).toEqual([1492, 3]);
 
-  users.commit(setUser(1400, { email: 1400 }, 100), setUser(1401, { email: 1401 }, 101));
+  users.commit(setUser(100, { email: 100 }, 100), setUser(101, { email: 101 }, 101));
   users.pass(100);
-  // The first 1,000 live entries, and the dead ones 12 and 1400.
-  expect(await countAndLookups()).toEqual([1491, 1002]);
+  // The first 1,000 live entries, the expired entry 100, and 11 to 13 under the tombstone.
+  expect(await countAndLookups()).toEqual([1491, 1004]);
 });
 
 test('a count is exact when more keys are due than it keeps in memory', async () => {

@@ -39,8 +39,9 @@ export function rangeOf(name: string): {
 export class IndexedUsers extends LeaseHolder {
   static override async open(
     directory: EngineDirectory = new MemoryDirectory(),
+    options = {},
   ): Promise<IndexedUsers> {
-    const users = new IndexedUsers(await openMachine(directory, immediateClock));
+    const users = new IndexedUsers(await openMachine(directory, immediateClock, options));
     if (users.machine.lastApplied > 0) return users;
     for (const version of [2, 3]) users.apply({ kind: 'raiseClusterVersion', term, version });
     users.apply(creationOf('email'), creationOf('tag', 'tags[]', false));
