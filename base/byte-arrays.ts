@@ -64,10 +64,21 @@ export function bytesOfHex(text: string): Uint8Array {
 
 /** Returns one character for each byte. */
 export function latin1Of(bytes: Uint8Array): string {
-  return (
-    nativeText(bytes, 'latin1') ??
-    bytes.reduce((text, byte) => text + String.fromCharCode(byte), '')
-  );
+  return nativeText(bytes, 'latin1') ?? fromCodeUnits(bytes);
+}
+
+/** Arguments go on the stack. */
+const charactersPerCall = 1024;
+
+/** `TextDecoder` would replace lone surrogates, and takes Latin-1 for Windows-1252. */
+export function fromCodeUnits(units: Uint8Array | Uint16Array | readonly number[]): string {
+  let text = '';
+  for (let at = 0; at < units.length; at += charactersPerCall) {
+    const isWhole = units.length <= charactersPerCall;
+    const chunk = isWhole ? units : units.slice(at, at + charactersPerCall);
+    text += String(Reflect.apply(String.fromCharCode, undefined, chunk));
+  }
+  return text;
 }
 
 /** The standard alphabet, with padding. */

@@ -19,6 +19,7 @@ import {
 } from './format.ts';
 import { NodeBuffer, readHostObject } from './host-objects.ts';
 import type { ToBuffer } from './host-objects.ts';
+import { notPlain, readPlain } from './plain-reader.ts';
 import { ScalarReader } from './scalar-reader.ts';
 import { check, damaged, Unreadable } from './unreadable.ts';
 
@@ -55,6 +56,8 @@ export function deserializeOrThrow(
   toBuffer: ToBuffer = toNodeBuffer,
   budget?: Budget,
 ): unknown {
+  const plain = readPlain(bytes);
+  if (plain !== notPlain) return plain;
   try {
     return new Deserializer(bytes, toBuffer, budget).readValue();
   } catch (error) {

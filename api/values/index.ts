@@ -13,6 +13,7 @@ export {
   viewTypes,
 } from './format.ts';
 export { denoRecord, NodeBuffer, readHostObject } from './host-objects.ts';
+export { notPlain, readPlain } from './plain-reader.ts';
 export { PortableValues } from './portable.ts';
 export { ScalarReader } from './scalar-reader.ts';
 export { serialize } from './serialize.ts';

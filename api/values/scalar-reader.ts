@@ -1,10 +1,8 @@
 /** Reads tags, numbers and strings. Every length is checked against the input before anything is allocated. */
-import { decodeUtf8 } from '../../base/byte-arrays.ts';
+import { decodeUtf8, fromCodeUnits, latin1Of } from '../../base/byte-arrays.ts';
 import { tags } from './format.ts';
 import { check } from './unreadable.ts';
 
-/** Arguments go on the stack. */
-const charactersPerCall = 1024;
 /** Up to here a loop is cheaper than a view, and V8 keeps the string flat. */
 const shortCharactersMax = 12;
 
@@ -72,7 +70,7 @@ export class ScalarReader {
       return text;
     }
     const bytes = this.readRawBytes(length);
-    if (tag === tags.latin1) return fromCodeUnits(bytes);
+    if (tag === tags.latin1) return latin1Of(bytes);
     if (tag === tags.utf8) return decodeUtf8(bytes);
     check(tag === tags.utf16 && bytes.length % 2 === 0);
     return fromCodeUnits(new Uint16Array(bytes.slice().buffer));
@@ -98,15 +96,4 @@ export class ScalarReader {
   #skipPadding(): void {
     while (this.#bytes[this.#at] === 0) this.#at += 1;
   }
-}
-
-/** `TextDecoder` would replace lone surrogates, and takes Latin-1 for Windows-1252. */
-function fromCodeUnits(units: Uint8Array | Uint16Array): string {
-  let text = '';
-  for (let at = 0; at < units.length; at += charactersPerCall) {
-    const isWhole = units.length <= charactersPerCall;
-    const chunk = isWhole ? units : units.subarray(at, at + charactersPerCall);
-    text += String(Reflect.apply(String.fromCharCode, undefined, chunk));
-  }
-  return text;
 }

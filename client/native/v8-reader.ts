@@ -1,6 +1,12 @@
 /** Deserializes with the runtime's own V8, which is faster. The portable codec reads or explains what that refuses. */
 import { Deserializer } from 'node:v8';
-import { deserializeOrThrow, readHostObject, toCommonVersion } from '../../api/values/index.ts';
+import {
+  deserializeOrThrow,
+  notPlain,
+  readHostObject,
+  readPlain,
+  toCommonVersion,
+} from '../../api/values/index.ts';
 import { denoSerializer } from '../internal/deno-runtime.ts';
 
 /**
@@ -9,8 +15,13 @@ import { denoSerializer } from '../internal/deno-runtime.ts';
  */
 const isOtherRealm = Deserializer.constructor !== Function || Uint8Array.constructor !== Function;
 
+/** Creating and collecting V8's reader costs more than reading such a value in JavaScript. */
+const smallBytesMax = 1024;
+
 /** Returns a value that shares no memory with `stored`. Throws `TypeError` if this runtime cannot read it. */
 export function deserializeV8(stored: Uint8Array): unknown {
+  const plain = stored.length <= smallBytesMax ? readPlain(stored) : notPlain;
+  if (plain !== notPlain) return plain;
   if (isOtherRealm) {
     try {
       return deserializeOrThrow(stored, toBuffer);
