@@ -8,12 +8,14 @@ import { objectSchema, schemas, type Schema } from './schema.ts';
 export type Output<T> = {
   readonly schema: Schema;
   readonly isOptional?: true;
-  /** Converts one key or value at a time, so that the caller can pause in between. */
+  /** Converts one item of a list at a time, so that the caller can pause in between. */
   readonly write: (from: T) => Iterable<string>;
+  /** Converts in one step, which is much cheaper. Only an output without lists has this function. */
+  readonly toJson?: (from: T) => string;
 };
 
 function scalar<T>(schema: Schema, toJson: (from: T) => string): Output<T> {
-  return { schema, write: (from) => [toJson(from)] };
+  return { schema, toJson, write: (from) => [toJson(from)] };
 }
 
 export const text = scalar<string>({ type: 'string' }, JSON.stringify);
@@ -42,22 +44,22 @@ export function oneOf<Name extends string>(names: readonly Name[]): Output<Name>
   return scalar<Name>({ type: 'string', enum: names }, JSON.stringify);
 }
 
-export function nullable<T>({ schema, write }: Output<T>): Output<T | undefined> {
-  return {
-    schema: { ...schema, nullable: true },
-    write: (from) => (from === undefined ? ['null'] : write(from)),
-  };
+export function nullable<T>({ schema: inner, write, toJson }: Output<T>): Output<T | undefined> {
+  const schema = { ...inner, nullable: true };
+  if (toJson) return scalar(schema, (from) => (from === undefined ? 'null' : toJson(from)));
+  return { schema, write: (from) => (from === undefined ? ['null'] : write(from)) };
 }
 
 /** The field is left out if it is undefined. */
 export function optional<T>(output: Output<T>): Output<T | undefined> {
-  return { schema: output.schema, write: nullable(output).write, isOptional: true };
+  return { ...nullable(output), schema: output.schema, isOptional: true };
 }
 
 export function mapped<From, T>(
-  { schema, write }: Output<T>,
+  { schema, write, toJson }: Output<T>,
   map: (from: From) => NoInfer<T>,
 ): Output<From> {
+  if (toJson) return scalar(schema, (from) => toJson(map(from)));
   return { schema, write: (from) => write(map(from)) };
 }
 
@@ -94,8 +96,8 @@ export function list<T>(item: Output<T>): Output<readonly T[]> {
     *write(items) {
       yield '[';
       for (const [position, each] of items.entries()) {
-        if (position > 0) yield ',';
-        yield* item.write(each);
+        yield (position > 0 ? ',' : '') + (item.toJson?.(each) ?? '');
+        if (!item.toJson) yield* item.write(each);
       }
       yield ']';
     },
@@ -105,8 +107,20 @@ export function list<T>(item: Output<T>): Output<readonly T[]> {
 export function object<T>(fields: { readonly [Name in keyof T]: Output<T[Name]> }): Output<T>;
 export function object(fields: Record<string, Output<unknown>>): Output<Record<string, unknown>> {
   const entries = Object.entries(fields);
+  const schema = objectSchema(fields);
+  if (entries.every(([, { toJson }]) => toJson)) {
+    return scalar(schema, (from) => {
+      let json = '';
+      for (const [name, { isOptional, toJson }] of entries) {
+        const field = from[name];
+        if (!isOptional || field !== undefined)
+          json += `${json && ','}"${name}":${toJson?.(field)}`;
+      }
+      return `{${json}}`;
+    });
+  }
   return {
-    schema: objectSchema(fields),
+    schema,
     *write(from) {
       let before = '{';
       for (const [name, { isOptional, write }] of entries) {
