@@ -3,6 +3,14 @@ import { runScenario } from './lib/runner.ts';
 
 await runScenario('bench', {
   etcd: ['throughput and latency compared with etcd', () => import('./bench/scenarios/etcd.ts')],
+  postgres: [
+    "gets, lists, counts, writes and YCSB's mixes, compared with PostgreSQL",
+    () => import('./bench/scenarios/postgres.ts'),
+  ],
+  ranks: [
+    'ranks among a million players, and their cost to writers',
+    () => import('./bench/scenarios/ranks.ts'),
+  ],
   json: [
     "the JSON API compared with etcd's JSON gateway",
     () => import('./bench/scenarios/json.ts'),

@@ -221,7 +221,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   'examples/client': ['kvorum'],
   'examples/game': ['kvorum'],
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
-  scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'protobufjs', 'valibot'],
+  scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'pg', 'protobufjs', 'valibot'],
   test: [
     'vitest',
     'typescript',

@@ -1,5 +1,5 @@
 /**
- * Compares the JSON API with etcd's JSON gateway: three nodes of each, strong gets and puts of an object of 100 bytes,
+ * Compares the JSON API with etcd's JSON gateway: three nodes of each, strong gets, puts and lists of objects of 100 bytes,
  * over HTTP/1.1 connections to all nodes. Kvorum converts each value; etcd stores the text as opaque bytes.
  */
 import { writeFileSync } from 'node:fs';
@@ -14,6 +14,7 @@ import { drive } from '../load/http1-load.ts';
 import { cpuUs, Processes } from '../processes.ts';
 
 const keyCount = 10_000;
+const pageSize = 20;
 const ratioMin = 1.5;
 const token = 'the-token-of-the-benchmark';
 const value = JSON.stringify({
@@ -22,7 +23,7 @@ const value = JSON.stringify({
   tags: ['a', 'b'],
   note: 'x'.repeat(37),
 });
-const workloads = ['get', 'put'] as const;
+const workloads = ['get', 'list', 'put'] as const;
 
 type Workload = (typeof workloads)[number];
 type Options = {
@@ -34,17 +35,22 @@ type Options = {
 };
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
+const keyOf = (at: number): string => `users/u${String(at).padStart(5, '0')}`;
 
-function requestOf(name: ClusterName, workload: Workload, key: string): string {
+function requestOf(name: ClusterName, workload: Workload, at: number): string {
+  const key = keyOf(at);
   const isPut = workload === 'put';
+  const isList = workload === 'list';
+  const range = isList && { range_end: base64(keyOf(at + pageSize)) };
+  const path = isList ? `list/users?start=${key}&limit=${pageSize}` : `keys/${key}`;
   const [start, body] =
     name === 'etcd'
       ? [
           `POST /v3/kv/${isPut ? 'put' : 'range'} HTTP/1.1`,
-          JSON.stringify({ key: base64(key), value: isPut ? base64(value) : undefined }),
+          JSON.stringify({ key: base64(key), value: isPut ? base64(value) : undefined, ...range }),
         ]
       : [
-          `${isPut ? 'PUT' : 'GET'} /v2/json/keys/${key} HTTP/1.1\r\nAuthorization: Bearer ${token}`,
+          `${isPut ? 'PUT' : 'GET'} /v2/json/${path} HTTP/1.1\r\nAuthorization: Bearer ${token}`,
           isPut ? value : '',
         ];
   return `${start}\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
@@ -59,9 +65,7 @@ async function load(
 ): Promise<{ perSecond: number; us: number }> {
   const { name, pids } = cluster;
   const addresses = name === 'etcd' ? cluster.endpoints : cluster.httpUrls;
-  const requests = Array.from({ length: keyCount }, (_, at) =>
-    requestOf(name, workload, `users/u${at}`),
-  );
+  const requests = Array.from({ length: keyCount }, (_, at) => requestOf(name, workload, at));
   const [startMs, startUs] = [performance.now(), cpuUs(pids)];
   let count = 0;
   // The stride is a prime, so the keys are scattered.
