@@ -153,6 +153,12 @@ describe.each(['users', 'email'])('under %s', (name) => {
     expect(await countNow(users, between(name, 17, 284))).toEqual({ count: 263, read: 7 });
   });
 
+  test('a new key that separate commits of one entry write twice counts once', async () => {
+    const users = await openCounted();
+    users.apply({ ...atomic({ mutations: [set(0.5, 0.5), set(0.5, 1.5)] }), areSeparate: true });
+    expect(await countNow(users, rangeOf(name))).toEqual({ count: 301, read: 1 });
+  });
+
   test('a span that has grown is divided', async () => {
     const users = await openCounted();
     for (let user = 300; user < 400; user++) {
