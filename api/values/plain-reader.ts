@@ -9,6 +9,8 @@ export const notPlain: unique symbol = Symbol('notPlain');
 
 /** One call into the runtime converts the strings in this many bytes. V8 may keep that text while one of them is in use. */
 const textBytes = 512;
+/** The other readers convert a longer string faster. */
+const utf16BytesMax = 1024;
 const nameLengthMax = 64;
 const depthMax = 32;
 const shapesMax = 1024;
@@ -126,7 +128,7 @@ function readName(shape: Shape, object: object): Shape | undefined {
   shape.likely = shape.longer.get(name);
   if (shape.likely !== undefined) return shape.likely;
   // An inherited property could intercept the assignment, and an index could allocate a large array.
-  if (name in object || /^\d/.test(name) || ++input.newShapes > newShapesPerValueMax)
+  if (name in object || Number(name) > 0 || ++input.newShapes > newShapesPerValueMax)
     return undefined;
   if (++shapeCount % shapesMax === 0) emptyShape = newShape('', noBytes);
   shape.likely = newShape(name, new Uint8Array(bytes.subarray(at, input.at)));
@@ -169,7 +171,7 @@ function readLatin1(): string {
 
 function readUtf16(): string | typeof notPlain {
   const length = readLength();
-  if (length % 2 !== 0) return notPlain;
+  if (length % 2 !== 0 || length > utf16BytesMax) return notPlain;
   const units: number[] = [];
   while (2 * units.length < length) units.push(readByte() | (readByte() << 8));
   return fromCodeUnits(units);

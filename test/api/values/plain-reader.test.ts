@@ -8,7 +8,7 @@ const { plain } = fc.letrec((tie) => ({
   plain: fc.oneof(
     { maxDepth: 3 },
     fc.oneof(
-      fc.constantFrom(true, false, null, undefined, 'é'.repeat(700), 'ж\uD800'.repeat(600)),
+      fc.constantFrom(true, false, null, undefined, 'é'.repeat(700), 'ж\uD800'.repeat(200)),
       fc.integer(),
       fc.double(),
       fc.date(),
@@ -65,6 +65,7 @@ test.each([
   ['__proto__', '6f 2209 5f5f70726f746f5f5f 30 7b01'],
   ['an index as a name', '6f 220139 54 7b01'],
   ['an integer of 33 bits', '49 ffffffff1f'],
+  ['a name that the full reader takes for an index', '6f 22022b39 54 7b01'],
   ['a hole', '6102 4902 54 400102'],
   ['a truncated number', '4e 0000'],
   ['a huge string', '63 feffffff0f 00'],
