@@ -1,13 +1,16 @@
 /** Finds the stored records that a count must leave out, because their entries have expired or lie under a tombstone. */
 import { decodeExpiryKey, expiryKey } from '../expiry/expiry-key.ts';
 import { isLive, type ScannedSpan, type ViewRecords } from '../indexes/index-reads.ts';
-import { pointerKeysOf, targetOf } from '../indexes/pointers.ts';
+import type { StoredIndex } from '../indexes/index-record.ts';
+import { decodeParts, partsKey, pointerKey, pointerKeysOf, targetOf } from '../indexes/pointers.ts';
 import { expiryPrefix, type KeyText } from '../model/keyspace.ts';
+import { hasLargeValue } from '../model/record.ts';
 import { contains, intersection } from '../ranges/tombstone.ts';
 import type { ListedEntry, RangeScan, ScanLimit, Span } from '../read/range-scan.ts';
 
 export type CountedView = {
   readonly records: ViewRecords;
+  readonly findHead: ViewRecords['find'];
   readonly hasDeadlines: boolean;
   /** Scans stored records, and may leave out their values. */
   readonly scanKeys: (span: Span) => RangeScan;
@@ -35,21 +38,34 @@ export async function findDeadKeys(
   if (suspects === undefined) return undefined;
   const dead = new Set<KeyText>();
   for (const key of suspects) {
-    const record = await records.find(key);
+    const record = await view.findHead(key);
     if (record === undefined || isLive(records, key, record)) continue;
     if (index === undefined) {
       dead.add(key);
       continue;
     }
-    const pointerKeys = pointerKeysOf(index, key, record);
-    for (const pointerKey of typeof pointerKeys === 'string' ? [] : pointerKeys) {
-      const pointer = contains(scanned, pointerKey) ? await records.find(pointerKey) : undefined;
+    for (const candidate of await findPointerKeys(view, index, { key, record })) {
+      const pointer = contains(scanned, candidate) ? await records.find(candidate) : undefined;
       // Another entry may have taken a unique value (Y-5).
-      if (pointer !== undefined && targetOf(index, pointer) === key) dead.add(pointerKey);
+      if (pointer !== undefined && targetOf(index, pointer) === key) dead.add(candidate);
     }
     if (dead.size > suspectsLimit.countMax) return undefined;
   }
   return dead;
+}
+
+/** Reads no large value. */
+async function findPointerKeys(
+  { records }: CountedView,
+  index: StoredIndex,
+  { key, record: head }: ListedEntry,
+): Promise<readonly KeyText[]> {
+  if (hasLargeValue(head)) {
+    const parts = decodeParts(await records.find(partsKey(index, key)));
+    return parts.map((part) => pointerKey(index, key, part));
+  }
+  const keys = pointerKeysOf(index, key, (await records.find(key)) ?? head);
+  return typeof keys === 'string' ? [] : keys;
 }
 
 async function findSuspects(view: CountedView, entries: Span): Promise<KeyText[] | undefined> {

@@ -34,10 +34,8 @@ export type CountedSpan = {
 };
 
 /** A part of a counted range. A part without `count` must be scanned. */
-export type Part = {
-  readonly start: KeyText;
-  end: KeyText;
-  count?: number;
+export type Part = Span & {
+  readonly count?: number | undefined;
   /** Takes the results of the scan, and must be released. */
   readonly reserved?: CountedSpan | undefined;
 };
@@ -88,13 +86,7 @@ export class SpanCounts {
       const to = span.end < end ? span.end : end;
       const isWhole = span.start === from && span.end === to;
       const isKnown = isWhole && span.changes === undefined && span.since <= viewIndex;
-      const last = parts.at(-1);
-      if (!isKnown) parts.push({ start: from, end: to });
-      else if (last?.count === undefined) parts.push({ start: from, end: to, count: span.count });
-      else {
-        last.end = to;
-        last.count += span.count;
-      }
+      parts.push({ start: from, end: to, count: isKnown ? span.count : undefined });
       span.usedAt = this.#planCount;
       span.writesLeft = Math.max(span.count, this.spanRecords);
       from = to;

@@ -271,8 +271,8 @@ class OpenView implements StateView {
     const resolved = resolveSpan(span, indexes);
     if (resolved.index !== undefined) requireReady(resolved.index);
     const view = {
-      // The pointers of a dead entry follow from its value.
-      records: this.#recordsFor({ headsOnly: resolved.index === undefined }),
+      records: this.#recordsFor({}),
+      findHead: this.#recordsFor({ headsOnly: true }).find,
       hasDeadlines,
       scanKeys: ({ start, end }: Span) =>
         this.#openScan({ ...wholeKeys, start, end, headsOnly: true, omitsValue: () => true }),

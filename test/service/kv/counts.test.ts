@@ -77,6 +77,14 @@ describe.each(['users', 'email'])('large values under %s', (name) => {
     expect(disk.valueBytesRead).toBeLessThanOrEqual(8 * headBytes);
   });
 
+  test('a count that skips spans reads only the heads of deleted ones', async () => {
+    const { users, disk } = await openWithLargeValues();
+    users.commit(...Array.from({ length: 300 }, (_, id) => setUser(10 + id, { email: 10 + id })));
+    users.commit(deleteUsers(0, 4));
+    expect(await count(users, { prefix })).toBe(300);
+    expect(disk.valueBytesRead).toBeLessThanOrEqual(8 * headBytes);
+  });
+
   test('a list of keys reads only their heads, and a list only those that it returns', async () => {
     const { users, disk } = await openWithLargeValues();
     // The lease holder must then scan the list once more, to learn how far it reaches.

@@ -66,6 +66,9 @@ const mutation = fc.oneof(
     .tuple(id, id, fc.array(id, { maxLength: 2 }), ttl)
     .map(([user, email, tags, ms]) => setUser(user, { email, tags }, ms)),
   fc.tuple(id, id, ttl).map(([user, tag, ms]) => setUser(user, { email: user, tags: [tag] }, ms)),
+  fc
+    .tuple(id, ttl)
+    .map(([user, ms]) => setUser(user, { email: user, tags: [1], note: 'x'.repeat(3000) }, ms)),
   id.map((user) => ({ kind: 'delete', key: key('users', user) })),
 );
 const names = ['users', 'email', 'tag'];
@@ -151,6 +154,10 @@ describe.each(['users', 'email'])('under %s', (name) => {
     users.commit(deleteUsers(100, 103), { kind: 'delete', key: key('users', 150) });
     users.pass(5);
     expect(await countNow(users, between(name, 17, 284))).toEqual({ count: 263, read: 7 });
+    expect(await countNow(users, { ...rangeOf(name), limit: 250 })).toEqual({
+      count: 250,
+      read: 4,
+    });
   });
 
   test('a new key that separate commits of one entry write twice counts once', async () => {
@@ -211,7 +218,7 @@ describe('memory', () => {
     const [{ reserved }] = counts.plan(all, 1);
     for (let end = 2; end <= 10_000; end += 2) counts.add(reserved, at(end), 2);
     expect(counts.bytes).toBeLessThanOrEqual(bytesMax);
-    expect(counts.plan(all, 1)).toEqual([{ ...all, count: 10_000 }]);
+    expect(counts.plan(all, 1).reduce((sum, { count }) => sum + count, 0)).toBe(10_000);
   });
 
   test('of many separate ranges, those in use are kept', () => {
