@@ -61,7 +61,7 @@ export function kvorumStore(kv: Kv): Store {
 }
 
 const statements = {
-  fill: "INSERT INTO documents SELECT (body->'id')::int, body FROM jsonb_array_elements($1) body",
+  fill: "INSERT INTO documents SELECT (body->>'id')::int, body FROM json_array_elements($1) body",
   put: 'INSERT INTO documents VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET body = excluded.body',
   get: 'SELECT body FROM documents WHERE id = $1',
   list: 'SELECT id, body FROM documents WHERE id >= $1 ORDER BY id LIMIT $2',
@@ -83,9 +83,9 @@ async function query<Body = Document>(
 export function postgresStore(pool: Pool): Store {
   return {
     fill: async (length) => {
-      // The free space lets an update stay in its page.
+      // `json` is read faster than `jsonb`. The free space lets an update stay in its page.
       await pool.query(
-        'CREATE TABLE documents (id int PRIMARY KEY, body jsonb NOT NULL) WITH (fillfactor = 90)',
+        'CREATE TABLE documents (id int PRIMARY KEY, body json NOT NULL) WITH (fillfactor = 90)',
       );
       await query(pool, 'fill', JSON.stringify(Array.from({ length }, (_, id) => documentOf(id))));
       await pool.query('VACUUM ANALYZE documents');
