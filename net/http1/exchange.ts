@@ -3,7 +3,7 @@
  * sent. Without `refuse`, the server's own rejections have a status and no body.
  */
 import type { Socket } from 'node:net';
-import { GrowingBuffer } from '../socket/growing-buffer.ts';
+import { BodyBuffer } from '../socket/body-buffer.ts';
 import { isQuota, type ResponseHead, type Exchange } from '../socket/exchange.ts';
 import { type ServerBounds, type ServerLoad, type Quota } from '../socket/server-limits.ts';
 import type { ServerContext } from './server-context.ts';
@@ -44,7 +44,7 @@ export class Http1Exchange implements Exchange {
   readonly #owner: ServerContext;
   #bounds: ServerBounds;
   #load: ServerLoad;
-  #arriving: GrowingBuffer | undefined = undefined;
+  #arriving: BodyBuffer | undefined = undefined;
   #postponed: (() => void)[] | undefined = undefined;
   #requestBytes = 0;
   #responseBytes = 0;
@@ -147,7 +147,7 @@ export class Http1Exchange implements Exchange {
       load.requestBytes += chunk.length;
       const strayBytes = chunk.buffer.byteLength - chunk.length;
       if (chunk.length === this.#contentLength && strayBytes <= strayBytesMax) this.body = chunk;
-      else (this.#arriving ??= new GrowingBuffer()).append(chunk);
+      else (this.#arriving ??= new BodyBuffer()).append(chunk);
     }
   }
 
@@ -165,7 +165,7 @@ export class Http1Exchange implements Exchange {
     }
     this.#isDropping = true;
     this.#isHandling = true;
-    this.#arriving = undefined;
+    this.#arriving?.clear();
     // Java 17 hangs on a final response that comes instead of 100 Continue.
     this.#continue();
     onBodyDropped(this);
@@ -227,7 +227,7 @@ export class Http1Exchange implements Exchange {
     this.#isClosed = true;
     this.#isResponseEnded = true;
     this.#load.responseBytes -= this.#responseBytes;
-    this.#arriving = undefined;
+    this.#arriving?.clear();
     this.#postponed = undefined;
     if (this.#isHandling) this.onCancelled?.();
     else this.#releaseQuota();
@@ -253,7 +253,7 @@ export class Http1Exchange implements Exchange {
   /** After `Expect: 100-continue` the next bytes could be the body or a new request, so the connection closes. */
   #refuse(head: ResponseHead, body: Uint8Array = noBytes): void {
     this.#isResponseEnded = true;
-    this.#arriving = undefined;
+    this.#arriving?.clear();
     if (this.head.expectsContinue) this.isLast = true;
     this.#connection.respond(this, head, body);
   }

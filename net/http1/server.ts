@@ -37,7 +37,7 @@ export class Http1Server {
     this.#context = {
       ...options,
       ...deps,
-      scheduler: new ReadScheduler(deps.clock),
+      scheduler: new ReadScheduler(deps.clock, deps.gate),
       heads: new ResponseHeadFormatter({ keepAliveMs, wallMs: deps.clock.wall() }),
       nowMs: this.#time.now(),
       isDraining: false,

@@ -39,7 +39,7 @@ export class Http2Server implements ServerContext {
     this.bounds = options.bounds;
     this.load = options.load;
     this.protocol = deps.protocol;
-    this.scheduler = new ReadScheduler(deps.clock);
+    this.scheduler = new ReadScheduler(deps.clock, deps.gate);
     this.gate = deps.gate;
     this.#clock = deps.clock;
     this.#time = new SweepTime(deps.clock);

@@ -17,6 +17,8 @@ type Anonymous = {
 };
 
 export class ConnectionGate {
+  /** All connections so far, including those that were closed at once. */
+  acceptedCount = 0;
   readonly #connectionsMax: number;
   readonly #time: SweepTime;
   readonly #sockets = new Set<Socket>();
@@ -35,6 +37,7 @@ export class ConnectionGate {
   guard(server: Server): void {
     // Prepend, so that the connection is registered before its server calls `watch`.
     server.prependListener('connection', (socket) => {
+      this.acceptedCount += 1;
       if (this.#sockets.size >= this.#connectionsMax && !this.#closeOldest(Infinity)) {
         // Let the other listeners run first: TLS cannot wrap a closed socket.
         process.nextTick(() => socket.destroy());

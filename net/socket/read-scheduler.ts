@@ -4,6 +4,9 @@
  *
  * Once a turn's budget is spent, connections with new input wait in a queue, in which owners take turns. So does an HTTP/2 connection that has
  * started `requestsPerTurn` requests in one read, and a stream with a further message.
+ *
+ * libuv accepts only one connection of a port in a turn. So while connections arrive, the queue skips some turns, which
+ * makes those turns short.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Party } from '../../base/fair-share.ts';
@@ -14,6 +17,8 @@ import { Turns } from '../../base/turns.ts';
  * A lower value lengthens the queue for all clients during a flood (test/cluster/bad-input/http-floods.alone.test.ts).
  */
 export const requestsPerTurn = 128;
+/** In a row. More would let a flood of TLS handshakes take the thread from connected clients. */
+export const skippedTurnsMax = 16;
 /** May be exceeded by one socket read. */
 const bytesPerTurn = 1024 * 1024;
 /** The fixed cost of a frame, in bytes of that budget. */
@@ -25,6 +30,9 @@ export interface WaitingReader {
   resumeReading(): void;
 }
 
+/** Counts the connections of all ports that share the event loop. */
+type Arrivals = { readonly acceptedCount: number };
+
 export class ReadScheduler {
   readonly #clock: Pick<Clock, 'soon'>;
   /** Counted since the queue was last served, not per turn: detecting turns would cost each one a callback. */
@@ -33,8 +41,13 @@ export class ReadScheduler {
   #mayRead = true;
   #isServing = false;
   readonly #queue = new Turns<WaitingReader>();
+  readonly #arrivals: Arrivals | undefined;
+  /** As of the previous turn, while the budget is spent. */
+  #acceptedCount = 0;
+  #skippedTurns = 0;
 
-  constructor(clock: Pick<Clock, 'soon'>) {
+  constructor(clock: Pick<Clock, 'soon'>, arrivals?: Arrivals) {
+    this.#arrivals = arrivals;
     this.#clock = clock;
   }
 
@@ -66,6 +79,7 @@ export class ReadScheduler {
   #onBudgetSpent(): void {
     if (!this.#mayRead) return;
     this.#mayRead = false;
+    this.#noteArrivals();
     // A callback scheduled during socket reads would run in the same turn, before timers, so defer it twice.
     this.#clock.soon(this.#isServing ? this.#serve : this.#serveInNextTurn);
   }
@@ -74,7 +88,20 @@ export class ReadScheduler {
     this.#clock.soon(this.#serve);
   };
 
+  /** Returns whether a connection was accepted since the last call. */
+  #noteArrivals(): boolean {
+    const before = this.#acceptedCount;
+    this.#acceptedCount = this.#arrivals?.acceptedCount ?? 0;
+    return this.#acceptedCount > before;
+  }
+
   readonly #serve = (): void => {
+    if (this.#noteArrivals() && this.#skippedTurns < skippedTurnsMax) {
+      this.#skippedTurns += 1;
+      this.#serveInNextTurn();
+      return;
+    }
+    this.#skippedTurns = 0;
     this.#requestCount = 0;
     this.#bytes = 0;
     this.#mayRead = true;

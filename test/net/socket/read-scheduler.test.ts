@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
-import { ReadScheduler, requestsPerTurn } from '../../../net/socket/read-scheduler.ts';
+import {
+  ReadScheduler,
+  requestsPerTurn,
+  skippedTurnsMax,
+} from '../../../net/socket/read-scheduler.ts';
 
-function setUp() {
+function setUp(arrivals?: { acceptedCount: number }) {
   const due: (() => void)[] = [];
-  const scheduler = new ReadScheduler({ soon: (callback) => due.push(callback) });
+  const scheduler = new ReadScheduler({ soon: (callback) => due.push(callback) }, arrivals);
   const read: string[] = [];
   const arrive = (name: string, requestCount: number, owner?: number): void => {
     const resumeReading = (): void => {
@@ -48,4 +52,20 @@ test("a reader does not wait for another owner's many connections", () => {
   for (let count = 0; count < 100; count += 1) arrive('flood', requestsPerTurn, 1);
   arrive('other', 1, 2);
   expect(Array.from({ length: 4 }, endTurn).flat().indexOf('other')).toBe(2);
+});
+
+test.each([
+  [0, 0],
+  [3, 3],
+  [1000, skippedTurnsMax],
+])('%i waiting connections delay the queue by %i turns', (waiting, delay) => {
+  const arrivals = { acceptedCount: 0 };
+  const { arrive, endTurn } = setUp(arrivals);
+  for (const name of ['a', 'b']) arrive(name, requestsPerTurn);
+  endTurn();
+  const turns = Array.from({ length: 2 * skippedTurnsMax }, (_, turn) => {
+    if (turn < waiting) arrivals.acceptedCount += 1;
+    return endTurn().join();
+  });
+  expect(turns.indexOf('b')).toBe(1 + delay);
 });
