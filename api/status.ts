@@ -143,6 +143,7 @@ export type NodeDetails = With<
     backupSavedAtMs: number | undefined;
     runtimeVersion?: string;
     overload?: wire.Overload | undefined;
+    fullThread?: wire.FullThread | undefined;
   },
   'reads' | 'writes'
 >;

@@ -50,6 +50,7 @@ import type { NodeAccess } from './node-access.ts';
 import { renewClientCertificate, startPeerSecurity } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
 import { refuseSecondCluster, SecondClusterWatch } from './second-cluster.ts';
+import { readCpuTimes, ThreadWatch } from './thread-watch.ts';
 import { readVersion } from '../version.ts';
 
 /** Calls in flight may finish until this long after a shutdown began. The other half of its timeout is for the stores. */
@@ -247,6 +248,8 @@ async function openClientPorts(
     activeMs,
   });
   opened.add(load.stop);
+  const thread = new ThreadWatch({ clock, activeMs, readCpuTimes });
+  opened.add(thread.stop);
   const onBug = (error: unknown): void => {
     if (!isUnderRepair(error)) deps.onFatal(error);
   };
@@ -288,6 +291,7 @@ async function openClientPorts(
         backupSavedAtMs: parts.audit.backupSavedAtMs,
         runtimeVersion: process.versions.node,
         overload: access.mayAdminister(head) ? load.overload : undefined,
+        fullThread: access.mayAdminister(head) ? thread.full : undefined,
       }),
       audit,
       admin,

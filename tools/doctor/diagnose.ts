@@ -8,7 +8,7 @@ import {
   checkVersions,
   responding,
 } from './checks/nodes.ts';
-import { checkOverload } from './checks/overload.ts';
+import { checkMainThreads, checkOverload } from './checks/overload.ts';
 import {
   checkChanges,
   checkElections,
@@ -35,6 +35,7 @@ const checks = [
   checkWaiting,
   checkNodes,
   checkOverload,
+  checkMainThreads,
   checkBacklogs,
   checkWarnings,
   checkCertificates,

@@ -1,4 +1,4 @@
-/** Names a database that alone overloads its group. */
+/** Names a database that alone overloads its group, and a node that its main thread limits. */
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
 import { responding } from './nodes.ts';
@@ -20,6 +20,26 @@ export function checkOverload(view: ClusterView): readonly Finding[] {
         remedy: `A database does not span groups, so more groups do not help it. ${cure}. To protect other databases meanwhile:`,
         command: `kvorum db quota ${database} --${limit} RATE`,
         runbook: 'a-database-overloads-its-group',
+      },
+    ];
+  });
+}
+
+/** Only a note, because an import or a benchmark fills the thread too, and scripts act on the exit code of a warning. */
+export function checkMainThreads(view: ClusterView): readonly Finding[] {
+  return responding(view).flatMap(({ name, status: { details } }): readonly Finding[] => {
+    if (details?.fullThread === undefined) return [];
+    const { idleCores } = details.fullThread;
+    return [
+      {
+        code: 'MAIN_THREAD_FULL',
+        severity: 'note',
+        nodes: [name],
+        problem: `the main thread of ${name} is full, while ${idleCores === 1 ? '1 core is' : `${idleCores} cores are`} idle`,
+        remedy:
+          'A node serves requests on one thread. Spread the clients over all nodes, or use the idle cores for a read replica or a node of another group.',
+        command: null,
+        runbook: 'the-main-thread-is-full',
       },
     ];
   });
