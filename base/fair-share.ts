@@ -71,12 +71,16 @@ export class FairShare<Owner = number> {
     return (user === undefined ? this.#held.get(owner) : this.#users.get(owner)?.heldBy(user)) ?? 0;
   }
 
+  heldByUsersOf(owner: Owner): number {
+    return this.#users.get(owner)?.total ?? 0;
+  }
+
   hasRoom(owner: Owner, amount = 1, user?: string): boolean {
     const held = this.heldBy(owner);
-    if (user === undefined) return isWithinShare(this.limit, held + amount, this.#total + amount);
-    const byUsers = this.#users.get(owner)?.total ?? 0;
+    if (user === undefined) return isWithinShare(this.limit, held + amount, this.total + amount);
+    const byUsers = this.heldByUsersOf(owner);
     const own = this.heldBy(owner, user);
-    const room = shareBeside(this.limit, this.#total - held) - (held - byUsers);
+    const room = shareBeside(this.limit, this.total - held) - (held - byUsers);
     return own + amount <= userShareBeside(room, byUsers - own);
   }
 

@@ -2,6 +2,7 @@
 import { createServer } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { ConnectionGate } from '../socket/connection-gate.ts';
+import { localLedger, type Ledger } from '../socket/ledger.ts';
 import type { ServerBounds, ServerLoad } from '../socket/server-limits.ts';
 import { Http2Server } from '../http2/server.ts';
 import { GrpcProtocol, type GrpcProtocolDeps } from './grpc-protocol.ts';
@@ -13,6 +14,8 @@ export type GrpcServerDeps = GrpcProtocolDeps & {
   readonly clock: Clock;
   /** Set on a client port, to hold unauthenticated connections to `anonymousBounds`. */
   readonly gate?: ConnectionGate | undefined;
+  /** Set if servers in other threads share the port and its limits. */
+  readonly ledger?: Ledger;
 };
 
 export type GrpcServerOptions = {
@@ -32,9 +35,9 @@ export class GrpcServer {
 
   /** Resolves once listening. Rejects if the address cannot be bound, or the certificate or key is invalid. */
   static async open(options: GrpcServerOptions, deps: GrpcServerDeps): Promise<GrpcServer> {
-    const { clock, gate } = deps;
-    const load = { calls: 0, requestBytes: 0, responseBytes: 0 };
-    const quotas = deps.auth && new OwnerQuotas({ bounds: options.bounds, load }, gate);
+    const { clock, gate, ledger = localLedger } = deps;
+    const load = ledger.load('all');
+    const quotas = deps.auth && new OwnerQuotas({ bounds: options.bounds, load }, gate, ledger);
     const protocol = new GrpcProtocol(deps, quotas);
     const http2 = new Http2Server({ bounds: options.bounds, load }, { protocol, clock, gate });
     const handshakes = new Handshakes();
@@ -45,6 +48,7 @@ export class GrpcServer {
     gate?.guard(tcp);
     const listener = await Listener.open(tcp, options.address, {
       clock,
+      reusePort: ledger !== localLedger,
       onSweep: () => {
         http2.sweep();
         gate?.sweep();

@@ -4,8 +4,10 @@
  */
 import type { Server, Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
-import { FairShare, limitWithin, type Party } from '../../base/fair-share.ts';
+import { limitWithin, type FairShare, type Party } from '../../base/fair-share.ts';
 import { anonymousBounds } from './anonymous-limits.ts';
+import { localLedger } from './ledger.ts';
+import type { ServerLoad } from './server-limits.ts';
 import { SweepTime } from './sweep-time.ts';
 import { addressOf } from './tls-server.ts';
 
@@ -19,17 +21,20 @@ type Anonymous = {
 export class ConnectionGate {
   /** All connections so far, including those that were closed at once. */
   acceptedCount = 0;
-  readonly #connectionsMax: number;
+  readonly connectionsMax: number;
   readonly #time: SweepTime;
   readonly #sockets = new Set<Socket>();
+  /** Counts each socket as a call. */
+  readonly #open: ServerLoad;
   /** Connections not yet seen to be authenticated, by `keyOf`, oldest first. */
   readonly #anonymous = new Map<string, Anonymous>();
   readonly #shares: FairShare;
   readonly #owners = new WeakMap<Socket, Party>();
 
-  constructor(connectionsMax: number, clock: Clock) {
-    this.#connectionsMax = connectionsMax;
-    this.#shares = new FairShare(limitWithin(connectionsMax));
+  constructor(connectionsMax: number, clock: Clock, ledger = localLedger) {
+    this.connectionsMax = connectionsMax;
+    this.#open = ledger.load('all');
+    this.#shares = ledger.share(limitWithin(connectionsMax));
     this.#time = new SweepTime(clock);
   }
 
@@ -38,20 +43,21 @@ export class ConnectionGate {
     // Prepend, so that the connection is registered before its server calls `watch`.
     server.prependListener('connection', (socket) => {
       this.acceptedCount += 1;
-      if (this.#sockets.size >= this.#connectionsMax && !this.#closeOldest(Infinity)) {
+      if (this.#open.calls >= this.connectionsMax && !this.#closeOldest(Infinity)) {
         // Let the other listeners run first: TLS cannot wrap a closed socket.
         process.nextTick(() => socket.destroy());
         return;
       }
       const key = keyOf(socket);
       this.#sockets.add(socket);
+      this.#open.calls += 1;
       this.#anonymous.set(key, {
         socket,
         sinceMs: this.#time.now(),
         isAuthenticated: () => false,
       });
       socket.on('close', () => {
-        this.#sockets.delete(socket);
+        this.#forget(socket);
         if (this.#anonymous.get(key)?.socket === socket) this.#anonymous.delete(key);
       });
     });
@@ -90,13 +96,17 @@ export class ConnectionGate {
     while (this.#closeOldest(latestMs));
   }
 
+  #forget(socket: Socket): void {
+    if (this.#sockets.delete(socket)) this.#open.calls -= 1;
+  }
+
   /** Closes the oldest anonymous connection accepted by `latestMs`. Returns false if there is none. */
   #closeOldest(latestMs: number): boolean {
     for (const [key, { socket, sinceMs, isAuthenticated }] of this.#anonymous) {
       if (sinceMs > latestMs) break;
       this.#anonymous.delete(key);
       if (isAuthenticated()) continue;
-      this.#sockets.delete(socket);
+      this.#forget(socket);
       socket.destroy();
       return true;
     }

@@ -8,6 +8,8 @@ export type ListenerDeps = {
   readonly clock: Clock;
   /** Called on binding, then once a second. Must not throw. */
   readonly onSweep: () => void;
+  /** Other threads listen at the same address, and the kernel spreads the connections. */
+  readonly reusePort?: boolean | undefined;
 };
 
 export class Listener {
@@ -23,7 +25,8 @@ export class Listener {
     const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
     await new Promise<void>((resolve, reject) => {
       tcp.once('error', reject);
-      tcp.listen({ host, port: Number(address.slice(colon + 1)) }, () => {
+      const shared = deps.reusePort === true && { reusePort: true };
+      tcp.listen({ host, port: Number(address.slice(colon + 1)), ...shared }, () => {
         tcp.off('error', reject);
         resolve();
       });

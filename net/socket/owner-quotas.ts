@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import {
-  FairShare,
+  type FairShare,
   limitWithin,
   partyKeyOf,
   shareBeside,
@@ -12,6 +12,7 @@ import {
   type Party,
 } from '../../base/fair-share.ts';
 import type { ConnectionGate } from './connection-gate.ts';
+import { localLedger, type Ledger } from './ledger.ts';
 import type { Quota, ServerLoad } from './server-limits.ts';
 
 /** Idle quotas are kept until there are this many, so that a call allocates none. */
@@ -20,6 +21,7 @@ const idleQuotasMax = 1024;
 export class OwnerQuotas {
   readonly #pool: Quota;
   readonly #gate: ConnectionGate | undefined;
+  readonly #ledger: Ledger;
   readonly #connections: FairShare;
   /** By `partyKeyOf`. The load of a database includes that of its users. */
   readonly #quotas = new Map<number | string, Quota>();
@@ -28,10 +30,11 @@ export class OwnerQuotas {
   #pruneAt = idleQuotasMax;
 
   /** Connections are shared only with a `gate`, which closes those that are refused. */
-  constructor(pool: Quota, gate: ConnectionGate | undefined) {
+  constructor(pool: Quota, gate: ConnectionGate | undefined, ledger = localLedger) {
+    this.#ledger = ledger;
     this.#pool = pool;
     this.#gate = gate;
-    this.#connections = new FairShare(limitWithin(pool.bounds.connectionsMax));
+    this.#connections = ledger.share(limitWithin(pool.bounds.connectionsMax));
   }
 
   /** See `ConnectionGate.claim`. */
@@ -50,15 +53,20 @@ export class OwnerQuotas {
       this.#pruneAt = this.#quotas.size + idleQuotasMax;
     }
     const quota =
-      user === undefined ? shareOf(this.#pool) : this.#userShareOf(this.of({ database }));
+      user === undefined
+        ? shareOf(this.#pool, this.#ledger.load({ database }, this.#pool.load))
+        : this.#userShareOf({ database, user });
     this.#quotas.set(key, quota);
     return quota;
   }
 
-  #userShareOf(whole: Quota): Quota {
-    const users = this.#usersLoads.get(whole) ?? new OwnerLoad(whole.load);
+  #userShareOf(party: Party): Quota {
+    const { database } = party;
+    const whole = this.of({ database });
+    const users =
+      this.#usersLoads.get(whole) ?? this.#ledger.load({ usersOf: database }, whole.load);
     this.#usersLoads.set(whole, users);
-    const load = new OwnerLoad(users);
+    const load = this.#ledger.load(party, users);
     return quotaOf(this.#pool, load, (used, max) =>
       userShareBeside(whole.bounds[max] - whole.load[used] + users[used], users[used] - load[used]),
     );
@@ -66,8 +74,7 @@ export class OwnerQuotas {
 }
 
 /** Returns the quota of one more owner. */
-export function shareOf(pool: Quota): Quota {
-  const load = new OwnerLoad(pool.load);
+export function shareOf(pool: Quota, load = localLedger.load('unauthenticated', pool.load)): Quota {
   return quotaOf(pool, load, (used, max) =>
     shareBeside(pool.bounds[max], pool.load[used] - load[used]),
   );
@@ -93,42 +100,4 @@ function quotaOf(
       },
     },
   };
-}
-
-class OwnerLoad implements ServerLoad {
-  readonly #total: ServerLoad;
-  #calls = 0;
-  #requestBytes = 0;
-  #responseBytes = 0;
-
-  constructor(total: ServerLoad) {
-    this.#total = total;
-  }
-
-  get calls(): number {
-    return this.#calls;
-  }
-
-  set calls(count: number) {
-    this.#total.calls += count - this.#calls;
-    this.#calls = count;
-  }
-
-  get requestBytes(): number {
-    return this.#requestBytes;
-  }
-
-  set requestBytes(bytes: number) {
-    this.#total.requestBytes += bytes - this.#requestBytes;
-    this.#requestBytes = bytes;
-  }
-
-  get responseBytes(): number {
-    return this.#responseBytes;
-  }
-
-  set responseBytes(bytes: number) {
-    this.#total.responseBytes += bytes - this.#responseBytes;
-    this.#responseBytes = bytes;
-  }
 }

@@ -6,7 +6,12 @@ import type { SecureContextOptions } from 'node:tls';
 import type { ServerBounds } from './server-limits.ts';
 
 /** Both in PEM. `cert` may include its chain. */
-export type TlsIdentity = { readonly cert: Uint8Array; readonly key: Uint8Array };
+export type TlsIdentity = {
+  readonly cert: Uint8Array;
+  readonly key: Uint8Array;
+  /** 48 bytes. A client can resume its session on any server that has the same keys. Default: random. */
+  readonly ticketKeys?: Uint8Array;
+};
 
 /** The TLS 1.2 ciphers that RFC 9113 §9.2.2 allows. TLS 1.3 has its own list. */
 const ciphers = 'ECDHE+AESGCM:ECDHE+CHACHA20';
@@ -41,10 +46,11 @@ export function renewIdentity(server: Server, identity: TlsIdentity): void {
   if (server instanceof TlsServer) server.setSecureContext(contextOf(identity));
 }
 
-function contextOf({ cert, key }: TlsIdentity): SecureContextOptions {
+function contextOf({ cert, key, ticketKeys }: TlsIdentity): SecureContextOptions {
   return {
     cert: Buffer.from(cert),
     key: Buffer.from(key),
+    ...(ticketKeys && { ticketKeys: Buffer.from(ticketKeys) }),
     // RFC 9113 §9.2: TLS 1.2 or later, no renegotiation, and no compression (OpenSSL's default).
     minVersion: 'TLSv1.2',
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
