@@ -15,6 +15,10 @@ await runScenario('bench', {
     "the JSON API compared with etcd's JSON gateway",
     () => import('./bench/scenarios/json.ts'),
   ],
+  threads: [
+    "the main thread's CPU time for a call, with and without client threads",
+    () => import('./bench/scenarios/threads.ts'),
+  ],
   scale: ['cost of ten times the keys', () => import('./bench/scenarios/scale.ts')],
   size: [
     'an interrupted join, backup and restore, at 1 GB and at 10 GB',

@@ -72,11 +72,15 @@ function exitInterrupted(): void {
 
 /** Returns the user and system time of the processes, in microseconds. */
 export function cpuUs(pids: readonly number[]): number {
-  // schedstat counts nanoseconds. The 10 ms ticks of /proc/<pid>/stat are too coarse for short runs.
-  const threads = pids.flatMap((pid) =>
-    readdirSync(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}/schedstat`),
+  return sum(
+    pids.flatMap((pid) => readdirSync(`/proc/${pid}/task`).map((id) => threadCpuUs(pid, id))),
   );
-  return sum(threads.map((path) => Number.parseInt(readFileSync(path, 'latin1')) / 1000));
+}
+
+/** The main thread has the id of its process. */
+export function threadCpuUs(pid: number, thread: number | string = pid): number {
+  // schedstat counts nanoseconds. The 10 ms ticks of /proc/<pid>/stat are too coarse for short runs.
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1')) / 1000;
 }
 
 /** Returns the busy time (steal included) and the total time of all CPUs, in microseconds. */

@@ -1,13 +1,16 @@
 /** Closed-loop load over HTTP/1.1. */
 import { connect } from 'node:net';
+import { connect as connectTls, type SecureContext } from 'node:tls';
 
 /** Sends one request after another on a raw socket, because `fetch` would cost more CPU than the servers. */
-export async function drive(address: string, next: () => string | undefined): Promise<void> {
-  const socket = connect({
-    host: '127.0.0.1',
-    port: Number(address.split(':').at(-1)),
-    noDelay: true,
-  });
+export async function drive(
+  address: string,
+  next: () => string | undefined,
+  secureContext?: SecureContext,
+): Promise<void> {
+  const to = { host: '127.0.0.1', port: Number(address.split(':').at(-1)) };
+  const socket = secureContext === undefined ? connect(to) : connectTls({ ...to, secureContext });
+  socket.setNoDelay();
   await new Promise<void>((resolve, reject) => {
     let text = '';
     const send = (): void => {
