@@ -6,6 +6,7 @@
  * - kvconnect/  KV Connect, the protocol of Deno and `@deno/kv`
  * - json/       the JSON API, which calls the gRPC services
  * - http/       the HTTP port: HTTP/1.1 and HTTP/2 on one socket
+ * - threads/    serves both client ports from worker threads
  * - relay/      passes a call to the group that owns its database
  * - peer/       the protocol between nodes
  *
@@ -28,7 +29,7 @@ export { bytesOfMessage } from './grpc/stream-writer.ts';
 export { WatchService } from './grpc/watch-service.ts';
 export { withMetrics } from './http/metrics-route.ts';
 export { withCors } from './http/cors.ts';
-export type { HttpRoutes } from './http/http-port.ts';
+export type { HttpHead, HttpRoutes } from './http/http-port.ts';
 export type { MetricsRouteDeps } from './http/metrics-route.ts';
 export { HttpServer } from './http/server.ts';
 export { prepareRequest, withJsonApi } from './json/json-api.ts';
@@ -72,6 +73,8 @@ export { SnapshotSharing } from './peer/snapshot-sharing.ts';
 export { PeerTransport } from './peer/transport.ts';
 export { Relay } from './relay/relay.ts';
 export { openStartingGrpc, openStartingHttp } from './starting-servers.ts';
+export { ClientThreads } from './threads/client-threads.ts';
+export { serveClients } from './threads/thread/ports.ts';
 export { RequestMeter } from './request-meter.ts';
 export type { OperationMeter, SlowRequest } from './request-meter.ts';
 export { IndexService } from './grpc/index-service.ts';

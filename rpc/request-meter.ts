@@ -62,15 +62,14 @@ export class OperationMeter {
   }
 
   /** Counts the failure of a request that is not timed, or whose response has begun. */
-  fail(error: unknown): void {
-    const code = codeOf(error);
+  fail(error: unknown, code = codeOf(error)): void {
     this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
   }
 
   /** Counts a request that is rejected without being timed. */
-  reject(error: unknown): void {
+  reject(error: unknown, code?: string): void {
     this.count += 1;
-    this.fail(error);
+    this.fail(error, code);
   }
 }
 
@@ -136,7 +135,7 @@ export class RequestMeter {
   }
 }
 
-function codeOf(error: unknown): string {
+export function codeOf(error: unknown): string {
   return error instanceof KvorumError ? error.code : 'INTERNAL';
 }
 

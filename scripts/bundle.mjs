@@ -11,6 +11,7 @@ const tree = resolve(process.argv[2] ?? join(import.meta.dirname, '..', 'dist'))
 const entry = join(tree, 'cmd', 'main.js');
 /** A child process of `kvorum chaos`. It shares the simulator's chunks. */
 const proxies = join(tree, 'verify', 'chaos', 'cluster', 'proxies-main.js');
+const clientThread = join(tree, 'cmd', 'serve', 'client-thread-main.js');
 const outdir = join(tree, 'bundle');
 
 /** The packages that every command or every node loads. The others stay in node_modules. */
@@ -58,7 +59,7 @@ function keepErrorNames(source) {
 rmSync(outdir, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: tree,
-  entryPoints: { main: entry, 'proxies-main': proxies },
+  entryPoints: { main: entry, 'proxies-main': proxies, 'client-thread-main': clientThread },
   outdir,
   outExtension: { '.js': '.mjs' },
   bundle: true,

@@ -41,6 +41,8 @@ export type NodeConfig = {
   readonly grpc: Address;
   /** The HTTP/2 implementation behind the gRPC listener. */
   readonly grpcServer: GrpcServerKind;
+  /** With 0, the main thread serves both listeners. */
+  readonly clientThreads?: number | undefined;
   readonly peer: Address;
   /** Undefined for clear text between nodes. Loaded from `peerCredentialPaths`, like `tls`. */
   readonly peerCredentials: PeerCredentials | undefined;
@@ -100,6 +102,7 @@ export type NodeConfig = {
 
 /** The parser, default and range of each numeric setting. */
 const numbers = {
+  'client-threads': [parseInteger, '0', { max: 16 }],
   'replica-timeout': [parseDuration, '1m', { min: 1000, max: dayMs }],
   'max-clock-skew': [parseDuration, '10s', { min: 1000, max: dayMs }],
   'compact-after': [parseInteger, '100000', { min: 100, max: 1e9 }],
@@ -144,6 +147,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     (text) => parseChoice(text, grpcServers),
     byDefault('own'),
   );
+  const clientThreads = readClientThreads(reader, grpcServer);
   const peer = readListener(reader, 'peer');
   for (const [setting, value] of Object.entries({ name, data })) {
     if (value === undefined && !reader.has(setting)) {
@@ -209,6 +213,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     tlsFiles,
     grpc,
     grpcServer,
+    clientThreads,
     peer,
     peerCredentials: undefined,
     peerCredentialPaths,
@@ -347,4 +352,19 @@ function readTimes(reader: SettingReader): Pick<NodeConfig, 'electionTimeoutMs' 
     );
   }
   return { electionTimeoutMs, heartbeatMs };
+}
+
+function readClientThreads(reader: SettingReader, grpcServer: GrpcServerKind | undefined): number {
+  const count = readNumber(reader, 'client-threads');
+  if (!(count > 0)) return count;
+  // Elsewhere, several sockets cannot share the connections of a port.
+  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+  if (process.platform !== 'linux' || major < 22 || (major === 22 && minor < 12)) {
+    reader.report(
+      `client-threads: needs Linux and Node.js 22.12 or later, not ${process.platform} and ${process.version}`,
+    );
+  }
+  if (grpcServer === 'library')
+    reader.report('client-threads: cannot be used with grpc-server library');
+  return count;
 }

@@ -44,6 +44,12 @@ export const nodeSettings: readonly {
     choices: grpcServers,
   },
   {
+    name: 'client-threads',
+    argument: '<count>',
+    description:
+      'threads that serve the HTTP and gRPC ports beside the main thread, to use more cores (default: 0)',
+  },
+  {
     name: 'peer',
     argument: '<host:port>',
     description: 'peer listen address (default: 127.0.0.1:4514)',

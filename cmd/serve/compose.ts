@@ -34,7 +34,7 @@ import {
   withJsonApi,
   withMetrics,
 } from '../../rpc/index.ts';
-import type { HttpRoutes } from '../../rpc/index.ts';
+import type { HttpHead, HttpRoutes } from '../../rpc/index.ts';
 import { isUnderRepair, NodeDisk, UnrepairableError } from '../../storage/index.ts';
 import type { Disk } from '../../storage/index.ts';
 import { formatAddress } from '../input/address.ts';
@@ -50,6 +50,7 @@ import type { NodeAccess } from './node-access.ts';
 import { renewClientCertificate, startPeerSecurity } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
 import { refuseSecondCluster, SecondClusterWatch } from './second-cluster.ts';
+import { startClientThreads } from './client-threads.ts';
 import { readCpuTimes, ThreadWatch } from './thread-watch.ts';
 import { readVersion } from '../version.ts';
 
@@ -248,13 +249,14 @@ async function openClientPorts(
     activeMs,
   });
   opened.add(load.stop);
-  const thread = new ThreadWatch({ clock, activeMs, readCpuTimes });
+  const thread = new ThreadWatch(config.clientThreads ?? 0, { clock, activeMs, readCpuTimes });
   opened.add(thread.stop);
   const onBug = (error: unknown): void => {
     if (!isUnderRepair(error)) deps.onFatal(error);
   };
   const metrics = startMonitoring(config, deps);
   const bounds = { requestBytesMax: memorySizes(config.memoryBudgetBytes).requestBytes };
+  const threads = startClientThreads(config, { ...deps, requests });
   const server = await KvorumServer.open(
     {
       address: formatAddress(config.grpc),
@@ -262,6 +264,7 @@ async function openClientPorts(
       tls: config.tls,
       drainMs: finishMsMin,
       grpcServer: config.grpcServer,
+      openServer: threads?.openGrpc,
       bounds,
       gate,
     },
@@ -307,7 +310,7 @@ async function openClientPorts(
       onBug,
     },
   );
-  let httpServer: HttpServer | undefined;
+  let httpServer: Pick<HttpServer, 'stop' | 'renewTls'> | undefined;
   opened.add(async () => {
     const finishMs = Math.max(deps.finishAt() - clock.monotonic(), finishMsMin);
     const drainMs = finishMs + lastResponsesMs;
@@ -336,18 +339,21 @@ async function openClientPorts(
     { ...kvConnect, onBodyDropped },
     { clock, access, requests, services: server.services },
   );
-  httpServer = await HttpServer.open(
-    { address: formatAddress(config.http), tls: config.tls, bounds },
-    {
-      gate,
-      prepare: (head) => prepareRequest(head, access),
-      ...withCors(withMetrics(routes, metrics), config.corsOrigins),
-      health: parts.health,
-      onDraining: () => watches.stop(),
-      onBug,
-      clock,
-    },
-  );
+  const { corsOrigins } = config;
+  const http = { address: formatAddress(config.http), tls: config.tls, bounds };
+  const httpDeps = {
+    gate,
+    prepare: (head: HttpHead) => prepareRequest(head, access),
+    ...withMetrics(routes, metrics),
+    health: parts.health,
+    onDraining: () => watches.stop(),
+    onBug,
+    clock,
+  };
+  httpServer = await (threads?.openHttp(
+    { ...http, corsOrigins },
+    { ...httpDeps, access, services: server.services },
+  ) ?? HttpServer.open(http, { ...httpDeps, ...withCors(httpDeps, corsOrigins) }));
   renewClientCertificate(config, [server, httpServer], deps);
   // Added last, so closed first: streams never end by themselves, and their clients then move to another node.
   opened.add(() => streams.stop());

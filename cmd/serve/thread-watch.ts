@@ -34,11 +34,13 @@ export function readCpuTimes(): CpuTimes {
 
 export class ThreadWatch {
   full: NodeDetails['fullThread'];
+  readonly #clientThreads: number;
   readonly #deps: Deps;
   #busySamples = 0;
   #timer: Timer;
 
-  constructor(deps: Deps) {
+  constructor(clientThreads: number, deps: Deps) {
+    this.#clientThreads = clientThreads;
     this.#deps = deps;
     this.#timer = this.#sampleLater(undefined);
   }
@@ -56,7 +58,7 @@ export class ThreadWatch {
       const after = isBusy ? this.#deps.readCpuTimes() : undefined;
       const idleCores = before && after ? countIdleCores(before, after, ms) : 0;
       const isFull = this.#busySamples >= busySamplesMin && idleCores > 0;
-      this.full = isFull ? { idleCores } : undefined;
+      this.full = isFull ? { idleCores, clientThreads: this.#clientThreads } : undefined;
       this.#timer = this.#sampleLater(after);
     });
   }

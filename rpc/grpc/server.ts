@@ -3,7 +3,7 @@
  * limits and drains on stop. Databases share the limits; a share per connection would only make a client open more.
  */
 import { ClientServices, type ClientServicesDeps } from './client-services.ts';
-import { OverloadedError, limits, kvMethods } from '../../api/index.ts';
+import { limits, kvMethods } from '../../api/index.ts';
 import type { NodeHealth } from '../../api/index.ts';
 import { capacityOf } from '../../base/fair-share.ts';
 import { HealthService } from './health-service.ts';
@@ -11,12 +11,18 @@ import {
   GrpcServer,
   unauthenticatedBounds,
   type ConnectionGate,
+  type GrpcServerDeps,
+  type GrpcServerOptions,
   type MethodHandler,
   type ServerBounds,
   type TlsIdentity,
 } from '../../net/index.ts';
 import { identifyHandler } from './identify-service.ts';
+import { overloadError } from './overload.ts';
 import { reflectionHandlers } from './reflection-service.ts';
+
+export type GrpcPort = Pick<GrpcServer, 'port' | 'load' | 'stop' | 'renewTls'>;
+type OpenGrpcServer = (options: GrpcServerOptions, deps: GrpcServerDeps) => Promise<GrpcPort>;
 
 export type KvorumServerOptions = {
   /** host:port to listen on; port 0 takes a free one. */
@@ -29,6 +35,8 @@ export type KvorumServerOptions = {
   readonly drainMs: number;
   /** The HTTP/2 implementation: our own (the default) or grpc-js. */
   readonly grpcServer?: GrpcServerKind;
+  /** Replaces that server. */
+  readonly openServer?: OpenGrpcServer | undefined;
   /** If present, `anonymousBounds` applies to unauthenticated connections. */
   readonly gate?: ConnectionGate;
   /** Overrides of `grpcBounds` for authenticated calls. */
@@ -71,7 +79,7 @@ export class KvorumServer {
   readonly #options: KvorumServerOptions;
   readonly #deps: KvorumServerDeps;
   readonly #health: HealthService;
-  #server: Pick<GrpcServer, 'port' | 'load' | 'stop' | 'renewTls'> | undefined;
+  #server: GrpcPort | undefined;
   /** The HTTP port serves them too, within the same limits. */
   readonly services: ClientServices;
   #stopped: Promise<void> | undefined;
@@ -85,16 +93,15 @@ export class KvorumServer {
       options.grpcServer === 'library'
         ? (await import('./library-server.ts')).LibraryServer
         : GrpcServer;
-    server.#server = await Transport.open(
+    const open: OpenGrpcServer = options.openServer ?? Transport.open.bind(Transport);
+    server.#server = await open(
       { address: options.address, tls: options.tls, bounds: { ...grpcBounds, ...options.bounds } },
       {
         handlers: server.#makeHandlers(),
         clock: deps.clock,
         gate: options.gate,
         refusal: (message, isShare = false) => {
-          const error = new OverloadedError(
-            isShare ? `${message}: this user or this database is at its share` : message,
-          );
+          const error = overloadError(message, isShare);
           deps.requests?.operations.unknown.reject(error);
           return server.services.calls.toFailure(error);
         },

@@ -23,6 +23,8 @@ export type HttpRequest = HttpHead & {
   readonly isReading?: boolean | undefined;
   /** Aborted when the client disconnects, cancels or is dropped; at shutdown, only after the grace period. */
   readonly signal: AbortSignal;
+  /** Takes far less memory than `signal`. Called at the abort, if it is set when the handler starts. */
+  onAbort?: (() => void) | undefined;
 };
 
 export type HttpResponse = ResponseHead & {
@@ -42,6 +44,9 @@ export type BufferedResponse = HttpResponse & { readonly body: Uint8Array };
  * The quota of unauthenticated requests is much smaller.
  */
 export type HttpAdmission = BufferedResponse | Party | 'authenticated' | 'unauthenticated';
+
+/** The owner of `authenticated` requests. */
+export const noDatabase: Party = { database: -1 };
 
 export function isResponse(admission: HttpAdmission): admission is BufferedResponse {
   return typeof admission === 'object' && 'status' in admission;

@@ -72,6 +72,7 @@ export function serveExchange(exchange: Exchange, deps: ServeDeps): Promise<void
 
 class ServedRequest implements HttpRequest {
   readonly path: string;
+  onAbort: (() => void) | undefined = undefined;
   readonly #exchange: Exchange;
   readonly #deps: ServeDeps;
   #abort: AbortController | undefined = undefined;
@@ -84,6 +85,7 @@ class ServedRequest implements HttpRequest {
     this.path = pathOf(exchange.target);
     exchange.onCancelled = () => {
       this.#abort?.abort();
+      this.onAbort?.();
       this.#onGone?.();
     };
   }

@@ -15,12 +15,14 @@ import {
   createTlsServer,
   Http2Server,
   Listener,
+  localLedger,
   OwnerQuotas,
   PlainProtocol,
   type Admit,
   type ConnectionGate,
   type Exchange,
   type ExchangeHead,
+  type Ledger,
   type Refuse,
   type ServerLoad,
   type TlsIdentity,
@@ -30,6 +32,7 @@ import { httpBounds, httpUnauthenticatedBounds, type HttpBounds } from './limits
 import { withHealth, type ProbedHealth } from './health.ts';
 import {
   isResponse,
+  noDatabase,
   textResponse,
   type HttpHandler,
   type HttpHead,
@@ -50,6 +53,8 @@ export type HttpServerOptions = {
 export type HttpServerDeps = HttpRoutes & {
   /** If set, unauthenticated connections are held to `anonymousBounds`. */
   readonly gate?: ConnectionGate;
+  /** Set if servers in other threads share the port and its limits. */
+  readonly ledger?: Ledger;
   /** Returns a promise, which must not reject, if a request must wait before `admit` can tell who sent it. */
   readonly prepare?: (head: HttpHead) => Promise<unknown> | undefined;
   /** For HTTP/2 requests; see `Protocol`. */
@@ -72,16 +77,14 @@ const finalCloseDelayMs = 250;
 /** An idle HTTP/1.1 connection never closes by itself. It delays a stop only this long, for a request in transit. */
 const idleGraceMs = 2000;
 const idleCheckMs = 100;
-/** The owner of authenticated requests that belong to no database. */
-const noDatabase = { database: -1 };
 const tooManyConnections = textResponse(
   503,
   'Too many connections are open on this node: this user or this database is at its share.',
 );
 
 export class HttpServer {
-  readonly load: ServerLoad = { calls: 0, requestBytes: 0, responseBytes: 0 };
-  readonly unauthenticatedLoad: ServerLoad = { calls: 0, requestBytes: 0, responseBytes: 0 };
+  readonly load: ServerLoad;
+  readonly unauthenticatedLoad: ServerLoad;
   readonly #deps: HttpServerDeps;
   readonly #bounds: HttpBounds;
   readonly #http1: Http1Server;
@@ -107,18 +110,21 @@ export class HttpServer {
     const server = new HttpServer({ ...httpBounds, ...options.bounds }, deps);
     const onSweep = (): void => server.#sweep();
     const tcp = server.#makeTcp(options.tls);
-    server.#listener = await Listener.open(tcp, options.address, { clock: deps.clock, onSweep });
+    const listening = { clock: deps.clock, onSweep, reusePort: deps.ledger !== undefined };
+    server.#listener = await Listener.open(tcp, options.address, listening);
     return server;
   }
 
   private constructor(bounds: HttpBounds, deps: HttpServerDeps) {
     this.#bounds = bounds;
     this.#deps = deps;
-    const { clock, onBug, explain } = deps;
+    const { clock, onBug, explain, ledger = localLedger } = deps;
+    this.load = ledger.load('all');
+    this.unauthenticatedLoad = ledger.load('unauthenticated');
     const health = (): ProbedHealth => (this.#isStopping ? stopping : deps.health());
     const { gate, diverts } = deps;
     const decide = withHealth(deps.admit, health);
-    const quotas = new OwnerQuotas({ bounds, load: this.load }, gate);
+    const quotas = new OwnerQuotas({ bounds, load: this.load }, gate, ledger);
     const prepare = (head: ExchangeHead): Promise<unknown> | undefined =>
       deps.prepare?.(headOf(head));
     const admit: Admit = (head, socket) => {

@@ -4,12 +4,12 @@
  */
 import { indexMethods, limits, OverloadedError, UnauthenticatedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { Party } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { AccessControl, Credentials } from '../../service/index.ts';
 import type {
   BufferedResponse,
-  HttpAdmission,
   HttpHead,
   HttpRequest,
   HttpResponse,
@@ -20,7 +20,7 @@ import { httpBounds } from '../http/limits.ts';
 import { admissionOf, credentialsOf } from '../kvconnect/admission.ts';
 import { isJsonCall, parseJsonPath } from '../kvconnect/paths.ts';
 import type { WebServices } from '../kvconnect/web-calls.ts';
-import type { RequestMeter } from '../request-meter.ts';
+import type { OperationMeter } from '../request-meter.ts';
 import { refuse } from './event-source.ts';
 import { Failure } from './failure.ts';
 import { JsonCall } from './json-call.ts';
@@ -33,9 +33,10 @@ import { isRead } from './route.ts';
 
 export type JsonApiDeps = {
   readonly clock: Clock;
-  readonly access: AccessControl;
+  /** Throws or rejects with a `KvorumError`. */
+  readonly access: { authorize(credentials: Credentials, need: 'http'): Party | Promise<Party> };
   readonly services: WebServices & { readonly jsonPacer: Pacer };
-  readonly requests: RequestMeter;
+  readonly requests: { readonly operations: { readonly unknown: Pick<OperationMeter, 'reject'> } };
 };
 
 const overloaded = new Failure(
@@ -73,27 +74,35 @@ const refusals = [
 
 export function withJsonApi(
   others: Required<Omit<HttpRoutes, 'explain'>>,
-  deps: JsonApiDeps,
+  deps: JsonApiDeps & { readonly access: AccessControl },
 ): HttpRoutes {
   const api = new JsonApi(deps);
   return {
-    admit: (head) => (isJsonCall(head) ? api.admit(head) : others.admit(head)),
+    admit: (head) =>
+      isJsonCall(head) ? admissionOf(deps.access, jsonCredentialsOf(head)) : others.admit(head),
     handler: (request) => (isJsonCall(request) ? api.handle(request) : others.handler(request)),
     onBodyDropped: (request) =>
       isJsonCall(request) ? api.handle(request, true) : others.onBodyDropped(request),
-    explain: (head, refusal, wasHandled) => {
-      if (hasLongUrl(head)) return longUrl.toResponse();
-      if (!isJsonCall(head)) return refusal;
-      const route = findRoute(head, parseJsonPath(head.path));
-      if (wasHandled && !('status' in route) && !isRead(route)) return responseLost.toResponse();
-      const failure = refusals.find(({ status }) => status === refusal.status);
-      return refuse(
-        head,
-        failure ??
-          new Failure(refusal.status, 'INVALID_REQUEST', 'The chunks of the body are malformed.'),
-      );
-    },
+    explain: explainRefusal,
   };
+}
+
+/** See `HttpRoutes.explain`. */
+export function explainRefusal(
+  head: HttpHead,
+  refusal: BufferedResponse,
+  wasHandled: boolean,
+): BufferedResponse {
+  if (hasLongUrl(head)) return longUrl.toResponse();
+  if (!isJsonCall(head)) return refusal;
+  const route = findRoute(head, parseJsonPath(head.path));
+  if (wasHandled && !('status' in route) && !isRead(route)) return responseLost.toResponse();
+  const failure = refusals.find(({ status }) => status === refusal.status);
+  return refuse(
+    head,
+    failure ??
+      new Failure(refusal.status, 'INVALID_REQUEST', 'The chunks of the body are malformed.'),
+  );
 }
 
 /** For any request of the HTTP port; see `CallGuard.prepare`. */
@@ -101,20 +110,20 @@ export function prepareRequest(
   head: HttpHead,
   access: AccessControl,
 ): Promise<unknown> | undefined {
-  const mayUseQuery = head.query !== undefined && isJsonCall(head);
-  return access.prepare?.(mayUseQuery ? jsonCredentialsOf(head) : credentialsOf(head));
+  return access.prepare?.(requestCredentialsOf(head));
 }
 
-class JsonApi {
+export function requestCredentialsOf(head: HttpHead): Credentials {
+  const mayUseQuery = head.query !== undefined && isJsonCall(head);
+  return mayUseQuery ? jsonCredentialsOf(head) : credentialsOf(head);
+}
+
+export class JsonApi {
   readonly #deps: JsonApiDeps;
   #document: Buffer | undefined = undefined;
 
   constructor(deps: JsonApiDeps) {
     this.#deps = deps;
-  }
-
-  admit(head: HttpHead): HttpAdmission {
-    return admissionOf(this.#deps.access, jsonCredentialsOf(head));
   }
 
   async handle(request: HttpRequest, isBodyDropped = false): Promise<HttpResponse> {

@@ -1,8 +1,9 @@
 /** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. Databases and users take turns. */
 import { limits } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
-import { FairShare, type Party } from '../../base/fair-share.ts';
+import type { FairShare, Party } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
+import { localLedger } from '../../net/index.ts';
 
 /** Yields wherever other work may run. */
 export type Steps<T> = Generator<undefined, T, undefined>;
@@ -11,13 +12,14 @@ const sliceMs = 5;
 
 export class Pacer {
   /** The bytes of the results that wait to be converted. */
-  readonly heldBytes = new FairShare(limits.callBytesInFlightMax);
+  readonly heldBytes: FairShare;
   readonly #clock: Clock;
   #spentMs = 0;
   /** One for each paused request. */
   readonly #waiting = new Turns<() => void>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, ledger = localLedger) {
+    this.heldBytes = ledger.share(limits.callBytesInFlightMax);
     this.#clock = clock;
   }
 

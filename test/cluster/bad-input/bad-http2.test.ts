@@ -417,8 +417,8 @@ test('responses blocked by flow control delay no other client', async () => {
     repeat(500, (at) => request(2 * at + 3, 1, {}, '/nothing')),
   );
   await target.whileServing(async () => {
+    await expect.poll(() => peer.frames.filter(({ type }) => type === headers)).toHaveLength(500);
     await peer.settled();
-    expect(peer.frames.filter(({ type }) => type === headers)).toHaveLength(500);
   });
   expect(peer.frames.filter(({ type }) => type === frameType.data)).toEqual([]);
   peer.send(frame(settings, 0, 0, setting(4, 1000)));

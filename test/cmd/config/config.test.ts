@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { formatAddress } from '../../../cmd/input/address.ts';
 import { initialMembersMax } from '../../../cmd/config/cluster-settings.ts';
 import { nodeSettings } from '../../../cmd/config/settings.ts';
@@ -40,6 +40,7 @@ test('the defaults match the documentation, and the result is frozen', () => {
     tls: undefined,
     grpc: { host: '127.0.0.1', port: 4513 },
     grpcServer: 'own',
+    clientThreads: 0,
     peer: { host: '127.0.0.1', port: 4514 },
     peerAcceptsClearText: true,
     advertised: {
@@ -115,6 +116,19 @@ test('grpc-server is own or library', () => {
   expect(problems({ 'grpc-server': 'fast' })).toEqual([
     'grpc-server (--grpc-server): "fast" is not one of own, library',
   ]);
+});
+
+test('client threads need our own server, and a runtime whose threads can share a port', () => {
+  const needs = (version) => {
+    using _ = vi.spyOn(process, 'versions', 'get').mockReturnValue({ node: version });
+    return problems({ 'client-threads': '2' }).join('');
+  };
+  expect(needs('22.11.0')).toContain('needs Linux and Node.js 22.12 or later');
+  expect(needs('22.12.0') === '').toBe(process.platform === 'linux');
+  expect(problems({ 'client-threads': '2', 'grpc-server': 'library' })).toContain(
+    'client-threads: cannot be used with grpc-server library',
+  );
+  expect(problems({ 'client-threads': '17' })).toHaveLength(1);
 });
 
 test('a name and a data directory are required', () => {

@@ -7,7 +7,7 @@ import { SampleCluster } from '../../tools/doctor/sample-cluster.ts';
 async function watch(given) {
   const load = { busyShare: 1, cores: 8, idle: 6.5, ms: 30_000, ...given };
   const clock = new ManualClock();
-  const watched = new ThreadWatch({
+  const watched = new ThreadWatch(load.clientThreads ?? 0, {
     clock,
     activeMs: () => load.busyShare * clock.monotonic(),
     readCpuTimes: () => ({
@@ -43,9 +43,11 @@ test('the doctor reports a full thread until the load has ended', async () => {
     {
       code: 'MAIN_THREAD_FULL',
       problem: 'the main thread of n2 is full, while 6 cores are idle',
-      remedy: expect.stringContaining('Spread the clients'),
+      remedy: expect.stringContaining('--client-threads 4'),
     },
   ]);
+  watched.full = (await watch({ clientThreads: 2 })).watched.full;
+  expect(await findings()).toMatchObject([{ remedy: expect.stringContaining('already in use') }]);
   load.busyShare = 0;
   await clock.advance(10_000);
   expect(await findings()).toEqual([]);

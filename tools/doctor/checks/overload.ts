@@ -25,11 +25,14 @@ export function checkOverload(view: ClusterView): readonly Finding[] {
   });
 }
 
+/** The main thread cannot keep more client threads busy with calls. */
+const usefulThreadsMax = 4;
+
 /** Only a note, because an import or a benchmark fills the thread too, and scripts act on the exit code of a warning. */
 export function checkMainThreads(view: ClusterView): readonly Finding[] {
   return responding(view).flatMap(({ name, status: { details } }): readonly Finding[] => {
     if (details?.fullThread === undefined) return [];
-    const { idleCores } = details.fullThread;
+    const { idleCores, clientThreads } = details.fullThread;
     return [
       {
         code: 'MAIN_THREAD_FULL',
@@ -37,7 +40,9 @@ export function checkMainThreads(view: ClusterView): readonly Finding[] {
         nodes: [name],
         problem: `the main thread of ${name} is full, while ${idleCores === 1 ? '1 core is' : `${idleCores} cores are`} idle`,
         remedy:
-          'A node serves requests on one thread. Spread the clients over all nodes, or use the idle cores for a read replica or a node of another group.',
+          clientThreads === 0
+            ? `If ${name} has many connections, restart it with --client-threads ${Math.min(idleCores, usefulThreadsMax)}. Also spread the clients over all nodes.`
+            : 'Client threads are already in use. Spread the clients over all nodes, or use the idle cores for a read replica or a node of another group.',
         command: null,
         runbook: 'the-main-thread-is-full',
       },
