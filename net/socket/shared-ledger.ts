@@ -5,7 +5,7 @@
  * A row has a fixed size, so two users, or databases whose numbers are far apart, can have the same account. They
  * then have one share together. A limit can be exceeded by what the threads add at the same moment.
  */
-import { crc32 } from 'node:zlib';
+import { createHash } from 'node:crypto';
 import { FairShare } from '../../base/fair-share.ts';
 import type { Account, Ledger } from './ledger.ts';
 import type { ServerLoad } from './server-limits.ts';
@@ -14,24 +14,32 @@ import type { ServerLoad } from './server-limits.ts';
 const buckets = 16_384;
 const fields = { calls: 0, requestBytes: 1, responseBytes: 2, share: 3 } as const;
 const fieldCount = 4;
+/** The memory begins with a secret, so that nobody can choose a user who has the account of another. */
+const saltBytes = 16;
 const rowLength = (2 + 3 * buckets) * fieldCount;
 
 export class SharedLedger implements Ledger {
+  readonly #salt: Uint8Array;
   readonly #cells: Int32Array;
   readonly #rowStart: number;
 
-  static allocate(threads: number): SharedArrayBuffer {
-    return new SharedArrayBuffer(threads * rowLength * Int32Array.BYTES_PER_ELEMENT);
+  static allocate(threads: number, salt: Uint8Array): SharedArrayBuffer {
+    const memory = new SharedArrayBuffer(
+      saltBytes + threads * rowLength * Int32Array.BYTES_PER_ELEMENT,
+    );
+    new Uint8Array(memory, 0, saltBytes).set(salt);
+    return memory;
   }
 
   /** Reads the usage of all threads, and adds to that of `thread`. */
   constructor(memory: SharedArrayBuffer, thread: number) {
-    this.#cells = new Int32Array(memory);
+    this.#salt = new Uint8Array(memory, 0, saltBytes).slice();
+    this.#cells = new Int32Array(memory, saltBytes);
     this.#rowStart = thread * rowLength;
   }
 
   load(account: Account, parent?: ServerLoad): ServerLoad {
-    return new SharedLoad(this, columnOf(account), parent);
+    return new SharedLoad(this, this.columnOf(account), parent);
   }
 
   share(limit: number): FairShare {
@@ -53,15 +61,19 @@ export class SharedLedger implements Ledger {
   add(column: number, amount: number): void {
     Atomics.add(this.#cells, this.#rowStart + column, amount);
   }
+
+  columnOf(account: Account): number {
+    if (typeof account === 'string') return account === 'all' ? 0 : fieldCount;
+    if ('usersOf' in account) return columnIn(0, account.usersOf);
+    const { database, user } = account;
+    if (user === undefined) return columnIn(1, database);
+    const hash = createHash('sha256').update(this.#salt).update(`${database} ${user}`).digest();
+    return columnIn(2, hash.readUInt16LE());
+  }
 }
 
-function columnOf(account: Account): number {
-  if (typeof account === 'string') return account === 'all' ? 0 : fieldCount;
-  const at = (table: number, number: number): number =>
-    (2 + table * buckets + (number & (buckets - 1))) * fieldCount;
-  if ('usersOf' in account) return at(0, account.usersOf);
-  const { database, user } = account;
-  return user === undefined ? at(1, database) : at(2, crc32(user) + database);
+function columnIn(table: number, number: number): number {
+  return (2 + table * buckets + (number & (buckets - 1))) * fieldCount;
 }
 
 /** Supports only `+=` and `-=`. An assignment adds its difference from the last read, which other threads cannot change. */
@@ -135,10 +147,11 @@ class SharedShare extends FairShare {
   override add(database: number, amount: number, user?: string): void {
     const accounts: Account[] = ['all', { database }];
     if (user !== undefined) accounts.push({ usersOf: database }, { database, user });
-    for (const account of accounts) this.#ledger.add(columnOf(account) + fields.share, amount);
+    for (const account of accounts)
+      this.#ledger.add(this.#ledger.columnOf(account) + fields.share, amount);
   }
 
   #read(account: Account): number {
-    return this.#ledger.read(columnOf(account) + fields.share);
+    return this.#ledger.read(this.#ledger.columnOf(account) + fields.share);
   }
 }

@@ -22,6 +22,10 @@ export class HeldCall extends PulledCall {
     this.#held = held;
   }
 
+  get refusesNothing(): boolean {
+    return this.#held === undefined;
+  }
+
   /** Releases the previous message. Returns undefined at the end. */
   async message(): Promise<Uint8Array | undefined> {
     if (this.#onSent !== undefined && !this.hasEnded) {

@@ -80,7 +80,7 @@ export class ClientThreads {
 
   constructor(options: { readonly count: number; readonly connectionsMax: number }, deps: Deps) {
     const { count } = options;
-    const allocate = (): SharedArrayBuffer => SharedLedger.allocate(count);
+    const allocate = (): SharedArrayBuffer => SharedLedger.allocate(count, randomBytes(16));
     const ledgers = { grpc: allocate(), http: allocate(), gate: allocate(), json: allocate() };
     // Each thread's servers would otherwise accept this many unauthenticated connections.
     const ofPorts = grpcBounds.connectionsMax + httpBounds.connectionsMax;
@@ -99,7 +99,7 @@ export class ClientThreads {
     deps: GrpcServerDeps,
   ): Promise<GrpcPort> => {
     const setup = { port: 'grpc', address, tls, bounds, methods: shapesOf(deps.handlers) } as const;
-    return await this.#open(setup, servedGrpcPort(deps));
+    return await this.#open(setup, servedGrpcPort(deps, this.#takeTurn));
   };
 
   /** Like `HttpServer.open`. The routes must leave CORS to the threads. */
@@ -111,7 +111,8 @@ export class ClientThreads {
     const bounds = { ...httpBounds, ...options.bounds };
     const methods = shapesOf(deps.services.handlers);
     const setup = { port: 'http', address, tls, bounds, methods, corsOrigins } as const;
-    const opened = await this.#open(setup, servedHttpPort(bounds, deps, this.#deps.requests));
+    const served = servedHttpPort(bounds, deps, { ...this.#deps, takeTurn: this.#takeTurn });
+    const opened = await this.#open(setup, served);
     const stop = async (graceMs: number): Promise<void> => {
       const stopped = opened.stop(graceMs);
       deps.onDraining();
@@ -125,6 +126,18 @@ export class ClientThreads {
     await Promise.all(this.#threads.splice(0).map(async ({ worker }) => await worker.terminate()));
   }
 
+  readonly #takeTurn = async (): Promise<void> => {
+    const scheduler = this.#scheduler;
+    await new Promise<void>((resolve) => {
+      const resumeReading = (): void => {
+        scheduler.onRequest();
+        resolve();
+      };
+      if (scheduler.mayRead) resumeReading();
+      else scheduler.wait({ resumeReading });
+    });
+  };
+
   async #open(given: PortSetup, { kinds, methods }: ServedPort): Promise<GrpcPort> {
     const { port: name } = given;
     Object.assign(this.#kinds, kinds);
@@ -135,10 +148,11 @@ export class ClientThreads {
     // In turn, because the first thread may choose the port.
     for (const thread of this.#threads) {
       port = await openIn(thread, setup, port === 0);
+      // That port is the last.
+      thread.hasOpened = name === 'http';
       setup = { ...setup, address: setup.address.replace(/\d+$/, String(port)) };
       this.#ports.set(name, setup);
     }
-    if (name === 'http') for (const thread of this.#threads) thread.hasOpened = true;
     return {
       port,
       load: new SharedLedger(this.#ledgers[name], 0).load('all'),
@@ -219,15 +233,18 @@ export class ClientThreads {
 
   /** For a message that arrives after its call has ended. Only the gRPC port has messages. */
   #release(thread: Thread, { owner }: Extract<ToMain, { kind: 'message' }>, bytes: number): void {
-    const quota = thread.contexts.grpc?.quotas.of(owner);
+    const quota = owner && thread.contexts.grpc?.quotas.of(owner);
     if (quota !== undefined) quota.load.requestBytes -= bytes;
   }
 
-  #contextOf({ link, calls, setup }: Thread, { port, ownerOf }: Served): CallContext {
+  #contextOf(
+    { link, calls, setup }: Thread,
+    { port, ownerOf, refusesNothing }: Served,
+  ): CallContext {
     const bounds = this.#ports.get(port)?.bounds;
     invariant(bounds !== undefined, 'a call has an open port');
     const quotas = new PortQuotas(bounds, new SharedLedger(setup.ledgers[port], setup.thread));
-    return { link, calls, quotas, ownerOf, scheduler: this.#scheduler };
+    return { link, calls, quotas, ownerOf, refusesNothing, scheduler: this.#scheduler };
   }
 }
 

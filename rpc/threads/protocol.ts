@@ -48,8 +48,8 @@ export type RequestHead = {
   readonly fields: ReadonlyMap<string, string>;
 };
 
-/** A gRPC call, a call by the JSON API, or an HTTP request whose body was received or dropped. */
-export type CallKind = 'grpc' | 'json' | 'http' | 'dropped';
+/** A gRPC call, a read or write by the JSON API, or an HTTP request whose body was received or dropped. */
+export type CallKind = 'grpc' | 'json' | 'jsonWrite' | 'http' | 'dropped';
 
 export type CallStart = {
   readonly kind: CallKind;
@@ -64,7 +64,7 @@ export type CallStart = {
 
 /**
  * Bytes between the threads count against a quota: the sender charges `owner`, and the receiver releases them. That
- * applies to every `message`, and to a `respond` or `write` above `smallResponseBytesMax`.
+ * applies to a `message` that has an owner, and to a `respond` or `write` above `smallResponseBytesMax`.
  */
 type Charged = { readonly owner?: Party | undefined };
 
@@ -88,6 +88,8 @@ export type ToThread =
     } & Charged)
   /** `taken`: the handler has finished with the oldest `message`. */
   | { readonly kind: 'end' | 'taken'; readonly id: number }
+  /** Precedes the first response of a stream, whose token may have reached the node after the stream began. */
+  | { readonly kind: 'owner'; readonly id: number; readonly owner: Party }
   | { readonly kind: 'fail'; readonly id: number; readonly failure: CallFailure };
 
 export type CallAdmission = {

@@ -28,10 +28,14 @@ export type HttpPortDeps = HttpServerDeps & {
   readonly services: Pick<ClientServices, 'handlers' | 'calls'>;
 };
 
+/** Anyone can cause a thread's question about a caller, so each question waits like a request without an owner. */
+type TakeTurn = () => Promise<void>;
+
 /** Serves one kind of call. */
 export type Served = {
   readonly port: PortName;
   readonly ownerOf: (head: CallHead) => Party | undefined;
+  readonly refusesNothing?: boolean;
   /** A returned promise, which must not reject, delays `handle`. */
   readonly prepare: (call: ThreadCall) => Promise<unknown> | undefined;
   readonly handle: (call: ThreadCall, start: CallStart, bytes: Buffer) => void;
@@ -56,7 +60,7 @@ export class HttpCallHead implements CallHead {
   }
 }
 
-export function servedGrpcPort({ handlers, auth }: GrpcServerDeps): ServedPort {
+export function servedGrpcPort({ handlers, auth }: GrpcServerDeps, takeTurn: TakeTurn): ServedPort {
   const ownerOf = (head: CallHead): Party | undefined => ownerOfCall(auth, head);
   const grpc: Served = {
     port: 'grpc',
@@ -68,6 +72,7 @@ export function servedGrpcPort({ handlers, auth }: GrpcServerDeps): ServedPort {
     kinds: { grpc },
     methods: {
       admitCall: async (head) => {
+        await takeTurn();
         await auth?.prepare?.(head);
         const owner = ownerOf(head);
         const refusal = owner === undefined ? auth?.findRefusal?.(head) : undefined;
@@ -81,7 +86,7 @@ export function servedGrpcPort({ handlers, auth }: GrpcServerDeps): ServedPort {
 export function servedHttpPort(
   { unreadMsMax: stallMs }: ServerBounds,
   deps: HttpPortDeps,
-  requests: RequestMeter,
+  { requests, takeTurn }: { readonly requests: RequestMeter; readonly takeTurn: TakeTurn },
 ): ServedPort {
   const { access, services, admit, prepare, health } = deps;
   const json: Served = {
@@ -118,10 +123,11 @@ export function servedHttpPort(
     },
   };
   return {
-    kinds: { json, http, dropped: http },
+    kinds: { json, jsonWrite: { ...json, refusesNothing: true }, http, dropped: http },
     methods: {
       health,
       admitRequest: async (request) => {
+        await takeTurn();
         const head = new HttpCallHead(request).http;
         await prepare?.(head);
         const found = admit(head);

@@ -21,6 +21,8 @@ export type CallContext = {
   readonly calls: Map<number, ThreadCall>;
   /** Returns undefined for an unauthenticated call. */
   readonly ownerOf: (head: CallHead) => Party | undefined;
+  /** Overload must not hide the outcome of a write. */
+  readonly refusesNothing?: boolean | undefined;
 };
 
 /** A returned promise, which must not reject, delays the next step. */
@@ -43,6 +45,7 @@ export class ThreadCall implements ServerCall {
   #onSent: (() => void)[] | undefined = undefined;
   /** The releases of request bytes that are still charged. */
   #kept: Set<() => void> | undefined = undefined;
+  #hasSentOwner = false;
   #isEnded = false;
   /** The thread has exited, and its usage is cleared. */
   #isAbandoned = false;
@@ -79,9 +82,9 @@ export class ThreadCall implements ServerCall {
     if (event.kind === 'sent') this.#onSent?.shift()?.();
     else if (event.kind === 'reading') this.isReading = event.isReading;
     else if (event.kind === 'message') {
-      const release = this.#releasing(event.owner, bytes.length);
+      const release = event.owner && this.#releasing(event.owner, bytes.length);
       this.schedule(() => {
-        release();
+        release?.();
         return this.#deliver(bytes);
       });
     } else if (event.kind === 'halfClose') this.schedule(() => this.#finishRequest());
@@ -104,6 +107,7 @@ export class ThreadCall implements ServerCall {
 
   tryWrite(message: Uint8Array, onSent: () => void, head?: ResponseHead): boolean {
     if (this.#isEnded || this.isCancelled) return true;
+    if (this.sink !== undefined && !this.#hasSentOwner) this.#sendOwner();
     if (!this.#trySend('write', message, head)) return false;
     (this.#onSent ??= []).push(onSent);
     return true;
@@ -165,8 +169,14 @@ export class ThreadCall implements ServerCall {
     this.onCancelled?.();
   }
 
+  #sendOwner(): void {
+    const owner = this.#context.ownerOf(this.head);
+    this.#hasSentOwner = owner !== undefined;
+    if (owner !== undefined) this.#context.link.send({ kind: 'owner', id: this.#id, owner });
+  }
+
   #trySend(kind: 'respond' | 'write', bytes: Uint8Array, head: ResponseHead | undefined): boolean {
-    const { link, quotas, ownerOf } = this.#context;
+    const { link, quotas, ownerOf, refusesNothing = false } = this.#context;
     const id = this.#id;
     if (bytes.length <= quotas.smallResponseBytesMax) {
       link.send(head === undefined ? { kind, id } : { kind, id, head }, bytes);
@@ -174,7 +184,8 @@ export class ThreadCall implements ServerCall {
     }
     const owner = ownerOf(this.head);
     const { load, bounds } = quotas.of(owner);
-    if (load.responseBytes + bytes.length > bounds.responseBytesMax) return false;
+    if (!refusesNothing && load.responseBytes + bytes.length > bounds.responseBytesMax)
+      return false;
     load.responseBytes += bytes.length;
     link.send({ kind, id, head, owner }, bytes);
     return true;

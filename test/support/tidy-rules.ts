@@ -283,7 +283,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   // crypto only to hash: applying must be deterministic.
   'storage/kv': ['crypto', 'zlib'],
   'storage/backup': ['crypto', 'fs', 'path', 'stream', 'tls', 'util', 'zlib'],
-  net: ['crypto', 'dns', 'events', 'net', 'tls', 'zlib'],
+  net: ['crypto', 'dns', 'events', 'net', 'tls'],
   service: ['crypto'],
   rpc: ['crypto', 'net', 'tls'],
   'verify/sim': ['crypto', 'path', 'v8', 'zlib'],

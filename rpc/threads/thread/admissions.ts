@@ -10,6 +10,8 @@ import { RecentCache } from '../../../base/recent-cache.ts';
 const freshMs = 1000;
 /** Calls wait for the renewal of an older answer. */
 const usableMs = 10_000;
+/** Beyond this many open questions, an unknown caller counts as unauthenticated. */
+const questionsMax = 4096;
 const cacheBytes = 2 * 1024 * 1024;
 const entryBytes = 200;
 
@@ -18,10 +20,13 @@ type Entry<Answer> = Known<Answer> & { readonly key: string; readonly bytes: num
 
 export class Admissions<Answer extends { readonly owner: Party | undefined }> {
   readonly #clock: Clock;
+  readonly #unauthenticated: Answer;
+  #questionCount = 0;
   readonly #byKey = new RecentCache<Entry<Answer>>(cacheBytes);
   readonly #byHead = new WeakMap<object, Known<Answer>>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, unauthenticated: Answer) {
+    this.#unauthenticated = unauthenticated;
     this.#clock = clock;
   }
 
@@ -32,10 +37,18 @@ export class Admissions<Answer extends { readonly owner: Party | undefined }> {
     ask: () => Promise<Answer>,
   ): Promise<void> | undefined {
     const known = key === undefined ? undefined : this.#byKey.get(key);
-    if (known?.answer.owner === undefined || this.#ageOf(known) >= usableMs)
-      return ask().then((answer) => this.#remember(head, key, answer));
-    this.#byHead.set(head, known);
-    this.#renew(known, ask);
+    if (known?.answer.owner !== undefined && this.#ageOf(known) < usableMs) {
+      this.#byHead.set(head, known);
+      this.#renew(known, ask);
+    } else if (this.#questionCount >= questionsMax) this.set(head, key, this.#unauthenticated);
+    else {
+      this.#questionCount += 1;
+      return ask().then((answer) => {
+        this.#questionCount -= 1;
+        this.set(head, key, answer);
+        return undefined;
+      });
+    }
     return undefined;
   }
 
@@ -46,7 +59,7 @@ export class Admissions<Answer extends { readonly owner: Party | undefined }> {
     return known?.answer;
   }
 
-  #remember(head: object, key: string | undefined, answer: Answer): void {
+  set(head: object, key: string | undefined, answer: Answer): void {
     const known = { answer, atMs: this.#clock.monotonic(), isRenewing: false };
     if (key === undefined || answer.owner === undefined) {
       this.#byHead.set(head, known);

@@ -24,14 +24,16 @@ export async function openGrpcPort(
   // The main thread applies that limit, because a handler must learn at once that its response does not fit.
   const bounds = { ...setup.bounds, responseBytesMax: Infinity };
   const quotas = new PortQuotas(bounds, ledger);
-  const admissions = new Admissions<CallAdmission>(clock);
+  const admissions = new Admissions<CallAdmission>(clock, { owner: undefined });
   const asking = (head: CallHead) => (): Promise<CallAdmission> =>
     link.ask('admitCall', onlyHead(head));
   const ownerOf = (head: CallHead): Party | undefined => admissions.of(head, asking(head))?.owner;
+  const setOwner = (head: CallHead, owner: Party): void =>
+    admissions.set(head, keyOf(head), { owner });
   return await GrpcServer.open(
     { address, tls, bounds },
     {
-      handlers: calls.handlersOf(methods, { kind: 'grpc', quotas, ownerOf }),
+      handlers: calls.handlersOf(methods, { kind: 'grpc', quotas, ownerOf, setOwner }),
       clock,
       gate,
       ledger,

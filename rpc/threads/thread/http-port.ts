@@ -49,7 +49,10 @@ export async function openHttpPort(
   };
   void checkHealth();
 
-  const admissions = new Admissions<Answer>(clock);
+  const admissions = new Admissions<Answer>(clock, {
+    admission: 'unauthenticated',
+    owner: undefined,
+  });
   const asking = (head: HttpHead) => async (): Promise<Answer> => {
     const answer = await link.ask('admitRequest', requestHeadOf(head));
     const { admission } = answer;

@@ -23,14 +23,18 @@ const headCostBytes = 256;
 /** Far shorter than the timeouts that depend on `isReading`. */
 const readingCheckMs = 500;
 
-/** For an HTTP request, it also takes the head of the response. */
-export type PassedCall = ServerCall & { responseHead?: ResponseHead | undefined };
+export type PassedCall = ServerCall & {
+  /** Set for an HTTP request, when its response begins. */
+  responseHead?: ResponseHead | undefined;
+  /** See `HeldCall`. */
+  readonly refusesNothing?: boolean;
+};
 
 type Entry = {
   readonly call: PassedCall;
   readonly quotas: PortQuotas;
   wasReading: boolean;
-  onTaken: (() => void) | undefined;
+  onStreamEvent: ((event: ToThread) => void) | undefined;
 };
 
 type Passing = {
@@ -38,6 +42,7 @@ type Passing = {
   readonly path: string;
   readonly quotas: PortQuotas;
   readonly ownerOf?: (head: CallHead) => Party | undefined;
+  readonly setOwner?: (head: CallHead, owner: Party) => void;
 };
 
 export class PassedCalls {
@@ -75,8 +80,8 @@ export class PassedCalls {
   }
 
   passRequest(call: PassedCall, passing: Passing, head: RequestHead, body: Uint8Array): void {
-    // No part of a head has a line break.
-    let key = `${head.method} ${head.target}`;
+    // No part of a head has a line break, and no key of a call has one.
+    let key = `${head.method}\n${head.target}`;
     for (const [name, value] of head.fields) key += `\n${name}:${value}`;
     this.#begin(call, passing, this.#slots.get(key) ?? this.#define(key, head), body);
   }
@@ -86,7 +91,8 @@ export class PassedCalls {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
     const { call, quotas } = entry;
-    if (event.kind !== 'write' && event.kind !== 'taken') this.#entries.delete(id);
+    if (event.kind === 'respond' || event.kind === 'end' || event.kind === 'fail')
+      this.#entries.delete(id);
     if (event.kind === 'respond' || event.kind === 'write') {
       if (bytes.length > quotas.smallResponseBytesMax)
         quotas.of(event.owner).load.responseBytes -= bytes.length;
@@ -101,7 +107,7 @@ export class PassedCalls {
       this.#link.send({ kind: 'cancel', id });
     } else if (event.kind === 'fail') call.fail(event.failure);
     else if (event.kind === 'end') call.end();
-    else entry.onTaken?.();
+    else entry.onStreamEvent?.(event);
   }
 
   #pass(call: ServerCall, passing: Passing, bytes?: Uint8Array): number {
@@ -122,8 +128,9 @@ export class PassedCalls {
   ): number {
     const id = ++this.#lastId;
     const { timeoutMs, remoteAddress } = call;
-    this.#entries.set(id, { call, quotas, wasReading: false, onTaken: undefined });
-    this.#link.send({ kind, id, path, slot, timeoutMs, remoteAddress }, bytes);
+    this.#entries.set(id, { call, quotas, wasReading: false, onStreamEvent: undefined });
+    const own = call.refusesNothing === true ? 'jsonWrite' : kind;
+    this.#link.send({ kind: own, id, path, slot, timeoutMs, remoteAddress }, bytes);
     call.onCancelled = () =>
       this.#link.send({ kind: call.isLost === true ? 'lost' : 'cancel', id });
     if (call.isCancelled) call.onCancelled();
@@ -144,13 +151,19 @@ export class PassedCalls {
 
   #openStream(call: ServerCall, passing: Passing): RequestSink {
     const id = this.#pass(call, passing);
-    const costs: number[] = [];
+    const untaken: { readonly cost: number; readonly release: (() => void) | undefined }[] = [];
     let untakenBytes = 0;
     let resume: (() => void) | undefined;
     const entry = this.#entries.get(id);
     if (entry !== undefined) {
-      entry.onTaken = () => {
-        untakenBytes -= costs.shift() ?? 0;
+      entry.onStreamEvent = (event) => {
+        if (event.kind === 'owner') {
+          passing.setOwner?.(call.head, event.owner);
+          return;
+        }
+        const { cost = 0, release } = untaken.shift() ?? {};
+        release?.();
+        untakenBytes -= cost;
         if (untakenBytes < windowBytes) resume?.();
       };
     }
@@ -158,9 +171,11 @@ export class PassedCalls {
       ...(passing.path === kvMethods.Pipeline.path && { messageBytesMax: pipelineMessageBytesMax }),
       onMessage: (message) => {
         const owner = passing.ownerOf?.(call.head);
-        passing.quotas.of(owner).load.requestBytes += message.length;
+        // Only the call knows the small quota of an anonymous connection.
+        const release = owner === undefined ? call.keep(message.length) : undefined;
+        if (owner !== undefined) passing.quotas.of(owner).load.requestBytes += message.length;
         this.#link.send({ kind: 'message', id, owner }, message);
-        costs.push(messageCostBytes + message.length);
+        untaken.push({ cost: messageCostBytes + message.length, release });
         untakenBytes += messageCostBytes + message.length;
         if (untakenBytes < windowBytes) return undefined;
         return new Promise((resolve) => {

@@ -27,7 +27,7 @@ function open(ledger) {
 }
 
 function openThreads(length) {
-  const memory = SharedLedger.allocate(length);
+  const memory = SharedLedger.allocate(length, Buffer.of(1));
   return Array.from({ length }, (_, thread) => open(new SharedLedger(memory, thread)));
 }
 

@@ -9,7 +9,7 @@ function start(answer) {
   const clock = new ManualClock();
   return {
     clock,
-    admissions: new Admissions(clock),
+    admissions: new Admissions(clock, unknown),
     ask: vi.fn<() => Promise<object>>(async () => answer),
   };
 }
@@ -33,6 +33,13 @@ test('a call waits for the renewal of an old answer', async () => {
   await admissions.prepare({}, 'token', ask);
   await clock.advance(10_000);
   expect(admissions.prepare({}, 'token', ask)).toBeInstanceOf(Promise);
+});
+
+test('a flood of unknown callers causes a bounded number of questions', () => {
+  const { admissions, ask } = start(known);
+  const heads = Array.from({ length: 5000 }, () => ({}));
+  for (const head of heads) void admissions.prepare(head, undefined, ask);
+  expect([ask.mock.calls.length, admissions.of(heads.at(-1))]).toEqual([4096, unknown]);
 });
 
 test('an open call learns that its token has reached the node', async () => {

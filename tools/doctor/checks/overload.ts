@@ -41,7 +41,7 @@ export function checkMainThreads(view: ClusterView): readonly Finding[] {
         problem: `the main thread of ${name} is full, while ${idleCores === 1 ? '1 core is' : `${idleCores} cores are`} idle`,
         remedy:
           clientThreads === 0
-            ? `If ${name} has many connections, restart it with --client-threads ${Math.min(idleCores, usefulThreadsMax)}. Also spread the clients over all nodes.`
+            ? `If ${name} has many connections and runs on Linux, restart it with --client-threads ${Math.min(idleCores, usefulThreadsMax)}. Also spread the clients over all nodes.`
             : 'Client threads are already in use. Spread the clients over all nodes, or use the idle cores for a read replica or a node of another group.',
         command: null,
         runbook: 'the-main-thread-is-full',
