@@ -1,4 +1,6 @@
 /** A three-node cluster of Kvorum or etcd on loopback, at default settings, whose nodes can be stopped and restarted one by one. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import type { NodeStatus } from '../../api/index.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
@@ -24,7 +26,7 @@ import { fetchEtcdStatus, findEtcdLeader, planEtcdNodes } from './etcd-nodes.ts'
 import { etcdDialect } from './load/etcd-dialect.ts';
 import { clock, loadAt, random, tryAt } from './load/grpc-load.ts';
 import { makeMixedValues, valueBytes } from './load/workloads.ts';
-import type { Processes } from './processes.ts';
+import { cpuUs, type Processes } from './processes.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
 
 const defaultBasePort = 25_790;
@@ -35,6 +37,8 @@ const fillAttemptsMax = 3;
 const unconfirmedMax = 1000;
 /** A new node of a large cluster must receive a snapshot first. */
 const servingMsMax = 1_800_000;
+/** A cluster is idle when it uses less than `coreShareMax` of a core for `ms`. */
+const idle = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
 const quiet = '--log-level=error';
 
 export type ClusterName = 'etcd' | 'kvorum';
@@ -213,6 +217,15 @@ export class BenchCluster {
       const leader = await this.findLeader();
       return (await (this.name === 'etcd' ? fetchEtcdStatus(leader) : this.statusOf(leader)))?.term;
     });
+  }
+
+  /** Waits for background work such as compactions, which would take CPU from the next run. */
+  async settle(waitMsMax = idle.waitMsMax): Promise<void> {
+    for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += idle.ms) {
+      const before = cpuUs(this.pids);
+      await sleep(idle.ms);
+      if (cpuUs(this.pids) - before < idle.coreShareMax * idle.ms * 1000) return;
+    }
   }
 
   /** Writes each of `keys` keys once. */

@@ -47,8 +47,6 @@ import {
 } from './load/watch-load.ts';
 import { startCalls, valueBytes } from './load/workloads.ts';
 
-/** A cluster is idle when it uses less than `coreShareMax` of a core for `ms`. */
-const idle = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
 /** An idle node starts its last checkpoint within two intervals, unless one is in progress. */
 const lastCheckpointMs = 2 * stateMachineDefaults.checkpointIntervalMs;
 
@@ -84,15 +82,6 @@ export class MeasuredCluster extends BenchCluster {
   /** User and system time of all nodes since they started. */
   get cpuUs(): number {
     return cpuUs(this.pids);
-  }
-
-  /** Waits for background work such as compactions, which would take CPU from the next run. */
-  async settle(): Promise<void> {
-    for (let waitedMs = 0; waitedMs < idle.waitMsMax; waitedMs += idle.ms) {
-      const before = this.cpuUs;
-      await sleep(idle.ms);
-      if (this.cpuUs - before < idle.coreShareMax * idle.ms * 1000) return;
-    }
   }
 
   /**

@@ -19,6 +19,7 @@ type Call = () => Promise<unknown>;
 const changesPerSecond = 500;
 const ranksPerSecond = 20;
 const writers = 64;
+const settleMsMax = 300_000;
 
 /** Starts `call` at a fixed rate while `work` runs. */
 async function beside<T>(perSecond: number, call: Call, work: Promise<T>): Promise<T> {
@@ -62,6 +63,8 @@ async function main({ players, rounds, duration: ms, basePort }: Options): Promi
   const counted = await openBoard(kv, 'counted', players);
   // Writes pay for a count for some time after it, so the comparison needs a board that is never counted.
   const other = await openBoard(kv, 'other', players);
+  await cluster.settle(settleMsMax);
+  const term = await cluster.term();
   const rateOf = (callers: number, call: Call): Promise<number> =>
     keepCalling(callers, elapsed(ms), call);
   const changing = (work: Promise<number>): Promise<number> =>
@@ -81,6 +84,7 @@ async function main({ players, rounds, duration: ms, basePort }: Options): Promi
     print(`        ${rate.toFixed(0)} of ${alone.toFixed(0)} changes/s`);
   }
   await counted.countAll();
+  if ((await cluster.term()) !== term) print('The leader changed, so some ranks were not warm.');
   const [cost = 0, share = 0] = [median(costs), median(shares)];
   reportTargets([
     { text: `a rank costs ${cost.toFixed(2)} lists, at most 10`, isMet: cost <= 10 },
