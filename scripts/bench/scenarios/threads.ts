@@ -33,6 +33,7 @@ type Load = (leader: Leader, connections: number, onCall: () => boolean) => Prom
 
 const shape = { keys: 10_000, valueBytes };
 const token = 'the-token-of-the-benchmark';
+const poolSize = 100;
 const untilStopped = { warmupMs: 0, durationMs: 3_600_000 };
 
 async function connect({ grpc, ca }: Leader, count: number): Promise<LoadClient> {
@@ -43,8 +44,25 @@ async function connect({ grpc, ca }: Leader, count: number): Promise<LoadClient>
 
 function grpcLoad(name: 'get' | 'put'): Load {
   return async (leader, concurrency, onCall) => {
-    using client = await connect(leader, concurrency);
     const next = startWorkload(name, shape, { dialect: leader.cluster.dialect, random });
+    // All handshakes at once would outlast their timeout. A connection stays open only after a call with the token.
+    const pools: LoadClient[] = [];
+    using _ = {
+      [Symbol.dispose]: () => {
+        for (const pool of pools) pool.close();
+      },
+    };
+    for (let left = concurrency; left > 0; left -= poolSize) {
+      const length = Math.min(left, poolSize);
+      const pool = await connect(leader, length);
+      pools.push(pool);
+      const get = (): Promise<unknown> => callOnce(pool, leader.cluster.dialect.get(0, 'strong'));
+      await Promise.all(Array.from({ length }, get));
+    }
+    let sent = 0;
+    const client: Pick<LoadClient, 'call'> = {
+      call: (...args) => pools[sent++ % pools.length]?.call(...args),
+    };
     const options = { ...untilStopped, concurrency };
     const run = await runLoad(() => (onCall() ? next() : undefined), options, { client, clock });
     if (Object.keys(run.errors).length > 0) throw new Error(JSON.stringify(run.errors));
@@ -82,15 +100,16 @@ const loads: Readonly<Record<string, Load>> = {
   connect: (leader, _, onCall) => jsonLoad('GET', 1)(leader, 64, onCall),
 };
 
-/** Starts to count after some calls of each connection, so that the first handshakes are left out. */
+/** Starts to count after 3 ms for each connection, so that the first handshakes are left out. */
 async function measure(load: Load, leader: Leader, connections: number, ms: number): Promise<Cost> {
   const read = (): Cost => ({ main: threadCpuUs(leader.pid), all: cpuUs([leader.pid]) });
-  const settledAt = performance.now() + 3 * connections;
+  let settledAt: number | undefined;
   let calls = 0;
   let before: Cost | undefined;
   let after: Cost | undefined;
   await load(leader, connections, () => {
     const now = performance.now();
+    settledAt ??= now + 3 * connections;
     if (now >= settledAt) before ??= read();
     if (now >= settledAt + ms && calls > 0) after ??= read();
     if (before !== undefined && after === undefined) calls += 1;
