@@ -155,12 +155,13 @@ class ReadAttempts implements RetryPolicy {
     const { view } = this.#read;
     const mayStillKeepView = ['OVERLOADED', 'RATE_LIMITED', 'VIEW_NOT_FOUND'].includes(error.code);
     if (view && !mayStillKeepView) view.channel = undefined;
+    if (view && error.code === 'VIEW_NOT_FOUND') view.isLost = this.#channel !== view.keeper;
     return error.retryable || error.code === 'DEADLINE_EXCEEDED';
   }
 
   succeed({ versionstamp, stalenessMs }: ReadAt): void {
     const { view } = this.#read;
-    if (view) Object.assign(view, { versionstamp, channel: this.#channel });
+    if (view) Object.assign(view, { versionstamp, channel: this.#channel, keeper: this.#channel });
     if (this.purpose === 'strong' || this.#channel === undefined) return;
     this.#deps.router.noteStaleness(this.#channel, stalenessMs);
     // Only now is the program's versionstamp known to belong to this cluster.

@@ -54,7 +54,8 @@ export class View {
       } catch (error) {
         const isOlder = lacksViewsOrCounts(error);
         if (!isOlder && !isViewLost(error)) throw error;
-        if (tries < triesMax && !this.#isClosed) continue;
+        const isHopeless = !isOlder && this.#handle.isLost === true;
+        if (tries < triesMax && !this.#isClosed && !isHopeless) continue;
         if (!isOlder || !(error instanceof KvorumCallError)) throw error;
         noteOlderNode(this.#calls);
         throw Object.assign(error, { code: 'VIEW_NOT_FOUND' });

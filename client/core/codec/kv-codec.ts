@@ -29,7 +29,12 @@ type ClientConsistency = 'strong' | 'eventual';
 /** A view that a node keeps. Its first read, which must end before the next begins, fills it in. */
 export type ClientView = {
   versionstamp?: Uint8Array | undefined;
+  /** Where the next read goes. Cleared if that channel fails. */
   channel?: ClientChannel | undefined;
+  /** The channel of the last successful read. */
+  keeper?: ClientChannel | undefined;
+  /** The keeper has failed, and the endpoint that took its place lacks the view. */
+  isLost?: boolean;
 };
 
 /** The bounds apply only to eventual reads; see GetRequest. */
