@@ -1,4 +1,5 @@
 /** Gets and lists. Each attempt has a timeout of its own, so that a node that hangs or lags does not use up the call's. */
+import { viewIdleMsMax } from '../../api/limits.ts';
 import { kvMethods } from '../../api/methods.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import {
@@ -127,6 +128,7 @@ class ReadAttempts implements RetryPolicy {
   readonly #read: ReadConsistency;
   readonly #deps: ReadsDeps;
   #channel: ClientChannel | undefined;
+  #begunAt = 0;
   #scale = 1;
   #tooStale: KvorumCallError | undefined;
 
@@ -147,6 +149,7 @@ class ReadAttempts implements RetryPolicy {
     const timeoutMs = this.#scale * this.#deps.router.patienceMs(channel, isEventual);
     this.#scale *= isEventual ? 4 : 2;
     this.#channel = channel;
+    if (this.#read.view) this.#begunAt = this.#deps.clock.monotonic();
     return timeoutMs;
   }
 
@@ -155,13 +158,19 @@ class ReadAttempts implements RetryPolicy {
     const { view } = this.#read;
     const mayStillKeepView = ['OVERLOADED', 'RATE_LIMITED', 'VIEW_NOT_FOUND'].includes(error.code);
     if (view && !mayStillKeepView) view.channel = undefined;
-    if (view && error.code === 'VIEW_NOT_FOUND') view.isLost = this.#channel !== view.keeper;
+    if (view && error.code === 'VIEW_NOT_FOUND') {
+      const idleMs = this.#deps.clock.monotonic() - (view.usedAt ?? 0);
+      view.isLost = this.#channel !== view.keeper || idleMs > viewIdleMsMax;
+    }
     return error.retryable || error.code === 'DEADLINE_EXCEEDED';
   }
 
   succeed({ versionstamp, stalenessMs }: ReadAt): void {
     const { view } = this.#read;
-    if (view) Object.assign(view, { versionstamp, channel: this.#channel, keeper: this.#channel });
+    if (view) {
+      const usedAt = Math.max(view.usedAt ?? 0, this.#begunAt);
+      Object.assign(view, { versionstamp, channel: this.#channel, keeper: this.#channel, usedAt });
+    }
     if (this.purpose === 'strong' || this.#channel === undefined) return;
     this.#deps.router.noteStaleness(this.#channel, stalenessMs);
     // Only now is the program's versionstamp known to belong to this cluster.

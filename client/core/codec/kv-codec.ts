@@ -33,7 +33,9 @@ export type ClientView = {
   channel?: ClientChannel | undefined;
   /** The channel of the last successful read. */
   keeper?: ClientChannel | undefined;
-  /** The keeper has failed, and the endpoint that took its place lacks the view. */
+  /** When the last successful read was sent. */
+  usedAt?: number;
+  /** No load balancer explains the last miss: the view has expired, or its keeper has failed. */
   isLost?: boolean;
 };
 

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { pause } from '../../../base/clock.ts';
 import { inView } from '../../../client/internal/calls.ts';
 import { View } from '../../../client/transaction/view.ts';
 import { KvorumClient } from '../../../client/transport/client.ts';
@@ -9,14 +10,22 @@ import { failure, ScriptedChannel } from '../core/scripted-channel.ts';
 const notFound = failure('VIEW_NOT_FOUND', { retryable: false });
 
 test.each([
-  ['is repeated at its own endpoint, which may be a load balancer', notFound, [21, 0]],
-  ['is not repeated after a failover', failure('UNREACHABLE'), [2, 1]],
-])('a read that misses its view %s', async (_, firstFailure, expected) => {
+  ['is repeated at its own endpoint, which may be a load balancer', notFound, 0, [21, 0]],
+  ['is not repeated after a failover', failure('UNREACHABLE'), 0, [2, 1]],
+  ['is not repeated once the view must have expired', notFound, 6000, [3, 0]],
+])('a read that misses its view %s', async (_, firstFailure, roundTripMs, expected) => {
   const clock = new ManualClock();
   const channels = { a: new ScriptedChannel('a', []), b: new ScriptedChannel('b', []) };
   const opened = GetResponse.encode({ readVersionstamp: new Uint8Array(10).fill(1) }).finish();
+  const delayed = (respond) => async () => {
+    await pause(clock, roundTripMs);
+    return await respond();
+  };
   const spies = [
-    vi.spyOn(channels.a, 'unary').mockResolvedValueOnce(opened).mockRejectedValue(firstFailure),
+    vi
+      .spyOn(channels.a, 'unary')
+      .mockImplementationOnce(delayed(() => opened))
+      .mockImplementation(delayed(() => Promise.reject(firstFailure))),
     vi.spyOn(channels.b, 'unary').mockRejectedValue(notFound),
   ];
   const client = new KvorumClient(
@@ -25,8 +34,8 @@ test.each([
   );
   const touchView = (options) => client.get([], { view: options[inView] });
   const view = new View({ clock, touchView }, undefined);
-  const read = view.read({}, touchView).catch(({ code }) => code);
-  await clock.advance(1000);
+  const read = view.read({}, touchView).catch(({ code }) => (view.close(), code));
+  await clock.advance(1000 + 25 * roundTripMs);
   expect(await read).toBe('VIEW_NOT_FOUND');
   expect(spies.map(({ mock }) => mock.calls.length)).toEqual(expected);
 });
