@@ -5,7 +5,7 @@
 import { copyOf, sliceOf } from '../../base/bytes.ts';
 import type { Party } from '../../base/fair-share.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { messagePrefixBytes } from '../http2/frames.ts';
+import { errorCode, messagePrefixBytes } from '../http2/frames.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
 import type { ReadScheduler } from '../socket/read-scheduler.ts';
@@ -175,6 +175,10 @@ export class ServerStream implements ServerCall, Stream {
     this.#owner = deps.owner;
     this.#pendingAuth = deps.pendingAuth;
     this.#load.calls += 1;
+  }
+
+  get abortCode(): number {
+    return errorCode.cancel;
   }
 
   get contentLength(): number | undefined {

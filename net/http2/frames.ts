@@ -33,6 +33,7 @@ export const frameFlag = {
 export const errorCode = {
   noError: 0,
   protocolError: 1,
+  internalError: 2,
   flowControl: 3,
   streamClosed: 5,
   frameSize: 6,

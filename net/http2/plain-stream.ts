@@ -16,6 +16,7 @@ import type {
 import { headOfLongUrl, isQuota } from '../socket/exchange.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
+import { errorCode } from './frames.ts';
 import type { RequestHead } from './request-head.ts';
 import { ResponseHeadEncoder, encodeHttpStatus, encodeTrailersOnly } from './response.ts';
 import type { ServerOutput } from './server-output.ts';
@@ -212,6 +213,11 @@ class PlainStream implements Stream, Exchange {
 
   get contentLength(): number | undefined {
     return this.#head.contentLength;
+  }
+
+  /** After CANCEL, the `fetch` of Node.js returns the part that it has as the whole body. */
+  get abortCode(): number {
+    return errorCode.internalError;
   }
 
   get method(): string {

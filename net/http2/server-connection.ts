@@ -219,11 +219,11 @@ export class ServerConnection implements OutputOwner {
   }
 
   onStreamAborted(stream: Stream): void {
-    this.#end(stream, errorCode.cancel);
+    this.#end(stream, stream.abortCode);
   }
 
   onStreamUnread(stream: Stream): void {
-    this.#reset(stream, errorCode.cancel);
+    this.#reset(stream, stream.abortCode);
   }
 
   onWritten(): void {

@@ -21,6 +21,8 @@ export interface Stream {
   responseEndedMs: number | undefined;
   /** See `ServerBounds.evictsWhenFull`. */
   readonly isAuthenticated: boolean;
+  /** The code of the RST_STREAM that cuts off the response. */
+  readonly abortCode: number;
 
   /** Returns the time that the client has left to finish its request. */
   arrivalMsLeft(nowMs: number): number;

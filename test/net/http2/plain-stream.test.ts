@@ -291,7 +291,7 @@ describe('a streamed response', () => {
     let cancelled = 0;
     exchange.onCancelled = () => (cancelled += 1);
     exchange.abort();
-    expect(await peer.resetCode(1)).toBe(errorCode.cancel);
+    expect(await peer.resetCode(1)).toBe(errorCode.internalError);
     expect([cancelled, exchange.isCancelled, http2.load.calls]).toEqual([0, true, 0]);
     peer.send(request(3));
     (await arrived(2)).tryRespond({ status: 200 }, Buffer.alloc(0));

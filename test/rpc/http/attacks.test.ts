@@ -349,7 +349,7 @@ describe('a client that does not read', () => {
     expect(port.server.load.responseBytes).toBe(60_000);
     await othersAreServed(port);
     await clock.advance(31_000);
-    expect(await peer.resetCode(1)).toBe(errorCode.cancel);
+    expect(await peer.resetCode(1)).toBe(errorCode.internalError);
     expect(chunks?.isFinished).toBe(true);
     await expect.poll(() => port.server.load).toEqual(nothing);
     // The connection stays open.
@@ -378,7 +378,7 @@ describe('a client that does not read', () => {
     );
     await othersAreServed(port);
     await clock.advance(32_000);
-    expect(await peer.resetCode(1)).toBe(errorCode.cancel);
+    expect(await peer.resetCode(1)).toBe(errorCode.internalError);
     await expect.poll(() => port.server.load).toEqual(nothing);
   });
 });
