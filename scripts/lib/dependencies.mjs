@@ -1,49 +1,59 @@
 // Copies the production dependencies out of node_modules, so that an archive has the versions that were tested.
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
+import { basename, join, posix, relative, sep } from 'node:path';
+import { extract } from 'tar';
+import { pack } from './npm.mjs';
 
-/** Returns a line for the list of licenses for each package. */
-export function copyDependencies(root, target) {
+const withSlashes = (path) => path.replaceAll(sep, '/');
+
+/** Copies those for Linux on `arch`. Returns a line for the list of licenses for each package. */
+export async function copyDependencies(root, target, { arch, staging }) {
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
-  const unused = new RegExp(
-    `^node_modules$|^prebuilds/(?!linux-${process.arch})|\\.d\\.[cm]?ts$|\\.map$`,
-  );
-  return productionPaths(packages).flatMap((path) => {
-    const { version, license, optional } = packages[path];
-    const source = join(root, path);
-    // Binaries for other platforms.
-    if (optional && (!existsSync(source) || path.includes('-musl'))) return [];
+  const unused = new RegExp(`^node_modules$|^prebuilds/(?!linux-${arch})|\\.d\\.[cm]?ts$|\\.map$`);
+  const lines = [];
+  for (const path of productionPaths(packages)) {
+    const locked = { ...packages[path], name: path.split('node_modules/').at(-1) };
+    const { name, version, license, optional, os = ['linux'], cpu = [arch] } = locked;
+    if (!os.includes('linux') || !cpu.includes(arch) || name.includes('-musl')) continue;
+    // npm installs only the binaries for the builder's own platform.
+    const source =
+      optional && !existsSync(join(root, path)) ? download(locked, staging) : join(root, path);
     if (versionIn(source) !== version)
       throw new Error(`${path} is not at its locked version ${version}; run npm ci`);
-    const filter = (file) => !unused.test(relative(source, file));
-    cpSync(source, join(target, path), { recursive: true, filter });
-    const name = path.split('node_modules/').at(-1);
-    return `${name} ${version} (${license}): ${licensesOf(target, path, license).join(', ')}`;
-  });
+    const filter = (file) => !unused.test(withSlashes(relative(source, file)));
+    await cp(source, join(target, path), { recursive: true, filter });
+    lines.push(`${name} ${version} (${license}): ${licensesOf(target, path, license).join(', ')}`);
+  }
+  return lines;
+}
+
+/** Returns the folder of the unpacked package. */
+function download({ name, version, integrity }, staging) {
+  const file = pack(`${name}@${version}`, staging);
+  if (`sha512-${createHash('sha512').update(readFileSync(file)).digest('base64')}` !== integrity)
+    throw new Error(`the registry's ${name}@${version} differs from that of package-lock.json`);
+  const cwd = `${file}.unpacked`;
+  mkdirSync(cwd, { recursive: true });
+  extract({ file, cwd, strip: 1, strict: true, sync: true });
+  return cwd;
 }
 
 /** The lock file's `dev` is not enough: an optional peer, such as the compiler, counts as production there. */
 function productionPaths(packages) {
   const locate = (name, from) => {
-    const path = join(from, 'node_modules', name);
-    return path in packages || from === '.' ? path : locate(name, dirname(from));
+    const path = posix.join(from, 'node_modules', name);
+    return path in packages || from === '.' ? path : locate(name, posix.dirname(from));
   };
-  const paths = new Set(Object.keys(packages[''].dependencies).map((name) => locate(name, '.')));
-  // The iteration includes the paths that are added during it.
+  const paths = new Set(['']);
+  // The iteration includes the paths that are added during it. package.json lists every required peer itself.
   for (const path of paths) {
-    const {
-      dependencies,
-      optionalDependencies,
-      peerDependencies = {},
-      peerDependenciesMeta,
-    } = packages[path];
-    const peers = Object.keys(peerDependencies).filter(
-      (name) => !peerDependenciesMeta?.[name]?.optional,
-    );
-    for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers])
-      paths.add(locate(name, path));
+    const { dependencies, optionalDependencies } = packages[path];
+    for (const name of Object.keys({ ...dependencies, ...optionalDependencies }))
+      paths.add(locate(name, path || '.'));
   }
-  return Object.keys(packages).filter((path) => paths.has(path));
+  return Object.keys(packages).filter((path) => path !== '' && paths.has(path));
 }
 
 function versionIn(folder) {
@@ -55,7 +65,7 @@ function licensesOf(target, path, license) {
   const files = readdirSync(join(target, path), { recursive: true, encoding: 'utf8' }).filter(
     (file) => /^(?:licen[cs]e|copying|notice)/i.test(basename(file)),
   );
-  if (files.length > 0) return files.toSorted().map((file) => join(path, file));
+  if (files.length > 0) return files.toSorted().map((file) => `${path}/${withSlashes(file)}`);
   // These are published without a text. Kvorum's own license is the same Apache License.
   if (license === 'Apache-2.0') return ['LICENSE'];
   if (path.includes('@libsql/')) return ['node_modules/libsql/LICENSE'];

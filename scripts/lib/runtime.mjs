@@ -1,33 +1,35 @@
-// Copies Node.js out of a conda prefix or an official Node.js folder, with its libraries and their licenses.
-import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+// Copies Node.js out of a conda prefix or Node.js's own build, with its libraries and their licenses.
+import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { extract } from 'tar';
+import { inspectElf } from './elf.mjs';
 
 /** A minimal Debian has these: glibc, and the C++ runtime that apt needs. */
 const systemLibrary = /^(?:ld-linux.*|lib(?:c|dl|m|pthread|rt|stdc\+\+|gcc_s))\.so/;
+const versionHeader = 'include/node/node_version.h';
+const accepted = "give a conda prefix, or Node.js's own build for Linux as a .tar.gz or unpacked";
 
-/** `path` is the folder, or its bin/node. */
-export function inspectRuntime(path) {
-  const given = basename(dirname(path)) === 'bin' ? path : join(path, 'bin/node');
+/** `path` is the folder, its bin/node, or a .tar.gz, which is unpacked below `staging`. Nothing of the runtime is run. */
+export function inspectRuntime(path, staging) {
+  const folder = /\.(?:tar\.gz|tgz)$/.test(path) ? unpack(path, staging) : path;
+  const given = basename(dirname(folder)) === 'bin' ? folder : join(folder, 'bin', 'node');
   if (!existsSync(given))
-    throw new Error(`${given} does not exist; give a conda prefix or an official Node.js folder`);
-  const node = realpathSync(given);
-  const prefix = join(node, '../..');
-  const [version, arch] = run(node, '-p', 'process.versions.node + " " + process.arch').split(' ');
-  const isConda = existsSync(join(prefix, 'conda-meta'));
-  if (!isConda && !existsSync(join(prefix, 'LICENSE')))
     throw new Error(
-      `${prefix} has no conda-meta and no LICENSE; give a conda prefix or an official Node.js folder`,
+      `${join(path, folder === given ? '' : 'bin/node')} does not exist; ${accepted}`,
     );
-  const libraries = Array.from(run('ldd', node).matchAll(/ => (.+) \(0x/g), ([, library]) =>
-    relative(prefix, library),
-  );
-  const own = libraries.filter((library) => !library.startsWith('../'));
-  const hostLibraries = libraries
-    .filter((library) => !own.includes(library))
-    .map((library) => basename(library))
-    .filter((name) => !systemLibrary.test(name));
-  const files = ['bin/node', ...own];
+  const prefix = join(realpathSync(given), '../..');
+  const { arch } = inspectElf(given);
+  const isConda = existsSync(join(prefix, 'conda-meta'));
+  for (const file of isConda ? [versionHeader] : [versionHeader, 'LICENSE'])
+    if (!existsSync(join(prefix, file))) throw new Error(`${path} has no ${file}; ${accepted}`);
+  const header = readFileSync(join(prefix, versionHeader), 'utf8');
+  const version = ['MAJOR', 'MINOR', 'PATCH']
+    .map((part) => new RegExp(`#define NODE_${part}_VERSION (\\d+)`).exec(header)?.[1])
+    .join('.');
+  const { files, hostLibraries } = findLibraries(prefix);
+  if (hostLibraries.some((name) => name.includes('musl')))
+    throw new Error(`${path} is for musl, but the archive's native modules need glibc`);
   const packages = isConda
     ? condaPackages(prefix, files)
     : [{ name: 'nodejs', version, license: 'MIT', texts: [join(prefix, 'LICENSE')] }];
@@ -35,14 +37,45 @@ export function inspectRuntime(path) {
 }
 
 /** Returns a line for the list of licenses for each package. Node.js finds its libraries by a relative path. */
-export function copyRuntime({ prefix, files, packages }, target) {
-  for (const file of files) cpSync(realpathSync(join(prefix, file)), join(target, 'runtime', file));
-  return packages.map(({ name, version, license, texts }) => {
-    const folder = join('runtime/licenses', name);
-    for (const text of texts)
-      cpSync(text, join(target, folder, basename(text)), { recursive: true, dereference: true });
-    return `${name} ${version} (${license}): ${texts.length > 0 ? folder : 'in the public domain'}`;
-  });
+export async function copyRuntime({ prefix, files, packages }, target) {
+  const options = { recursive: true, dereference: true };
+  for (const file of files) await cp(join(prefix, file), join(target, 'runtime', file), options);
+  const lines = [];
+  for (const { name, version, license, texts } of packages) {
+    const folder = `runtime/licenses/${name}`;
+    for (const text of texts) await cp(text, join(target, folder, basename(text)), options);
+    lines.push(
+      `${name} ${version} (${license}): ${texts.length > 0 ? folder : 'in the public domain'}`,
+    );
+  }
+  return lines;
+}
+
+/** Takes only the files that an archive needs. The others include links, which Windows may refuse to create. */
+function unpack(file, staging) {
+  if (!existsSync(file)) throw new Error(`${file} does not exist; ${accepted}`);
+  const cwd = mkdtempSync(join(staging, 'runtime-'));
+  const wanted = new Set(['bin/node', 'LICENSE', versionHeader]);
+  const filter = (path) => wanted.has(path.slice(path.indexOf('/') + 1));
+  try {
+    extract({ file, cwd, filter, strip: 1, strict: true, sync: true });
+  } catch (cause) {
+    throw new Error(`cannot unpack ${file}: ${cause.message}`, { cause });
+  }
+  return cwd;
+}
+
+function findLibraries(prefix) {
+  const files = new Set(['bin/node']);
+  const hostLibraries = new Set();
+  // The iteration includes the files that are added during it.
+  for (const file of files) {
+    for (const name of inspectElf(join(prefix, file)).libraries) {
+      if (existsSync(join(prefix, 'lib', name))) files.add(`lib/${name}`);
+      else if (!systemLibrary.test(name)) hostLibraries.add(name);
+    }
+  }
+  return { files: [...files], hostLibraries: [...hostLibraries] };
 }
 
 function condaPackages(prefix, files) {
@@ -85,9 +118,4 @@ function findGpl() {
 
 function filesIn(folder) {
   return existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
-}
-
-/** The builder's LD_LIBRARY_PATH and NODE_OPTIONS must not decide what is copied. */
-function run(command, ...args) {
-  return execFileSync(command, args, { encoding: 'utf8', env: {} }).trim();
 }

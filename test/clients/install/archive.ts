@@ -26,8 +26,7 @@ export function findRuntime(): string {
 export async function buildArchive(destination: string): Promise<string> {
   if (TEST_ARCHIVE === undefined) {
     const args = [archiveScript, '--node', findRuntime(), '--out', destination];
-    // The fastest compression saves much of the time.
-    return (await run('env', ['GZIP=-1', process.execPath, ...args])).stdout.trim();
+    return (await run(process.execPath, args)).stdout.trim();
   }
   const path = join(destination, basename(TEST_ARCHIVE));
   for (const suffix of ['', '.sha256']) copyFileSync(TEST_ARCHIVE + suffix, path + suffix);

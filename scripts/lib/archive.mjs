@@ -1,0 +1,87 @@
+// Packs the package, its locked dependencies and a Node.js into kvorum-VERSION-linux-ARCH.tar.gz, on any system.
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join, sep } from 'node:path';
+import { create, extract } from 'tar';
+import { copyDependencies } from './dependencies.mjs';
+import { manifest } from './entry-points.mjs';
+import { copyRuntime, inspectRuntime } from './runtime.mjs';
+
+const root = join(import.meta.dirname, '../..');
+
+const launcher = `#!/bin/sh
+# Runs Kvorum on the Node.js of this archive. You can link to this file from anywhere.
+self=$(readlink -f -- "$0") || exit
+root=\${self%/bin/*}
+# OpenSSL's default paths are those of the machine that built the archive. Here, another user could create them.
+export OPENSSL_CONF="\${OPENSSL_CONF:-/dev/null}"
+export OPENSSL_MODULES="\${OPENSSL_MODULES:-$root/runtime/lib}" OPENSSL_ENGINES="\${OPENSSL_ENGINES:-$root/runtime/lib}"
+export SSL_CERT_FILE="\${SSL_CERT_FILE:-/etc/ssl/certs/ca-certificates.crt}" SSL_CERT_DIR="\${SSL_CERT_DIR:-/etc/ssl/certs}"
+# Each further arena of glibc keeps freed memory of its own.
+export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-2}"
+exec "$root/runtime/bin/node" "$root/bin/kvorum.js" "$@"
+`;
+
+/** Windows stores no modes, so they are not taken from the files. */
+const programs = /^[^/]+\/(?:(?:runtime\/)?bin\/[^/]+|dist\/(?:cmd|bundle)\/kvorum\.js)$/;
+
+/** Throws if the Node.js at `path` cannot be shipped. */
+export function readRuntime(path, staging) {
+  const runtime = inspectRuntime(path, staging);
+  const { version, arch, hostLibraries } = runtime;
+  const oldest = manifest.engines.node.replace('>=', '');
+  if (version.localeCompare(oldest, 'en', { numeric: true }) < 0)
+    throw new Error(`Node.js ${version} is too old; give ${oldest} or later`);
+  if (hostLibraries.length > 0)
+    console.error(
+      `warning: with this Node.js, each ${arch} host must install ${hostLibraries.join(', ')}`,
+    );
+  return runtime;
+}
+
+/** `tarball` is the packed npm package. Returns the archive's path. Its checksum is beside it. */
+export async function buildArchive(runtime, { tarball, staging, out }) {
+  const name = `${basename(tarball, '.tgz')}-linux-${runtime.arch}`;
+  const folder = join(staging, name);
+  mkdirSync(folder);
+  await extract({ file: tarball, cwd: folder, strip: 1, strict: true });
+  await assemble(folder, runtime, staging);
+
+  const file = join(out, `${name}.tar.gz`);
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((path) => `${name}/${path.replaceAll(sep, '/')}`)
+    .toSorted();
+  // The same input gives the same bytes.
+  const fixed = { portable: true, mtime: new Date('2000-01-01T00:00Z'), onWriteEntry: setMode };
+  mkdirSync(out, { recursive: true });
+  const options = { file, cwd: staging, gzip: true, noDirRecurse: true, strict: true, ...fixed };
+  create({ ...options, sync: true }, [name, ...paths]);
+  writeFileSync(`${file}.sha256`, checksumLine(file));
+  return file;
+}
+
+/** In the format of `sha256sum`. */
+export function checksumLine(file) {
+  return `${createHash('sha256').update(readFileSync(file)).digest('hex')}  ${basename(file)}\n`;
+}
+
+async function assemble(folder, runtime, staging) {
+  const { version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  const licenses = [
+    `kvorum ${version} (${license}): LICENSE`,
+    'bundled packages: dist/bundle/licenses.txt, dist/web/licenses.txt, dist/tools/console/public/licenses.txt',
+    ...(await copyRuntime(runtime, folder)),
+    ...(await copyDependencies(root, folder, { arch: runtime.arch, staging })),
+  ];
+  writeFileSync(join(folder, 'LICENSES.txt'), `${licenses.join('\n')}\n`);
+  writeFileSync(join(folder, 'bin/kvorum'), launcher, { mode: 0o755 });
+  // Fails if the build is missing, or if this Node.js cannot be moved.
+  if (process.platform === 'linux' && process.arch === runtime.arch)
+    execFileSync(join(folder, 'bin/kvorum'), ['--version'], { stdio: 'pipe' });
+}
+
+function setMode({ path, stat }) {
+  const isExecutable = stat.isDirectory() || programs.test(path);
+  stat.mode = (stat.mode & ~0o7777) | (isExecutable ? 0o755 : 0o644);
+}

@@ -1,0 +1,21 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+
+/** Runs a command's work with a temporary folder, and prints a failure without its stack. */
+export async function withStaging(work) {
+  const staging = mkdtempSync(join(tmpdir(), 'kvorum-staging-'));
+  try {
+    await work(staging);
+  } catch (error) {
+    console.error(`error: ${error.message}`);
+    process.exitCode = 1;
+  } finally {
+    rmSync(staging, { recursive: true, force: true });
+  }
+}
+
+/** Resolves a path that the user typed. Shells of Windows leave `~` as it is. */
+export function typedPath(path) {
+  return resolve(path.replace(/^~(?=$|[\\/])/, () => homedir()));
+}
