@@ -1,12 +1,14 @@
 // Completes dist/, and lists in .npmignore files what the package ships: the paths below, and what they import.
 // The other modules and declarations serve only a checkout.
-import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import { build } from 'esbuild';
+import { buildClientPackage } from './lib/client-package.mjs';
 import { entryPoints, manifest, webEntryPoints } from './lib/entry-points.mjs';
+import { dist, importsOf, withImports } from './lib/imports.mjs';
 
 const root = join(import.meta.dirname, '..');
-const dist = join(root, 'dist');
 
 /** Shipped whole. */
 const folders = ['bundle', 'protos', 'tools/console/public'];
@@ -27,18 +29,11 @@ function write(path, ...lines) {
   writeFileSync(join(dist, path), `${lines.join('\n')}\n`);
 }
 
-/** Returns the modules that a compiled module imports, or the declarations that a declaration imports. */
-function importsOf(path) {
-  if (path.startsWith('bundle/')) return [];
-  const extension = path.endsWith('.d.ts') ? '.d.ts' : '.js';
-  const text = readFileSync(join(dist, path), 'utf8');
-  return [...text.matchAll(/\b(?:from |import |import\()['"](\.[^'"]+)\.[jt]s['"]/g)].map(
-    ([, name]) => posix.join(path, '..', name + extension),
-  );
-}
-
 const protos = join(dist, 'protos');
-cpSync(join(root, 'protos'), protos, { recursive: true, filter: (path) => !path.endsWith('.ts') });
+await cp(join(root, 'protos'), protos, {
+  recursive: true,
+  filter: (path) => !path.endsWith('.ts'),
+});
 // Scripts for 0.1.0 use these two paths, and an npx cache may still link to the second.
 write('rpc/client/index.js', "export * from '../../client/core/index.js';");
 write('cmd/kvorum.js', '#!/usr/bin/env node', "import '../bundle/kvorum.js';");
@@ -58,26 +53,19 @@ await build({
   preserveSymlinks: true,
 });
 
-function withImports(paths) {
-  const all = new Set(paths);
-  // The iteration includes the paths that are added during it.
-  for (const path of all) for (const next of importsOf(path)) all.add(next);
-  return all;
-}
-
 // dist/web is also a package of its own.
 const webTypes = withImports(webEntryPoints.map(({ esmTypes }) => esmTypes));
 // A class with private fields, or with methods under our own symbols, is compatible only with itself. Without them, one type
-// serves the `Kv` of both packages.
+// serves the `Kv` of all packages.
 for (const path of webTypes)
   writeFileSync(
     join(dist, path),
     readFileSync(join(dist, path), 'utf8').replaceAll(/^ *(?:#private|\[\w+\][<(].*);\n/gm, ''),
   );
 for (const path of [...webTypes, ...webEntryPoints.map(({ cjsTypes }) => cjsTypes)])
-  cpSync(join(dist, path), join(dist, 'web/types', path));
-cpSync(join(root, 'LICENSE'), join(dist, 'web/LICENSE'));
-cpSync(join(root, 'docs/guide/web.md'), join(dist, 'web/README.md'));
+  await cp(join(dist, path), join(dist, 'web/types', path));
+await cp(join(root, 'LICENSE'), join(dist, 'web/LICENSE'));
+await cp(join(root, 'docs/guide/web.md'), join(dist, 'web/README.md'));
 const { version, license, exports, peerDependenciesMeta } = manifest;
 const { '@types/node': _, ...peerDependencies } = manifest.peerDependencies;
 const subpaths = webEntryPoints.map(({ name }) => name).filter((name) => name !== './web');
@@ -102,6 +90,8 @@ const webManifest = {
 };
 const webText = JSON.stringify(webManifest, undefined, 2);
 write('web/package.json', webText.replaceAll('dist/web/', '').replaceAll('dist/', 'types/'));
+
+await buildClientPackage();
 
 const shipped = withImports(entries).add('web/index.js.map').add('web/licenses.txt');
 for (const { cjs, cjsTypes } of entryPoints) shipped.add(cjs).add(cjsTypes);

@@ -11,7 +11,8 @@ const { outputFiles } = await build({
   platform: 'node',
   format: 'iife',
   target: 'node20',
-  minifyWhitespace: true,
+  minify: true,
+  keepNames: true,
   // An uncaught error prints its line.
   lineLimit: 200,
   write: false,

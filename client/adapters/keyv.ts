@@ -1,5 +1,5 @@
 /**
- * The export `kvorum/keyv`: a store for Keyv 5 and 6. It has the contract of Keyv 5, with a relative `ttl`. Keyv 6 wraps
+ * The export `kvorum/keyv`: a store for Keyv 4, 5 and 6. It has the contract of Keyv 5, with a relative `ttl`. Keyv 6 wraps
  * such a store in its `KeyvBridgeAdapter`.
  */
 import { Storage } from './storage.ts';
@@ -23,8 +23,8 @@ type KeyvEntry = {
 
 /** A store for Keyv. Give each `Keyv` a store of its own, because Keyv keeps its namespace in the store. */
 export class KeyvKvorum {
-  /** Keyv 5 offers `iterator` only for a fixed list of dialects, and uses the name for nothing else. */
-  readonly opts = { dialect: 'etcd' };
+  /** Keyv 4 and 5 offer `iterator` only for a fixed list of dialects, and use the name for nothing else. */
+  readonly opts = { dialect: 'postgres' };
   readonly #storage: Storage;
   #isKeyv6 = false;
   #namespace: string | undefined;

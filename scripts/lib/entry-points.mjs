@@ -1,4 +1,4 @@
-// The entry points of both packages, as `exports` in package.json declares them.
+// The entry points of all packages, as `exports` in package.json declares them.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,4 +1,4 @@
-/** Both packed packages, as a user's compiler, loader and bundler see them. */
+/** The packed packages, as a user's compiler, loader and bundler see them. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -11,18 +11,19 @@ import { Project, setUpMsMax } from './project.ts';
 const project = new Project();
 const modules = join(root, 'node_modules');
 
-const entryPoints = ['.', 'dist/web'].flatMap((folder) => {
+const entryPoints = ['.', 'dist/kvorum-client', 'dist/web'].flatMap((folder) => {
   const { name, exports } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
   return Object.keys(exports)
     .filter((path) => exports[path].types)
     .map((path) => join(name, path));
 });
-const needsDeno = ['kvorum/deno', 'kvorum/preload'];
+const needsDeno = entryPoints.filter((name) => /\/(?:deno|preload)$/.test(name));
+const mainClients = ['kvorum', 'kvorum-client'];
 const portable = JSON.stringify(entryPoints.filter((name) => !needsDeno.includes(name)));
 
 beforeAll(async () => {
   // The checkout's compiler no longer has the resolution node10.
-  await project.install('kvorum-web', 'typescript@5.9.3');
+  await project.install('kvorum-web', 'kvorum-client', 'typescript@5.9.3');
   const installed = project.file('node_modules/kvorum');
   mkdirSync(installed);
   const archive = await packBuild(project.path);
@@ -72,9 +73,11 @@ describe('types', () => {
     ]);
   });
 
-  test('the `Kv` of each package fits the type of the other', async () => {
+  test('the `Kv` of each package fits the type of the others', async () => {
     const program = `import type { Kv } from 'kvorum'; import type { Kv as WebKv } from 'kvorum-web';
-      declare const main: Kv, web: WebKv; main satisfies WebKv; web satisfies Kv;`;
+      import type { Kv as SmallKv } from 'kvorum-client';
+      declare const main: Kv, web: WebKv, small: SmallKv;
+      main satisfies WebKv & SmallKv; web satisfies Kv; small satisfies Kv;`;
     expect(await compile({ 'both.ts': program })).toEqual([]);
   });
 
@@ -145,15 +148,15 @@ describe('require', () => {
       (async () => {
         for (const name of ${portable}) assert.deepEqual(namesIn(require(name)), namesIn(await import(name)));
         for (const name of ${JSON.stringify(needsDeno)}) assert.throws(() => require(name), /needs Deno/);
-        for (const path of [':memory:', './data']) {
-          const kv = await require('kvorum').openKv(path);
+        for (const name of ${JSON.stringify(mainClients)}) for (const path of [':memory:', './data']) {
+          const kv = await require(name).openKv(path);
           console.log((await kv.increment(['a'])).value);
           kv.close();
         }
       })();`,
     });
     expect(await project.run('node', ['--no-experimental-require-module', 'old.cjs'])).toBe(
-      '1\n1\n',
+      '1\n1\n1\n2\n',
     );
   });
 });

@@ -34,7 +34,7 @@ export class Project {
     }
   }
 
-  /** `kvorum` and `kvorum-web` are packed from the build. Other packages need an exact version, as in `jest@30.2.0`. */
+  /** Our three packages are packed from the build. Other packages need an exact version, as in `jest@30.2.0`. */
   async install(...packages: readonly string[]): Promise<void> {
     const sources = await Promise.all(packages.map((name) => this.#sourceOf(name)));
     await npm(this.path, 'install', '--ignore-scripts', ...sources);
@@ -55,8 +55,8 @@ export class Project {
 
   async #sourceOf(name: string): Promise<string> {
     if (name === 'kvorum') return await packBuild(this.path);
-    if (name === 'kvorum-web')
-      return this.file(await npm(this.path, 'pack', '--silent', join(root, 'dist/web')));
+    const folder = { 'kvorum-web': 'dist/web', 'kvorum-client': 'dist/kvorum-client' }[name];
+    if (folder) return this.file(await npm(this.path, 'pack', '--silent', join(root, folder)));
     if (!/@\d+\.\d+\.\d+$/.test(name)) throw new Error(`${name} needs an exact version`);
     return name;
   }
