@@ -105,6 +105,19 @@ test("the README's program prints the user that it wrote", () => {
   expect(stdout).toContain("[ 'users', 'ada' ] { name: 'Ada', credits: 9 }");
 });
 
+test("the README's gRPC program lists the users", () => {
+  const [, source = ''] = read('README.md').match(/(?<=^```js\n).*?(?=^```$)/gms) ?? [];
+  const endpoint = cluster.nodes[0]?.endpoint ?? '';
+  expect(run(`kvorum kv set users/grace 7 --endpoint ${endpoint}`).code).toBe(0);
+  const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module'], {
+    input: source.replace('127.0.0.1:4513', endpoint),
+    cwd: root,
+    encoding: 'utf8',
+    timeout: 30_000,
+  });
+  expect(stdout, stderr).toContain("key: 'users/grace'");
+});
+
 test('the runbook quotes log messages exactly as the source has them', () => {
   const table = /^## Log messages\n.*?^## /ms.exec(read('docs/operations/runbook.md'))?.[0] ?? '';
   const messages = [...table.matchAll(/^\| (?!`msg`|---)`([^|]+)` \|/gm)].flatMap(([, cell = '']) =>

@@ -10,7 +10,7 @@ test('the version comes from package.json', () => {
   expect(JSON.parse(read('package.json'))).toMatchObject({ version: readVersion() });
 });
 
-const artifact = /(?<=kvorum[-:])\d+\.\d+\.\d+/g;
+const artifact = /(?<=kvorum(?:-client|-web)?[-:])\d+\.\d+\.\d+/g;
 test.each([
   ['package-lock.json', /(?<="name": "kvorum",\s+"version": ")[^"]+/g],
   ['deploy/helm/kvorum/Chart.yaml', /(?<=^version: ).+/m],
