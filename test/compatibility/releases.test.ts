@@ -24,7 +24,7 @@ test('the code has every interface of every release', () => {
   expect(missingFrom(today), 'restore these: released programs use them').toEqual([]);
   // `npm run interfaces` stores only after that check, so the command cannot accept a removal.
   // oxlint-disable-next-line node/no-process-env -- the command's only way to reach a test
-  if (process.env['STORE_INTERFACES'] === '1') store(`${manifest.version}.txt`);
+  if (process.env['npm_lifecycle_event'] === 'interfaces') store(`${manifest.version}.txt`);
 });
 
 test.each(Object.keys(listers))('the loss of a line of the kind "%s" is reported', (kind) => {

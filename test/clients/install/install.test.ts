@@ -8,7 +8,6 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -26,7 +25,7 @@ import { expectCorrectRun } from '../../support/cluster/chaos-record.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { freeBasePort } from '../../support/free-ports.ts';
 import { denoPath, root } from '../client-process.ts';
-import { lightenBuild } from './lighter-build.ts';
+import { copyCheckout } from './lighter-build.ts';
 import { npm } from './tarball.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'kvorum-install-'));
@@ -81,21 +80,7 @@ async function startUp(cwd: string, [command = '', ...args]: readonly string[]) 
 }
 
 beforeAll(async () => {
-  const listed = await run(
-    root,
-    'git',
-    'ls-files',
-    '-z',
-    '--cached',
-    '--others',
-    '--exclude-standard',
-  );
-  for (const path of listed
-    .split('\0')
-    .filter((each) => each !== '' && existsSync(join(root, each)))) {
-    cpSync(join(root, path), join(checkout, path));
-  }
-  lightenBuild(checkout);
+  copyCheckout(checkout);
   await run(checkout, 'git', 'init');
   await run(checkout, 'git', 'add', '.');
   await run(
