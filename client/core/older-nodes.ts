@@ -1,4 +1,4 @@
-/** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
+/** Recognizes the responses of a node of any older release to requests that it does not know. */
 import type { IndexSelection } from '../../api/model/index.ts';
 import type { Method } from '../../api/methods.ts';
 import { isTopic } from '../../api/model/index.ts';

@@ -14,7 +14,7 @@ export async function podman(...args: string[]): Promise<string> {
   return stdout.trim();
 }
 
-/** Returns the name of the image to test. docs/operations/docker.md describes the variables. */
+/** Returns the name of the image to test. docs/internals/testing.md describes the variables. */
 export async function provideImage(): Promise<string> {
   // oxlint-disable-next-line node/no-process-env -- Vitest passes no arguments to a test
   const { KVORUM_IMAGE, NODE_IMAGE, BASE_NODE } = process.env;

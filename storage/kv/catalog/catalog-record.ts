@@ -36,7 +36,7 @@ export type Database = {
   readonly createdAt: WallMs;
   /** A dropped database rejects writes while its data is being deleted. */
   readonly isDropped: boolean;
-  /** Set while the database is staged: being loaded, and invisible (model/catalog-load.ts). */
+  /** Set while the database is staged: being loaded, and invisible (api/model/load.ts). */
   readonly load?: LoadProgress | undefined;
 };
 

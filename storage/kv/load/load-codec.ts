@@ -1,4 +1,4 @@
-/** The protobuf codec for model/catalog-load.ts; see command-codec.ts. */
+/** The protobuf codec for api/model/load.ts; see command-codec.ts. */
 import type * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfUuid, uuidOf } from '../catalog/catalog-codec.ts';
 import { decodeCount, encodeCount, unknown } from '../codec-fields.ts';

@@ -1,5 +1,5 @@
 /**
- * Applies the steps that load a database (model/catalog-load.ts). Their content was checked before it was proposed
+ * Applies the steps that load a database (api/model/load.ts). Their content was checked before it was proposed
  * (load-checks.ts). No client can reach a staged database, so watches and change feeds are not told of its writes.
  */
 import { asLogIndex } from '../../../base/brand.ts';
