@@ -1,6 +1,9 @@
-/** In the manual, a comment names the constant behind a number, as in `8 MiB<!-- getResponseBytesMax -->`. `npm run docs` rewrites those numbers. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/**
+ * In the manual, a comment names the constant behind a number, as in `8 MiB<!-- getResponseBytesMax -->` or
+ * `1.5 s<!-- service/usage/database-queues:waitMsMax -->`. `npm run docs` rewrites those numbers.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
 import { expect, test } from 'vitest';
 import * as limits from '../../api/limits.ts';
 import * as index from '../../api/model/index-limits.ts';
@@ -18,32 +21,85 @@ const groups: Record<string, Record<string, unknown>> = {
   uploadedBlob,
 };
 const ungrouped: Record<string, unknown> = { ...limits, holdMs, loadIdleMs };
-const units: Record<string, number> = { KiB: 1024, MiB: 1024 ** 2, s: 1000, days: 86_400_000 };
-const markedNumber = /\d[\d,.]*(?=(?: (\w+))?<!-- (?:(\w+)\.)?(\w+) -->)/g;
+const byteUnits: Record<string, number> = { KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 };
+const timeUnits: Record<string, number> = {
+  s: 1000,
+  seconds: 1000,
+  minutes: 60_000,
+  hour: 3_600_000,
+  hours: 3_600_000,
+  days: 86_400_000,
+};
+const markedNumber = /\d[\d,.]*(?=(?: ([\w%]+))?<!-- (\S+) -->)/g;
 
-const pathOf = (page: string): string => join(import.meta.dirname, '../../docs', page);
+const root = join(import.meta.dirname, '../..');
+const pathOf = (page: string): string => join(root, 'docs', page);
 const read = (page: string): string => readFileSync(pathOf(page), 'utf8');
+const markedPages = readdirSync(pathOf(''), { recursive: true, encoding: 'utf8' })
+  .map((page) => page.replaceAll(sep, '/'))
+  .filter((page) => page.endsWith('.md') && /\S<!-- \S+ -->/.test(read(page)));
 
-function fillIn(text: string): string {
-  return text.replaceAll(markedNumber, (_, unit?: string, group?: string, name: string = '') => {
-    const value = (group === undefined ? ungrouped : groups[group])?.[name];
-    if (typeof value !== 'number') throw new Error(`no limit is named ${name}`);
-    return (value / (units[unit ?? ''] ?? 1)).toLocaleString('en-US');
-  });
+/** Reads a constant, or else a property, from the source, so that no file exports a name only for the manual. */
+function readConstant(file: string, name: string): number {
+  const source = readFileSync(join(root, `${file}.ts`), 'utf8');
+  const find = (start: string): RegExpExecArray[] => [
+    ...source.matchAll(new RegExp(`^${start}([\\w.* ]+)[;,]$`, 'gm')),
+  ];
+  const constants = find(`(?:export )?const ${name} = `);
+  const [first, ...others] = constants.length > 0 ? constants : find(`  ${name}: `);
+  if (first?.[1] === undefined || others.length > 0)
+    throw new Error(`${file}.ts does not define ${name} once, as a product`);
+  const valueOf = (factor: string): number => {
+    if (!/^\d/.test(factor)) return readConstant(file, factor);
+    const [base = '', exponent = '1'] = factor.replaceAll('_', '').split(' ** ');
+    return Number(base) ** Number(exponent);
+  };
+  return first[1].split(' * ').reduce((product, factor) => product * valueOf(factor), 1);
 }
 
-test.each(['reference/limits.md', 'reference/protocol.md', 'guide/watch-queues.md'])(
-  'docs/%s has the limits of the code',
-  async (page) => {
-    const text = read(page);
-    expect(text.match(markedNumber)).toHaveLength(text.split(/\S<!-- /).length - 1);
-    await expect(fillIn(text)).toMatchFileSnapshot(pathOf(page));
-  },
-);
+function constantOf(marker: string): number {
+  const [, scope, separator, name = marker] = /^(.+)([.:])(\w+)$/.exec(marker) ?? [];
+  if (scope !== undefined && separator === ':') return readConstant(scope, name);
+  const value = (scope === undefined ? ungrouped : groups[scope])?.[name];
+  if (typeof value !== 'number') throw new Error(`no limit is named ${name}`);
+  return value;
+}
+
+function sizeOfUnit(unit: string, marker: string): number {
+  if (unit === '%') return 0.01;
+  return byteUnits[unit] ?? (marker.includes('Ms') ? timeUnits[unit] : undefined) ?? 1;
+}
+
+function fillIn(text: string): string {
+  return text.replaceAll(markedNumber, (_, unit: string = '', marker: string = '') =>
+    (constantOf(marker) / sizeOfUnit(unit, marker)).toLocaleString('en-US'),
+  );
+}
+
+test.each(markedPages)('docs/%s has the numbers of the code', async (page) => {
+  const text = read(page);
+  expect(text.match(markedNumber)).toHaveLength(text.split(/\S<!-- /).length - 1);
+  await expect(fillIn(text)).toMatchFileSnapshot(pathOf(page));
+});
 
 test('a wrong number is replaced, and an unknown name is refused', () => {
   expect(fillIn('1,000 KiB<!-- valueBytesMax -->')).toBe('64 KiB<!-- valueBytesMax -->');
   expect(() => fillIn('1<!-- queue.gone -->')).toThrow('no limit is named gone');
+});
+
+test('a constant that is read from the source equals the imported constant', () => {
+  expect(constantOf('api/limits:blobBytesMax')).toBe(limits.blobBytesMax);
+  expect(constantOf('api/queue-limits:delayMsMax')).toBe(queue.delayMsMax);
+  expect(constantOf('api/model/blob:graceMs')).toBe(uploadedBlob.graceMs);
+  expect(() => constantOf('api/limits:gone')).toThrow('does not define gone');
+  expect(() => constantOf('api/limits:pipelineMessageBytesMax')).toThrow('as a product');
+});
+
+test('outside the guides, a constant stands on one page', () => {
+  const markers = markedPages
+    .filter((page) => !page.startsWith('guide/'))
+    .flatMap((page) => [...new Set(read(page).match(/(?<=\S<!-- )\S+/g))]);
+  expect(markers.filter((marker, at) => markers.indexOf(marker) !== at)).toEqual([]);
 });
 
 test('every number in a column of limits names its constant', () => {
