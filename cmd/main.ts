@@ -15,11 +15,14 @@ import { ProcessSpawner } from './up/node-spawner.ts';
 import { onTerminalKey } from './up/terminal-keys.ts';
 import { countProcessThreads, findPoolSize } from './thread-pool.ts';
 import { readVersion } from './version.ts';
+import { completeYarnFileHandles } from './yarn-file-handles.ts';
 
 const io = new ProcessIo();
 const clock = new SystemClock();
 const nodeOptions = [...process.execArgv, io.environment['NODE_OPTIONS']].join(' ');
 const openClient: OpenClient = (options) => new ClusterClient(options, { clock });
+
+if ('pnp' in process.versions) await completeYarnFileHandles();
 
 // A restore may run in the container of a node with the smallest budget.
 if (process.argv.includes('backup') && process.argv.includes('restore')) {

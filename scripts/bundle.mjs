@@ -14,8 +14,12 @@ const proxies = join(tree, 'verify', 'chaos', 'cluster', 'proxies-main.js');
 const clientThread = join(tree, 'cmd', 'serve', 'client-thread-main.js');
 const outdir = join(tree, 'bundle');
 
-/** The packages that every command or every node loads. The others stay in node_modules. */
-const bundledPackage = /^(?:classic-level|commander|croner|jsonc-parser|pino)(?:\/|$)/;
+/**
+ * The packages that every command or every node loads, and @peculiar/x509, whose chain of peers fails under Yarn's Plug'n'Play.
+ * The others stay in node_modules.
+ */
+const bundledPackage =
+  /^(?:classic-level|commander|croner|jsonc-parser|pino|@peculiar\/x509|reflect-metadata)(?:\/|$)/;
 
 const isOurs = (path) => path.startsWith(tree + sep);
 

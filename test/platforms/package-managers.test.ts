@@ -1,25 +1,33 @@
 /** Both packages install and run with each package manager, which differ in what they do about peers and scripts. */
 import { execFileSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { root } from '../clients/client-process.ts';
 import { npm, packBuild } from '../clients/install/tarball.ts';
 import { Project, setUpMsMax } from '../frameworks/project.ts';
+import type { TestCluster } from '../support/cluster/cluster-process.ts';
+import { slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
 
 const tools = new Project();
 const script = (path: string): string[] => ['node', tools.file(`node_modules/${path}`)];
 const registry = String(execFileSync('npm', ['config', 'get', 'registry', '--silent'])).trim();
+let cluster: TestCluster;
 let dependencies: Record<string, string>;
 
 beforeAll(async () => {
   await tools.install('pnpm@10.34.11', 'yarn@1.22.22', 'berry@npm:@yarnpkg/cli-dist@4.19.0');
+  cluster = await startKvCluster({ ...slowElections, count: 1 });
   const small = await npm(tools.path, 'pack', '--silent', join(root, 'dist/kvorum-client'));
   dependencies = {
     kvorum: `file:${await packBuild(tools.path)}`,
     'kvorum-client': `file:${tools.file(small)}`,
   };
 }, setUpMsMax);
-afterAll(() => tools.remove());
+afterAll(async () => {
+  tools.remove();
+  await cluster.close();
+});
 
 const program = `for (const [name, path] of [['kvorum', './data'], ['kvorum-client', ':memory:']]) {
   const kv = await (await import(name)).openKv(path);
@@ -39,18 +47,23 @@ test.each([
   '%s installs both packages, which then run',
   async (name, [command = '', ...args]) => {
     const scripts = {
-      program: `${name === 'Bun' ? 'bun' : 'node'} program.js`,
+      program: `${name === 'Bun' ? command : 'node'} program.js`,
       init: 'kvorum init 127.0.0.1',
       keygen: 'kvorum backup keygen key',
+      save: `kvorum backup save all.kvbackup --endpoint ${cluster.nodes[0]?.endpoint}`,
+      sqlite: `kvorum export all.sqlite --endpoint ${cluster.nodes[0]?.endpoint}`,
     };
     const project = new Project({ type: 'module', private: true, dependencies, scripts });
     onTestFinished(() => project.remove());
-    project.write({ 'program.js': program, '.npmrc': `registry=${registry}\n` });
+    project.write({
+      'program.js': program,
+      '.npmrc': `registry=${registry}\n`,
+      '.yarnrc': `registry "${registry}"\ndisable-self-update-check true\n`,
+    });
     const env = {
       // oxlint-disable-next-line node/no-process-env -- a registry may have a private CA
       NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'],
       YARN_ENABLE_TELEMETRY: '0',
-      YARN_DISABLE_SELF_UPDATE_CHECK: 'true',
       npm_config_update_notifier: 'false',
       npm_config_audit: 'false',
     };
@@ -63,6 +76,10 @@ test.each([
     expect(await run('run', 'program')).toContain('stored kvorum\nstored kvorum-client\n');
     expect(await run('run', 'init')).toContain('kvorum-cluster');
     expect(await run('run', 'keygen')).toContain('age1');
+    for (const each of ['save', 'sqlite']) await run('run', each);
+    expect(readdirSync(project.path)).toEqual(
+      expect.arrayContaining(['all.kvbackup', 'all.sqlite']),
+    );
   },
   setUpMsMax,
 );
