@@ -27,6 +27,7 @@ import {
   requireTextOutput,
 } from './common/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from './common/global-options.ts';
+import { needsSudo, readHostDefaults, withHostDefaults } from './common/host-defaults.ts';
 import { indexCommand } from './index/index-commands.ts';
 import { decodeStoredKey } from './kv/key-syntax.ts';
 import { kvCommand } from './kv/kv-commands.ts';
@@ -94,7 +95,11 @@ export async function runProgram(args: readonly string[], deps: ProgramDeps): Pr
       error instanceof CommanderError
         ? describeUsageError(error, program)
         : describeFailure(error, run);
-    deps.io.writeError(formatFailure(failure, args));
+    const message =
+      failure.code === 'HANDSHAKE_FAILED' && (await needsSudo(program.opts(), deps.io))
+        ? `${failure.message}; to use the address and token of this host's node, run the command with sudo`
+        : failure.message;
+    deps.io.writeError(formatFailure({ ...failure, message }, args));
     return failure.exitCode;
   }
 }
@@ -280,9 +285,10 @@ class ProgramRun {
 
   readonly #offlineContext = (
     command: Command,
+    raw = command.optsWithGlobals<RawGlobalOptions>(),
   ): Omit<Context, 'client' | 'exactlyOnce' | 'onSending'> => {
     const { io, clock, randomBytes } = this.#deps;
-    const options = readGlobalOptions(command.optsWithGlobals<RawGlobalOptions>(), io);
+    const options = readGlobalOptions(raw, io);
     return { io, clock, randomBytes, options, output: new Output(io, options, decodeStoredKey) };
   };
 
@@ -303,10 +309,9 @@ class ProgramRun {
     return declareBench(new Command('bench'))
       .addHelpText('after', benchHelp)
       .action(async (options: RawBenchOptions, command: Command) => {
-        const global = readGlobalOptions(
-          command.optsWithGlobals<RawGlobalOptions>(),
-          this.#deps.io,
-        );
+        const { io } = this.#deps;
+        const raw = await withHostDefaults(command.optsWithGlobals<RawGlobalOptions>(), io);
+        const global = readGlobalOptions(raw, io);
         this.exitCode = await this.#deps.bench(options, global);
       });
   }
@@ -330,12 +335,18 @@ class ProgramRun {
   }
 
   readonly #run: Run = async (command, action, { onInterrupt, makesToken = false } = {}) => {
-    const offline = this.#offlineContext(command);
-    const { options } = offline;
     const { io, clock, openClient } = this.#deps;
-    const { endpoints, timeoutMs, database, tokenFile, caFile } = options;
+    const raw = command.optsWithGlobals<RawGlobalOptions>();
+    const { tokenFile: givenFile, ...connection } = raw;
+    const given = makesToken ? connection : raw;
+    const { tokenFile = makesToken ? undefined : givenFile, ...host } = isOffline(command)
+      ? {}
+      : await readHostDefaults(given, io);
+    const offline = this.#offlineContext(command, { ...raw, ...host });
+    const { options } = offline;
+    const { endpoints, timeoutMs, database, caFile } = options;
     this.makesToken = makesToken;
-    const token = await findClientToken(makesToken ? undefined : tokenFile, io);
+    const token = await findClientToken(tokenFile, io);
     const tls = await readTlsTrust(caFile, io);
     if (!isOffline(command)) requireTlsForCa(options, token, io);
     const client = openClient({ endpoints, timeoutMs, database, token, tls });

@@ -2,6 +2,8 @@
 import { latestClusterVersion } from '../../api/model/index.ts';
 
 export const defaultPorts = { http: 4512, grpc: 4513, peer: 4514 } as const;
+/** Where install.sh puts a node's settings and secrets. */
+export const hostDirectory = '/etc/kvorum';
 export const logLevels = ['error', 'warn', 'info', 'debug'] as const;
 export const grpcServers = ['own', 'library'] as const;
 

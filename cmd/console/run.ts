@@ -9,6 +9,7 @@ import type { Backend, ConsoleOptions, RunningConsole } from '../../tools/consol
 import { findClientToken } from '../common/client-token.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { readGlobalOptions, requireTextOutput } from '../common/global-options.ts';
+import { withHostDefaults } from '../common/host-defaults.ts';
 import type { GlobalOptions, RawGlobalOptions } from '../common/global-options.ts';
 import { requireTlsForCa } from '../common/unused-options.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
@@ -28,7 +29,10 @@ export async function runConsole(
   const { io } = deps;
   requireTextOutput(command);
   const raw = command.optsWithGlobals<RawGlobalOptions & RawConsoleOptions>();
-  const global = readGlobalOptions(raw, io);
+  const global = readGlobalOptions(
+    directory === undefined ? await withHostDefaults(raw, io) : raw,
+    io,
+  );
   const options = await readConsoleOptions(raw, deps);
   if (directory !== undefined) rejectClusterOptions(raw);
   const { backend, stopNode } = await (directory === undefined

@@ -1,5 +1,5 @@
 /** Declares `kvorum init` and `kvorum cert`. Their actions and the X.509 library load only when one of them runs. */
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import type { Clock } from '../../base/clock.ts';
 import type { RandomBytes } from '../access-token.ts';
 import type { CommandIo } from '../common/command-io.ts';
@@ -27,15 +27,18 @@ const daysMax = 3650;
 const initHelp = `
 Writes a cluster secret, admin and metrics tokens, a CA, and a directory per host with its configuration and certificate.
 It does not contact the hosts or overwrite secrets. Nodes are named n1, n2, ... unless given as NAME=HOST.
+The script install.sh logs in as root, or as USER, who needs sudo without a password.
 
 Examples:
   kvorum init node1.example node2.example node3.example --san kv.example
   kvorum init a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --dir production
+  kvorum init ubuntu@node1.example ubuntu@node2.example ubuntu@node3.example
+  kvorum init --refresh
   kvorum init --add node4.example
   kvorum init --add --group g2 node5.example node6.example node7.example`;
 
 const certHelp = `
-These commands update the directory that kvorum init wrote; copy the results to the nodes yourself.
+These commands update the directory that kvorum init wrote; its install.sh --certificates copies the results to the nodes.
 To rotate the CA without downtime: run new-ca, distribute ca.pem to clients, run renew, copy the certificates,
 run drop-old-ca, and distribute ca.pem again.
 
@@ -51,19 +54,32 @@ export function setupCommands(deps: Deps): readonly Command[] {
     ),
   )
     .argument(
-      '<hosts...>',
-      'names or IP addresses at which peers and clients reach the nodes: [NAME=]HOST',
+      '[hosts...]',
+      'names or IP addresses at which peers and clients reach the nodes: [NAME=][USER@]HOST',
     )
     .option('--add', 'add the hosts to the existing cluster in --dir')
+    .addOption(
+      new Option(
+        '--refresh',
+        "rewrite install.sh and env.sh in --dir; USER@HOST changes a host's user",
+      ).conflicts(['add', 'days']),
+    )
     .option(
       '--groups <count>',
       'split the hosts, in order, into this many Raft groups (default: 1)',
     )
     .option('--group <name>', 'with --add: the group that the hosts join, or form if it is new')
     .addHelpText('after', initHelp)
-    .action(async (_: unknown, options: { readonly add?: true }, command: Command) => {
-      await run(options.add === true ? 'addHosts' : 'initCluster', command, deps);
-    });
+    .action(
+      async (
+        _: unknown,
+        options: { readonly add?: true; readonly refresh?: true },
+        command: Command,
+      ) => {
+        const change = options.add === true ? 'addHosts' : 'initCluster';
+        await run(options.refresh === true ? 'refreshScripts' : change, command, deps);
+      },
+    );
   const cert = new Command('cert')
     .description('renew the certificates that init generated, or rotate their CA')
     .addHelpText('after', certHelp);

@@ -10,6 +10,8 @@ import type { Parsed } from '../input/parsed.ts';
 export type NodeHost = {
   readonly name: string;
   readonly host: string;
+  /** Who logs in over SSH. Absent for root. */
+  readonly user?: string;
   /** Absent in the first group. */
   readonly group?: string;
 };
@@ -19,7 +21,7 @@ const hostCharactersMax = 253;
 const extraNamesMax = 32;
 
 /**
- * Parses `HOST` or `NAME=HOST` items, which may be separated by commas. An unnamed node is called `n` plus a number
+ * Parses `[NAME=][USER@]HOST` items, which may be separated by commas. An unnamed node is called `n` plus a number
  * above those of `existing` and `retired` nodes, because a retired node may still be a member. Throws one `UsageError`
  * that lists every invalid item.
  */
@@ -29,8 +31,8 @@ export function parseNodeHosts(
   retired: readonly NodeHost[] = [],
 ): readonly NodeHost[] {
   const items = splitItems(args).map((item) => {
-    const [, name, host = ''] = /^(?:([^=]*)=)?(.*)$/s.exec(item) ?? [];
-    return { item, name: name?.trim(), host: host.trim() };
+    const [, name, login = ''] = /^(?:([^=]*)=)?(.*)$/s.exec(item) ?? [];
+    return { item, name: name?.trim(), login: login.trim() };
   });
   const problems = items.length === 0 ? ['at least one host is required'] : [];
   const named = new Set(items.map(({ name }) => name?.toLowerCase()));
@@ -44,11 +46,12 @@ export function parseNodeHosts(
     return `n${number}`;
   };
   const nodes = [...existing];
-  for (const { item, name = nextName(), host: text } of items) {
-    const parsed = parseHost(text);
-    const problem = 'problem' in parsed ? parsed.problem : findConflict(name, parsed.value, nodes);
+  for (const { item, name = nextName(), login } of items) {
+    const parsed = parseLogin(login);
+    const problem =
+      'problem' in parsed ? parsed.problem : findConflict(name, parsed.value.host, nodes);
     if (problem !== undefined) problems.push(`${JSON.stringify(item)}: ${problem}`);
-    else if ('value' in parsed) nodes.push({ name, host: parsed.value });
+    else if ('value' in parsed) nodes.push({ name, ...parsed.value });
   }
   for (const { host } of nodes.length > 1 ? nodes : []) {
     if (!/^(?:localhost|.*\.localhost|127\.[\d.]+|::1)$/.test(host)) continue;
@@ -56,6 +59,26 @@ export function parseNodeHosts(
   }
   if (problems.length > 0) throw new UsageError(problems.join('\n  '));
   return nodes.slice(existing.length);
+}
+
+/** Applies `USER@HOST` items to the nodes on those hosts. Throws `UsageError`. */
+export function withLogins(
+  nodes: readonly NodeHost[],
+  args: readonly string[],
+): readonly NodeHost[] {
+  const logins = splitItems(args).map((item) => {
+    const login = valueOf(JSON.stringify(item), parseLogin(item));
+    if (!item.includes('@')) throw new UsageError(`${JSON.stringify(item)}: expected USER@HOST`);
+    if (nodes.some(({ host }) => host === login.host)) return login;
+    throw new UsageError(
+      `no node is on ${login.host}; the hosts are ${nodes.map(({ host }) => host).join(', ')}`,
+    );
+  });
+  return nodes.map((node) => {
+    const login = logins.findLast(({ host }) => host === node.host);
+    const { user: _, ...rest } = node;
+    return login === undefined ? node : { ...rest, ...login };
+  });
 }
 
 export function inGroup(node: NodeHost, name: string): NodeHost {
@@ -98,6 +121,19 @@ function findConflict(name: string, host: string, nodes: readonly NodeHost[]): s
   if (sameName !== undefined) return `the name ${name} is taken by the node on ${sameName.host}`;
   const sameHost = nodes.find((node) => node.host === host);
   return sameHost && `${host} is already the host of ${sameHost.name}`;
+}
+
+function parseLogin(text: string): Parsed<Pick<NodeHost, 'host' | 'user'>> {
+  // The users of a directory service have an @ in their names.
+  const [, user = 'root', rest = text] = /^([^/]*)@(.*)$/s.exec(text) ?? [];
+  if (!/^\w[\w.@-]{0,127}$/.test(user))
+    return {
+      problem:
+        'a user name must be letters, digits, ".", "_", "@" and "-", and begin with a letter, digit or "_"',
+    };
+  const parsed = parseHost(rest);
+  if ('problem' in parsed) return parsed;
+  return { value: { host: parsed.value, ...(user !== 'root' && { user }) } };
 }
 
 function parseHost(text: string): Parsed<string> {

@@ -1,100 +1,332 @@
-/** The template of install.sh, which installs the archive and a node's files on each host over SSH. */
+/**
+ * The template of install.sh, which installs and upgrades the nodes over SSH. Its local part may run on macOS, so it
+ * uses no flag that only GNU has.
+ */
 import { shellWord } from '../../base/format.ts';
-import { defaultPorts } from '../config/settings.ts';
+import { defaultPorts as ports, hostDirectory as config } from '../config/settings.ts';
 import type { NodeHost } from './hosts.ts';
-import { configDirectory as config } from './templates.ts';
+import { endpointOf } from './templates.ts';
 
-const waitSecondsMax = 120;
+const startSecondsMax = 120;
+const upgradeSecondsMax = 600;
+/** Some firewalls refuse a client that opens SSH connections more often. */
+const lookSeconds = 10;
+
+/** Runs on a host, as root. It is sent in single quotes, so it has none. A step's last line of output is its result. */
+const hostProgram = `set -eu
+step=$1 node=$2
+umask 022
+cd /
+sudo_path=$PATH
+PATH=/usr/local/bin:$PATH:/usr/sbin:/sbin
+is_installed() { [ -f ${config}/kvorum.yaml ] && command -v kvorum > /dev/null; }
+activate() {
+  ln -sf $1/bin/kvorum /usr/local/bin/.kvorum
+  mv -f /usr/local/bin/.kvorum /usr/local/bin/kvorum
+}
+# Renamed into place, because a running node watches these files.
+put() { install -m 640 -g kvorum $1 ${config}/.new; mv -f ${config}/.new ${config}/\${1##*/}; }
+case $step in
+  (check)
+    if is_installed; then echo "installed $(uname -m)"; else echo "empty $(uname -m)"; fi ;;
+  (unpack)
+    release=$3
+    mkdir -p /opt /usr/local/bin
+    # A broken connection must leave nothing that looks like a release.
+    new=$(mktemp -d /opt/.kvorum.XXXXXX)
+    trap "rm -rf $new" EXIT
+    tar -xzof - -C $new
+    chmod -R u=rwX,go=rX $new/$release
+    $new/$release/bin/kvorum --version > /dev/null
+    # Archives of one name may differ, such as in their Node.js, and the files of a running node must not change.
+    (cd $new/$release && find . -type f -exec sha256sum {} +) | LC_ALL=C sort > $new/sums
+    folder=/opt/$release
+    if [ -e $folder ] && ! (cd $folder && sha256sum -c $new/sums) > /dev/null 2>&1; then
+      folder=$folder-$(sha256sum < $new/sums | cut -c 1-8)
+    fi
+    if [ ! -e $folder ]; then mv $new/$release $folder; sync -f /opt; fi
+    is_installed || activate $folder
+    echo $folder ;;
+  (files)
+    mode=$3
+    new=$(mktemp -d)
+    trap "rm -rf $new" EXIT
+    tar -xof - -C $new
+    own=$new/nodes/$node
+    cp $new/ca.pem $own/
+    id kvorum > /dev/null 2>&1 || useradd --system --user-group kvorum
+    if [ ! -f ${config}/kvorum.yaml ]; then
+      install -d -m 750 -g kvorum ${config}
+      install -m 644 $new/kvorum.service /etc/systemd/system/
+      if [ -f $new/environment ]; then install -m 600 $new/environment ${config}/; fi
+      # kvorum.yaml comes last, because it marks the host as installed.
+      mv $own/kvorum.yaml $new/
+      for file in $own/* $new/kvorum.yaml; do put $file; done
+    elif [ $mode = certificates ]; then
+      for file in ca.pem key.pem cert.pem; do put $own/$file; done
+    else
+      [ $mode = upgrade ] || echo "$node: keeping the files in ${config}"
+      [ -f ${config}/ca.pem ] || put $own/ca.pem
+    fi
+    # On Red Hat and its relatives, sudo does not search /usr/local/bin.
+    if [ -x /usr/local/bin/kvorum ] && ! (PATH=$sudo_path; command -v kvorum > /dev/null); then
+      ln -sf /usr/local/bin/kvorum /usr/bin/kvorum || echo "$node: sudo will need the path /usr/local/bin/kvorum"
+    fi
+    [ $mode != install ] || systemctl enable --now kvorum ;;
+  (state)
+    folder=\${3-}
+    pid=$(systemctl show -p MainPID kvorum)
+    pid=\${pid#*=}
+    if [ "$pid" = 0 ]; then echo stopped
+    elif [ /proc/$pid/exe -ef $folder/runtime/bin/node ] && [ /usr/local/bin/kvorum -ef $folder/bin/kvorum ]; then echo current
+    else echo other; fi ;;
+  (restart)
+    folder=$3 version=$4
+    if ! $folder/bin/kvorum start --name $node --max-cluster-version $version --data /var/lib/kvorum --print-config > /dev/null; then
+      echo too-old
+      exit
+    fi
+    activate $folder
+    systemctl restart kvorum
+    echo restarted ;;
+  (log)
+    journalctl -u kvorum -o cat -n 10 --no-pager ;;
+esac`;
 
 export function installScript(nodes: readonly NodeHost[]): string {
-  const cases = nodes.map(({ name, host }) => `    (${name}) echo ${shellWord(`root@${host}`)} ;;`);
+  const cases = nodes.map((node) => {
+    const { name, host, user = 'root', group = 'g1' } = node;
+    const words = Object.entries({ user, host, group, endpoint: endpointOf(node) });
+    return `    (${name}) ${words.map(([key, word]) => `${key}=${shellWord(word)}`).join(' ')} ;;`;
+  });
+  const groups = new Set(nodes.map(({ group = 'g1' }) => group));
   return `#!/bin/sh
-# Installs Kvorum on the hosts of the given nodes, or of all nodes, and starts it there. You can run this again:
-# a host keeps its release, data, settings and unit, and no node is restarted. \`kvorum init --add\` rewrites this file.
+# Installs or upgrades Kvorum over SSH. You can always run this again. \`kvorum init --add\` and \`--refresh\` rewrite this file.
 set -eu
+usage="usage: sh $0 ARCHIVE [NODE...]
+         installs and starts the given nodes, or all; an installed host keeps its release, data and settings
+       sh $0 --upgrade [--force] ARCHIVE [NODE...]
+         restarts one node at a time with the archive; --force does so even if that pauses writes
+       sh $0 --certificates [NODE...]
+         copies the nodes' certificates and the CA's"
 fail() { echo "error: $*" >&2; exit 1; }
-login_of() {
-  case $1 in
+groups='${[...groups].join(' ')}'
+choose() {
+  node=$1
+  case $node in
 ${cases.join('\n')}
-    (*) fail "there is no node $1; add its host with kvorum init --add" ;;
+    (*) fail "there is no node $node; add its host with kvorum init --add" ;;
   esac
 }
 
-[ $# -gt 0 ] || fail "usage: sh $0 ARCHIVE [NODE...]"
-archive=$1
-shift
-[ -f "$archive" ] || fail "there is no file $archive"
-release=$(tar -tzf - < "$archive" 2> /dev/null | head -n 1 | grep -Ex 'kvorum-[A-Za-z0-9.-]+/') ||
-  fail "$archive is not an archive of Kvorum; give kvorum-VERSION-linux-ARCH.tar.gz"
-release=\${release%/}
-here=$(dirname -- "$0")
-nodes=\${*:-$(ls -- "$here/nodes")}
-for node in $nodes; do
-  login_of "$node" > /dev/null
-  [ -f "$here/nodes/$node/kvorum.yaml" ] || fail "$here/nodes/$node/kvorum.yaml is missing"
-done
-[ $# -gt 0 ] || command -v kvorum > /dev/null || fail "kvorum is not in your PATH; add $release/bin"
-environment=
-if [ -f "$here/environment" ]; then environment=environment; fi
+host_program='${hostProgram}'
 
-# These two run on a host. They unpack into a temporary folder, so that a broken connection installs nothing.
-install_program='set -eu
-  # Another release would take effect at the next restart, which may be a crash.
-  if [ -f ${config}/kvorum.yaml ] && command -v kvorum > /dev/null; then
-    echo "$node: keeping the installed release; to change it, see docs/operations/upgrade.md"
-    exit
-  fi
-  mkdir -p /opt /usr/local/bin
-  if [ ! -d /opt/$release ]; then
-    new=$(mktemp -d /opt/.kvorum.XXXXXX)
-    trap "rm -rf $new" EXIT
-    tar -xzf - -C $new
-    $new/$release/bin/kvorum --version > /dev/null
-    mv $new/$release /opt/
-  fi
-  ln -sf /opt/$release/bin/kvorum /usr/local/bin/kvorum'
-start_node='set -eu
-  new=$(mktemp -d)
-  trap "rm -rf $new" EXIT
-  tar -xof - -C $new
-  id kvorum > /dev/null 2>&1 || useradd --system --user-group kvorum
-  if [ -f ${config}/kvorum.yaml ]; then
-    echo "$node: keeping the files in ${config}"
-  else
-    install -d -m 750 -g kvorum ${config}
-    install -m 644 $new/kvorum.service /etc/systemd/system/
-    if [ -f $new/environment ]; then install -m 600 $new/environment ${config}/; fi
-    # kvorum.yaml comes last, because it marks the host as installed.
-    mv $new/nodes/$node/kvorum.yaml $new/
-    install -m 640 -g kvorum $new/nodes/$node/* $new/kvorum.yaml ${config}/
-  fi
-  systemctl enable --now kvorum'
+# Runs a step on the host of the chosen node.
+on_host() {
+  step=$1
+  shift
+  sudo='sudo -n '
+  [ "$user" != root ] || sudo=
+  ssh "$user@$host" "\${sudo}sh -c '$host_program' kvorum-install $step $node \${*-}"
+}
+# Also sets $result. A login script may print lines before it.
+ask_host() {
+  result=$(on_host "$@") || return
+  result=$(printf '%s\\n' "$result" | tail -n 1)
+}
+send_files() {
+  environment=
+  if [ -f "$here/environment" ]; then environment=environment; fi
+  # Without the variable, the tar of macOS adds files of its own.
+  COPYFILE_DISABLE=1 tar -chf - -C "$here" kvorum.service ca.pem $environment "nodes/$node" | on_host files $mode
+}
 
-for node in $nodes; do
-  login=$(login_of "$node")
-  echo "$node: installing $release on \${login#*@}"
-  ssh "$login" "node=$node; release=$release; $install_program" < "$archive" &&
-    tar -chf - -C "$here" kvorum.service $environment "nodes/$node" | ssh "$login" "node=$node; $start_node" ||
-    fail "$node was not started; correct the error above, and run this script again"
-done
+read_status() { report=$(kvorum status --no-color "$@" 2>&1); }
+# Whether $report shows the chosen node with this role and state. A region may come before them.
+has_row() { printf '%s\\n' "$report" | grep -Eq "^$node +([^ ]+ +)?($1)  +($2)  "; }
+is_caught_up() { has_row 'leader|follower|learner|replica' 'ok|disk slow'; }
+# Fails if the chosen node's process has ended, with this advice.
+require_running() {
+  ask_host state < /dev/null || return 0
+  [ "$result" = stopped ] || return 0
+  on_host log < /dev/null >&2 || true
+  fail "$node has stopped on $host; see journalctl -u kvorum there. $1"
+}
+start_waiting() { now=$(date +%s); deadline=$((now + $1)); next_look=$((now + ${lookSeconds})); }
+is_time_to_look() { now=$(date +%s); [ "$now" -ge $next_look ] && next_look=$((now + ${lookSeconds})); }
 
-# If nodes were named, the cluster may still lack others, so there is nothing to wait for.
-[ $# = 0 ] || exit 0
-. "$here/env.sh"
+check_host() {
+  echo "$node: checking $user@$host"
+  change="To log in as another user, run kvorum init --refresh USER@$host"
+  code=0
+  ask_host check < /dev/null || code=$?
+  case $user:$code:$result in
+    (*:0:installed\\ * | *:0:empty\\ *) ;;
+    (root:* | *:255:*) fail "cannot log in as $user@$host; nothing was changed. $change" ;;
+    (*) fail "$user cannot use sudo without a password on $host; nothing was changed. Add the line \\"$user ALL=(ALL) NOPASSWD:ALL\\" with visudo there. $change" ;;
+  esac
+  case $mode:$result in
+    (install:installed* | certificates:installed*) installed="$installed $node "; return ;;
+    (install:* | upgrade:installed*) ;;
+    (*) fail "$node is not installed on $host; nothing was changed. Install it with sh $0 ARCHIVE $node, or name the other nodes" ;;
+  esac
+  cpu=$(echo "\${result#* }" | sed 's/^x86_64$/x64/; s/^aarch64$/arm64/')
+  case $release in
+    (*-linux-"$cpu") ;;
+    (*-linux-*) fail "$host needs \${release%-linux-*}-linux-$cpu.tar.gz, but $archive is for \${release##*-linux-}; nothing was changed. If the hosts differ, name the nodes for each archive" ;;
+  esac
+}
+
+install_node() {
+  echo "$node: installing $release on $host"
+  case $installed in
+    (*" $node "*) echo "$node: keeping the installed release; to change it, run this script with --upgrade" ;;
+    (*) ask_host unpack "$release" < "$archive" ;;
+  esac && send_files || fail "$node was not started; correct the error above, and run this script again"
+}
+
 is_healthy() {
-  report=$(kvorum status 2> /dev/null) || return 1
+  read_status || return 1
   printf '%s\\n' "$report" | grep '^cluster' | tail -n 1 | grep -qw healthy || return 1
   # The first group is healthy by itself, before the other groups have joined.
-  for node in $nodes; do printf '%s\\n' "$report" | grep -q "^$node " || return 1; done
+  for each in $nodes; do printf '%s\\n' "$report" | grep -q "^$each " || return 1; done
 }
-deadline=$(($(date +%s) + ${waitSecondsMax}))
-until is_healthy; do
-  if [ "$(date +%s)" -gt $deadline ]; then
-    kvorum status || true
-    fail "the cluster is not healthy, or a node has not joined; check that ports ${defaultPorts.grpc} and ${defaultPorts.peer} are open, and run journalctl -u kvorum on the hosts"
+await_cluster() {
+  start_waiting ${startSecondsMax}
+  noted=
+  until is_healthy; do
+    if is_time_to_look; then
+      late= silent=
+      for each in $nodes; do
+        choose "$each"
+        if is_caught_up; then continue; fi
+        require_running "Correct the cause, and run this script again"
+        late="$late, $node on $host"
+        # A new group waits for all its nodes, so the one that does not respond holds up the others.
+        if kvorum status --endpoint "$endpoint" --timeout 2s 2>&1 | grep -q 'no node responded'; then
+          silent="$silent, $node on $host"
+        fi
+      done
+      late=\${silent:-\${late:-, the cluster}}
+      [ "$late" = "$noted" ] || echo "waiting for \${late#, }"
+      noted=$late
+      if [ "$now" -gt $deadline ]; then
+        printf '%s\\n' "$report"
+        fail "gave up waiting for \${late#, }; check that ports ${ports.grpc} and ${ports.peer} are open, and run journalctl -u kvorum there"
+      fi
+    fi
+    sleep 1
+  done
+  echo "The cluster is healthy."
+}
+
+await_safety() {
+  if [ -n "$force" ] || has_row replica '.*'; then return; fi
+  voters=$(kvorum members --group "$group" --output json 2> /dev/null | tr , '\\n' | grep -Ec '"role":"(leader|voter)"') || true
+  if [ "$voters" = 1 ] || [ "$voters" = 2 ]; then
+    has_row learner '.*' || fail "$node was not restarted: with fewer than three voters, that pauses writes. To accept this, add --force"
   fi
-  sleep 1
+  echo "$node: waiting until the other nodes can do without $host"
+  kvorum cluster safe-to-stop "$node" --group "$group" --wait ${upgradeSecondsMax}s > /dev/null ||
+    fail "$node was not restarted, because the other nodes may lack a majority; see kvorum doctor, and run this script again. To restart it anyway, add --force"
+}
+upgrade_node() {
+  folder=$(printf '%s\\n' "$folders" | sed -n "s/^$node //p")
+  advice="No further node was restarted. Correct the cause and run this script again, or go back with: sh $0 --upgrade OLD_ARCHIVE $node"
+  ask_host state "$folder" < /dev/null || fail "cannot ask systemd on $host. $advice"
+  if [ "$result" != current ]; then
+    read_status --group "$group" || true
+    [ "$result" = stopped ] || await_safety
+    version=$(kvorum status --group "$group" --output json 2> /dev/null | tr , '\\n' | sed -n 's/^"clusterVersion":\\([0-9][0-9]*\\)$/\\1/p' | head -n 1)
+    echo "$node: restarting with $folder on $host"
+    ask_host restart "$folder" "\${version:-1}" < /dev/null || fail "$node did not restart on $host. $advice"
+    [ "$result" = restarted ] ||
+      fail "$node was not restarted: $release does not support cluster version $version, which never decreases"
+  fi
+  echo "$node: waiting for $host to catch up"
+  start_waiting ${upgradeSecondsMax}
+  until read_status --group "$group" && is_caught_up; do
+    if is_time_to_look; then require_running "$advice"; fi
+    if [ "$now" -gt $deadline ]; then
+      printf '%s\\n' "$report"
+      fail "gave up waiting for $node on $host. $advice"
+    fi
+    sleep 1
+  done
+  ask_host state "$folder" < /dev/null && [ "$result" = current ] ||
+    fail "$node does not run $folder; check that the unit on $host starts /usr/local/bin/kvorum. $advice"
+}
+upgrade_cluster() {
+  folders=
+  for each in $nodes; do
+    choose "$each"
+    echo "$node: unpacking $release on $host"
+    ask_host unpack "$release" < "$archive" && send_files ||
+      fail "no node was restarted; correct the error above on $host, and run this script again"
+    folders="$folders
+$node $result"
+  done
+  for next_group in $groups; do
+    read_status --group "$next_group" || true
+    # The leader comes last, so that leadership moves only once.
+    followers= leader=
+    for each in $nodes; do
+      choose "$each"
+      if [ "$group" != "$next_group" ]; then continue; fi
+      if has_row leader '.*'; then leader="$leader $node"; else followers="$followers $node"; fi
+    done
+    for each in $followers $leader; do choose "$each"; upgrade_node; done
+  done
+  echo "These nodes run $release:" $nodes
+}
+
+mode=install force= archive= nodes= installed= result=
+while [ $# -gt 0 ]; do
+  case $mode:$1 in
+    (*:--help | *:-h) echo "$usage"; exit ;;
+    (install:--upgrade | install:--certificates) mode=\${1#--} ;;
+    (*:--force) force=yes ;;
+    (*:--*) fail "unexpected option $1
+$usage" ;;
+    (certificates:*) nodes="$nodes $1" ;;
+    (*) if [ -z "$archive" ]; then archive=$1; else nodes="$nodes $1"; fi ;;
+  esac
+  shift
 done
-echo "The cluster is healthy."
+[ -z "$force" ] || [ $mode = upgrade ] || fail "--force requires --upgrade"
+if [ $mode != certificates ]; then
+  [ -n "$archive" ] || fail "$usage"
+  [ -f "$archive" ] || fail "there is no file $archive"
+  release=$(tar -tzf - < "$archive" 2> /dev/null | head -n 1 | grep -Ex 'kvorum-[A-Za-z0-9.-]+/') ||
+    fail "$archive is not an archive of Kvorum; give kvorum-VERSION-linux-ARCH.tar.gz"
+  release=\${release%/}
+fi
+here=$(dirname -- "$0")
+named=$nodes
+nodes=\${named:-$(ls -- "$here/nodes")}
+for each in $nodes; do
+  choose "$each"
+  [ -f "$here/nodes/$node/kvorum.yaml" ] || fail "$here/nodes/$node/kvorum.yaml is missing"
+done
+[ -f "$here/ca.pem" ] || fail "$here/ca.pem is missing"
+# If nodes are installed by name, the cluster may still lack others, so there is nothing to wait for.
+if [ $mode = upgrade ] || [ "$mode$named" = install ]; then
+  command -v kvorum > /dev/null || fail "kvorum is not in your PATH; add $release/bin"
+  . "$here/env.sh"
+fi
+
+for each in $nodes; do choose "$each"; check_host; done
+case $mode in
+  (install)
+    for each in $nodes; do choose "$each"; install_node; done
+    [ -n "$named" ] || await_cluster ;;
+  (upgrade) upgrade_cluster ;;
+  (certificates)
+    for each in $nodes; do
+      choose "$each"
+      echo "$node: copying the certificates to $host"
+      send_files || fail "$node may lack its certificate; correct the error above, and run this script again"
+    done ;;
+esac
 `;
 }

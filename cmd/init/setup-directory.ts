@@ -18,7 +18,7 @@ import { UsageError } from '../common/errors.ts';
 import { readTextFile } from '../input/text.ts';
 import type { FileInput } from '../input/text.ts';
 import type { KeyPair } from './certificates.ts';
-import { inGroup, parseExtraNames, parseNodeHosts } from './hosts.ts';
+import { inGroup, parseExtraNames, parseNodeHosts, withLogins } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 
 /** The content of hosts.json, which `init --add` and `cert` read. */
@@ -146,10 +146,13 @@ export function inventoryFiles({ nodes, extraNames }: Inventory): Files {
   const further = nodes.flatMap(({ name, group }) =>
     group === undefined ? [] : `${name}=${group}`,
   );
+  // Not part of `nodes`, where release 0.4.0 would refuse them.
+  const logins = nodes.flatMap(({ host, user }) => (user === undefined ? [] : `${user}@${host}`));
   const content = {
     nodes: nodes.map(({ name, host }) => `${name}=${host}`),
     extraNames,
     ...(further.length > 0 && { groups: further }),
+    ...(logins.length > 0 && { logins }),
   };
   return { [inventoryFile]: `${JSON.stringify(content, undefined, 2)}\n` };
 }
@@ -162,8 +165,10 @@ function parseInventory(text: string): Inventory {
     if (Array.isArray(items) && items.every((item) => typeof item === 'string')) return items;
     throw new Error(`"${field}" is not a list of strings`);
   };
-  const groups = content instanceof Object && 'groups' in content ? list('groups') : [];
-  const nodes = parseNodeHosts(list('nodes')).map((node) => {
+  const optional = (field: string): readonly string[] =>
+    content instanceof Object && field in content ? list(field) : [];
+  const groups = optional('groups');
+  const nodes = withLogins(parseNodeHosts(list('nodes')), optional('logins')).map((node) => {
     const prefix = `${node.name}=`;
     return inGroup(
       node,

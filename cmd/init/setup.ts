@@ -1,6 +1,7 @@
 /** Actions of `kvorum init` and `cert`. Each validates its input, writes files, and returns the next steps. */
 import { X509Certificate } from 'node:crypto';
 import { join, resolve } from 'node:path';
+import { shellWord } from '../../base/format.ts';
 import { generateToken } from '../access-token.ts';
 import type { RandomBytes } from '../access-token.ts';
 import { UsageError } from '../common/errors.ts';
@@ -8,13 +9,14 @@ import type { ValueInput } from '../kv/value-syntax.ts';
 import { initialMembersMax } from '../config/cluster-settings.ts';
 import { createCa, issueCertificate } from './certificates.ts';
 import type { KeyPair } from './certificates.ts';
-import { inGroup, membersOf, parseExtraNames, parseNodeHosts } from './hosts.ts';
+import { inGroup, membersOf, parseExtraNames, parseNodeHosts, withLogins } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 import { installScript } from './install-script.ts';
 import { inventoryFiles, SetupDirectory } from './setup-directory.ts';
 import type { Files } from './setup-directory.ts';
 import {
-  copyCertificateCommands,
+  archiveName,
+  installCommand,
   nextSteps,
   nodeConfig,
   operatorEnvironment,
@@ -58,12 +60,12 @@ export async function initCluster(request: SetupRequest): Promise<string> {
     'metrics-token': `${generateToken(randomBytes)}\n`,
   };
   const files: Record<string, string> = {
+    ...caCopies(nodes, ca.cert),
     '.gitignore': '*\n',
     'ca-key.pem': ca.key,
     'ca.pem': ca.cert,
     ...secrets,
-    'env.sh': operatorEnvironment(resolve(dir), nodes),
-    'install.sh': installScript(nodes),
+    ...scripts(dir, nodes),
     'kvorum.service': systemdUnit,
   };
   for (const node of nodes) {
@@ -117,16 +119,37 @@ export async function addHosts(request: SetupRequest): Promise<string> {
     nodes.push(node);
     directory.replace({
       ...inventoryFiles({ nodes, extraNames }),
-      'env.sh': operatorEnvironment(resolve(dir), nodes),
-      'install.sh': installScript(nodes),
+      ...scripts(dir, nodes),
     });
   }
+  directory.replace(caCopies(added, await directory.read('ca.pem')));
   const next = isNewGroup
     ? 'They form a new group, which joins the cluster once all of them run.'
     : 'A node joins the cluster when it first starts.\nIf it replaces a dead node, first add "replace: NAME" to its kvorum.yaml.';
   return `Wrote ${join(dir, 'nodes')} for ${listNodes(added)}. ${next}
 
 ${nextSteps(dir, added)}`;
+}
+
+/** Brings a directory of any release up to date. Changes no secret, certificate or setting. */
+export async function refreshScripts(request: SetupRequest): Promise<string> {
+  const { dir, san, groups, group } = request;
+  if ((san ?? groups ?? group) !== undefined)
+    throw new UsageError(
+      '--refresh changes no certificate or group; omit --san, --groups and --group',
+    );
+  const directory = new SetupDirectory(dir, request.input);
+  const { nodes: existing, retired, extraNames } = await readNodes(directory);
+  const nodes = withLogins(existing, request.hosts);
+  directory.replace({
+    ...caCopies(nodes, await directory.read('ca.pem')),
+    ...inventoryFiles({ nodes: [...nodes, ...retired], extraNames }),
+    ...scripts(dir, nodes),
+  });
+  return `Rewrote install.sh and env.sh in ${dir}. To upgrade the nodes, run:
+
+  ${installCommand(dir, '--upgrade', archiveName())}
+`;
 }
 
 export async function renewCertificates(request: SetupRequest): Promise<string> {
@@ -146,10 +169,11 @@ export async function renewCertificates(request: SetupRequest): Promise<string> 
       [join('nodes', node.name, 'cert.pem')]: cert,
     });
   }
+  directory.replace(caCopies(nodes, await directory.read('ca.pem')));
   return `Issued new keys and certificates, valid until ${await firstExpiry(directory, nodes)}.
 Copy them; a running node loads them within seconds:
 
-${copyCertificateCommands(request.dir, nodes)}`;
+${await copyCommands(directory)}`;
 }
 
 /** Creates a new CA. The old CA's key is not required, because it may be lost. */
@@ -190,9 +214,30 @@ export async function dropOldCa(request: SetupRequest): Promise<string> {
       `the certificate of ${name} is not from the new CA; run kvorum cert renew, and copy the certificates first`,
     );
   }
-  directory.replace({ 'ca.pem': ca.cert });
+  directory.replace({ 'ca.pem': ca.cert, ...caCopies(nodes, ca.cert) });
   directory.remove('old-ca-key.pem');
-  return `${join(request.dir, 'ca.pem')} holds only the current CA. Give it to every client once kvorum status reaches all nodes with it.\n`;
+  return `${join(request.dir, 'ca.pem')} holds only the current CA. Give it to every client once kvorum status reaches all nodes with it.
+This gives it to the hosts:
+
+${await copyCommands(directory)}`;
+}
+
+/** The script of release 0.4.0 cannot copy certificates. It may have been edited, so it is not replaced unasked. */
+async function copyCommands(directory: SetupDirectory): Promise<string> {
+  const script = directory.has('install.sh') ? await directory.read('install.sh') : '';
+  const refresh = script.includes('--certificates')
+    ? ''
+    : `  kvorum init --refresh --dir=${shellWord(directory.path)}\n`;
+  return `${refresh}  ${installCommand(directory.path, '--certificates')}\n`;
+}
+
+function scripts(dir: string, nodes: readonly NodeHost[]): Files {
+  return { 'env.sh': operatorEnvironment(resolve(dir), nodes), 'install.sh': installScript(nodes) };
+}
+
+/** With its copy, the command on a host can reach the nodes. */
+function caCopies(nodes: readonly NodeHost[], trusted: string): Files {
+  return Object.fromEntries(nodes.map(({ name }) => [join('nodes', name, 'ca.pem'), trusted]));
 }
 
 function requireVoterLimit(count: number, unit: 'cluster' | 'group'): void {

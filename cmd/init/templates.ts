@@ -3,16 +3,16 @@ import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { shellWord } from '../../base/format.ts';
-import { defaultPorts as ports } from '../config/settings.ts';
+import { defaultPorts as ports, hostDirectory } from '../config/settings.ts';
 import { formatAddress } from '../input/address.ts';
 import { readVersion } from '../version.ts';
 import { membersOf } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 
-/** Where a node's directory is installed on its host. */
-export const configDirectory = '/etc/kvorum';
-
 const peerOf = ({ host }: NodeHost): string => formatAddress({ host, port: ports.peer });
+
+export const endpointOf = ({ host }: NodeHost): string =>
+  `https://${formatAddress({ host, port: ports.grpc })}`;
 
 export function nodeConfig(
   node: NodeHost,
@@ -44,11 +44,11 @@ export function nodeConfig(
       'first-group': membersOf(cluster.members, undefined).map(peerOf),
     }),
     'auto-heal': true,
-    'cluster-secret-file': `${configDirectory}/cluster-secret`,
-    'admin-token-file': `${configDirectory}/admin-token`,
-    'metrics-token-file': `${configDirectory}/metrics-token`,
-    'tls-cert': `${configDirectory}/cert.pem`,
-    'tls-key': `${configDirectory}/key.pem`,
+    'cluster-secret-file': `${hostDirectory}/cluster-secret`,
+    'admin-token-file': `${hostDirectory}/admin-token`,
+    'metrics-token-file': `${hostDirectory}/metrics-token`,
+    'tls-cert': `${hostDirectory}/cert.pem`,
+    'tls-key': `${hostDirectory}/key.pem`,
   };
   return `# \`kvorum start --help\` lists all settings.\n${stringify(settings)}`;
 }
@@ -61,7 +61,7 @@ After=network-online.target
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=/usr/bin/env kvorum start --config ${configDirectory}/kvorum.yaml
+ExecStart=/usr/bin/env kvorum start --config ${hostDirectory}/kvorum.yaml
 # A node that cannot respond to /livez for this long kills itself, and is restarted.
 Environment=KVORUM_WATCHDOG_TIMEOUT=1m
 # Outside the data volume, so that a member whose volume is missing begins no second cluster.
@@ -69,7 +69,7 @@ Environment=KVORUM_BOOTSTRAP_MARKER=/var/lib/kvorum-marker/bootstrapped
 # Each further arena of glibc keeps freed memory of its own.
 Environment=MALLOC_ARENA_MAX=2
 # Optional; for the AWS_* settings of continuous backup.
-EnvironmentFile=-${configDirectory}/environment
+EnvironmentFile=-${hostDirectory}/environment
 User=kvorum
 StateDirectory=kvorum kvorum-marker
 StateDirectoryMode=0700
@@ -100,8 +100,8 @@ WantedBy=multi-user.target
 
 /** `directory` must be absolute. */
 export function operatorEnvironment(directory: string, nodes: readonly NodeHost[]): string {
-  const endpoints = nodes.map(({ host }) => `https://${formatAddress({ host, port: ports.grpc })}`);
-  return `# Source this file to administer the cluster with \`kvorum\`. \`kvorum init --add\` rewrites it.
+  const endpoints = nodes.map((node) => endpointOf(node));
+  return `# Source this file to administer the cluster with \`kvorum\`. \`kvorum init --add\` and \`--refresh\` rewrite it.
 export KVORUM_ENDPOINT=${shellWord(endpoints.join(','))}
 export KVORUM_TLS_CA=${shellWord(join(directory, 'ca.pem'))}
 export KVORUM_TOKEN_FILE=${shellWord(join(directory, 'admin-token'))}
@@ -110,8 +110,7 @@ export KVORUM_TOKEN_FILE=${shellWord(join(directory, 'admin-token'))}
 
 /** Names the ports to open, and the commands that start the `added` nodes, or else a new cluster. */
 export function nextSteps(directory: string, added: readonly NodeHost[] = []): string {
-  const archive = `kvorum-${readVersion()}-linux-${process.platform === 'linux' ? process.arch : 'x64'}.tar.gz`;
-  const install = ['sh', local(directory, 'install.sh'), archive, ...added.map(({ name }) => name)];
+  const install = installCommand(directory, archiveName(), ...added.map(({ name }) => name));
   const backup = added.length === 0 ? ['kvorum backup start s3://BUCKET/PREFIX'] : [];
   return `Open these TCP ports on each host:
 
@@ -121,28 +120,23 @@ export function nextSteps(directory: string, added: readonly NodeHost[] = []): s
 
 For backups to S3, write the AWS_* variables to ${join(directory, 'environment')}. Then install the archive over SSH:
 
-${indent([install.join(' '), `. ${local(directory, 'env.sh')}`, ...backup, 'kvorum status'])}
+${indent([install, `. ${local(directory, 'env.sh')}`, ...backup, 'kvorum status'])}
 To install the npm package instead, see docs/operations/deploy.md#install-by-hand.
 `;
 }
 
-export function copyCertificateCommands(directory: string, nodes: readonly NodeHost[]): string {
-  return indent(
-    nodes.map(
-      ({ name, host }) =>
-        `scp ${local(directory, 'nodes', name)}/*.pem ${remote(host, `${configDirectory}/`)}`,
-    ),
-  );
+export function installCommand(directory: string, ...args: readonly string[]): string {
+  return ['sh', local(directory, 'install.sh'), ...args].join(' ');
+}
+
+export function archiveName(): string {
+  return `kvorum-${readVersion()}-linux-${process.platform === 'linux' ? process.arch : 'x64'}.tar.gz`;
 }
 
 function local(...parts: readonly string[]): string {
-  // scp would parse a relative path with a colon as a host, and one with a leading dash as an option.
+  // A path with a leading dash would be taken for an option.
   const path = join(...parts);
-  return shellWord(/^(?:-|[^/]*:)/.test(path) ? `./${path}` : path);
-}
-
-function remote(host: string, path: string): string {
-  return shellWord(`root@${isIPv6(host) ? `[${host}]` : host}:${path}`);
+  return shellWord(path.startsWith('-') ? `./${path}` : path);
 }
 
 function indent(lines: readonly string[]): string {

@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import type { Clock } from '../../base/clock.ts';
 import { choiceOption } from '../common/choice-option.ts';
 import type { CommandIo } from '../common/command-io.ts';
+import { withHostDefaults } from '../common/host-defaults.ts';
 import { conflictChoices, formats, type RawExport, type RawImport } from './options.ts';
 
 const importHelp = `
@@ -57,7 +58,11 @@ export function transferCommands(deps: {
     .addHelpText('after', importHelp)
     .action(async (source: string, _: unknown, command: Command) => {
       const { runImport } = await import('./import.ts');
-      await runImport(source, command.optsWithGlobals<RawImport>(), deps);
+      await runImport(
+        source,
+        await withHostDefaults(command.optsWithGlobals<RawImport>(), deps.io),
+        deps,
+      );
     });
   const exportCommand = new Command('export')
     .description('copy entries and messages to a file that Deno can read')
@@ -72,7 +77,11 @@ export function transferCommands(deps: {
     .addHelpText('after', exportHelp)
     .action(async (target: string, _: unknown, command: Command) => {
       const { runExport } = await import('./export.ts');
-      await runExport(target, command.optsWithGlobals<RawExport>(), deps);
+      await runExport(
+        target,
+        await withHostDefaults(command.optsWithGlobals<RawExport>(), deps.io),
+        deps,
+      );
     });
   return [importCommand, exportCommand];
 }

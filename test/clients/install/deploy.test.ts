@@ -1,6 +1,6 @@
 /**
  * Follows docs/operations/deploy.md: its `sh hosts` blocks run unchanged, from the archive, on machines built from
- * namespaces. Only ssh, scp and systemctl are stubs (machines.ts). Needs haproxy, tcpdump, rclone and curl. The tests
+ * namespaces. SSH and sudo are real, and systemctl is a stub (machines.ts). Needs haproxy, tcpdump, rclone and curl. The tests
  * depend on each other and run in order.
  */
 // Runs early: it takes minutes, and other files run alongside.
@@ -152,18 +152,20 @@ test('three hosts take nine commands, backup included', () => {
 test('three hosts form a cluster whose nodes run as their own user and lack the CA key', async () => {
   let output = '';
   for (const position of firstSteps.keys()) output += await follow('Three hosts', position);
+  expect(output).toContain('The cluster is healthy.');
   const samples = Array.from(page.matchAll(/^```text\n(.*?)^```$/gms), ([, text = '']) => text);
   expect(samples).toHaveLength(2);
   for (const sample of samples) expect(output).toContain(sample);
   await waitUntil('a backup', 'find s3/backups -name "*.kvbackup" | grep -q .');
   await waitForHealth('healthy');
   await follow('Health');
+  expect(await follow('On a host')).toContain('healthy');
   expect(
     await machines.must(
       'ssh node1.example stat -c %a:%U:%G:%n /var/lib/kvorum /etc/kvorum "/etc/kvorum/*"',
     ),
   ).toBe(
-    `700:kvorum:kvorum:/var/lib/kvorum\n750:root:kvorum:/etc/kvorum\n${['admin-token', 'cert.pem', 'cluster-secret', 'environment', 'key.pem', 'kvorum.yaml', 'metrics-token'].map((name) => `${name === 'environment' ? '600:root:root' : '640:root:kvorum'}:/etc/kvorum/${name}\n`).join('')}`,
+    `700:kvorum:kvorum:/var/lib/kvorum\n750:root:kvorum:/etc/kvorum\n${['admin-token', 'ca.pem', 'cert.pem', 'cluster-secret', 'environment', 'key.pem', 'kvorum.yaml', 'metrics-token'].map((name) => `${name === 'environment' ? '600:root:root' : '640:root:kvorum'}:/etc/kvorum/${name}\n`).join('')}`,
   );
   expect(await machines.must('kvorum status')).not.toMatch(/warning/i);
 });
@@ -174,6 +176,8 @@ test('install.sh refuses bad arguments, and keeps the settings of a host when it
     ['', 'usage:'],
     ['missing', 'there is no file missing'],
     ['app.ts', 'not an archive of Kvorum'],
+    ['--upgrde *.tar.gz', 'unexpected option --upgrde'],
+    ['--force *.tar.gz', 'requires --upgrade'],
     ['*.tar.gz n1 n9', 'there is no node n9'],
   ]) {
     const { code, output } = await machines.run(`${install} ${args}`);
@@ -297,6 +301,7 @@ test('the CA is replaced while the nodes run', async () => {
   }
   await runApp();
   expect(await follow('Replace the CA', 1)).toContain('healthy');
+  await machines.must('ssh ubuntu@node4.example sudo kvorum status');
   await runApp();
 });
 

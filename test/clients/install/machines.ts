@@ -1,10 +1,10 @@
 /**
  * Linux machines built from namespaces: an operator's machine with a bridge, and hosts attached to it. None has an
- * outside route. Each has its own /etc, /opt, /usr/local and /var/lib, so it can install packages and add users. Needs root,
- * iproute2 and util-linux.
+ * outside route. Each has its own /etc, /opt, /usr, /run and /var, so it can install packages and add users. Each host
+ * runs sshd for root, and for the user `ubuntu`, who has sudo. Needs root, iproute2, util-linux, OpenSSH and sudo.
  *
- * Three programs are stubs: `ssh` enters a host's namespaces, `scp` copies into them, and `systemctl enable --now`
- * starts a unit's ExecStart as its User, with its StateDirectory and EnvironmentFile, unless it runs already.
+ * `systemctl` and `journalctl` are stubs: a unit's ExecStart runs as its User, with its StateDirectory and
+ * EnvironmentFile. `enter HOST SCRIPT` reaches a host without the network.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
@@ -14,40 +14,62 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 const stubs = {
-  ssh: `
-machine="$MACHINES/\${1#root@}"; shift
-pid=$(cat "$machine/pid")
-exec nsenter --net=/proc/$pid/ns/net --mount=/proc/$pid/ns/mnt --pid=/proc/$pid/ns/pid_for_children \\
-  env -i $(cat "$MACHINES/environment") HOME="$machine/home" sh -c "cd && $*"`,
-  scp: `
-target=\${!#}; host=\${target%%:*}; path=\${target#*:}; machine="$MACHINES/\${host#root@}"
-exec cp "\${@:1:$#-1}" "/proc/$(cat "$machine/pid")/root\${path:-$machine/home}"`,
+  enter: `
+pid=$(cat "$MACHINES/$1/pid"); shift
+exec nsenter --net=/proc/$pid/ns/net --mount=/proc/$pid/ns/mnt --pid=/proc/$pid/ns/pid_for_children sh -ec "$*"`,
+  journalctl: `
+tail -n 10 ~root/journal`,
   systemctl: `
-[ "$1 $2" = 'enable --now' ]
-field() { sed -n "s/^$1=//p" "/etc/systemd/system/$unit.service"; }
-unit=$3; user=$(field User)
-if [ -f "$HOME/service.pid" ]; then exit; fi
-variables=$(field EnvironmentFile | cut -c 2-)
-if [ -f "$variables" ]; then set -a; . "$variables"; set +a; fi
+[ "$(id -u):\${!#}" = 0:kvorum ]
+field() { sed -n "s/^$1=//p" /etc/systemd/system/kvorum.service; }
+pid=$(cat /run/service.pid 2> /dev/null) && [ -e "/proc/$pid/exe" ] || pid=0
+case $* in
+  ('show -p MainPID kvorum') echo "MainPID=$pid"; exit ;;
+  ('enable --now kvorum') [ "$pid" = 0 ] || exit 0 ;;
+  ('restart kvorum' | 'stop kvorum') [ "$pid" = 0 ] || kill "$pid"; while [ -e "/proc/$pid/exe" ]; do sleep 0.05; done ;;
+  (*) exit 1 ;;
+esac
+[ "$1" != stop ] || exit 0
+user=$(field User)
+umask 022
 (cd /var/lib && install -d -o "$user" -g "$user" -m "$(field StateDirectoryMode)" $(field StateDirectory))
 cd /
-setsid setpriv --reuid "$user" --regid "$user" --init-groups --no-new-privs $(field ExecStart) \\
-  < /dev/null >> "$HOME/journal" 2>&1 &
-echo $! > "$HOME/service.pid"`,
+setsid env -i $(cat "\${0%/bin/*}/environment" "$(field EnvironmentFile | cut -c 2-)" 2> /dev/null) \\
+  setpriv --reuid "$user" --regid "$user" --init-groups --no-new-privs $(field ExecStart) < /dev/null >> ~root/journal 2>&1 &
+echo $! > /run/service.pid`,
 };
+
+/** Both users have the strictest umask. As on Red Hat, sudo does not search /usr/local/bin. */
+const startSshd = `
+useradd --password '*' --create-home --base-dir /var/lib ubuntu
+usermod --password '*' root
+printf '%s\\n' "Defaults umask=0077, secure_path=$MACHINES/bin:/usr/sbin:/usr/bin" \\
+  'root ALL=(ALL) ALL' 'ubuntu ALL=(ALL) NOPASSWD:ALL' > /etc/sudoers
+mkdir -m 755 /run/sshd
+umask 077
+/usr/sbin/sshd -f /dev/null -h "$MACHINES/key" -o "AuthorizedKeysFile $MACHINES/key.pub" -o 'StrictModes no' \\
+  -o 'PasswordAuthentication no' -o "SetEnv PATH=$PATH" -E ~root/sshd.log`;
+
+const configureSsh = `
+ssh-keygen -q -t ed25519 -N '' -f "$MACHINES/key"
+chmod 644 "$MACHINES/key.pub"
+echo "* $(cat "$MACHINES/key.pub")" > /etc/ssh/ssh_known_hosts
+printf '%s\\n' "IdentityFile $MACHINES/key" 'BatchMode yes' 'KexAlgorithms curve25519-sha256' > /etc/ssh/ssh_config`;
 
 /** The script exits when its stdin closes, so that no machine outlives the tests. */
 const boot = `
 set -e
 mount -t tmpfs tmpfs "$0/layers"
-for directory in /etc /opt /usr/local; do
+for directory in /etc /opt /usr; do
   layer="$0/layers$directory"
   mkdir -p "$layer/upper" "$layer/work"
   mount -t overlay overlay -o "lowerdir=$directory,upperdir=$layer/upper,workdir=$layer/work" $directory
 done
-mount -t tmpfs -o mode=755 tmpfs /var/lib
+for directory in /run /var/lib /var/log /var/mail; do mount -t tmpfs -o mode=755 tmpfs $directory; done
+sed -i "s|:/root:|:$0/home:|" /etc/passwd
 mkdir -p /etc/systemd/system
 printf %s "$1" > /etc/hosts
+echo "127.0.1.1 $(hostname)" >> /etc/hosts
 : > /etc/resolv.conf
 ip link set lo up
 echo booted
@@ -85,13 +107,15 @@ export class Machines {
       writeFileSync(join(this.bin, name), `#!/bin/bash\nset -e${script}\n`, { mode: 0o755 });
     }
     const variables = Object.entries(this.#environment).map((pair) => pair.join('='));
-    writeFileSync(join(this.#directory, 'environment'), variables.join('\n'));
+    writeFileSync(join(this.#directory, 'environment'), `${variables.join('\n')}\n`);
+    writeFileSync(join(this.#directory, 'start-sshd'), startSshd);
     const hostsFile = [
       '127.0.0.1 localhost\n',
       ...this.#hosts.map((host) => `${this.addressOf(host)} ${host}\n`),
     ].join('');
     await this.#boot('operator', [], hostsFile);
     const commands = [
+      configureSsh,
       'ip link add name br0 up type bridge',
       'ip address add 10.77.0.100/24 dev br0',
     ];
@@ -104,7 +128,7 @@ export class Machines {
       commands.push(
         `ip link add name port${index} type veth peer name eth0 netns ${pid}`,
         `ip link set port${index} master br0 up`,
-        `ssh ${host} 'ip address add ${this.addressOf(host)}/24 dev eth0 && ip link set eth0 up'`,
+        `enter ${host} 'ip address add ${this.addressOf(host)}/24 dev eth0; ip link set eth0 up; . $MACHINES/start-sshd'`,
       );
     }
     await this.must(commands.join('\n'));
@@ -156,7 +180,7 @@ export class Machines {
   /** Simulates a power loss: the link goes down before the service is killed, so that no peer or client is notified. */
   async cutPower(host: string): Promise<void> {
     await this.must(
-      `ip link set port${this.#hosts.indexOf(host)} down; ssh ${host} 'kill -9 $(cat service.pid) && rm service.pid'`,
+      `ip link set port${this.#hosts.indexOf(host)} down; enter ${host} 'kill -9 $(cat /run/service.pid); rm /run/service.pid'`,
     );
   }
 

@@ -20,12 +20,25 @@ test('hosts are normalized', () => {
   ]);
 });
 
+test('a host may have a user for SSH', () => {
+  expect(parseNodeHosts(['ubuntu@A', 'db=ada@corp.example@[fd00::2]', 'root@c'])).toEqual([
+    { name: 'n1', host: 'a', user: 'ubuntu' },
+    { name: 'db', host: 'fd00::2', user: 'ada@corp.example' },
+    { name: 'n2', host: 'c' },
+  ]);
+});
+
 test.each([
   ['', 'at least one host is required'],
   ['a:4514', 'without a port'],
   ['[fd00::1]:4514', 'without a port'],
   ['https://a', 'not a URL'],
-  ['root@a', 'without a user'],
+  ['@a', 'a user name must be'],
+  ['-oProxyCommand@a', 'a user name must be'],
+  ['a b@c', 'a user name must be'],
+  ['ubuntu@', 'not a host name'],
+  ['ssh://ubuntu@a', 'not a URL'],
+  ['ubuntu@a,root@a', 'already the host of n1'],
   ['10.0.0.256', 'not a valid IPv4 address'],
   ['010.0.0.1', 'not a valid IPv4 address'],
   ['0x7f.1', 'not a host name'],
@@ -49,7 +62,7 @@ test.each([
 });
 
 test('all invalid hosts are reported together', () => {
-  expect(() => parse('a:1', 'good', 'root@b')).toThrow(/"a:1".*\n.*"root@b"/);
+  expect(() => parse('a:1', 'good', '@b')).toThrow(/"a:1".*\n.*"@b"/);
   expect(() => parseExtraNames(['*.com', 'a:443'])).toThrow(/"\*.com".*\n.*"a:443"/);
 });
 

@@ -221,6 +221,7 @@ test.each([true, false])(
     await kvorum('cert', 'drop-old-ca');
     expect(await handshake('n1', 'a')).toBe('trusted');
     expect(read('ca.pem')).not.toContain(oldCa.trim());
+    expect(read('nodes', 'n1', 'ca.pem')).toBe(read('ca.pem'));
     expect(paths()).not.toContain('old-ca-key.pem');
   },
 );
@@ -250,23 +251,84 @@ test.each(['utf8', 'utf16le'] as const)(
   },
 );
 
-test('install.sh waits for a group that joins after the first group is healthy', async () => {
-  await kvorum('init', 'a.invalid,b.invalid', '--groups=2');
+test('--refresh rewrites the scripts and the users, and keeps everything else', async () => {
+  await kvorum('init', 'ubuntu@a', 'ubuntu@b', 'c');
+  await kvorum('init', '--add', 'admin@d');
+  const before = snapshot();
+  expect(before['nodes/n4/ca.pem']).toBe(read('ca.pem'));
+  // As release 0.4.0 leaves it.
+  writeFileSync(join(dir, 'install.sh'), 'an older script');
+  rmSync(join(dir, 'nodes/n1/ca.pem'));
+  expect(await kvorum('init', '--refresh')).toMatchObject({ code: 0 });
+  expect(snapshot()).toEqual(before);
+  await expectRefused(['init', '--refresh', 'ubuntu@e'], 'no node is on e');
+  await expectRefused(['init', '--refresh', 'a'], 'expected USER@HOST');
+  await expectRefused(['init', '--refresh', '--add', 'e'], 'cannot be used with');
+  await expectRefused(['init', '--refresh', '--san', 'e'], 'omit --san');
+  await kvorum('init', '--refresh', 'root@a', 'ada@c');
+  expect(read('install.sh').match(/(?<=\) user=)\w+/g)).toEqual(['root', 'ubuntu', 'ada', 'admin']);
+  writeFileSync(join(dir, 'install.sh'), 'an older script');
+  expect((await kvorum('cert', 'renew')).output).toContain('kvorum init --refresh');
+});
+
+/** Runs install.sh with stubs. Each sleep adds 10 s to the date. The last line of the output is the exit code. */
+function runInstall(args: string, { kvorum: command, sleep = '' }: Record<string, string>): string {
   const stubs = {
-    ssh: 'cat > /dev/null',
-    sleep: 'echo waiting; echo "n2    leader" >> status',
-    kvorum: 'cat status',
+    ssh: `cat > /dev/null
+      case \${2##*kvorum-install } in
+        (check*) echo other > "$1"; echo installed x86_64 ;;
+        (unpack*) echo /opt/new ;;
+        (state*) cat "$1" ;;
+        (restart*) echo current > "$1"; echo restarted ;;
+      esac`,
+    sleep: `echo $(($(cat now) + 10)) > now; ${sleep}`,
+    date: 'cat now',
+    kvorum: command,
   };
   for (const [name, script] of Object.entries(stubs))
     writeFileSync(join(parent, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  writeFileSync(join(parent, 'status'), 'cluster 1234  healthy\nn1    leader\n');
-  const script = 'mkdir kvorum-1; tar -czf archive kvorum-1; sh "$0/install.sh" archive';
-  const output = execFileSync('sh', ['-ec', script, dir], {
+  const script = `echo 0 > now; mkdir -p kvorum-1; tar -czf archive kvorum-1; sh "$0/install.sh" ${args} 2>&1; echo $?`;
+  return execFileSync('sh', ['-c', script, dir], {
     cwd: parent,
     env: { PATH: `${parent}:/usr/bin:/bin` },
     encoding: 'utf8',
   });
-  expect(output).toContain('b.invalid\nwaiting\nThe cluster is healthy.\n');
+}
+
+test('install.sh waits for a group that joins after the first group is healthy', async () => {
+  await kvorum('init', 'a.invalid,b.invalid', '--groups=2');
+  writeFileSync(join(parent, 'status'), 'cluster 1234  healthy\nn1  leader  ok  0\n');
+  const sleep = '[ $(cat now) -lt 30 ] || echo "n2  leader  ok  0" >> status';
+  expect(runInstall('archive', { kvorum: 'cat status', sleep })).toMatch(
+    /\nwaiting for n2 on b.invalid\nThe cluster is healthy.\n0\n$/,
+  );
+});
+
+test('install.sh names the host that a new cluster lacks', async () => {
+  await kvorum('init', 'a.invalid,b.invalid,c.invalid');
+  const command = `case $* in (*b.invalid*) echo no node responded ;; (*) echo no node serves yet ;; esac; exit 6`;
+  expect(runInstall('archive', { kvorum: command })).toMatch(
+    /\nwaiting for n2 on b.invalid\n.*error: gave up waiting for n2 on b.invalid;.*\n1\n$/s,
+  );
+});
+
+test('install.sh upgrades group by group, and pauses writes only with --force', async () => {
+  await kvorum('init', 'a.invalid,b.invalid,c.invalid,d.invalid', '--groups=2');
+  const rows = [
+    'n1  eu  leader  ok  0',
+    'n2  eu  replica  ok  0',
+    'n3  leader  ok  0',
+    'n4  follower  ok  0',
+  ];
+  const command = `case $1 in (status) echo '${rows.join('\n')}' ;; (members) echo '"role":"leader"' ;; esac`;
+  const restarts = /^n\d(?=: restarting)|^error: .*|^\d$/gm;
+  expect(runInstall('--upgrade archive', { kvorum: command }).match(restarts)).toEqual([
+    'n2',
+    expect.stringContaining('n1 was not restarted: with fewer than three voters'),
+    '1',
+  ]);
+  const forced = runInstall('archive --upgrade --force', { kvorum: command });
+  expect(forced.match(restarts)).toEqual(['n2', 'n1', 'n4', 'n3', '0']);
 });
 
 test('groups share the secret and the CA, and each bootstraps or joins its own members', async () => {
