@@ -417,7 +417,13 @@ function readError(path: string, cause: unknown): Error {
 function ioError(verb: string, path: string, cause: unknown): IoError {
   const reason = reasonOf(cause);
   const isFull = codeOf(cause) === 'ENOSPC';
-  const advice = isFull ? ' The disk is full: free some space, then start the node again.' : '';
+  const cannotSync =
+    verb === 'sync' && ['EINVAL', 'ENOTSUP', 'ENOSYS'].includes(String(codeOf(cause)));
+  const advice = isFull
+    ? ' The disk is full: free some space, then start the node again.'
+    : cannotSync
+      ? ' The data directory needs a local file system that can sync files and directories.'
+      : '';
   return new IoError(`cannot ${verb} ${path}: ${reason}.${advice}`, {
     path,
     cause,

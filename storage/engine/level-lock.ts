@@ -7,7 +7,8 @@ import type { ClassicLevel as Level } from 'classic-level';
 import { codeOf } from '../../base/errors.ts';
 import { isError } from '../../base/realms.ts';
 import type { Disk } from '../disk/disk.ts';
-import { IoError, LockedError } from '../errors.ts';
+import { IoError } from '../errors.ts';
+import { lockFailure } from './level-errors.ts';
 import { loadLevel } from './load-level.ts';
 
 /**
@@ -27,7 +28,7 @@ export async function lockByLevel(path: string, disk: Disk): Promise<() => Promi
     failure = await tryOpen(level);
   }
   if (failure === undefined) return async () => await level.close();
-  throw lockFailure(path, failure);
+  throw explain(path, failure);
 }
 
 /** Rejects with `LockedError` if the LevelDB in `path` is open elsewhere. Does not touch its data. */
@@ -37,7 +38,7 @@ export async function requireLevelClosed(path: string): Promise<void> {
   const failure = await tryOpen(
     new ClassicLevel(path, { createIfMissing: false, errorIfExists: true }),
   );
-  if (failure !== undefined && isLocked(failure)) throw lockFailure(path, failure);
+  if (failure !== undefined && isLocked(failure)) throw explain(path, failure);
 }
 
 async function tryOpen(level: Level): Promise<Error | undefined> {
@@ -54,8 +55,8 @@ function isLocked(failure: Error): boolean {
   return codeOf(failure) === 'LEVEL_LOCKED';
 }
 
-function lockFailure(path: string, cause: Error): Error {
+function explain(path: string, cause: Error): Error {
   return isLocked(cause)
-    ? new LockedError(`${path} is open in another process, or elsewhere in this one`, { cause })
+    ? lockFailure(path, cause, `${path} is open in another process, or elsewhere in this one`)
     : new IoError(`cannot lock ${path}: ${cause.message}`, { path, cause });
 }

@@ -570,7 +570,7 @@ const foreignMatches: Readonly<Record<string, readonly [count: number, source: s
   'cmd/common/usage-errors.ts': [2, 'commander'],
   'storage/backup/format/encryption.ts': [1, 'age'],
   'storage/disk/no-space.ts': [1, 'Node.js and LevelDB'],
-  'storage/engine/level-errors.ts': [1, 'LevelDB'],
+  'storage/engine/level-errors.ts': [2, 'LevelDB'],
   'storage/kv/validation/record-checks.ts': [1, 'the character set of a stored text'],
   'storage/kv/schedule/cron.ts': [1, 'croner'],
   'tools/transfer/ndjson/reader.ts': [1, 'V8'],

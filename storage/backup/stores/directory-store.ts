@@ -217,7 +217,11 @@ export function ignoreMissing(error: unknown): undefined {
 export function explain(error: unknown, what: string): unknown {
   const code = systemCodeOf(error);
   if (code === undefined) return error;
-  const message = `${what}: ${briefReasonOf(error)}`;
+  const isSync =
+    isError(error) && 'syscall' in error && /^f(?:data)?sync$/.test(String(error.syscall));
+  const cannotSync = isSync && (code === 'EINVAL' || code === 'ENOTSUP' || code === 'ENOSYS');
+  const advice = cannotSync ? '; choose a file system that can sync files and directories' : '';
+  const message = `${what}: ${briefReasonOf(error)}${advice}`;
   if (code === 'ENOENT') return new BackupError('NOT_FOUND', message, error);
   const isFull = code === 'ENOSPC' || code === 'EDQUOT';
   return new BackupError(isFull ? 'DISK_FULL' : 'IO', message, error);
