@@ -31,7 +31,7 @@ export async function setIssuer(
   const { findKeysUrl, readKeySetFile } = await import('./key-file.ts');
   const source =
     options.keys === undefined
-      ? { keysUrl: options.keysUrl ?? (await findKeysUrl(name, clock)) }
+      ? { keysUrl: options.keysUrl ?? (await findKeysUrl(name, clock, io.environment)) }
       : { keys: await readKeySetFile(options.keys, io) };
   onSending('issuers');
   const { keyIds } = await client.signingKeys.setIssuer({

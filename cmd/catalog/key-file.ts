@@ -3,6 +3,7 @@ import { InvalidRequestError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { reasonOf } from '../../base/errors.ts';
 import { discoverKeysUrl, readKeySet, readSigningKey } from '../../rpc/index.ts';
+import type { CommandIo } from '../common/command-io.ts';
 import { UsageError } from '../common/errors.ts';
 import { readTextFile, type FileInput } from '../input/text.ts';
 
@@ -22,8 +23,12 @@ export async function readKeySetFile(path: string, input: FileInput): Promise<st
   return `{"keys":[${keys.map(({ id, publicKey }) => `{"kid":${JSON.stringify(id)},${publicKey.slice(1)}`).join()}]}`;
 }
 
-export async function findKeysUrl(issuer: string, clock: Clock): Promise<string> {
-  return await discoverKeysUrl(issuer, clock).catch((cause: unknown) => {
+export async function findKeysUrl(
+  issuer: string,
+  clock: Clock,
+  environment: CommandIo['environment'],
+): Promise<string> {
+  return await discoverKeysUrl(issuer, clock, environment).catch((cause: unknown) => {
     throw new UsageError(
       `${reasonOf(cause)} (without OpenID discovery, give --keys-url or --keys)`,
       { cause },

@@ -34,6 +34,7 @@ export type NodeAccessDeps = {
   readonly random: Random;
   readonly logger: Logger;
   readonly opened: OpenResources;
+  readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   /** Each warns while it meets nodes of another cluster. */
   readonly otherClusters: readonly { readonly warning: NodeWarning | undefined }[];
 };
@@ -50,7 +51,7 @@ export type NodeAccess = {
 
 export function startAccess(
   config: NodeConfig,
-  { parts, clock, random, logger, opened, otherClusters }: NodeAccessDeps,
+  { parts, clock, random, logger, opened, otherClusters, environment }: NodeAccessDeps,
 ): NodeAccess {
   const { clusterId, gateway } = parts;
   const reads = (): CatalogReads => parts.stores.stateMachine.catalog;
@@ -58,6 +59,7 @@ export function startAccess(
     gateway,
     clock,
     random,
+    environment,
     get clusterId() {
       return asClusterId(parts.groups.routing.publicClusterId);
     },
@@ -94,7 +96,7 @@ export function startAccess(
     catalog: reads,
     clock,
     logger,
-    fetchKeys: async (url) => await fetchKeySet(url, clock),
+    fetchKeys: async (url) => await fetchKeySet(url, clock, environment),
     write: async (command, deadline) => await parts.groups.catalog.write(command, deadline),
     isInCharge: () => parts.node.leaderTerm !== undefined && reads().directory.isAuthority,
   });

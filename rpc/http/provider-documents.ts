@@ -1,4 +1,4 @@
-/** Fetches what an identity provider publishes (U-6). The functions reject with `InvalidRequestError`. */
+/** Fetches what an identity provider publishes (U-6), through the proxy that `environment` names. The functions reject with `InvalidRequestError`. */
 import { InvalidRequestError } from '../../api/index.ts';
 import { validateKeysUrl, type PublicSigningKey } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -6,19 +6,29 @@ import { reasonOf } from '../../base/errors.ts';
 import { isError, toObject } from '../../base/realms.ts';
 import { keySetCharactersMax, readKeySet } from '../codec/signing-key-codec.ts';
 
+type Environment = Readonly<Record<string, string | undefined>>;
+
 /** Below the default deadline of a call, so that the caller learns the cause. */
 const fetchMsMax = 5000;
 
-export async function fetchKeySet(url: string, clock: Clock): Promise<PublicSigningKey[]> {
-  return await fetchDocument(url, clock, readKeySet);
+export async function fetchKeySet(
+  url: string,
+  clock: Clock,
+  environment: Environment = {},
+): Promise<PublicSigningKey[]> {
+  return await fetchDocument(url, { clock, environment }, readKeySet);
 }
 
 /** Returns the URL of the issuer's key set, by OpenID Connect Discovery. */
-export async function discoverKeysUrl(issuer: string, clock: Clock): Promise<string> {
+export async function discoverKeysUrl(
+  issuer: string,
+  clock: Clock,
+  environment: Environment = {},
+): Promise<string> {
   const url = `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
   if (validateKeysUrl(url) !== undefined)
     throw new InvalidRequestError('The issuer is not a URL that begins with https://.');
-  return await fetchDocument(url, clock, (text) => {
+  return await fetchDocument(url, { clock, environment }, (text) => {
     const {
       issuer: stated,
       jwks_uri: keysUrl,
@@ -34,7 +44,7 @@ export async function discoverKeysUrl(issuer: string, clock: Clock): Promise<str
 
 async function fetchDocument<Result>(
   url: string,
-  clock: Clock,
+  { clock, environment }: { readonly clock: Clock; readonly environment: Environment },
   read: (text: string) => Result,
 ): Promise<Result> {
   const abort = new AbortController();
@@ -42,14 +52,15 @@ async function fetchDocument<Result>(
     abort.abort(new Error(`no complete response within ${fetchMsMax} ms`)),
   );
   try {
-    const { status, body } = await fetch(url, { redirect: 'manual', signal: abort.signal });
+    const { download } = await import('../../net/proxy/index.ts');
+    const { status, body } = await download(url, environment, abort.signal);
     if (status !== 200 || body === null)
       throw new Error(
         `HTTP status ${status}${status >= 300 && status < 400 ? ', and redirects are not followed' : ''}`,
       );
     const chunks: Uint8Array[] = [];
     let bytes = 0;
-    for await (const chunk of body as AsyncIterable<Uint8Array>) {
+    for await (const chunk of body) {
       bytes += chunk.length;
       if (bytes > keySetCharactersMax)
         throw new Error(`the response has over ${keySetCharactersMax} bytes`);
@@ -59,7 +70,9 @@ async function fetchDocument<Result>(
   } catch (error) {
     // The message of `fetch` itself is only "fetch failed".
     const cause = isError(error) && isError(error.cause) ? error.cause : error;
-    throw new InvalidRequestError(`Cannot use ${url}: ${reasonOf(cause)}`);
+    throw new InvalidRequestError(
+      `Cannot use ${url}: ${reasonOf(abort.signal.aborted ? abort.signal.reason : cause)}`,
+    );
   } finally {
     timer.cancel();
     abort.abort();

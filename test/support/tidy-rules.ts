@@ -31,7 +31,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'api/indexed-fields',
     'api/model',
   ],
-  'storage/backup': ['storage', 'raft', 'base', 'api/model'],
+  'storage/backup': ['net', 'storage', 'raft', 'base', 'api/model'],
   'storage/backup/continuous': ['storage/backup', 'base', 'api', 'api/model', 'storage', 'raft'],
   api: ['protos', 'protos/gen', 'base', 'api/model'],
   'api/model': ['base', 'protos/gen'],
@@ -283,7 +283,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   // crypto only to hash: applying must be deterministic.
   'storage/kv': ['crypto', 'zlib'],
   'storage/backup': ['crypto', 'fs', 'path', 'stream', 'tls', 'util', 'zlib'],
-  net: ['crypto', 'dns', 'events', 'net', 'tls'],
+  net: ['crypto', 'dns', 'events', 'http', 'https', 'net', 'stream', 'tls'],
   service: ['crypto'],
   rpc: ['crypto', 'net', 'tls'],
   'verify/sim': ['crypto', 'path', 'v8', 'zlib'],

@@ -75,6 +75,8 @@ export type CatalogServiceDeps = {
   readonly catalog: () => CatalogReads;
   /** Absent: listings have no usage. */
   readonly usage?: DatabaseUsage;
+  /** Names the proxy for key sets. */
+  readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 };
 
 /** What this node knows of each database, by its number. */
@@ -115,7 +117,7 @@ export class CatalogService {
     this.signingKeys = new SigningKeyService(keyDeps);
     this.issuers = new IssuerService({
       ...keyDeps,
-      fetchKeys: async (url) => await fetchKeySet(url, deps.clock),
+      fetchKeys: async (url) => await fetchKeySet(url, deps.clock, deps.environment),
     });
   }
 

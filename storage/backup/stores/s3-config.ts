@@ -1,8 +1,9 @@
-/** Configures the S3 client from the `AWS_*` variables. */
+/** Configures the S3 client from the `AWS_*` and proxy variables. */
 import { readFile } from 'node:fs/promises';
 import { rootCertificates } from 'node:tls';
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import { reasonOf } from '../../../base/errors.ts';
+import { createAgents, keepGlobalAgentDirect, namesProxy } from '../../../net/proxy/index.ts';
 import { BackupError } from '../errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -27,9 +28,12 @@ export async function configOf(
   const [accessKeyId, secretAccessKey] = [find('ACCESS_KEY_ID'), find('SECRET_ACCESS_KEY')];
   const sessionToken = find('SESSION_TOKEN');
   const bundle = find('CA_BUNDLE');
-  const trust = bundle !== undefined && {
-    httpsAgent: { ca: await readAuthorities(bundle, environment) },
-  };
+  const ca = bundle === undefined ? undefined : await readAuthorities(bundle, environment);
+  // Given only an agent's options, the client would ignore them for a large request.
+  const agents =
+    (ca !== undefined || namesProxy(environment)) &&
+    createAgents(environment, { keepAlive: true, ...(ca !== undefined && { ca }) });
+  keepGlobalAgentDirect();
   return {
     ...(endpoint !== undefined && { endpoint }),
     forcePathStyle: usesPathStyle(find('S3_ADDRESSING_STYLE')?.toLowerCase() ?? 'auto', endpoint),
@@ -47,7 +51,9 @@ export async function configOf(
     // Not every store knows the newer checksums. All know Content-MD5.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
-    requestHandler: { connectionTimeout: connectMs, socketTimeout: silenceMs, ...trust },
+    requestHandler: { connectionTimeout: connectMs, socketTimeout: silenceMs, ...agents },
+    // This header fixes a request's first line before an agent can address the request to a proxy.
+    ...(agents && { expectContinueHeader: false }),
   };
 }
 

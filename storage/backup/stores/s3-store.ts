@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { S3, S3ServiceException } from '@aws-sdk/client-s3';
 import type { ListObjectsV2Request } from '@aws-sdk/client-s3';
 import { reasonOf } from '../../../base/errors.ts';
-import { isError } from '../../../base/realms.ts';
+import { isError, toObject } from '../../../base/realms.ts';
 import { BackupError } from '../errors.ts';
 import { ByteReader } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
@@ -210,9 +210,16 @@ function explain(error: unknown, what: string): BackupError {
   const advice = 'check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
   if (isError(error) && error.name === 'CredentialsProviderError')
     return new BackupError('PERMISSION_DENIED', `${what}: found no credentials; ${advice}`, error);
+  const { $metadata }: { readonly $metadata?: unknown } = toObject(error);
+  if (Reflect.get(toObject($metadata), 'httpStatusCode') === 407) {
+    const problem = 'the proxy of HTTP_PROXY refused with status 407; check its user and password';
+    return new BackupError('UNAVAILABLE', `${what}: ${problem}`, error);
+  }
   if (!(error instanceof S3ServiceException)) {
     // A host with several addresses fails with one error for each, and no message.
-    const reason = reasonOf(error instanceof AggregateError ? error.errors[0] : error);
+    const reason = reasonOf(
+      error instanceof AggregateError && !error.message ? error.errors[0] : error,
+    );
     return new BackupError('UNAVAILABLE', `${what}: ${reason.split('\n')[0] ?? ''}`, error);
   }
   const status = error.$metadata.httpStatusCode ?? 500;
