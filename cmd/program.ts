@@ -27,7 +27,8 @@ import {
   requireTextOutput,
 } from './common/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from './common/global-options.ts';
-import { needsSudo, readHostDefaults, withHostDefaults } from './common/host-defaults.ts';
+import { needsSudo, withHostDefaults } from './common/host-defaults.ts';
+import type { HostDefaults } from './common/host-defaults.ts';
 import { indexCommand } from './index/index-commands.ts';
 import { decodeStoredKey } from './kv/key-syntax.ts';
 import { kvCommand } from './kv/kv-commands.ts';
@@ -337,12 +338,12 @@ class ProgramRun {
   readonly #run: Run = async (command, action, { onInterrupt, makesToken = false } = {}) => {
     const { io, clock, openClient } = this.#deps;
     const raw = command.optsWithGlobals<RawGlobalOptions>();
-    const { tokenFile: givenFile, ...connection } = raw;
-    const given = makesToken ? connection : raw;
-    const { tokenFile = makesToken ? undefined : givenFile, ...host } = isOffline(command)
-      ? {}
-      : await readHostDefaults(given, io);
-    const offline = this.#offlineContext(command, { ...raw, ...host });
+    const { tokenFile: _, ...withoutToken } = raw;
+    const given: HostDefaults = makesToken ? withoutToken : raw;
+    const { tokenFile, ...connection } = isOffline(command)
+      ? given
+      : await withHostDefaults(given, io);
+    const offline = this.#offlineContext(command, { ...raw, ...connection });
     const { options } = offline;
     const { endpoints, timeoutMs, database, caFile } = options;
     this.makesToken = makesToken;

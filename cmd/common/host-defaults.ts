@@ -14,15 +14,21 @@ type Io = Pick<CommandIo, 'environment' | 'readFile' | 'canConnect'>;
 
 const configPath = `${hostDirectory}/kvorum.yaml`;
 const caPath = `${hostDirectory}/ca.pem`;
+const variables = ['KVORUM_ENDPOINT', 'KVORUM_TLS_CA', 'KVORUM_TOKEN_FILE', 'DENO_KV_ACCESS_TOKEN'];
+
+/** A caller who names an endpoint, a CA or a token may mean another cluster, such as a salvaged node on this host. */
+function hasChosen({ endpoint, tlsCa, tokenFile }: HostDefaults, { environment }: Io): boolean {
+  return [endpoint, tlsCa, tokenFile, ...variables.map((name) => environment[name])].some(
+    (value) => value !== undefined,
+  );
+}
 
 /**
- * Returns the options that neither `given` nor a variable sets. It returns none if the caller chose an endpoint, so that
- * the token goes to no other cluster; if the caller may not read the node's settings; or if the node has no TLS, because
- * the usual defaults may then reach it.
+ * Returns no options if the caller has chosen any, or may not read the node's settings. The same goes for a node without
+ * TLS, which the usual defaults may reach.
  */
 export async function readHostDefaults(given: HostDefaults, io: Io): Promise<HostDefaults> {
-  const { environment } = io;
-  if ((given.endpoint ?? environment['KVORUM_ENDPOINT']) !== undefined) return {};
+  if (hasChosen(given, io)) return {};
   const text = await readTextFile(configPath, io).catch(() => undefined);
   if (text === undefined) return {};
   const { settings } = parseConfigFile(
@@ -42,16 +48,13 @@ export async function readHostDefaults(given: HostDefaults, io: Io): Promise<Hos
     ? []
     : peersOf(`${read('initial-cluster')},${read('join')}`, port);
   const endpoints = [own.value, ...others].map((address) => `https://${formatAddress(address)}`);
-  const hasCa = (given.tlsCa ?? environment['KVORUM_TLS_CA']) !== undefined;
-  const hasToken =
-    (given.tokenFile ?? environment['KVORUM_TOKEN_FILE'] ?? environment['DENO_KV_ACCESS_TOKEN']) !==
-    undefined;
+  // A certificate from a public CA needs no file.
+  const hasCa = await readTextFile(caPath, io).then(Boolean, () => false);
   const tokenFile = read('admin-token-file');
   return {
     endpoint: [...new Set(endpoints)].join(','),
-    // A certificate from a public CA needs no file.
-    ...(!hasCa && (await readTextFile(caPath, io).then(Boolean, () => false)) && { tlsCa: caPath }),
-    ...(!hasToken && tokenFile !== '' && { tokenFile }),
+    ...(hasCa && { tlsCa: caPath }),
+    ...(tokenFile !== '' && { tokenFile }),
   };
 }
 
@@ -62,7 +65,7 @@ export async function withHostDefaults<Raw extends HostDefaults>(given: Raw, io:
 
 /** Whether the command would have had the host's defaults under sudo. */
 export async function needsSudo(given: HostDefaults, io: Io): Promise<boolean> {
-  if ((given.endpoint ?? io.environment['KVORUM_ENDPOINT']) !== undefined) return false;
+  if (hasChosen(given, io)) return false;
   return await readTextFile(configPath, io).then(
     () => false,
     (error: unknown) => isError(error) && codeOf(error.cause) === 'EACCES',

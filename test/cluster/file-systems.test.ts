@@ -17,7 +17,7 @@ const failLock = (errno: string): string => `
   int fcntl64(int descriptor, int command, void *argument) { return fcntl(descriptor, command, argument); }`;
 const failSync = 'int fsync(int descriptor) { errno = EINVAL; return -1; }';
 
-test.skipIf(isMissing('cc', 'cc', ['--version'])).each([
+test.skipIf(isMissing('gcc libc6-dev', 'cc', ['--version'])).each([
   ['locks', failLock('ENOLCK'), /No locks available.*supports file locks/],
   ['the call for locks', failLock('ENOSYS'), /supports file locks/],
   ['a free lock', failLock('EAGAIN'), /another process/],

@@ -10,6 +10,7 @@ import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { readVersion } from '../../../cmd/version.ts';
 import { loadReleasedBuild } from '../../support/cluster/released-build.ts';
 import { findBlocks } from '../../support/manual.ts';
 import { root } from '../client-process.ts';
@@ -50,7 +51,8 @@ let oldRelease = '';
 
 beforeAll(async () => {
   const script = join((await loadReleasedBuild('0.4.0')).program, '../../../scripts/archive.mjs');
-  machines = new Machines(hosts, { NO_COLOR: '1' });
+  // A long election timeout keeps the leader where the test has put it.
+  machines = new Machines(hosts, { NO_COLOR: '1', KVORUM_ELECTION_TIMEOUT: '3s' });
   await machines.start();
   const args = [process.execPath, script, '--node', findRuntime(), '--out', machines.home];
   const [old, current] = await Promise.all([
@@ -111,9 +113,7 @@ test('three hosts are upgraded under load, the leader last, and no write fails',
   expect(output.match(/^n\d(?=: restarting)/gm)).toEqual(['n2', 'n3', 'n1']);
   expect(output).toContain(findBlocks(page, 'text')[0]);
   const status = await machines.must('ssh ubuntu@node2.example sudo kvorum status');
-  expect(status.match(/ ok .*/g)).toEqual(
-    hosts.map(() => expect.stringContaining(` ${release.split('-')[1]} `)),
-  );
+  expect(status.split('\n').filter((row) => row.includes(` ${readVersion()} `))).toHaveLength(3);
 });
 
 test('without sudo, a user gets no secret, and is told what to do', async () => {

@@ -25,11 +25,11 @@ test.each([
   [{}, {}, { endpoint, tlsCa, tokenFile }],
   [{ endpoint: 'other' }, {}, {}],
   [{}, { KVORUM_ENDPOINT: 'other' }, {}],
-  [{ tlsCa: 'own' }, {}, { endpoint, tokenFile }],
-  [{}, { KVORUM_TLS_CA: '' }, { endpoint, tokenFile }],
-  [{ tokenFile: 'own' }, {}, { endpoint, tlsCa }],
-  [{}, { KVORUM_TOKEN_FILE: '' }, { endpoint, tlsCa }],
-  [{}, { DENO_KV_ACCESS_TOKEN: 'own' }, { endpoint, tlsCa }],
+  [{ tlsCa: 'own' }, {}, {}],
+  [{}, { KVORUM_TLS_CA: '' }, {}],
+  [{ tokenFile: 'own' }, {}, {}],
+  [{}, { KVORUM_TOKEN_FILE: '' }, {}],
+  [{}, { DENO_KV_ACCESS_TOKEN: 'own' }, {}],
 ])('with the flags %j and the variables %j, a host adds %j', async (given, variables, added) => {
   const io = hostWith();
   io.environment = variables;
