@@ -1,14 +1,13 @@
 /** Reads the SQLite file of Deno's local KV and of denokv, as one snapshot and without changing it. */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
-import Sqlite from 'libsql';
 import { isCount } from '../../../base/brand.ts';
 import { viewAt } from '../../../base/bytes.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { invalidSource, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
 import type { Entry, Item, Message, Notes, Pages } from '../item.ts';
+import { attached, SqliteFile } from './file.ts';
 import { checkReplica } from './replica.ts';
 import { namedQueues, orderedQueues, schemaVersion } from './schema.ts';
 import { versionstampBytes } from '../../../api/model/index.ts';
@@ -17,14 +16,13 @@ import { versionstampBytes } from '../../../api/model/index.ts';
 const fetchedEntries = 250;
 const pageItemsMax = 500;
 const pageBytesMax = 1024 * 1024;
-const busyTimeoutMs = 5000;
 const notBlobs = 'a key or value in the table kv is not a blob';
 
 type Row = readonly unknown[];
 
 export class SqliteReader {
   readonly #path: string;
-  readonly #database: Sqlite.Database;
+  readonly #database: SqliteFile;
   readonly #tables: ReadonlySet<unknown>;
   readonly #version: number;
   /** Set if the file is read without locks. */
@@ -32,31 +30,35 @@ export class SqliteReader {
 
   /** Throws `TransferError`. */
   constructor(path: string, notes: Notes) {
+    let database: SqliteFile | undefined;
     try {
       this.#path = realpathSync(path);
       // Without a log, no program has the file open. Locking it would create a log and leave that behind.
       const hasLog = ['-wal', '-journal'].some((suffix) => existsSync(this.#path + suffix));
       this.#modified = hasLog ? undefined : this.#modification();
-      const url = `${pathToFileURL(this.#path).href}?mode=ro${hasLog ? '' : '&immutable=1'}`;
-      this.#database = new Sqlite(url);
-      this.#database.exec(`pragma busy_timeout = ${busyTimeoutMs}; begin`);
-      const tables = this.#rows(`select name from sqlite_master where type in ('table', 'view')`);
+      database = new SqliteFile(this.#path, `?mode=ro${hasLog ? '' : '&immutable=1'}`);
+      this.#database = database;
+      database.exec('begin');
+      const tables = database.rows(
+        `select name from ${attached}.sqlite_master where type in ('table', 'view')`,
+      );
       this.#tables = new Set(Array.from(tables, ([name]) => name));
       if (!this.#tables.has('kv') || !this.#tables.has('migration_state')) {
         throw invalidSource(
           'it is a SQLite file, but has no tables of Deno KV; if it is a copy, copy its -wal file too',
         );
       }
-      const [[version] = []] = this.#rows('select version from migration_state where k = 0');
-      this.#version = Number(version);
-      checkReplica(this.#tables, (query) => [...this.#rows(query)][0]?.[0], notes);
+      const first = (query: string): unknown => [...this.#database.rows(query)][0]?.[0];
+      this.#version = Number(first('select version from migration_state where k = 0'));
+      checkReplica(this.#tables, first, notes);
+      if (!(this.#version <= schemaVersion)) {
+        throw invalidSource(
+          `its schema has version ${this.#version}, and Kvorum knows versions up to ${schemaVersion}`,
+        );
+      }
     } catch (error) {
+      database?.close();
       throw explain(error);
-    }
-    if (!(this.#version <= schemaVersion)) {
-      throw invalidSource(
-        `its schema has version ${this.#version}, and Kvorum knows versions up to ${schemaVersion}`,
-      );
     }
   }
 
@@ -103,14 +105,17 @@ export class SqliteReader {
       [orderedQueues]: `select topic, ts, ${fields}, ordering_key from ${orderedQueues} order by rowid`,
     };
     for (const [table, query] of Object.entries(queues)) {
-      if (this.#tables.has(table)) for (const row of this.#rows(query)) yield toMessage(row);
+      if (this.#tables.has(table))
+        for (const row of this.#database.rows(query)) yield toMessage(row);
     }
   }
 
   /** Fetches many entries as one row, because a buffer from the library costs more than importing an entry. */
   *#entries(prefix: Uint8Array): Generator<readonly Entry[]> {
     const expiry = this.#version < schemaVersion ? '-1' : 'expiration_ms';
-    const stamped = [...this.#rows(`select 1 from pragma_table_info('kv') where name = 'version'`)];
+    const stamped = [
+      ...this.#database.rows(`select 1 from pragma_table_info('kv') where name = 'version'`),
+    ];
     const query = this.#database.prepare(`
       select
         cast(group_concat(k || v, '') as blob),
@@ -130,12 +135,6 @@ export class SqliteReader {
       if (!(bytes instanceof Uint8Array)) return;
       yield toEntries(columns.map(parseList), bytes, Buffer.from(String(stamps), 'hex'));
       after = last;
-    }
-  }
-
-  *#rows(query: string): Generator<Row> {
-    for (const row of this.#database.prepare(query).raw().iterate([])) {
-      if (Array.isArray(row)) yield row;
     }
   }
 

@@ -1,14 +1,14 @@
 /** Writes a SQLite file that Deno and denokv open. */
-import { pathToFileURL } from 'node:url';
-import Sqlite from 'libsql';
 import { asBuffer, encodings, type Message, type Notes, type Pages } from '../item.ts';
+import { attached, SqliteFile } from './file.ts';
 import { namedQueues, orderedQueues, schema } from './schema.ts';
 
 /** `path` must be empty or absent, and is garbage after a failure. The caller syncs it. */
 export async function writeSqlite(path: string, pages: Pages, notes: Notes): Promise<void> {
-  const database = new Sqlite(pathToFileURL(path).href);
+  const database = new SqliteFile(path);
   try {
-    database.exec(`pragma journal_mode = off; pragma synchronous = off; begin; ${schema}`);
+    database.exec(`pragma ${attached}.journal_mode = off; pragma ${attached}.synchronous = off`);
+    database.exec(`begin; ${schema}`);
     // A list that went on in a later state may give a unique index key a second, newer owner.
     const addEntry = database.prepare('insert or replace into kv values (?, ?, ?, ?, 0, ?)');
     const addMessage = database.prepare('insert into queue values (?, ?, ?, ?, ?)');
