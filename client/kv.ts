@@ -526,11 +526,17 @@ export class Kv {
     return await openAsUser(user);
   }
 
-  /** Closes the database: pending calls reject and watches end. Throws `BadResource` if it is already closed. */
+  /**
+   * Closes the database: pending calls reject and watches end. Throws `BadResource` if it is already closed.
+   *
+   * After `await kv.close()`, the connections and the files of an embedded database are closed. The declared type is `void`,
+   * as in Deno, so that a caller need not wait. `await using` waits too, and is typed so.
+   */
   close(): void {
     checkArguments('kv.close', arguments, this.#scope);
     this.#calls.checkOpen();
-    void this.#calls.close();
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- see above
+    return this.#calls.close().catch(() => undefined) as unknown as void;
   }
 
   /** Closes the database at the end of a `using` block. */
