@@ -1,6 +1,6 @@
 /** Actions of `backup start` and `backup stop`. */
 import { randomBytes } from 'node:crypto';
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import type { BackupStatus, ProbeResult, TargetReport } from '../../api/index.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { encodeKey } from '../../api/model/index.ts';
@@ -98,6 +98,8 @@ function readTarget(text: string): string {
   if (text === '' || text === '-') {
     throw new UsageError('the target must be a directory or s3://BUCKET/PREFIX');
   }
+  // The nodes may run on Linux while this command runs on Windows, which would add a drive.
+  if (/^\/(?!\/)/.test(text)) return posix.resolve(text);
   if (!/^(?:[a-z][a-z\d+]+:\/\/|s3:)/i.test(text)) return resolve(expandHome(text));
   const [, bucket, prefix = ''] = /^s3:\/\/([\w.-]+)(?:\/+([^?]*?))?\/*$/i.exec(text) ?? [];
   if (bucket !== undefined) return prefix === '' ? `s3://${bucket}` : `s3://${bucket}/${prefix}`;
@@ -128,9 +130,9 @@ async function tryTarget(
       written.push(node);
       if (report !== undefined) reports.push(report);
       if (unseen === undefined) continue;
-      const advice = target.startsWith('/')
-        ? 'mount one network file system there on every node, or use s3://'
-        : 'give every node the same AWS_ENDPOINT_URL';
+      const advice = target.startsWith('s3://')
+        ? 'give every node the same AWS_ENDPOINT_URL'
+        : 'mount one network file system there on every node, or use s3://';
       throw refusal(
         `the nodes do not share ${target}: ${node.name} does not see what ${unseen.name} wrote there; ${advice}`,
       );

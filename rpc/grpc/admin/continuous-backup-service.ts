@@ -1,4 +1,5 @@
 /** The Admin service's calls for continuous backup. Any node serves them. */
+import { isAbsolute } from 'node:path';
 import { backupLimits } from '../../../api/index.ts';
 import type { ClusterCatalog, ContinuousBackupPort } from '../../../service/index.ts';
 import { isCount } from '../../../base/brand.ts';
@@ -70,7 +71,7 @@ function requireTarget(target: string): string {
     `The target must be one line of at most ${targetCharactersMax} characters.`,
   );
   requireValid(
-    /^(?:\/|s3:\/\/[\w.-]+(?:\/[^?]*)?$)/.test(target),
+    isAbsolute(target) || /^s3:\/\/[\w.-]+(?:\/[^?]*)?$/.test(target),
     'The target must be an absolute directory or s3://BUCKET/PREFIX, without credentials.',
   );
   return target;
