@@ -22,6 +22,7 @@ export function startDamageCare(
     disk: dataDir.plainDisk,
     clock,
     logger,
+    onOverslept: (): void => task?.wake(),
   });
   const task = isSalvaged ? undefined : scheduler.start(scrub);
   const request = (): void => {

@@ -51,6 +51,8 @@ type ScrubDeps = {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Wakes the task. A pause does not count the time that the machine sleeps, but the schedule does. */
+  readonly onOverslept?: () => void;
 };
 
 /** A step rejects on a read error, or on damage that the running node cannot repair (W-6, W-12, S-12). */
@@ -66,6 +68,7 @@ export class Scrub implements Task {
   #fileBytes = 0;
   #totalBytes = 1;
   #stepsSincePause = 0;
+  #isPaused = false;
   #earnedMs = 0;
   /** When the bytes that were read so far are within the highest rate. */
   #allowedAt = -Infinity;
@@ -100,11 +103,13 @@ export class Scrub implements Task {
   /** The bytes that should have been checked by now. The limit is the time of a whole pass. */
   backlog(): Backlog {
     const ratio = Math.max(0, -this.#aheadMs) / passMs;
+    if (ratio >= 1 && this.#isPaused) this.#deps.onOverslept?.();
     return { amount: Math.round(Math.min(1, ratio) * this.#totalBytes), ratio };
   }
 
   async step(): Promise<Step> {
     const { clock } = this.#deps;
+    this.#isPaused = false;
     const progress = await this.#currentPass();
     if (
       progress.bytes + this.#fileBytes === 0 &&
@@ -192,6 +197,7 @@ export class Scrub implements Task {
     if (this.#stepsSincePause > 0) await this.#store();
     this.#earnedMs = 0;
     this.#stepsSincePause = 0;
+    this.#isPaused = idleMs > 0;
     return { done, idleMs: Math.min(idleMs, passMs) };
   }
 

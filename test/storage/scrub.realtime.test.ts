@@ -71,8 +71,9 @@ async function makeNode(count: number) {
     clock,
     count,
     onRecord: (() => undefined) as (number: number) => void,
-    start: (): Scrub =>
+    start: (onOverslept = (): void => undefined): Scrub =>
       new Scrub({
+        onOverslept,
         ...stores,
         engine: () => ({
           tables: () => stores.engine.tables(),
@@ -109,6 +110,20 @@ test('scrubs intact stores twice a week', async () => {
   await node.run(scrub, 1.5 * weekMs - hourMs);
   await scrub.close();
   expect(seen).toEqual([1, 2, 3, 1, 2, 3, 1, 2, 3]);
+});
+
+test('a scrub that is behind because the machine slept through its pause asks to be woken', async () => {
+  const node = await makeNode(3);
+  let wakings = 0;
+  const scrub = node.start(() => (wakings += 1));
+  await node.run(scrub, hourMs);
+  expect([scrub.backlog().ratio, wakings]).toEqual([0, 0]);
+  await node.clock.advance(2 * weekMs);
+  expect(scrub.backlog().ratio).toBeGreaterThan(1);
+  expect(wakings).toBe(1);
+  await node.run(scrub, 1000);
+  expect([scrub.backlog().ratio, wakings]).toEqual([0, 1]);
+  await scrub.close();
 });
 
 test('a state that grows during a pass is still checked within a week', async () => {
