@@ -1,6 +1,6 @@
 /** The resource usage that `status` reports: size of the data directory, memory and CPU time. */
 import { readdir, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import { activeMs } from '../base/system.ts';
 import { codeOf } from '../base/errors.ts';
@@ -95,7 +95,8 @@ export class DiskUsage {
         // A file with a second link is one of the state's.
         const { bytes, count } = await walk(path, { skipsLinked: state !== undefined });
         // The files of the current state grow without a change of its folder.
-        if (count <= walkedFilesMax || path === dirname(generations.files.directory)) return bytes;
+        if (count <= walkedFilesMax || path === join(generations.files.directory, '..'))
+          return bytes;
         known = { bytes, mtimeMs, restsUntil: now + restMsPerFile * count };
       }
       large.set(path, known);

@@ -149,7 +149,7 @@ export class Generations implements EngineDirectory {
         await disk.remove(`${path}/${HEADER}`);
         await disk.removeDirectory(path);
       } catch (error) {
-        logger.warn({ error, path }, 'could not remove an old state');
+        logger.warn({ err: error, path }, 'could not remove an old state');
       }
     };
     return { path, remove };
@@ -211,7 +211,7 @@ export class Generations implements EngineDirectory {
       await this.#deps.disk.removeDirectory(retired.path);
     } catch (error) {
       // The next start removes it.
-      this.#deps.logger.warn({ error, path: retired.path }, 'could not remove an old state');
+      this.#deps.logger.warn({ err: error, path: retired.path }, 'could not remove an old state');
     }
   }
 

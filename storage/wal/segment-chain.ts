@@ -226,7 +226,7 @@ export class SegmentChain {
       try {
         await this.#remove(end);
       } catch (error) {
-        this.#deps.logger.warn({ error }, 'could not remove an obsolete log segment');
+        this.#deps.logger.warn({ err: error }, 'could not remove an obsolete log segment');
       }
     });
     await this.#removing;
@@ -452,7 +452,7 @@ export class SegmentChain {
     }
     this.#spare = this.#makeSpare().catch((error: unknown) => {
       // Not fatal yet: the segment switch retries once, and a failure there stops the log.
-      this.#deps.logger.warn({ error }, 'could not prepare the next log segment');
+      this.#deps.logger.warn({ err: error }, 'could not prepare the next log segment');
       return undefined;
     });
   }
@@ -488,7 +488,7 @@ export class SegmentChain {
       await fillWithZeros(file, { start: 0, end: blankBytes }, () => false);
       this.#blank = { file, capacity: blankBytes };
     } catch (error) {
-      this.#deps.logger.warn({ error }, 'could not prepare the next log segment');
+      this.#deps.logger.warn({ err: error }, 'could not prepare the next log segment');
       await closeAll([file]);
     }
     this.#makingBlank = undefined;
