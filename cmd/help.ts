@@ -2,7 +2,7 @@
 
 export const firstSteps = `Examples:
   kvorum up                                 # leave it running
-  kvorum kv set users/ada '{"name":"Ada"}'  # in another terminal
+  kvorum kv set users/ada "{'name':'Ada'}"  # in another terminal
   kvorum kv list users/
   kvorum help kv set                        # a command's options and examples`;
 
@@ -28,13 +28,12 @@ If the cluster requires an admin token, pass it with --token-file.
 Examples:
   kvorum up
   kvorum up --groups 3
-  kvorum up --regions us,eu,asia --dir /tmp/world
-  kvorum up --nodes 5 --dir /tmp/five --base-port 14512
+  kvorum up --regions us,eu,asia --dir world
+  kvorum up --nodes 5 --dir five --base-port 14512
   kvorum up --no-console
 
 To add a read replica to a running cluster:
-  kvorum start --replica --join 127.0.0.1:4514 --region asia --token-file kvorum-data/token \\
-    --http 127.0.0.1:4612 --grpc 127.0.0.1:4613 --peer 127.0.0.1:4614`;
+  kvorum start --replica --join 127.0.0.1:4514 --region asia --token-file kvorum-data/token --http 127.0.0.1:4612 --grpc 127.0.0.1:4613 --peer 127.0.0.1:4614`;
 
 export const databaseHelp = `
 Databases are isolated from each other. The database "default" always exists.
@@ -42,7 +41,7 @@ Databases are isolated from each other. The database "default" always exists.
 Examples:
   kvorum db create shop
   kvorum db create shop-eu --region eu
-  kvorum kv set users/ada '"Ada"' --db shop
+  kvorum kv set users/ada Ada --type text --db shop
   kvorum db drop shop --dry-run`;
 
 export const quotaHelp = `
@@ -134,21 +133,21 @@ Examples:
   kvorum index create users_by_email --on users/ --field email --unique
   kvorum index create live_users --on users/ --depth 1 --where deletedAt=null --field email --unique
   kvorum index create top --on scores/ --field game --field points
-  kvorum index create posts_by_tag --on posts/ --field 'tags[]' --no-wait`;
+  kvorum index create posts_by_tag --on posts/ --field "tags[]" --no-wait`;
 
 export const queueHelp = `
 Delivery is at least once: a message is redelivered on its backoff schedule until a consumer acknowledges it or it
 runs out of retries.
 
 Examples:
-  kvorum queue send '{"to":"ada"}' --topic mail
+  kvorum queue send "{'to':'ada'}" --topic mail
   kvorum queue listen --topic mail
   kvorum queue cancel 000000000000002a00000000 --topic mail
   kvorum queue stats`;
 
 export const sendHelp = `
 Examples:
-  kvorum queue send '{"to":"ada"}' --topic mail --delay 10m
+  kvorum queue send "{'to':'ada'}" --topic mail --delay 10m
   date | kvorum queue send --type text -
   kvorum queue send 7 --dedup invoice-7`;
 
@@ -208,6 +207,7 @@ Examples:
 
 export const chaosHelp = `
 Needs no special privileges or other programs, and connects only to this machine. Writes report.html.
+It does not run on Windows.
 Exits with 10 if a check fails.
 
 Examples:
@@ -222,6 +222,7 @@ A key can also be a JSON array: '["users",42,{"$bigint":"42"},{"$bytes":"ff"}]'.
 
 What JSON can't express is printed with a tag, and read back as the same value: {"$bigint":"5"}, {"$u64":"5"},
 {"$bytes":"ff"}, {"$date":…}, {"$map":…}, {"$set":…}, {"$undefined":true}, {"$number":"NaN"} and others.
+An object or array may have single quotes in place of all double quotes, which works in every shell: "{'name':'Ada'}".
 To store an object that looks like a tag, wrap it: {"$object":{"$bigint":"5"}}.`;
 
 const aboutKeys = 'For the key syntax, see kvorum kv --help.';
@@ -237,7 +238,7 @@ ${aboutKeys}
 
 Examples:
   kvorum kv get users/ada
-  kvorum kv get users/ada 'users/#42' --output json
+  kvorum kv get users/ada "users/#42" --output json
   kvorum kv get users/ada --max-staleness 500ms
   kvorum kv get photos/ada --output raw > ada.jpg`;
 
@@ -294,13 +295,13 @@ refused. Standard input must be UTF-8 or UTF-16, except with --type file.
 ${aboutKeys}
 
 Examples:
-  kvorum kv set users/ada '{"name":"Ada"}'
+  kvorum kv set users/ada "{'name':'Ada'}"
   kvorum kv set users/bob '{"id":{"$bigint":"9007199254740993"}}'
-  kvorum kv set greeting --type text 'Hello!'
+  kvorum kv set greeting --type text "Hello, Ada"
   kvorum kv set visits --type u64 0
   kvorum kv set photos/ada --type file ada.jpg
   date | kvorum kv set today --type text -
-  kvorum kv set sessions/7 '{"user":"ada"}' --expire-in 30m`;
+  kvorum kv set sessions/7 "{'user':'ada'}" --expire-in 30m`;
 
 export const deleteHelp = `
 A range is deleted in one commit, whatever its size. It has the entries that kv list shows, so the key that equals the
@@ -360,7 +361,7 @@ A document's mutation types are set, setVersionstampedKey, delete, sum, min, max
   {"type":"deleteRange","prefix":"a"}              or "start" and "end", or "all":true; there is no confirmation
 
 Examples:
-  kvorum kv atomic --check users/ada=absent --set users/ada='{"name":"Ada"}' --sum visits=1
+  kvorum kv atomic --check users/ada=absent --set users/ada="{'name':'Ada'}" --sum visits=1
   kvorum kv atomic --check jobs/#7=00000000000000070000 --delete jobs/#7 --set done/#7=true
   kvorum kv atomic --sum balance=bigint:-5 --min lowest=3 --max highest=9
   echo '{"checks":[{"key":"a","versionstamp":null}],

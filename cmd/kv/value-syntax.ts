@@ -113,8 +113,18 @@ export function parseOperandType(text: string): OperandType {
 }
 
 function fromJson<T>(text: string, read: (root: JsonNode) => T): T {
-  const notJson = `value ${shorten(text.trim())}: is not JSON; for plain text add --type text`;
-  return readJson(text, { name: 'value', notJson }, read);
+  // cmd.exe passes single quotes on, and Windows removes the double quotes within them.
+  const advice = /^'[[{][^"]*$|^\{[$\w]+:[^"']*$/.test(text)
+    ? `if your shell removed the double quotes, swap the two kinds, as in "{'name':'Ada'}"; `
+    : '';
+  const notJson = `value ${shorten(text.trim())}: is not JSON; ${advice}for plain text add --type text`;
+  return readJson(withDoubleQuotes(text), { name: 'value', notJson }, read);
+}
+
+/** No way to type a double quote works in every shell, so an object or array without one may have single quotes instead. */
+function withDoubleQuotes(text: string): string {
+  const isSingleQuoted = /^[[{][^"]*$/.test(text) && !text.includes("\\'");
+  return isSingleQuoted ? text.replaceAll("'", '"') : text;
 }
 
 function parseOperand(text: string): number {

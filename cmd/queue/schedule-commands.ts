@@ -16,7 +16,7 @@ const help = `
 Quote the cron expression. It has the minute, hour, day of month, month and day of week (0 is Sunday).
 
 Examples:
-  kvorum queue schedule set report '30 6 * * MON-FRI' '{"to":"ada"}' --time-zone Europe/Berlin
+  kvorum queue schedule set report "30 6 * * MON-FRI" "{'to':'ada'}" --time-zone Europe/Berlin
   kvorum queue schedule list
   kvorum queue schedule delete report`;
 

@@ -46,6 +46,8 @@ export async function runChaosCommand(
   raw: RawChaosOptions,
   { io, clock, random, version }: ChaosContext,
 ): Promise<ExitCode> {
+  if (process.platform === 'win32')
+    throw new UsageError('chaos needs POSIX signals, which Windows lacks; run it in WSL');
   const options = readOptions(raw, Math.floor(random.next() * seedMax));
   const { directory, seed } = options;
   const used = await describeUsedPorts(portsOfRun(options));

@@ -19,6 +19,8 @@ async function read(text: string, type: ValueType, io = new FakeIo()): Promise<V
 test.each([
   ['{"a":[1,2.5,null,true,"x"]}', 'json', { a: [1, 2.5, null, true, 'x'] }],
   ['"text"', 'json', 'text'],
+  ["{'a':['x',{'$bigint':'5'}]}", 'json', { a: ['x', 5n] }],
+  [`{"a":"it's"}`, 'json', { a: "it's" }],
   ['plain {text', 'text', 'plain {text'],
   ['', 'text', ''],
   ['-12345678901234567890123', 'bigint', -12_345_678_901_234_567_890_123n],
@@ -134,4 +136,15 @@ test('types are parsed by name', () => {
   expect(() => parseOperandType('json')).toThrow(
     '--type: "json" is not one of u64, number, bigint',
   );
+});
+
+test.each(["'Ada'", "{'a':'it's'}", String.raw`{'a':'it\'s'}`, `{'a':"b"}`])(
+  'the single quotes of %s are not taken for double quotes',
+  async (text) => {
+    await expect(read(text, 'json')).rejects.toThrow('is not JSON; for plain text');
+  },
+);
+
+test.each(["'{name:Ada}'", '{name:Ada}'])('%s has lost its quotes to a shell', async (text) => {
+  await expect(read(text, 'json')).rejects.toThrow(`as in "{'name':'Ada'}"`);
 });
