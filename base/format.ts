@@ -25,7 +25,14 @@ export function formatTimeLeft(ms: number): string {
   return `about ${Math.floor(minutes / 60)} h ${minutes % 60} min left`;
 }
 
-/** Quotes `word` for a POSIX shell, if it needs that. */
+/** Quotes `word` for a POSIX shell or fish, if it needs that. */
 export function shellWord(word: string): string {
-  return /^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  return /^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll(/['\\]/g, String.raw`'\$&'`)}'`;
+}
+
+/** Quotes `word` for the shells of `platform`. cmd.exe, PowerShell and Git Bash share only double quotes. */
+export function typedWord(word: string, platform: string = process.platform): string {
+  if (platform !== 'win32') return shellWord(word);
+  // A backslash at the end would escape the quote.
+  return /^[\w+./:=-]+$/.test(word) ? word : `"${word.replace(/\\+$/, '$&$&')}"`;
 }

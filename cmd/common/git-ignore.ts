@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { shellWord } from '../../base/format.ts';
+import { typedWord } from '../../base/format.ts';
 
 const gitTimeoutMs = 5000;
 const heading = '# Secrets and data of Kvorum';
@@ -37,7 +37,7 @@ export function findGitWarning(path: string): string | undefined {
   if (status !== 1) return undefined;
   return (
     `warning: ${path} is secret, but git does not ignore it; check .gitignore. If it is tracked, ` +
-    `run git rm --cached ${shellWord(path)}, and replace the secret\n`
+    `run git rm --cached ${typedWord(path)}, and replace the secret\n`
   );
 }
 

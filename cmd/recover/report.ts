@@ -1,6 +1,6 @@
 /** What `kvorum cluster recover` prints. */
 import { asLogIndex } from '../../base/brand.ts';
-import { shellWord } from '../../base/format.ts';
+import { typedWord } from '../../base/format.ts';
 import type { Source, Survivor } from '../../node/index.ts';
 import type { Member } from '../../raft/index.ts';
 import { formatVersionstamp, versionstampAt } from '../../api/model/index.ts';
@@ -124,8 +124,9 @@ export function describeNextSteps(recovered: {
   const { directory, keptIn, name = 'NAME', peerAddress = 'HOST:4514', others, group } = recovered;
   if (recovered.isRehearsal)
     return `Recovered ${directory} as a rehearsal. The old files are in ${keptIn}.\nStart a node on the directory, at addresses that the old cluster does not use.`;
+  const move = process.platform === 'win32' ? 'move' : 'mv';
   const moves = others.map(
-    (other) => `     mv ${shellWord(other.directory)} ${shellWord(`${other.directory}.old`)}`,
+    (other) => `     ${move} ${typedWord(other.directory)} ${typedWord(`${other.directory}.old`)}`,
   );
   return [
     `Recovered ${directory}. The old files are in ${keptIn}.`,
@@ -133,7 +134,7 @@ export function describeNextSteps(recovered: {
     `1. Start ${name} with its old settings. It founds the new cluster alone:`,
     '     kvorum start --config FILE     (or: systemctl start kvorum)',
     '2. Add nodes until there are three voters. Move the data directory of an old member aside first:',
-    ...(moves.length === 0 ? ['     mv DIR DIR.old'] : moves),
+    ...(moves.length === 0 ? [`     ${move} DIR DIR.old`] : moves),
     '   Remove initial-cluster from its settings, then start it:',
     `     kvorum start --config FILE --join ${peerAddress}`,
     group === undefined

@@ -1,6 +1,6 @@
 /** Could the data be restored if the whole cluster were lost? */
 import type { BackupStatus } from '../../../api/index.ts';
-import { shellWord } from '../../../base/format.ts';
+import { typedWord } from '../../../base/format.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
 import { dayMs, formatAge, hourMs } from '../format.ts';
@@ -58,7 +58,7 @@ function checkContinuous(backup: BackupStatus, view: ClusterView): readonly Find
         nodes: [],
         problem: `the backup to ${target} has failed for ${formatAge(failingMs)}: ${problem.message}`,
         remedy: 'The leader retries by itself. To see which nodes cannot use the target:',
-        command: `kvorum backup start ${shellWord(target)} --dry-run`,
+        command: `kvorum backup start ${typedWord(target)} --dry-run`,
         runbook: 'the-backup-fails',
       },
     ];

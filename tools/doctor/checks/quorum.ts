@@ -1,6 +1,6 @@
 /** Does the cluster serve, and how many more failures does it survive? */
 import type { MemberStatus } from '../../../api/index.ts';
-import { shellWord } from '../../../base/format.ts';
+import { typedWord } from '../../../base/format.ts';
 import {
   countTolerated,
   explainMissingLeader,
@@ -103,7 +103,7 @@ export function checkMargin(view: ClusterView): readonly Finding[] {
   const common = { nodes: [], runbook: 'no-failure-is-tolerated' };
   const lasting = leader.members.filter(({ isReplica }) => isReplica !== true);
   const peers = lasting.map(({ peerAddress }) => peerAddress).join(',');
-  const command = `kvorum start --config NEW_NODE.yaml --join ${shellWord(peers)}`;
+  const command = `kvorum start --config NEW_NODE.yaml --join ${typedWord(peers)}`;
   const impaired = voters.filter((member) => !isHealthy(member));
   if (isBlocked(view)) {
     return [
@@ -206,7 +206,7 @@ function needsOwnDirectory(
 }
 
 function displaced({ name, grpcAddress }: MemberView, { leader }: ClusterView): Cause {
-  const replace = ` If that is lost, use an empty directory with --join and --replace ${shellWord(name)}.`;
+  const replace = ` If that is lost, use an empty directory with --join and --replace ${typedWord(name)}.`;
   return {
     code: 'NOT_A_MEMBER',
     problem: `the member ${name} is silent, and the node that responds in its place has another data directory`,
@@ -229,8 +229,8 @@ function down({ name, standing, isReplica }: MemberView, { leader }: ClusterView
   }
   const replace =
     standing === 'learner'
-      ? `remove it with kvorum cluster remove ${shellWord(name)}`
-      : `start a new node with --join and --replace ${shellWord(name)}`;
+      ? `remove it with kvorum cluster remove ${typedWord(name)}`
+      : `start a new node with --join and --replace ${typedWord(name)}`;
   return {
     code: 'NODE_DOWN',
     problem: `${name} is down`,

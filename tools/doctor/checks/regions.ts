@@ -1,5 +1,5 @@
 /** Does the cluster survive the loss of a region or zone, and is its placement in effect? */
-import { shellWord } from '../../../base/format.ts';
+import { typedWord } from '../../../base/format.ts';
 import { isVoter } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import { findUnworkableTimeout } from '../distances.ts';
@@ -85,7 +85,7 @@ const checkEmptyRegions: RegionCheck = ({ regions, leaderRegions, readLeaseRegio
         ...common,
         problem: `${region} is a preferred leader region, but has no voter`,
         remedy: 'Add a voter there, or correct the list.',
-        command: `kvorum cluster prefer-leader ${shellWord(able.join(',') || 'none')}`,
+        command: `kvorum cluster prefer-leader ${typedWord(able.join(',') || 'none')}`,
       })),
     ...readLeaseRegions
       .filter((region) => membersOf(region).length === 0)
@@ -93,7 +93,7 @@ const checkEmptyRegions: RegionCheck = ({ regions, leaderRegions, readLeaseRegio
         ...common,
         problem: `read leases are on in ${region}, which has no member`,
         remedy: 'Start a replica there, or turn them off.',
-        command: `kvorum cluster read-leases off ${shellWord(region)}`,
+        command: `kvorum cluster read-leases off ${typedWord(region)}`,
       })),
   ];
 };
@@ -121,7 +121,7 @@ const checkLeaderRegion: RegionCheck = ({ regions, leaderRegions, leaderRegion }
         ? 'Leadership returns by itself, after a back-off if it has moved recently. To move it now:'
         : `No voter in ${wanted.name} is ok. Leadership returns by itself when one is.`,
       command: successor
-        ? `kvorum cluster transfer-leader ${shellWord(successor.name)}`
+        ? `kvorum cluster transfer-leader ${typedWord(successor.name)}`
         : 'kvorum status',
       runbook: 'the-leader-is-outside-its-region',
     },
