@@ -151,6 +151,9 @@ export function parseAudit(message: string): Audit {
 
 // Output for operators, which Kvorum's own tools read as an operator would.
 
+/** The IPC message that interrupts a command as Ctrl-C does, also on Windows. scripts/game.mjs sends it too. */
+export const interruptMessage = 'kvorum:interrupt';
+
 /** scripts/game.mjs waits for either line of `kvorum up`. */
 export const nodesAreUp = 'the nodes are up';
 

@@ -5,9 +5,10 @@ import { totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { OpenClient } from './common/context.ts';
 import type { NodeConfig } from './config/config.ts';
-import { ProcessIo } from './process-io.ts';
+import { interrupt, ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';
 import { memoryBudgetBytesMin } from '../base/memory-budget.ts';
+import { interruptMessage } from '../base/pinned-messages.ts';
 import { readThreads } from '../base/read-threads.ts';
 import { activeMs, SystemClock, SystemRandom } from '../base/system.ts';
 import { ClusterClient, KvorumClient } from '../client/core/index.ts';
@@ -21,6 +22,10 @@ const io = new ProcessIo();
 const clock = new SystemClock();
 const nodeOptions = [...process.execArgv, io.environment['NODE_OPTIONS']].join(' ');
 const openClient: OpenClient = (options) => new ClusterClient(options, { clock });
+
+process.on('message', (message) => {
+  if (message === interruptMessage) interrupt();
+});
 
 if ('pnp' in process.versions) await completeYarnFileHandles();
 

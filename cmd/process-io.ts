@@ -1,8 +1,9 @@
 /** `CommandIo` backed by this process's streams, signals and files. */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { open, stat } from 'node:fs/promises';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { briefReasonOf, codeOf } from '../base/errors.ts';
 import { askLine } from './ask-line.ts';
 import { BrokenPipeError, CommandError, UsageError } from './common/errors.ts';
@@ -13,13 +14,14 @@ import { expandHome } from './input/path.ts';
 import type { FileInput } from './input/text.ts';
 
 const connectTimeoutMs = 2000;
+const isWindows = process.platform === 'win32';
 
 export class ProcessIo implements CommandIo {
   // oxlint-disable-next-line node/no-process-env -- the one place that reads the environment
   readonly environment = process.env;
   readonly stdoutIsTerminal = process.stdout.isTTY;
   readonly stdinIsTerminal = process.stdin.isTTY;
-  /** Process ids of the running shells. Each leads its own process group. */
+  /** Process ids of the running shells. Each leads its own process group, except on Windows. */
   readonly #shells = new Set<number>();
 
   constructor() {
@@ -47,7 +49,7 @@ export class ProcessIo implements CommandIo {
     return await askLine(question, {
       input: process.stdin,
       output: process.stderr,
-      onInterrupt: () => process.kill(process.pid, 'SIGINT'),
+      onInterrupt: interrupt,
     });
   }
 
@@ -59,8 +61,8 @@ export class ProcessIo implements CommandIo {
       shell: true,
       stdio: ['pipe', 'inherit', 'inherit'],
       env: { ...this.environment, ...options.environment },
-      // Its own process group shields it from Ctrl-C, so that work in progress can finish.
-      detached: true,
+      // Its own process group shields it from Ctrl-C, so that work in progress can finish. On Windows, it would lose the console.
+      detached: !isWindows,
     });
     const { pid } = child;
     if (pid !== undefined) this.#track(pid);
@@ -90,7 +92,10 @@ export class ProcessIo implements CommandIo {
   readonly #killShells = (): void => {
     for (const pid of this.#shells) {
       try {
-        process.kill(-pid, 'SIGTERM');
+        if (isWindows) {
+          const taskkill = join(this.environment['SystemRoot'] ?? '', 'System32', 'taskkill.exe');
+          spawnSync(taskkill, ['/pid', `${pid}`, '/t', '/f'], { stdio: 'ignore' });
+        } else process.kill(-pid, 'SIGTERM');
       } catch {
         // The shell has already exited.
       }
@@ -98,7 +103,7 @@ export class ProcessIo implements CommandIo {
   };
 
   onInterrupt(listener: () => void): () => void {
-    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const;
     for (const signal of signals) process.on(signal, listener);
     return () => {
       for (const signal of signals) process.off(signal, listener);
@@ -133,6 +138,11 @@ export class ProcessIo implements CommandIo {
   async readStdin(bytesMax: number): Promise<Uint8Array> {
     return await collect(process.stdin, bytesMax, 'standard input');
   }
+}
+
+/** Acts like Ctrl-C. On Windows, a signal that a program sends ends the process without calling a listener. */
+export function interrupt(): void {
+  if (!process.emit('SIGINT', 'SIGINT')) process.kill(process.pid, 'SIGINT');
 }
 
 /** Throws `UsageError` if the file cannot be read, and `CommandError` if it is larger than `bytesMax`. */

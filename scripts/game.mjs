@@ -23,7 +23,11 @@ const localEnv = Object.fromEntries(
 let cluster;
 const stopping = new AbortController();
 const stop = () => stopping.abort();
-stopping.signal.addEventListener('abort', () => (cluster ? cluster.kill() : process.exit()));
+stopping.signal.addEventListener('abort', () => {
+  if (cluster === undefined) process.exit();
+  // A message of base/pinned-messages.ts. On Windows, a signal would end `up` at once.
+  cluster.send('kvorum:interrupt', () => undefined);
+});
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, stop);
 // As in start.mjs, the loss of the parent counts as SIGTERM.
 const parent = process.ppid;
@@ -68,7 +72,7 @@ function startCluster() {
   ];
   cluster = spawn(process.execPath, [join(root, 'scripts/start.mjs'), ...flags], {
     env: localEnv,
-    stdio: ['inherit', 'pipe', 'pipe'],
+    stdio: ['inherit', 'pipe', 'pipe', 'ipc'],
     // Otherwise a signal to the process group would arrive twice, which kills the nodes. In a terminal, Ctrl-C is a key of `up`.
     detached: !process.stdin.isTTY,
   });
@@ -81,7 +85,7 @@ function startCluster() {
   return new Promise((resolve) => {
     createInterface(cluster.stdout).on('line', (line) => {
       // The suggested commands are for the default database.
-      if (!/^ +(?:try this|export|npx) /.test(line)) console.log(line);
+      if (!/^ +(?:env|try this|export|npx) /.test(line)) console.log(line);
       // These words are pinned in base/pinned-messages.ts.
       if (/nodes (?:are )?up/.test(line)) resolve();
     });

@@ -22,13 +22,13 @@ import { decodeLeniently } from '../input/text.ts';
 import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';
 import { rotateLog } from './node-logs.ts';
 import { describeUsedPorts } from './used-ports.ts';
+import { envFileName, envPathIn } from './variables.ts';
 
 const consoleUrlFile = 'console-url';
 /** Each is written under its second name first. */
-const ownFiles = ['token', consoleUrlFile, 'cluster.json', 'up.json'].flatMap((name) => [
-  name,
-  `${name}.new`,
-]);
+const ownFiles = ['token', consoleUrlFile, 'cluster.json', 'up.json', envFileName].flatMap(
+  (name) => [name, `${name}.new`],
+);
 
 export class ClusterDirectory {
   readonly #path: string;
@@ -66,13 +66,13 @@ export class ClusterDirectory {
 
   /** Returns the reasons why a cluster cannot start here now. */
   async findProblems(plans: readonly NodePlan[]): Promise<readonly string[]> {
-    const supervisor = this.#findRunningSupervisor();
+    const used = await describeUsedPorts(plans.flatMap(({ ports }) => ports));
+    const supervisor = this.#findRunningSupervisor(used !== undefined);
     if (supervisor !== undefined) {
       return [
         `a cluster is already running on ${this.#path} (process ${supervisor}); stop it first, or use another --dir and --base-port`,
       ];
     }
-    const used = await describeUsedPorts(plans.flatMap(({ ports }) => ports));
     return used === undefined ? [] : [used];
   }
 
@@ -101,6 +101,11 @@ export class ClusterDirectory {
     return token;
   }
 
+  /** The text has the token, so only the owner can read the file. */
+  storeEnvFile(text: string): void {
+    writeSecret(envPathIn(this.#path), text);
+  }
+
   /** Stores the link that signs in to the console, and returns the path of its file, which only the owner can read. */
   storeConsoleUrl(loginUrl: string): string {
     const path = join(this.#path, consoleUrlFile);
@@ -126,13 +131,13 @@ export class ClusterDirectory {
     ignoreInGit(this.#path, isProject ? names : [...names, '.gitignore']);
   }
 
-  #findRunningSupervisor(): number | undefined {
+  #findRunningSupervisor(arePortsUsed: boolean): number | undefined {
     const path = join(this.#path, 'up.json');
     if (!existsSync(path)) return undefined;
     const pid = Number(
       /^\{"pid":(?<pid>\d{1,10})\}$/.exec(readFileSync(path, 'utf8').trim())?.groups?.['pid'],
     );
-    return Number.isInteger(pid) && isKvorumProcess(pid) ? pid : undefined;
+    return Number.isInteger(pid) && isKvorumProcess(pid, arePortsUsed) ? pid : undefined;
   }
 
   #write(name: string, text: string): void {
@@ -167,8 +172,8 @@ function writeSecret(path: string, line: string): void {
   renameSync(`${path}.new`, path);
 }
 
-/** Process ids are reused, so the command line must match too, where /proc shows it. */
-function isKvorumProcess(pid: number): boolean {
+/** Process ids are reused, so the command line must match too. Without /proc, the cluster's ports must be in use. */
+function isKvorumProcess(pid: number, arePortsUsed: boolean): boolean {
   if (pid === process.pid) return false;
   try {
     process.kill(pid, 0);
@@ -179,7 +184,7 @@ function isKvorumProcess(pid: number): boolean {
   try {
     return readFileSync(commandLine, 'utf8').includes('kvorum');
   } catch {
-    return true;
+    return arePortsUsed;
   }
 }
 

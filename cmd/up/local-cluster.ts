@@ -232,6 +232,7 @@ export class LocalCluster {
         groupLines: hasGroups ? describeGroups(this.#groups, views) : undefined,
         regionLines: hasRegions ? describeRegions(plans, view) : undefined,
         consoleLine,
+        environment: io.environment,
       }),
     );
   }

@@ -14,6 +14,15 @@ export class ProcessSpawner implements NodeSpawner {
   spawn({ args, logPath, launch }: NodePlan, onExit: (exit: ProcessExit) => void): NodeProcess {
     const command = nodeCommand(args, { program: this.#program, nodeArgs: launch?.nodeArgs });
     const environment = launch?.environment;
-    return new LocalProcess(command, { kind: 'supervised', logPath, environment, onExit });
+    const child = new LocalProcess(command, { kind: 'supervised', logPath, environment, onExit });
+    return {
+      pid: child.pid,
+      send: (routes) => child.send(routes),
+      pause: () => child.pause(),
+      resume: () => child.resume(),
+      stop: () => child.dismiss(),
+      // Node.js maps this one signal to what Windows has.
+      kill: () => child.signal('SIGKILL'),
+    };
   }
 }

@@ -1,5 +1,5 @@
 /** The texts that `up` prints. Pure. */
-import { shellWord } from '../../base/format.ts';
+import { shellWord, typedWord } from '../../base/format.ts';
 import { assertNever } from '../../base/invariant.ts';
 import { describeNodesUp } from '../../base/pinned-messages.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -10,6 +10,8 @@ import { recentMs } from './load-stats.ts';
 import type { LoadSummary, WorstWaits } from './load-stats.ts';
 import type { NodePlan, ProcessExit } from '../../tools/launcher/index.ts';
 import type { SupervisorEvent } from './supervisor.ts';
+import { bypassProxy, endpointsOf, envPathIn, nodeToTry } from './variables.ts';
+import type { Environment } from './variables.ts';
 
 const keys = {
   faults: '[k]ill leader  [p]ause leader',
@@ -18,16 +20,20 @@ const keys = {
 
 export const noMajority = 'no majority is left, so nothing can be written';
 
+/** The suggestions mean the same in cmd.exe, PowerShell, fish and POSIX shells. */
 const tryCommands = [
-  `npx kvorum kv set users/ada '{"name":"Ada"}'`,
+  `npx kvorum kv set users/ada "{'name':'Ada'}"`,
   'npx kvorum kv get users/ada',
   'npx kvorum status',
 ];
-const tryRegionCommands = [
-  `deno eval --unstable-kv 'const kv = await Deno.openKv(); for (const call of ["set", "get", "get"]) { console.time(call); await kv[call](["a"]); console.timeEnd(call); }'`,
-  'npx kvorum bench',
-  'npx kvorum cluster regions',
-];
+
+function tryRegionCommands(envFlag: string): readonly string[] {
+  return [
+    `deno eval --unstable-kv ${envFlag} "const kv = await Deno.openKv(); for (const call of ['set', 'get', 'get']) { console.time(call); await kv[call](['a']); console.timeEnd(call); }"`,
+    'npx kvorum bench',
+    'npx kvorum cluster regions',
+  ];
+}
 
 function tryGroupCommands({ region }: NodePlan): readonly string[] {
   return [
@@ -59,36 +65,49 @@ export function welcome(cluster: {
   readonly groupLines?: readonly string[] | undefined;
   /** From `describeConsole`. */
   readonly consoleLine?: string | undefined;
+  readonly environment?: Environment;
+  /** Default: this one. */
+  readonly platform?: string;
 }): string {
   const command = cluster.launcher === undefined ? 'npx kvorum' : shellWord(cluster.launcher);
-  const suggest = (line: string): string => `    ${line.replace(/^npx kvorum/, () => command)}`;
-  const { plans, upCount, leader, directory, token } = cluster;
+  const { plans, upCount, leader, directory, token, platform = process.platform } = cluster;
   const second = plans.find(({ group }) => group === 'g2');
-  const endpoints = plans
-    .filter(({ group = 'g1' }) => group === 'g1')
-    .map(({ grpcAddress }) => grpcAddress)
-    .join(',');
+  const endpoints = endpointsOf(plans);
+  const isDefault = endpoints === defaultEndpoints;
+  // The shells of Windows share no way to set a variable, so its commands get flags.
+  const hasExport = platform !== 'win32';
+  const flag = hasExport || isDefault ? '' : ` --endpoint ${typedWord(endpoints, platform)}`;
+  const suggest = (line: string): string =>
+    `    ${line.replace(/^npx kvorum(.*)/, (_, rest: string) => command + rest + flag)}`;
+  const envPath = hasExport ? envPathIn(directory) : envPathIn(directory).replaceAll('\\', '/');
+  const envFlag = typedWord(`--env-file=${envPath}`, platform);
   const nodesUp = describeNodesUp(plans.length);
   const headline = upCount === plans.length ? `✔ ${nodesUp}` : `only ${upCount} of ${nodesUp}`;
   const regions = regionsOf(plans);
-  // The last region is the least preferred for the leader, so it shows best what read leases do.
-  const tried = plans.find(({ region }) => region === regions.at(-1));
+  const tried = nodeToTry(plans);
+  const variables = [
+    `DENO_KV_DEFAULT_PATH=${tried?.httpUrl}`,
+    `DENO_KV_ACCESS_TOKEN=${token === undefined ? `$(cat ${quoteForShell(tokenPathIn(directory))})` : shellWord(token)}`,
+    ...(isDefault ? [] : [`KVORUM_ENDPOINT=${endpoints}`]),
+    ...Object.entries(bypassProxy(cluster.environment ?? {})).map(
+      ([name, value]) => `${name}=${shellWord(value)}`,
+    ),
+  ];
   const seconds = (cluster.tookMs / 1000).toFixed(1);
   return [
     `${headline} in ${seconds} s   leader ${leader}   data in ${directory}`,
     ...(cluster.regionLines ?? [`  gRPC  ${endpoints}`]),
     ...(cluster.groupLines ?? []),
     `  logs  ${second === undefined ? plans.map(({ logPath }) => logPath).join(' ') : `${directory}/n*/log`}`,
+    `  env   give deno or node ${envFlag}`,
     `  try this in another terminal${tried?.region === undefined ? '' : `, as a program in ${tried.region}`}:`,
-    `    export DENO_KV_DEFAULT_PATH=${tried?.httpUrl}`,
-    `    export DENO_KV_ACCESS_TOKEN=${token ?? `$(cat ${quoteForShell(tokenPathIn(directory))})`}`,
-    ...(endpoints === defaultEndpoints ? [] : [`    export KVORUM_ENDPOINT=${endpoints}`]),
-    ...(regions.length === 0 ? tryCommands : tryRegionCommands).map(suggest),
+    ...(hasExport ? variables.map((variable) => `    export ${variable}`) : []),
+    ...(regions.length === 0 ? tryCommands : tryRegionCommands(envFlag)).map(suggest),
     ...(second === undefined ? [] : tryGroupCommands(second)).map(suggest),
     ...(cluster.consoleLine === undefined ? [] : [cluster.consoleLine]),
     cluster.hasKeys
       ? `  keys: ${keys.faults}  ${cluster.hasLinks ? '[c]ut leader off  ' : ''}${keys.others}`
-      : '  stop it with SIGTERM or Ctrl-C',
+      : `  stop it with ${platform === 'win32' ? '' : 'SIGTERM or '}Ctrl-C`,
     ...(cluster.hasKeys && second !== undefined
       ? ['        k, p, c and s act on g1; choose the next [g]roup']
       : []),

@@ -15,10 +15,14 @@ import { reasonOf } from '../../base/errors.ts';
 import type { NodePlan, ProcessExit, Routes } from '../../tools/launcher/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 
-/** Signals and messages after the exit do nothing. */
+/** After the exit, the methods do nothing. */
 export interface NodeProcess {
   readonly pid: number | undefined;
-  signal(signal: NodeJS.Signals): void;
+  pause(): void;
+  resume(): void;
+  /** Asks for a graceful stop, which also ends a pause. */
+  stop(): void;
+  kill(): void;
   send(routes: Routes): void;
 }
 
@@ -43,7 +47,7 @@ export type NodeState = 'running' | 'paused' | 'killed' | 'backingOff' | 'failed
 const restartMs = { first: 500, max: 10_000 };
 /** A process that ran this long counts as healthy, which resets the backoff. */
 const healthyAfterMs = 30_000;
-/** Grace period before SIGKILL. The node's own stop timeout is a little shorter. */
+/** Grace period before the kill. The node's own stop timeout is a little shorter. */
 const stopTimeoutMs = 12_000;
 
 type Supervised = {
@@ -98,7 +102,7 @@ export class Supervisor {
     const node = this.#find(name);
     if (node?.process === undefined || this.#stopping) return false;
     node.state = 'killed';
-    node.process.signal('SIGKILL');
+    node.process.kill();
     return true;
   }
 
@@ -107,7 +111,7 @@ export class Supervisor {
     const node = this.#find(name);
     if (node?.state !== 'running' || this.#stopping) return false;
     node.state = 'paused';
-    node.process?.signal('SIGSTOP');
+    node.process?.pause();
     return true;
   }
 
@@ -116,7 +120,7 @@ export class Supervisor {
     const node = this.#find(name);
     if (node?.state !== 'paused' || this.#stopping) return false;
     node.state = 'running';
-    node.process?.signal('SIGCONT');
+    node.process?.resume();
     return true;
   }
 
@@ -131,7 +135,7 @@ export class Supervisor {
     const isDying = node.state === 'killed' || node.state === 'backingOff';
     // In this state, it is started as soon as the process has exited.
     node.state = 'backingOff';
-    if (!isDying) node.process.signal('SIGKILL');
+    if (!isDying) node.process.kill();
     return true;
   }
 
@@ -163,7 +167,7 @@ export class Supervisor {
     this.#stopping = true;
     for (const node of this.#nodes) {
       node.timer?.cancel();
-      node.process?.signal('SIGKILL');
+      node.process?.kill();
     }
   }
 
@@ -225,12 +229,10 @@ export class Supervisor {
       node.state = 'stopped';
       return;
     }
-    // A paused process handles SIGTERM only after it resumes.
-    if (node.state === 'paused') node.process.signal('SIGCONT');
-    node.process.signal('SIGTERM');
+    node.process.stop();
     node.timer = this.#clock.after(stopTimeoutMs, () => {
       this.#report({ kind: 'stopIsLate', node: node.plan });
-      node.process?.signal('SIGKILL');
+      node.process?.kill();
     });
   }
 

@@ -13,6 +13,7 @@ import { LocalCluster } from './local-cluster.ts';
 import type { CommonOptions, RunDeps } from './local-cluster.ts';
 import type { ShapeFlags } from './plan.ts';
 import { decideConsolePort, decidePlacement, decideShape, tokenPathIn } from './plan.ts';
+import { encodeEnvFile } from './variables.ts';
 
 export type UpOptions = ShapeFlags &
   CommonOptions & {
@@ -75,7 +76,9 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
   }
   const token = explainDirectoryError(() => {
     directory.claim(decided.shape, plans);
-    return directory.loadOrCreateToken(options.token, () => generateToken(deps.randomBytes));
+    const kept = directory.loadOrCreateToken(options.token, () => generateToken(deps.randomBytes));
+    directory.storeEnvFile(encodeEnvFile(plans, kept, deps.io.environment));
+    return kept;
   });
   const warning = findGitWarning(tokenPath);
   if (warning !== undefined) deps.io.writeError(warning);

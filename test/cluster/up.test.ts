@@ -152,9 +152,12 @@ test('a second up on the same data is refused, and the first keeps running', asy
   expect(up.isRunning).toBe(true);
 });
 
-test('no node outlives a supervisor that was killed, and the next start takes over', async () => {
+test('no node outlives a supervisor that was killed, not even a paused one, and the next start takes over', async () => {
   const children = childrenOf(up.pid);
   expect(children).toHaveLength(nodes);
+  const link = join(directory, 'console-url');
+  const call = await signIn(await waitFor('the link', () => readFileSync(link, 'utf8')));
+  await call('/api/cluster/controls', { action: 'pause', node: 'n1' });
   await up.kill();
   await waitFor('the nodes to end', () => (children.some(isAlive) ? undefined : true));
   up = new TestProcess(args);

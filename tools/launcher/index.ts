@@ -1,6 +1,6 @@
 /**
  * Local clusters of real processes, for `kvorum up`, chaos runs, tests and benchmarks. `plan` computes names, ports and arguments,
- * `process` spawns, signals and stops a process, and `ports` and `poll` await readiness. Restart policy is left to the caller.
+ * `process` spawns, controls and stops a process, and `ports` and `poll` await readiness. Restart policy is left to the caller.
  * `redirects` and `routes` send a process's connections elsewhere, such as through a `link`, for delays and faults that need no root.
  * `regions` spreads a cluster over the world, and `region-links` delays it accordingly.
  */

@@ -1,8 +1,10 @@
-/** Spawns, signals and stops one process of a local cluster. */
+/** Spawns, controls and stops one process of a local cluster. */
 import { spawn } from 'node:child_process';
 import type { ChildProcess, Serializable } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';
+import { Writable } from 'node:stream';
+import { pauseMessage, wakeDescriptor } from './routes.ts';
 
 /** The compiled tree: the one that holds this file, or dist/ when tests run this file from source. */
 export const buildRoot = join(
@@ -67,12 +69,17 @@ export function nodeCommand(
 export class LocalProcess {
   readonly exited: Promise<ProcessExit>;
   readonly #child: ChildProcess;
+  readonly #wake: Writable | undefined;
   #exit: ProcessExit | undefined;
 
   /** Spawns `command`. Throws if the log cannot be opened; a failed spawn is reported as an exit. */
   constructor(command: readonly string[], options: ProcessOptions) {
     const child = spawnChild(command, options);
     this.#child = child;
+    // A spawn that ran out of descriptors has no `stdio`.
+    const wake = child.pid === undefined ? undefined : child.stdio[wakeDescriptor];
+    // A write fails if the process has exited, which is reported below.
+    this.#wake = wake instanceof Writable ? wake.on('error', () => undefined) : undefined;
     this.exited = new Promise((resolve) => {
       const end = (exit: ProcessExit): void => {
         if (this.#exit !== undefined) return;
@@ -111,10 +118,26 @@ export class LocalProcess {
     if (this.#child.connected) this.#child.send(message, () => undefined);
   }
 
+  /** Freezes a node that was started with `launchWithRoutes`. Windows has no signal for that, nor for a graceful stop. */
+  pause(): void {
+    this.send(pauseMessage);
+  }
+
+  /** Ends one `pause`. */
+  resume(): void {
+    this.#wake?.write('.');
+  }
+
+  /** Closes a supervised node's channel, as the end of its supervisor would. The node stops gracefully, even if it is paused. */
+  dismiss(): void {
+    this.#wake?.end();
+    if (this.#child.connected) this.#child.disconnect();
+  }
+
   /** Sends `signal` and waits for the exit. */
   async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<ProcessExit> {
     // A paused process handles SIGTERM only after it resumes.
-    if (signal === 'SIGTERM') this.signal('SIGCONT');
+    if (signal === 'SIGTERM' && process.platform !== 'win32') this.signal('SIGCONT');
     this.signal(signal);
     return await this.exited;
   }
@@ -148,8 +171,9 @@ function spawnChild(
   try {
     const child = spawn(file, args, {
       env: { ...env, ...withoutTls, ...options.environment },
-      stdio: ['ignore', log, log, 'ipc'],
+      stdio: ['ignore', log, log, 'ipc', 'pipe'],
       detached: true,
+      windowsHide: true,
     });
     // Without a listener, Node.js would queue the messages forever.
     return child.on('message', (message) => options.onMessage?.(message));

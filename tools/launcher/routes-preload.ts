@@ -1,10 +1,11 @@
 /**
- * Preloaded into the nodes of `kvorum up`. It acts only when a socket connects or the routes change, so traffic without a
+ * Preloaded into the nodes of `kvorum up`. It acts only when a socket connects or a message arrives, so traffic without a
  * route runs at full speed. A change closes the connections that it affects, and the node dials them again.
  */
+import { readSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { redirectConnections } from './redirects.ts';
-import { routesVariable } from './routes.ts';
+import { pauseMessage, routesVariable, wakeDescriptor } from './routes.ts';
 import type { Routes } from './routes.ts';
 
 // oxlint-disable-next-line node/no-process-env, typescript/no-unsafe-type-assertion -- set by the supervisor
@@ -18,12 +19,17 @@ redirectConnections((port, socket) => {
   return routes[port];
 });
 
-process.on('message', (changed: Routes) => {
+process.on('message', (message: Routes | typeof pauseMessage) => {
+  if (message === pauseMessage) readSync(wakeDescriptor, Buffer.alloc(1));
+  else reroute(message);
+});
+// The channel must not keep the process alive.
+process.channel?.unref();
+
+function reroute(changed: Routes): void {
   const before = routes;
   routes = changed;
   for (const [socket, port] of dialed) {
     if (before[port] !== changed[port]) socket.destroy();
   }
-});
-// The channel must not keep the process alive.
-process.channel?.unref();
+}

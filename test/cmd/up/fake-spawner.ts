@@ -1,11 +1,11 @@
-/** Fake processes. The test sees their signals and decides when they exit. */
+/** Fake processes. The test sees their orders and decides when they exit. */
 import type { NodePlan, ProcessExit, Routes } from '../../../tools/launcher/index.ts';
 import type { NodeProcess, NodeSpawner } from '../../../cmd/up/supervisor.ts';
 
 type Spawned = {
   readonly name: string;
   readonly launch: NodePlan['launch'];
-  readonly signals: string[];
+  readonly orders: string[];
   readonly messages: Routes[];
   readonly end: (exit: ProcessExit) => void;
 };
@@ -16,24 +16,28 @@ export class FakeSpawner implements NodeSpawner {
   failure: Error | undefined;
   readonly #obeys: boolean;
 
-  /** With `obeys`, processes exit at once on SIGTERM or SIGKILL. */
+  /** With `obeys`, processes exit at once when they are stopped or killed. */
   constructor(options: { readonly obeys: boolean }) {
     this.#obeys = options.obeys;
   }
 
   spawn(plan: NodePlan, onExit: (exit: ProcessExit) => void): NodeProcess {
     if (this.failure !== undefined) throw this.failure;
-    const signals: string[] = [];
+    const orders: string[] = [];
     const messages: Routes[] = [];
-    this.spawned.push({ name: plan.name, launch: plan.launch, signals, messages, end: onExit });
+    this.spawned.push({ name: plan.name, launch: plan.launch, orders, messages, end: onExit });
     return {
       pid: 1_000 + this.spawned.length,
       send: (routes) => messages.push(routes),
-      signal: (signal) => {
-        signals.push(signal);
-        if (!this.#obeys) return;
-        if (signal === 'SIGTERM') onExit({ code: 0, signal: null });
-        if (signal === 'SIGKILL') onExit({ code: null, signal });
+      pause: () => orders.push('pause'),
+      resume: () => orders.push('resume'),
+      stop: () => {
+        orders.push('stop');
+        if (this.#obeys) onExit({ code: 0, signal: null });
+      },
+      kill: () => {
+        orders.push('kill');
+        if (this.#obeys) onExit({ code: null, signal: 'SIGKILL' });
       },
     };
   }

@@ -71,14 +71,14 @@ test("a process gets its plan's Node.js options and variables on top of its pare
   expect(readLog()).toBe('linked said true\n');
 });
 
-test('signals reach the process, and do nothing once it has ended', async () => {
+test('a stop closes the channel, and orders do nothing once the process has ended', async () => {
   const { process, exit } = spawn(
-    'process.on("SIGTERM", () => process.exit(5)); console.log("up"); setInterval(() => {}, 1e6);',
+    'process.on("disconnect", () => process.exit(5)); console.log("up"); setInterval(() => {}, 1e6);',
   );
   await waitFor('the process', () => (readLog().includes('up') ? true : undefined));
-  process.signal('SIGTERM');
+  process.stop();
   expect(await exit).toEqual({ code: 5, signal: null });
-  process.signal('SIGKILL');
+  for (const order of ['pause', 'resume', 'stop', 'kill'] as const) process[order]();
 });
 
 test('a process has an IPC channel, so that it notices when its supervisor dies', async () => {

@@ -21,6 +21,7 @@ const shown = {
   tookMs: 1_440,
   hasKeys: true,
   hasLinks: false,
+  platform: 'linux',
 };
 
 test('the first screen says what runs where, and what to try', () => {
@@ -28,10 +29,11 @@ test('the first screen says what runs where, and what to try', () => {
     `✔ 3 nodes up in 1.4 s   leader n2   data in ./kvorum-data
   gRPC  127.0.0.1:4513,127.0.0.1:4523,127.0.0.1:4533
   logs  kvorum-data/n1/log kvorum-data/n2/log kvorum-data/n3/log
+  env   give deno or node --env-file=kvorum-data/kvorum.env
   try this in another terminal:
     export DENO_KV_DEFAULT_PATH=http://127.0.0.1:4512
     export DENO_KV_ACCESS_TOKEN=a-token-of-this-cluster
-    npx kvorum kv set users/ada '{"name":"Ada"}'
+    npx kvorum kv set users/ada "{'name':'Ada'}"
     npx kvorum kv get users/ada
     npx kvorum status
   keys: [k]ill leader  [p]ause leader  [l]oad  [s]tatus  [h]eal  [q]uit`,
@@ -60,6 +62,29 @@ test.each([
   const text = welcome({ ...shown, directory, token: undefined, plans: plansFrom(4512) });
   expect(text).toContain(`    export DENO_KV_ACCESS_TOKEN=${value}\n`);
   expect(text).not.toContain(shown.token);
+});
+
+test('on Windows, the suggestions have flags instead of variables', () => {
+  const onWindows = { platform: 'win32', directory: 'my data', hasKeys: false };
+  expect(
+    welcome({ ...shown, ...onWindows, plans: plansFrom(20_000, 2) })
+      .split('\n')
+      .slice(3),
+  ).toEqual([
+    '  env   give deno or node "--env-file=my data/kvorum.env"',
+    '  try this in another terminal:',
+    `    npx kvorum kv set users/ada "{'name':'Ada'}" --endpoint "127.0.0.1:20001,127.0.0.1:20011"`,
+    '    npx kvorum kv get users/ada --endpoint "127.0.0.1:20001,127.0.0.1:20011"',
+    '    npx kvorum status --endpoint "127.0.0.1:20001,127.0.0.1:20011"',
+    '  stop it with Ctrl-C',
+  ]);
+});
+
+test('a token is quoted, and a proxy is bypassed', () => {
+  const environment = { HTTP_PROXY: 'http://127.0.0.1:3128', NO_PROXY: '*.example' };
+  expect(welcome({ ...shown, token: 'a;b$c', environment, plans: plansFrom(4512) })).toContain(
+    "    export DENO_KV_ACCESS_TOKEN='a;b$c'\n    export NO_PROXY='*.example,127.0.0.1'\n",
+  );
 });
 
 test('a cluster that lacks a node is not called complete', () => {

@@ -92,7 +92,7 @@ describe('on purpose', () => {
   test('a killed node stays dead until it is healed', async () => {
     const { supervisor, spawner, clock, events } = start({ obeys: true });
     expect(supervisor.kill('n1')).toBe(true);
-    expect(spawner.get('n1').signals).toEqual(['SIGKILL']);
+    expect(spawner.get('n1').orders).toEqual(['kill']);
     await clock.advance(60_000);
     expect(spawner.countOf('n1')).toBe(1);
     expect(events).toEqual([]);
@@ -117,7 +117,7 @@ describe('on purpose', () => {
     expect(supervisor.pause('n1')).toBe(true);
     expect(supervisor.pause('n1')).toBe(false);
     expect(supervisor.heal()).toEqual(['n1']);
-    expect(spawner.get('n1').signals).toEqual(['SIGSTOP', 'SIGCONT']);
+    expect(spawner.get('n1').orders).toEqual(['pause', 'resume']);
     expect(spawner.countOf('n1')).toBe(1);
   });
 
@@ -136,15 +136,15 @@ describe('on purpose', () => {
 });
 
 describe('stopping', () => {
-  test('signals every node, resuming a paused one first, and waits for all to exit', async () => {
+  test('stops every node, a paused one too, and waits for all to exit', async () => {
     const { supervisor, spawner } = start({ obeys: true });
     supervisor.pause('n2');
     await supervisor.stop();
     await supervisor.stop();
-    expect(['n1', 'n2', 'n3'].map((name) => spawner.get(name).signals)).toEqual([
-      ['SIGTERM'],
-      ['SIGSTOP', 'SIGCONT', 'SIGTERM'],
-      ['SIGTERM'],
+    expect(['n1', 'n2', 'n3'].map((name) => spawner.get(name).orders)).toEqual([
+      ['stop'],
+      ['pause', 'stop'],
+      ['stop'],
     ]);
     expect([...supervisor.states.values()]).toEqual(['stopped', 'stopped', 'stopped']);
   });
@@ -154,9 +154,9 @@ describe('stopping', () => {
     const stopped = supervisor.stop();
     for (const name of ['n1', 'n2']) spawner.get(name).end({ code: 0, signal: null });
     await clock.advance(11_999);
-    expect(spawner.get('n3').signals).toEqual(['SIGTERM']);
+    expect(spawner.get('n3').orders).toEqual(['stop']);
     await clock.advance(1);
-    expect(spawner.get('n3').signals).toEqual(['SIGTERM', 'SIGKILL']);
+    expect(spawner.get('n3').orders).toEqual(['stop', 'kill']);
     expect(events).toEqual(['stopIsLate n3']);
     spawner.get('n3').end({ code: null, signal: 'SIGKILL' });
     await stopped;
@@ -175,10 +175,6 @@ describe('stopping', () => {
   test('by force kills everything at once', () => {
     const { supervisor, spawner } = start();
     supervisor.killAll();
-    expect(spawner.spawned.map(({ signals }) => signals)).toEqual([
-      ['SIGKILL'],
-      ['SIGKILL'],
-      ['SIGKILL'],
-    ]);
+    expect(spawner.spawned.map(({ orders }) => orders)).toEqual([['kill'], ['kill'], ['kill']]);
   });
 });

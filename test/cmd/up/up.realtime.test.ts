@@ -155,11 +155,7 @@ test('up runs until interrupted, then stops every node and removes up.json', asy
   run.press('k');
   run.io.interrupt();
   expect(await code).toBe(exitCodes.done);
-  expect(run.spawner.spawned.map(({ signals }) => signals)).toEqual([
-    ['SIGTERM'],
-    ['SIGTERM'],
-    ['SIGTERM'],
-  ]);
+  expect(run.spawner.spawned.map(({ orders }) => orders)).toEqual([['stop'], ['stop'], ['stop']]);
   expect(run.io.stdout).toMatch(/stopping\nstopped; the data stay where they are\n$/);
   expect(run.client.isClosed).toBe(true);
   expect(run.io.interruptListeners).toBe(0);
@@ -270,7 +266,7 @@ test('the console is announced with a link, and its buttons act on any node', as
   const act = async (action: string, node?: string) =>
     await call('/api/cluster/controls', { action, node });
   for (const action of ['pause', 'resume', 'restart', 'partition', 'kill']) await act(action, 'n2');
-  expect(run.spawner.spawned[1]?.signals).toEqual(['SIGSTOP', 'SIGCONT', 'SIGKILL']);
+  expect(run.spawner.spawned[1]?.orders).toEqual(['pause', 'resume', 'kill']);
   expect(await act('pause', 'n2')).toMatchObject({
     error: { message: 'cannot pause n2: it is killed' },
   });
@@ -293,7 +289,7 @@ test('the console is announced with a link, and its buttons act on any node', as
   await run.sees('console: paused n3');
   run.press('q');
   expect(await code).toBe(exitCodes.done);
-  expect(run.spawner.get('n3').signals).toEqual(['SIGSTOP', 'SIGCONT', 'SIGTERM']);
+  expect(run.spawner.get('n3').orders).toEqual(['pause', 'stop']);
   expect(run.loadClient.isClosed).toBe(true);
 });
 

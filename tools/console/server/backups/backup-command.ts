@@ -1,9 +1,10 @@
 /** Runs `kvorum backup` in a process of its own, because a restore would keep the console's thread busy for minutes. */
-import { execFile } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import * as v from 'valibot';
+import { interruptMessage } from '../../../../base/pinned-messages.ts';
 import { nodeCommand } from '../../../launcher/index.ts';
 
-const outputBytesMax = 16 * 1024 * 1024;
+const outputCharactersMax = 16 * 1024 * 1024;
 
 /** What the console was started with, and the command needs too. */
 export type BackupSettings = {
@@ -62,18 +63,39 @@ export function backupCommand(
       '--',
       source,
     ]);
-    const how = { env, signal, killSignal: 'SIGINT', maxBuffer: outputBytesMax } as const;
+    const child = spawn(node, args, { env, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+    const printed = { stdout: '', stderr: '' };
     return await new Promise((resolve) => {
-      execFile(node, args, how, (error, stdout, stderr) => {
-        resolve(error === null ? { json: lastJsonOf(stdout) } : explain(error, stdout + stderr));
+      const fail = ({ message }: Error): void => {
+        signal.removeEventListener('abort', onAbort);
+        resolve(explain(message, printed.stdout + printed.stderr));
+      };
+      const interrupt = (reason: string): void => {
+        // On Windows, a signal would leave the command no time to clean up.
+        if (child.connected) child.send(interruptMessage, () => undefined);
+        fail(new Error(reason));
+      };
+      const onAbort = (): void => interrupt('the command was cancelled');
+      for (const name of ['stdout', 'stderr'] as const) {
+        child[name]?.setEncoding('utf8').on('data', (text: string) => {
+          if (printed[name].length > outputCharactersMax) return;
+          printed[name] += text;
+          if (printed[name].length > outputCharactersMax) interrupt('the command printed too much');
+        });
+      }
+      child.on('error', fail).once('close', (code, killedBy) => {
+        if (code === 0) resolve({ json: lastJsonOf(printed.stdout) });
+        fail(new Error(`the command ended with ${code ?? killedBy}: ${printed.stderr}`));
       });
+      if (signal.aborted) onAbort();
+      else signal.addEventListener('abort', onAbort);
     });
   };
 }
 
-function explain(error: Error, output: string): CommandResult {
+function explain(reason: string, output: string): CommandResult {
   const parsed = v.safeParse(failure, lastJsonOf(output));
-  if (!parsed.success) return { message: error.message, isRefused: false };
+  if (!parsed.success) return { message: reason, isRefused: false };
   const { message, outcome } = parsed.output.error;
   return { message, isRefused: outcome !== 'unknown' };
 }
