@@ -1,4 +1,7 @@
-/** A first program for each runtime. It does only what its token may do, and the token stays out of its source. */
+/**
+ * A first program for each runtime. It does only what its token may do, and the token stays out of its source.
+ * The commands use no shell variables, because shells differ in those.
+ */
 import type { Part } from '../../server/data/types.ts';
 import { keyLiteral } from '../data/text.tsx';
 import { pathOf } from '../data/view.ts';
@@ -30,6 +33,7 @@ export function snippetsOf(settings: Settings): readonly Snippet[] {
 }
 
 function deno(settings: Settings): Snippet {
+  const cert = settings.caFile === null ? '' : ` --cert ${quote(settings.caFile)}`;
   return {
     runtime: 'Deno',
     blocks: {
@@ -38,27 +42,30 @@ function deno(settings: Settings): Snippet {
         ...calls(settings, 'console.log'),
         'kv.close();',
       ],
-      Shell: [
-        ...variables(settings, 'DENO_CERT'),
-        'deno run --allow-net --allow-env --unstable-kv main.ts',
-      ],
+      '.env': variables(settings),
+      Shell: [`deno run --env-file=.env${cert} --allow-net --allow-env --unstable-kv main.ts`],
     },
     note: 'This needs no package. For queues, failover and exactly-once writes, add Kvorum’s preload (docs/guide/deno.md).',
   };
 }
 
 function node(settings: Settings): Snippet {
+  const { caFile } = settings;
+  const tls =
+    caFile === null ? [] : [`  tls: { ca: readFileSync(${JSON.stringify(caFile)}, "utf8") },`];
   return {
     runtime: 'Node.js',
     blocks: {
       'main.mjs': [
+        ...(caFile === null ? [] : ['import { readFileSync } from "node:fs";']),
         'import { openKv } from "kvorum";',
         '',
-        ...open(settings, 'process.env'),
+        ...open(settings, 'process.env', tls),
         ...calls(settings, 'console.log'),
         'kv.close();',
       ],
-      Shell: [...variables(settings, 'NODE_EXTRA_CA_CERTS'), 'node main.mjs'],
+      '.env': variables(settings),
+      Shell: ['node --env-file=.env main.mjs'],
     },
     note: `The package is not on the npm registry. Install kvorum-${settings.version}.tgz, which “npm pack” writes in a checkout.`,
   };
@@ -78,7 +85,7 @@ function worker(settings: Settings): Snippet {
         '  },',
         '};',
       ],
-      '.dev.vars': [`${tokenVariable}=${settings.token}`],
+      '.dev.vars': variables(settings),
     },
     note:
       `The package is not on the npm registry. Install kvorum-web-${settings.version}.tgz, which “npm run pack:web” writes in a checkout. ` +
@@ -91,24 +98,26 @@ function curl({ urls, caFile, token, isReadOnly, prefix }: Settings): Snippet {
   // Other characters mean something in a URL's path, or to the shell.
   const key = /^[\w/-]+$/.test(path) ? `/${path}` : `?key=${encodeURIComponent(path)}`;
   const list = prefix.length === 0 ? '' : `prefix=${encodeURIComponent(pathOf(prefix))}&`;
-  const command = `curl${caFile === null ? '' : ` --cacert ${quote(caFile)}`} -H "$AUTH"`;
-  const requests = isReadOnly
-    ? [`${command} "$KV/list?${list}limit=10"`]
-    : [`${command} -X PUT "$KV/keys${key}" -d '"hello"'`, `${command} "$KV/keys${key}"`];
+  const command = `curl${caFile === null ? '' : ` --cacert ${quote(caFile)}`} -H ${quote(`Authorization: Bearer ${token}`)}`;
+  const base = `${urls[0]}/v2/json`;
+  const entry = quote(`${base}/keys${key}`);
   return {
     runtime: 'curl',
-    blocks: {
-      Shell: [
-        `KV=${quote(`${urls[0]}/v2/json`)}`,
-        `AUTH=${quote(`Authorization: Bearer ${token}`)}`,
-        ...requests,
-      ],
-    },
-    note: '$KV/openapi.json describes every route.',
+    blocks: isReadOnly
+      ? { Shell: [`${command} ${quote(`${base}/list?${list}limit=10`)}`] }
+      : {
+          'value.json': ['"hello"'],
+          Shell: [`${command} -X PUT ${entry} -d "@value.json"`, `${command} ${entry}`],
+        },
+    note: `${base}/openapi.json describes every route. In Windows PowerShell, type curl.exe.`,
   };
 }
 
-function open({ urls }: Settings, environment: string): readonly string[] {
+function open(
+  { urls }: Settings,
+  environment: string,
+  more: readonly string[] = [],
+): readonly string[] {
   const endpoints =
     urls.length === 1
       ? [`  endpoints: ["${urls[0]}"],`]
@@ -117,6 +126,7 @@ function open({ urls }: Settings, environment: string): readonly string[] {
     'const kv = await openKv({',
     ...endpoints,
     `  token: ${environment}.${tokenVariable},`,
+    ...more,
     '});',
   ];
 }
@@ -129,13 +139,13 @@ function calls({ isReadOnly, prefix }: Access, show: string): readonly string[] 
   ];
 }
 
-function variables({ token, caFile }: Settings, caVariable: string): readonly string[] {
-  return [
-    `export ${tokenVariable}=${token}`,
-    ...(caFile === null ? [] : [`export ${caVariable}=${quote(caFile)}`]),
-  ];
+function variables({ token }: Settings): readonly string[] {
+  return [`${tokenVariable}=${token}`];
 }
 
+/** Every shell has double quotes. Only a POSIX shell can hide what is special within them. */
 function quote(word: string): string {
-  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  const isWindowsPath = /^(?:[a-z]:|\\)\\/i.test(word);
+  if (isWindowsPath || !/["$`!\\]/.test(word)) return `"${word}"`;
+  return `'${word.replaceAll(/['\\]/g, String.raw`'\$&'`)}'`;
 }
