@@ -2,7 +2,7 @@
  * Reads the client's public API with TypeDoc. TypeDoc needs a TypeScript below 7, so this folder has a lock file of
  * its own, which is installed into .tmp/ at the first use.
  */
-import { execFileSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -19,7 +19,8 @@ function install() {
   if (!existsSync(marker)) {
     for (const name of ['package.json', 'package-lock.json'])
       cpSync(join(import.meta.dirname, name), join(folder, name));
-    execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--prefix', folder]);
+    // On Windows, only a shell can start npm.
+    execSync('npm ci --ignore-scripts --no-audit --prefix .', { cwd: folder });
     writeFileSync(marker, '');
   }
   return createRequire(join(folder, 'package.json')).resolve;

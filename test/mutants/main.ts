@@ -6,7 +6,8 @@ import { delegateTo, runScenario } from '../../scripts/lib/runner.ts';
 const core = delegateTo(() => {
   // oxlint-disable-next-line node/no-process-env -- the child inherits it
   const env = { ...process.env, ALL_MUTANTS: '1' };
-  const { status } = spawnSync('npx', ['vitest', 'run', 'test/raft/mutants.slow.test.ts'], {
+  const { status } = spawnSync('npx vitest run test/raft/mutants.slow.test.ts', {
+    shell: true,
     env,
     stdio: 'inherit',
   });

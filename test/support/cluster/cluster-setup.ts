@@ -1,5 +1,5 @@
 /** Brings `dist/` up to date before the tests that run it. */
-import { execFileSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -35,12 +35,13 @@ export function setup(): void {
   // The stamps get this time, so that a file which is saved during a build counts as changed.
   const startedAt = new Date();
   if (isStale(buildStamp, sourcePaths())) {
-    execFileSync('npm', ['run', '--silent', 'build'], options);
+    // On Windows, only a shell can start npm and npx.
+    execSync('npm run --silent build', options);
     utimesSync(buildStamp, startedAt, startedAt);
   }
   // A build does not include the programs that tests start.
   if (!isStale(devStamp, [buildStamp, join(root, 'test')])) return;
-  execFileSync('npx', ['tsc', '-p', 'tsconfig.dev.json'], options);
+  execSync('npx tsc -p tsconfig.dev.json', options);
   writeFileSync(devStamp, '');
   utimesSync(devStamp, startedAt, startedAt);
 }
