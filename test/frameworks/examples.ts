@@ -45,7 +45,8 @@ function extensionOf(language: string, code: string): string {
 
 export function allExamples(): Record<string, string> {
   const guides = readdirSync(join(root, 'docs/guide')).map((name) => `docs/guide/${name}`);
-  const pages = ['README.md', ...guides].filter((page) => page.endsWith('.md'));
+  // The tutorial's program is plain JavaScript for a first reading, and the tutorial's test runs it.
+  const pages = ['README.md', ...guides].filter((page) => /(?<!tutorial)\.md$/.test(page));
   return Object.assign(
     { 'context.d.ts': context },
     ...pages.map((page) => examplesOf(page, readFileSync(join(root, page), 'utf8'))),
