@@ -34,6 +34,7 @@ const processes = [
 const otherTiers = suffixed('{slow,alone,long}');
 const smoke = 'test/cluster/smoke.test.ts';
 const image = 'test/image/*.test.ts';
+const platforms = 'test/platforms/*.test.ts';
 
 /** Most code of a test runs too briefly to repay the optimizing compiler of Node.js 20, and most objects die young. */
 const execArgv = [
@@ -82,7 +83,7 @@ const projects = [
     ...inProcess,
     name: 'unit',
     include: ['test/**/*.test.ts'],
-    exclude: [...processes, otherTiers, image],
+    exclude: [...processes, otherTiers, image, platforms],
   },
   { ...withProcesses, name: 'smoke', include: [smoke] },
   { ...lowPriority, name: 'slow', include: [suffixed('slow')] },
@@ -96,6 +97,8 @@ const projects = [
   { ...oneAtATime, name: 'long', include: [suffixed('long')] },
   // The Dockerfile compiles Kvorum itself.
   { ...oneAtATime, name: 'image', include: [image], globalSetup: [] },
+  // These need Wine and QEMU, which `.ci/run platforms` prepares.
+  { ...oneAtATime, name: 'platforms', include: [platforms], testTimeout: 900_000 },
 ];
 
 export default defineConfig({

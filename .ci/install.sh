@@ -9,6 +9,12 @@ debian_packages=(curl nghttp2-client python3-grpcio python3-protobuf nginx hapro
 conda_packages=(rclone=1.73.1 kubernetes-helm=4.2.0 kubernetes-server=1.34.3 etcd=3.4.16 docker-compose=5.5.1
   grpcurl=1.9.3 actionlint=1.7.12 geckodriver=0.37.1)
 
+# Installs these packages of Debian, if one is missing.
+use_debian() {
+  dpkg --status "$@" > /dev/null 2>&1 && return
+  apt-get update && apt-get install -y --no-install-recommends "$@"
+}
+
 # Puts these packages of conda-forge first on PATH. Later runs reuse the installation.
 use_conda() {
   local prefix
@@ -32,9 +38,6 @@ install_tools() {
     echo 'error: CI installs Node.js and its tools with micromamba; put micromamba on PATH' >&2
     return 1
   fi
-  if ! dpkg --status "${debian_packages[@]}" > /dev/null 2>&1; then
-    apt-get update
-    apt-get install -y --no-install-recommends "${debian_packages[@]}"
-  fi
+  use_debian "${debian_packages[@]}"
   use_conda "${conda_packages[@]}"
 }

@@ -1,0 +1,34 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../clients/client-process.ts';
+import { WindowsFolder, windowsModules, windowsPath } from './wine.ts';
+
+/** Copies the sources, and the packages that `npm ci` would install on Windows. The runtimes of the tests are large, and not needed. */
+const copy = `git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$0"
+  tar -c --exclude=node_modules/{.bin,deno,@deno,bun,@oven,workerd,@cloudflare} node_modules | tar -x -C "$0"
+  cp -r "$1" "$0"`;
+
+test('npm run build works on Windows, in a folder with a space and an accent', () => {
+  const folder = new WindowsFolder();
+  execFileSync('bash', ['-ec', copy, folder.path, windowsModules], { cwd: root });
+  // npm is JavaScript, so this machine's serves. On Windows, each command is a batch file.
+  const npm = realpathSync(
+    execFileSync('sh', ['-c', 'command -v npm'], { encoding: 'utf8' }).trim(),
+  );
+  const commands = { npm: windowsPath(npm), tsc: String.raw`%~dp0..\typescript\bin\tsc` };
+  const bin = join(folder.path, 'node_modules/.bin');
+  mkdirSync(bin);
+  for (const [name, path] of Object.entries(commands))
+    writeFileSync(join(bin, `${name}.cmd`), `@node "${path}" %*\r\n`);
+  folder.environment['npm_config_update_notifier'] = 'false';
+
+  expect(folder.run(`node "${commands.npm}" run --silent build`)).toEqual({
+    status: 0,
+    output: '',
+  });
+  expect(folder.run(String.raw`node bin\kvorum.js --version`).output).toMatch(/\d+\.\d+\.\d+/);
+  const program = `import('kvorum').then(async ({ openKv }) => (await openKv('./data')).set(['a'], 1)).then(({ ok }) => console.log(ok))`;
+  expect(folder.run(`node -e "${program}"`)).toEqual({ status: 0, output: 'true\n' });
+});
