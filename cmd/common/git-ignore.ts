@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { typedWord } from '../../base/format.ts';
+import { typedWord } from '../../base/typed-word.ts';
 
 const gitTimeoutMs = 5000;
 const heading = '# Secrets and data of Kvorum';

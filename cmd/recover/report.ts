@@ -1,6 +1,6 @@
 /** What `kvorum cluster recover` prints. */
 import { asLogIndex } from '../../base/brand.ts';
-import { typedWord } from '../../base/format.ts';
+import { typedWord } from '../../base/typed-word.ts';
 import type { Source, Survivor } from '../../node/index.ts';
 import type { Member } from '../../raft/index.ts';
 import { formatVersionstamp, versionstampAt } from '../../api/model/index.ts';

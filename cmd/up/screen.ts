@@ -1,5 +1,6 @@
 /** The texts that `up` prints. Pure. */
-import { shellWord, typedWord } from '../../base/format.ts';
+import { shellWord } from '../../base/format.ts';
+import { typedWord } from '../../base/typed-word.ts';
 import { assertNever } from '../../base/invariant.ts';
 import { describeNodesUp } from '../../base/pinned-messages.ts';
 import { exitCodes } from '../exit-codes.ts';

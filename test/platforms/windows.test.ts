@@ -25,6 +25,11 @@ async function startOneNode(folder: WindowsFolder): Promise<WindowsProcess & { p
 
 const succeeds = { status: 0, output: expect.any(String) as unknown };
 
+/** Windows gets no `export` lines, and output that is no terminal has another line for the console. */
+function adapt(text: string): string {
+  return text.replaceAll('\\', '/').replaceAll(/^ +(?:export|console) .*\n/gm, '');
+}
+
 test('in cmd.exe, each step of the tutorial prints what the page shows', async () => {
   const folder = new WindowsFolder();
   const basePort = await freeBasePort();
@@ -45,9 +50,6 @@ test('in cmd.exe, each step of the tutorial prints what the page shows', async (
     );
     return { status, output: stdout };
   };
-  // Output that is no terminal has no secret in the console's line.
-  const adapt = (text: string): string =>
-    text.replaceAll('\\', '/').replaceAll(/^ +(?:export|console) .*\n/gm, '');
   await followTutorial({ basePort, up, run, adapt });
   expect(await up.exitCode).toBe(0);
 });
@@ -89,7 +91,7 @@ test('an export to SQLite and its import leave no temporary files', async () => 
     'db create copy',
     'import out.sqlite.gz --db copy',
   ])
-    expect(folder.run(`${inFolder} npx kvorum ${command}`), command).toEqual(succeeds);
+    expect(folder.run(`${inFolder} npx kvorum ${command}`)).toEqual(succeeds);
   expect(folder.run('npx kvorum kv get a --db copy --output raw').output.trim()).toBe('1');
   expect(readdirSync(folder.path)).toEqual(['kvorum-data', 'out.sqlite', 'out.sqlite.gz']);
 });

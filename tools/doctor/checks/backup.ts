@@ -1,6 +1,6 @@
 /** Could the data be restored if the whole cluster were lost? */
 import type { BackupStatus } from '../../../api/index.ts';
-import { typedWord } from '../../../base/format.ts';
+import { typedWord } from '../../../base/typed-word.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
 import { dayMs, formatAge, hourMs } from '../format.ts';

@@ -1,6 +1,6 @@
 /** Does the cluster serve, and how many more failures does it survive? */
 import type { MemberStatus } from '../../../api/index.ts';
-import { typedWord } from '../../../base/format.ts';
+import { typedWord } from '../../../base/typed-word.ts';
 import {
   countTolerated,
   explainMissingLeader,

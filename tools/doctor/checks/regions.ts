@@ -1,5 +1,5 @@
 /** Does the cluster survive the loss of a region or zone, and is its placement in effect? */
-import { typedWord } from '../../../base/format.ts';
+import { typedWord } from '../../../base/typed-word.ts';
 import { isVoter } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import { findUnworkableTimeout } from '../distances.ts';

@@ -39,7 +39,7 @@ export class SqliteFile {
   }
 
   /** For statements that run to their end in one call. */
-  prepare(statement: string): Sqlite.Statement<unknown[]> {
+  prepare(statement: string): Sqlite.Statement {
     return this.#database.prepare(statement);
   }
 

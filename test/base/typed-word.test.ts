@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { typedWord } from '../../base/format.ts';
+import { typedWord } from '../../base/typed-word.ts';
 
 test.each([
   ['data/n1', 'data/n1', 'data/n1'],
