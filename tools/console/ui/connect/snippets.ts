@@ -98,17 +98,18 @@ function curl({ urls, caFile, token, isReadOnly, prefix }: Settings): Snippet {
   // Other characters mean something in a URL's path, or to the shell.
   const key = /^[\w/-]+$/.test(path) ? `/${path}` : `?key=${encodeURIComponent(path)}`;
   const list = prefix.length === 0 ? '' : `prefix=${encodeURIComponent(pathOf(prefix))}&`;
-  const command = `curl${caFile === null ? '' : ` --cacert ${quote(caFile)}`} -H ${quote(`Authorization: Bearer ${token}`)}`;
+  const command = `curl${caFile === null ? '' : ` --cacert ${quote(caFile)}`} -H "@headers.txt"`;
   const base = `${urls[0]}/v2/json`;
   const entry = quote(`${base}/keys${key}`);
   return {
     runtime: 'curl',
-    blocks: isReadOnly
-      ? { Shell: [`${command} ${quote(`${base}/list?${list}limit=10`)}`] }
-      : {
-          'value.json': ['"hello"'],
-          Shell: [`${command} -X PUT ${entry} -d "@value.json"`, `${command} ${entry}`],
-        },
+    blocks: {
+      'headers.txt': [`Authorization: Bearer ${token}`],
+      ...(!isReadOnly && { 'value.json': ['"hello"'] }),
+      Shell: isReadOnly
+        ? [`${command} ${quote(`${base}/list?${list}limit=10`)}`]
+        : [`${command} -X PUT ${entry} -d "@value.json"`, `${command} ${entry}`],
+    },
     note: `${base}/openapi.json describes every route. In Windows PowerShell, type curl.exe.`,
   };
 }
