@@ -32,9 +32,11 @@ const ownFiles = ['token', consoleUrlFile, 'cluster.json', 'up.json', envFileNam
 
 export class ClusterDirectory {
   readonly #path: string;
+  readonly #processes: string;
 
-  constructor(path: string) {
+  constructor(path: string, processes = '/proc') {
     this.#path = path;
+    this.#processes = processes;
   }
 
   /** Returns the recorded shape, if any, or a problem if the file is malformed. */
@@ -137,7 +139,9 @@ export class ClusterDirectory {
     const pid = Number(
       /^\{"pid":(?<pid>\d{1,10})\}$/.exec(readFileSync(path, 'utf8').trim())?.groups?.['pid'],
     );
-    return Number.isInteger(pid) && isKvorumProcess(pid, arePortsUsed) ? pid : undefined;
+    return Number.isInteger(pid) && isKvorumProcess(pid, this.#processes, arePortsUsed)
+      ? pid
+      : undefined;
   }
 
   #write(name: string, text: string): void {
@@ -173,14 +177,14 @@ function writeSecret(path: string, line: string): void {
 }
 
 /** Process ids are reused, so the command line must match too. Without /proc, the cluster's ports must be in use. */
-function isKvorumProcess(pid: number, arePortsUsed: boolean): boolean {
+function isKvorumProcess(pid: number, processes: string, arePortsUsed: boolean): boolean {
   if (pid === process.pid) return false;
   try {
     process.kill(pid, 0);
   } catch {
     return false;
   }
-  const commandLine = `/proc/${pid}/cmdline`;
+  const commandLine = `${processes}/${pid}/cmdline`;
   try {
     return readFileSync(commandLine, 'utf8').includes('kvorum');
   } catch {

@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { tryListen } from '../../../tools/launcher/ports.ts';
 import { ClusterDirectory } from '../../../cmd/up/cluster-directory.ts';
 import { planNodes } from '../../../tools/launcher/index.ts';
 import { freeBasePort } from '../../support/free-ports.ts';
@@ -75,6 +76,18 @@ test('a cluster that already runs here is an obstacle, one that died is not', as
     other.stdin.end();
   });
   expect(await directory.findProblems(plans)).toEqual([]);
+});
+
+test('without /proc, a process with the recorded id is an obstacle only while a port is in use', async () => {
+  const { shape, plans } = await freePlan();
+  const directory = new ClusterDirectory(path, join(path, 'no-proc'));
+  directory.claim(shape, plans);
+  writeFileSync(join(path, 'up.json'), `{"pid":${process.ppid}}\n`);
+  expect(await directory.findProblems(plans)).toEqual([]);
+  const server = await tryListen(plans[0]?.ports[0] ?? 0);
+  const problems = await directory.findProblems(plans);
+  server?.close();
+  expect(problems).toEqual([expect.stringContaining('a cluster is already running')]);
 });
 
 test('all ports in use are named', async () => {
