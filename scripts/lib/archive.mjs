@@ -45,7 +45,7 @@ export async function buildArchive(runtime, { tarball, staging, out }) {
   const name = `${basename(tarball, '.tgz')}-linux-${runtime.arch}`;
   const folder = join(staging, name);
   mkdirSync(folder);
-  await extract({ file: tarball, cwd: folder, strip: 1, strict: true });
+  extract({ file: tarball, cwd: folder, strip: 1, strict: true, sync: true });
   await assemble(folder, runtime, staging);
 
   const file = join(out, `${name}.tar.gz`);
@@ -56,7 +56,7 @@ export async function buildArchive(runtime, { tarball, staging, out }) {
   const fixed = { portable: true, mtime: new Date('2000-01-01T00:00Z'), onWriteEntry: setMode };
   mkdirSync(out, { recursive: true });
   const options = { file, cwd: staging, gzip: true, noDirRecurse: true, strict: true, ...fixed };
-  create({ ...options, sync: true }, [name, ...paths]);
+  void create({ ...options, sync: true }, [name, ...paths]);
   writeFileSync(`${file}.sha256`, checksumLine(file));
   return file;
 }

@@ -10,11 +10,11 @@ export function npm(args, stdio = 'pipe') {
     ? [process.execPath, program]
     : ['npm'];
   const options = { cwd: join(import.meta.dirname, '../..'), encoding: 'utf8', stdio };
-  return execFileSync(command, [...first, ...args], options)?.trim() ?? '';
+  return execFileSync(command, [...first, ...args], options);
 }
 
 /** Packs a built folder or a package of the registry into `folder`. Returns the tarball's path. */
 export function pack(source, folder) {
   const flags = ['--loglevel=error', '--ignore-scripts', '--prefer-offline'];
-  return join(folder, npm(['pack', source, ...flags, '--pack-destination', folder]));
+  return join(folder, npm(['pack', source, ...flags, '--pack-destination', folder]).trim());
 }

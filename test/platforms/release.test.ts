@@ -42,9 +42,6 @@ beforeAll(async () => {
     join(checkout, 'CHANGELOG.md'),
     read('CHANGELOG.md').replace('## ', '## Unreleased\n\n## '),
   );
-  const before = read('package.json');
-  await expect(release('9.8.7', '--node', ARM64_NODE)).rejects.toThrow('one for arm64, not arm64');
-  expect(read('package.json')).toBe(before);
   await release('v9.8.7', '--node', ARM64_NODE, '--node', findRuntime());
 }, 900_000);
 afterAll(() => rmSync(home, { recursive: true }));
@@ -59,6 +56,13 @@ test('the release has three packages and two archives, with their checksums', as
     'kvorum-9.8.7-linux-x64.tar.gz',
   ]);
   expect(readdirSync(join(checkout, 'test/compatibility/releases'))).toContain('9.8.7.txt');
+});
+
+test('a missing runtime is refused before the version changes', async () => {
+  const changelog = read('CHANGELOG.md').replace('## ', '## Unreleased\n\n## ');
+  writeFileSync(join(checkout, 'CHANGELOG.md'), changelog);
+  await expect(release('9.9.0', '--node', ARM64_NODE)).rejects.toThrow('one for arm64, not arm64');
+  expect(JSON.parse(read('package.json')).version).toBe('9.8.7');
 });
 
 test('the arm64 archive joins a cluster of x64, and exports its data to SQLite', async () => {
