@@ -73,7 +73,7 @@ export function within(name: string, value: number, min: number, max: number): n
 
 /** Resolves once `signal` has aborted and all handlers have finished or outlasted `graceMs`. */
 export async function listenToQueue<T>(
-  { client, clock, codec, time }: Calls,
+  { client, clock, codec, time, runningHandlers }: Calls,
   params: {
     readonly handler: KvQueueHandler<T>;
     readonly options: ListenerOptions;
@@ -103,7 +103,9 @@ export async function listenToQueue<T>(
           running.add(settle);
           const handled = runHandler(codec, handler, message, (on) => begin(delivery, on));
           time?.onDelivery(handled);
+          runningHandlers.add(handled);
           void handled.then((outcome) => {
+            runningHandlers.delete(handled);
             running.delete(settle);
             settle(outcome);
           });

@@ -61,6 +61,8 @@ const timeoutMsMax = 2 ** 31 - 1;
 const retryMsMin = 1000;
 /** How long `close` waits for queue consumers, whose handlers may run indefinitely. */
 const consumerDrainMsMax = 10_000;
+/** Far below that, so that a handler which awaits `close` can still settle its message. */
+const handlerWaitMsMax = 1000;
 
 /** A range of encoded keys. */
 export type RangeRead = {
@@ -110,6 +112,7 @@ export class Calls {
   #callCount = 0;
   /** Queue consumers, which must still settle their messages when the database closes. */
   readonly #consumers = new Set<Promise<void>>();
+  readonly runningHandlers = new Set<Promise<unknown>>();
   #closed: Promise<void> | undefined;
 
   constructor(options: Scope & { readonly timeoutMs: number }, deps: CallsDeps) {
@@ -189,6 +192,20 @@ export class Calls {
   /** Fails the calls in flight and closes the transport. Consumers still settle their messages. Idempotent. */
   close(): Promise<void> {
     return (this.#closed ??= this.holdProcess(this.#close()));
+  }
+
+  /** Like `close`, but never rejects, and soon stops waiting for a running handler, which may be the caller. */
+  closeUnlessHandling(): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.clock.after(handlerWaitMsMax, () => {
+        if (this.runningHandlers.size > 0) resolve();
+      });
+      const end = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      this.close().then(end, end);
+    });
   }
 
   async #close(): Promise<void> {

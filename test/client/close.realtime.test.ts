@@ -21,3 +21,14 @@ test('close() has the type that it has in Deno, and throws at once the second ti
   kv.close();
   expect(() => kv.close()).toThrow(expect.objectContaining({ name: 'BadResource' }));
 });
+
+test('a handler that awaits close() still has its message acknowledged', async () => {
+  const path = temporaryDirectory();
+  {
+    await using kv = await openKv(path);
+    await kv.enqueue('last');
+    await kv.listenQueue(() => kv.close());
+  }
+  await using again = await openKv(path);
+  expect(await again.queue().length()).toBe(0);
+});
