@@ -38,6 +38,7 @@ await cp(join(root, 'protos'), protos, {
 write('rpc/client/index.js', "export * from '../../client/core/index.js';");
 write('cmd/kvorum.js', '#!/usr/bin/env node', "import '../bundle/kvorum.js';");
 chmodSync(join(dist, 'cmd/kvorum.js'), 0o755);
+write('cmd/init/chart-secrets-main.js', "import '../../bundle/chart-secrets-job.mjs';");
 
 // The `main` of jsonc-parser hides its imports, and so fails in a user's bundle. Its only importer gets a copy of it.
 const parser = 'api/tagged-json/json-node.js';

@@ -12,10 +12,11 @@ const entry = join(tree, 'cmd', 'main.js');
 /** A child process of `kvorum chaos`. It shares the simulator's chunks. */
 const proxies = join(tree, 'verify', 'chaos', 'cluster', 'proxies-main.js');
 const clientThread = join(tree, 'cmd', 'serve', 'client-thread-main.js');
+const chartSecrets = join(tree, 'cmd', 'init', 'chart-secrets-job.js');
 const outdir = join(tree, 'bundle');
 
 /**
- * The packages that every command or every node loads, and @peculiar/x509, whose chain of peers fails under Yarn's Plug'n'Play.
+ * The packages that every command or every node loads, and @peculiar/x509, whose chain of peers Yarn cannot install.
  * The others stay in node_modules.
  */
 const bundledPackage =
@@ -63,7 +64,12 @@ function keepErrorNames(source) {
 rmSync(outdir, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: tree,
-  entryPoints: { main: entry, 'proxies-main': proxies, 'client-thread-main': clientThread },
+  entryPoints: {
+    main: entry,
+    'proxies-main': proxies,
+    'client-thread-main': clientThread,
+    'chart-secrets-job': chartSecrets,
+  },
   outdir,
   outExtension: { '.js': '.mjs' },
   bundle: true,
