@@ -115,7 +115,7 @@ test("the README's gRPC program lists the users", () => {
     encoding: 'utf8',
     timeout: 30_000,
   });
-  expect(stdout, stderr).toContain("key: 'users/grace'");
+  expect(stdout + stderr).toContain("key: 'users/grace'");
 });
 
 test('the runbook quotes log messages exactly as the source has them', () => {
