@@ -536,7 +536,7 @@ export class Kv {
     checkArguments('kv.close', arguments, this.#scope);
     this.#calls.checkOpen();
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- see above
-    return this.#calls.closeUnlessHandling() as unknown as void;
+    return this.#calls.closeForCaller() as unknown as void;
   }
 
   /** Closes the database at the end of a `using` block. */

@@ -73,7 +73,7 @@ export function within(name: string, value: number, min: number, max: number): n
 
 /** Resolves once `signal` has aborted and all handlers have finished or outlasted `graceMs`. */
 export async function listenToQueue<T>(
-  { client, clock, codec, time, runningHandlers }: Calls,
+  calls: Calls,
   params: {
     readonly handler: KvQueueHandler<T>;
     readonly options: ListenerOptions;
@@ -81,6 +81,7 @@ export async function listenToQueue<T>(
   },
   begin: BeginCommit,
 ): Promise<void> {
+  const { client, clock, codec, time } = calls;
   const { handler, options, signal } = params;
   const { topic = '', [graceMsOption]: graceMs } = options;
   const running = new Set<(outcome: MessageOutcome) => void>();
@@ -101,11 +102,11 @@ export async function listenToQueue<T>(
       handle: (message, delivery) =>
         new Promise((settle) => {
           running.add(settle);
-          const handled = runHandler(codec, handler, message, (on) => begin(delivery, on));
+          const handled = calls.runHandler(() =>
+            runHandler(codec, handler, message, (on) => begin(delivery, on)),
+          );
           time?.onDelivery(handled);
-          runningHandlers.add(handled);
           void handled.then((outcome) => {
-            runningHandlers.delete(handled);
             running.delete(settle);
             settle(outcome);
           });

@@ -61,8 +61,6 @@ const timeoutMsMax = 2 ** 31 - 1;
 const retryMsMin = 1000;
 /** How long `close` waits for queue consumers, whose handlers may run indefinitely. */
 const consumerDrainMsMax = 10_000;
-/** Far below that, so that a handler which awaits `close` can still settle its message. */
-const handlerWaitMsMax = 1000;
 
 /** A range of encoded keys. */
 export type RangeRead = {
@@ -112,7 +110,8 @@ export class Calls {
   #callCount = 0;
   /** Queue consumers, which must still settle their messages when the database closes. */
   readonly #consumers = new Set<Promise<void>>();
-  readonly runningHandlers = new Set<Promise<unknown>>();
+  /** One object for each running queue handler, which is the handler's caller context. */
+  readonly #handlers = new Set<object>();
   #closed: Promise<void> | undefined;
 
   constructor(options: Scope & { readonly timeoutMs: number }, deps: CallsDeps) {
@@ -194,18 +193,28 @@ export class Calls {
     return (this.#closed ??= this.holdProcess(this.#close()));
   }
 
-  /** Like `close`, but never rejects, and soon stops waiting for a running handler, which may be the caller. */
-  closeUnlessHandling(): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.clock.after(handlerWaitMsMax, () => {
-        if (this.runningHandlers.size > 0) resolve();
-      });
-      const end = (): void => {
-        timer.cancel();
-        resolve();
-      };
-      this.close().then(end, end);
-    });
+  /** Runs a queue handler so that `closeForCaller` can recognize it. */
+  async runHandler<T>(handler: () => Promise<T>): Promise<T> {
+    const { callerContext } = this.#deps;
+    const caller = {};
+    this.#handlers.add(caller);
+    try {
+      return await (callerContext ? callerContext.run(caller, handler) : handler());
+    } finally {
+      this.#handlers.delete(caller);
+      callerContext?.release();
+    }
+  }
+
+  /** Like `close`, but a queue handler does not wait, because the close waits for the handler. The result may be ignored. */
+  closeForCaller(): Promise<void> {
+    const { callerContext } = this.#deps;
+    const mayBeHandler = callerContext
+      ? this.#handlers.has(callerContext.current() ?? this)
+      : this.#handlers.size > 0;
+    const closed = this.close();
+    closed.catch(() => undefined);
+    return mayBeHandler ? Promise.resolve() : closed;
   }
 
   async #close(): Promise<void> {

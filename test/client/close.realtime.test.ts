@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect, expectTypeOf, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
@@ -32,3 +33,21 @@ test('a handler that awaits close() still has its message acknowledged', async (
   await using again = await openKv(path);
   expect(await again.queue().length()).toBe(0);
 });
+
+test.runIf(existsSync('/proc/self/fd'))(
+  'close() waits for a handler that did not call it',
+  async () => {
+    const path = temporaryDirectory();
+    const kv = await openKv(path);
+    await kv.enqueue('slow');
+    await new Promise<void>((started) => {
+      void kv.listenQueue(async () => {
+        started();
+        await delay(1200);
+      });
+    });
+    const close: () => unknown = kv.close.bind(kv);
+    await close();
+    expect(openFilesBelow(path)).toEqual([]);
+  },
+);
