@@ -4,10 +4,12 @@
  */
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports, hostDirectory as config } from '../config/settings.ts';
+import { exitCodes } from '../exit-codes.ts';
 import type { NodeHost } from './hosts.ts';
 import { endpointOf } from './templates.ts';
 
 const startSecondsMax = 120;
+/** How long an upgrade waits for a node that makes no progress. */
 const upgradeSecondsMax = 600;
 /** Some firewalls refuse a client that opens SSH connections more often. */
 const lookSeconds = 10;
@@ -37,7 +39,8 @@ case $step in
     trap "rm -rf $new" EXIT
     tar -xzof - -C $new
     chmod -R u=rwX,go=rX $new/$release
-    $new/$release/bin/kvorum --version > /dev/null
+    $new/$release/bin/kvorum --version > /dev/null ||
+      { echo "$node: the archive does not run here; if a library is missing, install its package, such as libatomic1" >&2; exit 1; }
     # Archives of one name may differ, such as in their Node.js, and the files of a running node must not change.
     (cd $new/$release && find . -type f -exec sha256sum {} +) | LC_ALL=C sort > $new/sums
     folder=/opt/$release
@@ -86,6 +89,10 @@ case $step in
       echo too-old
       exit
     fi
+    if ! $folder/bin/kvorum start --config ${config}/kvorum.yaml --print-config > /dev/null; then
+      echo bad-settings
+      exit
+    fi
     activate $folder
     systemctl restart kvorum
     echo restarted ;;
@@ -106,7 +113,7 @@ set -eu
 usage="usage: sh $0 ARCHIVE [NODE...]
          installs and starts the given nodes, or all; an installed host keeps its release, data and settings
        sh $0 --upgrade [--force] ARCHIVE [NODE...]
-         restarts one node at a time with the archive; --force does so even if that pauses writes
+         restarts one node at a time with the archive; --force does so even if other nodes are down
        sh $0 --certificates [NODE...]
          copies the nodes' certificates and the CA's"
 fail() { echo "error: $*" >&2; exit 1; }
@@ -230,33 +237,93 @@ await_safety() {
   kvorum cluster safe-to-stop "$node" --group "$group" --wait ${upgradeSecondsMax}s > /dev/null ||
     fail "$node was not restarted, because the other nodes may lack a majority; see kvorum doctor, and run this script again. To restart it anyway, add --force"
 }
-upgrade_node() {
+# Prints how far the chosen node has come with the log and with a snapshot.
+read_progress() {
+  kvorum status --group "$group" --output json 2> /dev/null | sed "s/.*{\\"name\\":\\"$node\\",\\"grpcAddress\\"//; s/\\"problem\\":.*//" |
+    grep -Eo '"(appliedIndex|receivedBytes)":[0-9]+'
+}
+choose_for_upgrade() {
+  choose "$1"
   folder=$(printf '%s\\n' "$folders" | sed -n "s/^$node //p")
   advice="No further node was restarted. Correct the cause and run this script again, or go back with: sh $0 --upgrade OLD_ARCHIVE $node"
-  ask_host state "$folder" < /dev/null || fail "cannot ask systemd on $host. $advice"
-  if [ "$result" != current ]; then
-    read_status --group "$group" || true
-    [ "$result" = stopped ] || await_safety
-    version=$(kvorum status --group "$group" --output json 2> /dev/null | tr , '\\n' | sed -n 's/^"clusterVersion":\\([0-9][0-9]*\\)$/\\1/p' | head -n 1)
-    echo "$node: restarting with $folder on $host"
-    ask_host restart "$folder" "\${version:-1}" < /dev/null || fail "$node did not restart on $host. $advice"
-    [ "$result" = restarted ] ||
-      fail "$node was not restarted: $release does not support cluster version $version, which never decreases"
-  fi
+}
+read_state() { ask_host state "$folder" < /dev/null || fail "cannot ask systemd on $host. $advice"; }
+restart_node() {
+  version=$(kvorum status --group "$group" --output json 2> /dev/null | tr , '\\n' | sed -n 's/^"clusterVersion":\\([0-9][0-9]*\\)$/\\1/p' | head -n 1)
+  [ -n "$version" ] || echo "$node: no leader responds, so it is not checked that $release supports the cluster version"
+  echo "$node: restarting with $folder on $host"
+  ask_host restart "$folder" "\${version:-1}" < /dev/null || fail "$node did not restart on $host. $advice"
+  case $result in
+    (restarted) ;;
+    (bad-settings) fail "$node was not restarted: $release refuses ${config}/kvorum.yaml on $host; correct the setting above" ;;
+    (*) fail "$node was not restarted: $release does not support cluster version $version, which never decreases" ;;
+  esac
+}
+await_node() {
   echo "$node: waiting for $host to catch up"
   start_waiting ${upgradeSecondsMax}
+  progress=
   until read_status --group "$group" && is_caught_up; do
-    if is_time_to_look; then require_running "$advice"; fi
+    if is_time_to_look; then
+      require_running "$advice"
+      if latest=$(read_progress) && [ "$latest" != "$progress" ]; then
+        progress=$latest
+        start_waiting ${upgradeSecondsMax}
+      fi
+    fi
     if [ "$now" -gt $deadline ]; then
       printf '%s\\n' "$report"
-      fail "gave up waiting for $node on $host. $advice"
+      fail "gave up waiting for $node on $host, which makes no progress. $advice"
     fi
     sleep 1
   done
-  ask_host state "$folder" < /dev/null && [ "$result" = current ] ||
-    fail "$node does not run $folder; check that the unit on $host starts /usr/local/bin/kvorum. $advice"
+}
+await_upgraded() {
+  await_node
+  read_state
+  [ "$result" = current ] || fail "$node does not run $folder; check that the unit on $host starts /usr/local/bin/kvorum. $advice"
+}
+upgrade_group() {
+  read_status --group "$1" || true
+  members= stopped= ailing= followers= leader=
+  for each in $nodes; do
+    choose_for_upgrade "$each"
+    if [ "$group" != "$1" ]; then continue; fi
+    members="$members $node"
+    read_state
+    if [ "$result" = stopped ]; then stopped="$stopped $node"
+    elif ! is_caught_up; then ailing="$ailing $node"
+    elif has_row leader '.*'; then leader="$leader $node"
+    else followers="$followers $node"; fi
+  done
+  # Nodes that are out come first, and together, because each may need the others for a majority.
+  for each in $stopped; do choose_for_upgrade "$each"; restart_node; done
+  for each in $ailing; do
+    choose_for_upgrade "$each"
+    read_state
+    if [ "$result" = other ]; then await_safety; fi
+    if [ "$result" != current ]; then restart_node; fi
+  done
+  for each in $stopped $ailing; do choose_for_upgrade "$each"; await_upgraded; done
+  # The leader comes last, so that leadership moves only once.
+  for next in $followers $leader; do
+    choose_for_upgrade "$next"
+    read_state
+    if [ "$result" = current ]; then continue; fi
+    read_status --group "$1" || true
+    for each in $members; do
+      choose_for_upgrade "$each"
+      [ -n "$force" ] || [ "$each" = "$next" ] || is_caught_up || await_node
+    done
+    choose_for_upgrade "$next"
+    await_safety
+    restart_node
+    await_upgraded
+  done
 }
 upgrade_cluster() {
+  # Nodes that are down may come back, but a wrong token stays wrong.
+  read_status || [ $? = ${exitCodes.unavailable} ] || fail "kvorum status failed, so nothing was changed: $report"
   folders=
   for each in $nodes; do
     choose "$each"
@@ -266,17 +333,7 @@ upgrade_cluster() {
     folders="$folders
 $node $result"
   done
-  for next_group in $groups; do
-    read_status --group "$next_group" || true
-    # The leader comes last, so that leadership moves only once.
-    followers= leader=
-    for each in $nodes; do
-      choose "$each"
-      if [ "$group" != "$next_group" ]; then continue; fi
-      if has_row leader '.*'; then leader="$leader $node"; else followers="$followers $node"; fi
-    done
-    for each in $followers $leader; do choose "$each"; upgrade_node; done
-  done
+  for next_group in $groups; do upgrade_group "$next_group"; done
   echo "These nodes run $release:" $nodes
 }
 

@@ -128,10 +128,22 @@ test('a second run restarts nothing, and the old release is refused', async () =
   await expectRefused(`--upgrade ${oldRelease}.tar.gz n2`, 'does not support cluster version');
 });
 
+test('a node whose settings the archive refuses keeps running', async () => {
+  const file = '/etc/kvorum/kvorum.yaml';
+  await machines.must(`enter node2.example 'echo "no-such-setting: 1" >> ${file}'
+    mkdir -p same/${release}/bin
+    printf '#!/bin/sh\\nexec /opt/${release}/bin/kvorum "$@"\\n' > same/${release}/bin/kvorum
+    chmod +x same/${release}/bin/kvorum
+    tar -czf strict -C same ${release}`);
+  await expectRefused('--upgrade strict n2', `refuses ${file} on node2.example`);
+  await machines.must(`enter node2.example 'sed -i /no-such-setting/d ${file}'`);
+  expect(await machines.must('kvorum status')).toContain('healthy');
+});
+
 test('an archive of the same name stops at its first node if it is broken, and the node goes back', async () => {
   await machines.must(`kvorum cluster transfer-leader n1
     mkdir -p rebuilt/${release}/bin
-    printf '#!/bin/sh\\n[ "$2" != --config ] || { echo it is broken; exit 1; }\\n' > rebuilt/${release}/bin/kvorum
+    printf '#!/bin/sh\\n[ "$2$4" != --config ] || { echo it is broken; exit 1; }\\n' > rebuilt/${release}/bin/kvorum
     chmod +x rebuilt/${release}/bin/kvorum
     tar -czf broken -C rebuilt ${release}`);
   const before = await readHosts();

@@ -276,7 +276,7 @@ function runInstall(args: string, { kvorum: command, sleep = '' }: Record<string
   const stubs = {
     ssh: `cat > /dev/null
       case \${2##*kvorum-install } in
-        (check*) echo other > "$1"; echo installed x86_64 ;;
+        (check*) [ -f "$1" ] || echo other > "$1"; echo installed x86_64 ;;
         (unpack*) echo /opt/new ;;
         (state*) cat "$1" ;;
         (restart*) echo current > "$1"; echo restarted ;;
@@ -327,8 +327,54 @@ test('install.sh upgrades group by group, and pauses writes only with --force', 
     expect.stringContaining('n1 was not restarted: with fewer than three voters'),
     '1',
   ]);
+  writeFileSync(join(parent, 'root@b.invalid'), 'other');
   const forced = runInstall('archive --upgrade --force', { kvorum: command });
   expect(forced.match(restarts)).toEqual(['n2', 'n1', 'n4', 'n3', '0']);
+});
+
+const fiveHosts = ['a', 'b', 'c', 'd', 'e'].map((name) => `${name}.invalid`);
+const rowsOf = (names: string): string =>
+  names.replaceAll(/n\d ?/g, (name) => `${name} ${name < 'n2' ? 'leader' : 'follower'}  ok  0\n`);
+
+test('install.sh starts all stopped nodes before it restarts a healthy node', async () => {
+  await kvorum('init', ...fiveHosts);
+  for (const host of fiveHosts.slice(3)) writeFileSync(join(parent, `root@${host}`), 'stopped');
+  const command = `echo '${rowsOf('n1 n2 n3')}'; grep -q stopped root@* || echo '${rowsOf('n4 n5')}'`;
+  const output = runInstall('--upgrade archive', { kvorum: command });
+  expect(output.match(/^n\d(?=: restarting)|^\d$/gm)?.join(' ')).toBe('n4 n5 n2 n3 n1 0');
+});
+
+test('install.sh takes no second node down, even if a majority would remain', async () => {
+  await kvorum('init', ...fiveHosts);
+  const command = `echo '${rowsOf('n1 n2 n3 n4')}'; grep -q current root@* || echo '${rowsOf('n5')}'`;
+  const output = runInstall('--upgrade archive', { kvorum: command });
+  expect(output.match(/^n\d(?=: restarting)/gm)).toEqual(['n2']);
+  expect(output).toContain('gave up waiting for n5 on e.invalid');
+});
+
+test('install.sh names a refused token before it changes a host', async () => {
+  await kvorum('init', 'a.invalid');
+  expect(runInstall('--upgrade archive', { kvorum: 'echo wrong token; exit 5' })).toMatch(
+    /a.invalid\nerror: kvorum status failed, so nothing was changed: wrong token\n1\n$/,
+  );
+});
+
+test.each([
+  ['n1', /These nodes run kvorum-1: n1\n0\n$/],
+  ['n2', /gave up waiting for n1 on a.invalid, which makes no progress.*\n1\n$/],
+])('install.sh waits long for n1 if only %s makes progress', async (advancing, end) => {
+  await kvorum('init', 'a.invalid,b.invalid,c.invalid');
+  const members = ['n1', 'n2'].map((name) => ({
+    name,
+    grpcAddress: '',
+    status: { appliedIndex: name === advancing ? 'NOW' : 5 },
+    problem: null,
+  }));
+  const command = `case $* in
+    (*json) echo '${JSON.stringify({ members })}' | sed "s/.NOW./$(cat now)/" ;;
+    (*) [ $(cat now) -lt 700 ] || echo 'n1  follower  ok  0' ;;
+  esac`;
+  expect(runInstall('--upgrade --force archive n1', { kvorum: command })).toMatch(end);
 });
 
 test('groups share the secret and the CA, and each bootstraps or joins its own members', async () => {
