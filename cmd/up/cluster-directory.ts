@@ -22,7 +22,7 @@ import { decodeLeniently } from '../input/text.ts';
 import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';
 import { rotateLog } from './node-logs.ts';
 import { describeUsedPorts } from './used-ports.ts';
-import { envFileName, envPathIn } from './variables.ts';
+import { envFileMarker, envFileName, envPathIn } from './variables.ts';
 
 const consoleUrlFile = 'console-url';
 /** Each is written under its second name first. */
@@ -103,9 +103,13 @@ export class ClusterDirectory {
     return token;
   }
 
-  /** The text has the token, so only the owner can read the file. */
-  storeEnvFile(text: string): void {
-    writeSecret(envPathIn(this.#path), text);
+  /** The text has the token, so only the owner can read the file. Returns a warning instead of replacing a user's own file. */
+  storeEnvFile(text: string): string | undefined {
+    const path = envPathIn(this.#path);
+    if (existsSync(path) && !readFileSync(path, 'utf8').includes(envFileMarker))
+      return `warning: kvorum up did not write ${path}, and leaves that file unchanged; remove the file to get this cluster's variables\n`;
+    writeSecret(path, text);
+    return undefined;
   }
 
   /** Stores the link that signs in to the console, and returns the path of its file, which only the owner can read. */

@@ -11,7 +11,7 @@ import { recentMs } from './load-stats.ts';
 import type { LoadSummary, WorstWaits } from './load-stats.ts';
 import type { NodePlan, ProcessExit } from '../../tools/launcher/index.ts';
 import type { SupervisorEvent } from './supervisor.ts';
-import { bypassProxy, endpointsOf, envPathIn, nodeToTry } from './variables.ts';
+import { bypassProxy, describeBypass, endpointsOf, envPathIn, nodeToTry } from './variables.ts';
 import type { Environment } from './variables.ts';
 
 const keys = {
@@ -101,6 +101,7 @@ export function welcome(cluster: {
     ...(cluster.groupLines ?? []),
     `  logs  ${second === undefined ? plans.map(({ logPath }) => logPath).join(' ') : `${directory}/n*/log`}`,
     `  env   give deno or node ${envFlag}`,
+    ...describeBypass(cluster.environment ?? {}),
     `  try this in another terminal${tried?.region === undefined ? '' : `, as a program in ${tried.region}`}:`,
     ...(hasExport ? variables.map((variable) => `    export ${variable}`) : []),
     ...(regions.length === 0 ? tryCommands : tryRegionCommands(envFlag)).map(suggest),

@@ -77,7 +77,8 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
   const token = explainDirectoryError(() => {
     directory.claim(decided.shape, plans);
     const kept = directory.loadOrCreateToken(options.token, () => generateToken(deps.randomBytes));
-    directory.storeEnvFile(encodeEnvFile(plans, kept, deps.io.environment));
+    const conflict = directory.storeEnvFile(encodeEnvFile(plans, kept, deps.io.environment));
+    if (conflict !== undefined) deps.io.writeError(conflict);
     return kept;
   });
   const warning = findGitWarning(tokenPath);

@@ -7,6 +7,8 @@ export type Variables = Readonly<Record<string, string>>;
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export const envFileName = 'kvorum.env';
+/** The file's first line, which tells it from a user's own file of that name. */
+export const envFileMarker = '# kvorum up rewrites this file.';
 
 export function envPathIn(directory: string): string {
   return join(directory, envFileName);
@@ -36,6 +38,13 @@ export function bypassProxy(environment: Environment): Variables {
   return isProxied ? { NO_PROXY: [...hosts, '127.0.0.1'].join(',') } : {};
 }
 
+/** `--env-file` does not replace a variable that is set. */
+export function describeBypass(environment: Environment): readonly string[] {
+  return 'NO_PROXY' in bypassProxy(environment) && environment['NO_PROXY'] !== undefined
+    ? ['  proxy add 127.0.0.1 to NO_PROXY, or Deno sends its calls to your proxy']
+    : [];
+}
+
 /** Encodes a file for `--env-file` of Deno and Node.js, which works alike in every shell. */
 export function encodeEnvFile(
   plans: readonly NodePlan[],
@@ -48,9 +57,8 @@ export function encodeEnvFile(
     KVORUM_ENDPOINT: endpointsOf(plans),
     ...bypassProxy(environment),
   };
-  return Object.entries(variables)
-    .map(([name, value]) => encodeLine(name, value))
-    .join('\n');
+  const lines = Object.entries(variables).map(([name, value]) => encodeLine(name, value));
+  return [envFileMarker, ...lines].join('\n');
 }
 
 /** The two runtimes share no escapes. */

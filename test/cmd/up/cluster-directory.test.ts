@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { tryListen } from '../../../tools/launcher/ports.ts';
 import { ClusterDirectory } from '../../../cmd/up/cluster-directory.ts';
+import { encodeEnvFile } from '../../../cmd/up/variables.ts';
 import { planNodes } from '../../../tools/launcher/index.ts';
 import { freeBasePort } from '../../support/free-ports.ts';
 
@@ -35,6 +36,17 @@ test('a new directory has no shape, and remembers the one it was claimed for', a
   directory.release();
   expect(new ClusterDirectory(path).readShape()).toEqual({ shape });
   expect(existsSync(join(path, 'up.json'))).toBe(false);
+});
+
+test("a user's own kvorum.env is kept, and that of up is replaced", () => {
+  const [directory, file] = [new ClusterDirectory(path), join(path, 'kvorum.env')];
+  mkdirSync(path);
+  writeFileSync(file, 'MINE=1');
+  expect(directory.storeEnvFile(encodeEnvFile([], 'old', {}))).toContain('did not write');
+  expect(readFileSync(file, 'utf8')).toBe('MINE=1');
+  rmSync(file);
+  for (const token of ['old', 'new']) directory.storeEnvFile(encodeEnvFile([], token, {}));
+  expect(readFileSync(file, 'utf8')).toContain('TOKEN=new');
 });
 
 test('a file that up did not write is not overwritten', async () => {

@@ -85,6 +85,9 @@ test('a token is quoted, and a proxy is bypassed', () => {
   expect(welcome({ ...shown, token: 'a;b$c', environment, plans: plansFrom(4512) })).toContain(
     "    export DENO_KV_ACCESS_TOKEN='a;b$c'\n    export NO_PROXY='*.example,127.0.0.1'\n",
   );
+  expect(welcome({ ...shown, environment, platform: 'win32', plans: plansFrom(4512) })).toContain(
+    'add 127.0.0.1 to NO_PROXY',
+  );
 });
 
 test('a cluster that lacks a node is not called complete', () => {
