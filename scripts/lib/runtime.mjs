@@ -112,7 +112,9 @@ function findGpl() {
   const places = ['/usr/share/common-licenses/GPL-3', '/usr/share/licenses/libgcc/COPYING3'];
   const path = places.find((place) => existsSync(place));
   if (path === undefined)
-    throw new Error(`the text of the GPL 3 is missing; save it as ${places[0]}`);
+    throw new Error(
+      `the text of the GPL 3 is missing; save it as ${places[0]}, or give --node one of Node.js's own builds`,
+    );
   return path;
 }
 

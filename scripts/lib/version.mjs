@@ -14,7 +14,9 @@ export function planVersion(root, version) {
     throw new Error(`"${version}" is no version such as ${current}`);
   if (version.localeCompare(current, 'en', { numeric: true }) < 0)
     throw new Error(`${version} is lower than the present version, ${current}`);
-  const heading = /^## (.*?)\s*$/m.exec(read('CHANGELOG.md'))?.[1];
+  const [heading, ...released] = read('CHANGELOG.md').match(/(?<=^## ).*?(?=\s*$)/gm) ?? [];
+  if (released.includes(version))
+    throw new Error(`${version} is released; choose a higher version`);
   if (heading !== version && heading !== 'Unreleased')
     throw new Error(`begin CHANGELOG.md with a section "## ${version}" or "## Unreleased"`);
 

@@ -95,6 +95,12 @@ const checkout = folderOf({
   'docs/a/page.md': `Since ${manifest.version}: HOST/kvorum:${manifest.version} replaces kvorum-0.1.0.tgz`,
 });
 
+test('a released version is refused', () => {
+  const changelog = `## Unreleased\r\n\r\n## ${manifest.version}\r\n`;
+  const folder = folderOf({ 'package.json': read('package.json'), 'CHANGELOG.md': changelog });
+  expect(() => planVersion(folder, manifest.version)).toThrow('is released');
+});
+
 test('a new version changes the manifests and the names of files, but no history', () => {
   const texts = Object.fromEntries(planVersion(checkout, '10.0.0'));
   expect(JSON.parse(texts['package.json'])).toEqual({ ...manifest, version: '10.0.0' });
