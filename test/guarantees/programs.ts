@@ -2,6 +2,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { onTestFailed } from 'vitest';
 import { startClient } from '../clients/client-process.ts';
 import { certificateFile } from '../support/cluster/kv-cluster.ts';
 import { build } from './cluster.ts';
@@ -10,7 +11,7 @@ import { isInPage } from './matrix.ts';
 import type { Network } from './network.ts';
 import type { Credentials, Cue, Observation, Plan } from './program/protocol.ts';
 
-const errorCharactersKept = 4000;
+const errorCharactersKept = 20_000;
 
 export class Programs implements AsyncDisposable {
   readonly #children: ChildProcessWithoutNullStreams[] = [];
@@ -75,6 +76,7 @@ export class Programs implements AsyncDisposable {
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       errors = (errors + text).slice(-errorCharactersKept);
     });
+    onTestFailed(() => void process.stderr.write(`=== a ${plan.client} program\n${errors}`));
     child.stdin.on('error', () => undefined);
     createInterface(child.stdout).on('line', (line) => {
       if (line === 'done') this.#doneCount += 1;

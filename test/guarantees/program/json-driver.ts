@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { leaseMs, timeoutMs } from './protocol.ts';
+import { Trace } from './trace.ts';
 import type { Driver, Key, Token } from './workload.ts';
 
 const retryMs = 500;
@@ -41,14 +42,19 @@ export function jsonDriver(urls: readonly string[], token: Token): Driver {
   }
   /** An EventSource cannot change its token, so an expiry takes a new EventSource, which may begin with an older state. */
   async function* listen(path: string) {
+    const trace = new Trace(
+      `${urls[0]} ${typeof token === 'string' ? 'backend' : 'user'} ${path.slice(0, 40)}`,
+    );
     for (let position = ''; ;) {
       const openedAt = position;
       for await (const item of eventSource(
         `${urls[0]}/v2/json/${path}&access_token=${await newToken()}`,
+        trace.note,
       )) {
         if (item.event === 'failure' && hasExpired(item.data.error.message)) break;
         if (item.id < openedAt) continue;
         position = item.id;
+        if (item.event === 'message') trace.onDelivery();
         yield item;
       }
     }
@@ -122,14 +128,18 @@ export function jsonDriver(urls: readonly string[], token: Token): Driver {
 }
 
 /** Like a browser's EventSource, it has one URL and no timeout, reconnects after any end, and gives up at any status but 200. */
-async function* eventSource(url: string) {
+async function* eventSource(url: string, note: (step: string) => void) {
   let lastId = '';
   let delayMs = 1000;
   const onRetry = (ms: number) => void (delayMs = ms);
   for (; ; await sleep(delayMs)) {
     const headers = { accept: 'text/event-stream', ...(lastId && { 'last-event-id': lastId }) };
-    const response = await fetch(url, { headers }).catch(() => undefined);
+    note(`request after "${lastId}"`);
+    const response = await fetch(url, { headers }).catch((error: Error) =>
+      note(String(error.cause)),
+    );
     if (response === undefined) continue;
+    note(`status ${response.status}`);
     if (response.status !== 200 || response.body === null) {
       const text = await response.text();
       // A node's last response as it stops or closes an idle connection. The guide's page opens the stream again.
@@ -142,11 +152,13 @@ async function* eventSource(url: string) {
     try {
       for await (const { id, event = 'message', data } of events) {
         lastId = id ?? lastId;
+        note(event === 'failure' ? data : `${event} ${lastId}`);
         yield { id: lastId, event, data: JSON.parse(data) };
       }
     } catch (error) {
       // `fetch` reports a broken connection as a TypeError.
       if (!(error instanceof TypeError)) throw error;
     }
+    note('end');
   }
 }
