@@ -8,6 +8,7 @@ import { npm, packBuild } from '../clients/install/tarball.ts';
 import { Project, setUpMsMax } from '../frameworks/project.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { freeBasePort } from '../support/free-ports.ts';
 
 const tools = new Project();
 const script = (path: string): string[] => ['node', tools.file(`node_modules/${path}`)];
@@ -37,6 +38,16 @@ const program = `for (const [name, path] of [['kvorum', './data'], ['kvorum-clie
   await kv.close();
 }`;
 
+/** Starts a cluster, and stops it when the welcome is printed. */
+const up = (port: number): string => `import { spawn } from 'node:child_process';
+import { createRequire } from 'node:module';
+const program = createRequire(import.meta.url).resolve('kvorum/package.json').replace('package.json', 'bin/kvorum.js');
+const child = spawn('node', [program, 'up', '--base-port', '${port}'], { stdio: ['ignore', 'pipe', 'inherit'] });
+child.stdout.on('data', (text) => {
+  process.stdout.write(text);
+  if (text.includes('nodes up')) child.kill();
+});`;
+
 test.each([
   ['npm', ['npm']],
   ['pnpm', script('pnpm/bin/pnpm.cjs')],
@@ -48,6 +59,7 @@ test.each([
   async (name, [command = '', ...args]) => {
     const scripts = {
       program: `${name === 'Bun' ? command : 'node'} program.js`,
+      up: 'node up.js',
       init: 'kvorum init 127.0.0.1',
       keygen: 'kvorum backup keygen key',
       save: `kvorum backup save all.kvbackup --endpoint ${cluster.nodes[0]?.endpoint}`,
@@ -57,6 +69,7 @@ test.each([
     onTestFinished(() => project.remove());
     project.write({
       'program.js': program,
+      'up.js': up(await freeBasePort()),
       '.npmrc': `registry=${registry}\n`,
       '.yarnrc': `registry "${registry}"\ndisable-self-update-check true\n`,
     });
@@ -74,6 +87,7 @@ test.each([
     const run = (...more: string[]) => project.run(command, [...args, ...more], env);
     await run('install');
     expect(await run('run', 'program')).toContain('stored kvorum\nstored kvorum-client\n');
+    expect(await run('run', 'up')).toContain('3 nodes up');
     expect(await run('run', 'init')).toContain('kvorum-cluster');
     expect(await run('run', 'keygen')).toContain('age1');
     for (const each of ['save', 'sqlite']) await run('run', each);

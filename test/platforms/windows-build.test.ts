@@ -5,12 +5,15 @@ import { expect, test } from 'vitest';
 import { root } from '../clients/client-process.ts';
 import { WindowsFolder, windowsModules, windowsPath } from './wine.ts';
 
+// oxlint-disable-next-line node/no-process-env -- set by .ci/run
+const { ARM64_NODE = '', NODE_EXTRA_CA_CERTS } = process.env;
+
 /** Copies the sources, and the packages that `npm ci` would install on Windows. The runtimes of the tests are large, and not needed. */
 const copy = `git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$0"
   tar -c --exclude=node_modules/{.bin,deno,@deno,bun,@oven,workerd,@cloudflare} node_modules | tar -x -C "$0"
   cp -r "$1" "$0"`;
 
-test('npm run build works on Windows, in a folder with a space and an accent', () => {
+test('the build and the archive work on Windows, in a folder with a space and an accent', () => {
   const folder = new WindowsFolder();
   execFileSync('bash', ['-ec', copy, folder.path, windowsModules], { cwd: root });
   // npm is JavaScript, so this machine's serves. On Windows, each command is a batch file.
@@ -22,7 +25,13 @@ test('npm run build works on Windows, in a folder with a space and an accent', (
   mkdirSync(bin);
   for (const [name, path] of Object.entries(commands))
     writeFileSync(join(bin, `${name}.cmd`), `@node "${path}" %*\r\n`);
-  folder.environment['npm_config_update_notifier'] = 'false';
+  Object.assign(folder.environment, {
+    npm_config_update_notifier: 'false',
+    npm_config_registry: String(
+      execFileSync('npm', ['config', 'get', 'registry', '--silent']),
+    ).trim(),
+    ...(NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS: windowsPath(NODE_EXTRA_CA_CERTS) }),
+  });
 
   expect(folder.run(`node "${commands.npm}" run --silent build`)).toEqual({
     status: 0,
@@ -31,4 +40,19 @@ test('npm run build works on Windows, in a folder with a space and an accent', (
   expect(folder.run(String.raw`node bin\kvorum.js --version`).output).toMatch(/\d+\.\d+\.\d+/);
   const program = `import('kvorum').then(async ({ openKv }) => (await openKv('./data')).set(['a'], 1)).then(({ ok }) => console.log(ok))`;
   expect(folder.run(`node -e "${program}"`)).toEqual({ status: 0, output: 'true\n' });
+
+  const runtime = windowsPath(ARM64_NODE);
+  const archive = folder.run(`node "${commands.npm}" run --silent archive -- --node "${runtime}"`);
+  expect(archive).toMatchObject({ status: 0 });
+  const listing = execFileSync('sh', ['-c', 'tar -tvzf kvorum-*-linux-arm64.tar.gz'], {
+    cwd: folder.path,
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  // Windows has no executable bit, and another separator.
+  expect(listing.match(/^-rwxr-xr-x .*arm64\/(?:bin\/kvorum|runtime\/bin\/node)$/gm)).toHaveLength(
+    2,
+  );
+  expect(listing).toContain('/node_modules/@libsql/linux-arm64-gnu/index.node');
+  expect(listing).not.toMatch(/\\|win32-x64-msvc/);
 });
