@@ -1,6 +1,6 @@
 'use client';
 /** `kvorum/react`: hooks that follow an entry, a live list or the connection, with a `Kv` of either client. */
-import { useCallback, useMemo, useSyncExternalStore } from 'react';
+import React from 'react';
 import type { KvConnectionState } from './core/connection.ts';
 import type { Kv } from './kv.ts';
 import { entryStore, idOf, listStore, type Store } from './react/stores.ts';
@@ -8,6 +8,11 @@ import type { LiveEntry, LiveList, LiveListOptions } from './react/types.ts';
 import type { KvKey, KvListSelector } from './types.ts';
 
 export type * from './react/types.ts';
+
+const { useCallback, useEffect, useMemo, useReducer } = React;
+/** React 16 and 17 lack this hook, and a named import would fail there. */
+const newer: Partial<typeof React> = React;
+const useSyncExternalStore = newer.useSyncExternalStore ?? useSubscription;
 
 /** Follows one key. While `kv` or `key` is null or undefined, the hook stays loading. */
 export function useEntry<T = unknown>(
@@ -44,4 +49,19 @@ export function useConnection(kv: Pick<Kv, 'connection'> | null | undefined): Kv
 
 function useStore<State>({ subscribe, current, first }: Store<State>): State {
   return useSyncExternalStore(subscribe, current, () => first);
+}
+
+function useSubscription<State>(
+  subscribe: (onChange: () => void) => () => void,
+  current: () => State,
+  first = current,
+): State {
+  const [renderCount, render] = useReducer((count: number) => count + 1, 0);
+  useEffect(() => {
+    const unsubscribe = subscribe(() => render());
+    render();
+    return unsubscribe;
+  }, [subscribe]);
+  // The first render must match the server's.
+  return renderCount === 0 ? first() : current();
 }

@@ -20,7 +20,9 @@ type Preload = {
 
 export function requireDenoKv(name: string): DenoRuntime & DenoKvApi {
   if (deno !== undefined && hasKv(deno)) return deno;
-  throw new Error(`${name} needs Deno with --unstable-kv; in Node.js, import kvorum instead`);
+  throw new Error(
+    `${name} needs Deno with --unstable-kv; in Node.js, import kvorum (or kvorum-client) instead`,
+  );
 }
 
 function hasKv(runtime: DenoRuntime): runtime is DenoRuntime & DenoKvApi {

@@ -14,12 +14,30 @@ const entries = entryPoints.filter(({ name }) => name !== './web');
 /** This module checks its own path, to learn whether a user's bundler has moved it. */
 const workers = 'client/preload/workers.js';
 
+const packageName = 'kvorum-client';
+const readme = `# ${packageName}
+
+The client of Kvorum for Node.js, Bun and Deno, with \`:memory:\` and the adapters.
+
+\`\`\`js
+import { openKv } from ${JSON.stringify(packageName)};
+
+const kv = await openKv(':memory:'); // or { endpoints, token } for a cluster
+await kv.set(['users', 'ada'], { name: 'Ada' });
+\`\`\`
+
+The manual is the folder \`docs/\` of Kvorum: begin with \`guide/package.md\` and \`guide/client.md\`.
+Where the manual or a message names \`kvorum\`, write \`kvorum-client\`. The web client is the package \`kvorum-web\`.
+`;
+
 const common = {
   absWorkingDir: dist,
   bundle: true,
   platform: 'node',
   target: 'node20',
   minify: true,
+  // Programs see the names of classes, and stack traces show the names of functions.
+  keepNames: true,
   // Node.js prints the whole line of an uncaught error.
   lineLimit: 500,
   preserveSymlinks: true,
@@ -64,8 +82,7 @@ const bundlerSafe = {
 export async function buildClientPackage() {
   rmSync(folder, { recursive: true, force: true });
   const bundled = entries.filter(({ esm }) => esm.startsWith('client/'));
-  // Programs see the names of classes, and stack traces show the names of functions.
-  const client = { ...common, keepNames: true, plugins: [withoutNode] };
+  const client = { ...common, plugins: [withoutNode] };
   const results = await Promise.all([
     build({
       ...client,
@@ -104,7 +121,7 @@ export async function buildClientPackage() {
   for (const path of copied) await cp(join(dist, path), join(folder, 'dist', path));
   writeLicenses({ outputs }, { workingDirectory: dist, outdir: join(folder, 'dist/client') });
   await cp(join(dist, '../LICENSE'), join(folder, 'LICENSE'));
-  await cp(join(dist, '../docs/guide/package.md'), join(folder, 'README.md'));
+  writeFileSync(join(folder, 'README.md'), readme);
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(describe(), undefined, 2)}\n`);
 }
 
@@ -115,7 +132,7 @@ function describe() {
   const peerDependencies = { ...manifest.peerDependencies, 'classic-level': level };
   const names = [...entries.map(({ name }) => name), './package.json'];
   return {
-    name: 'kvorum-client',
+    name: packageName,
     version,
     description: 'The client of Kvorum for Node.js, Bun and Deno, with its adapters',
     license,

@@ -14,7 +14,7 @@ async function importLevel(): Promise<typeof ClassicLevel> {
     return (await import('./level-library.ts')).ClassicLevel;
   } catch (cause) {
     throw new Error(
-      `cannot load LevelDB, which a data directory needs; install the package classic-level, or if this program is a bundle, mark the package kvorum as external: ${reasonOf(cause)}`,
+      `cannot load LevelDB, which a data directory needs; install the package classic-level, or if this program is a bundle, mark the package kvorum as external (or kvorum-client, if you use that): ${reasonOf(cause)}`,
       { cause },
     );
   }

@@ -106,7 +106,10 @@ test(
     await old.install(
       'kvorum-client',
       'express@4.21.2',
-      'react-dom@18.0.0',
+      'express-rate-limit@6.0.0',
+      'react-dom@16.8.0',
+      'react-test-renderer@16.8.0',
+      'keyv@4.0.0',
       'keyv4@npm:keyv@4.5.4',
       ...peers,
     );
@@ -117,14 +120,15 @@ test(
     import session from 'express-session';
     import Keyv from 'keyv';
     import LastKeyv4 from 'keyv4';
-    import { createElement } from 'react';
-    import { renderToString } from 'react-dom/server';
+    import React from 'react';
+    import ssr from 'react-dom/server.js';
+    import renderer from 'react-test-renderer';
     import { createStorage } from 'unstorage';
     import { openKv } from 'kvorum-client';
     import { SessionStore } from 'kvorum-client/express-session';
     import { KeyvKvorum } from 'kvorum-client/keyv';
     import { RateLimitStore } from 'kvorum-client/rate-limit';
-    import { useConnection } from 'kvorum-client/react';
+    import { useConnection, useEntry } from 'kvorum-client/react';
     import { kvorumDriver } from 'kvorum-client/unstorage';
 
     const kv = await openKv('./data');
@@ -133,7 +137,17 @@ test(
     const storage = createStorage({ driver: kvorumDriver({ kv }) });
     await storage.setItem('b:c', 2, { ttl: 60 });
     console.log(await keyv.get('a'), await storage.getItem('b:c'), await storage.getKeys('b'));
-    console.log(renderToString(createElement(() => useConnection(kv))));
+    console.log(ssr.renderToStaticMarkup(React.createElement(() => useConnection(kv))));
+    await kv.set(['shown'], 1);
+    await new Promise((done) => {
+      const Entry = () => {
+        const { value } = useEntry(kv, ['shown']);
+        if (value === 1) kv.set(['shown'], 2);
+        if (value === 2) done();
+        return null;
+      };
+      renderer.act(() => void renderer.create(React.createElement(Entry)));
+    });
 
     const server = express()
       .use(rateLimit({ windowMs: 3_600_000, max: 2, store: new RateLimitStore({ kv }) }))

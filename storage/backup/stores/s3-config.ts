@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { rootCertificates } from 'node:tls';
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import { reasonOf } from '../../../base/errors.ts';
-import { createAgents, keepGlobalAgentDirect, namesProxy } from '../../../net/proxy/index.ts';
+import { EnvironmentAgent, keepGlobalAgentDirect, namesProxy } from '../../../net/proxy/index.ts';
 import { BackupError } from '../errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -30,9 +30,9 @@ export async function configOf(
   const bundle = find('CA_BUNDLE');
   const ca = bundle === undefined ? undefined : await readAuthorities(bundle, environment);
   // Given only an agent's options, the client would ignore them for a large request.
-  const agents =
+  const agent =
     (ca !== undefined || namesProxy(environment)) &&
-    createAgents(environment, { keepAlive: true, ...(ca !== undefined && { ca }) });
+    new EnvironmentAgent(environment, { keepAlive: true, ...(ca !== undefined && { ca }) });
   keepGlobalAgentDirect();
   return {
     ...(endpoint !== undefined && { endpoint }),
@@ -51,9 +51,13 @@ export async function configOf(
     // Not every store knows the newer checksums. All know Content-MD5.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
-    requestHandler: { connectionTimeout: connectMs, socketTimeout: silenceMs, ...agents },
+    requestHandler: {
+      connectionTimeout: connectMs,
+      socketTimeout: silenceMs,
+      ...(agent && { httpAgent: agent, httpsAgent: agent }),
+    },
     // This header fixes a request's first line before an agent can address the request to a proxy.
-    ...(agents && { expectContinueHeader: false }),
+    ...(agent && { expectContinueHeader: false }),
   };
 }
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { findProxy } from '../../../net/proxy/index.ts';
+import { findProxy } from '../../../net/proxy/variables.ts';
 import { fetchKeySet } from '../../../rpc/index.ts';
 import { openStore } from '../../../storage/backup/stores/location.ts';
 import { program } from '../../support/cluster/cluster-process.ts';
@@ -113,6 +113,16 @@ test.each([
   await expect(copy(store.url, { [name]: proxy.url })).rejects.toThrow(/proxy.*407.*password/);
 });
 
+test("a proxy's 404 is not taken for a missing object, and a tunnel is reused", async () => {
+  const store = await startStore('https');
+  const proxy = await startProxy('http', store.port);
+  await copy(store.url, { HTTPS_PROXY: proxy.withLogin });
+  expect(proxy.seen).toHaveLength(1);
+  const { server, url } = await listen('http', () => undefined);
+  server.on('connect', (_, socket: Socket) => socket.end('HTTP/1.1 404 No\r\n\r\n'));
+  await expect(copy(store.url, { HTTPS_PROXY: url })).rejects.toThrow(/refused a tunnel.*404/);
+});
+
 test('AWS_CA_BUNDLE applies to a large upload without a proxy', async () => {
   expect(await copy((await startStore('https')).url, {})).toBe(true);
 });
@@ -138,6 +148,7 @@ test.each(['http', 'https'])(
     for (const wrong of [
       'socks5://ada:secret@127.0.0.1',
       'http://127.0.0.1:1/secret@127.0.0.1',
+      'http://ada:100%@127.0.0.1:1',
       'http://',
     ])
       await expect(copy(endpoint, { [name]: wrong })).rejects.toThrow(`x: ${name} must be http://`);
