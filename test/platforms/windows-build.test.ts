@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../clients/client-process.ts';
 import { WindowsFolder, windowsModules, windowsPath } from './wine.ts';
 
 // oxlint-disable-next-line node/no-process-env -- set by .ci/run
-const { ARM64_NODE = '', NODE_EXTRA_CA_CERTS } = process.env;
+const { ARM64_NODE = '' } = process.env;
 
 /** Copies the sources, and the packages that `npm ci` would install on Windows. The runtimes of the tests are large, and not needed. */
 const copy = `git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$0"
@@ -25,12 +25,18 @@ test('the build and the archive work on Windows, in a folder with a space and an
   mkdirSync(bin);
   for (const [name, path] of Object.entries(commands))
     writeFileSync(join(bin, `${name}.cmd`), `@node "${path}" %*\r\n`);
+  // Node.js under Wine reaches no registry, so the package for the other CPU comes from a cache.
+  const cache = join(folder.path, 'node_modules/.cache');
+  const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const forArm = `@libsql/linux-arm64-gnu@${dependencies.libsql}`;
+  execFileSync('npm', ['cache', 'add', forArm, '--silent', '--cache', cache]);
   Object.assign(folder.environment, {
     npm_config_update_notifier: 'false',
     npm_config_registry: String(
       execFileSync('npm', ['config', 'get', 'registry', '--silent']),
     ).trim(),
-    ...(NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS: windowsPath(NODE_EXTRA_CA_CERTS) }),
+    npm_config_cache: windowsPath(cache),
+    npm_config_offline: 'true',
   });
 
   expect(folder.run(`node "${commands.npm}" run --silent build`)).toEqual({
@@ -43,7 +49,7 @@ test('the build and the archive work on Windows, in a folder with a space and an
 
   const runtime = windowsPath(ARM64_NODE);
   const archive = folder.run(`node "${commands.npm}" run --silent archive -- --node "${runtime}"`);
-  expect(archive).toMatchObject({ status: 0 });
+  expect(archive).toEqual({ status: 0, output: expect.stringContaining('-linux-arm64.tar.gz') });
   const listing = execFileSync('sh', ['-c', 'tar -tvzf kvorum-*-linux-arm64.tar.gz'], {
     cwd: folder.path,
     encoding: 'utf8',
