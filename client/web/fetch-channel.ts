@@ -37,6 +37,8 @@ const refusals = [400, 403, 404, 405, 413, 415];
 const browserConnectionsMax = 6;
 /** The time to a response is a round trip only if the request is small, and the node does not hold it. */
 const smallRequestBytesMax = 4096;
+/** An upload that is only assumed to move excuses a small call for this long, if another endpoint could respond. */
+const assumedMsMax = 8000;
 const heldPaths: readonly string[] = [queueMethods.Poll.path, queueMethods.Receive.path];
 
 /** By URL, for all clients of a page. A client keeps its multiplexer when the map is cleared. */
@@ -109,13 +111,16 @@ export function fetchChannel(
     let timer, status;
     let hasResponse = false;
     const sentAt = clock.monotonic();
+    const isSmall = request.length <= smallRequestBytesMax && !heldPaths.includes(path);
+    const excusedMs = (): number =>
+      isSmall && hasOthers && pace.isUploading ? assumedMsMax : queuedMsMax;
     const endUpload = mayBeSlow ? pace.assumeUpload(request.length) : undefined;
     if (timeoutMs < timeoutMsMax) {
       // The time left varies, and would change the cache's key.
       if (!isCached) headers['grpc-timeout'] = `${timeoutMs}m`;
       const expire = (): void => end.abort(deadlineError(endpoint, true, silenceHint()));
       timer = afterSilence({ clock, pace }, timeoutMs, expire, () =>
-        hasResponse || mayBeSlow ? graceMsMax : Math.min(graceMsMax, queuedMsMax),
+        hasResponse || mayBeSlow ? graceMsMax : Math.min(graceMsMax, excusedMs()),
       );
     }
     signal?.addEventListener('abort', cancel);
@@ -141,8 +146,7 @@ export function fetchChannel(
           httpStatus,
         );
       }
-      if (request.length <= smallRequestBytesMax && !heldPaths.includes(path))
-        onRoundTrip(clock.monotonic() - sentAt);
+      if (isSmall) onRoundTrip(clock.monotonic() - sentAt);
       status = yield* readFrames(body, pace.track());
     } catch (error) {
       if (error instanceof KvorumCallError || isControlFlow(error)) throw error;

@@ -19,7 +19,7 @@ const large = GetResponse.encode({ entries: [{ key: new Uint8Array(700_000) }] }
 const byDefault = { excludesTransferTime: true };
 
 /** Each call gets `message`, at 400 kbit/s. The node freezes after `bytesMax` of a response. */
-function setUp(message: Uint8Array, { delayMs = 0, bytesMax = Infinity } = {}) {
+function setUp(message: Uint8Array, { delayMs = 0, bytesMax = Infinity, hasOthers = false } = {}) {
   const clock = new ManualClock();
   const startedAt = clock.monotonic();
   const sentAt: number[] = [];
@@ -41,7 +41,7 @@ function setUp(message: Uint8Array, { delayMs = 0, bytesMax = Infinity } = {}) {
     });
     return { status: 200, body, headers: new Map([['content-type', 'application/grpc-web']]) };
   });
-  const channel = fetchChannel('http://n1', [], false, clock);
+  const channel = fetchChannel('http://n1', [], hasOthers, clock);
   const client = new CoreClient(
     { endpoints: ['http://n1'], timeoutMs: 10_000 },
     { clock, openChannel: () => channel },
@@ -150,3 +150,16 @@ test("another call's transfer excuses a missing response for 30 s", async () => 
   await outcomeOf(client.get([], byDefault), 33_000);
   expect(sentAt).toEqual([0, 32]);
 });
+
+test.each([
+  [false, 32],
+  [true, 10],
+])(
+  'beside an upload, a get with other endpoints (%s) leaves a frozen node at %i s',
+  async (hasOthers, seconds) => {
+    const { channel, client, sentAt, outcomeOf } = setUp(large, { delayMs: Infinity, hasOthers });
+    channel.pace?.assumeUpload(700_000);
+    await outcomeOf(client.get([], byDefault), 40_000);
+    expect(sentAt[1]).toBe(seconds);
+  },
+);
