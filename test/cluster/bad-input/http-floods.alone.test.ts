@@ -17,8 +17,12 @@ const seed = 20_261_126;
 const mebibyte = 1024 * 1024;
 /** Clients per flood. With five requests each, they use half of the node's limit on concurrent requests. */
 const floodSize = 2000;
-/** Allowed growth of the node over all these tests: buffered requests, plus heap that V8 does not release. */
-const memoryBytesMax = 512 * mebibyte;
+const clientThreads = Number(process.env['KVORUM_CLIENT_THREADS'] ?? 0);
+/**
+ * Allowed growth of the node over all these tests: buffered requests, plus heap that V8 does not release. Each client
+ * thread has a heap of its own, with its own garbage.
+ */
+const memoryBytesMax = (512 + 128 * clientThreads) * mebibyte;
 /** A well-behaved client may wait this long, or for this share of a flood: its turn in the queue depends on the CPU. */
 const waitMsMax = 5000;
 const waitShareMax = 1 / 3;
