@@ -113,6 +113,7 @@ export class Calls {
   /** One object for each running queue handler, which is the handler's caller context. */
   readonly #handlers = new Set<object>();
   #closed: Promise<void> | undefined;
+  #transportClosed: Promise<void> | undefined;
 
   constructor(options: Scope & { readonly timeoutMs: number }, deps: CallsDeps) {
     this.#timeoutMs = options.timeoutMs;
@@ -182,10 +183,16 @@ export class Calls {
     return this.#deps.hold?.until(work) ?? work;
   }
 
-  /** Makes `close` wait up to `consumerDrainMsMax` for `work`, which must end by itself; see `link`. */
+  /**
+   * Makes `close` wait up to `consumerDrainMsMax` for `work`, which must end by itself; see `link`. After a close, the
+   * result also waits for the transport, whose timers Deno's tests would report as leaks.
+   */
   trackConsumer(work: Promise<void>): Promise<void> {
     this.#consumers.add(work);
-    return work.finally(() => this.#consumers.delete(work));
+    return work.finally(() => {
+      this.#consumers.delete(work);
+      return this.#transportClosed;
+    });
   }
 
   /** Fails the calls in flight and closes the transport. Consumers still settle their messages. Idempotent. */
@@ -227,6 +234,7 @@ export class Calls {
     const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(new BadResource());
     const closed = Promise.resolve(this.sender.pacing?.close()).then(() => this.client.close());
+    this.#transportClosed = closed;
     const last = Promise.all([closed, this.#drainConsumers()]).then(() => undefined);
     await (this.#deps.closeNode?.(last) ?? last);
   }

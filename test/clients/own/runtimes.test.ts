@@ -117,9 +117,21 @@ test("a listener passes Deno.test's leak checks", async () => {
         await kv.enqueue(name);
         await kv.listenQueue(() => kv.close());
       });
-    }`;
+    }
+    // The consumer ends at once, long before the session of the write has been closed.
+    Deno.test({ name: 'is idle', sanitizeOps: true, sanitizeResources: true }, async () => {
+      const kv = await Deno.openKv();
+      const started = Promise.withResolvers();
+      const listening = kv.listenQueue(started.resolve);
+      await kv.enqueue('starts');
+      await started.promise;
+      await kv.set(['idle'], true);
+      kv.close();
+      await listening;
+    });`;
   const args = ['test', '--no-check', ...denoFlags, save('leaks.js', program)];
-  expect(await run(denoPath, args)).toContain('2 passed');
+  const output = await run(denoPath, args).catch((error) => error.stdout);
+  expect(output).toContain('ok | 3 passed');
 });
 
 test.each(['preload', 'deno'])('a Worker does not rerun a bundle with kvorum/%s', async (name) => {
