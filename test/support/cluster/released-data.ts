@@ -32,6 +32,11 @@ const none = new Uint8Array();
 const sum = { kind: 'sum', value: u64(1n), min: none, max: none, clamp: false } as const;
 const countOnce = { checks: [], mutations: [{ ...sum, key: encodeKey(['data', 'once']) }] };
 
+/** `state` and `hasConsumer` are not stored, and can be unknown in a leader's first seconds. */
+function storedPart(items: readonly object[]): object[] {
+  return items.map((item) => ({ ...item, state: undefined, hasConsumer: undefined }));
+}
+
 export class ReleasedData {
   readonly #release: ReleasedBuild;
   readonly #endpoints: readonly string[];
@@ -315,8 +320,10 @@ export class ReleasedData {
       entries,
       databases: await catalog.databases(),
       tokens: await catalog.tokens(),
-      queues: await queues.stats(),
-      messages: await Promise.all(topics.map(async (topic) => await queues.peek(topic, 10))),
+      queues: storedPart(await queues.stats()),
+      messages: await Promise.all(
+        topics.map(async (topic) => storedPart(await queues.peek(topic, 10))),
+      ),
       deadLetters: await queues.deadLetters('failing'),
     }));
   }
