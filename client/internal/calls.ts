@@ -187,12 +187,14 @@ export class Calls {
    * Makes `close` wait up to `consumerDrainMsMax` for `work`, which must end by itself; see `link`. After a close, the
    * result also waits for the transport, whose timers Deno's tests would report as leaks.
    */
-  trackConsumer(work: Promise<void>): Promise<void> {
+  async trackConsumer(work: Promise<void>): Promise<void> {
     this.#consumers.add(work);
-    return work.finally(() => {
+    try {
+      await work;
+    } finally {
       this.#consumers.delete(work);
-      return this.#transportClosed;
-    });
+      await this.#transportClosed;
+    }
   }
 
   /** Fails the calls in flight and closes the transport. Consumers still settle their messages. Idempotent. */

@@ -17,6 +17,7 @@ const seed = 20_261_126;
 const mebibyte = 1024 * 1024;
 /** Clients per flood. With five requests each, they use half of the node's limit on concurrent requests. */
 const floodSize = 2000;
+// oxlint-disable-next-line node/no-process-env -- the node inherits it
 const clientThreads = Number(process.env['KVORUM_CLIENT_THREADS'] ?? 0);
 /**
  * Allowed growth of the node over all these tests: buffered requests, plus heap that V8 does not release. Each client
