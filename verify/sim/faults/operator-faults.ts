@@ -91,10 +91,11 @@ export const operatorFaults: readonly FaultKind[] = [
       const target = lost ?? victim(context);
       if (!cluster.view.isVoter(target.number) || memberCount(cluster) > membersMax)
         return undefined;
-      if (lost === undefined) {
-        if (!cluster.canLose(target)) return undefined;
-        cluster.retire(target);
-      } else if (lost.isAlive || cluster.hasSuccessor(lost)) return undefined;
+      const isReplaceable =
+        lost === undefined ? cluster.canLose(target) : !lost.isAlive && !cluster.hasSuccessor(lost);
+      if (!isReplaceable) return undefined;
+      // A node with a damaged log counts as lost too, but would restart and repair the log.
+      cluster.retire(target);
       const host = cluster.addHost({
         staysLearner: false,
         replaces: cluster.namesakeOf(target).name,
