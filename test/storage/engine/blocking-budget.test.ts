@@ -41,3 +41,22 @@ test('a slow CPU, preemption and garbage collection leave reads direct', () => {
 test('reads are direct again soon after one long stall', () => {
   expect(serve(Infinity, 1000, true).directShare).toBeGreaterThan(0.75);
 });
+
+test('rare disk reads leave the many cached reads direct', () => {
+  expect(serve(1500, 3, true).directShare).toBeGreaterThan(0.95);
+  expect(serve(5000, 15, true).directShare).toBeGreaterThan(0.9);
+});
+
+test.each([5, 20, 60])('a disk that begins to take %d ms is left within three reads', (slowMs) => {
+  let [now, diskReads] = [0, 0];
+  const clock = { ...immediateClock, monotonic: () => asMonotonicMs(now) };
+  const budget = new BlockingBudget(clock, () => diskReads);
+  for (let cached = 0; cached < 1_000_000; cached += 1) budget.charge(now);
+  while (budget.mayBlock()) {
+    now += slowMs;
+    diskReads += 1;
+    budget.charge(now - slowMs);
+  }
+  expect(diskReads).toBeLessThanOrEqual(3);
+  expect(now).toBeLessThanOrEqual(50 + slowMs);
+});
