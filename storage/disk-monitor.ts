@@ -9,10 +9,15 @@ import type { Disk, DiskSpace } from './disk/disk.ts';
 import { measureSpace } from './disk/measure-space.ts';
 
 const intervalMs = 1000;
+/** Near the reserve. In one second, a fast writer could pass every threshold down to the alarm. */
+const nearIntervalMs = 100;
+const nearFactor = 2;
 /** Hysteresis: the alarm clears only at this multiple of the reserve. */
 const clearFactor = 1.25;
 /** The budget is tight below the first multiple of the reserve, until the second is free again. */
 const tightFactors = [1.4, 1.8] as const;
+/** The disk is crowded below this multiple. The budget is tight before that, and may free enough space by itself. */
+const crowdedFactor = 1.2;
 /**
  * Held files free their space by themselves, and writes are slowed meanwhile (node/held-files.ts). So during a hold,
  * the disk is crowded only below this multiple of the reserve.
@@ -44,9 +49,10 @@ export class DiskMonitor {
   #status: DiskStatus = { freeBytes: undefined, isLow: false };
   #timer: Timer | undefined;
   #isClosed = false;
+  #isNear = false;
   #isTight = false;
-  /** Like `#isTight`, but a hold does not raise it. */
-  #isTightByData = false;
+  /** Lasts for as long as the budget is tight. A hold does not raise it. */
+  #isCrowdedByData = false;
   #isCrowded = false;
   #heldUntil = -Infinity;
   /** Since the last poll, or at it. */
@@ -57,7 +63,7 @@ export class DiskMonitor {
     this.#deps = deps;
   }
 
-  /** Polls now, then every second until closed. */
+  /** Polls now, then at least every second until closed. */
   static start(directory: string, deps: Deps): DiskMonitor {
     const monitor = new DiskMonitor(directory, deps);
     deps.room?.onShortage(() => monitor.#onShortage());
@@ -87,7 +93,7 @@ export class DiskMonitor {
     if (space !== undefined) this.#update(space);
     // Without any measurement, only a write that waits can have raised the alarm.
     else if (this.#status.freeBytes === undefined) this.#setAlarm(this.#isWaiting, {});
-    this.#timer = this.#deps.clock.after(intervalMs, () => {
+    this.#timer = this.#deps.clock.after(this.#isNear ? nearIntervalMs : intervalMs, () => {
       void this.#poll();
     });
   }
@@ -113,6 +119,7 @@ export class DiskMonitor {
     this.#wasBelowReserve = freeBytes < reserveBytes;
     this.#status = { ...this.#status, freeBytes };
     this.#setAlarm(isLow || this.#isWaiting, { freeBytes, reserveBytes });
+    this.#isNear = freeBytes < reserveBytes * nearFactor && !this.#status.isLow;
     this.#isTight = freeBytes < reserveBytes * tightFactors[this.#isTight ? 1 : 0];
     this.#updateCrowding(freeBytes / reserveBytes);
     const pressure = this.#isTight ? 'tight' : 'none';
@@ -126,9 +133,9 @@ export class DiskMonitor {
   #updateCrowding(freeReserves: number): void {
     const now = this.#deps.clock.monotonic();
     if (this.#deps.isHeld?.() === true) this.#heldUntil = now + releaseMs;
-    if (!this.#isTight) this.#isTightByData = false;
-    else if (now >= this.#heldUntil && freeReserves < tightFactors[0]) this.#isTightByData = true;
-    this.#isCrowded = this.#isTightByData || freeReserves < heldFactor;
+    if (!this.#isTight) this.#isCrowdedByData = false;
+    else if (now >= this.#heldUntil && freeReserves < crowdedFactor) this.#isCrowdedByData = true;
+    this.#isCrowded = this.#isCrowdedByData || freeReserves < heldFactor;
   }
 
   #setAlarm(isLow: boolean, fields: LogFields): void {

@@ -68,10 +68,18 @@ test.each([
   [
     'the largest database is refused until much space is free',
     [
-      [140, false, 1, false],
-      [139, false, 1, true],
+      [120, false, 1, false],
+      [119, false, 1, true],
       [179, true, 1, true],
       [180, false, 1, false],
+    ],
+  ],
+  [
+    'a peak that the tight budget takes back causes no refusal',
+    [
+      [145, false, 1, false],
+      [130, false, 3, false],
+      [170, false, 1, false],
     ],
   ],
   [
@@ -105,6 +113,15 @@ test.each([
     await clock.advance(seconds * 1000);
     expect([freeMiB, monitor.isCrowded]).toEqual([freeMiB, isCrowded]);
   }
+});
+
+test('notices a fast writer before the reserve is reached', async () => {
+  const { monitor, fake, clock } = await monitorDisk(400 * mib, 170 * mib);
+  while (!monitor.isCrowded && !monitor.status.isLow) {
+    fake.freeBytes -= 10 * mib;
+    await clock.advance(100);
+  }
+  expect(monitor.status.isLow).toBe(false);
 });
 
 test('reserves a quarter of a small disk', async () => {
@@ -142,7 +159,7 @@ test('the budget tightens before the alarm, and relaxes only with room to spare'
     onChange: () => undefined,
     onMeasured: ({ budget }) => pressures.push(budget.pressure),
   });
-  await clock.advance(6500);
+  while (free.length > 0) await clock.advance(50);
   monitor.close();
   expect(pressures).toEqual(['none', 'tight', 'full', 'full', 'tight', 'tight', 'none']);
 });
