@@ -39,10 +39,14 @@ export function tuneV8(
   if (version.startsWith('14.6.') && budgetBytes >= roomyBudgetBytesMin)
     setFlags('--external-memory-accounted-in-global-limit');
   const major = Number.parseInt(version, 10);
-  if (major <= 14) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
+  if (major > 14) return;
+  setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
+  // After many watches or slow requests, V8 would allocate the objects of every later request in the old generation.
+  // They and all that they refer to would then stay until a full collection.
+  setFlags('--no-allocation-site-pretenuring');
   // In a quiet moment, the memory reducer frees the hidden classes of requests, and with them the optimized code of the
   // hot paths. Node.js 20 lacks this flag: see bin/kvorum.js.
-  if (major >= 12 && major <= 14) setFlags('--memory-reducer-gc-count=0');
+  if (major >= 12) setFlags('--memory-reducer-gc-count=0');
 }
 
 /** After this many seconds of load, Maglev, V8's quick compiler, has compiled the hot paths. */
