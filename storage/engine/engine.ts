@@ -115,8 +115,8 @@ export interface Engine {
    * only until `onPinned`, which comes soon at any size. A failure may skip that call.
    */
   linkFiles?(target: string, onPinned?: () => void): Promise<EngineLinks>;
-  /** Treats the files that an earlier process linked like those of `linkFiles`. Returns their `release`. */
-  holdFiles?(names: readonly string[]): () => void;
+  /** Spares the files that a copy keeps on disk from collection, by default all current files. Returns their `release`. */
+  holdFiles?(names?: readonly string[]): () => void;
   /** Estimates the bytes that LevelDB's tables hold for the range, without a scan. */
   tableBytesIn?(range: Pick<EngineRange, 'start' | 'end'>): Promise<number>;
   /** The size of LevelDB's current tables. */

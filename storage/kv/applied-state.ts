@@ -12,7 +12,7 @@ import { invariant } from '../../base/invariant.ts';
 import { readThreads } from '../../base/read-threads.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
 import type { Entry } from '../../raft/index.ts';
-import type { EngineWrite } from '../engine/engine.ts';
+import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
 import { hostOf } from '../engine/value-log/value-log-engine.ts';
 import { CorruptionError, DamagedRecordError, IoError } from '../errors.ts';
@@ -365,9 +365,9 @@ export class AppliedState {
   }
 
   /** Opens a view for sending a snapshot. Such views are evicted last. */
-  openViewForPeer(): StateView {
+  openViewForPeer(stored: Pick<Engine, 'holdFiles'>): StateView {
     this.#storeUsage();
-    return this.#views.openForPeer(this.#viewSource);
+    return this.#views.openForPeer(this.#viewSource, stored.holdFiles?.());
   }
 
   get hasViewForPeer(): boolean {

@@ -380,7 +380,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
       tables: state.checkTables(),
       chunkBytes: this.#options.snapshotChunkBytes,
     };
-    return new ViewSnapshotSource(options, state.openViewForPeer());
+    return new ViewSnapshotSource(options, state.openViewForPeer(this.#deps.directory.engine));
   }
 
   /** If true, a reader should release its view as soon as it can. */
@@ -393,7 +393,10 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     if (this.#closing !== undefined) throw new ViewEndedError('the node is stopping');
     const state = this.state;
     const options = { mark: state.mark, hasFormat5: state.hasFormat5, tables: state.checkTables() };
-    return new StateRecords(state.openViewForPeer(), { ...options, slots: this.catalog.slots });
+    return new StateRecords(state.openViewForPeer(this.#deps.directory.engine), {
+      ...options,
+      slots: this.catalog.slots,
+    });
   }
 
   get isReceivingRecords(): boolean {

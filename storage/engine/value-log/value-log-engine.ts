@@ -296,8 +296,7 @@ export class ValueLogEngine implements Engine {
       sizeBytes,
     }));
     // It keeps the files until they are linked. Later, collecting a linked file would take space instead of freeing it.
-    const reader = this.#readers.open(this.#files.newest);
-    const release = (): void => this.#readers.close(reader);
+    const release = this.holdFiles();
     try {
       const { files } = await this.host.linkFiles(target, onPinned);
       await linkAll(
@@ -311,10 +310,13 @@ export class ValueLogEngine implements Engine {
     }
   }
 
-  holdFiles(names: readonly string[]): () => void {
+  holdFiles(names?: readonly string[]): () => void {
     const linked = new Set(names);
-    const last = [...this.fileLengths.keys()].findLast((it) => linked.has(fileName(it, 'values')));
-    const reader = this.#readers.open(last ?? 0, -Infinity);
+    const last =
+      names === undefined
+        ? this.#files.newest
+        : [...this.fileLengths.keys()].findLast((it) => linked.has(fileName(it, 'values')));
+    const reader = this.#readers.open(last ?? 0, { isHeld: true });
     return () => this.#readers.close(reader);
   }
 

@@ -1,10 +1,10 @@
 /** Knows which value files the open snapshots can read: those that existed when they were taken. */
 import type { Clock } from '../../../base/clock.ts';
 
-/** A snapshot of this age is likely to stay: it serves a backup, a transfer or a slow list. */
+/** A snapshot of this age is likely to stay, like that of a slow list. */
 const heldMs = 5000;
 
-type ValueReader = { readonly lastFile: number; readonly openedAt: number };
+type ValueReader = { readonly lastFile: number; readonly heldFrom: number };
 
 export class ValueReaders {
   readonly #clock: Clock;
@@ -20,13 +20,14 @@ export class ValueReaders {
   get lastHeldFile(): number {
     const now = this.#clock.monotonic();
     let last = 0;
-    for (const { openedAt, lastFile } of this.#open)
-      if (now - openedAt >= heldMs) last = Math.max(last, lastFile);
+    for (const { heldFrom, lastFile } of this.#open)
+      if (now >= heldFrom) last = Math.max(last, lastFile);
     return last;
   }
 
-  open(lastFile: number, openedAt: number = this.#clock.monotonic()): ValueReader {
-    const reader = { lastFile, openedAt };
+  /** A reader that is known to stay counts as held at once. */
+  open(lastFile: number, { isHeld = false } = {}): ValueReader {
+    const reader = { lastFile, heldFrom: this.#clock.monotonic() + (isHeld ? 0 : heldMs) };
     this.#open.add(reader);
     return reader;
   }

@@ -7,8 +7,8 @@ import { openStateView } from './reader.ts';
 export class OpenViews {
   /** Oldest first. */
   readonly #views = new Set<StateView>();
-  /** Views from which snapshots are sent. */
-  readonly #forPeers = new WeakSet<StateView>();
+  /** Views from which snapshots are sent, with the release of their files. */
+  readonly #forPeers = new Map<StateView, (() => void) | undefined>();
 
   /** Returns true if an open view references the memtable. */
   pins(memtable: Memtable): boolean {
@@ -17,19 +17,19 @@ export class OpenViews {
   }
 
   get hasViewForPeer(): boolean {
-    return [...this.#views].some((view) => this.#forPeers.has(view));
+    return this.#forPeers.size > 0;
   }
 
   open(source: ViewSource): StateView {
-    const view: StateView = openStateView(source, () => this.#views.delete(view));
+    const view: StateView = openStateView(source, () => this.#forget(view));
     this.#views.add(view);
     return view;
   }
 
   /** Opens a view that is evicted last, because a snapshot transfer is expensive to restart. */
-  openForPeer(source: ViewSource): StateView {
+  openForPeer(source: ViewSource, releaseFiles?: () => void): StateView {
     const view = this.open(source);
-    this.#forPeers.add(view);
+    this.#forPeers.set(view, releaseFiles);
     return view;
   }
 
@@ -42,7 +42,7 @@ export class OpenViews {
     const ending = findViewsToEnd(views, bounds);
     for (const view of ending) {
       view.end('the view was read too slowly and was closed to free memory');
-      this.#views.delete(view);
+      this.#forget(view);
     }
     return ending.length;
   }
@@ -50,8 +50,14 @@ export class OpenViews {
   endAll(reason: string): void {
     for (const view of this.#views) {
       view.end(reason);
-      this.#views.delete(view);
+      this.#forget(view);
     }
+  }
+
+  #forget(view: StateView): void {
+    this.#views.delete(view);
+    this.#forPeers.get(view)?.();
+    this.#forPeers.delete(view);
   }
 }
 
