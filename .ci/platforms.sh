@@ -25,7 +25,8 @@ unpack_pinned() {
 make_wine_prefix() {
   local library=$WINEPREFIX/drive_c/windows/system32/bcryptprimitives.dll
   [ ! -e "$WINEPREFIX/.complete" ] || return 0
-  WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml=' wine winecfg -v win10 && wineserver -w || return
+  # test/platforms/wine.ts explains setarch.
+  WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml=' setarch --addr-no-randomize wine winecfg -v win10 && wineserver -w || return
   # Wine 8 lacks this library of Windows, which libsql and the compilers import.
   printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' > "$WINEPREFIX/prng.def"
   ld -m i386pep --shared -e 0 -o "$library" "$WINEPREFIX/prng.def" && touch "$WINEPREFIX/.complete"

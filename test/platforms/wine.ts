@@ -13,6 +13,9 @@ if (WINDOWS_NODE === '' || WINEPREFIX === '')
 
 const commandTimeoutMs = 600_000;
 
+/** Debian's Wine reserves no addresses. A heap at a random address can cover a page that Windows fixes, and the program then does not start. */
+const wine = ['setarch', '--addr-no-randomize', 'wine'] as const;
+
 /** The native packages for Windows, which a checkout on Linux lacks. */
 export const windowsModules = join(WINEPREFIX, 'drive_c/app/node_modules');
 
@@ -59,7 +62,8 @@ export class WindowsFolder {
     writeFileSync(script, `@${line.replace(/npx kvorum/, () => `node "${program}"`)}\r\n`);
     const path = this.#newFile();
     const file = openSync(path, 'a');
-    const { status } = spawnSync('wine', ['cmd', '/c', windowsPath(script)], {
+    const [command, ...flags] = wine;
+    const { status } = spawnSync(command, [...flags, 'cmd', '/c', windowsPath(script)], {
       cwd: this.path,
       env: this.environment,
       stdio: ['ignore', file, file],
@@ -71,7 +75,7 @@ export class WindowsFolder {
 
   start(...args: readonly string[]): WindowsProcess {
     const path = this.#newFile();
-    const words = ['wine', WINDOWS_NODE, program, ...args].map((word) => `'${word}'`);
+    const words = [...wine, WINDOWS_NODE, program, ...args].map((word) => `'${word}'`);
     const command = `exec ${words.join(' ')} >> '${path}' 2>&1`;
     const child = spawn('script', ['-q', '-e', '-c', command, '/dev/null'], {
       cwd: this.path,
