@@ -37,7 +37,8 @@ const mutants = [
     find: '#unregisterSnapshots(): void {',
     replace: '#unregisterSnapshots(): void { return;',
     options: short,
-    failure: /^a get of key \d+ returned|with failed checks of keys/,
+    // A list sees the older version too, once a compaction has dropped the deletion below it.
+    failure: /^a (?:get of key|list as of entry) \d+ returned|with failed checks of keys/,
   },
   {
     rule: 'unsynced: the files of a snapshot',
