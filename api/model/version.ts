@@ -1,10 +1,10 @@
-/** The cluster versions that this build supports. Versions 1 to 5 came with releases 0.1.0 to 0.5.0. */
+/** The cluster versions that this build supports. Versions 1 to 6 came with releases 0.1.0 to 0.6.0. */
 
 /** The version of a new cluster, and of one whose state has no version record. */
 export const firstClusterVersion = 1;
 
 /** The highest version that this build supports. */
-export const latestClusterVersion = 5;
+export const latestClusterVersion = 6;
 
 /** The first cluster version of each feature (N-6). A released number never changes. */
 export const featureVersions = {
@@ -101,4 +101,7 @@ export const featureVersions = {
   leadingParts: 5,
   /** A database may trust the tokens of an identity provider (U-6). */
   issuers: 5,
+
+  /** One log entry may hold several commits of any kind, in order. */
+  commitBatches: 6,
 } as const;

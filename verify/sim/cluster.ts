@@ -82,8 +82,8 @@ export class Cluster {
   readonly timeouts: Timeouts;
   /** One for each process that has started. */
   readonly tallies: Tally[] = [];
-  /** The nodes on these hosts do not accept the latest cluster version. */
-  readonly heldBack = new Set<Host>();
+  /** The highest cluster version of each host whose node does not accept the latest one. */
+  readonly heldBack = new Map<Host, number>();
   readonly #hosts: Host[];
   readonly #views: readonly MembershipView[];
   readonly #options: ClusterOptions;
@@ -413,7 +413,7 @@ export class Cluster {
       maxClusterVersion: () =>
         this.#deps.scheduler.now < this.#options.upgradeAtMs
           ? firstClusterVersion
-          : latestClusterVersion - Number(this.heldBack.has(host)),
+          : (this.heldBack.get(host) ?? latestClusterVersion),
       peerAddress: isRestored ? namesake.name + oldImagePort : peerAddressOf(namesake.number),
       onAdmitted: (address: string) =>
         this.#deps.findings.require(

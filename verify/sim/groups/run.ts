@@ -24,6 +24,8 @@ import { nameOfGroup } from './world.ts';
 
 /** Between two operations of all clients together. */
 const operationMs = 160;
+/** An upgrade begins at one of these cluster versions. */
+const olderVersions = [4, 5];
 /** The key spaces with data of databases, whatever the table says of moving them. The catalog, in `m`, stays. */
 const keySpaces = new Set(
   recordKinds
@@ -75,8 +77,10 @@ export class GroupRun {
 
   async run(): Promise<RunResult> {
     const { cluster, findings } = this.#world;
-    if (isWorkloadEnabled(this.#world.seed, 'upgrade'))
-      for (const host of cluster.allHosts) cluster.heldBack.add(host);
+    if (isWorkloadEnabled(this.#world.seed, 'upgrade')) {
+      const version = pick(streamOf(this.#world.seed, 'version before upgrade'), olderVersions);
+      for (const host of cluster.allHosts) cluster.heldBack.set(host, version);
+    }
     await this.#world.start();
     this.#options.stage?.script?.(cluster);
     await this.#world.finish('the groups do not form a cluster', this.#operator.form(this.#plan));
@@ -122,7 +126,7 @@ export class GroupRun {
   #upgradeWithin(durationMs: number): void {
     const { heldBack, scheduler } = this.#world.cluster;
     const random = streamOf(this.#world.seed, 'upgrade times');
-    for (const host of heldBack) {
+    for (const host of heldBack.keys()) {
       // A node that joins later must accept its group's version.
       const delayMs =
         host.number > this.#plan.initialCount ? 0 : between(random, 0, 0.8 * durationMs);
