@@ -1,0 +1,53 @@
+/** What each idiom may cost. The numbers are the lower counts of 0.4.0 and 0.5.0. */
+import type { ClientName, Costs } from '../../support/costs/count.ts';
+import type { IdiomName } from './idioms.ts';
+
+type Ceiling = Record<ClientName, readonly [roundTrips: number, entries: number]> & {
+  /** Why the order of calls needs more round trips than 0.4.0, which kept no order. */
+  readonly orderNeeds?: string;
+};
+
+/** How much the client's work may grow with ten times the calls. */
+const growthMax = 13;
+
+const ceilings: Record<IdiomName, Ceiling> = {
+  'a counter, all at once': { main: [3, 202], web: [1, 200] },
+  'a counter at a steady rate': { main: [21, 102], web: [21, 100] },
+  'an index kept by hand': { main: [2, 101], web: [1, 100] },
+  'compare-and-set': { main: [40, 20], web: [40, 20] },
+  'a burst of sets': { main: [1, 1], web: [1, 200] },
+  'a burst of gets': { main: [1, 0], web: [1, 0] },
+  'sets and gets of one key in turn, without await': {
+    main: [100, 50],
+    web: [100, 50],
+    orderNeeds: 'each get must see the set before the get, and not the set after the get',
+  },
+  'appends, all at once': { main: [3, 202], web: [1, 200] },
+  'appends at a steady rate': { main: [21, 102], web: [21, 100] },
+  paging: { main: [20, 0], web: [20, 0] },
+  'a queue': { main: [102, 101], web: [101, 100] },
+  'sessions that are read and renewed': { main: [3, 101], web: [2, 100] },
+  'transactions that only read': { main: [60, 0], web: [60, 0] },
+  'transactions with readOnly': { main: [60, 0], web: [60, 0] },
+  'read-write transactions': { main: [40, 20], web: [40, 20] },
+};
+
+export const cases = (Object.keys(ceilings) as IdiomName[]).flatMap((name) =>
+  (['main', 'web'] as const).map((client) => [name, client] as const),
+);
+
+/** Returns a line for each cost that is too high. */
+export function findExcesses(
+  name: IdiomName,
+  client: ClientName,
+  { full, tenth }: Costs,
+): string[] {
+  const [roundTrips, entries] = ceilings[name][client];
+  const limits = [
+    ['round trips', full.roundTrips, roundTrips],
+    ['log entries', full.entries, entries],
+    ['growth of work', full.work / tenth.work, growthMax],
+  ] as const;
+  // Written so that NaN, from work that was not counted, is too high.
+  return limits.flatMap(([what, seen, max]) => (seen <= max ? [] : `${what}: ${seen} > ${max}`));
+}
