@@ -77,6 +77,14 @@ await runScenario('bench', {
     'transactions against checks by hand, under contention, and on a busy index',
     () => import('./bench/scenarios/transactions.ts'),
   ],
+  releases: [
+    "gets, sets and transactions, compared with a release's own client and nodes",
+    () => import('./bench/scenarios/releases.ts'),
+  ],
+  chat: [
+    'latency of commits that share a key, at a steady rate from far away',
+    () => import('./bench/scenarios/chat.ts'),
+  ],
   'live-lists': [
     'cost to writers of a thousand live lists',
     () => import('./bench/scenarios/live-lists.ts'),

@@ -96,7 +96,7 @@ function isCommitted(response: Uint8Array): boolean {
 }
 
 /** Returns a new token for the default database. */
-async function createToken(grpcAddress: string): Promise<string> {
+export async function createToken(grpcAddress: string): Promise<string> {
   const args = [kvorumProgram, 'token', 'create', '--output', 'raw', '--endpoint', grpcAddress];
   return (await run(process.execPath, args)).stdout.trim();
 }
