@@ -151,6 +151,8 @@ class PlainStream implements Stream, Exchange {
   responseEndedMs: number | undefined = undefined;
   body: Uint8Array = noBytes;
   onCancelled: (() => void) | undefined = undefined;
+  isDraining = false;
+  onDraining: (() => void) | undefined = undefined;
 
   readonly #head: RequestHead;
   readonly #wasAuthenticated: boolean;
@@ -294,6 +296,11 @@ class PlainStream implements Stream, Exchange {
 
   refuseLate(): void {
     this.#refuse(this.#refusal ?? 408);
+  }
+
+  drain(): void {
+    this.isDraining = true;
+    this.onDraining?.();
   }
 
   tryRespond(head: ResponseHead, body: Uint8Array): boolean {

@@ -88,7 +88,9 @@ export class ServerConnection implements OutputOwner {
   #lastStreamId = 0;
   /** The last stream id of our GOAWAY. Later streams are ignored. */
   #lastStreamIdMax = streamIdMax;
+  /** By either side. */
   isDraining = false;
+  #isDrainedByServer = false;
   #receiveWindow: number;
   readonly #blocks = new HeaderBlockReader(headerBlockBytesMax, this.#onHeaderBlock.bind(this));
   readonly #budget: FrameBudget;
@@ -184,6 +186,8 @@ export class ServerConnection implements OutputOwner {
     // Requests in transit are still accepted, even mid-preface. The final GOAWAY follows the PING ack.
     this.#output.goAway(streamIdMax, errorCode.noError);
     this.#output.ping(drainPing, 0);
+    this.#isDrainedByServer = true;
+    for (const stream of this.#streams.values()) stream.drain?.();
   }
 
   /** Sends a frame, and with it a TCP ack, if a request still waits for its response. */
@@ -459,6 +463,7 @@ export class ServerConnection implements OutputOwner {
     }
     this.#streams.set(streamId, stream);
     this.#guard.wasAuthenticated ||= stream.isAuthenticated;
+    if (this.#isDrainedByServer) stream.drain?.();
     stream.open();
     if (endStream) this.#finishRequest(stream);
   }

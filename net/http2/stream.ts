@@ -38,6 +38,8 @@ export interface Stream {
   finishRequest(): void;
   /** Rejects a request that did not arrive in time. */
   refuseLate(): void;
+  /** Called once if the server drains the connection, even if it did so before this stream began. */
+  drain?(): void;
   /** Called when the response is flushed, the stream is reset or the connection closes. Idempotent. */
   close(): void;
 }

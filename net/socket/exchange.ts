@@ -63,6 +63,10 @@ export interface Exchange extends ExchangeHead {
   readonly isCancelled: boolean;
   /** Called at most once, if the exchange closes before the handler ends it. Must not throw. */
   onCancelled: (() => void) | undefined;
+  /** True once the server has sent GOAWAY. Over HTTP/1.1, no other request shares a response's connection. */
+  readonly isDraining?: boolean | undefined;
+  /** Called when `isDraining` becomes true. Must not throw. */
+  onDraining?: (() => void) | undefined;
   /**
    * Sends a complete response; `body` must not change afterwards. Returns false and sends nothing if that exceeds the
    * quota, and the handler must then end the exchange another way. A small body always fits.

@@ -34,6 +34,8 @@ export type HttpResponse = ResponseHead & {
    * error, such as corruption, also ends the process (C-4).
    */
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
+  /** For a body that never ends by itself. Called at most once, and must end the body so that its client resumes. */
+  readonly onDraining?: (() => void) | undefined;
 };
 
 export type BufferedResponse = HttpResponse & { readonly body: Uint8Array };

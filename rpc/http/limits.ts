@@ -9,6 +9,8 @@ export type HttpBounds = Http1Bounds & {
   readonly unreadyMsMax: number;
 };
 
+const unreadyMsMax = 3000;
+
 export const httpBounds: HttpBounds = {
   connectionsMax: capacityOf(limits.connectionsMax),
   evictsWhenFull: false,
@@ -34,7 +36,7 @@ export const httpBounds: HttpBounds = {
   keepAliveMs: 75_000,
   pipelinedMax: 16,
   discardedBytesMax: 8 * 1024 * 1024,
-  unreadyMsMax: 3000,
+  unreadyMsMax,
 };
 
 /** Unauthenticated requests also get a small body limit. */

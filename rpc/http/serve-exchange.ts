@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isBytes, isPromise } from '../../base/realms.ts';
 import { afterStall } from '../../base/timeouts.ts';
-import type { ResponseHead, Exchange, ExchangeHead } from '../../net/index.ts';
+import type { Exchange, ExchangeHead } from '../../net/index.ts';
 import { isReportable } from '../../api/wire/index.ts';
 import { textResponse } from './http-port.ts';
 import type { HttpResponse, HttpHandler, HttpHead, HttpRequest, HttpRoutes } from './http-port.ts';
@@ -133,7 +133,7 @@ class ServedRequest implements HttpRequest {
     return undefined;
   }
 
-  async #stream(head: ResponseHead, body: AsyncIterable<Uint8Array>): Promise<void> {
+  async #stream(head: HttpResponse, body: AsyncIterable<Uint8Array>): Promise<void> {
     if (this.#exchange.isCancelled || this.method === 'HEAD') {
       await body[Symbol.asyncIterator]().return?.();
       this.#exchange.tryRespond(head, noBytes);
@@ -141,6 +141,7 @@ class ServedRequest implements HttpRequest {
     }
     this.#hasBegun = true;
     this.#exchange.begin(head);
+    if (head.onDraining !== undefined) this.#endWithConnection(head.onDraining);
     const isComplete = await this.#writeAll(body).catch((error: unknown) => {
       // Abort, because a normal end would make the partial body look complete.
       if (isReportable(error)) return false;
@@ -148,6 +149,17 @@ class ServedRequest implements HttpRequest {
     });
     if (isComplete) this.#exchange.end();
     else this.#exchange.abort();
+  }
+
+  /**
+   * The `fetch` of Node.js 26 may give a request to a connection after GOAWAY, and then waits for the open streams to end.
+   * Deno does not, and its watch pauses longer after each end, for as long as the watch lives.
+   */
+  #endWithConnection(end: () => void): void {
+    const exchange = this.#exchange;
+    if (exchange.field('user-agent')?.startsWith('Deno/') === true) return;
+    if (exchange.isDraining === true) end();
+    else exchange.onDraining = end;
   }
 
   /** Ends the exchange after a bug. */

@@ -7,6 +7,8 @@
  *
  * A node that stays unready also drains its connections, so that clients can try another node behind the same name or
  * load balancer. It keeps accepting, since it may become ready again.
+ *
+ * Every GOAWAY ends the long-lived streams of its connection; see `HttpResponse.onDraining`.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';

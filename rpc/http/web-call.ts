@@ -48,7 +48,11 @@ const succeeded = statusFrame({ code: 0, message: '' });
  * Responds as soon as the handler writes or ends. The HTTP server applies the quotas: it replaces or aborts a response that
  * exceeds them.
  */
-export async function responseOf(call: PulledCall, signal: AbortSignal): Promise<HttpResponse> {
+export async function responseOf(
+  call: PulledCall,
+  signal: AbortSignal,
+  isLongLived = false,
+): Promise<HttpResponse> {
   const status = (): Buffer => (call.failure ? statusFrame(call.failure) : succeeded);
   // Not `close`: the request counts against the quotas until its handler has ended.
   if (signal.aborted) call.cancel();
@@ -68,5 +72,7 @@ export async function responseOf(call: PulledCall, signal: AbortSignal): Promise
     }
     yield status();
   }
-  return { status: 200, contentType, body: releasing(chunks(), () => call.close()) };
+  const body = releasing(chunks(), () => call.close());
+  const onDraining = isLongLived ? () => call.drain() : undefined;
+  return { status: 200, contentType, body, onDraining };
 }

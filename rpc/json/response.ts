@@ -97,7 +97,8 @@ export async function respondWithEvents(
         failureEvent(head, events, position),
     );
   }
-  return { ...eventsHead, body: releasing(stream(), () => call.close()) };
+  const body = releasing(stream(), () => call.close());
+  return { ...eventsHead, body, onDraining: () => call.drain() };
 }
 
 function lastIdOf(events: readonly Event<unknown>[]): string | undefined {

@@ -118,5 +118,6 @@ export async function relayRequest(
       next = await (isWatch(path) ? call.next().catch(ignoreFailure) : call.next());
     }
   }
-  return { status: 200, contentType, body: releasing(chunks(), cancel) };
+  const onDraining = isWatch(path) ? () => call.drain() : undefined;
+  return { status: 200, contentType, body: releasing(chunks(), cancel), onDraining };
 }

@@ -56,10 +56,11 @@ export async function serveWatch(
     encoder: { encode: ({ entries }: WatchedState) => encodeWatchFrame(keys, entries) },
     encodeKeepAlive: () => keepAliveFrame,
   };
-  const states = pullMessages(
-    (sink) => new LongLivedStream({ gateway, clock }, options, { sink }),
-    signal,
-  );
+  let onDraining: (() => void) | undefined;
+  const states = pullMessages((sink) => {
+    onDraining = () => sink.end();
+    return new LongLivedStream({ gateway, clock }, options, { sink });
+  }, signal);
   const first = states.next();
   // Rejections surface here, while a status can still be sent. A missing leader surfaces later, as a clean end:
   // `@deno/kv` reconnects forever after that, but exits after ten 503 responses.
@@ -71,7 +72,7 @@ export async function serveWatch(
   signal.addEventListener('abort', end);
   if (signal.aborted) end();
   const chunks = frames(first, states, { gateway, clock }, isRelayed);
-  return { status: 200, contentType, body: releasing(chunks, end) };
+  return { status: 200, contentType, body: releasing(chunks, end), onDraining };
 }
 
 /** Settles with `work`, or resolves after `ms`. */

@@ -3,7 +3,7 @@
  * client works wherever KV Connect does. The handlers are those of the gRPC port, but the rules are this port's: every
  * call needs a token, even while the gRPC port is open, and there are no admin calls.
  */
-import { InvalidRequestError } from '../../api/index.ts';
+import { InvalidRequestError, multiplexedPaths } from '../../api/index.ts';
 import { parseGrpcTimeout } from '../../net/index.ts';
 import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
 import { Web } from '../../protos/gen/web.ts';
@@ -71,6 +71,11 @@ export async function serveWebCall(
   }
 }
 
+function isLongLived({ path }: HttpRequest): boolean {
+  const { method } = parseWebCall(path);
+  return method === Web.Multiplex.path || multiplexedPaths.has(method.replace('.json.', '.'));
+}
+
 function serve(
   request: HttpRequest,
   head: CallHead,
@@ -85,7 +90,7 @@ function serve(
   if (timeoutMs === 'malformed') throw new InvalidRequestError('grpc-timeout is malformed');
   const call = new PulledCall(head, timeoutMs, remoteAddress);
   call.client = request;
-  const response = responseOf(call, signal);
+  const response = responseOf(call, signal, isLongLived(request));
   handler.handle(call, message);
   return response;
 }

@@ -1,9 +1,14 @@
 /** A call for a front end that has no `ServerCall` of its own, and takes the responses one by one. */
+import { StoppingError } from '../../api/index.ts';
 import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
-import { errorOf } from './failures.ts';
+import { errorOf, failureOf } from './failures.ts';
 
 /** One without `onSent` is the last. */
 type Response = { readonly bytes: Uint8Array; readonly onSent?: (() => void) | undefined };
+
+const drained = failureOf(
+  new StoppingError('the node is closing this connection; resume the stream on a new connection'),
+);
 
 /** The front end applies its own quotas. */
 export class PulledCall implements ServerCall {
@@ -61,6 +66,14 @@ export class PulledCall implements ServerCall {
   /** Cancels the call without waiting for its handler to end it. Idempotent. */
   close(): void {
     this.cancel();
+    this.end();
+  }
+
+  /** Like `close`, but with a failure after which the client resumes. */
+  drain(): void {
+    if (this.#hasEnded) return;
+    this.cancel();
+    this.#failure = drained;
     this.end();
   }
 

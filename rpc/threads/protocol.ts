@@ -73,7 +73,7 @@ export type ToMain =
   /** Sent once for many calls, which also lets the main thread cache their authorization. */
   | { readonly kind: 'head'; readonly slot: number; readonly head: CallHead | RequestHead }
   | ({ readonly kind: 'message'; readonly id: number } & Charged)
-  | { readonly kind: 'halfClose' | 'sent' | 'cancel' | 'lost'; readonly id: number }
+  | { readonly kind: 'halfClose' | 'sent' | 'cancel' | 'lost' | 'draining'; readonly id: number }
   | { readonly kind: 'reading'; readonly id: number; readonly isReading: boolean }
   /** For the metrics. */
   | { readonly kind: 'rejected'; readonly code: string };

@@ -166,6 +166,8 @@ class ThreadExchange implements Exchange {
   readonly identity: HttpCallHead;
   readonly body: Uint8Array;
   onCancelled: (() => void) | undefined = undefined;
+  /** The thread reports the draining only after the response has begun. */
+  onDraining: (() => void) | undefined = undefined;
   readonly #call: ThreadCall;
 
   constructor(call: ThreadCall, head: HttpCallHead, body: Uint8Array) {
@@ -175,6 +177,7 @@ class ThreadExchange implements Exchange {
     this.body = body;
     this.#call = call;
     call.onCancelled = () => this.onCancelled?.();
+    call.onDraining = () => this.onDraining?.();
   }
 
   get remoteAddress(): string | undefined {

@@ -36,6 +36,8 @@ export class ThreadCall implements ServerCall {
   isCancelled = false;
   isLost = false;
   onCancelled: (() => void) | undefined = undefined;
+  /** See `Exchange.onDraining`. */
+  onDraining: (() => void) | undefined = undefined;
   /** Set by the step that starts a streaming handler. */
   sink: RequestSink | undefined = undefined;
   readonly #id: number;
@@ -81,6 +83,7 @@ export class ThreadCall implements ServerCall {
   onEvent(event: Extract<ToMain, { id: number }>, bytes: Buffer): void {
     if (event.kind === 'sent') this.#onSent?.shift()?.();
     else if (event.kind === 'reading') this.isReading = event.isReading;
+    else if (event.kind === 'draining') this.onDraining?.();
     else if (event.kind === 'message') {
       const release = event.owner && this.#releasing(event.owner, bytes.length);
       this.schedule(() => {

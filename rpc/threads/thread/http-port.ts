@@ -70,8 +70,9 @@ export async function openHttpPort(
   const quotas = new PortQuotas(bounds, ledger);
   const passing = (kind: 'http' | 'dropped') => (request: HttpRequest) => {
     const call = new PassedRequest(request);
-    calls.passRequest(call, { kind, path: '', quotas }, requestHeadOf(request), request.body);
-    return call.response();
+    const head = requestHeadOf(request);
+    const onDraining = calls.passRequest(call, { kind, path: '', quotas }, head, request.body);
+    return call.response(onDraining);
   };
   const pass = passing('http');
   const json = new JsonApi({
@@ -154,13 +155,14 @@ class PassedRequest extends PulledCall {
     request.onAbort = () => this.cancel();
   }
 
-  async response(): Promise<HttpResponse> {
+  async response(onDraining: () => void): Promise<HttpResponse> {
     const first = await this.take();
     if (first === undefined) return cancelled;
     invariant(this.responseHead !== undefined, 'a response begins with its head');
     if (first.onSent === undefined) return { ...this.responseHead, body: first.bytes };
     first.onSent();
-    return { ...this.responseHead, body: releasing(this.#chunks(), () => this.close()) };
+    const body = releasing(this.#chunks(), () => this.close());
+    return { ...this.responseHead, body, onDraining };
   }
 
   async *#chunks(): AsyncGenerator<Uint8Array, void, undefined> {

@@ -79,11 +79,13 @@ export class PassedCalls {
     );
   }
 
-  passRequest(call: PassedCall, passing: Passing, head: RequestHead, body: Uint8Array): void {
+  /** Returns the function that reports the draining of the request's connection. */
+  passRequest(call: PassedCall, passing: Passing, head: RequestHead, body: Uint8Array): () => void {
     // No part of a head has a line break, and no key of a call has one.
     let key = `${head.method}\n${head.target}`;
     for (const [name, value] of head.fields) key += `\n${name}:${value}`;
-    this.#begin(call, passing, this.#slots.get(key) ?? this.#define(key, head), body);
+    const id = this.#begin(call, passing, this.#slots.get(key) ?? this.#define(key, head), body);
+    return () => this.#link.send({ kind: 'draining', id });
   }
 
   onEvent(event: ToThread, bytes: Buffer): void {

@@ -10,7 +10,15 @@ import type { HttpAdmission, HttpHead } from '../../../rpc/http/http-port.ts';
 import { errorCode, frameType } from '../../../net/http2/frames.ts';
 import { hello, RawPeer, plainBlock } from '../../net/http2/server-support.ts';
 import { frame } from '../../net/http2/support.ts';
-import { http1, nothing, RawClient, startPort, type Port, type StartOptions } from './support.ts';
+import {
+  http1,
+  nothing,
+  RawClient,
+  StreamedBody,
+  startPort,
+  type Port,
+  type StartOptions,
+} from './support.ts';
 
 const open: Port[] = [];
 const sessions: ClientHttp2Session[] = [];
@@ -434,6 +442,44 @@ describe('a node that is not ready for 3 s', () => {
     // The new connection is served, and later drained too.
     await clock.advance(4000);
     await expect.poll(() => second.closed).toBe(true);
+  });
+
+  test('ends the long-lived streams of a connection that gets GOAWAY, and no others', async () => {
+    const clock = new ManualClock();
+    const { port, session, over2, client } = await startHeld(clock);
+    const endless = sendRequest(session, '/stream?endless', '');
+    const finite = sendRequest(session, '/stream', '');
+    await expect.poll(() => port.streams.length).toBe(2);
+    using over1 = await RawClient.open(port.port, http1('POST', '/stream?endless'));
+    await over1.find(/200 OK/);
+    port.reason = 'this node knows no leader';
+    await clock.advance(5000);
+    expect(await endless).toMatchObject({ status: 200 });
+    expect(port.streams.map(({ isFinished }) => isFinished)).toEqual([true, false, false]);
+
+    // This stream begins after the GOAWAY.
+    const late = new StreamedBody();
+    const { request, respond } = port.held.find((each) => String(each.request.body) === 'a');
+    late.send('first');
+    respond({ status: 200, body: late.body(request.signal), onDraining: () => late.end() });
+    expect(await over2).toMatchObject({ status: 200, text: 'first' });
+    port.streams[1].end();
+    await finite;
+    await expect.poll(() => port.server.connectionCount).toBe(2);
+    for (const held of port.held) held.respond({ status: 200, body: held.request.body });
+    await client.closed();
+  });
+
+  test('keeps the streams of a client that sends GOAWAY itself', async () => {
+    const port = await start();
+    const session = connect(port);
+    const endless = sendRequest(session, '/stream?endless', '');
+    await expect.poll(() => port.streams.length).toBe(1);
+    session.close();
+    await once(session, 'goaway');
+    port.streams[0].send('later');
+    port.streams[0].end();
+    expect(await endless).toMatchObject({ text: 'later' });
   });
 
   test('and is ready again keeps its clients from then on', async () => {

@@ -104,7 +104,8 @@ export async function startPort(options: StartOptions = {}): Promise<Port> {
       const chunks = new StreamedBody();
       streams.push(chunks);
       const octets = 'application/octet-stream';
-      return { status: 200, contentType: octets, body: chunks.body(signal) };
+      const onDraining = request.query === 'endless' ? () => chunks.end() : undefined;
+      return { status: 200, contentType: octets, body: chunks.body(signal), onDraining };
     }
     return { status: 404, contentType: 'text/plain', body: Buffer.from('Resource not found.') };
   };
