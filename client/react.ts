@@ -10,8 +10,10 @@ import type { KvKey, KvListSelector } from './types.ts';
 export type * from './react/types.ts';
 
 const { useCallback, useEffect, useMemo, useReducer } = React;
-/** React 16 and 17 lack this hook, and a named import would fail there. */
+/** Older versions lack some hooks, and a named import would fail there. */
 const newer: Partial<typeof React> = React;
+if (newer.useMemo === undefined)
+  throw new Error(`Kvorum's hooks need React 16.8 or later; upgrade React from ${React.version}`);
 const useSyncExternalStore = newer.useSyncExternalStore ?? useSubscription;
 
 /** Follows one key. While `kv` or `key` is null or undefined, the hook stays loading. */

@@ -128,8 +128,7 @@ export async function buildClientPackage() {
 function describe() {
   const { version, license, type, main, types, engines, exports } = manifest;
   const { web: _, ...typePaths } = manifest.typesVersions['*'];
-  const level = `^${manifest.optionalDependencies['classic-level']}`;
-  const peerDependencies = { ...manifest.peerDependencies, 'classic-level': level };
+  const peerDependencies = { ...manifest.peerDependencies, 'classic-level': '*' };
   const names = [...entries.map(({ name }) => name), './package.json'];
   return {
     name: packageName,

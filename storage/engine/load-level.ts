@@ -11,7 +11,11 @@ export function loadLevel(): Promise<typeof ClassicLevel> {
 
 async function importLevel(): Promise<typeof ClassicLevel> {
   try {
-    return (await import('./level-library.ts')).ClassicLevel;
+    const { ClassicLevel: Level } = await import('./level-library.ts');
+    // With `kvorum-client`, the program chooses the version.
+    if (!Reflect.has(Level.prototype, 'getSync'))
+      throw new Error('the installed classic-level is too old; upgrade it to version 3');
+    return Level;
   } catch (cause) {
     throw new Error(
       `cannot load LevelDB, which a data directory needs; install the package classic-level, or if this program is a bundle, mark the package kvorum as external (or kvorum-client, if you use that): ${reasonOf(cause)}`,

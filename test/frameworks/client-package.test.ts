@@ -97,12 +97,6 @@ test(
   async () => {
     const old = new Project();
     onTestFinished(() => old.remove());
-    const { peerDependencies } = JSON.parse(
-      readFileSync(project.file('node_modules/kvorum-client/package.json'), 'utf8'),
-    );
-    const peers = Object.entries<string>(peerDependencies)
-      .filter(([name]) => name !== '@types/node')
-      .map(([name, range]) => `${name}@${/\d+\.\d+\.\d+/.exec(`${range}.0.0`)?.[0]}`);
     await old.install(
       'kvorum-client',
       'express@4.21.2',
@@ -111,7 +105,10 @@ test(
       'react-test-renderer@16.8.0',
       'keyv@4.0.0',
       'keyv4@npm:keyv@4.5.4',
-      ...peers,
+      'classic-level@3.0.0',
+      'express-session@1.7.0',
+      'react@16.8.0',
+      'unstorage@1.0.0',
     );
     old.write({
       'peers.mjs': `import { once } from 'node:events';
@@ -168,3 +165,34 @@ test(
   },
   setUpMsMax,
 );
+
+test(
+  'a peer that is too old does not block the installation, and is named when it is needed',
+  async () => {
+    const old = new Project();
+    onTestFinished(() => old.remove());
+    await old.install(
+      'kvorum-client',
+      'react@16.7.0',
+      'classic-level@2.0.0',
+      '@types/node@18.19.130',
+    );
+    old.write({
+      'old.mjs': `import { openKv } from 'kvorum-client';
+      for (const use of [() => import('kvorum-client/react'), () => openKv('./data')])
+        await use().catch((error) => console.log(error.message));
+      process.exit();`,
+    });
+    expect(await old.run('node', ['old.mjs'])).toMatch(
+      /need React 16.8 or later.*\n.*classic-level is too old/,
+    );
+  },
+  setUpMsMax,
+);
+
+// Only this range matches a prerelease, and npm enforces a range even if the program uses no adapter.
+test.each(['.', 'dist/kvorum-client', 'dist/web'])('%s accepts any version of a peer', (folder) => {
+  const path = join(import.meta.dirname, '../..', folder, 'package.json');
+  const { peerDependencies } = JSON.parse(readFileSync(path, 'utf8'));
+  expect(new Set(Object.values(peerDependencies))).toEqual(new Set(['*']));
+});
