@@ -1,7 +1,7 @@
 /** The messages of the Queue service. Decoders throw `InvalidRequestError`. */
 import { isCount } from '../../base/brand.ts';
 import type * as wire from '../../protos/gen/queue.ts';
-import type { Activity } from '../../service/index.ts';
+import type { Activity, ConsumerIdentity } from '../../service/index.ts';
 import type { Delivery, QueuedMessage, StoredMessage } from '../../storage/index.ts';
 import { decodeQueueKey, isHeldKey, textOfBytes } from '../../storage/index.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from './enqueue-codec.ts';
@@ -27,10 +27,15 @@ export type Subscription = {
   /** The initial credit; Infinity if the client does not use `want`. */
   readonly wanted: number;
   readonly held: readonly Uint8Array[];
+  readonly identity: ConsumerIdentity | undefined;
 };
 
+const consumerIdLengthMax = 64;
+
 export function toSubscription(subscribe: wire.Subscribe): Subscription {
-  const { topic, maxInFlight, leaseMs, wanted, held } = subscribe;
+  const { topic, maxInFlight, leaseMs, wanted, held, consumerId, callNumber } = subscribe;
+  requireAtMost(consumerId.length, consumerIdLengthMax, 'characters in consumer_id');
+  requireValid(isCount(callNumber), 'call_number must be less than 2^53.');
   return {
     topic: requireTopic(topic),
     inFlightMax: within('max_in_flight', maxInFlight, {
@@ -45,6 +50,7 @@ export function toSubscription(subscribe: wire.Subscribe): Subscription {
     }),
     wanted: wanted ?? Infinity,
     held: requireDeliveries('held', held),
+    identity: consumerId === '' ? undefined : { id: consumerId, callNumber },
   };
 }
 
@@ -75,7 +81,15 @@ export function toReceive(
       max: queueLimits.receiveWaitMsMax,
       or: queueLimits.receiveWaitMsDefault,
     }),
-    ...toSubscription({ topic, maxInFlight: wanted, leaseMs, wanted, held: [] }),
+    ...toSubscription({
+      topic,
+      maxInFlight: wanted,
+      leaseMs,
+      wanted,
+      held: [],
+      consumerId: '',
+      callNumber: 0,
+    }),
   };
 }
 

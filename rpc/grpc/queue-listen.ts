@@ -59,6 +59,11 @@ const subscribeMsMax = 10_000;
 const extendMsMax = 2000;
 /** How long a `settle` may wait for a leader before the call fails. */
 const settleMsMax = 10_000;
+/**
+ * A client without a `consumer_id` ends its call right after its last `give_back`, which the end can overtake. If the
+ * call ends this soon after the client has revoked its credit, the client has left on purpose.
+ */
+const leaveMsMax = 2000;
 
 export class ListenSession {
   readonly #call: ListenCall;
@@ -72,6 +77,8 @@ export class ListenSession {
   #isHalfClosed = false;
   /** The response stream has ended. A later `subscribe` would hold messages forever. */
   #hasEnded = false;
+  /** When the client revoked its credit; undefined if it has granted more since. */
+  #revokedAt: number | undefined;
   #wake: (() => void) | undefined;
   #resumeReading: (() => void) | undefined;
 
@@ -128,9 +135,15 @@ export class ListenSession {
       this.#hasEnded = true;
       signal.removeEventListener('abort', onGone);
       this.#resumeReading?.();
-      const isMoving = !signal.aborted || this.#call.isLost?.() === true;
-      if (this.#consumer !== undefined) this.#deps.hub.end(this.#consumer, isMoving);
+      if (this.#consumer !== undefined) this.#end(this.#consumer);
     }
+  }
+
+  #end(consumer: QueueConsumer): void {
+    const { clock, hub } = this.#deps;
+    const isMoving = !this.#call.signal.aborted || this.#call.isLost?.() === true;
+    const isLeaving = clock.monotonic() - (this.#revokedAt ?? -Infinity) <= leaveMsMax;
+    hub.end(consumer, isMoving, isLeaving && !isMoving && consumer.options.identity === undefined);
   }
 
   #confirm({ delivered }: wire.IListenResponse): void {
@@ -163,6 +176,7 @@ export class ListenSession {
       void this.#settle(settlement);
     } else if (want) {
       this.#deps.hub.want(consumer, want.count);
+      this.#revokedAt = want.count === 0 ? this.#deps.clock.monotonic() : undefined;
       if (want.count === 0) this.#respond({ noMore: {} });
     } else if (giveBack) {
       this.#deps.hub.giveBack(consumer, requireDeliveries('deliveries', giveBack.deliveries));
@@ -188,11 +202,11 @@ export class ListenSession {
     if (this.#consumer !== undefined) {
       throw new InvalidRequestError('A Listen call has one subscribe, which is its first request.');
     }
-    const { topic, inFlightMax, claimMs, wanted, held } = toSubscription(subscribe);
+    const subscription = toSubscription(subscribe);
+    const { inFlightMax, claimMs } = subscription;
     const { database } = this.#call;
-    const onEvent = (): void => this.#wake?.();
-    const options = { database, topic, inFlightMax, claimMs, wanted, held, onUpdate: onEvent };
-    this.#consumer = this.#deps.hub.begin(options);
+    const onUpdate = (): void => this.#wake?.();
+    this.#consumer = this.#deps.hub.begin({ database, onUpdate, ...subscription });
     this.#respond({ subscribed: { maxInFlight: inFlightMax, leaseMs: claimMs } });
   }
 

@@ -15,6 +15,8 @@ export type DispatchRequest =
       /** A delivery that is neither settled nor extended within this time is rejected. */
       readonly claimMs: number;
       readonly held: readonly Uint8Array[];
+      /** Set only if `held` has all that the client holds. */
+      readonly identity?: ConsumerIdentity | undefined;
     }
   /** Grants credit for `count` more messages. 0 revokes all credit. */
   | { readonly kind: 'grant'; readonly consumer: number; readonly count: number }
@@ -36,6 +38,9 @@ export type DispatchRequest =
       readonly inspection?: Inspection | undefined;
     };
 
+/** Chosen by the client. A call replaces the calls with the same `id` and a lower number. */
+export type ConsumerIdentity = { readonly id: string; readonly callNumber: number };
+
 /** Asks which of these queues have a consumer, and for the states of these messages. */
 export type Inspection = {
   readonly topics: readonly string[];
@@ -50,7 +55,10 @@ export type Activity = Readonly<
 export type ConsumerEnd = {
   /** The deliveries that reached the client. The consumer's other deliveries go to other consumers. */
   readonly given: readonly Uint8Array[];
-  /** The node ended the call, so the client may reclaim `given` through another node. If false, they are rejected. */
+  /**
+   * The node ended the call, so the client may reclaim `given` through another node. If false, they are rejected,
+   * except for leases in the log.
+   */
   readonly isMoving: boolean;
 };
 

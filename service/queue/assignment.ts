@@ -123,6 +123,7 @@ export class Assignment {
       feed,
       consumers: new Set(),
       waiting: new Set(),
+      latestCalls: new Map(),
       orphanCount: 0,
     };
     this.#queues.set(name, queue);
@@ -130,7 +131,7 @@ export class Assignment {
   }
 
   grant(consumer: Consumer, count: number): void {
-    if (count === 0) {
+    if (count === 0 || consumer.isReplaced === true) {
       consumer.credit = 0;
       consumer.queue.waiting.delete(consumer);
       return;
@@ -145,10 +146,14 @@ export class Assignment {
     const { queue } = consumer;
     queue.consumers.delete(consumer);
     queue.waiting.delete(consumer);
-    this.closeIfUnused(queue);
+    if (consumer.claims.size === 0) this.forget(consumer);
   }
 
-  closeIfUnused(queue: DispatchedQueue): void {
+  /** Call once a consumer has left and has no claims. Closes its queue if that is unused. */
+  forget(consumer: Consumer): void {
+    const { queue, identity } = consumer;
+    if (identity !== undefined && queue.latestCalls.get(identity.id) === consumer)
+      queue.latestCalls.delete(identity.id);
     if (queue.consumers.size + queue.orphanCount > 0) return;
     queue.feed.close();
     this.#queues.delete(queue.name);

@@ -34,7 +34,7 @@ export function isLogged({ loggedMs = 0 }: Claim): boolean {
 }
 
 export class Claims {
-  /** Consumers that have lost their node and still have claims. */
+  /** Consumers that have lost their node or their connection, and still have claims. */
   readonly orphans = new Set<Consumer>();
   readonly #deps: DispatcherDeps;
   readonly #leadership: Readonly<Leadership>;

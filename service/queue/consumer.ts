@@ -3,7 +3,8 @@
  * message until this node applies the end of that delivery, so any client on any node may settle it.
  */
 import type { Delivery, QueueChange } from '../../storage/index.ts';
-import type { DispatchRequest } from '../ports/dispatch.ts';
+import { decodeDelivery } from '../../storage/index.ts';
+import type { ConsumerIdentity, DispatchRequest } from '../ports/dispatch.ts';
 
 export type ConsumerOptions = {
   readonly database: number;
@@ -13,8 +14,9 @@ export type ConsumerOptions = {
   readonly claimMs: number;
   /** The number of messages requested initially; `Infinity` for no limit. */
   readonly wanted: number;
-  /** Deliveries that it already holds through another node. Those beyond `inFlightMax` are ignored. */
+  /** Deliveries that it holds from an earlier call. */
   readonly held: readonly Uint8Array[];
+  readonly identity?: ConsumerIdentity | undefined;
   /** Called when there are new messages or lapsed deliveries, or the node's state must be rechecked. */
   readonly onUpdate: () => void;
 };
@@ -35,6 +37,10 @@ export class QueueConsumer {
   readonly #held = new Map<string, Held>();
   /** The held messages that `next` has not returned yet. */
   readonly #arrived = new Set<string>();
+  /** Deliveries of an earlier call that this node's state lacks. They have ended, or this node lags: the leader knows which. */
+  #unknown: readonly (Delivery & { readonly bytes: Uint8Array })[] = [];
+  /** Undefined unless all that the client holds is known here. */
+  #identity: ConsumerIdentity | undefined;
   #lapsed: Uint8Array[] = [];
   /** How many more messages the leader may send. */
   #credit = 0;
@@ -52,13 +58,35 @@ export class QueueConsumer {
     return this.#held.keys();
   }
 
-  get deliveries(): readonly Uint8Array[] {
+  /** The deliveries that this node's state has. */
+  get applied(): readonly Uint8Array[] {
     return [...this.#held.values()].map(({ bytes }) => bytes);
+  }
+
+  get deliveries(): readonly Uint8Array[] {
+    return [...this.#held.values(), ...this.#unknown].map(({ bytes }) => bytes);
   }
 
   /** The held deliveries that reached the client. */
   get given(): readonly Uint8Array[] {
-    return [...this.#held].flatMap(([key, { bytes }]) => (this.#arrived.has(key) ? [] : [bytes]));
+    const given = [...this.#held].flatMap(([key, held]) => (this.#arrived.has(key) ? [] : [held]));
+    return [...given, ...this.#unknown].map(({ bytes }) => bytes);
+  }
+
+  /** Records the messages that the client already has: up to `inFlightMax` that this node `holds`, and as many others. */
+  resume(holds: (delivery: Delivery) => boolean): void {
+    const { database, inFlightMax, held, identity } = this.options;
+    const unknown = [];
+    let isComplete = true;
+    for (const bytes of held) {
+      const delivery = decodeDelivery(database, bytes);
+      if (delivery === undefined) continue;
+      if (!holds(delivery)) unknown.push({ bytes, ...delivery });
+      else if (this.#held.size < inFlightMax) this.#hold(delivery, bytes);
+      else isComplete = false;
+    }
+    this.#unknown = unknown.slice(-inFlightMax);
+    if (isComplete && unknown.length <= inFlightMax) this.#identity = identity;
   }
 
   /** Returns the requests that register this consumer with a new leader. */
@@ -66,9 +94,9 @@ export class QueueConsumer {
     const { database, topic, claimMs } = this.options;
     this.#credit = 0;
     this.awaitsLeases = false;
-    const held = this.deliveries;
+    const [held, identity] = [this.deliveries, this.#identity];
     return [
-      { kind: 'start', consumer: this.id, database, topic, claimMs, held },
+      { kind: 'start', consumer: this.id, database, topic, claimMs, held, identity },
       ...this.takeGrant(),
     ];
   }
@@ -95,6 +123,11 @@ export class QueueConsumer {
       this.#held.delete(key);
       this.#arrived.delete(key);
     }
+    if (this.#unknown.length === 0) return dropped;
+    const named = new Map(deliveries.map(({ key, attempts }) => [key, attempts]));
+    const isNamed = ({ key, attempts }: Delivery): boolean => named.get(key) === attempts;
+    dropped.push(...this.#unknown.filter(isNamed));
+    this.#unknown = this.#unknown.filter((delivery) => !isNamed(delivery));
     return dropped;
   }
 
@@ -118,15 +151,14 @@ export class QueueConsumer {
     return this.#wanted > this.#arrived.size;
   }
 
-  /** Records a message that the client already has. */
-  resume({ key, attempts }: Delivery, bytes: Uint8Array): void {
+  #hold({ key, attempts }: Delivery, bytes: Uint8Array): void {
     this.#held.set(key, { attempts, bytes, isSettling: false });
   }
 
   /** Returns false for a duplicate: a new leader may assign a message before it learns that this consumer holds it. */
   accept(delivery: Delivery, bytes: Uint8Array): boolean {
     if (this.#held.get(delivery.key)?.attempts === delivery.attempts) return false;
-    this.resume(delivery, bytes);
+    this.#hold(delivery, bytes);
     this.#arrived.add(delivery.key);
     this.options.onUpdate();
     return true;

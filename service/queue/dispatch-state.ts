@@ -2,7 +2,7 @@
 import type { LogIndex, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { CatalogReads, Delivery, ReadView } from '../../storage/index.ts';
-import type { DispatchHandlers } from '../ports/dispatch.ts';
+import type { ConsumerIdentity, DispatchHandlers } from '../ports/dispatch.ts';
 import type { QueueFeed } from './feed.ts';
 import type { SizeOfRejection } from './rejection-batch.ts';
 
@@ -43,6 +43,9 @@ export type Consumer = {
   credit: number;
   /** Its messages wait for their leases to commit. It gets no others meanwhile, which would overtake them. */
   isLeasing?: boolean;
+  readonly identity?: ConsumerIdentity | undefined;
+  /** Its client has made a later call, so a message for this consumer would be lost. */
+  isReplaced?: boolean;
 };
 
 export type DispatchedQueue = {
@@ -52,6 +55,8 @@ export type DispatchedQueue = {
   readonly consumers: Set<Consumer>;
   /** The consumers with credit, longest-waiting first. */
   readonly waiting: Set<Consumer>;
+  /** The consumer or orphan with each client's latest call, by `ConsumerIdentity.id`. */
+  readonly latestCalls: Map<string, Consumer>;
   /** Orphans keep the feed open, so that each poll need not scan past all messages in flight. */
   orphanCount: number;
 };

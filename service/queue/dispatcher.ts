@@ -4,13 +4,15 @@
  *
  *   a message is due         the longest-waiting consumer gets it, with a claim
  *   it is settled            the claim ends when that log entry is applied, no matter who proposed it
- *   the claim expires        the leader proposes to reject the message; likewise if the consumer disconnects
+ *   the claim expires        the leader proposes to reject the message
+ *   the consumer disconnects likewise, except that it keeps the leases that are in the log, and may resume them
  *   the node disconnects     its consumers keep their claims, and may resume them on another node
  *   the leader changes       consumers report what they hold, and all other messages are redelivered
  *   the database moves       nothing is delivered or rejected while it is frozen; then as after a change of leader
  *
  * An ordered message is handed out only once the log has the length of its lease (A-17). A later leader that finds such
  * a lease claims the message for the unknown holder. Renewals need no entry, because that leader starts the lease again.
+ * Only its time, its holder or a cancel ends such a lease: a closed connection does not show that the handler has ended.
  *
  * A new leader dispatches nothing until it has applied an entry of its own term, because it may not have applied all
  * acknowledgements before that. It then gives consumers a grace period to report what they hold. Messages of its
@@ -21,7 +23,12 @@ import type { Term } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { QueueChange } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
-import type { ConsumerEnd, DispatchHandlers, DispatchLink } from '../ports/dispatch.ts';
+import type {
+  ConsumerEnd,
+  ConsumerIdentity,
+  DispatchHandlers,
+  DispatchLink,
+} from '../ports/dispatch.ts';
 import { Assignment } from './assignment.ts';
 import { Claims, isLogged, tickMs } from './claims.ts';
 import { DispatchSession } from './dispatch-session.ts';
@@ -165,10 +172,11 @@ export class Dispatcher {
   };
 
   #start(request: StartRequest, handlers: DispatchHandlers): Consumer {
-    const { consumer: id, database, topic, claimMs, held } = request;
+    const { consumer: id, database, topic, claimMs, held, identity } = request;
     const { state } = this.#deps;
     const queue = this.#assignment.queueOf(database, topic);
-    const consumer: Consumer = { id, queue, claimMs, handlers, claims: new Set(), credit: 0 };
+    const claims = new Set<Claim>();
+    const consumer: Consumer = { id, queue, claimMs, handlers, claims, credit: 0, identity };
     queue.consumers.add(consumer);
     for (const bytes of held) {
       const delivery = decodeDelivery(database, bytes);
@@ -185,22 +193,44 @@ export class Dispatcher {
         this.#claims.renew(claim, claim.consumer);
       }
     }
+    if (identity !== undefined) this.#replaceEarlierCall(consumer, identity, held);
     return consumer;
+  }
+
+  /** The client reads only its latest call. So a leased message of an earlier call that it does not hold was lost on the way. */
+  #replaceEarlierCall(
+    consumer: Consumer,
+    { id, callNumber }: ConsumerIdentity,
+    held: readonly Uint8Array[],
+  ): void {
+    const { database, latestCalls } = consumer.queue;
+    const known = latestCalls.get(id);
+    const knownNumber = known?.identity?.callNumber ?? callNumber;
+    if (knownNumber > callNumber) {
+      consumer.isReplaced = true;
+      return;
+    }
+    latestCalls.set(id, consumer);
+    // The numbers are equal if a node registers its consumer again.
+    if (known === undefined || knownNumber === callNumber) return;
+    known.isReplaced = true;
+    this.#assignment.grant(known, 0);
+    const leased = [...known.claims].filter(isLogged);
+    if (leased.length > 0) this.#assignment.free(except(leased, database, held));
   }
 
   #end(consumer: Consumer, { given, isMoving }: ConsumerEnd): void {
     const { database } = consumer.queue;
     this.#passOn(consumer);
-    const keys = new Set(given.map((bytes) => decodeDelivery(database, bytes)?.key));
-    this.#assignment.free([...consumer.claims].filter(({ key }) => !keys.has(key)));
-    if (isMoving) {
-      for (const claim of consumer.claims) claim.isConfirmed = true;
-      this.#orphan(consumer);
-      return;
+    this.#assignment.free(except([...consumer.claims], database, given));
+    for (const claim of consumer.claims) {
+      claim.isConfirmed = true;
+      claim.error = disconnected;
     }
-    for (const claim of consumer.claims) claim.error = disconnected;
-    this.#claims.forfeit([...consumer.claims]);
-    this.#assignment.leave(consumer);
+    const lost = isMoving ? [] : [...consumer.claims].filter((claim) => !isLogged(claim));
+    this.#claims.forfeit(lost);
+    if (isMoving || consumer.claims.size > 0) this.#orphan(consumer);
+    else this.#assignment.leave(consumer);
   }
 
   #giveBack(consumer: Consumer, deliveries: readonly Uint8Array[]): void {
@@ -208,6 +238,13 @@ export class Dispatcher {
       const delivery = decodeDelivery(consumer.queue.database, bytes);
       const claim = delivery && this.#claims.byKey.get(delivery.key);
       if (claim?.successors?.includes(consumer) === true) {
+        // A logged delivery reaches only one client, so no other handler has the message.
+        if (
+          isLogged(claim) &&
+          claim.consumer !== undefined &&
+          claim.attempts === delivery?.attempts
+        )
+          return [claim];
         claim.successors = claim.successors.filter((one) => one !== consumer);
         claim.isGivenBack = true;
       }
@@ -225,7 +262,7 @@ export class Dispatcher {
     }
   }
 
-  /** Keeps the claims of a consumer whose client may resume them through another node. */
+  /** Keeps the claims of a consumer whose client may resume them in another call. */
   #orphan(consumer: Consumer): void {
     this.#presence.expectBack(consumer.queue.name);
     this.#passOn(consumer);
@@ -257,7 +294,7 @@ export class Dispatcher {
         if (orphan.claims.size > 0) continue;
         this.#claims.orphans.delete(orphan);
         orphan.queue.orphanCount -= 1;
-        this.#assignment.closeIfUnused(orphan.queue);
+        this.#assignment.forget(orphan);
       }
       this.#assignment.onTick();
       this.#tickLater();
@@ -267,6 +304,15 @@ export class Dispatcher {
 
 function isConnected(consumer: Consumer): boolean {
   return consumer.queue.consumers.has(consumer);
+}
+
+function except(
+  claims: readonly Claim[],
+  database: number,
+  deliveries: readonly Uint8Array[],
+): readonly Claim[] {
+  const keys = new Set(deliveries.map((bytes) => decodeDelivery(database, bytes)?.key));
+  return claims.filter(({ key }) => !keys.has(key));
 }
 
 function expiredOf(claims: ReadonlySet<Claim>, now: number): readonly Claim[] {

@@ -161,22 +161,18 @@ export class QueueHub {
     const owner = this.#deps.catalog().slots.ownerOf(database);
     this.#owners.set(consumer, owner);
     this.#byDatabase.add(owner, consumer);
-    for (const bytes of options.held.slice(0, inFlightMax)) {
-      const delivery = this.#find(consumer, bytes);
-      if (delivery === undefined) continue;
-      consumer.resume(delivery, bytes);
-      this.#hold(consumer, delivery.key);
-    }
+    consumer.resume(this.#deps.holds);
+    for (const key of consumer.keys) this.#hold(consumer, key);
     if (this.#link === undefined) this.#connect();
     else this.#link.link.send(consumer.register());
     return consumer;
   }
 
   /**
-   * Removes a consumer and rejects its unsettled deliveries, unless its client may resume elsewhere (`isMoving`).
-   * Idempotent.
+   * Removes a consumer and rejects its unsettled deliveries, unless its client may resume elsewhere (`isMoving`). Leases
+   * in the log go on, unless the client has said that it leaves (`hasLeft`). Idempotent.
    */
-  end(consumer: QueueConsumer, isMoving: boolean): void {
+  end(consumer: QueueConsumer, isMoving: boolean, hasLeft = false): void {
     const owner = this.#owners.get(consumer);
     if (owner === undefined) return;
     this.#owners.delete(consumer);
@@ -185,7 +181,12 @@ export class QueueHub {
     this.acks.flush(consumer.options.database);
     this.#count(consumer.options, -1);
     for (const key of consumer.keys) this.#release(consumer, key);
-    this.#send([{ kind: 'end', consumer: consumer.id, given: consumer.given, isMoving }]);
+    const isLeased = (bytes: Uint8Array): boolean => {
+      const delivery = decodeDelivery(consumer.options.database, bytes);
+      return delivery !== undefined && this.#isLeased(delivery);
+    };
+    const given = hasLeft ? consumer.given.filter((bytes) => !isLeased(bytes)) : consumer.given;
+    this.#send([{ kind: 'end', consumer: consumer.id, given, isMoving }]);
   }
 
   /** Requests `count` more messages; 0 cancels all earlier requests. */
@@ -218,10 +219,14 @@ export class QueueHub {
   returnLeases(unused: readonly Delivery[]): void {
     if (this.#isStopped) return;
     const byQueue = new SetMap<string, Delivery>();
-    const leased = unused.filter((delivery) => (this.#deps.leaseOf(delivery) ?? 0) > 0);
+    const leased = unused.filter((delivery) => this.#isLeased(delivery));
     for (const delivery of leased) byQueue.add(queueNameOf(delivery.key), delivery);
     for (const name of new Set(leased.map(({ key }) => queueNameOf(key))))
       void this.#returnLeases([...byQueue.of(name)]).catch(ignoreFailure);
+  }
+
+  #isLeased(delivery: Delivery): boolean {
+    return (this.#deps.leaseOf(delivery) ?? 0) > 0;
   }
 
   /** Resumes the deliveries of one queue like a consumer, and gives them back once a leader knows that. */
@@ -238,8 +243,7 @@ export class QueueHub {
       onUpdate: () => undefined,
     });
     const deadline = asMonotonicMs(this.#deps.clock.monotonic() + returnMsMax);
-    await this.#ask({ database, deliveries: [] }, deadline);
-    this.giveBack(consumer, held);
+    if (await this.#ask({ database, deliveries: [] }, deadline)) this.giveBack(consumer, held);
     this.end(consumer, true);
   }
 
@@ -490,7 +494,8 @@ export class QueueHub {
     if (deliveries.length === 0) return;
     for (const { key } of deliveries) this.#release(consumer, key);
     const named = deliveries.map(encodeDelivery);
-    this.#send([{ kind: 'giveBack', consumer: consumer.id, deliveries: named }]);
+    if (this.#link === undefined) this.returnLeases(deliveries);
+    else this.#send([{ kind: 'giveBack', consumer: consumer.id, deliveries: named }]);
   }
 
   /** Runs inside apply. */
@@ -509,7 +514,7 @@ export class QueueHub {
   /** After a snapshot is installed, ends the deliveries that it no longer contains. */
   #onReplaced(): void {
     for (const consumer of this.#consumers.values()) {
-      for (const bytes of consumer.deliveries) {
+      for (const bytes of consumer.applied) {
         const delivery = decodeDelivery(consumer.options.database, bytes);
         if (delivery === undefined || this.#deps.holds(delivery)) continue;
         consumer.onChanged({ key: delivery.key, attempts: undefined });

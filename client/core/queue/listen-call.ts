@@ -33,8 +33,11 @@ export type Subscription = {
   readonly leaseMs?: number | undefined;
   /** How many messages to send before `want` requests more. Default: a new one for each one settled. */
   readonly wanted?: number | undefined;
-  /** Unsettled deliveries that came from another node. */
+  /** Unsettled deliveries from earlier calls. */
   readonly held: readonly Uint8Array[];
+  /** By these the leader finds the ordered messages that an earlier call lost on the way. */
+  readonly consumerId?: string | undefined;
+  readonly callNumber?: number | undefined;
 };
 
 export type ListenCallDeps = {
@@ -72,6 +75,7 @@ export class ListenCall {
   readonly #stopping: (() => void)[] = [];
   #send: BidiStream['send'] = () => undefined;
   #renewal: Timer | undefined;
+  #hasGivenBack = false;
 
   constructor(channel: ClientChannel, deps: ListenCallDeps & ConsumerHandlers) {
     this.#channel = channel;
@@ -127,6 +131,7 @@ export class ListenCall {
 
   /** Releases an unstarted message to other consumers. */
   giveBack(delivery: Uint8Array): void {
+    this.#hasGivenBack = true;
     this.#write({ giveBack: { deliveries: [delivery] } });
   }
 
@@ -139,9 +144,11 @@ export class ListenCall {
     });
   }
 
-  /** The node treats unsettled messages as rejected. */
+  /** The node rejects the unsettled messages that have no ordering key. */
   end(): void {
-    this.#call.abort();
+    // A `give_back` has no response, and the end of the call could overtake it.
+    if (this.#hasGivenBack) void this.stopDeliveries().then(() => this.#call.abort());
+    else this.#call.abort();
   }
 
   async #open(): Promise<BidiStream> {

@@ -4,6 +4,7 @@
  * messages, releases those that it has not started, and settles the rest.
  */
 import { anySignal } from '../../../base/any-signal.ts';
+import { hexOf } from '../../../base/byte-arrays.ts';
 import { errorText } from './error-text.ts';
 import { ListenCall } from './listen-call.ts';
 import type {
@@ -32,6 +33,9 @@ export type MessageOutcome =
   | 'acknowledged'
   | { readonly error: string };
 
+/** The outcome for a message that the program has, but can no longer settle. */
+export const disconnected: MessageOutcome = { error: 'the consumer disconnected' };
+
 /** Returns the outcome for a thrown value, which may be anything. */
 export function failedWith(thrown: unknown): MessageOutcome {
   return { error: errorText(thrown) };
@@ -42,10 +46,14 @@ export type ListenOptions = {
   readonly inFlightMax: number;
   /** How long a silent client keeps a message. Default: chosen by the node. */
   readonly leaseMs?: number | undefined;
+  /** Unique among the consumers of the queue. Default: random. */
+  readonly consumerId?: string;
   /** Stops the consumer after its running handlers. */
   readonly signal: AbortSignal;
   /** Default: the node pushes a new message for each one settled. */
   readonly pull?: PullControl;
+  /** Returns the ids of the messages that lose no attempt if the process exits now, although `handle` has them. */
+  readonly releasedAtExit?: () => readonly string[];
   /** If it throws, the consumer stops. */
   readonly handle: (message: QueueMessage, delivery: Uint8Array) => Promise<MessageOutcome>;
 };
@@ -67,8 +75,15 @@ type Unsettled = {
   handled: Promise<MessageOutcome>;
 };
 
+/** A test runner's sandbox may lack `crypto`. */
+function randomId(): string | undefined {
+  return 'crypto' in globalThis ? hexOf(crypto.getRandomValues(new Uint8Array(12))) : undefined;
+}
+
 export class QueueHandlers {
   readonly #options: ListenOptions;
+  readonly #consumerId: string | undefined;
+  #callNumber = 0;
   readonly #unsettled = new Set<Unsettled>();
   /** The latest unsettled delivery of each message, by message id. */
   readonly #latest = new Map<string, Unsettled>();
@@ -86,6 +101,7 @@ export class QueueHandlers {
 
   constructor(options: ListenOptions) {
     this.#options = options;
+    this.#consumerId = options.consumerId ?? randomId();
     this.signal = anySignal([options.signal, this.#failed.signal]);
   }
 
@@ -145,12 +161,15 @@ export class QueueHandlers {
     const capacity = Math.max(0, inFlightMax - this.#unsettled.size);
     const count = pull?.count() ?? (this.#usesWant ? capacity : undefined);
     const wanted = this.#takesNone ? 0 : count;
+    this.#callNumber += 1;
     return {
       topic,
       inFlightMax,
       held: [...this.#unsettled].map(({ delivery }) => delivery),
       leaseMs,
       wanted,
+      consumerId: this.#consumerId,
+      callNumber: this.#callNumber,
     };
   }
 

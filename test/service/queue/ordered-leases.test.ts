@@ -1,5 +1,5 @@
 /** The lease of an ordered message outlasts its leader. A dispatcher that steps down forgets all its claims. */
-import { beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { NoLeaderError } from '../../../api/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
@@ -311,3 +311,149 @@ test('a receive outlasts its wait for a lease that is being committed', async ()
   await advance(100);
   expect(textsOf((await node.kv.run(response)).messages ?? [])).toEqual(['paid']);
 });
+
+describe('a broken connection', () => {
+  const first = { leaseMs, consumerId: 'worker', callNumber: 1 };
+  const second = { ...first, callNumber: 2 };
+
+  test.each(['the leader', 'a follower'])(
+    'to %s ends only the claims of unordered messages',
+    async (to) => {
+      const at = to === 'the leader' ? node : node.follower();
+      const worker = await node.listen({ leaseMs }, { at });
+      await node.enqueue(['paid', 'shipped'], order);
+      await node.enqueue(['plain']);
+      const other = await node.listen({ leaseMs: 3 * leaseMs });
+      worker.abort();
+      await advance(300);
+      expect(other.texts).toEqual(['plain']);
+      await advance(leaseMs - 1000);
+      expect(other.texts).toEqual(['plain']);
+      await advance(1500);
+      expect(other.texts).toEqual(['plain', 'paid']);
+      expect(other.messages[1]?.attempt).toBe(2);
+    },
+  );
+
+  test.each([
+    ['before', 'has the message'],
+    ['after', 'has the message'],
+    ['before', 'lags'],
+  ])(
+    'that ends %s its consumer resumes on a node that %s costs no attempt',
+    async (when, state) => {
+      const worker = await node.listen(first);
+      await node.enqueue(['paid', 'shipped'], order);
+      const other = await node.listen();
+      const held = worker.deliveries([0]);
+      if (when === 'before') worker.abort();
+      await advance(10);
+      if (state === 'lags')
+        vi.spyOn(node.kv.machine, 'isDeliveryCurrent').mockReturnValueOnce(false);
+      const resumed = await node.listen({ held, wanted: 0, ...second }, { at: node.follower() });
+      worker.abort();
+      for (let count = 0; count < 6; count += 1) {
+        await advance(leaseMs / 3);
+        resumed.send({ extend: {} });
+      }
+      expect(other.texts).toEqual([]);
+      resumed.send({ settle: { acknowledge: held } });
+      await advance(50);
+      expect(resumed.settled).toMatchObject([{ failedAcknowledge: [] }]);
+      expect(other.texts).toEqual(['shipped']);
+    },
+  );
+
+  test('ends no lease of a consumer that also lists acknowledged messages', async () => {
+    const worker = await node.listen({ maxInFlight: 1, ...first });
+    await node.enqueue(['paid', 'shipped'], order);
+    worker.acknowledge(0);
+    await advance(50);
+    worker.abort();
+    const held = worker.deliveries([0, 1]);
+    const resumed = await node.listen({ held, maxInFlight: 1, wanted: 0, ...second });
+    const other = await node.listen();
+    for (let count = 0; count < 6; count += 1) {
+      await advance(leaseMs / 3);
+      resumed.send({ extend: {} });
+    }
+    expect([worker.texts, other.texts]).toEqual([['paid', 'shipped'], []]);
+  });
+
+  test.each(['knows', 'does not know'])(
+    'of which the node %s gives back the message that it lost, once the consumer resumes',
+    async (state) => {
+      const worker = await node.listen(first);
+      await node.enqueue(['running'], order);
+      await node.enqueue(['lost'], { orderingKey: 'order/8' });
+      if (state === 'knows') worker.abort();
+      const held = worker.deliveries([0]);
+      const resumed = await node.listen({ held, ...second }, { at: node.follower() });
+      await advance(50);
+      expect(worker.texts).toEqual(['running', 'lost']);
+      expect(resumed.texts).toEqual(['lost']);
+      expect(resumed.messages).toMatchObject([{ attempt: 1 }]);
+    },
+  );
+
+  test.each([
+    ['an earlier call', first],
+    ['another consumer', { ...second, consumerId: 'other', callNumber: 3 }],
+  ])('is not assumed when %s subscribes', async (_, subscribe) => {
+    await node.listen(second);
+    await node.enqueue(['paid'], order);
+    const [other, late] = [await node.listen(), await node.listen(subscribe)];
+    await advance(1000);
+    expect([other.texts, late.texts]).toEqual([[], []]);
+  });
+
+  test('does not delay a message that is given back before the node notices', async () => {
+    const worker = await node.listen(first);
+    await node.enqueue(['paid'], order);
+    const held = worker.deliveries([0]);
+    const resumed = await node.listen({ held, wanted: 0, ...second });
+    const other = await node.listen();
+    resumed.send({ giveBack: { deliveries: held } });
+    await advance(50);
+    expect(other.messages).toMatchObject([{ attempt: 1 }]);
+  });
+
+  test.each([
+    ['without an id that has just revoked its credit', {}, 100, [{ attempt: 1 }]],
+    ['without an id that has long been draining', {}, 3000, []],
+    ['with an id that has just revoked its credit', first, 100, []],
+  ])('is told from the close of a client %s', async (_, subscribe, afterMs, expected) => {
+    const worker = await node.listen({ leaseMs, ...subscribe });
+    await node.enqueue(['paid'], order);
+    const other = await node.listen();
+    worker.send({ want: { count: 0 } });
+    await advance(afterMs);
+    worker.abort();
+    await advance(300);
+    expect(other.messages).toMatchObject(expected);
+  });
+});
+
+test('a message that is given back while its node has no leader goes to the next leader', async () => {
+  const worker = await node.listen({ leaseMs, wanted: 1 });
+  await node.enqueue(['paid'], order);
+  const { raft } = node.kv;
+  const spy = vi.spyOn(raft, 'leadership');
+  spy.mockReturnValue({ ...raft.leadership(), role: 'follower' });
+  node.hub.onEvent();
+  worker.send({ giveBack: { deliveries: worker.deliveries([0]) } });
+  worker.abort();
+  await advance(500);
+  spy.mockRestore();
+  node.hub.onEvent();
+  const other = await node.listen();
+  await advance(500);
+  expect(other.messages).toMatchObject([{ attempt: 1 }]);
+});
+
+test.each([{ consumerId: 'x'.repeat(65) }, { callNumber: 2 ** 60 }])(
+  'a subscription with %o is refused',
+  async (subscribe) => {
+    expect(String((await node.listen(subscribe)).end?.error)).toMatch(/consumer_id|call_number/);
+  },
+);

@@ -23,4 +23,11 @@ export const leaseMutants: readonly SimMutant[] = [
     replace: `0`,
     ...search,
   },
+  {
+    rule: 'A-17: a broken connection ends a lease that is in the log',
+    file: 'service/queue/dispatcher',
+    find: `!isLogged(claim));`,
+    replace: `true);`,
+    ...search,
+  },
 ];

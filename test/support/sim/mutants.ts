@@ -557,8 +557,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-4: a lost consumer keeps its claims',
     file: 'service/queue/dispatcher',
-    find: `this.#claims.forfeit([...consumer.claims]);`,
-    replace: ``,
+    find: `this.#claims.forfeit(lost);`,
+    replace: `for (const claim of lost) consumer.claims.delete(claim);`,
     seedsMax: 40,
   },
   {

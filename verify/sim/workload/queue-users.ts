@@ -4,11 +4,7 @@
  * reject some, and acknowledge some twice. The oracle checks the results against the log.
  */
 import type { Random } from '../../../base/random.ts';
-import {
-  decodeAtomicResponse,
-  encodeAtomicRequest,
-  QueueClient,
-} from '../../../client/core/index.ts';
+import { decodeAtomicResponse, encodeAtomicRequest } from '../../../client/core/index.ts';
 import type { AtomicWrite, MessageOutcome } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import type { Cluster } from '../cluster.ts';
@@ -23,10 +19,9 @@ import {
   rotated,
   streamOf,
 } from '../seeded-random.ts';
-import { clientClock } from './client-channel.ts';
-import { holdLeases } from './lease-holder.ts';
+import { holdLeases, listenThroughBreaks } from './lease-holder.ts';
 import { increment } from './mutations.ts';
-import { queueChannel } from './queue-channel.ts';
+import { queueClient } from './queue-channel.ts';
 import { manageQueue } from './queue-manager.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 import { kvMethods } from '../../../api/index.ts';
@@ -38,9 +33,6 @@ const listenMs = 3000;
 /** The longest pause before a retry. */
 const restMs = 200;
 const leaseMs = 1000;
-/** A consumer starts over when no node has served it for this long. */
-const listenTimeoutMs = 20_000;
-const noCall = async (): Promise<never> => await Promise.reject(new Error('consumers only listen'));
 
 type Enqueue = NonNullable<AtomicWrite['enqueues']>[number];
 
@@ -68,6 +60,7 @@ export class QueueUsers {
   readonly #deps: QueueUsersDeps;
   readonly #listening = new Set<Listening>();
   #sentCount = 0;
+  #listenCount = 0;
   /** Producers and consumers that are still running. */
   #senders = 0;
   #consumers = 0;
@@ -95,6 +88,9 @@ export class QueueUsers {
     if (chance(managing, 0.5)) void this.#repeat(manageQueue, managing);
     const holding = streamOf(this.#seed, 'lease holder');
     if (this.#deps.ordering && chance(holding, 0.5)) void this.#repeat(holdLeases, holding);
+    const breaking = streamOf(this.#seed, 'lease holder on a stream');
+    if (this.#deps.ordering && chance(breaking, 0.5))
+      void this.#repeat(listenThroughBreaks, breaking);
   }
 
   /** Stops the producers. Consumers then accept every message. */
@@ -185,24 +181,13 @@ export class QueueUsers {
     const { cluster } = this.#deps;
     // During recovery, call only healthy members.
     const hosts = this.#isStopped ? cluster.healthyMembers : cluster.hosts;
-    const byName = new Map(rotated(random, hosts).map((host) => [host.name, host]));
-    const client = new QueueClient(
-      { endpoints: [...byName.keys()], timeoutMs: listenTimeoutMs },
-      {
-        admin: { call: noCall },
-        clock: clientClock(cluster.scheduler),
-        openChannel: (endpoint) => {
-          const host = byName.get(endpoint);
-          if (host === undefined) throw new Error(`unknown endpoint ${endpoint}`);
-          return queueChannel(host, call.lost.signal, { cluster, random });
-        },
-      },
-    );
+    const client = queueClient(rotated(random, hosts), () => call.lost.signal, { cluster, random });
     const inFlightMax = pick(random, [1, 3, 10]);
     await client.listen({
       topic,
       inFlightMax,
       leaseMs,
+      consumerId: `consumer ${(this.#listenCount += 1)}`,
       signal: call.left.signal,
       handle: async ({ payload }, delivery) =>
         await this.#handle(random, {
