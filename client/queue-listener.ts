@@ -52,7 +52,10 @@ export type BeginCommit = (
 export const graceMsOption = Symbol.for('kvorum.graceMs');
 
 export type ListenerOptions = KvListenOptions & {
-  /** How long a stopping listener waits for a handler before it releases the message. Default: no limit. */
+  /**
+   * How long a stopping listener waits for a handler before it releases the message. An ordered message is released only
+   * when the process exits, because its handler still runs. Default: no limit.
+   */
   readonly [graceMsOption]?: number;
 };
 
@@ -84,24 +87,31 @@ export async function listenToQueue<T>(
   const { client, clock, codec, time } = calls;
   const { handler, options, signal } = params;
   const { topic = '', [graceMsOption]: graceMs } = options;
-  const running = new Set<(outcome: MessageOutcome) => void>();
+  const running = new Map<(outcome: MessageOutcome) => void, QueueMessage>();
   let timer: Timer | undefined;
+  let isGraceOver = false;
+  let stopWaiting: (() => void) | undefined;
   const startGrace = (): void => {
     if (graceMs === undefined) return;
     timer = clock.after(graceMs, () => {
-      for (const settle of running) settle('released');
+      isGraceOver = true;
+      for (const [settle, { orderingKey }] of running) {
+        if (orderingKey === undefined) settle('released');
+        else stopWaiting?.();
+      }
     });
   };
   signal.addEventListener('abort', startGrace);
   try {
-    await client.listen({
+    const listening = client.listen({
       topic,
       inFlightMax: concurrencyOf(options),
       ...leaseOf(options),
       signal,
+      releasedAtExit: () => (isGraceOver ? Array.from(running.values(), ({ id }) => id) : []),
       handle: (message, delivery) =>
         new Promise((settle) => {
-          running.add(settle);
+          running.set(settle, message);
           const handled = calls.runHandler(() =>
             runHandler(codec, handler, message, (on) => begin(delivery, on)),
           );
@@ -111,6 +121,10 @@ export async function listenToQueue<T>(
             settle(outcome);
           });
         }),
+    });
+    await new Promise<void>((resolve, reject) => {
+      stopWaiting = resolve;
+      listening.then(resolve, reject);
     });
   } finally {
     signal.removeEventListener('abort', startGrace);

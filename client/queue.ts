@@ -9,7 +9,7 @@ import type { BeginCommit, KvMessage } from './queue-listener.ts';
 import { QueueRequests, type QueueDeps } from './queue-requests.ts';
 import type { KvCallOptions, KvListenOptions } from './types.ts';
 import { notApplied } from './core/errors.ts';
-import { failedWith, type MessageOutcome } from './core/queue/queue-handlers.ts';
+import { disconnected, failedWith, type MessageOutcome } from './core/queue/queue-handlers.ts';
 import type { QueueMessage } from './core/queue/listen-call.ts';
 import { tickOf } from './schedules.ts';
 
@@ -170,6 +170,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
           this.#request = request;
         },
       },
+      releasedAtExit: () => Array.from(this.#buffered.keys(), ({ message }) => message.id),
       handle: (message, delivery) =>
         new Promise((settle) => this.#onArrived({ message, delivery, settle, commitCount: 0 })),
     });
@@ -241,8 +242,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
 
   /** Rejects a message after the queue has closed, unless a commit in flight may still acknowledge it. */
   #rejectOnClose(arrived: Arrived): void {
-    if (this.#held.has(arrived) && arrived.commitCount === 0)
-      this.#settle(arrived, { error: 'the consumer disconnected' });
+    if (this.#held.has(arrived) && arrived.commitCount === 0) this.#settle(arrived, disconnected);
   }
 
   #onClose(): void {

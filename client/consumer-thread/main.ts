@@ -3,6 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import { SystemClock } from '../../base/system.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
 import { consume, type TokenRefusal } from '../core/queue/listen.ts';
+import { countDown } from './exit.ts';
 import type { Addressed, NewToken, Probe, Report, Request, Start } from './messages.ts';
 import { Relay } from './relay.ts';
 import { channelsTo, reaches } from './target.ts';
@@ -49,6 +50,7 @@ async function run(consumer: number, { target, ...start }: Start): Promise<void>
     report({ kind: 'ended', failure: [error.message, { ...error }] });
   } finally {
     relays.delete(consumer);
+    if (relay.countdown) countDown(relay.countdown);
   }
 }
 
@@ -56,6 +58,7 @@ parentPort?.on('message', ([consumer, body]: Addressed<Probe | Start | NewToken 
   if (body.kind === 'start') void run(consumer, body);
   else if (body.kind === 'probe') void probe(consumer, body);
   else if (body.kind === 'token') awaitingToken.get(consumer)?.(body);
+  else if (body.kind === 'exit' && !relays.has(consumer)) countDown(body.countdown);
   else relays.get(consumer)?.take(body);
 });
 parentPort?.postMessage('ready', []);

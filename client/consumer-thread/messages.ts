@@ -3,6 +3,7 @@ import type { KvorumCallError } from '../core/errors.ts';
 import type { QueueMessage } from '../core/queue/listen-call.ts';
 import type { TokenRefusal } from '../core/queue/listen.ts';
 import type { ListenOptions, MessageOutcome } from '../core/queue/queue-handlers.ts';
+import type { Countdown } from './exit.ts';
 import type { Target } from './target.ts';
 
 /** Asks whether the thread reaches a node. */
@@ -29,7 +30,9 @@ export type NewToken = { readonly kind: 'token'; readonly token?: string };
 export type Request =
   | { readonly kind: 'settle'; readonly offer: bigint; readonly outcome: MessageOutcome }
   | { readonly kind: 'want' | 'resume'; readonly count: number }
-  | { readonly kind: 'stop' };
+  | { readonly kind: 'stop' }
+  /** See exit.ts. `released` has the ids from `releasedAtExit`. */
+  | { readonly kind: 'exit'; readonly released: readonly string[]; readonly countdown: Countdown };
 
 export type Report =
   | {

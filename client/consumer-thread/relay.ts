@@ -5,7 +5,8 @@
 import { claimMsDefault } from '../../api/queue-limits.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { QueueMessage } from '../core/queue/listen-call.ts';
-import { QueueHandlers, type MessageOutcome } from '../core/queue/queue-handlers.ts';
+import { disconnected, QueueHandlers, type MessageOutcome } from '../core/queue/queue-handlers.ts';
+import { countDown, type Countdown } from './exit.ts';
 import type { Report, Request, Start } from './messages.ts';
 
 /** A program that takes no offer for this share of the lease is blocked. */
@@ -13,17 +14,22 @@ const blockedShare = 1 / 6;
 
 type RelayDeps = { readonly clock: Clock; readonly report: (report: Report) => void };
 
+type Offered = { readonly id: string; readonly settle: (outcome: MessageOutcome) => void };
+
 export class Relay {
   readonly handlers: QueueHandlers;
+  /** Set once the exiting program waits for this consumer. */
+  countdown: Countdown | undefined;
   readonly #deps: RelayDeps;
   readonly #nextOffer: BigInt64Array;
   readonly #blockedMs: number;
   readonly #stopping = new AbortController();
-  readonly #unsettled = new Map<bigint, (outcome: MessageOutcome) => void>();
+  readonly #unsettled = new Map<bigint, Offered>();
   #offerCount = 0n;
   #awaited: number;
   #want: ((count: number) => void) | undefined;
   #isChecking = false;
+  #hasHadOrdered = false;
   /** Since the last settlement. Each doubles the wait, so that a program whose every turn is slow still gets messages. */
   #withdrawals = 0;
 
@@ -45,6 +51,7 @@ export class Relay {
 
   take(request: Request): void {
     if (request.kind === 'stop') this.#stopping.abort();
+    else if (request.kind === 'exit') this.#exit(request);
     else if (request.kind === 'settle') {
       this.#withdrawals = 0;
       this.#settle(request.offer, request.outcome);
@@ -57,15 +64,28 @@ export class Relay {
     }
   }
 
+  /** The handlers die with the process, so their attempts have failed. */
+  #exit({ released, countdown }: Request & { kind: 'exit' }): void {
+    this.#stopping.abort();
+    // An idle consumer delays the exit only if an ordered message may be on its way.
+    if (this.handlers.isDone() && !this.#hasHadOrdered) countDown(countdown);
+    else this.countdown = countdown;
+    const ids = new Set(released);
+    const untaken = Atomics.load(this.#nextOffer, 0);
+    for (const [offer, { id }] of this.#unsettled)
+      this.#settle(offer, offer >= untaken || ids.has(id) ? 'released' : disconnected);
+  }
+
   #offer({ payload, ...fields }: QueueMessage, delivery: Uint8Array): Promise<MessageOutcome> {
     const offer = this.#offerCount++;
+    this.#hasHadOrdered ||= fields.orderingKey !== undefined;
     this.#awaited = Math.max(0, this.#awaited - 1);
     // Copies, because a view is cloned with its whole buffer.
     const message = { ...fields, payload: new Uint8Array(payload) };
     this.#deps.report({ kind: 'offer', offer, message, delivery: new Uint8Array(delivery) });
     if (!this.#isChecking) this.#checkLater(offer);
-    return new Promise((resolve) => {
-      this.#unsettled.set(offer, resolve);
+    return new Promise((settle) => {
+      this.#unsettled.set(offer, { id: fields.id, settle });
     });
   }
 
@@ -86,7 +106,7 @@ export class Relay {
   }
 
   #settle(offer: bigint, outcome: MessageOutcome): void {
-    this.#unsettled.get(offer)?.(outcome);
+    this.#unsettled.get(offer)?.settle(outcome);
     this.#unsettled.delete(offer);
   }
 }

@@ -7,6 +7,7 @@ import { KvorumCallError } from '../core/errors.ts';
 import type { NextToken } from '../core/queue/listen.ts';
 import { failedWith, type ListenOptions } from '../core/queue/queue-handlers.ts';
 import { deno } from '../internal/deno-runtime.ts';
+import { leaveAtExit } from './exit.ts';
 import type { Addressed, NewToken, Report, Request, Start } from './messages.ts';
 import type { Target } from './target.ts';
 
@@ -51,7 +52,7 @@ export class ConsumerThread {
   /** Like `CoreClient.listen`, except that a `handle` that throws only fails its message. */
   async listen(
     target: Target,
-    { signal, pull, handle, ...options }: ListenOptions,
+    { signal, pull, handle, releasedAtExit, ...options }: ListenOptions,
     nextToken?: NextToken,
   ): Promise<void> {
     if (signal.aborted) return;
@@ -86,6 +87,9 @@ export class ConsumerThread {
     send({ kind: 'start', target, options, asksForTokens, awaited: pull?.count(), nextOffer });
     pull?.onNode((count) => send({ kind: 'want', count }));
     signal.addEventListener('abort', stop);
+    const stay = leaveAtExit((countdown) =>
+      send({ kind: 'exit', released: releasedAtExit?.() ?? [], countdown }),
+    );
     try {
       await new Promise<void>((resolve, reject) => {
         const take = (report: Report): void => {
@@ -100,6 +104,7 @@ export class ConsumerThread {
       });
     } finally {
       signal.removeEventListener('abort', stop);
+      stay();
       this.#consumers.delete(id);
     }
   }

@@ -1,8 +1,11 @@
 /** A relay against the real queue service. The test plays the program. */
 import { beforeEach, expect, test } from 'vitest';
+import { asMonotonicMs } from '../../../base/brand.ts';
 import type { Report } from '../../../client/consumer-thread/messages.ts';
 import { Relay } from '../../../client/consumer-thread/relay.ts';
 import { consume } from '../../../client/core/queue/listen.ts';
+import { PeekRequest } from '../../../protos/gen/queue.ts';
+import { defaultAccess } from '../../../service/index.ts';
 import { openChannel, QueueNode } from '../../support/rpc/queue-node.ts';
 
 let node: QueueNode;
@@ -60,4 +63,26 @@ test('a program whose every turn is slow still gets its message', async () => {
     taken.push(...turn());
   }
   expect(taken).toEqual(['a 1']);
+});
+
+test('an exit fails only the attempts that the program has begun', async () => {
+  const { relay, turn } = start(3);
+  await node.enqueue(['running', 'buffered', 'offered']);
+  expect(turn(2)).toEqual(['running 1', 'buffered 1']);
+  const peek = PeekRequest.decode(new Uint8Array());
+  const deadline = asMonotonicMs(node.kv.clock.monotonic() + 1000);
+  const { messages } = await node.kv.run(node.service.peek(peek, deadline, defaultAccess));
+  const released = [Buffer.from(messages?.[1]?.id ?? []).toString('hex')];
+  relay.take({ kind: 'exit', released, countdown: Int32Array.of(0, 1) });
+  const other = await node.listen();
+  await node.kv.clock.advance(500);
+  expect(
+    other.texts.map((text, at) => `${text} ${other.messages[at]?.attempt}`).toSorted(),
+  ).toEqual(['buffered 1', 'offered 1', 'running 2']);
+});
+
+test('an idle consumer of unordered messages does not delay an exit', () => {
+  const countdown = new Int32Array(new SharedArrayBuffer(8)).fill(1, 1);
+  start().relay.take({ kind: 'exit', released: [], countdown });
+  expect([...countdown]).toEqual([1, 0]);
 });
