@@ -66,7 +66,7 @@ export class SessionStore extends expressSession.Store {
       const wasRead = 'id' in session && session.id === id && this.#versions.has(session);
       // A request saves the session that it has read only if that still exists, or it would undo a sign-out.
       await this.#storage[wasRead ? 'replace' : 'set']([id], text, lifeMs);
-      this.#noteRenewal(id, await this.#storage.kv(false));
+      this.#noteRenewal(id, await this.#storage.kv());
     });
   }
 
@@ -105,8 +105,10 @@ export class SessionStore extends expressSession.Store {
   override length(): Promise<number>;
   override length(callback: Callback<number>): void;
   override length(callback?: Callback<number>): unknown {
-    const { prefix, call } = this.#storage;
-    return respond(callback, async () => await (await this.#storage.kv()).count({ prefix }, call));
+    return respond(callback, async () => {
+      const { kv, call } = await this.#storage.begin();
+      return await kv.count({ prefix: this.#storage.prefix }, call);
+    });
   }
 
   /** Deletes all sessions in one commit. */
@@ -129,10 +131,10 @@ export class SessionStore extends expressSession.Store {
 
   async #read(id: string): Promise<SessionData | null> {
     const key = this.#storage.keyOf([id]);
-    const entry =
-      key &&
-      (await (await this.#storage.kv()).get(key, { ...this.#storage.call, withExpiry: true }));
-    if (entry === undefined || entry.versionstamp === null) return null;
+    if (key === undefined) return null;
+    const { kv, call } = await this.#storage.begin();
+    const entry = await kv.get(key, { ...call, withExpiry: true });
+    if (entry.versionstamp === null) return null;
     const text = typeof entry.value === 'string' ? entry.value : await this.#storage.get([id]);
     if (text === undefined) return null;
     const session = parse(text);
@@ -153,13 +155,13 @@ export class SessionStore extends expressSession.Store {
     const version = this.#versions.get(session);
     if (version === undefined) return await this.#storage.touch([id], lifeMs);
     const { key, versionstamp, expireAt } = version;
-    const kv = await this.#storage.kv();
+    const { kv, call } = await this.#storage.begin();
     const [now, slackMs] = [localTime(kv), renewalShareMin * lifeMs];
     // Alone, the expiry would deceive a server whose clock is behind the cluster's.
     const isRecent = Math.abs(now - (this.#renewals.get(id)?.at ?? NaN)) < slackMs;
     if (isRecent && Math.abs(now + lifeMs - expireAt) < slackMs) return true;
     const renewal = kv.atomic().check({ key, versionstamp }).setExpiry(key, expiryOf(lifeMs));
-    const { ok } = await renewal.commit(this.#storage.call);
+    const { ok } = await renewal.commit(call);
     if (ok) this.#noteRenewal(id, kv);
     return ok;
   }

@@ -3,16 +3,13 @@
  * a streamed blob, whose chunks go with that entry, so any overwrite, expiry or deletion is atomic and leaves nothing behind.
  */
 import { encodeKey, uploadedBlob } from '../../api/model/index.ts';
-import { isBytes, isError, toObject } from '../../base/realms.ts';
+import { isBytes, isError } from '../../base/realms.ts';
 import { saysValueTooLarge } from '../../base/pinned-messages.ts';
 import type { Kv } from '../kv.ts';
 import { badArgument } from '../internal/keys.ts';
-import { opensLazily } from '../internal/markers.ts';
 import { holdingKeys } from '../order/held-keys.ts';
 import type { KvCallOptions, KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
-
-/** A `Kv` of either client. Each has its own class, and the compiler does not accept one class for the other. */
-type AnyKv = Pick<Kv, 'get' | 'setBlob' | 'deleteRange'>;
+import { Database, requireSource, type Access, type AnyKv } from './database.ts';
 
 /** The options that every adapter has. */
 export type StorageOptions = {
@@ -23,7 +20,7 @@ export type StorageOptions = {
   readonly kv: AnyKv | PromiseLike<AnyKv> | (() => AnyKv | PromiseLike<AnyKv>);
   /** The first parts of every key. Keep nothing else under it: clearing deletes the whole range. */
   readonly prefix?: KvKey | undefined;
-  /** The time limit of each call to the database. Default: that of `kv`. */
+  /** The time limit of each call to the database, including any wait for `kv` to open. Default: that of `kv`. */
   readonly timeoutMs?: number | undefined;
   /** Whether calls fail at once while the client is offline. Default: true, but false for sessions. */
   readonly failFast?: boolean | undefined;
@@ -56,21 +53,17 @@ const loneSurrogate = /\p{Surrogate}/u;
 /**
  * In all methods, `lifeMs` is rounded up. Undefined and Infinity mean no expiry, and 0 or less has already passed.
  *
- * Each method awaits `kv()` once, and then takes its place in the order of the client's calls (A-12). A write of several
+ * Each method awaits `begin()` once, and then takes its place in the order of the client's calls (A-12). A write of several
  * requests holds its keys meanwhile.
  */
 export class Storage {
   readonly prefix: KvKey;
-  /** The options of each call. */
-  readonly call: KvCallOptions;
-  readonly #failsFast: boolean;
-  readonly #open: () => AnyKv | PromiseLike<AnyKv>;
+  readonly #database: Database;
   readonly #prefixBytes: number;
-  #opened: Promise<AnyKv> | undefined;
 
   constructor(options: StorageOptions | undefined, defaultPrefix: KvKey, failsFast = true) {
     const { kv, prefix = defaultPrefix, timeoutMs, failFast = failsFast } = options ?? {};
-    if (!kv || (typeof kv !== 'function' && !('then' in Object(kv)) && !isKv(kv))) throw notKv();
+    requireSource(kv);
     // An empty prefix would let `clear` delete the whole database.
     if (!Array.isArray(prefix) || prefix.length === 0 || !prefix.every(isPart)) {
       throw new TypeError("the option prefix must be a key of at least one part, such as ['app']");
@@ -79,29 +72,19 @@ export class Storage {
       throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
     if (typeof failFast !== 'boolean')
       throw badArgument('failFast must be true or false', failFast);
-    this.call = timeoutMs === undefined ? {} : { timeoutMs };
-    this.#failsFast = failFast;
     this.prefix = [...prefix];
     this.#prefixBytes = encodeKey(prefix).length;
-    this.#open = typeof kv === 'function' ? kv : () => Promise.resolve(kv).catch(reopen);
-    // Each call reports a failure to open, so it must not also be an unhandled rejection.
-    if (typeof kv !== 'function') this.kv(false).catch(() => undefined);
+    this.#database = new Database(kv, { timeoutMs, failFast });
   }
 
-  /** For a call that should not fail fast, such as a watch, `failsFast` is false. */
-  async kv(failsFast: boolean = this.#failsFast): Promise<Kv> {
-    let kv: AnyKv;
-    try {
-      kv = await (this.#opened ??= Promise.resolve(this.#open()));
-      if (!isKv(kv)) throw notKv();
-    } catch (error) {
-      this.#opened = undefined;
-      throw error;
-    }
-    // A client before 0.5.0 has no state.
-    const { connection }: Partial<Pick<Kv, 'connection'>> = toObject(kv);
-    if (failsFast && connection?.state === 'offline') await connection.check();
-    return kv;
+  /** See `Database.begin`. */
+  begin(): Promise<Access> {
+    return this.#database.begin();
+  }
+
+  /** Waits for the database without a time limit, and does not fail fast. */
+  kv(): Promise<Kv> {
+    return this.#database.opened();
   }
 
   /** Returns undefined if the key is too long. Such an item is absent, and only `set` fails. */
@@ -118,29 +101,32 @@ export class Storage {
   /** Returns undefined if the item is absent. */
   async get(path: Path): Promise<unknown> {
     const key = this.keyOf(path);
-    const kv = await this.kv();
-    return key && (await valueOf(kv, await this.#getEntry(kv, key), this.call));
+    const { kv, call } = await this.begin();
+    return key && (await valueOf(kv, await getEntry(kv, key, call), call));
   }
 
   /** Returns undefined if the item is absent. Reads no blob. */
   async stat(path: Path): Promise<{ expireAt: number | null; versionstamp: string } | undefined> {
     const key = this.keyOf(path);
-    const entry = key && (await (await this.kv()).get(key, { ...this.call, withExpiry: true }));
-    if (entry === undefined || entry.versionstamp === null) return undefined;
+    if (key === undefined) return undefined;
+    const { kv, call } = await this.begin();
+    const entry = await kv.get(key, { ...call, withExpiry: true });
+    if (entry.versionstamp === null) return undefined;
     return { expireAt: entry.expireAt ?? null, versionstamp: entry.versionstamp };
   }
 
   async getMany(paths: readonly Path[]): Promise<unknown[]> {
-    const kv = await this.kv();
+    const { kv, call } = await this.begin();
     const values = [];
-    for (const entry of await this.#read(kv, paths))
-      values.push(entry && (await valueOf(kv, entry, this.call)));
+    for (const entry of await this.#read(kv, paths, call))
+      values.push(entry && (await valueOf(kv, entry, call)));
     return values;
   }
 
   /** Reads no blob. */
   async hasMany(paths: readonly Path[]): Promise<boolean[]> {
-    return (await this.#read(await this.kv(), paths)).map(isPresent);
+    const { kv, call } = await this.begin();
+    return (await this.#read(kv, paths, call)).map(isPresent);
   }
 
   /** Only a string or a `Uint8Array` may exceed 64 KiB. */
@@ -151,45 +137,45 @@ export class Storage {
   /** Like `set`, but writes nothing if the item is absent. Another client may delete a large item in between. */
   async replace(path: Path, value: string, lifeMs: number): Promise<void> {
     const [write] = this.#plan({ path, value, lifeMs });
-    const kv = await this.kv();
+    const { kv, call } = await this.begin();
     if (write === undefined) return;
     const { key, expiry } = write;
     if (shareOfCommit(write) <= 1) {
-      await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit(this.call);
+      await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit(call);
       return;
     }
     // A blob cannot be written under a condition.
-    await holdingKeys(kv, [key], this.call, async (call) => {
-      if ((await kv.get(key, call)).versionstamp !== null) await writeAlone(kv, write, call);
+    await holdingKeys(kv, [key], call, async (held) => {
+      if ((await kv.get(key, held)).versionstamp !== null) await writeAlone(kv, write, held);
     });
   }
 
   /** Writes in order, in as many commits as the limits require. Checks all keys and lives first. */
   async setMany(items: readonly Item[]): Promise<void> {
     const writes = items.flatMap((item) => this.#plan(item));
-    const kv = await this.kv();
+    const { kv, call } = await this.begin();
     const commits = divide(writes);
-    if (commits.length <= 1 && !writes.some(mayNeedBlob)) await writeAll(kv, commits, this.call);
+    if (commits.length <= 1 && !writes.some(mayNeedBlob)) await writeAll(kv, commits, call);
     else
       await holdingKeys(
         kv,
         writes.map(({ key }) => key),
-        this.call,
-        (call) => writeAll(kv, commits, call),
+        call,
+        (held) => writeAll(kv, commits, held),
       );
   }
 
   /** Deletes the items, and returns which of them existed. */
   async takeMany(paths: readonly Path[]): Promise<boolean[]> {
     const writes = paths.flatMap((path) => this.#plan({ path, value: '', lifeMs: 0 }));
-    const kv = await this.kv();
+    const { kv, call } = await this.begin();
     return await holdingKeys(
       kv,
       writes.map(({ key }) => key),
-      this.call,
-      async (call) => {
-        const entries = await this.#read(kv, paths, call);
-        await writeAll(kv, divide(writes), call);
+      call,
+      async (held) => {
+        const entries = await this.#read(kv, paths, held);
+        await writeAll(kv, divide(writes), held);
         return entries.map(isPresent);
       },
     );
@@ -205,43 +191,43 @@ export class Storage {
     const key = this.keyOf(path);
     const expiry = expiryOf(lifeMs);
     if (expiry?.expireIn === 0) return await this.delete(path);
-    return (
-      key !== undefined && (await (await this.kv()).setExpiry(key, expiry ?? null, this.call)).ok
-    );
+    if (key === undefined) return false;
+    const { kv, call } = await this.begin();
+    return (await kv.setExpiry(key, expiry ?? null, call)).ok;
   }
 
   /** Returns false if the item was absent. */
   async delete(path: Path): Promise<boolean> {
     const key = this.keyOf(path);
-    const kv = await this.kv();
+    const { kv, call } = await this.begin();
     // `setExpiry` makes the commit fail for an absent key.
     return (
-      key !== undefined && (await kv.atomic().setExpiry(key, null).delete(key).commit(this.call)).ok
+      key !== undefined && (await kv.atomic().setExpiry(key, null).delete(key).commit(call)).ok
     );
   }
 
   /** Deletes the items under `base` in one commit. */
   async clear(base: Path = []): Promise<void> {
     const prefix = this.keyOf(base);
-    if (prefix) await (await this.kv()).deleteRange({ prefix }, this.call);
+    if (!prefix) return;
+    const { kv, call } = await this.begin();
+    await kv.deleteRange({ prefix }, call);
   }
 
   async *paths(base: Path = []): AsyncGenerator<Path, void> {
     const prefix = this.keyOf(base);
     if (!prefix) return;
-    for await (const { key } of (await this.kv()).listKeys(
-      { prefix },
-      { ...this.call, batchSize: 500 },
-    ))
+    const { kv, call } = await this.begin();
+    for await (const { key } of kv.listKeys({ prefix }, { ...call, batchSize: 500 }))
       yield this.pathOf(key);
   }
 
   async *entries(base: Path = []): AsyncGenerator<[Path, unknown], void> {
     const prefix = this.keyOf(base);
     if (!prefix) return;
-    const kv = await this.kv();
-    for await (const entry of kv.list({ prefix }, this.call)) {
-      const value = await valueOf(kv, entry, this.call);
+    const { kv, call } = await this.begin();
+    for await (const entry of kv.list({ prefix }, call)) {
+      const value = await valueOf(kv, entry, call);
       if (value !== undefined) yield [this.pathOf(entry.key), value];
     }
   }
@@ -249,7 +235,7 @@ export class Storage {
   async #read(
     kv: Kv,
     paths: readonly Path[],
-    call: KvCallOptions = this.call,
+    call: KvCallOptions,
   ): Promise<(KvEntryMaybe<unknown> | undefined)[]> {
     const keys = paths.map((path) => this.keyOf(path));
     const entries = await kv.getMany(
@@ -258,11 +244,6 @@ export class Storage {
     );
     let next = 0;
     return keys.map((key) => key && entries[next++]);
-  }
-
-  /** Only a get without options is batched. */
-  #getEntry(kv: Kv, key: KvKey): Promise<KvEntryMaybe<unknown>> {
-    return kv.get(key, this.call.timeoutMs === undefined ? undefined : this.call);
   }
 
   #plan({ path, value, lifeMs }: Item): Write[] {
@@ -276,6 +257,11 @@ export class Storage {
       `Key too large (max ${keyBytesMax} bytes with the prefix); use a hash of it`,
     );
   }
+}
+
+/** Only a get without options is batched. */
+function getEntry(kv: Kv, key: KvKey, call: KvCallOptions): Promise<KvEntryMaybe<unknown>> {
+  return kv.get(key, call.timeoutMs === undefined ? undefined : call);
 }
 
 /** An upper bound on the part of a commit's limits that a write uses. Infinity if it may not fit an entry. */
@@ -352,23 +338,6 @@ async function writeAlone(
 function isPresent(entry: KvEntryMaybe<unknown> | undefined): boolean {
   return (
     entry !== undefined && entry.versionstamp !== null && (entry.expireAt ?? Infinity) > Date.now()
-  );
-}
-
-/** An application that began during an outage must not stay broken. */
-function reopen(error: unknown): AnyKv {
-  const { [opensLazily]: open }: { [opensLazily]?: () => AnyKv } = toObject(error);
-  if (open === undefined) throw error;
-  return open();
-}
-
-function isKv(kv: unknown): kv is Kv {
-  return 'setBlob' in Object(kv);
-}
-
-function notKv(): TypeError {
-  return new TypeError(
-    "the option kv must be a database from Kvorum's openKv, as in { kv: openKv(url) }",
   );
 }
 

@@ -37,7 +37,7 @@ export function kvorumDriver(
     options,
     // Without the flag `maxDepth`, unstorage filters the keys itself.
     flags: { ttl: true },
-    getInstance: () => storage.kv(false),
+    getInstance: () => storage.kv(),
     hasItem: async (key) => (await storage.stat(pathOf(key))) !== undefined,
     getItem: get,
     getItemRaw: get,
@@ -92,7 +92,7 @@ async function startWatch(
   callback: WatchCallback,
   signal: AbortSignal,
 ): Promise<void> {
-  const feed = (await storage.kv(false)).changes(
+  const feed = (await storage.kv()).changes(
     { prefix: storage.prefix },
     { rangeDeletes: true, signal },
   );

@@ -52,14 +52,14 @@ export class Limit {
 
   async subjectOf(id: string | number): Promise<Subject> {
     const key = [...this.#storage.prefix, this.name, await partOf(id)];
-    const kv = await this.#storage.kv();
-    const { call } = this.#storage;
+    const { kv, call } = await this.#storage.begin();
     return { kv, key, limit: this.limit, windowMs: this.#windowMs, call, memory: this.memory };
   }
 
   async clear(): Promise<void> {
     const prefix = [...this.#storage.prefix, this.name];
-    await (await this.#storage.kv()).deleteRange({ prefix }, this.#storage.call);
+    const { kv, call } = await this.#storage.begin();
+    await kv.deleteRange({ prefix }, call);
   }
 }
 
