@@ -56,6 +56,7 @@ export function lazyClient({ open, clock, connection, timeoutMs }: LazyDeps): Kv
         };
         const timer = clock.after(Math.min(checkMs, deadline - now), () => {
           connection.onFailure(failure, now);
+          connection.warning?.onFailure(failure, { beganAt: now, timeoutMs: limitMs });
           wake();
         });
         waiters.add(wake);
@@ -63,10 +64,17 @@ export function lazyClient({ open, clock, connection, timeoutMs }: LazyDeps): Kv
     }
   };
 
-  const call = <T>(
-    options: CallOptions | undefined,
-    use: (client: KvClient) => Promise<T>,
-  ): Promise<T> => (opened ? use(opened) : whenOpen(options).then(use));
+  /** The opening and the call share one time limit. */
+  const call = <Options extends CallOptions | undefined, T>(
+    options: Options,
+    use: (client: KvClient, options: Options) => Promise<T>,
+  ): Promise<T> => {
+    if (opened) return use(opened, options);
+    const deadline = clock.monotonic() + (options?.timeoutMs ?? timeoutMs);
+    return whenOpen(options).then((client) =>
+      use(client, { ...options, timeoutMs: Math.max(0, deadline - clock.monotonic()) }),
+    );
+  };
 
   /** Like the streams of an open client, this ends normally when the signal aborts. */
   async function* streamOnceOpen<T>(
@@ -99,12 +107,13 @@ export function lazyClient({ open, clock, connection, timeoutMs }: LazyDeps): Kv
       return opened?.seenVersionstamp ?? new Uint8Array(10);
     },
     call: (method, request, options) =>
-      call(options, (client) => client.call(method, request, options)),
-    get: (keys, options) => call(options, (client) => client.get(keys, options)),
-    validate: (checks, options) => call(options, (client) => client.validate(checks, options)),
+      call(options, (client, left) => client.call(method, request, left)),
+    get: (keys, options) => call(options, (client, left) => client.get(keys, left)),
+    validate: (checks, options) => call(options, (client, left) => client.validate(checks, left)),
     atomicOnce: (write, key, options) =>
-      call(options, (client) => client.atomicOnce(write, key, options)),
-    openSession: (ttlMs, options) => call(options, (client) => client.openSession(ttlMs, options)),
+      call(options, (client, left) => client.atomicOnce(write, key, left)),
+    openSession: (ttlMs, options) =>
+      call(options, (client, left) => client.openSession(ttlMs, left)),
     list: (selector, options) => stream(options, (client) => client.list(selector, options)),
     watch: (keys, options) => stream(options, (client) => client.watch(keys, options)),
     watchList: (query, options) => stream(options, (client) => client.watchList(query, options)),

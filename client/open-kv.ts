@@ -5,6 +5,7 @@
 import { claimMsMax, claimMsMin } from '../api/queue-limits.ts';
 import { withWall, type TestTime } from '../base/clock.ts';
 import { grpcCodes } from '../base/error-codes.ts';
+import { isError } from '../base/realms.ts';
 import { ClientClock, ProcessHold, SystemRandom } from '../base/system.ts';
 import { report } from './internal/arguments.ts';
 import { Calls } from './internal/calls.ts';
@@ -24,6 +25,8 @@ import type { KvUser } from './types.ts';
 import type { KvClient } from './core/client.ts';
 import { Connection } from './core/connection.ts';
 import { isUnavailable, notApplied, KvorumCallError } from './core/errors.ts';
+import { isUnlimited, OutageWarning } from './core/outage-warning.ts';
+import { badArgument } from './internal/keys.ts';
 import { opensLazily } from './internal/markers.ts';
 import { unsignedTokenOf } from './internal/unsigned-token.ts';
 import { lazyClient } from './lazy-client.ts';
@@ -80,7 +83,7 @@ class NotGrpcError extends TypeError {
 }
 
 /**
- * Opens a database. Given node addresses or URLs, it connects to their cluster: one is enough, and more allow failover.
+ * Opens a database. Given node addresses or URLs, it connects to their cluster: one is enough, also for failover.
  * Given a directory or `:memory:`, it starts an embedded node in this process, which listens on no port.
  *
  * @example
@@ -103,9 +106,12 @@ export function openKv(target: KvTarget): Promise<Kv>;
 export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   requireSupportedRuntime();
   const options = resolveTarget(...args);
-  const deps = newDeps();
+  if (!('path' in options) && options.lazy === true) return openLazily(options);
+  const { timeoutMs } = options;
+  if (typeof timeoutMs === 'number' && !(timeoutMs >= 0))
+    throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
+  const deps = newDeps('path' in options ? undefined : options);
   if ('path' in options) return await deps.hold.until(openDirectory(options, args[0], deps));
-  if (options.lazy === true) return openLazily(options);
   try {
     return toKv(await deps.hold.until(openCluster(options, deps)), deps);
   } catch (error) {
@@ -115,15 +121,22 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   }
 }
 
-function newDeps(): Pick<ConnectDeps, 'hold' | 'connection'> {
-  return { hold: new ProcessHold(), connection: new Connection(new ClientClock()) };
+/** An embedded database has no `cluster` to wait for. */
+function newDeps(cluster?: OpenKvOptions): Pick<ConnectDeps, 'hold' | 'connection'> {
+  const clock = new ClientClock();
+  const connection = new Connection(clock);
+  if (cluster) connection.warning = new OutageWarning(cluster, clock);
+  return { hold: new ProcessHold(), connection };
 }
 
 function openLazily(options: ClusterTarget): Kv {
   requireSockets();
-  const deps = newDeps();
+  const deps = newDeps(options);
   const { endpoints, database, timeoutMs = timeoutMsDefault } = options;
-  const open = async (): Promise<KvClient> => (await openCluster(options, deps)).client;
+  // Waiting calls repeat the opening. An endless one would outlast them, and `close`.
+  const openMs = isUnlimited(timeoutMs) ? timeoutMsDefault : timeoutMs;
+  const open = async (): Promise<KvClient> =>
+    (await openCluster(options, { ...deps, openMs })).client;
   const client = lazyClient({ ...deps, open, clock: new ClientClock(), timeoutMs });
   return toKv({ client, options, spans: new Spans(endpoints[0], database) }, deps);
 }
@@ -156,7 +169,7 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const mayLeaveToDeno = token === denoToken && given.database === undefined;
   const named = splitEndpoints(env('KVORUM_ENDPOINT')?.trim() || undefined)?.map(parseEndpoint);
   const isDefault = urlsOf([env('DENO_KV_DEFAULT_PATH') ?? ''])?.[0]?.href === urls[0]?.href;
-  const deps = newDeps();
+  const deps = newDeps({ endpoints: [url], timeoutMs: given.timeoutMs ?? timeoutMs });
   const { hold } = deps;
   const wanted = {
     urls,
@@ -165,8 +178,9 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     tls,
     allowsAnyPath: true,
     timeoutMs: timeoutMsDefault,
+    onSilence: onSilenceOf(deps),
   };
-  const tokens = tokenSourceOf(given);
+  const tokens = tokenSourceOf(given, deps);
   const route = await hold.until(findRouteWith(tokens ?? fixedToken(token), wanted));
   if (route.kind !== 'route') {
     if (mayLeaveToDeno) return undefined;
@@ -213,9 +227,38 @@ async function openCluster(
   given: ConnectDeps,
 ): Promise<Opened> {
   requireSockets();
-  const tokens = tokenSourceOf(options);
+  const tokens = tokenSourceOf(options, given);
   const deps = { ...given, tokens };
   if (urls === undefined) return await connect(options, deps);
+  const { token, tls, timeoutMs = timeoutMsDefault } = options;
+  const clock = new ClientClock();
+  const endpoint = urls.at(-1)?.href ?? '';
+  const wanted = {
+    urls,
+    named,
+    tls,
+    timeoutMs: given.openMs ?? timeoutMs,
+    onSilence: onSilenceOf(deps),
+  };
+  const find = (more: Partial<RouteOptions>): Promise<Route | NoRoute> =>
+    findRouteWith(tokens ?? fixedToken(token), { ...wanted, ...more });
+  // The same environment has the URL and `named`, which may therefore stand in for the URL.
+  if (named !== undefined) {
+    const deadline = clock.monotonic() + wanted.timeoutMs;
+    const route = await find({ isDefault: true });
+    if (route.kind === 'silent' && !route.isFinal) throw noRouteError(route, endpoint);
+    try {
+      if (route.kind === 'route') return await followRoute(route, options, deps);
+    } catch (error) {
+      if (route.kind !== 'route' || !route.isStandIn || isUnavailable(error)) throw error;
+      // The nodes may be of another cluster, or the URL's path may be a proxy's prefix. Only the URL can say.
+      const own = await find({ mayStandIn: false, timeoutMs: deadline - clock.monotonic() });
+      if (own.kind === 'route') return await followRoute(own, options, deps);
+      if (own.kind === 'other') throw noRouteError(own, endpoint);
+      const reason = `${own.reason}, and KVORUM_ENDPOINT cannot stand in: ${isError(error) ? error.message : ''}`;
+      throw notApplied('UNREACHABLE', reason, endpoint, error);
+    }
+  }
   if (!options.endpoints.some(isWebEndpoint)) {
     try {
       return await connect(options, deps);
@@ -223,25 +266,28 @@ async function openCluster(
       if (!(error instanceof NotGrpcError)) throw error;
     }
   }
-  const { token, tls, timeoutMs = timeoutMsDefault } = options;
-  const route = await findRouteWith(tokens ?? fixedToken(token), { urls, named, tls, timeoutMs });
-  if (route.kind !== 'route') throw noRouteError(route, urls.at(-1)?.href ?? '');
+  const route = await find({});
+  if (route.kind !== 'route') throw noRouteError(route, endpoint);
   return await followRoute(route, options, deps);
+}
+
+function onSilenceOf({ connection }: ConnectDeps): RouteOptions['onSilence'] {
+  return (failure, beganAt) => connection.warning?.onFailure(failure, { beganAt });
 }
 
 function fixedToken(token: ConnectOptions['token']): string | undefined {
   return typeof token === 'function' ? undefined : token;
 }
 
-function tokenSourceOf({
-  token,
-  timeoutMs = timeoutMsDefault,
-  strict,
-}: ConnectOptions): TokenSource | undefined {
+function tokenSourceOf(
+  { token, timeoutMs = timeoutMsDefault, strict }: ConnectOptions,
+  { connection }: ConnectDeps,
+): TokenSource | undefined {
   if (typeof token !== 'function') return undefined;
   return new TokenSource(token, {
     clock: new ClientClock(),
     timeoutMs,
+    warning: connection.warning,
     onOtherUser: (problem) => report(problem, { strict }),
   });
 }
@@ -345,9 +391,12 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Opened
   };
   const { pin = new ClusterPin(endpoints, { onWebServer }), openMs = timeoutMs } = deps;
   const client: ThreadedClient = new ThreadedClient(options, { clock, pin, ...deps });
+  const isEmbedded = deps.closeNode !== undefined;
+  // Checks that a node is reachable and accepts the token.
+  const check = (): Promise<unknown> =>
+    client.get([], { consistency: 'eventual', timeoutMs: openMs });
   try {
-    // Checks that a node is reachable and accepts the token.
-    await client.get([], { consistency: 'eventual', timeoutMs: openMs });
+    await (isEmbedded ? check() : client.useMembers(check));
   } catch (error) {
     client.close();
     const isNotGrpc =
@@ -355,8 +404,6 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Opened
     throw isNotGrpc ? new NotGrpcError(endpoints, error) : error;
   }
   opening.isOver = true;
-  const isEmbedded = deps.closeNode !== undefined;
-  if (!isEmbedded) client.useNearestNodes();
   const spans = new Spans(isEmbedded ? undefined : endpoints[0], target.database);
   return { client: tracedClient(client, spans), options, spans };
 }

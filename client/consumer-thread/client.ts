@@ -55,7 +55,12 @@ export class ThreadedClient extends KvorumClient {
     const usesThread = await check.finally(() => starting.delete(check));
     const thread = usesThread ? await ConsumerThread.get() : undefined;
     const nextToken = this.tokens && consumerTokens(this.tokens, options.signal);
-    return await (thread?.listen(target, options, nextToken) ?? super.listen(options));
+    const client = {
+      nextToken,
+      followMembers: this.router.followMembers.bind(this.router),
+      onOutage: this.#deps.connection?.warning?.onConsumer,
+    };
+    return await (thread?.listen(target, options, client) ?? super.listen(options));
   }
 
   /** The thread does not see what the program has changed in `node:dns`, `node:tls` or Deno's permissions. */

@@ -4,12 +4,15 @@ import { SystemClock } from '../../base/system.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
 import { consume, type TokenRefusal } from '../core/queue/listen.ts';
 import { countDown } from './exit.ts';
-import type { Addressed, NewToken, Probe, Report, Request, Start } from './messages.ts';
+import type { Addressed, Members, NewToken, Probe, Report, Request, Start } from './messages.ts';
 import { Relay } from './relay.ts';
 import { channelsTo, reaches } from './target.ts';
 
+type Incoming = Probe | Start | NewToken | Members | Request;
+
 const clock = new SystemClock();
 const relays = new Map<number, Relay>();
+const members = new Map<number, readonly string[]>();
 const awaitingToken = new Map<number, (response: NewToken) => void>();
 
 const send = (report: Addressed<Report>): void => parentPort?.postMessage(report, []);
@@ -38,6 +41,8 @@ async function run(consumer: number, { target, ...start }: Start): Promise<void>
   try {
     await consume(relay.handlers, {
       endpoints,
+      members: () => members.get(consumer) ?? [],
+      onOutage: (attempt) => report({ kind: 'outage', attempt }),
       timeoutMs: Infinity,
       clock,
       openChannel,
@@ -49,15 +54,18 @@ async function run(consumer: number, { target, ...start }: Start): Promise<void>
     // oxlint-disable-next-line typescript/no-misused-spread -- a cloned error loses its fields
     report({ kind: 'ended', failure: [error.message, { ...error }] });
   } finally {
+    members.delete(consumer);
     relays.delete(consumer);
     if (relay.countdown) countDown(relay.countdown);
   }
 }
 
-parentPort?.on('message', ([consumer, body]: Addressed<Probe | Start | NewToken | Request>) => {
+parentPort?.on('message', ([consumer, body]: Addressed<Incoming>) => {
   if (body.kind === 'start') void run(consumer, body);
   else if (body.kind === 'probe') void probe(consumer, body);
-  else if (body.kind === 'token') awaitingToken.get(consumer)?.(body);
+  else if (body.kind === 'members') {
+    if (relays.has(consumer)) members.set(consumer, body.members);
+  } else if (body.kind === 'token') awaitingToken.get(consumer)?.(body);
   else if (body.kind === 'exit' && !relays.has(consumer)) countDown(body.countdown);
   else relays.get(consumer)?.take(body);
 });

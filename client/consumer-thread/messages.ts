@@ -1,5 +1,6 @@
 /** What a program's thread and its consumer thread send each other. */
 import type { KvorumCallError } from '../core/errors.ts';
+import type { FailedAttempt } from '../core/outage-warning.ts';
 import type { QueueMessage } from '../core/queue/listen-call.ts';
 import type { TokenRefusal } from '../core/queue/listen.ts';
 import type { ListenOptions, MessageOutcome } from '../core/queue/queue-handlers.ts';
@@ -27,6 +28,9 @@ export type Start = {
 /** The response to `needsToken`. Without a token, the consumer ends. */
 export type NewToken = { readonly kind: 'token'; readonly token?: string };
 
+/** The addresses of the cluster's other members, whenever the client learns them. */
+export type Members = { readonly kind: 'members'; readonly members: readonly string[] };
+
 export type Request =
   | { readonly kind: 'settle'; readonly offer: bigint; readonly outcome: MessageOutcome }
   | { readonly kind: 'want' | 'resume'; readonly count: number }
@@ -42,6 +46,7 @@ export type Report =
       readonly delivery: Uint8Array;
     }
   | { readonly kind: 'paused' }
+  | { readonly kind: 'outage'; readonly attempt: FailedAttempt | undefined }
   | { readonly kind: 'needsToken'; readonly refusal: TokenRefusal | undefined }
   | { readonly kind: 'probed'; readonly isReached: boolean }
   | { readonly kind: 'ended'; readonly failure?: ConstructorParameters<typeof KvorumCallError> };

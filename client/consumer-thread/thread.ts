@@ -6,12 +6,18 @@ import type { Worker } from 'node:worker_threads';
 import { KvorumCallError } from '../core/errors.ts';
 import type { NextToken } from '../core/queue/listen.ts';
 import { failedWith, type ListenOptions } from '../core/queue/queue-handlers.ts';
+import type { Router } from '../core/router.ts';
+import type { ConsumerRouteDeps } from '../core/streams/consumer-route.ts';
 import { deno } from '../internal/deno-runtime.ts';
 import { leaveAtExit } from './exit.ts';
-import type { Addressed, NewToken, Report, Request, Start } from './messages.ts';
+import type { Addressed, Members, NewToken, Report, Request, Start } from './messages.ts';
 import type { Target } from './target.ts';
 
 type Consumer = { readonly take: (report: Report) => void; readonly fail: (error: Error) => void };
+
+/** What stays in the program's thread. */
+type ClientParts = Pick<Router, 'followMembers'> &
+  Pick<ConsumerRouteDeps, 'onOutage'> & { readonly nextToken: NextToken | undefined };
 
 export class ConsumerThread {
   /** Undefined until the first consumer. Resolves to undefined if the runtime allows no thread. */
@@ -53,11 +59,11 @@ export class ConsumerThread {
   async listen(
     target: Target,
     { signal, pull, handle, releasedAtExit, ...options }: ListenOptions,
-    nextToken?: NextToken,
+    { nextToken, followMembers, onOutage }: ClientParts,
   ): Promise<void> {
     if (signal.aborted) return;
     const id = this.#consumerCount++;
-    const send = (body: Start | NewToken | Request): void =>
+    const send = (body: Start | NewToken | Members | Request): void =>
       this.#worker.postMessage([id, body], []);
     const stop = (): void => send({ kind: 'stop' });
     const nextOffer = new BigInt64Array(new SharedArrayBuffer(8));
@@ -85,6 +91,7 @@ export class ConsumerThread {
     };
     const asksForTokens = nextToken !== undefined;
     send({ kind: 'start', target, options, asksForTokens, awaited: pull?.count(), nextOffer });
+    const unfollow = followMembers((members) => send({ kind: 'members', members }));
     pull?.onNode((count) => send({ kind: 'want', count }));
     signal.addEventListener('abort', stop);
     const stay = leaveAtExit((countdown) =>
@@ -95,6 +102,7 @@ export class ConsumerThread {
         const take = (report: Report): void => {
           if (report.kind === 'offer') void onOffer(report);
           else if (report.kind === 'needsToken') onNeedsToken(report);
+          else if (report.kind === 'outage') onOutage?.(report.attempt);
           else if (report.kind === 'paused') send({ kind: 'resume', count: pull?.count() ?? 0 });
           else if (report.kind === 'ended' && report.failure)
             reject(tokenFailure ?? new KvorumCallError(...report.failure));
@@ -103,6 +111,7 @@ export class ConsumerThread {
         this.#consumers.set(id, { take, fail: reject });
       });
     } finally {
+      unfollow();
       signal.removeEventListener('abort', stop);
       stay();
       this.#consumers.delete(id);

@@ -222,7 +222,16 @@ export class CoreClient {
   listen(params: ListenOptions): Promise<void> {
     const endpoints = this.router.channels.map(({ endpoint }) => endpoint);
     const nextToken = this.tokens && consumerTokens(this.tokens, params.signal);
-    return listenToQueue(params, { ...this.#deps, endpoints, nextToken, timeoutMs: Infinity });
+    let known: readonly string[] = [];
+    const unfollow = this.router.followMembers((members) => void (known = members));
+    return listenToQueue(params, {
+      ...this.#deps,
+      endpoints,
+      members: () => known,
+      onOutage: this.#deps.connection?.warning?.onConsumer,
+      nextToken,
+      timeoutMs: Infinity,
+    }).finally(unfollow);
   }
 
   /** Applies all mutations if all checks pass. A failed check is a result, not an error. */

@@ -3,6 +3,7 @@ import { pause, type Clock, type Timer } from '../../base/clock.ts';
 import { microtask } from '../../base/real-time.ts';
 import { idempotentAttemptMs } from './attempt.ts';
 import { notApplied, type KvorumCallError } from './errors.ts';
+import type { OutageWarning } from './outage-warning.ts';
 
 /**
  * `connecting` until the cluster first responds. `offline` once every attempt has failed for 3 seconds, which is longer
@@ -60,6 +61,8 @@ type Prober = {
 export class Connection {
   readonly view: KvConnection;
   prober: Prober | undefined;
+  /** Learns of every response here, and of failures from those who know how long they will wait. */
+  warning: OutageWarning | undefined;
   readonly #clock: Clock;
   readonly #listeners = new Set<{ readonly call: (state: KvConnectionState) => void }>();
   #state: KvConnectionState = 'connecting';
@@ -91,6 +94,11 @@ export class Connection {
 
   /** A node may serve an eventual read or a stream while the cluster has no leader. */
   onResponse(neededLeader: boolean): void {
+    this.warning?.onResponse(neededLeader);
+    this.#onResponse(neededLeader);
+  }
+
+  #onResponse(neededLeader: boolean): void {
     if (this.#failing === undefined && this.#state === 'connected') return;
     if (!neededLeader && this.#failing && this.#failing.last.code !== 'UNREACHABLE') {
       if (this.#state === 'offline') void this.#probeIfDue();
@@ -105,7 +113,7 @@ export class Connection {
     const { code, retryable } = error;
     if (code === 'GRPC' && !retryable) return;
     if (code !== 'GRPC' && !outageCodes.has(code)) {
-      this.onResponse(false);
+      this.#onResponse(false);
       return;
     }
     const now = this.#clock.monotonic();

@@ -1,9 +1,10 @@
 /**
  * Chooses the node for each attempt of a call, and retries until the call's deadline. A read goes to the nearest node
- * that can serve it, and a write to the leader. While neither is known, calls go to the endpoints in turn.
+ * that can serve it, and a write to the leader. While neither is known, calls go to the endpoints in turn, and while
+ * no endpoint is healthy, to a member that stands in for them.
  */
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import {
   attemptMsMin,
@@ -25,6 +26,18 @@ import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './tran
 
 /** How often the timeout of a call starts anew because an attempt failed after a slow transfer. */
 const restartsMax = 3;
+/** The longest timer delay, 24 days, stands in for an infinite timeout. */
+const timeoutMsMax = 2 ** 31 - 1;
+/** How often a queue consumer starts the probes that are due. */
+const membersRefreshMs = 2000;
+const downCodes: ReadonlySet<string> = new Set([
+  'UNREACHABLE',
+  'GRPC',
+  'DEADLINE_EXCEEDED',
+  'NO_LEADER',
+  'STOPPING',
+  'DIVERGED',
+]);
 
 export type CallOptions = {
   readonly timeoutMs?: number | undefined;
@@ -107,6 +120,7 @@ export class Router {
   call<Value>(options: CallOptions, policy: RetryPolicy, call: Attempt<Value>): Promise<Value> {
     const { clock, tokens, connection } = this.#deps;
     const tokenUse = tokens && new TokenUse(tokens);
+    const timeoutMs = this.#timeoutOf(options);
     const graceMsMax = options.excludesTransferTime === true ? transferMsMax : 0;
     const limits = { deadline: this.#deadlineOf(options), signal: options.signal, graceMsMax };
     let restartsLeft = graceMsMax > 0 ? restartsMax : 0;
@@ -140,18 +154,22 @@ export class Router {
       learn();
       if (policy.mayBeImpossible !== true && limits.signal?.aborted !== true)
         connection?.onFailure(error, attemptedAt);
+      // A call with a short timeout cannot tell whether the node hangs, but a probe can.
+      if (error.code === 'DEADLINE_EXCEEDED' || error.code === 'NO_LEADER') this.nearest?.recheck();
       failures += 1;
       const failure = explainUnknownMutation(error);
       const reported = lastFailure.record(failure);
       const hasOthers = near !== undefined || failures < this.channels.length;
       const shouldRetry = policy.mayRetry(failure) || (hasOthers && isDiverged(failure));
       if (!shouldRetry || this.#isClosed || limits.signal?.aborted === true) throw failure;
+      const needsLeader = policy.purpose !== 'eventual';
+      connection?.warning?.onFailure(failure, { beganAt: attemptedAt, timeoutMs, needsLeader });
       this.#leave(channel);
       this.hints?.forget(channel);
       const movedAt = channel.pace?.movedAt ?? -Infinity;
       if (restartsLeft > 0 && movedAt > attemptedAt + attemptMsMin) {
         restartsLeft -= 1;
-        limits.deadline = asMonotonicMs(movedAt + (options.timeoutMs ?? this.#timeoutMs));
+        limits.deadline = asMonotonicMs(movedAt + timeoutMs);
       }
       // Every endpoint would pass the write on to the same leader.
       const isOverloaded = purpose === 'write' && failure.code === 'OVERLOADED';
@@ -160,7 +178,7 @@ export class Router {
       const neededMs = failure.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
       if (clock.monotonic() + pauseMs + neededMs >= limits.deadline) throw reported;
       // Not before this point: a call that has run out of time may just have had too little.
-      if (policy.mayBeImpossible !== true) this.nearest?.avoid(channel);
+      if (policy.mayBeImpossible !== true) this.nearest?.avoid(channel, isDown(channel, failure));
       else if (this.nearest !== undefined) purpose = 'write';
       attemptedAt = clock.monotonic() + pauseMs;
       return pauseMs;
@@ -171,6 +189,28 @@ export class Router {
       learn();
     };
     return retry(clock, { attempt, onFailure, onSuccess });
+  }
+
+  /**
+   * Passes the addresses of the cluster's other members to `onMembers`, now and when they change, until the returned
+   * function is called. A queue consumer needs that: it has channels of its own, and makes no calls that start probes.
+   */
+  followMembers(onMembers: (members: readonly string[]) => void): () => void {
+    const { nearest } = this;
+    if (nearest === undefined) return () => undefined;
+    let timer: Timer | undefined;
+    const refresh = (): void => {
+      nearest.refresh(false);
+      if (!this.#isClosed) timer = this.#deps.clock.after(membersRefreshMs, refresh);
+    };
+    const notify = (): void => onMembers(nearest.members);
+    nearest.onMembers.add(notify);
+    notify();
+    refresh();
+    return () => {
+      nearest.onMembers.delete(notify);
+      timer?.cancel();
+    };
   }
 
   /** Makes one attempt at a configured endpoint. */
@@ -223,12 +263,21 @@ export class Router {
     if (channel === this.current()) this.#position = (this.#position + 1) % this.channels.length;
   }
 
-  #deadlineOf({ timeoutMs }: CallOptions): MonotonicMs {
-    return asMonotonicMs(this.#deps.clock.monotonic() + (timeoutMs ?? this.#timeoutMs));
+  #timeoutOf({ timeoutMs = this.#timeoutMs }: CallOptions): number {
+    return Math.min(timeoutMs, timeoutMsMax);
+  }
+
+  #deadlineOf(options: CallOptions): MonotonicMs {
+    return asMonotonicMs(this.#deps.clock.monotonic() + this.#timeoutOf(options));
   }
 }
 
 /** Divergence affects a single node, so each of the others gets one attempt. */
 function isDiverged({ code, outcome }: KvorumCallError): boolean {
   return code === 'DIVERGED' && outcome === 'not-applied';
+}
+
+/** A node that is only busy or behind is no reason to leave the endpoints. */
+function isDown({ isConnected }: ClientChannel, { code }: KvorumCallError): boolean {
+  return isConnected === false || downCodes.has(code);
 }

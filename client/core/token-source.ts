@@ -8,6 +8,7 @@ import { headerValue } from './header-value.ts';
 import { cancelledError } from './call-failures.ts';
 import { isControlFlow } from './control-flow.ts';
 import { notApplied, type KvorumCallError } from './errors.ts';
+import { isUnlimited, type OutageWarning } from './outage-warning.ts';
 import { isOtherUser, lifetimeOf } from './token-claims.ts';
 
 /** Returns a new access token, or null if the user has signed out. */
@@ -47,6 +48,7 @@ type TokenSourceOptions = {
   readonly isolatesRequests?: boolean;
   /** Told of a token for another user than the last. If it throws, the token is not used. */
   readonly onOtherUser?: (problem: string) => void;
+  readonly warning?: OutageWarning | undefined;
 };
 
 export class TokenSource {
@@ -56,6 +58,7 @@ export class TokenSource {
   readonly #hungMs: number;
   readonly #isolatesRequests: boolean;
   readonly #onOtherUser: TokenSourceOptions['onOtherUser'];
+  readonly #warning: OutageWarning | undefined;
   #held: HeldToken | undefined;
   /** The last token that worked, in case a node refuses its successor. */
   #spare: HeldToken | undefined;
@@ -79,6 +82,7 @@ export class TokenSource {
     this.#hungMs = Math.max(foreignMsMax, Math.min(options.timeoutMs, hungMsMax));
     this.#isolatesRequests = options.isolatesRequests === true;
     this.#onOtherUser = options.onOtherUser;
+    this.#warning = options.warning;
   }
 
   /** The latest token, for a call that neither waits nor retries. */
@@ -129,9 +133,12 @@ export class TokenSource {
       if (held) return held;
       const failure = this.#failure;
       if (failure?.retryable === false && failure !== earlierFailure) throw failure;
-      if (waitedMs < timeoutMs) continue;
       const refusal = this.#askedAt === undefined ? this.#held?.refusal : undefined;
-      throw failure ?? refusal ?? unavailable('did not return in time', this.#held?.refusal);
+      const cause = (): KvorumCallError =>
+        failure ?? refusal ?? unavailable('did not return in time', this.#held?.refusal);
+      if (waitedMs >= timeoutMs) throw cause();
+      if (isUnlimited(timeoutMs))
+        this.#warning?.onFailure(cause(), { beganAt: startedAt, timeoutMs });
     }
   }
 

@@ -88,12 +88,15 @@ export interface LeaderHints {
 export interface NodeRanking {
   readonly fresh: readonly ClientChannel[];
   readonly forwarder: ClientChannel | undefined;
+  readonly members: readonly string[];
+  readonly onMembers: Set<() => void>;
+  open(): Promise<void>;
   refresh(isEventual: boolean): void;
   recheck(): void;
   pick(purpose: 'strong' | 'eventual'): ClientChannel | undefined;
   patienceMs(channel: ClientChannel, isEventual: boolean): number | undefined;
   noteStaleness(channel: ClientChannel, stalenessMs: number | undefined): void;
-  avoid(channel: ClientChannel): void;
+  avoid(channel: ClientChannel, isDown?: boolean): void;
   isAvoided(channel: ClientChannel): boolean;
   isFar(channel: ClientChannel): boolean;
   close(): void;

@@ -9,7 +9,7 @@ import { headerValue } from '../core/header-value.ts';
 
 /** The options of `openKv` for any database. */
 export type CommonOptions = {
-  /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
+  /** The default time limit of a call in milliseconds, retries included, or `Infinity`. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
   /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
   readonly monotonic?: boolean | undefined;
@@ -85,6 +85,7 @@ export function mergeOptions(args: readonly unknown[], shape: Shape): object {
     for (const name of Object.keys(shape)) {
       const value: unknown = Reflect.get(options, name);
       if (value === undefined) continue;
+      if (Number.isNaN(value)) throw new TypeError(`openKv: ${name} must not be NaN`);
       if ((merged[name] ??= value) !== value) throw new TypeError(`openKv: ${name} is given twice`);
     }
   }

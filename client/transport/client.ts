@@ -11,6 +11,7 @@ import { Channel, type ChannelOptions } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { LeaderRoute, type LeaderRouteDeps } from './leader-route.ts';
 import { NearestNodes } from './nearest/nearest-nodes.ts';
+import { isWebEndpoint } from './web-connection.ts';
 
 export type KvorumClientOptions = CoreOptions & ChannelOptions;
 
@@ -34,17 +35,21 @@ export class KvorumClient extends CoreClient {
       deps;
     super(options, { clock, openChannel, tokens, connection: deps.connection });
     this.#routeDeps = { clock, openChannel, endpoints: this.router.channels };
-    this.router.hints = new LeaderRoute(this.#routeDeps);
+    // A client of URLs returns to them after an outage, and so does not follow a leader that it met meanwhile.
+    if (!options.endpoints.every(isWebEndpoint))
+      this.router.hints = new LeaderRoute(this.#routeDeps);
   }
 
-  /** From now on, reads go to the nearest node of the cluster, whether or not it is an endpoint. */
-  useNearestNodes(): void {
+  /**
+   * Makes the client use the cluster's other members: the nearest for reads, and any while no endpoint is healthy. The
+   * members are asked for together with `firstCall`.
+   */
+  async useMembers(firstCall?: () => Promise<unknown>): Promise<void> {
     const { router, seen } = this;
-    router.nearest ??= new NearestNodes({
-      ...this.#routeDeps,
-      current: () => router.current(),
-      seen,
-    });
+    const current = (): ClientChannel => router.current();
+    const nearest = (router.nearest ??= new NearestNodes({ ...this.#routeDeps, current, seen }));
+    if (firstCall) await firstCall();
+    await nearest.open();
   }
 
   /** Returns the status of the node at `endpoint`, which must be a configured one. Does not retry. */

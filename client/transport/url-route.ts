@@ -16,10 +16,11 @@ import { discover } from './discovery.ts';
 import type { Discovery } from './discovery.ts';
 import { mayDial } from './permission.ts';
 import { endpointOf } from './web-session.ts';
-import { notApplied } from '../core/errors.ts';
+import { notApplied, type KvorumCallError } from '../core/errors.ts';
 
 /** How long the first attempt waits for a connection to the URL. It doubles. */
 const connectMsFirst = 2000;
+const connectMsMax = 30_000;
 /** How long gRPC ports may take to respond if the URL can do without them, and if it cannot. */
 const probeMs = { optional: 1000, needed: 3000 };
 
@@ -30,12 +31,16 @@ export type RouteOptions = {
   readonly named?: readonly string[] | undefined;
   /** The user meant `named` for these URLs. */
   readonly isDefault?: boolean;
+  /** Whether gRPC endpoints may be used in place of a URL that does not respond. Default: true. */
+  readonly mayStandIn?: boolean;
   /** See `discover`. */
   readonly allowsAnyPath?: boolean;
   readonly token?: string | undefined;
   readonly tls?: TlsTrust | undefined;
   /** How long to wait for a server. */
   readonly timeoutMs: number;
+  /** Called when no URL has responded to an attempt that began at `beganAt`. */
+  readonly onSilence?: ((failure: KvorumCallError, beganAt: number) => void) | undefined;
 };
 
 export type Route = {
@@ -43,6 +48,8 @@ export type Route = {
   readonly endpoints: readonly string[];
   readonly pin: ClusterPin;
   readonly database?: string | undefined;
+  /** The URL did not respond, so its cluster and its database are assumed. */
+  readonly isStandIn?: true;
 };
 
 export type NoRoute = Extract<Discovery, { readonly kind: 'other' | 'silent' }>;
@@ -51,16 +58,20 @@ export async function findRoute(options: RouteOptions, clock: Clock): Promise<Ro
   const deadline = clock.monotonic() + options.timeoutMs;
   let round = 0;
   const attempt = async (backoffMs: number): Promise<Route | NoRoute> => {
+    const beganAt = clock.monotonic();
     let result: Route | NoRoute = { kind: 'silent', reason: 'there is no URL', isFinal: true };
     for (const url of options.urls) {
       const leftMs = Math.max(firstBackoffMs, deadline - clock.monotonic());
-      const connectMs = Math.min(connectMsFirst * 2 ** round, leftMs);
+      const connectMs = Math.min(connectMsFirst * 2 ** round, connectMsMax, leftMs);
       result = await new Router(url, options, clock).route(connectMs);
       if (result.kind !== 'silent') return result;
     }
-    if (result.isFinal || clock.monotonic() + backoffMs >= deadline) return result;
+    if (result.isFinal) return result;
+    const failure = notApplied('UNREACHABLE', result.reason, options.urls.at(-1)?.origin);
+    options.onSilence?.(failure, beganAt);
+    if (clock.monotonic() + backoffMs >= deadline) return result;
     round += 1;
-    throw notApplied('UNREACHABLE', result.reason);
+    throw failure;
   };
   return await retry(clock, { attempt, onFailure: (_, backoffMs) => backoffMs });
 }
@@ -143,11 +154,12 @@ class Router {
    * its HTTP port. The end of the path must then be a database, because a proxy's prefix looks like a missing one.
    */
   async #standIn(): Promise<Route | undefined> {
-    if (!this.#isMeant) return undefined;
+    if (!this.#isMeant || this.#options.mayStandIn === false) return undefined;
     const accepts = ({ httpPort }: Partial<Identity>): boolean =>
       this.#options.isDefault === true || httpPort === endpointOf(this.#url).port;
     const route = await this.#viaGrpc(new ClusterPin(this.#grpc, { accepts }));
-    return route && { ...route, database: /([^/]+)\/*$/.exec(this.#url.pathname)?.[1] };
+    const database = /([^/]+)\/*$/.exec(this.#url.pathname)?.[1];
+    return route && { ...route, database, isStandIn: true };
   }
 
   get #isMeant(): boolean {

@@ -1,6 +1,7 @@
 import { toObject } from '../../base/realms.ts';
 import { CoreClient } from '../core/client.ts';
 import { Connection } from '../core/connection.ts';
+import { isUnlimited, OutageWarning } from '../core/outage-warning.ts';
 import { TokenSource, type KvTokenFunction } from '../core/token-source.ts';
 import { Calls } from '../internal/calls.ts';
 import { isAbsent, report, type ShapeOf } from '../internal/arguments.ts';
@@ -54,6 +55,11 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   }
   const fetching = readFetchOptions(settings);
   const fields: [string, string][] = [];
+  // A page shows the state of its connection instead, as its live lists wait whenever the device is offline.
+  const warning =
+    isBrowser() && !isUnlimited(timeoutMs)
+      ? undefined
+      : new OutageWarning({ endpoints, timeoutMs }, clock);
   let tokens: TokenSource | undefined;
   if (typeof token === 'string') fields.push(['authorization', `Bearer ${token}`]);
   else
@@ -61,6 +67,7 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
       clock,
       timeoutMs,
       isolatesRequests,
+      warning,
       onOtherUser: (problem) => report(problem, settings),
     });
   if (database) fields.push(['kvorum-database', database]);
@@ -68,6 +75,7 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   const connection = new Connection(clock, ({ message }) => {
     if (isBrowser()) report(`cannot connect: ${message}`, {});
   });
+  connection.warning = warning;
   const client = new CoreClient(
     { endpoints, timeoutMs, monotonic },
     {

@@ -1,13 +1,12 @@
 /** Consumes a queue. Any node serves a consumer, which fails over to the next. */
-import type { Clock } from '../../../base/clock.ts';
 import { firstBackoffMs, retry } from '../attempt.ts';
 import { notApplied, type KvorumCallError } from '../errors.ts';
+import { ConsumerRoute, type ConsumerRouteDeps } from '../streams/consumer-route.ts';
 import { failureAt, mayResume } from '../streams/resumable-stream.ts';
 import { QueueHandlers } from './queue-handlers.ts';
 import type { ListenOptions } from './queue-handlers.ts';
 import type { TokenSource } from '../token-source.ts';
 import { isTokenRefusal, streamRefusedMsMax, TokenUse } from '../token-use.ts';
-import type { ClientChannel } from '../transport.ts';
 
 /** A stopping consumer abandons its unsettled messages after this long without a node. */
 const drainMsMax = 5000;
@@ -32,12 +31,9 @@ export function consumerTokens(tokens: TokenSource, stopping: AbortSignal): Next
   };
 }
 
-type ConsumerDeps = {
+type ConsumerDeps = ConsumerRouteDeps & {
   readonly nextToken?: NextToken | undefined;
-  readonly endpoints: readonly string[];
   readonly timeoutMs: number;
-  readonly clock: Clock;
-  readonly openChannel: (endpoint: string) => ClientChannel;
 };
 
 /**
@@ -50,22 +46,22 @@ export function listenToQueue(params: ListenOptions, deps: ConsumerDeps): Promis
 }
 
 export async function consume(handlers: QueueHandlers, deps: ConsumerDeps): Promise<void> {
-  const { endpoints, timeoutMs, clock, openChannel, nextToken } = deps;
-  const channels = endpoints.map((endpoint) => openChannel(endpoint));
+  const { timeoutMs, clock, nextToken } = deps;
+  const route = new ConsumerRoute(deps);
   let servedAt = clock.monotonic();
   let beganAt = servedAt;
   let wasServed = false;
-  let turn = 0;
   let token: string | undefined;
   let wasAccepted = false;
   const onServed = (): void => {
     servedAt = clock.monotonic();
     wasServed = true;
     wasAccepted = true;
+    route.onServed();
   };
   const attempt = async (): Promise<void> => {
-    const channel = channels[turn++ % channels.length];
-    if (channel === undefined || handlers.isDone()) return;
+    if (handlers.isDone()) return;
+    const channel = route.current();
     beganAt = clock.monotonic();
     wasServed = false;
     await handlers.listenAt(channel, { clock, timeoutMs, token, onServed });
@@ -74,8 +70,7 @@ export async function consume(handlers: QueueHandlers, deps: ConsumerDeps): Prom
   const renew = async ({ message, endpoint }: KvorumCallError): Promise<number> => {
     token = await nextToken?.({ message, endpoint, wasAccepted });
     wasAccepted = false;
-    // The node is healthy, and the next may not be.
-    turn -= 1;
+    // The route stays: the node is healthy, and the next may not be.
     return 0;
   };
   const onFailure = (failure: KvorumCallError, backoffMs: number): number | Promise<number> => {
@@ -85,6 +80,7 @@ export async function consume(handlers: QueueHandlers, deps: ConsumerDeps): Prom
     const isOver = handlers.isDone() || clock.monotonic() - servedAt >= unservedMsMax;
     if (!isOver && nextToken && isTokenRefusal(failure)) return renew(failure);
     if (isOver || !mayResume(failure)) throw failure;
+    route.moveOn(failure);
     return wasServed ? firstBackoffMs : backoffMs;
   };
   try {
@@ -94,7 +90,7 @@ export async function consume(handlers: QueueHandlers, deps: ConsumerDeps): Prom
     // A stopping consumer gives up quietly: its unsettled messages will be redelivered.
     if (!handlers.isDone() && !handlers.signal.aborted) throw error;
   } finally {
-    for (const channel of channels) channel.close();
+    route.close();
     await handlers.end();
   }
 }

@@ -120,6 +120,7 @@ export async function* resumableStream<Value>(
       continue;
     }
     connection?.onFailure(failure, Math.max(beganAt, servedAt));
+    connection?.warning?.onFailure(failure, { beganAt: Math.max(beganAt, servedAt), timeoutMs });
     const wasArriving = failoverCount === 0 && (channel.pace?.movedAt ?? -Infinity) > beganAt;
     if (servedAt <= beganAt && clock.monotonic() - beganAt > firstMs / 2) silentCount += 1;
     // The time spent detecting a silent node does not count, because the others have not been tried yet.

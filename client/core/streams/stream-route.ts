@@ -71,7 +71,10 @@ export class StreamRoute {
     nearest.refresh(true);
     if (!nearest.isFar(this.#chosen)) return false;
     const best = this.#best();
-    return nearest.fresh.includes(best) && !nearest.isFar(best);
+    // A URL is never ranked.
+    const isHealthy =
+      nearest.fresh.length > 0 ? nearest.fresh.includes(best) : !nearest.isAvoided(best);
+    return isHealthy && best !== this.#chosen && !nearest.isFar(best);
   }
 
   #best(): ClientChannel {

@@ -4,6 +4,9 @@
  *
  * In a cluster without regions or replicas, only eventual reads and streams are routed, and they stay with the client's
  * endpoint while it is healthy and about as near as any node.
+ *
+ * While no endpoint is healthy, the client is cut off: it probes every member, and a member that has responded stands in
+ * for the endpoints. So a member that cannot be reached from here delays no call.
  */
 import type { Clock } from '../../../base/clock.ts';
 import { defaultRegion } from '../../../base/region.ts';
@@ -17,7 +20,7 @@ import type { ClientChannel } from '../../core/transport.ts';
 /** Between probes of one node. In a large cluster, `perNode` bounds the rate of all probes together. */
 const intervalMs = { settling: 500, near: 2000, far: 10_000, perNode: 250 };
 /** How long a node that failed is avoided. It doubles while probes fail. An address may never work from here. */
-const avoidMs = { first: 1000, max: 5000, unknownMax: 30_000 };
+const avoidMs = { first: 1000, cutOffMax: 2000, max: 5000, unknownMax: 30_000 };
 const sweepMs = 250;
 /** A probe that ends this long after the last call starts no others. */
 const idleMs = 1000;
@@ -40,6 +43,10 @@ type KnownNode = {
   probedAt: number;
   probeAt: number;
   isProbing: boolean;
+  /** Whether the node has responded to any probe. */
+  hasResponded: boolean;
+  /** The node is silent, or has lost its leader or its state. A node that is busy or relays is not down. */
+  isDown: boolean;
 };
 
 type NearestNodesDeps = {
@@ -61,7 +68,15 @@ export class NearestNodes {
   /** The group that last served the database, and the index of its membership. */
   #group = 0;
   #membershipIndex = 0;
-  #hasRegionsOrReplicas = false;
+  #isSpread = false;
+  /** A gRPC endpoint has responded. A client that has only URLs dials the members only while it is cut off. */
+  #hasGrpc = false;
+  #isCutOff = false;
+  /** Until `open`, only the endpoint in use is probed. */
+  #isOpen = false;
+  #onProbed: (() => void) | undefined;
+  /** Called when `members` may have changed. */
+  readonly onMembers = new Set<() => void>();
   /** Until then only the current endpoint is probed, to learn of regions and replicas. */
   #measuresAll = false;
   #sweepAt = -Infinity;
@@ -76,7 +91,25 @@ export class NearestNodes {
     // Random enough across clients, so that their first reads and watches are spread too.
     this.#turn = Math.floor((deps.clock.monotonic() % 1) * 1000);
     this.#calledAt = deps.clock.monotonic();
-    this.#sweep();
+  }
+
+  /**
+   * Call this after the client's first call. Resolves once the endpoint has been asked for the members, because it may
+   * fail at any moment. That probe has usually travelled with the call.
+   */
+  async open(): Promise<void> {
+    this.#isOpen = true;
+    const node = this.#nodes.get(this.#deps.current().endpoint);
+    if (node === undefined || node.hasResponded || this.#isClosed) return;
+    await new Promise<void>((resolve) => {
+      this.#onProbed = resolve;
+      if (!node.isProbing) void this.#measure(node);
+    });
+  }
+
+  /** The addresses of the members that are not endpoints. */
+  get members(): readonly string[] {
+    return [...this.#nodes].flatMap(([address, { isEndpoint }]) => (isEndpoint ? [] : address));
   }
 
   /** The nodes that are healthy and in touch with the leader, nearest first. */
@@ -87,13 +120,14 @@ export class NearestNodes {
   /** The node that should forward a call if the leader cannot be reached. Undefined: the current endpoint. */
   get forwarder(): ClientChannel | undefined {
     const { eventual, fresh } = this.#ranking;
+    if (this.#isCutOff) return eventual.find(({ isConnected }) => isConnected !== false);
     return this.#hasRegionsOrReplicas && fresh.length > 0 ? eventual[0] : undefined;
   }
 
   /** Starts the probes that are due. Call it before choosing a node. */
   refresh(isEventual: boolean): void {
-    const isFirstEventual = isEventual && !this.#measuresAll;
-    this.#measuresAll ||= isEventual;
+    const isFirstEventual = isEventual && this.#isOpen && !this.#measuresAll;
+    this.#measuresAll ||= isFirstEventual;
     this.#calledAt = this.#deps.clock.monotonic();
     if (isFirstEventual || this.#calledAt >= this.#sweepAt) this.#sweep();
   }
@@ -111,8 +145,14 @@ export class NearestNodes {
     return this.pick(consistency);
   }
 
+  /** True if a stream should leave this node for a better one, such as an endpoint that is back. */
   isFar(channel: ClientChannel): boolean {
-    return this.#ranking.far.has(channel);
+    const { far, near } = this.#ranking;
+    if (far.has(channel)) return true;
+    if (this.#hasRegionsOrReplicas || this.#isCutOff) return false;
+    const current = this.#deps.current();
+    const isBack = this.#hasGrpc ? near.has(current) : !this.isAvoided(current);
+    return isBack && !this.#deps.endpoints.includes(channel);
   }
 
   isAvoided({ endpoint }: ClientChannel): boolean {
@@ -130,18 +170,19 @@ export class NearestNodes {
   }
 
   /** Call this when a node has failed a call. It gets no reads until it responds to a later probe. */
-  avoid({ endpoint }: ClientChannel): void {
+  avoid({ endpoint }: ClientChannel, isDown = false): void {
     const node = this.#nodes.get(endpoint);
-    if (node === undefined || node.avoidMs > 0) return;
-    this.#backOff(node);
+    if (node === undefined || (node.avoidMs > 0 && (node.isDown || !isDown))) return;
+    node.isDown ||= isDown;
+    if (node.avoidMs === 0) this.#backOff(node);
     this.#rank();
     this.recheck();
   }
 
   /** Call this with the staleness of each eventual read, which shows a lag or a move sooner than its next probe. */
   noteStaleness(channel: ClientChannel, stalenessMs = Infinity): void {
-    const isUnfit = stalenessMs > freshMsMax || channel.nodeState?.isRelaying === true;
-    if (isUnfit && this.fresh.includes(channel)) this.avoid(channel);
+    const isAstray = stalenessMs > freshMsMax || channel.nodeState?.isRelaying === true;
+    if (isAstray && this.fresh.includes(channel)) this.avoid(channel);
   }
 
   /** Probes the nodes early, because what made one fail may have hit others. */
@@ -152,7 +193,12 @@ export class NearestNodes {
 
   close(): void {
     this.#isClosed = true;
+    this.#onProbed?.();
     for (const { channel, isEndpoint } of this.#nodes.values()) if (!isEndpoint) channel.close();
+  }
+
+  get #hasRegionsOrReplicas(): boolean {
+    return this.#isSpread && this.#hasGrpc;
   }
 
   #isEndpointGood(): boolean {
@@ -168,15 +214,19 @@ export class NearestNodes {
     const current = this.#deps.current();
     this.#sweepAt = now + sweepMs;
     const due = [...this.#nodes.values()].filter(
-      ({ channel, isProbing, probeAt }) =>
-        !isProbing &&
-        probeAt <= now &&
-        (channel === current || (this.#measuresAll && !isWebEndpoint(channel.endpoint))),
+      (node) =>
+        !node.isProbing && node.probeAt <= now && (node.channel === current || this.#isUsed(node)),
     );
     const oldestFirst = due.toSorted((a, b) => a.probeAt - b.probeAt);
     for (const node of oldestFirst.slice(0, probesAtOnceMax - this.#probeCount)) {
       void this.#measure(node);
     }
+  }
+
+  /** Whether a node is worth measuring, even if it is not the endpoint in use. */
+  #isUsed({ channel, isEndpoint }: KnownNode): boolean {
+    if (this.#isCutOff) return true;
+    return this.#measuresAll && (isEndpoint ? !isWebEndpoint(channel.endpoint) : this.#hasGrpc);
   }
 
   async #measure(node: KnownNode): Promise<void> {
@@ -188,6 +238,7 @@ export class NearestNodes {
       result = await probe(node.channel, this.#membershipIndex, clock);
       if (this.#isClosed || this.#nodes.get(node.channel.endpoint) !== node) break;
       this.#record(node, result);
+      if (node.isEndpoint) this.#onProbed?.();
     } while (result.kind === 'report' && node.roundTripsMs.length < samples.first);
     node.isProbing = false;
     this.#probeCount -= 1;
@@ -200,41 +251,50 @@ export class NearestNodes {
       const { report, sentAt, roundTripMs } = result;
       this.#deps.seen.rewindIfLost(report, sentAt);
       node.roundTripsMs = [roundTripMs, ...node.roundTripsMs].slice(0, samples.max);
-      // A URL is slower than gRPC, and may lead to another node each time. Its client dials no other address.
-      if (!isWebEndpoint(node.channel.endpoint)) this.#learn(node, report);
+      const isUrl = isWebEndpoint(node.channel.endpoint);
+      this.#hasGrpc ||= node.isEndpoint && !isUrl;
+      // A URL is slower than gRPC, and may lead to another node each time, so it is not ranked.
+      if (!isUrl) node.report = report;
+      this.#learn(node, report);
     }
     if (result.kind === 'failed') this.#onUnreachable(node);
     else node.avoidMs = 0;
     if (result.kind === 'unsupported') node.report = undefined;
+    node.hasResponded ||= result.kind !== 'failed';
+    node.isDown = result.kind === 'report' ? isUnfit(result.report) : result.kind === 'failed';
     this.#rank();
     if (result.kind !== 'failed') node.probeAt = node.probedAt + this.#intervalOf(node);
   }
 
-  #intervalOf({ channel, report, roundTripsMs }: KnownNode): number {
+  #intervalOf({ channel, isEndpoint, report, roundTripsMs }: KnownNode): number {
     // A process that has just started is busy, which spoils its first samples.
     if (report !== undefined && roundTripsMs.length < samples.max) return intervalMs.settling;
     // If a node only seems far, or is catching up, it should get its reads back soon.
     const isWanted = this.#hasRegionsOrReplicas
       ? !this.isFar(channel) || report?.region === this.#home
       : channel === this.#deps.current() && !this.#isEndpointGood();
-    const ms = isWanted ? intervalMs.near : intervalMs.far;
+    const isNeeded = this.#isCutOff && (isEndpoint || this.fresh.length === 0);
+    const ms = isWanted || isNeeded ? intervalMs.near : intervalMs.far;
     return Math.max(ms, intervalMs.perNode * this.#nodes.size);
   }
 
   #onUnreachable(node: KnownNode): void {
     this.#backOff(node);
-    // Between its attempts, a call may still need the slow dial of the current endpoint.
-    if (node.channel !== this.#deps.current()) node.channel.abandonDial?.();
+    // Between its attempts, a call may still need the slow dial of an endpoint.
+    const isAwaited =
+      node.channel === this.#deps.current() ||
+      (node.isEndpoint && (this.#isCutOff || !this.#measuresAll));
+    if (!isAwaited) node.channel.abandonDial?.();
   }
 
   #backOff(node: KnownNode): void {
-    const msMax = node.report === undefined ? avoidMs.unknownMax : avoidMs.max;
+    const usualMsMax = node.report === undefined ? avoidMs.unknownMax : avoidMs.max;
+    const msMax = this.#isCutOff ? avoidMs.cutOffMax : usualMsMax;
     node.avoidMs = Math.min(Math.max(avoidMs.first, 2 * node.avoidMs), msMax);
     node.probeAt = this.#deps.clock.monotonic() + node.avoidMs;
   }
 
   #learn(node: KnownNode, report: NodeReport): void {
-    node.report = report;
     const { members, membershipIndex, isLeader, group, ownerAddresses } = report;
     if (ownerAddresses.length > 0) {
       this.#addOwners(this.#locate(ownerAddresses, node));
@@ -250,19 +310,26 @@ export class NearestNodes {
       membershipIndex > this.#membershipIndex || (isLeader && report.stalenessMs <= freshMsMax);
     if (members.length === 0 || !isCurrent) return;
     this.#membershipIndex = membershipIndex;
-    this.#hasRegionsOrReplicas = members.some(
+    this.#isSpread = members.some(
       ({ region, isReplica }) => region !== defaultRegion || isReplica === true,
     );
-    this.#measuresAll ||= this.#hasRegionsOrReplicas;
+    this.#measuresAll ||= this.#isSpread;
     const addresses = members.map(({ address }) => address ?? '');
     this.#keepOnly(this.#locate(addresses, node));
   }
 
   #locate(addresses: readonly string[], { channel }: KnownNode): readonly string[] {
     const endpoints = this.#deps.endpoints.map(({ endpoint }) => endpoint);
-    return addresses
-      .slice(0, membersMax)
-      .map((address) => locateMember(address, { namedBy: channel.endpoint, endpoints }));
+    // A URL does not show whether the gRPC listeners use TLS, but another endpoint may.
+    const secure = isWebEndpoint(channel.endpoint) ? endpoints.find(usesTls) : undefined;
+    const namedBy = secure ?? channel.endpoint;
+    return (
+      addresses
+        .slice(0, membersMax)
+        .map((address) => locateMember(address, { namedBy, endpoints }))
+        // Only a gRPC listener reports its cluster before it gets the token.
+        .filter((endpoint) => !isWebEndpoint(endpoint) || endpoints.includes(endpoint))
+    );
   }
 
   #addOwners(addresses: readonly string[]): void {
@@ -273,6 +340,7 @@ export class NearestNodes {
       if (known === undefined) this.#add(this.#deps.openChannel(address), false);
       else if (known.report?.isServing === false) probeEarly(known);
     }
+    for (const notify of this.onMembers) notify();
   }
 
   #keepOnly(addresses: readonly string[]): void {
@@ -287,6 +355,7 @@ export class NearestNodes {
     for (const address of addresses) {
       if (!this.#nodes.has(address)) this.#add(this.#deps.openChannel(address), false);
     }
+    for (const notify of this.onMembers) notify();
   }
 
   #add(channel: ClientChannel, isEndpoint: boolean): void {
@@ -300,11 +369,14 @@ export class NearestNodes {
       probedAt: now,
       probeAt: now,
       isProbing: false,
+      hasResponded: false,
+      isDown: false,
     });
   }
 
   #rank(): void {
-    const nodes = [...this.#nodes.values()];
+    this.#noteCutOff();
+    const nodes = [...this.#nodes.values()].filter((node) => node.isEndpoint || this.#isUsed(node));
     this.#home = nodes.find(({ isEndpoint, report }) => isEndpoint && report)?.report?.region;
     const measured = nodes.flatMap(({ channel, report, roundTripsMs, avoidMs: avoided }) =>
       report === undefined || avoided > 0
@@ -313,6 +385,27 @@ export class NearestNodes {
     );
     this.#ranking = rankNodes(measured, { home: this.#home, seenIndex: this.#deps.seen.index });
   }
+
+  #noteCutOff(): void {
+    const nodes = [...this.#nodes.values()];
+    const wasCutOff = this.#isCutOff;
+    this.#isCutOff =
+      nodes.some(({ isEndpoint }) => !isEndpoint) &&
+      nodes.every(({ isEndpoint, isDown }) => !isEndpoint || isDown);
+    if (wasCutOff || !this.#isCutOff) return;
+    // What is known of the members may be old, and the next call should find one even if this one has given up.
+    const now = (this.#calledAt = this.#deps.clock.monotonic());
+    for (const node of nodes)
+      node.probeAt = Math.min(node.probeAt, node.isEndpoint ? now + avoidMs.first : now);
+  }
+}
+
+function isUnfit({ ownerAddresses, isServing, stalenessMs }: NodeReport): boolean {
+  return ownerAddresses.length === 0 && (!isServing || stalenessMs > freshMsMax);
+}
+
+function usesTls(endpoint: string): boolean {
+  return endpoint.startsWith('https://');
 }
 
 function probeEarly(node: KnownNode): void {

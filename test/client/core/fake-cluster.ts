@@ -48,8 +48,11 @@ type Call = { readonly node: string; readonly method: string; readonly atLeast?:
 export class FakeCluster {
   readonly clock = new ManualClock();
   readonly nodes = new Map<string, FakeNode>();
+  /** Other addresses of nodes, such as URLs. */
+  readonly aliases = new Map<string, string>();
   readonly calls: Call[] = [];
   readonly channels: FakeChannel[] = [];
+  readonly dialed = new Set<string>();
   leader: string | undefined;
   /** The group that owns the database. `leader` is its leader. */
   owner = 0;
@@ -87,7 +90,7 @@ export class FakeCluster {
     };
     const options = { endpoints, timeoutMs: 10_000, monotonic };
     const client = new KvorumClient(options, { clock: this.clock, openChannel });
-    client.useNearestNodes();
+    void client.useMembers();
     return client;
   }
 
@@ -133,7 +136,8 @@ class FakeChannel implements ClientChannel {
 
   get #node(): FakeNode {
     const gone = Object.assign(new FakeNode(), { state: 'down' });
-    return this.#cluster.nodes.get(this.endpoint) ?? gone;
+    const { nodes, aliases } = this.#cluster;
+    return nodes.get(aliases.get(this.endpoint) ?? this.endpoint) ?? gone;
   }
 
   get isConnected(): boolean {
@@ -142,6 +146,7 @@ class FakeChannel implements ClientChannel {
 
   async connect(): Promise<boolean> {
     this.#hasConnected = true;
+    this.#cluster.dialed.add(this.endpoint);
     return await Promise.resolve(this.isConnected);
   }
 

@@ -238,7 +238,7 @@ test('a client with one reachable address stays there, and seldom dials the othe
   expect(cluster.channels.filter(({ endpoint }) => endpoint === 'asia1').length).toBeLessThan(10);
 });
 
-test('a client of a URL dials no other address', async () => {
+test('a client of a URL dials no other address while the URL responds', async () => {
   const url = 'https://kv.example/v2';
   const cluster = world();
   cluster.add(url, { region: 'us', roundTripMs: 190 });
@@ -246,5 +246,5 @@ test('a client of a URL dials no other address', async () => {
   cluster.leader = undefined;
   const client = await cluster.openMeasured(url);
   await readFor(cluster, client, 12);
-  expect(cluster.channels.map(({ endpoint }) => endpoint)).toEqual([url]);
+  expect([...cluster.dialed]).toEqual([url]);
 });
