@@ -28,6 +28,8 @@ for (const { name, esm, esmTypes, cjs, cjsTypes } of entryPoints) {
       logOverride: { 'empty-import-meta': 'error' },
       // The web client is minified, and restores its names itself.
       ...(isWeb ? { minifyWhitespace: true, lineLimit: 500 } : { keepNames: true }),
+      // Each other entry point of kvorum-web has its own copy of the code that they share.
+      ...(!isWeb && cjs.includes('web/') && { minify: true, lineLimit: 500 }),
     });
   }
   const reexport = (what) =>
