@@ -24,6 +24,7 @@ import {
   decodeDelivery,
   decodeQueueKey,
   encodeDelivery,
+  isUnderRepair,
   Miss,
   queueNameOf,
   ViewEndedError,
@@ -447,9 +448,19 @@ export class QueueHub {
     const earlier = this.#coldHandOuts.get(consumer.id);
     earlier?.push([event, from]);
     if (earlier !== undefined) return;
-    const found = this.#deps.gateway.state.attempt(() =>
-      event.deliveries.map((bytes) => this.#find(consumer, bytes)),
-    );
+    let found: Miss | (Delivery | undefined)[];
+    try {
+      found = this.#deps.gateway.state.attempt(() =>
+        event.deliveries.map((bytes) => this.#find(consumer, bytes)),
+      );
+    } catch (error) {
+      if (!isUnderRepair(error)) throw error;
+      // A repair that fails stops the node.
+      void error.repair.then((isRepaired) => {
+        if (isRepaired && this.#link === from) this.#acceptWhenCached(event, from);
+      });
+      return;
+    }
     if (!(found instanceof Miss)) {
       this.#accept(consumer, event, found);
       return;

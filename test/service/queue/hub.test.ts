@@ -9,6 +9,7 @@ import { ChangeJournal } from '../../../storage/kv/catalog/change-journal.ts';
 import { queueKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { atomic } from '../../support/storage/kv-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { DamagedRecordError } from '../../../storage/errors.ts';
 
 type Link = {
   readonly handlers: DispatchHandlers;
@@ -44,6 +45,7 @@ let applied: number;
 let arrive: (upTo: number) => void;
 let hub: QueueHub;
 let catalog: ChangeJournal;
+let holds: () => boolean;
 
 beforeEach(() => {
   clock = new ManualClock();
@@ -51,6 +53,7 @@ beforeEach(() => {
   leadership = { role: 'follower', term: asTerm(1), leader: asNodeId('00000000000000a2') };
   changes = new QueueChanges();
   applied = 100;
+  holds = () => true;
   catalog = Object.assign(new ChangeJournal(), {
     slots: { ownerOf: (slot) => (slot === 7 ? 3 : slot) },
   });
@@ -89,7 +92,7 @@ beforeEach(() => {
         }),
     },
     changes,
-    holds: () => true,
+    holds: () => holds(),
     dispatcher: {
       open: () => undefined,
       check: () => undefined,
@@ -305,4 +308,17 @@ test("a change of a replaced database wakes the consumers of that database's slo
   expect([...hub.databases]).toEqual([3]);
   hub.end(consumer, false);
   expect([...hub.databases]).toEqual([]);
+});
+
+test('a message whose record is damaged reaches its consumer after the repair', async () => {
+  const consumer = hub.begin(options);
+  const repair = Promise.resolve(true);
+  holds = () => {
+    holds = () => true;
+    throw new DamagedRecordError('q', repair);
+  };
+  handOut(consumer.id, deliveries.slice(0, 1));
+  expect(consumer.next()).toBeUndefined();
+  await repair;
+  expect(consumer.next()?.key).toBe(keys[0]);
 });
