@@ -112,6 +112,7 @@ export class Subscribers {
       topic: '',
       inFlightMax: 3,
       leaseMs: 2000,
+      consumerId: 'the only consumer',
       signal: new AbortController().signal,
       handle: async ({ payload }, delivery) => {
         const id = String(deserializeOrThrow(payload));
