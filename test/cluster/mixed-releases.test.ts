@@ -8,12 +8,14 @@ import { latestClusterVersion } from '../../api/model/index.ts';
 import { SystemClock } from '../../base/system.ts';
 import { ClusterClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
+import { openKv as openWebKv } from '../../client/web.ts';
 import { runProgram } from '../../cmd/program.ts';
 import { declareCommands, descendantsOf, nameOf } from '../cmd/command-tree.ts';
 import { FakeIo } from '../cmd/fake-io.ts';
 import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
+import { verifyChat } from '../support/cluster/released-order.ts';
 
 const groups = ['g1', 'g2'];
 const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
@@ -263,6 +265,8 @@ test('the scripts have every administrative command', () => {
 });
 
 test.for([
+  { release: '0.5.0', older: 'g1', versions: { g1: 5, g2: 5 } },
+  { release: '0.5.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 5 } },
   { release: '0.4.0', older: 'g1', versions: { g1: 4, g2: 4 } },
   { release: '0.4.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 4 } },
   { release: '0.3.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 3 } },
@@ -293,6 +297,17 @@ test.for([
     await using counter = await connect();
     expect(await reporter.transaction(countTwice, { readOnly: true })).toEqual([3, 3]);
     expect(await counter.transaction((tx) => countTwice(tx.delete(['absent'])))).toEqual([3, 3]);
+  }
+
+  // Commits that would travel together must reach the older group one by one, also through a newer node.
+  for (const entry of groups) {
+    for (const token of Object.values(tokens)) {
+      const options = { endpoints: [cluster.node(entry).httpUrl], token, timeoutMs: 30_000 };
+      await using web = await openWebKv(options);
+      await verifyChat(web);
+      await using kv = await openKv({ ...options, endpoints: [cluster.node(entry).endpoint] });
+      await verifyChat(kv);
+    }
   }
 
   const requests = [

@@ -23,6 +23,7 @@ import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { findOtherNode } from '../support/runtimes.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { verifyBounds } from '../support/cluster/released-limiter.ts';
+import { verifyOrder } from '../support/cluster/released-order.ts';
 import { adminToken, ReleasedData } from '../support/cluster/released-data.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
@@ -41,6 +42,7 @@ const releases = [
   { version: '0.2.0', supported: 2, refusal: /this build of Kvorum supports at most 2/ },
   { version: '0.3.0', supported: 3, refusal: /this build of Kvorum supports at most 3/ },
   { version: '0.4.0', supported: 4, refusal: /this build of Kvorum supports at most 4/ },
+  { version: '0.5.0', supported: 5, refusal: /this build of Kvorum supports at most 5/ },
 ] as const;
 
 // A build blocks the process, so none may run beside a test.
@@ -176,16 +178,41 @@ function startLoad(kvs: readonly Kv[]) {
   return { stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
 
-test('an embedded database of 0.4.0 takes bounds in its first write', async ({
-  onTestFinished,
-}) => {
+test.for(['0.4.0', '0.5.0'] as const)(
+  'an embedded database of %s takes bounds in its first write',
+  async (version, { onTestFinished }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'kvorum-upgrade-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const old = await (await loadReleasedBuild(version)).client.openKv(directory);
+    await old.increment(['seats']);
+    await old[Symbol.asyncDispose]();
+    await using kv = await openKv(directory);
+    expect(await kv.increment(['seats'], 1, { max: 1 })).toBeNull();
+  },
+);
+
+// The release's code stored a backup of its node again, in small sections and pieces. The files are never regenerated.
+test('a backup of 0.5.0 in pieces is restored', async ({ onTestFinished }) => {
   const directory = mkdtempSync(join(tmpdir(), 'kvorum-upgrade-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const old = await (await loadReleasedBuild('0.4.0')).client.openKv(directory);
-  await old.increment(['seats']);
-  await old[Symbol.asyncDispose]();
+  const index = join(import.meta.dirname, '../storage/backup/golden/release-0.5.0.kvbackup');
+  const command = new TestProcess(['backup', 'restore', index, '--data', directory]);
+  expect({ ...(await command.exited), output: command.output }).toMatchObject({ code: 0 });
   await using kv = await openKv(directory);
-  expect(await kv.increment(['seats'], 1, { max: 1 })).toBeNull();
+  const keys = [['title', 'work', 'tea'], ['seats'], ['large']];
+  expect((await kv.getMany(keys)).map(({ value }) => value)).toEqual([
+    { title: 'tea', done: true },
+    3,
+    'large '.repeat(500),
+  ]);
+  expect(await kv.count({ prefix: ['open'] })).toBe(1);
+  expect(String(Buffer.from((await kv.getBlob(['blob'])).value ?? []))).toBe('a blob');
+  expect(await kv.schedules()).toMatchObject([{ name: 'report' }]);
+  await using queue = kv.queue({ topic: 'ordered' });
+  for (const value of [1, 2]) {
+    const message = await queue.receive();
+    expect([message.value, await message.accept()]).toEqual([value, true]);
+  }
 });
 
 // They mostly wait for timers, so they run side by side.
@@ -218,7 +245,11 @@ test.concurrent.for(releases)(
     await using kv = await data.open();
     await using newKv = await openKv({ endpoints, token: adminToken, timeoutMs: 30_000 });
     await using load = startLoad([kv, newKv]);
-    await verifyBounds(release, n1, supported);
+    const verifyClients = async (node: TestNode, clusterVersion: number): Promise<void> => {
+      await verifyBounds(release, node, clusterVersion);
+      await verifyOrder(release, node, clusterVersion);
+    };
+    await verifyClients(n1, supported);
 
     // A snapshot from the release to the new build.
     await operator.lead(n1);
@@ -226,7 +257,7 @@ test.concurrent.for(releases)(
     await data.verify(n3.endpoint);
     await operator.restart(n2, current);
     await operator.expectSameState(supported);
-    await verifyBounds(release, n2, supported);
+    await verifyClients(n2, supported);
 
     // Under a new leader, a node goes back: on the state that the new build wrote, and then with a snapshot from the new build.
     await operator.lead(n2);
@@ -236,7 +267,7 @@ test.concurrent.for(releases)(
     await data.verify(n3.endpoint);
     await operator.restart(n3, current);
     await operator.expectSameState(supported);
-    for (const node of [n1, n2]) await verifyBounds(release, node, supported);
+    for (const node of [n1, n2]) await verifyClients(node, supported);
 
     // The last node is upgraded while it leads.
     await operator.lead(n1);
@@ -252,7 +283,7 @@ test.concurrent.for(releases)(
         stepMs,
       );
     await operator.expectSameState(latestClusterVersion);
-    await verifyBounds(release, n1, latestClusterVersion);
+    await verifyClients(n1, latestClusterVersion);
 
     // Now the release refuses a data directory, and leaves it usable.
     await operator.stop(n3);

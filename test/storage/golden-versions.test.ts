@@ -1,6 +1,6 @@
 /**
  * golden/cluster-version-N.json has commands with their results, and the records that they leave. Release 0.4.0 wrote the
- * file of version 4. The files are never regenerated.
+ * file of version 4, and release 0.5.0 wrote `5-release`. The files are never regenerated.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import { storeOf } from '../support/storage/every-record.ts';
 
 const bytesOf = (text) => Buffer.from(text, 'base64');
 
-test.each(['4', '5', '5-results'])(
+test.each(['4', '5', '5-results', '5-release'])(
   'a log of cluster version %s gives the same results and records, and repeats get the stored results',
   async (version) => {
     const path = join(import.meta.dirname, `golden/cluster-version-${version}.json`);

@@ -1,5 +1,5 @@
 /**
- * Follows docs/operations/upgrade.md over real SSH (machines.ts), on hosts that the `init` and the script of 0.4.0
+ * Follows docs/operations/upgrade.md over real SSH (machines.ts), on hosts that the `init` and the script of 0.5.0
  * installed. The tests depend on each other and run in order.
  */
 // Runs early: it takes minutes, and other files run alongside.
@@ -50,7 +50,7 @@ let release = '';
 let oldRelease = '';
 
 beforeAll(async () => {
-  const script = join((await loadReleasedBuild('0.4.0')).program, '../../../scripts/archive.mjs');
+  const script = join((await loadReleasedBuild('0.5.0')).program, '../../../scripts/archive.mjs');
   // A long election timeout keeps the leader where the test has put it.
   machines = new Machines(hosts, { NO_COLOR: '1', KVORUM_ELECTION_TIMEOUT: '3s' });
   await machines.start();

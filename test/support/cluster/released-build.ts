@@ -12,12 +12,14 @@ const commits = {
   '0.2.0': '2da3e29e525ad0b8103a3ec3fa243e99cbc490e3',
   '0.3.0': 'cff0040e891fca9a9bac6106107d5f52157f92c6',
   '0.4.0': '7a9aa394fbb3e4c01df2f0c77eb3f6a900aea02b',
+  '0.5.0': 'b492134aac263b7ec895de445a9502e85451028d',
 };
 const root = join(buildRoot, '..');
 const cache = join(homedir(), '.cache', 'kvorum-tests');
 
 /** The types are today's, which stay compatible with the release. */
 export type ReleasedBuild = {
+  readonly version: keyof typeof commits;
   readonly program: string;
   readonly client: typeof Client;
   readonly rpc: typeof Rpc;
@@ -30,6 +32,7 @@ export async function loadReleasedBuild(version: keyof typeof commits): Promise<
   const folder = join(cache, 'node_modules', commit);
   if (!existsSync(folder)) build(commit, folder);
   return {
+    version,
     program: join(folder, 'dist/cmd/kvorum.js'),
     client: (await import(join(folder, 'dist/client/index.js'))) as typeof Client,
     rpc: (await import(join(folder, 'dist/rpc/client/index.js'))) as typeof Rpc,

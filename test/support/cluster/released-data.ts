@@ -26,6 +26,7 @@ const timeoutMs = 30_000;
 const hourMs = 3_600_000;
 const quota = { bytes: 2 ** 30, writesPerSecond: 10_000 };
 const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
+const issuer = 'https://id.example/';
 const prefix = ['data'];
 const blob = Uint8Array.from({ length: 700_000 }, (_, at) => at % 251);
 const none = new Uint8Array();
@@ -68,6 +69,7 @@ export class ReleasedData {
     await this.#fillQueues(kv);
     if ('createIndex' in shop) await this.#fillVersion3(shop);
     if ('watchList' in shop) await this.#fillVersion4(shop);
+    if (this.#release.version >= '0.5.0') await this.#fillVersion5(shop);
     const [first = ''] = this.#endpoints;
     const opened = await this.#call(
       first,
@@ -94,6 +96,7 @@ export class ReleasedData {
     await full.set(['verified'], true);
     if ('createIndex' in full) await this.#verifyVersion3(full, endpoint);
     if ('watchList' in full) await this.#verifyVersion4(full, endpoint);
+    if (this.#release.version >= '0.5.0') await this.#verifyVersion5(full, endpoint);
     await using readOnly = await this.open({ endpoints: [endpoint], token: 'the-read-only-token' });
     expect((await readOnly.get(['verified'])).value).toBe(true);
     await expect(readOnly.set(['verified'], false)).rejects.toMatchObject({
@@ -262,6 +265,39 @@ export class ReleasedData {
     await shop.set(['tasks', 1, 'step'], { title: 'draft', done: false });
     expect(await shop.count({ prefix: ['open'] })).toBe(1);
     expect(await this.#withSigningKeys([endpoint], (keys) => keys.list())).toHaveLength(1);
+  }
+
+  /** What release 0.5.0 added. */
+  async #fillVersion5(shop: Kv): Promise<void> {
+    await shop.createIndex('title', {
+      on: ['cards'],
+      leadingParts: 1,
+      fields: ['.'],
+      unique: true,
+    });
+    for (const board of ['home', 'work']) await shop.set(['cards', board, 1], 'tea');
+    await shop.increment([...prefix, 'seats'], 2, { max: 2 });
+    // At once, so that one entry repeats the key.
+    await Promise.all(
+      [1, 2, 3].map((value) => shop.set([...prefix, 'repeated'], value, { expireIn: hourMs })),
+    );
+    const read = [encodeKey(['users', '$sub'])];
+    await this.#withSigningKeys(this.#endpoints, (keys) =>
+      keys.setIssuer({ name: issuer, audiences: ['shop'], keys: publicKey, read }),
+    );
+  }
+
+  async #verifyVersion5(shop: Kv, endpoint: string): Promise<void> {
+    expect((await shop.get(['title', 'work', 'tea'])).value).toBe('tea');
+    await expect(shop.set(['cards', 'home', 2], 'tea')).rejects.toThrow('title');
+    expect(await shop.increment([...prefix, 'seats'], 1, { max: 2 })).toBeNull();
+    const count = await shop.transaction((tx) =>
+      tx.delete(['absent']).count({ prefix: ['cards'] }),
+    );
+    expect(count).toBe(2);
+    expect(await this.#withSigningKeys([endpoint], (keys) => keys.listIssuers())).toMatchObject([
+      { name: issuer },
+    ]);
   }
 
   async #withSigningKeys<T>(
