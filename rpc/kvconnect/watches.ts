@@ -56,9 +56,9 @@ export async function serveWatch(
     encoder: { encode: ({ entries }: WatchedState) => encodeWatchFrame(keys, entries) },
     encodeKeepAlive: () => keepAliveFrame,
   };
-  let onDraining: (() => void) | undefined;
+  let endStates: (() => void) | undefined;
   const states = pullMessages((sink) => {
-    onDraining = () => sink.end();
+    endStates = () => sink.end();
     return new LongLivedStream({ gateway, clock }, options, { sink });
   }, signal);
   const first = states.next();
@@ -71,6 +71,8 @@ export async function serveWatch(
   };
   signal.addEventListener('abort', end);
   if (signal.aborted) end();
+  // The wait for the barrier is short anyway, and each end doubles the pause before `@deno/kv` reconnects.
+  const onDraining = (): void => void first.then(endStates, endStates);
   const chunks = frames(first, states, { gateway, clock }, isRelayed);
   return { status: 200, contentType, body: releasing(chunks, end), onDraining };
 }

@@ -153,6 +153,19 @@ describe('a new watch', () => {
     expect([ended.isEnded, watches.open]).toEqual([true, 0]);
   });
 
+  test('on a draining connection ends cleanly after its first state', async () => {
+    catchUpIn(3000);
+    watches.push(entry('1'));
+    const started = start(watchOf(a));
+    await clock.advance(1000);
+    const { response, chunks, ended, drain } = await started;
+    void drain();
+    response.onDraining?.();
+    await clock.advance(2000);
+    expect(chunks.map(frame)).toMatchObject(['alive', { status: 1 }]);
+    expect([ended.isEnded, watches.open]).toEqual([true, 0]);
+  });
+
   test('gets its headers after a second, so that the client can cancel it', async () => {
     catchUpIn(3000);
     const client = new AbortController();
