@@ -106,7 +106,7 @@ describe.each(['gRPC', 'a URL'])('a worker whose connection over %s breaks', (ro
   });
 });
 
-test.each(['this build', '0.4.0'])(
+test.each(['this build', '0.4.0', '0.5.0'])(
   'a listener of %s that stops gives back the messages that no handler has',
   async (version) => {
     const client =
