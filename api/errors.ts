@@ -132,6 +132,8 @@ export class OverloadedError extends defineError('OverloadedError', 'OVERLOADED'
 
 export class QuotaExceededError extends defineError('QuotaExceededError', 'QUOTA_EXCEEDED') {}
 
+export class OutOfOrderError extends defineError('OutOfOrderError', 'OUT_OF_ORDER') {}
+
 export class RateLimitedError extends defineError('RateLimitedError', 'RATE_LIMITED') {}
 
 /** The message of the `OverloadedError` that replaces a dropped response. */

@@ -95,6 +95,8 @@ export const pipelineMessageBytesMax = requestBytesMax + 64;
 
 /** Watches, live lists and change feeds in one `Web.Multiplex` request. */
 export const multiplexedCallsMax = 500;
+/** The earlier commits that one commit may name (A-20). */
+export const predecessorsMax = 100;
 
 /** Pending requests across all pipelined streams of a node. */
 export const pipelinedOnNodeMax = 20_000;
@@ -201,6 +203,8 @@ export const listStallMs = 30_000;
 export const streamedReadMsMax = 600_000;
 /** A kept view ends this long after its last read, and after `streamedReadMsMax` in any case. */
 export const viewIdleMsMax = 10_000;
+/** The views that one get may release. */
+export const releasedViewsMax = 1000;
 /** The longest turn of a transaction, and the longest that a commit waits for turns. */
 export const turnMsMax = 1500;
 /** A response, or the end of a stalled list, is dropped with its call if it stays unread for this long. */

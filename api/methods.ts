@@ -73,7 +73,7 @@ export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
   ReadBlob: { access: 'read', retry: 'read', metric: 'blob_read' },
 });
 
-/** The methods whose calls `Web.Multiplex` carries. */
+/** The streams that `Web.Multiplex` carries. */
 export const multiplexedPaths: ReadonlySet<string> = new Set(
   Object.values(kvMethods).flatMap((method) => ('isLongLived' in method ? [method.path] : [])),
 );

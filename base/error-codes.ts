@@ -71,7 +71,7 @@ const requestErrors = {
   INDEX_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 400, 409],
   /** No leader responded in time to serve the call or verify its token. Try any node, then see the runbook. */
   NO_LEADER: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
-  /** The node is stopping or was removed. Use another node. */
+  /** The node is stopping, was removed, or drains the connection. Use another node. */
   STOPPING: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
   /** The node ended a list to install a snapshot or to free memory. Resume from the cursor. */
   VIEW_ENDED: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503, 503],
@@ -111,6 +111,8 @@ const requestErrors = {
   SESSION_STALE: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 504, 409, 502],
   /** `seq` was reused or is too far ahead. */
   SESSION_MISUSE: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 400, 502],
+  /** A commit named a predecessor that had not been executed. Send it again with a new `seq` or key; the clients do. */
+  OUT_OF_ORDER: ['not-applied', 'final', 'otherError', 'ABORTED', 409, 400, 409],
   /** The idempotency key was used for a different request. Use a new key for each write. */
   IDEMPOTENCY_KEY_REUSED: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 422, 400, 409],
   /** The deadline passed. */

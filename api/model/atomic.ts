@@ -163,6 +163,11 @@ export type SessionRequest = {
   readonly ackedUpTo: number;
 };
 
+/** Names a commit that must be executed before another (A-20): by its idempotency key, or else by its session and `seq`. */
+export type Predecessor =
+  | { readonly session: number; readonly seq: number; readonly idempotencyKey?: undefined }
+  | { readonly idempotencyKey: Uint8Array };
+
 /** A counter after an increment. `expireAtMs` is a Unix time, or 0 for never. */
 export type Counter = { readonly value: Value; readonly expireAtMs: number };
 
@@ -172,6 +177,7 @@ export const refusalCodes = [
   'INDEX_CONFLICT',
   'OVERLOADED',
   'QUOTA_EXCEEDED',
+  'OUT_OF_ORDER',
 ] as const;
 
 /** Why apply refused a command. Without a code, the error is `MUTATION_REJECTED`. */

@@ -102,6 +102,6 @@ export const featureVersions = {
   /** A database may trust the tokens of an identity provider (U-6). */
   issuers: 5,
 
-  /** One log entry may hold several commits of any kind, in order. */
-  commitBatches: 6,
+  /** A commit may name the commits that must be executed first. */
+  predecessors: 6,
 } as const;

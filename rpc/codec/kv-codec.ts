@@ -33,7 +33,7 @@ import {
   writeTagged,
 } from '../../api/wire/index.ts';
 import { decodeViewOptions } from './read-options.ts';
-import { decodeIdempotency, decodeSessionRequest } from './session-codec.ts';
+import { decodeIdempotency, decodePredecessors, decodeSessionRequest } from './session-codec.ts';
 import type { ReadConsistency, ViewRead } from '../../service/index.ts';
 import { tooManyKeys } from './messages.ts';
 
@@ -128,7 +128,9 @@ export function decodeAtomicRequest(
   message: wire.AtomicRequest,
   { database, now }: { readonly database: number; readonly now: WallMs },
 ): AtomicCommand {
-  const { checks: wireChecks, mutations: wireMutations } = message;
+  const { mutations: wireMutations } = message;
+  const after = decodePredecessors(message);
+  const wireChecks = after ? message.checks.slice(0, -after.length) : message.checks;
   if (wireChecks.some(({ range, count }) => (range ?? count) !== undefined))
     requireTransactionLimits(wireChecks);
   else requireAtMost(wireChecks.length, limits.checksMax, 'checks included in atomic write');
@@ -145,7 +147,7 @@ export function decodeAtomicRequest(
   const enqueues = decodeEach('enqueues', wireEnqueues, (enqueue) => decodeEnqueue(enqueue, now));
   const acknowledgements = requireDeliveries('acknowledge', message.acknowledge);
   requireTotalSize(checks, mutations, enqueues);
-  if (message.separate) requireSeparable(message, mutations);
+  if (message.separate) requireSeparable(message, checks, mutations);
   else requireValid(!message.partial, 'Only separate commits can be partial.');
   const session = message.session ? decodeSessionRequest(message.session) : undefined;
   return {
@@ -161,6 +163,7 @@ export function decodeAtomicRequest(
     importedIndex: decodeImportedIndex(message, mutations),
     session,
     idempotency: decodeIdempotency(message),
+    after,
   };
 }
 
@@ -188,8 +191,11 @@ function decodeImportedIndex(
 }
 
 /** Allows only mutations that only an index or a limit on size can refuse. */
-function requireSeparable(message: wire.AtomicRequest, mutations: readonly Mutation[]): void {
-  const { checks, enqueues, acknowledge, returnValues } = message;
+function requireSeparable(
+  { enqueues, acknowledge, returnValues }: wire.AtomicRequest,
+  checks: readonly CommandCheck[],
+  mutations: readonly Mutation[],
+): void {
   requireValid(
     mutations.length > 0 &&
       checks.length + enqueues.length + acknowledge.length === 0 &&

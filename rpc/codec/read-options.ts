@@ -3,7 +3,7 @@ import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import { Consistency } from '../../protos/gen/kv.ts';
 import { logIndexOfVersionstamp, orderOfVersionstamp } from '../../api/model/index.ts';
-import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
+import { InvalidRequestError, releasedViewsMax, versionstampBytes } from '../../api/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import type { ReadConsistency, ViewRead } from '../../service/index.ts';
 
@@ -30,6 +30,15 @@ export function decodeViewOptions(
   }
   decodeReadOptions({ ...wire, consistency: Consistency.CONSISTENCY_STRONG });
   return { kind: 'view', appliedIndex: decodeAtLeast(wire.viewVersionstamp) };
+}
+
+/** Returns the applied index of each view. Throws `InvalidRequestError`. */
+export function decodeReleasedViews(versionstamps: readonly Uint8Array[]): readonly LogIndex[] {
+  requireValid(
+    versionstamps.length <= releasedViewsMax,
+    `A get releases at most ${releasedViewsMax} views.`,
+  );
+  return versionstamps.flatMap((each) => decodeAtLeast(each) ?? []);
 }
 
 /** Throws `InvalidRequestError`. */

@@ -3,6 +3,7 @@ import {
   IndexConflictError,
   IndexNotReadyError,
   MutationRejectedError,
+  OutOfOrderError,
   OverloadedError,
   QuotaExceededError,
   UniqueViolationError,
@@ -15,6 +16,7 @@ const errors = {
   INDEX_CONFLICT: IndexConflictError,
   OVERLOADED: OverloadedError,
   QUOTA_EXCEEDED: QuotaExceededError,
+  OUT_OF_ORDER: OutOfOrderError,
 };
 
 export function toRefusalError({ code, message }: Refusal): Error {

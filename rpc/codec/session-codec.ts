@@ -7,12 +7,14 @@ import { requireCount, requireValid, requireWithin } from '../../api/wire/index.
 import {
   idempotencyKeyBytesMax,
   InvalidRequestError,
+  predecessorsMax,
   SessionExpiredError,
   SessionMisuseError,
   SessionStaleError,
   sessionTtlMsMax,
   sessionTtlMsMin,
 } from '../../api/index.ts';
+import { requireAtMost } from './enqueue-codec.ts';
 
 /** Throws `InvalidRequestError`. */
 export function decodeOpenSession(
@@ -58,6 +60,37 @@ export function decodeIdempotency(request: kvWire.AtomicRequest): AtomicCommand[
     () => `The idempotency key has ${key.length} bytes; ${idempotencyKeyBytesMax} are allowed.`,
   );
   return { key, deadlineMs: requireCount('idempotency_deadline_ms', idempotencyDeadlineMs) };
+}
+
+/** Returns the predecessors, which are the last of the checks. Throws `InvalidRequestError`. */
+export function decodePredecessors({
+  checks,
+  session,
+  idempotencyKey,
+}: kvWire.AtomicRequest): AtomicCommand['after'] {
+  const first = checks.findIndex(({ after }) => after !== undefined);
+  if (first === -1) return undefined;
+  requireValid(
+    session !== undefined || idempotencyKey.length > 0,
+    'A commit with a predecessor needs a session or an idempotency key.',
+  );
+  requireAtMost(checks.length - first, predecessorsMax, 'predecessors');
+  return checks.slice(first).map(({ after, key, versionstamp, range, count }) => {
+    if (after === undefined || key.length + versionstamp.length > 0 || (range ?? count))
+      throw new InvalidRequestError(
+        'Predecessors come after the other checks, and have no other field.',
+      );
+    const { length } = after.idempotencyKey;
+    requireValid(
+      length === 0 ? after.seq > 0 : length <= idempotencyKeyBytesMax && after.seq === 0,
+      `A predecessor has either a session and a seq, or an idempotency key of at most ${idempotencyKeyBytesMax} bytes.`,
+    );
+    if (length > 0) return { idempotencyKey: after.idempotencyKey };
+    return {
+      session: requireCount('after.session', after.session),
+      seq: requireCount('after.seq', after.seq),
+    };
+  });
 }
 
 /** Converts the state machine's reason for rejecting a session write to the client's error. */

@@ -59,6 +59,7 @@ import {
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncodingOf } from '../codec/entries-message.ts';
+import { decodeReleasedViews } from '../codec/read-options.ts';
 import { toRefusalError } from '../codec/refusals.ts';
 import { decodeCloseSession, decodeOpenSession, toSessionError } from '../codec/session-codec.ts';
 import type { CallAudit } from './admin/call-audit.ts';
@@ -98,6 +99,8 @@ export class KvService {
   get(request: wire.GetRequest, deadline: MonotonicMs, access: Grant): Unary<Uint8Array> {
     const call = decodeGetRequest(request);
     const { keys, readOptions } = call;
+    if (request.releasedViews.length > 0)
+      this.#data.releaseViews(access, decodeReleasedViews(request.releasedViews));
     if (readOptions.kind === 'view') return this.#getInView(call, readOptions, deadline, access);
     const { database, user } = access;
     let heldBytes = 0;

@@ -17,24 +17,41 @@ export type Narrowing<Request, Response> = {
 export type NarrowedRule<Request, Response> = 'denied' | 'allowed' | Narrowing<Request, Response>;
 
 function commit(request: wire.AtomicRequest, prefixes: KeyPrefixes): wire.AtomicRequest {
-  const checks = request.checks.map(({ key, range, count }) => {
+  const checks = request.checks.flatMap(({ key, range, count, after }) => {
     const bounds = count ?? range;
+    if (after !== undefined) return [];
     return bounds === undefined ? { key } : { key, range: decodeCheckedBounds(bounds) };
   });
   // Refuses early: before the values are validated, and the range checks are paid for.
   prefixes.requireCommit({ ...request, checks });
-  const { session, mutations, idempotencyKey: key } = request;
-  const isValidKey = key.length > 0 && key.length <= idempotencyKeyBytesMax;
+  const { session, mutations, idempotencyKey } = request;
   return {
     ...request,
+    checks: request.checks.map((check) =>
+      check.after ? { ...check, after: openPredecessor(check.after, prefixes) } : check,
+    ),
     session: session && { ...session, id: prefixes.ids.open(session.id) },
     mutations: mutations.map((mutation) =>
       mutation.kind === wire.MutationKind.MUTATION_KIND_SET_BLOB
         ? openUpload(mutation, prefixes)
         : mutation,
     ),
-    idempotencyKey: isValidKey ? prefixes.idempotencyKeyOf(key) : key,
+    idempotencyKey: storedKeyOf(idempotencyKey, prefixes),
   };
+}
+
+/** Leaves an invalid key for the handler to refuse. */
+function storedKeyOf(key: Uint8Array, prefixes: KeyPrefixes): Uint8Array {
+  return key.length > 0 && key.length <= idempotencyKeyBytesMax
+    ? prefixes.idempotencyKeyOf(key)
+    : key;
+}
+
+/** A user can name only that user's own commits. */
+function openPredecessor(after: wire.Predecessor, prefixes: KeyPrefixes): wire.Predecessor {
+  return after.idempotencyKey.length > 0
+    ? { ...after, idempotencyKey: storedKeyOf(after.idempotencyKey, prefixes) }
+    : { ...after, session: prefixes.ids.open(after.session) };
 }
 
 function openUpload<Message extends { readonly blob: number }>(

@@ -2,7 +2,7 @@
  * `Web.Multiplex`: runs each call of a request through its ordinary handler, and writes all their messages to one response.
  * A call has at most one unsent message, so the calls take turns.
  */
-import { limits, multiplexedPaths, OverloadedError } from '../../api/index.ts';
+import { kvMethods, limits, multiplexedPaths, OverloadedError } from '../../api/index.ts';
 import { requireWithin } from '../../api/wire/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { CallFailure, CallHead, MethodHandler, ServerCall } from '../../net/index.ts';
@@ -30,7 +30,7 @@ const openingBytes = limits.smallResponseBytesMax;
 const admittingMax = 4;
 const notServed: CallFailure = {
   code: grpcCodes.UNIMPLEMENTED,
-  message: 'only watches, live lists and change feeds can be multiplexed',
+  message: 'only watches, live lists, change feeds and AtomicOnce can be multiplexed',
 };
 
 /** Throws if the whole request is refused. */
@@ -89,7 +89,8 @@ class MultiplexedCalls {
     const call = new HeldCall({ head, timeoutMs, remoteAddress }, held);
     call.client = this.#outer;
     this.#onCancelled.add(() => call.close());
-    const handler = multiplexedPaths.has(path) ? handlers.get(path) : undefined;
+    const isServed = multiplexedPaths.has(path) || path === kvMethods.AtomicOnce.path;
+    const handler = isServed ? handlers.get(path) : undefined;
     if (this.#outer.isCancelled) call.close();
     else if (refusal !== undefined || handler?.kind !== 'single') call.fail(refusal ?? notServed);
     else handler.handle(call, Buffer.from(request.buffer, request.byteOffset, request.length));

@@ -45,6 +45,8 @@ const inCommit: FindFeature = (request, isJson) => {
   const { checks, mutations, enqueues } = isJson
     ? decodeRequest({ ...Atomic, request: KV.Atomic.request }, request)
     : decodeRequest(Atomic, request);
+  if (checks.some(({ after }) => after !== undefined))
+    return { name: 'a predecessor of a commit', version: featureVersions.predecessors };
   if (mutations.some(({ kind }) => kind === MutationKind.MUTATION_KIND_BOUNDED_INCREMENT))
     return { name: 'an increment with bounds', version: featureVersions.boundedIncrement };
   if (checks.some(({ count }) => count !== undefined)) return countCheck;

@@ -7,7 +7,12 @@ import type { Repetition } from './ports.ts';
 import type { Session } from './sessions.ts';
 
 /** The write's own result, which is the same in every attempt. */
-const resultCodes = new Set(['MUTATION_REJECTED', 'UNIQUE_VIOLATION', 'IDEMPOTENCY_KEY_REUSED']);
+const resultCodes = new Set([
+  'MUTATION_REJECTED',
+  'UNIQUE_VIOLATION',
+  'OUT_OF_ORDER',
+  'IDEMPOTENCY_KEY_REUSED',
+]);
 
 export class RoutedWrite {
   /** By an attempt that has ended. */

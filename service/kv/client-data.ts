@@ -3,7 +3,7 @@
  * check to forget. Methods throw, or reject with, a `KvorumError`.
  */
 import type { IndexStatus } from '../../api/model/index.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { ClientCommand, CommandResult } from '../../storage/index.ts';
 import type { Grant } from '../ports/access.ts';
 import type {
@@ -115,6 +115,10 @@ export class ClientData {
       count: keys.length,
     });
     return { result, stalenessMs: isNew ? 0 : undefined };
+  }
+
+  releaseViews(grant: Grant, appliedIndexes: readonly LogIndex[]): void {
+    for (const appliedIndex of appliedIndexes) this.#views.release(grant, appliedIndex);
   }
 
   /** Reads what has no key, such as queues. A narrowed token is denied. */

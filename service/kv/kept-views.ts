@@ -28,6 +28,8 @@ type Kept = {
   usedAt: number;
   /** The reads in progress, and 1 more while the view is kept. */
   holderCount: number;
+  /** The transactions that have opened the view, and have not released it. */
+  openerCount: number;
 };
 
 export class KeptViews {
@@ -56,20 +58,27 @@ export class KeptViews {
     this.#views.set(partyKeyOf(party.database, party.user), own.set(appliedIndex, kept));
     kept.usedAt = this.#clock.monotonic();
     kept.holderCount += 1;
+    if (wanted === undefined) kept.openerCount += 1;
     kept.view.setIdleSince?.(undefined);
     let isOpen = true;
     const close = (): void => {
       if (!isOpen) return;
       isOpen = false;
-      // Most views are of transactions that have ended, and must not evict a long read.
+      // A client may not release the view of a transaction that has ended. Such a view must not evict a long read.
       if (kept.holderCount === 2) kept.view.setIdleSince?.(this.#clock.monotonic());
-      release(kept);
+      letGo(kept);
     };
     const { view } = kept;
     return {
       view: { get: (...read) => view.get(...read), scan: (range) => view.scan(range), close },
       appliedIndex,
     };
+  }
+
+  /** Ends the view with the last of its transactions. Otherwise the view would pin memtables until it is idle. */
+  release(party: Party, appliedIndex: LogIndex): void {
+    const kept = this.#viewsOf(party)?.get(appliedIndex);
+    if (kept !== undefined && --kept.openerCount === 0) this.#drop(kept);
   }
 
   #viewsOf({ database, user }: Party): Map<LogIndex, Kept> | undefined {
@@ -108,7 +117,15 @@ export class KeptViews {
     this.#sweepLater();
     const usedAt = this.#clock.monotonic();
     const endsAt = usedAt + limits.streamedReadMsMax;
-    return { party, appliedIndex, view: this.#state.view(user), endsAt, usedAt, holderCount: 1 };
+    return {
+      party,
+      appliedIndex,
+      view: this.#state.view(user),
+      endsAt,
+      usedAt,
+      holderCount: 1,
+      openerCount: 0,
+    };
   }
 
   #sweepLater(): void {
@@ -134,11 +151,11 @@ export class KeptViews {
     own?.delete(kept.appliedIndex);
     if (own?.size === 0) this.#views.delete(partyKeyOf(database, user));
     this.#shares.add(database, -1, user);
-    release(kept);
+    letGo(kept);
   }
 }
 
-function release(kept: Kept): void {
+function letGo(kept: Kept): void {
   kept.holderCount -= 1;
   if (kept.holderCount === 0) kept.view.close();
 }

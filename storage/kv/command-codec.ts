@@ -27,7 +27,7 @@ import {
   encodingOf,
   versionstampBytes,
 } from '../../api/model/index.ts';
-import type { Counter, SessionRequest, Value } from '../../api/model/index.ts';
+import type { Counter, Predecessor, SessionRequest, Value } from '../../api/model/index.ts';
 import { asBuffer } from './model/keyspace.ts';
 import { decodeEnqueue, encodeEnqueue } from './queue/queue-codec.ts';
 import type { Origin } from './model/origin.ts';
@@ -67,6 +67,7 @@ function encodeAtomic(command: AtomicCommand): wire.IAtomic {
     idempotency: command.idempotency,
     partial: command.isPartial,
     importedIndex: command.importedIndex,
+    after: command.after,
     session: session && {
       id: encodeCount(session.id),
       seq: encodeCount(session.seq),
@@ -125,8 +126,15 @@ function decodeAtomic(
     importedIndex: atomic.importedIndex,
     session: session && decodeSessionRequest(session),
     idempotency: atomic.idempotency && decodeIdempotency(atomic.idempotency),
+    after: atomic.after.length > 0 ? atomic.after.map(decodePredecessor) : undefined,
     origin,
   };
+}
+
+function decodePredecessor({ session, seq, idempotencyKey }: wire.Predecessor): Predecessor {
+  return idempotencyKey.length > 0
+    ? { idempotencyKey }
+    : { session: decodeCount(session), seq: decodeCount(seq) };
 }
 
 function decodeSessionRequest(session: wire.SessionRequest): SessionRequest {

@@ -32,6 +32,7 @@ import { isHidden } from './ranges/tombstone.ts';
 import type { Span } from './read/range-scan.ts';
 import { commitSeparately, findRefusals, refusalOfBatch } from './separate-commits.ts';
 import { executeIdempotent } from './session/idempotency.ts';
+import { isInOrder, outOfOrder } from './session/predecessors.ts';
 import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
@@ -195,6 +196,7 @@ export class Executor {
   }
 
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
+    if (command.after !== undefined && !isInOrder(command, this)) return outOfOrder;
     const outcome = this.#execute(command, this.stamped(at, command.database));
     const { result, writes } = outcome;
     if (result.kind === 'committed' && this.version.current >= featureVersions.usage) {

@@ -85,6 +85,7 @@ export function clusterVersionOf(command: ClientCommand): number {
     version = Math.max(version, isCountCheck(range) ? countChecks : rangeChecks);
   }
   if (command.importedIndex !== undefined) version = featureVersions.versionstampJumps;
+  if (command.after !== undefined) version = featureVersions.predecessors;
   if (command.areSeparate === true) version = Math.max(version, versionOfSeparate(command));
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
   if (command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)

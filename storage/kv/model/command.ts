@@ -8,6 +8,7 @@ import type {
   Enqueue,
   LoadCommand,
   Mutation,
+  Predecessor,
   SessionRequest,
 } from '../../../api/model/index.ts';
 import type { Term } from '../../../base/brand.ts';
@@ -66,6 +67,8 @@ export type AtomicCommand = {
   readonly session?: SessionRequest | undefined;
   /** The same without a session. */
   readonly idempotency?: Idempotency | undefined;
+  /** The command is refused unless these commits have been executed. Not empty. */
+  readonly after?: readonly Predecessor[] | undefined;
   readonly origin?: Origin | undefined;
 };
 

@@ -1,6 +1,6 @@
 /**
  * A 64-bit digest of a request. A session stores it with the result, to detect a sequence number that is reused for a
- * different request (X-2). It excludes the origin, `ackedUpTo` and verdicts, which differ between retries.
+ * different request (X-2). It excludes the origin, `ackedUpTo`, verdicts and predecessors, which may differ between retries.
  */
 import { addExpiry } from '../commands/mutation-fields.ts';
 import { mutationOf } from '../commands/mutations.ts';

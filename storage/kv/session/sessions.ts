@@ -191,6 +191,13 @@ export class Sessions {
     return { result, writes: all, deletedRanges };
   }
 
+  /** Returns undefined if the request was not executed, or its response is acknowledged. */
+  findResult(id: number, seq: number, database: number): AtomicResult | undefined {
+    const { responses = [] } = this.#findSession(id, database) ?? {};
+    const stored = responses.findLast((response) => responseSeq(response) === seq);
+    return stored === undefined ? undefined : decodeResponse(stored).result;
+  }
+
   /** Evicts the database's largest sessions if their responses exceed `bytesMax` (X-10). */
   evictBeyond(database: number, bytesMax: number): Writes {
     if (this.#index.bytesOf(database) <= bytesMax) return noWrites;

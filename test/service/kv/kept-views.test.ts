@@ -64,3 +64,16 @@ test('at its share a caller loses its least recently used view, and every view i
   await leader.node.clock.advance(limits.viewIdleMsMax + 1000);
   expect(openCount).toBe(0);
 });
+
+test('a view ends when each transaction that opened it has released it', async () => {
+  const [at] = [touch(ada), touch(ada)];
+  await write();
+  views.release(backend, at);
+  views.release(ada, at);
+  const { view } = views.lend(ada, at);
+  views.release(ada, at);
+  expect(() => touch(ada, at)).toThrow(ViewNotFoundError);
+  // A read in progress still has its state.
+  expect(await leader.node.run(view.get(0, key('a')))).toBeUndefined();
+  view.close();
+});
