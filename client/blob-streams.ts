@@ -1,5 +1,6 @@
 /** Blobs of any size: uploaded in chunks that lie outside the user's keys, then committed in one mutation. */
-import { isBlob, isBytes } from '../base/realms.ts';
+import type { Timer } from '../base/clock.ts';
+import { isBlob, isBytes, toObject } from '../base/realms.ts';
 import { blobBytesMax } from '../api/limits.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
 import type { Calls } from './internal/calls.ts';
@@ -12,15 +13,33 @@ import type {
   KvKey,
   KvReadOptions,
 } from './types.ts';
-import { KvorumCallError } from './core/errors.ts';
+import { KvorumCallError, notApplied } from './core/errors.ts';
+import type { BlobPieces } from './core/blob-upload.ts';
+import type { Turn } from './order/turn.ts';
 import type { BlobPart } from './core/blob-client.ts';
 
 type Uploaded = { readonly blob: number; readonly bytes: number };
 
+type Upload = {
+  readonly source: KvBlobSource;
+  readonly options: KvCallOptions;
+  readonly turn: Turn;
+};
+
+/** A silent source gives way after this share of the timeout, just before the calls that wait for the upload would fail. */
+const silentShare = 0.8;
+const silenceCheckMs = 50;
+
+/** An error of a Node.js stream that nothing reads yet would end the process. The first read still gets the error. */
+export function keepErrors(source: unknown): void {
+  const stream: { on?: (event: string, listener: () => void) => void } = toObject(source);
+  if (typeof stream.on === 'function') stream.on('error', () => undefined);
+}
+
 /** Uploads `source` and passes it to `commit`. Throws `TypeError` for a source that is invalid or too large. */
 export async function uploadBlob<Result>(
   calls: Calls,
-  { source, options }: { readonly source: KvBlobSource; readonly options: KvCallOptions },
+  { source, options, turn }: Upload,
   commit: (uploaded: Uploaded) => Promise<Result>,
 ): Promise<Result> {
   const { timeoutMs } = calls.readOptionsOf(options);
@@ -35,7 +54,11 @@ export async function uploadBlob<Result>(
   };
   try {
     const { signal } = end;
-    const uploading = calls.client.blobs.upload(pieces, commitUploaded, { timeoutMs, signal });
+    const uploading = calls.client.blobs.upload(
+      watchSource(calls, pieces, turn, end),
+      commitUploaded,
+      { timeoutMs, signal },
+    );
     return await calls.holdProcess(uploading);
   } catch (error) {
     // Only the commit knows its outcome.
@@ -45,6 +68,43 @@ export async function uploadBlob<Result>(
     throw explained;
   } finally {
     end.abort();
+  }
+}
+
+/** Reports the source's progress to the later calls on the key. Fails the upload if they wait for a source that has stalled. */
+async function* watchSource(
+  calls: Calls,
+  pieces: BlobPieces,
+  turn: Turn,
+  end: AbortController,
+): AsyncGenerator<Uint8Array> {
+  const { clock, order } = calls;
+  const silentMsMax = silentShare * calls.timeoutOf({});
+  let timer: Timer | undefined;
+  const giveWay = (): void => {
+    if (!order.isAwaited(turn)) {
+      timer = clock.after(silenceCheckMs, giveWay);
+      return;
+    }
+    order.onProgress(turn);
+    end.abort(
+      notApplied(
+        'DEADLINE_EXCEEDED',
+        `the source of the blob gave no data for ${silentMsMax} ms, and a later call waited for the key; the blob was not stored`,
+      ),
+    );
+  };
+  end.signal.addEventListener('abort', () => timer?.cancel());
+  try {
+    timer = clock.after(silentMsMax, giveWay);
+    for await (const piece of pieces) {
+      timer.cancel();
+      order.onProgress(turn);
+      yield piece;
+      timer = clock.after(silentMsMax, giveWay);
+    }
+  } finally {
+    timer?.cancel();
   }
 }
 
@@ -122,8 +182,18 @@ function openSource(source: KvBlobSource): {
     };
     return { pieces: checkPieces(values), cancel };
   }
-  if (Symbol.asyncIterator in Object(source)) return { pieces: checkPieces(source) };
-  throw new TypeError('a blob must be a Uint8Array, a Blob, a ReadableStream or an async iterable');
+  if (!(Symbol.asyncIterator in Object(source)))
+    throw new TypeError(
+      'a blob must be a Uint8Array, a Blob, a ReadableStream or an async iterable',
+    );
+  const pieces = checkPieces(source);
+  // A generator that has not begun would not close its source.
+  const cancel = (): void =>
+    void pieces
+      .next()
+      .then(() => pieces.return(undefined))
+      .catch(() => undefined);
+  return { pieces, cancel };
 }
 
 async function* checkPieces(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {

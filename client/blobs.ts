@@ -40,7 +40,7 @@ export async function setBlob<Result>(
   params: {
     readonly key: KvKey;
     readonly source: KvBlobSource;
-    readonly options: KvSetOptions & KvCallOptions;
+    readonly options: KvSetOptions & KvCallOptions & Placed;
   },
   commit: (mutations: readonly PlannedMutation[], placed?: KvCallOptions) => Promise<Result>,
 ): Promise<Result> {
@@ -52,16 +52,21 @@ export async function setBlob<Result>(
     encodeOnlyMutation(planSet(calls.codec, each, null, options));
   const key = [...params.key];
   const { expireIn } = options;
-  const upload = (placed: KvCallOptions & Placed): Promise<Result> => {
-    const turn = placed[inTurn];
-    if (turn) turn.isUpload = true;
-    return uploadBlob(calls, params, ({ blob, bytes }) =>
+  const { timeoutMs, signal } = options;
+  const held = options[inTurn];
+  // The chunks need no order, so only the commit waits for the earlier calls on the key.
+  const turn =
+    held ??
+    calls.placeWrites(
+      [encodeReadKey(key)],
+      isBytes(source) || isBlob(source) ? 'upload' : 'stream',
+    );
+  const placed: KvCallOptions & Placed = { timeoutMs, signal, [inTurn]: turn };
+  const upload = (): Promise<Result> =>
+    uploadBlob(calls, { source, options, turn }, ({ blob, bytes }) =>
       commit([{ type: 'setBlob', key, blob, bytes, expireIn }], placed),
     );
-  };
-  // A stream may take any time, and may itself read the key.
-  const isStream = !isBytes(source) && !isBlob(source);
-  return await calls.holdKeys([encodeReadKey(key)], options, upload, isStream);
+  return await (held ? upload() : calls.endingTurn(turn, upload));
 }
 
 /** Implements `Kv.getBlob`. */

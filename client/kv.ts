@@ -3,6 +3,7 @@ import { AtomicOperation, planDeleteRange, planIncrement, planSet } from './atom
 import type { Commit } from './atomic-operation.ts';
 import { planDeleteBlob } from './blob-entries.ts';
 import { getBlob, getBlobStream, setBlob } from './blobs.ts';
+import { keepErrors } from './blob-streams.ts';
 import type { Calls } from './internal/calls.ts';
 import { changesOf } from './changes.ts';
 import { createIndex, listIndexes, withIndexes } from './indexes.ts';
@@ -250,7 +251,10 @@ export class Kv {
     const range = rangeOf(selector);
     const limit = options?.limit;
     checkPositive('Limit', limit);
-    return await this.#calls.count({ ...range, limit }, options ?? {});
+    // The protocol has 32 bits for a limit.
+    const sent = limit !== undefined && limit < 2 ** 32 ? limit : undefined;
+    const count = await this.#calls.count({ ...range, limit: sent }, options ?? {});
+    return Math.min(count, limit ?? Infinity);
   }
 
   /**
@@ -262,6 +266,7 @@ export class Kv {
     source: KvBlobSource,
     options: KvSetOptions & KvCallOptions = {},
   ): Promise<KvCommitResult> {
+    keepErrors(source);
     checkArguments('kv.setBlob', arguments, this.#scope);
     return await setBlob(this.#calls, { key, source, options }, async (mutations, placed) =>
       committed(await this.#commit({ ...emptyPlan, mutations }, placed ?? options)),

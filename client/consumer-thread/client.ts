@@ -20,10 +20,9 @@ const starting = new Set<Promise<unknown>>();
 export function awaitingConsumers(sender: Sender): Sender {
   return {
     ...sender,
-    commit(write, limits, onSent) {
-      const outcome = sender.commit(write, limits, onSent);
-      const waits =
-        starting.size > 0 && limits.excludesQueueTime && (write.enqueues?.length ?? 0) > 0;
+    commit(write, deadline, send) {
+      const outcome = sender.commit(write, deadline, send);
+      const waits = starting.size > 0 && deadline.isDefault && (write.enqueues?.length ?? 0) > 0;
       return waits ? Promise.allSettled([outcome, ...starting]).then(() => outcome) : outcome;
     },
   };

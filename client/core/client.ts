@@ -68,6 +68,7 @@ export type CoreOptions = {
 
 type Resending = {
   readonly attempts: SessionAttempts;
+  readonly hasPredecessors: boolean;
   /** Returns the request of an attempt with this token. */
   readonly requestFor: (token: string | undefined) => Uint8Array;
 };
@@ -271,6 +272,7 @@ export class CoreClient {
       const sent = this.#callIdempotent(path, request, limits, (same) => same, {
         attempts,
         requestFor,
+        hasPredecessors: write.after !== undefined,
       });
       const bytes = await explainingOrdering(write.enqueues, sent).catch((error: unknown) => {
         throw attempts.mayBeApplied ? error : explainUnknownMethod(error, 'serve this client');
@@ -342,7 +344,12 @@ export class CoreClient {
         transferMs *= 2;
         sentAt = clock.monotonic();
         const bytes = resending?.requestFor(timing.token) ?? request;
-        return channel.unary(path, bytes, attemptTiming(timing, dueAt, mayBeSlow));
+        const own = attemptTiming(timing, dueAt, mayBeSlow);
+        return channel.unary(
+          path,
+          bytes,
+          resending?.hasPredecessors ? { hasPredecessors: true, ...own } : own,
+        );
       })
       .then(onResponse, (error: unknown) => {
         if (attempts.mayBeApplied && isControlFlow(error))
@@ -355,6 +362,7 @@ export class CoreClient {
 
   /** Closes all connections, failing calls in flight. Idempotent. */
   close(): void {
+    this.#reads.close();
     this.router.close();
   }
 

@@ -7,6 +7,9 @@ import { lacksFeature } from '../../base/pinned-messages.ts';
 import type { ClientEntry, EnqueueRequest } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
 
+/** How long a client remembers that the cluster lacks a feature. An upgrade may have ended by then. */
+export const olderNodesMs = 60_000;
+
 function explainOlderNode(cause: KvorumCallError | undefined, what: string): KvorumCallError {
   const endpoint = cause?.endpoint ?? '';
   return notApplied(
@@ -78,6 +81,11 @@ export function lacksViewsOrCounts(error: unknown): boolean {
     lacksFeature(error, 'views') ||
     lacksFeature(error, 'transactionChecks')
   );
+}
+
+/** For a commit that names a predecessor, in a check with an empty key. */
+export function lacksPredecessors(error: KvorumCallError): boolean {
+  return error.code === 'UPGRADE_REQUIRED' || lacksFeature(error, 'transactionChecks');
 }
 
 /** Explains an older node's refusal of a commit with these messages. */

@@ -18,6 +18,7 @@ import { KvorumCallError } from './errors.ts';
 import { attemptTiming } from './attempt.ts';
 import { afterSilence } from './link-pace.ts';
 import { checkTransaction, explainUnknownMethod, requireExpiries } from './older-nodes.ts';
+import { ReleasedViews } from './released-views.ts';
 import { failureAt } from './streams/resumable-stream.ts';
 import type { CallOptions, RetryPolicy, Router } from './router.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
@@ -39,9 +40,15 @@ type ReadsDeps = {
 
 export class Reads {
   readonly #deps: ReadsDeps;
+  readonly #released: ReleasedViews;
 
   constructor(deps: ReadsDeps) {
     this.#deps = deps;
+    this.#released = new ReleasedViews(deps.clock, deps.router);
+  }
+
+  close(): void {
+    this.#released.close();
   }
 
   /** See `CoreClient.read`. */
@@ -60,6 +67,11 @@ export class Reads {
     }
     const result = decodeGetResponse(response);
     attempts.succeed(result.readAt);
+    const { view } = options;
+    if (view?.keeper && view.versionstamp && !view.release) {
+      const { keeper, versionstamp } = view;
+      view.release = () => this.#released.add(keeper, versionstamp);
+    }
     seen.addEntries(result.entries, result.readAt.versionstamp);
     return requireExpiries(result, options);
   }

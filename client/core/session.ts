@@ -74,13 +74,15 @@ export class ClientSession<Options> {
     }
   }
 
-  /**
-   * Returns a call after which the next write cannot be applied any more: an empty write with the same number. It is
-   * refused if that write came first, or the session has ended.
-   */
-  fenceOfNext(options: Options): () => Promise<unknown> {
-    const session = { id: this.#id, seq: this.#lastSeq + 1, ackedUpTo: this.#ackedUpTo };
-    return async () => await this.#calls.atomic({ checks: [], mutations: [] }, session, options);
+  /** Names the next write. */
+  get next(): { readonly session: number; readonly seq: number } {
+    return { session: this.#id, seq: this.#lastSeq + 1 };
+  }
+
+  /** Keeps a write from being applied later, by an empty write with its number. Fails if that write came first. */
+  async fence(seq: number, options: Options): Promise<unknown> {
+    const session = { id: this.#id, seq, ackedUpTo: Math.min(this.#ackedUpTo, seq - 1) };
+    return await this.#calls.atomic({ checks: [], mutations: [] }, session, options);
   }
 
   /** A session that is not closed expires after its TTL. */
@@ -120,7 +122,8 @@ export class SessionAttempts {
    * same for every attempt.
    */
   conclude(error: KvorumCallError): KvorumCallError {
-    if (['MUTATION_REJECTED', 'UNIQUE_VIOLATION'].includes(error.code)) return error;
+    if (['MUTATION_REJECTED', 'UNIQUE_VIOLATION', 'OUT_OF_ORDER'].includes(error.code))
+      return error;
     const isUnknown = this.#mayBeApplied || (error.outcome === 'unknown' && !isSessionError(error));
     const outcome = isUnknown ? 'unknown' : 'not-applied';
     return error.outcome === outcome ? error : error.withOutcome(outcome);

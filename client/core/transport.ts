@@ -9,6 +9,8 @@ export type CallTiming = {
   readonly graceMsMax?: number | undefined;
   /** Recent writes were slow, so a transport that cannot see this request move should assume that it does. */
   readonly mayBeSlow?: boolean;
+  /** The commit must not overtake the commits that were sent before it. */
+  readonly hasPredecessors?: boolean;
   readonly signal?: AbortSignal | undefined;
   /** The access token, for a channel that was opened without one. */
   readonly token?: string | undefined;

@@ -7,17 +7,18 @@ import { isError } from '../../base/realms.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
 import { inTurn, isPlaced, unordered, type Placed } from '../order/held-keys.ts';
+import type { Holder } from '../order/key-lines.ts';
 import type { Fence, Turn } from '../order/turn.ts';
 import { Callbacks } from '../transaction/callbacks.ts';
 import type { CallerContext } from '../transaction/caller-context.ts';
 import { Rivals } from '../transaction/rivals.ts';
 import type { Scope } from './arguments.ts';
-import type { Sender } from './sender.ts';
+import { Deadline } from './deadline.ts';
+import type { Send, Sender } from './sender.ts';
 import { badArgument, wrongType, versionstampOf } from './keys.ts';
 import type { KvCallOptions, KvReadOptions } from '../types.ts';
 import { retry } from '../core/attempt.ts';
 import { isControlFlow } from '../core/control-flow.ts';
-import { transferDeadline } from '../core/link-pace.ts';
 import { isTokenRefusal } from '../core/token-use.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
@@ -129,7 +130,7 @@ export class Calls {
     this.random = deps.random;
     const { isolatesRequests = false } = deps;
     this.isolatesRequests = isolatesRequests;
-    this.order = new CallOrder({ clock, isolatesRequests, movedAt: () => this.client.movedAt });
+    this.order = new CallOrder(clock, options.timeoutMs, isolatesRequests);
     this.connection = deps.connection ?? new Connection(clock);
     this.connection.prober = {
       probe: (timeoutMs) => this.client.get([], { timeoutMs }),
@@ -229,7 +230,6 @@ export class Calls {
   async #close(): Promise<void> {
     this.sender.writes?.flush();
     this.#isClosed = true;
-    this.order.close();
     this.connection.close();
     this.client.tokens?.close();
     for (const onClose of this.#onClose) onClose();
@@ -276,104 +276,98 @@ export class Calls {
     this.checkOpen();
     const turn = this.order.begin();
     this.order.lines.addRead(turn, key);
-    let entries: readonly ClientEntry[] | undefined;
     try {
       const wholeMs = this.timeoutOf({});
-      const timeoutMs = turn.isWaiting ? await this.#wait(turn, {}) : wholeMs;
-      // A batch has the whole timeout.
-      if (timeoutMs > wholeMs / 2) {
-        const batched = gets.add(key);
-        entries = await batched.entries;
-        if (entries) return entries[batched.position];
+      let timeoutMs = wholeMs;
+      if (turn.pendingCount > 0) {
+        const deadline = this.deadlineOf({});
+        const leftMs = (): Promise<number> => Promise.resolve(deadline.leftMs);
+        timeoutMs = await this.run(() => this.order.run(turn, deadline, leftMs), undefined);
       }
-      entries = await this.get([key], { ...unordered, timeoutMs });
-      return entries[0];
+      // A batch has the whole timeout.
+      const batched = timeoutMs > wholeMs / 2 ? gets.add(key) : undefined;
+      const entry =
+        (await batched?.entries)?.[batched?.position ?? 0] ??
+        (await this.get([key], { ...unordered, timeoutMs }))[0];
+      this.order.onProgress(turn);
+      return entry;
     } finally {
-      this.order.end(turn, entries !== undefined);
+      this.order.end(turn);
     }
   }
 
-  /**
-   * Runs `work` with the time that is left, once the earlier calls that `turn` follows are over (A-12). Then ends the turn.
-   * Calls `work` synchronously if it need not wait.
-   */
-  async inTurn<T>(
-    turn: Turn,
-    options: CallOptions,
-    work: (leftMs: number) => Promise<T>,
-  ): Promise<T> {
-    let hasSucceeded = false;
+  /** Runs `work` once the turn has come (A-12), synchronously if it has. Then ends the turn. */
+  inTurn<T>(turn: Turn, deadline: Deadline, work: () => Promise<T>): Promise<T> {
+    if (turn.pendingCount === 0) return this.endingTurn(turn, work);
+    // Once `work` has begun, only its own commits can say what an abort or a close means for their outcome.
+    const whenDue = (): Promise<void> => this.order.run(turn, deadline, () => Promise.resolve());
+    return this.endingTurn(turn, () => this.run(whenDue, deadline.signal).then(work));
+  }
+
+  /** Ends the turn when `work` has settled. */
+  endingTurn<T>(turn: Turn, work: () => Promise<T>): Promise<T> {
     try {
-      const result = await work(
-        turn.isWaiting ? await this.#wait(turn, options) : this.timeoutOf(options),
+      const result = work();
+      result.then(
+        () => this.order.onSuccess(turn),
+        () => this.order.end(turn),
       );
-      hasSucceeded = turn.fence === undefined;
       return result;
-    } finally {
-      this.order.end(turn, hasSucceeded);
+    } catch (error) {
+      this.order.end(turn);
+      throw error;
     }
   }
 
-  /** Runs an operation of several requests in one turn. Its calls on `keys` must pass the options that `work` gets. */
+  /** Returns one turn for an operation of several requests. Its calls on `keys` must pass the turn in their options. */
+  placeWrites(keys: readonly Uint8Array[], holder: Holder): Turn {
+    const turn = this.order.begin();
+    for (const key of keys) this.order.lines.addWrite(turn, key, holder);
+    return turn;
+  }
+
+  /** Implements `holdingKeys`. */
   holdKeys<T>(
     keys: readonly Uint8Array[],
     options: KvCallOptions & Placed,
     work: (options: KvCallOptions & Placed) => Promise<T>,
-    letsReadsPass = false,
   ): Promise<T> {
     if (isPlaced(options)) return work(options);
-    const turn = this.order.begin();
-    for (const key of keys) this.order.lines.addWrite(turn, key, letsReadsPass);
+    const deadline = this.deadlineOf(options);
+    const turn = this.placeWrites(keys, 'write');
     const { timeoutMs, signal } = options;
-    return this.inTurn(turn, options, () => work({ timeoutMs, signal, [inTurn]: turn }));
+    return this.inTurn(turn, deadline, () => work({ timeoutMs, signal, [inTurn]: turn }));
   }
 
-  #wait(turn: Turn, options: CallOptions): Promise<number> {
-    const { signal } = options;
-    const excludesQueueTime = options.timeoutMs === undefined;
-    const limits = { timeoutMs: this.timeoutOf(options), excludesQueueTime, signal };
-    return this.run(() => this.order.wait(turn, limits), signal);
-  }
-
-  /** Runs a read in its turn, and when the pacer has room. Its time limit starts then, unless it has one of its own. */
+  /** Runs a read in its turn, and when the pacer has room. */
   #runRead<T>(
     options: KvReadOptions & Placed,
     keyCount: number | undefined,
     place: ((turn: Turn) => void) | undefined,
-    read: (readOptions: ReadOptions, deadline: number) => Promise<T>,
+    read: (readOptions: ReadOptions, deadline: Deadline) => Promise<T>,
   ): Promise<T> {
     this.checkOpen();
     const readOptions = this.readOptionsOf(options);
-    const { consistency = 'strong', timeoutMs, signal } = readOptions;
-    const start = (leftMs: number): Promise<T> =>
-      read(readOptions, this.clock.monotonic() + leftMs);
-    const excludesQueueTime = options.timeoutMs === undefined;
-    const send = (leftMs: number): Promise<T> => {
-      const limits = { timeoutMs: leftMs, excludesQueueTime, signal };
-      return this.run(
-        () => this.sender.pacing?.read(consistency, keyCount, limits, start) ?? start(leftMs),
-        signal,
-      );
-    };
-    if (!place || consistency === 'eventual' || isPlaced(options)) return send(timeoutMs);
+    const { consistency = 'strong', signal } = readOptions;
+    const deadline = this.deadlineOf(options);
+    const start = (): Promise<T> => read(readOptions, deadline);
+    const send = (): Promise<T> =>
+      this.sender.pacing?.read(consistency, keyCount, deadline, start) ?? start();
+    if (!place || consistency === 'eventual' || isPlaced(options)) return this.run(send, signal);
     const turn = this.order.begin();
     place(turn);
-    return this.inTurn(turn, options, send);
-  }
-
-  #leftMs({ timeoutMs = 0, excludesTransferTime }: ReadOptions, deadline: number): number {
-    const movedAt = excludesTransferTime === true ? this.client.movedAt : undefined;
-    return Math.max(0, transferDeadline(deadline, timeoutMs, movedAt) - this.clock.monotonic());
+    return this.endingTurn(turn, () =>
+      this.run(() => this.order.run(turn, deadline, send), signal),
+    );
   }
 
   /** Reads the keys in one request, and splits it in half if the response would be too large. */
   async #getOrSplit(
     keys: readonly Uint8Array[],
     readOptions: ReadOptions,
-    deadline: number,
+    deadline: Deadline,
   ): Promise<readonly ClientEntry[]> {
-    const timeoutMs = this.#leftMs(readOptions, deadline);
-    const left = { ...readOptions, timeoutMs };
+    const left = { ...readOptions, timeoutMs: deadline.leftMs };
     this.checkOpen();
     try {
       return await this.client.get(keys, left);
@@ -404,13 +398,12 @@ export class Calls {
       undefined,
       range.isContinued ? undefined : place,
       async (readOptions, deadline) => {
-        const leftMs = (): number => this.#leftMs(readOptions, deadline);
         let hasPage = false;
         const attempt = async (): Promise<Total> => {
           hasPage = false;
           let total = empty;
           const measure = this.sender.pacing?.onRange();
-          const left = { ...readOptions, timeoutMs: leftMs() };
+          const left = { ...readOptions, timeoutMs: deadline.leftMs };
           for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
             hasPage = true;
             measure?.(page.entries);
@@ -421,8 +414,9 @@ export class Calls {
         };
         const onFailure = (error: KvorumCallError, backoffMs: number): number => {
           // The token expired midway. The next attempt renews the token.
-          if (hasPage && this.client.tokens && isTokenRefusal(error) && leftMs() > 0) return 0;
-          const isOver = this.#isClosed || leftMs() - backoffMs < retryMsMin;
+          if (hasPage && this.client.tokens && isTokenRefusal(error) && deadline.leftMs > 0)
+            return 0;
+          const isOver = this.#isClosed || deadline.leftMs - backoffMs < retryMsMin;
           if (isOver || !error.retryable) throw error;
           return backoffMs;
         };
@@ -440,7 +434,7 @@ export class Calls {
 
   /** Opens a view that has this client's earlier writes, or keeps an open view from ending. */
   async touchView(options: ViewedOptions): Promise<void> {
-    const place = (turn: Turn): void => this.order.lines.addViewRead(turn);
+    const place = (turn: Turn): void => this.order.lines.addRangeRead(turn);
     await this.#runRead(options, 0, place, (limits) => this.client.get([], limits));
   }
 
@@ -462,53 +456,60 @@ export class Calls {
    * `readCount` checks are the reads of a transaction.
    */
   commit(write: AtomicWrite, options: CallOptions & Placed, readCount = 0): Promise<AtomicOutcome> {
-    const timeoutMs = this.timeoutOf(options);
+    const deadline = this.deadlineOf(options);
     const held = options[inTurn];
-    if (held) return this.send(write, options, held, timeoutMs);
+    if (held) return this.send(write, deadline, held);
     this.checkOpen();
     options.signal?.throwIfAborted();
     this.sender.writes?.flush();
     const turn = this.order.begin();
     this.order.lines.addCommit(turn, write, readCount);
-    const committed = this.inTurn(turn, options, (leftMs) =>
-      this.send(write, options, turn, leftMs),
-    );
+    turn.mayFollow = true;
+    // The leader holds these commits back for a while, so their successors would overtake them.
+    turn.mayLead = !write.turn && write.checks.every(({ key }) => key.length > 0);
+    const committed = this.endingTurn(turn, () => this.send(write, deadline, turn));
     if (readCount > 0) committed.catch(() => this.#fenceAllKeys(write, turn));
     return committed;
   }
 
   /** The keys that a transaction has read have no place, but after an unknown outcome their next call needs the fence too. */
-  #fenceAllKeys(write: AtomicWrite, { fence }: Turn): void {
-    if (fence === undefined) return;
+  #fenceAllKeys(write: AtomicWrite, { fences }: Turn): void {
+    if (fences === undefined) return;
     const turn = this.order.begin();
     this.order.lines.addCommit(turn, write, 0);
-    turn.fence = fence;
-    this.order.end(turn, false);
+    turn.fences = fences;
+    this.order.end(turn);
   }
 
-  /** Like `commit`, for a write whose turn has come. */
-  send(
-    write: AtomicWrite,
-    options: CallOptions,
-    turn: Turn,
-    timeoutMs: number,
-  ): Promise<AtomicOutcome> {
-    const { signal } = options;
-    const excludesQueueTime = options.timeoutMs === undefined;
+  /** Like `commit`, for a write that has its place. */
+  send(write: AtomicWrite, deadline: Deadline, turn: Turn): Promise<AtomicOutcome> {
+    const { order } = this;
     let sent: Fence | undefined;
-    const onSent = (fence: Fence): void => {
+    const send: Send = (name, fence, request) => {
       sent = fence;
+      const outcome = request();
+      order.onSent(turn, name);
+      return outcome;
+    };
+    const attempt = (): Promise<AtomicOutcome> => {
+      if (this.#isClosed) return Promise.reject(new BadResource());
+      const after = order.predecessorsOf(turn);
+      if (!after) return this.sender.commit(write, deadline, send);
+      return this.sender.commit({ after, ...write }, deadline, send).catch((error: unknown) => {
+        if (!order.mustRepeat(error)) throw error;
+        sent = undefined;
+        return order.repeat(turn, deadline, attempt);
+      });
     };
     const explain = (error: unknown): unknown => {
-      const explained = explainCommitFailure(error, sent !== undefined, signal);
-      if (explained instanceof OutcomeUnknownError) turn.fence = sent;
+      const explained = explainCommitFailure(error, sent !== undefined, deadline.signal);
+      turn.hasFailed = true;
+      if (sent && explained instanceof OutcomeUnknownError)
+        turn.fences = [...(turn.fences ?? []), sent];
+      sent = undefined;
       return explained;
     };
-    return this.run(
-      () => this.sender.commit(write, { timeoutMs, excludesQueueTime, signal }, onSent),
-      signal,
-      explain,
-    );
+    return this.run(() => order.run(turn, deadline, attempt), deadline.signal, explain);
   }
 
   async renewToken(options: CallOptions): Promise<void> {
@@ -569,6 +570,10 @@ export class Calls {
         resolve(result);
       }, fail);
     });
+  }
+
+  deadlineOf(options: CallOptions): Deadline {
+    return new Deadline(this, this.timeoutOf(options), options);
   }
 
   timeoutOf({ timeoutMs = this.#timeoutMs }: CallOptions): number {

@@ -7,9 +7,10 @@ import { KvorumCallError } from '../core/errors.ts';
 
 /** Keys per read. Their values total at most 4 MiB, half the response limit. */
 const keysMax = 64;
+const keyRefusals = ['INDEX_NOT_READY', 'PERMISSION_DENIED'];
 
 type BatchedGet = {
-  /** Undefined if a key belongs to an index that is not ready: each get must then be made alone. */
+  /** Undefined if the node has refused one of the keys: each get must then be made alone. */
   readonly entries: Promise<readonly ClientEntry[] | undefined>;
   readonly position: number;
 };
@@ -36,7 +37,7 @@ export class GetBatcher {
         try {
           return await this.#read(keys);
         } catch (error) {
-          const isOfOneKey = error instanceof KvorumCallError && error.code === 'INDEX_NOT_READY';
+          const isOfOneKey = error instanceof KvorumCallError && keyRefusals.includes(error.code);
           if (isOfOneKey && keys.length > 1) return undefined;
           throw error;
         }

@@ -1,19 +1,21 @@
+import type { Predecessor } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite, ClientEntry } from '../core/codec/kv-codec.ts';
 import type { Fence } from '../order/turn.ts';
+import type { Deadline } from './deadline.ts';
 import type { GetBatcher } from './get-batcher.ts';
-import type { PacedCall } from './pacer.ts';
 import type { WriteBatcher } from './write-batcher.ts';
 
-type SendLimits = Omit<PacedCall<unknown>, 'bytes' | 'start'>;
+/** Wraps the `request` that hands a commit to the transport. The commit's successors may be sent before this returns. */
+export type Send = (
+  name: Predecessor,
+  fence: Fence,
+  request: () => Promise<AtomicOutcome>,
+) => Promise<AtomicOutcome>;
 
 /** How the calls of a `Kv` reach the core client. Without the optional parts, each is a request that starts at once. */
 export type Sender = {
-  /** Commits at most once. Calls `onSent` once the write may have been sent. */
-  commit(
-    write: AtomicWrite,
-    limits: SendLimits,
-    onSent: (fence: Fence) => void,
-  ): Promise<AtomicOutcome>;
+  /** Commits at most once. */
+  commit(write: AtomicWrite, deadline: Deadline, send: Send): Promise<AtomicOutcome>;
   /** These two join calls that have no options. */
   readonly gets?: GetBatcher;
   readonly writes?: WriteBatcher | undefined;
@@ -22,8 +24,8 @@ export type Sender = {
     read<T>(
       consistency: 'strong' | 'eventual',
       keyCount: number | undefined,
-      limits: SendLimits,
-      start: PacedCall<T>['start'],
+      deadline: Deadline,
+      start: () => Promise<T>,
     ): Promise<T>;
     onEntries(entries: readonly ClientEntry[]): void;
     /** Returns the callback for the pages of one range, and then for its end. */

@@ -12,29 +12,26 @@ import { Writer } from './writer.ts';
 /** `defer` runs a task when the calls of this tick have been made. */
 export function sessionSender(calls: Calls, defer: (task: () => void) => void): Sender {
   const { client, clock } = calls;
-  const writer = new Writer(client, { clock });
-  const newPacer = (): Pacer => new Pacer(clock, () => client.movedAt);
+  const writer = new Writer(client, clock);
+  const newPacer = (): Pacer => new Pacer(clock);
   // Separate, so that eventual reads go on while the others wait for a quorum.
   const pacers = { commit: newPacer(), strong: newPacer(), eventual: newPacer() };
   const entrySize = new SizeEstimate(2 * 1024);
   const rangeSize = new SizeEstimate(8 * 1024);
   return {
-    commit: (write, { timeoutMs, excludesQueueTime, signal }, onSent) =>
-      pacers.commit.run({
-        bytes: () => bytesOfWrite(write),
-        timeoutMs,
-        excludesQueueTime,
-        signal,
-        start: (leftMs) =>
-          writer.commit(write, { timeoutMs: leftMs, excludesQueueTime, signal }, onSent),
-      }),
+    commit: (write, deadline, send) =>
+      pacers.commit.run(
+        deadline,
+        () => bytesOfWrite(write),
+        () => writer.commit(write, deadline, send),
+      ),
     gets: new GetBatcher((keys) => calls.get(keys, unordered), defer),
     writes: new WriteBatcher(calls, defer),
     pacing: {
-      read(consistency, keyCount, { timeoutMs, excludesQueueTime, signal }, start) {
+      read(consistency, keyCount, deadline, start) {
         const bytes = (): number =>
           keyCount === undefined ? rangeSize.bytes : keyCount * entrySize.bytes;
-        return pacers[consistency].run({ bytes, timeoutMs, excludesQueueTime, signal, start });
+        return pacers[consistency].run(deadline, bytes, start);
       },
       onEntries: (entries) =>
         entrySize.record(bytesOfEntries(entries) / Math.max(1, entries.length)),
@@ -46,7 +43,7 @@ export function sessionSender(calls: Calls, defer: (task: () => void) => void): 
         };
       },
       close() {
-        for (const pacer of Object.values(pacers)) pacer.failWaiting(new BadResource());
+        for (const pacer of Object.values(pacers)) pacer.waiting.failAll(new BadResource());
         return writer.close();
       },
     },

@@ -5,7 +5,7 @@ import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
 /** Encoded keys from `start` up to but excluding `end`. */
 export type Span = { readonly start: Uint8Array; readonly end: Uint8Array };
 
-type Change =
+export type Change =
   | Extract<Mutation, { kind: 'deleteRange' }>
   | { readonly kind: Exclude<Mutation['kind'], 'deleteRange'>; readonly key: Uint8Array };
 
@@ -32,18 +32,20 @@ export function spanOfName({ start, end }: Span): Span | undefined {
   return compareBytes(end, last) <= 0 ? { start: name, end: last } : undefined;
 }
 
+/** Returns the keys that the mutation may change. */
+export function spanOfChange(change: Change): Span {
+  const { kind, key } = change;
+  if (kind === 'deleteRange') return { start: key, end: change.end };
+  if (kind !== 'setVersionstampedKey') return spanOfKey(key);
+  // The last part is a string of hex digits, from "0" to below "g".
+  return { start: followedBy(key, stringTag, 0x30), end: followedBy(key, stringTag, 0x67) };
+}
+
 /** Returns true if the mutation may change a key of the span. */
 export function touches(mutation: Change, { start, end }: Span): boolean {
   const { kind, key } = mutation;
-  if (kind === 'deleteRange') {
-    return compareBytes(key, end) < 0 && compareBytes(start, mutation.end) < 0;
-  }
-  if (kind !== 'setVersionstampedKey') {
+  if (kind !== 'deleteRange' && kind !== 'setVersionstampedKey')
     return compareBytes(key, end) < 0 && compareBytes(start, key) <= 0;
-  }
-  // The last part is a string of hex digits, from "0" to below "g".
-  return (
-    compareBytes(followedBy(key, stringTag, 0x30), end) < 0 &&
-    compareBytes(start, followedBy(key, stringTag, 0x67)) < 0
-  );
+  const own = spanOfChange(mutation);
+  return compareBytes(own.start, end) < 0 && compareBytes(start, own.end) < 0;
 }

@@ -2,7 +2,7 @@
  * Batches sets or deletes into one request of separate commits: those of one event-loop tick, and those that wait for the
  * same key (A-12). Each gets its own versionstamp, but together they cost one request and one log entry.
  */
-import { fingerprintOf } from '../../base/byte-arrays.ts';
+import { fingerprintOf, hexOf } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { isError } from '../../base/realms.ts';
@@ -10,18 +10,19 @@ import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts'
 import type { Mutation, Refusal } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
-import type { CallOptions } from '../core/router.ts';
+import { olderNodesMs } from '../core/older-nodes.ts';
 import type { CallOrder } from '../order/call-order.ts';
 import type { Turn } from '../order/turn.ts';
+import type { Deadline } from './deadline.ts';
 
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;
 const keyBytesMax = 64 * 1024;
 const tickBytesMax = 64 * 1024;
-/** Higher, because the next batch of the key waits for a round trip. */
+/** Higher, because an older cluster takes one batch of a key in each round trip. */
 const waitingBytesMax = 512 * 1024;
-/** How long a refusal of repeated keys and expiries is remembered. */
-const olderClusterMs = 60_000;
+/** With these, a node refuses the whole batch for one key or value. */
+const mutationRefusals = ['PERMISSION_DENIED', 'INVALID_REQUEST'];
 
 /** For each commit, its versionstamp or its error. */
 type Results = readonly (string | Error)[];
@@ -30,6 +31,7 @@ type BatchedWrite = { readonly versionstamps: Promise<Results>; readonly positio
 
 type Batch = {
   readonly turn: Turn;
+  readonly deadline: Deadline;
   readonly kind: Mutation['kind'];
   readonly mutations: Mutation[];
   bytesLeft: number;
@@ -39,29 +41,26 @@ type Batch = {
 };
 
 /** See the class `Calls`. */
-type Calls = {
+type CommitCalls = {
   readonly order: CallOrder;
   readonly clock: Clock;
-  inTurn<T>(turn: Turn, options: CallOptions, work: (leftMs: number) => Promise<T>): Promise<T>;
-  send(
-    write: AtomicWrite,
-    options: CallOptions,
-    turn: Turn,
-    timeoutMs: number,
-  ): Promise<AtomicOutcome>;
-  timeoutOf(options: CallOptions): number;
+  deadlineOf(options: object): Deadline;
+  inTurn<T>(turn: Turn, deadline: Deadline, work: () => Promise<T>): Promise<T>;
+  send(write: AtomicWrite, deadline: Deadline, turn: Turn): Promise<AtomicOutcome>;
 };
 
 export class WriteBatcher {
-  readonly #calls: Calls;
+  readonly #calls: CommitCalls;
   readonly #defer: ((task: () => void) => void) | undefined;
   readonly #unsent = new Map<Turn, Batch>();
   /** The batch of this tick, which waits for no other call. */
   #open: Batch | undefined;
+  /** The batches that gather writes until their predecessors are over, or another commit is made. */
+  readonly #gathering = new Set<Turn>();
   #isOlderUntil = -Infinity;
 
   /** `defer` runs a task when the calls of this tick have been made. Without it, only writes that wait are batched. */
-  constructor(calls: Calls, defer?: (task: () => void) => void) {
+  constructor(calls: CommitCalls, defer?: (task: () => void) => void) {
     this.#calls = calls;
     this.#defer = defer;
   }
@@ -71,38 +70,42 @@ export class WriteBatcher {
     if (mutation.kind !== 'set' && mutation.kind !== 'delete') return undefined;
     const { key } = mutation;
     const bytes = key.length + (mutation.kind === 'set' ? mutation.value.bytes.length : 0);
-    const { order, clock } = this.#calls;
+    const { order } = this.#calls;
     const last = order.lines.lastOn(key);
     let batch = last ? this.#unsent.get(last) : this.#open;
     if (onlyWaiting && batch === this.#open) batch = undefined;
     if (!last && (onlyWaiting || !this.#defer || bytes > tickBytesMax || expires(mutation)))
       return undefined;
     // A batch has one timeout, of which a write that joins must have most.
-    const isOld =
-      last !== undefined &&
-      last.isWaiting &&
-      clock.monotonic() - last.calledAt > this.#calls.timeoutOf({}) / 4;
+    const isOld = last && batch && batch.deadline.leftMs < 0.75 * batch.deadline.timeoutMs;
     const isNew = !batch || isOld || !fits(batch, mutation, bytes);
     if (!batch || isNew)
       batch = last ? this.#begin(mutation, waitingBytesMax) : this.#beginTick(mutation);
-    order.lines.addWrite(batch.turn, key);
+    order.lines.addWrite(batch.turn, key, 'write');
     batch.bytesLeft -= bytes;
     batch.keyBytes += key.length;
     const position = batch.mutations.push(mutation) - 1;
-    if (last && isNew) this.#sendInTurn(batch);
+    if (last && isNew) this.#gather(batch, last);
     return { versionstamps: batch.versionstamps, position };
   }
 
-  /** Sends the batch of this tick now. */
+  /** Lets every batch go, so that the next commit can follow at once. */
   flush(): void {
+    this.#sendOpen();
+    if (this.#gathering.size > 0) for (const turn of this.#gathering) this.#release(turn);
+  }
+
+  #sendOpen(): void {
     const batch = this.#open;
+    if (batch === undefined) return;
     this.#open = undefined;
-    batch?.settle(this.#calls.inTurn(batch.turn, {}, (leftMs) => this.#send(batch, leftMs)));
+    batch.turn.mayFollow = true;
+    batch.settle(this.#calls.inTurn(batch.turn, batch.deadline, () => this.#send(batch)));
   }
 
   #beginTick(first: Mutation): Batch {
-    this.flush();
-    this.#defer?.(() => this.flush());
+    this.#sendOpen();
+    this.#defer?.(() => this.#sendOpen());
     return (this.#open = this.#begin(first, tickBytesMax));
   }
 
@@ -111,54 +114,113 @@ export class WriteBatcher {
     const versionstamps = new Promise<Results>((resolve) => {
       settle = resolve;
     });
-    const turn = this.#calls.order.begin();
-    const batch = { turn, kind, mutations: [], bytesLeft, keyBytes: 0, versionstamps, settle };
+    const [turn, deadline] = [this.#calls.order.begin(), this.#calls.deadlineOf({})];
+    const batch = {
+      turn,
+      deadline,
+      kind,
+      mutations: [],
+      bytesLeft,
+      keyBytes: 0,
+      versionstamps,
+      settle,
+    };
     this.#unsent.set(turn, batch);
     return batch;
   }
 
-  #sendInTurn(batch: Batch): void {
-    const sent = this.#calls.inTurn(batch.turn, {}, async (leftMs) => {
+  #gather(batch: Batch, last: Turn): void {
+    const { turn, deadline } = batch;
+    this.#release(last);
+    this.#gathering.add(turn);
+    const sent = this.#calls.inTurn(turn, deadline, async () => {
       // The callers of the batch before this one may write the key again.
       if (this.#defer) await new Promise<void>(this.#defer);
-      return await this.#send(batch, leftMs);
+      return await this.#send(batch);
     });
-    sent.catch(() => this.#unsent.delete(batch.turn));
+    sent.catch(() => this.#forget(turn));
     batch.settle(sent);
   }
 
-  /** Takes several requests if a node postpones the rest of the batch, or the cluster is older. */
-  async #send({ turn, mutations }: Batch, leftMs: number): Promise<Results> {
+  #release(turn: Turn): void {
+    if (!this.#gathering.delete(turn)) return;
+    turn.mayFollow = true;
+    this.#calls.order.setInFlight(turn, false);
+  }
+
+  #forget(turn: Turn): void {
     this.#unsent.delete(turn);
+    this.#gathering.delete(turn);
+  }
+
+  #send({ turn, mutations, deadline }: Batch): Promise<Results> {
+    this.#forget(turn);
+    turn.mayLead = true;
+    return this.#sendParts(turn, mutations, deadline);
+  }
+
+  /** Takes several requests if a node postpones the rest of the batch or refuses a write, or the cluster is older. */
+  async #sendParts(
+    turn: Turn,
+    mutations: readonly Mutation[],
+    first: Deadline,
+    countMax = commitsMax,
+  ): Promise<Results> {
     const calls = this.#calls;
     let results: Results = [];
-    for (
-      let timeoutMs = leftMs;
-      results.length < mutations.length;
-      timeoutMs = calls.timeoutOf({})
-    ) {
+    for (let deadline = first; results.length < mutations.length; deadline = calls.deadlineOf({})) {
       const rest = mutations.slice(results.length);
       const isOlder =
         this.#isOlderUntil > -Infinity && calls.clock.monotonic() < this.#isOlderUntil;
-      const part = isOlder ? rest.slice(0, countPlain(rest)) : rest;
+      const part = rest.slice(0, Math.min(countMax, isOlder ? countPlain(rest) : Infinity));
+      // A successor that named one part would overtake the others.
+      if (deadline !== first || part.length < rest.length) calls.order.withdraw(turn);
       const write = { checks: [], mutations: part, areSeparate: part.length > 1, isPartial: true };
       try {
-        results = results.concat(
-          resultsOf(part.length, await calls.send(write, {}, turn, timeoutMs)),
-        );
+        if (turn.fences) throw notApplied('DEADLINE_EXCEEDED', afterUnknown);
+        results = results.concat(resultsOf(part.length, await calls.send(write, deadline, turn)));
       } catch (error) {
-        if (isRefusedForm(error) && countPlain(part) < part.length) {
-          this.#isOlderUntil = calls.clock.monotonic() + olderClusterMs;
-          continue;
-        }
         const failure = isError(error) ? error : new Error(String(error));
-        results = results.concat(part.map(() => failure));
-        if (turn.fence === undefined && !isUnavailable(error)) continue;
-        const unsent = turn.fence ? notApplied('DEADLINE_EXCEEDED', afterUnknown) : failure;
-        results = results.concat(rest.slice(part.length).map(() => unsent));
+        const code = error instanceof KvorumCallError ? error.code : '';
+        if (
+          ['INVALID_REQUEST', 'UPGRADE_REQUIRED'].includes(code) &&
+          countPlain(part) < part.length
+        )
+          this.#isOlderUntil = calls.clock.monotonic() + olderNodesMs;
+        else if (part.length > 1 && mutationRefusals.includes(code))
+          results = results.concat(await this.#sendApart(turn, part, code, failure));
+        else results = results.concat((isUnavailable(error) ? rest : part).map(() => failure));
       }
     }
     return results;
+  }
+
+  /** Finds the refused writes. Each key gets a request of its own, and the values of one key go one by one. */
+  async #sendApart(
+    turn: Turn,
+    part: readonly Mutation[],
+    code: string,
+    failure: Error,
+  ): Promise<Results> {
+    const calls = this.#calls;
+    const names = part.map(({ key }) => hexOf(key));
+    const keys = [...new Set(names)];
+    if (keys.length === 1 && code === 'PERMISSION_DENIED') return part.map(() => failure);
+    calls.order.withdraw(turn);
+    await calls.order.run(turn, calls.deadlineOf({}), () => Promise.resolve());
+    const sending = keys.map(async (key) => {
+      const own = part.filter((_, at) => names[at] === key);
+      return [
+        ...(await this.#sendParts(
+          turn,
+          own,
+          calls.deadlineOf({}),
+          keys.length > 1 ? commitsMax : 1,
+        )),
+      ];
+    });
+    const results = await Promise.all(sending);
+    return names.map((name) => results[keys.indexOf(name)]?.shift() ?? failure);
   }
 }
 
@@ -175,12 +237,6 @@ function resultsOf(count: number, outcome: AtomicOutcome): Results {
   for (const refusal of refusals) results[refusal.position] = toError(refusal);
   const postponed = refusals.find(({ code }) => code === 'OVERLOADED')?.position ?? 0;
   return postponed > 0 ? results.slice(0, postponed) : results;
-}
-
-function isRefusedForm(error: unknown): boolean {
-  return (
-    error instanceof KvorumCallError && ['INVALID_REQUEST', 'UPGRADE_REQUIRED'].includes(error.code)
-  );
 }
 
 /** Returns how many of the first mutations make a request below cluster version 5. */

@@ -1,181 +1,231 @@
-/** Lets a call wait for its turn (A-12), and keeps a write of unknown outcome from landing after its successor. */
-import type { Clock, Timer } from '../../base/clock.ts';
-import { attemptMsMin } from '../core/attempt.ts';
+/**
+ * Decides when a call starts (A-12, A-20). A read waits until the earlier writes of its keys are over. A commit is sent as
+ * soon as its predecessors are in flight: it names them, and the cluster executes it only after them.
+ *
+ * For example, a program makes the commits A, B and C on one key. All three leave at once; B names A, and C names B. If a
+ * proxy loses A, the cluster refuses B and C as OUT_OF_ORDER. They wait here until the retry of A has succeeded, and are
+ * sent again.
+ */
+import { predecessorsMax } from '../../api/limits.ts';
+import type { Predecessor } from '../../api/model/index.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
+import { lacksPredecessors, olderNodesMs } from '../core/older-nodes.ts';
+import type { Deadline } from '../internal/deadline.ts';
+import { WaitingCalls } from '../internal/waiting-calls.ts';
+import { Heartbeats, silenceMs } from './heartbeats.ts';
 import { KeyLines } from './key-lines.ts';
-import type { Turn } from './turn.ts';
+import { Turn } from './turn.ts';
 
-/** Further calls that would have to wait fail with OVERLOADED. */
-const waitingMax = 65_536;
 /** The writes of unknown outcome that are remembered. */
 const doubtsMax = 4096;
-/** A waiting call looks this often for a fence to repeat, or a signal. The pause grows with the wait. */
+/** A waiting call looks this often for a fence to send. The pause grows with the wait. */
 const checkMs = 100;
-/** Where requests are isolated: the pause between two looks, and between two signs of life of a call. */
+/** Where requests are isolated: the first pause between two looks at the earlier calls. */
 const pollMs = 2;
-const heartbeatMs = 100;
-/** A call without a sign of life, or a fence without a result, for twice this long has ended with its request. */
-const silenceMs = 250;
-
-export type WaitLimits = {
-  readonly timeoutMs: number;
-  /** Time spent waiting does not count, as long as earlier calls complete or transfers advance. */
-  readonly excludesQueueTime: boolean;
-  readonly signal?: AbortSignal | undefined;
-};
-
-type OrderDeps = {
-  readonly clock: Clock;
-  readonly movedAt: () => number;
-  /** As in workerd: a promise belongs to one request, and may never settle once that request has ended. */
-  readonly isolatesRequests?: boolean | undefined;
-};
-
-type Doubt = { retryAt: number };
-type Heartbeat = { readonly at: number; readonly timer: Timer; missedAt?: number };
+/** Progress reaches a later call at most this often in a default timeout, because a line may be very long. */
+const renewalsMax = 32;
 
 export class CallOrder {
   readonly lines: KeyLines;
-  readonly #deps: OrderDeps;
-  /** The oldest first. A fence costs a commit, so it is sent only once some call waits. */
-  readonly #doubts = new Map<Turn, Doubt>();
-  readonly #heartbeats = new Map<Turn, Heartbeat>();
-  #waitingCount = 0;
-  /** When a call for which another waited last succeeded. */
-  #progressAt = -Infinity;
+  readonly #clock: Clock;
+  readonly #renewalMs: number;
+  /** Only as in workerd, where a promise belongs to one request. There, a waiting call polls. */
+  readonly #heartbeats: Heartbeats | undefined;
+  readonly #waiting: WaitingCalls;
+  /** The turns that last until their fences have succeeded, the oldest first, and when these may be sent. */
+  readonly #doubts = new Map<Turn, number>();
+  readonly #ready: Turn[] = [];
+  /** How long a chain of names may be. A refusal wastes the rest of its chain, so chains then grow only with successes. */
+  #depthMax = Infinity;
+  #isOlderUntil = -Infinity;
   #fencedAt = -Infinity;
-  #isClosed = false;
 
-  constructor(deps: OrderDeps) {
-    this.#deps = deps;
-    this.lines = new KeyLines(() => deps.clock.monotonic());
+  constructor(clock: Clock, timeoutMs: number, isolatesRequests: boolean) {
+    this.#clock = clock;
+    this.#renewalMs = timeoutMs / renewalsMax;
+    this.#heartbeats = isolatesRequests
+      ? new Heartbeats(clock, (turn) => this.#finish(turn))
+      : undefined;
+    this.#waiting = new WaitingCalls(clock, lateError);
+    this.lines = new KeyLines(
+      () => clock.monotonic(),
+      () => this.#keepsOrder,
+    );
   }
 
   /** The caller gives the turn its places in `lines`, and must `end` it. */
   begin(): Turn {
-    const turn = this.lines.newTurn();
-    if (this.#deps.isolatesRequests === true) {
-      this.#endAbandoned();
-      this.#beat(turn);
-    }
+    const turn = new Turn();
+    this.#heartbeats?.start(turn);
     return turn;
   }
 
-  /** Resolves with the time that is left, once the call may start. Rejects as not applied if too little is left. */
-  wait(turn: Turn, { timeoutMs, excludesQueueTime, signal }: WaitLimits): Promise<number> {
-    if (this.#waitingCount >= waitingMax) {
-      const reason = 'too many calls wait for earlier calls on their keys; this one was not sent';
-      return Promise.reject(notApplied('OVERLOADED', reason));
-    }
-    const { clock, movedAt, isolatesRequests = false } = this.#deps;
-    const beganAt = clock.monotonic();
-    turn.calledAt = beganAt;
-    this.#waitingCount += 1;
-    return new Promise((resolve, reject) => {
-      let timer: Timer | undefined;
-      const check = (): void => {
-        timer?.cancel();
-        const now = clock.monotonic();
-        const since = excludesQueueTime
-          ? Math.max(turn.calledAt, this.#progressAt, movedAt())
-          : turn.calledAt;
-        const leftMs = Math.min(timeoutMs, since + timeoutMs - now);
-        // An attempt that times out would turn a known outcome into an unknown one.
-        const spareMs = leftMs - Math.min(attemptMsMin, timeoutMs / 2);
-        const isOver = spareMs <= 0 || this.#isClosed || signal?.aborted === true;
-        if (turn.isWaiting && !isOver) {
-          const pauseMs = (isolatesRequests ? pollMs : checkMs) + (now - beganAt) / 8;
-          timer = clock.after(Math.min(spareMs, pauseMs), poll);
-          return;
-        }
-        turn.onReady = undefined;
-        this.#waitingCount -= 1;
-        if (isOver) reject(notApplied('DEADLINE_EXCEEDED', lateReason(timeoutMs)));
-        else resolve(leftMs);
-      };
-      const poll = (): void => {
-        if (isolatesRequests) this.#endAbandoned();
-        this.#sendFences();
-        check();
-      };
-      if (!isolatesRequests) turn.onReady = check;
-      poll();
+  /** Calls `start` once the turn has come; synchronously if it has. */
+  run<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {
+    this.#sendFences();
+    if (turn.pendingCount > 0) turn.deadline = deadline;
+    return this.#mayStart(turn) ? start() : this.#wait(turn, deadline, start);
+  }
+
+  /** For a commit that has started. The result leaves out predecessors that are over: the cluster may have forgotten them. */
+  predecessorsOf({ named }: Turn): (() => readonly Predecessor[]) | undefined {
+    return named && (() => named.filter(isPending).flatMap(({ name }) => name ?? []));
+  }
+
+  onSent(turn: Turn, name: Predecessor): void {
+    if (!turn.mayLead) return;
+    turn.name = name;
+    this.setInFlight(turn, true);
+  }
+
+  /** Also starts the call if it has become free to start. */
+  setInFlight(turn: Turn, isInFlight: boolean): void {
+    turn.isInFlight = isInFlight;
+    this.#update(turn);
+  }
+
+  /** From now on, the call's commits wait until the earlier calls are over, and no later commit names them. */
+  withdraw(turn: Turn): void {
+    turn.mayFollow = turn.mayLead = false;
+    this.setInFlight(turn, false);
+  }
+
+  /** Returns true if the cluster has refused a commit for its predecessors. */
+  mustRepeat(error: unknown): boolean {
+    if (!(error instanceof KvorumCallError) || error.outcome !== 'not-applied') return false;
+    const isOlder = lacksPredecessors(error);
+    if (isOlder) this.#isOlderUntil = this.#clock.monotonic() + olderNodesMs;
+    else if (error.code === 'OUT_OF_ORDER') this.#depthMax = 0;
+    return isOlder || error.code === 'OUT_OF_ORDER';
+  }
+
+  repeat<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {
+    if (turn.hasEnded || turn.fences) return Promise.reject(lateError(deadline));
+    this.setInFlight(turn, false);
+    return this.#wait(turn, deadline, start);
+  }
+
+  /** Returns true if a call waits for this turn, directly or not. */
+  isAwaited(turn: Turn): boolean {
+    let isFound = false;
+    turn.walk(({ deadline }) => !(isFound ||= !!deadline && this.#waiting.calls.has(deadline)));
+    return isFound;
+  }
+
+  /** Gives the calls that follow this turn, directly or not, their default timeout anew. */
+  onProgress(turn: Turn): void {
+    if (turn.later === undefined) return;
+    const now = this.#clock.monotonic();
+    turn.walk((later) => {
+      if (now < later.progressAt + this.#renewalMs) return false;
+      later.progressAt = now;
+      later.deadline?.onProgress(now);
+      return true;
     });
   }
 
-  /** A turn with a fence lasts until the fence has succeeded. */
-  end(turn: Turn, hasSucceeded: boolean): void {
-    const { clock } = this.#deps;
-    if (this.#heartbeats.size > 0) {
-      this.#heartbeats.get(turn)?.timer.cancel();
-      this.#heartbeats.delete(turn);
-    }
-    if (turn.fence === undefined || this.#isClosed) {
-      if (hasSucceeded && turn.hasFollowers) this.#progressAt = clock.monotonic();
-      this.lines.end(turn);
-      return;
-    }
-    this.#doubts.set(turn, { retryAt: -Infinity });
+  onSuccess(turn: Turn): void {
+    this.#depthMax += 2;
+    if (!turn.hasFailed) this.onProgress(turn);
+    this.end(turn);
+  }
+
+  /** A write of unknown outcome may still arrive, and overwrite its successor. So its turn lasts until it is fenced. */
+  end(turn: Turn): void {
+    this.#heartbeats?.stop(turn);
+    if (turn.deadline) this.#waiting.fail(turn.deadline);
+    if (!turn.fences) return this.#finish(turn);
+    this.#doubts.set(turn, -Infinity);
     this.#fencedAt = -Infinity;
+    this.withdraw(turn);
     const [oldest = turn] = this.#doubts.keys();
-    if (this.#doubts.size > doubtsMax) this.#release(oldest);
+    if (this.#doubts.size > doubtsMax) this.#finish(oldest);
   }
 
-  close(): void {
-    this.#isClosed = true;
-    for (const turn of this.#doubts.keys()) this.#release(turn);
+  get #keepsOrder(): boolean {
+    return this.#isOlderUntil === -Infinity || this.#clock.monotonic() >= this.#isOlderUntil;
   }
 
+  /** Also notes which commits the call must name. */
+  #mayStart(turn: Turn): boolean {
+    turn.named = undefined;
+    turn.depth = 0;
+    if (turn.pendingCount === 0) return true;
+    if (!turn.mayFollow) return false;
+    if (!this.#keepsOrder) return turn.isLoose;
+    turn.named = turn.unsentCount === 0 ? turn.findSent(predecessorsMax) : undefined;
+    for (const { depth } of turn.named ?? []) turn.depth = Math.max(turn.depth, depth + 1);
+    return turn.named !== undefined && turn.depth <= this.#depthMax;
+  }
+
+  #wait<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {
+    const beganAt = this.#clock.monotonic();
+    return this.#waiting.wait(deadline, start, () => {
+      this.#heartbeats?.endAbandoned();
+      this.#sendFences();
+      this.#startIfDue(turn);
+      return (this.#heartbeats ? pollMs : checkMs) + (this.#clock.monotonic() - beganAt) / 8;
+    });
+  }
+
+  #startIfDue(turn: Turn): void {
+    const { deadline } = turn;
+    if (deadline && this.#waiting.calls.has(deadline) && this.#mayStart(turn))
+      this.#waiting.start(deadline);
+  }
+
+  #finish(turn: Turn): void {
+    this.#doubts.delete(turn);
+    turn.hasEnded = true;
+    this.#update(turn);
+  }
+
+  /** Starting a commit frees the next, so the outermost call works off all that become ready. */
+  #update(changed: Turn): void {
+    const isOutermost = this.#ready.length === 0;
+    for (const turn of changed.update()) {
+      if (turn.state === 'over') this.lines.onOver(turn);
+      else if (turn.deadline && !this.#heartbeats) this.#ready.push(turn);
+    }
+    if (!isOutermost) return;
+    for (const turn of this.#ready) this.#startIfDue(turn);
+    this.#ready.length = 0;
+  }
+
+  /**
+   * A fence costs a commit, so it is sent only once a call follows. A successor that has named the write takes the fence for
+   * that write, so the fence also waits until the write's own predecessors are over.
+   */
   #sendFences(): void {
     if (this.#doubts.size === 0) return;
-    const { clock, isolatesRequests } = this.#deps;
-    const now = clock.monotonic();
+    const now = this.#clock.monotonic();
     if (now < this.#fencedAt + checkMs) return;
     this.#fencedAt = now;
-    for (const [turn, doubt] of this.#doubts) {
-      if (now >= doubt.retryAt) {
-        doubt.retryAt = isolatesRequests === true ? now + 2 * silenceMs : Infinity;
-        // Any response of the cluster will do: the usual one refuses the fence, because the write came first.
-        turn.fence?.().then(
-          () => this.#release(turn),
-          (error: unknown) => (isUnanswered(error) ? (doubt.retryAt = now) : this.#release(turn)),
-        );
-      }
-    }
-  }
-
-  #release(turn: Turn): void {
-    this.#doubts.delete(turn);
-    this.lines.end(turn);
-  }
-
-  /** The timer stops when its request ends. */
-  #beat(turn: Turn): void {
-    const { clock } = this.#deps;
-    const timer = clock.after(heartbeatMs, () => this.#beat(turn));
-    this.#heartbeats.delete(turn);
-    this.#heartbeats.set(turn, { at: clock.monotonic(), timer });
-  }
-
-  #endAbandoned(): void {
-    const now = this.#deps.clock.monotonic();
-    for (const [turn, heartbeat] of this.#heartbeats) {
-      if (now - heartbeat.at < silenceMs) return;
-      // If the whole process has stalled, a live call's timer is about to fire.
-      heartbeat.missedAt ??= now;
-      if (now - heartbeat.missedAt < silenceMs) continue;
-      this.#heartbeats.delete(turn);
-      this.lines.end(turn);
+    for (const [turn, dueAt] of this.#doubts) {
+      if (now < dueAt || turn.pendingCount > 0 || turn.later === undefined) continue;
+      this.#doubts.set(turn, this.#heartbeats ? now + 2 * silenceMs : Infinity);
+      const fenced = (turn.fences ?? []).map((fence) => fence().then(() => true, isAnswer));
+      void Promise.all(fenced).then((all) =>
+        all.every(Boolean) || turn.hasEnded ? this.#finish(turn) : void this.#doubts.set(turn, now),
+      );
     }
   }
 }
 
-function isUnanswered(error: unknown): boolean {
+/** A commit that has failed may be over before its own predecessors, for which its name then still stands. */
+function isPending({ state, pendingCount }: Turn): boolean {
+  return state !== 'over' || pendingCount > 0;
+}
+
+/** Any response of the cluster will do: the usual response refuses the fence, because the write came first. */
+function isAnswer(error: unknown): boolean {
   if (!(error instanceof KvorumCallError) || /^(?:SESSION|IDEMPOTENCY)_/.test(error.code))
-    return false;
-  return isUnavailable(error) || error.outcome === 'unknown';
+    return true;
+  return !isUnavailable(error) && error.outcome !== 'unknown';
 }
 
-function lateReason(timeoutMs: number): string {
-  return `an earlier call on the same key did not end within ${timeoutMs} ms; this call was not sent`;
+function lateError({ timeoutMs }: Deadline): Error {
+  const reason = `an earlier call on the same key did not end within ${timeoutMs} ms; this call was not applied`;
+  return notApplied('DEADLINE_EXCEEDED', reason);
 }

@@ -2,11 +2,10 @@
  * Gives each call its place behind the earlier calls on the same keys (A-12). Keys are known by their fingerprints, so a
  * collision only makes a call wait needlessly.
  */
-import type { Mutation } from '../../api/model/index.ts';
-import { compareBytes, fingerprintOf } from '../../base/byte-arrays.ts';
+import { fingerprintOf } from '../../base/byte-arrays.ts';
 import { microtask } from '../../base/real-time.ts';
 import type { AtomicWrite } from '../core/codec/kv-codec.ts';
-import { spanOfKey, touches, type Span } from '../internal/spans.ts';
+import { spanOfChange, type Span } from '../internal/spans.ts';
 import {
   exclusive,
   fingerprintOfTarget,
@@ -16,6 +15,7 @@ import {
   usesOf,
 } from './key-use.ts';
 import type { KeyUse, Target } from './key-use.ts';
+import { SpanIndex } from './span-index.ts';
 import { Turn } from './turn.ts';
 
 /**
@@ -26,167 +26,124 @@ const backlogsMax = 4;
 /** A key stays busy this long after a read has last waited for a write. */
 const busyMs = 1000;
 const busyKeysMax = 1000;
+const allKeys: Span = { start: new Uint8Array(), end: /* @__PURE__ */ Uint8Array.of(0xff, 0xff) };
+
+/** A stream may take any time, and may itself read the key. So only writes wait for a blob's `stream`. */
+export type Holder = 'write' | 'upload' | 'stream';
 
 type Line = {
-  /** Undefined if several keys have the fingerprint. */
-  target: Target | undefined;
+  /** The last call, its use, and how many range deletions came before it. */
+  call: Turn;
+  use: KeyUse;
+  deletionCount: number;
+  /** These stand for the calls up to the last call, and up to the last write. So a call that gives up lets none overtake. */
   last: Turn;
   lastWrite: Turn | undefined;
-  /** Of the last turn, and of the turns before it that run beside it. */
-  use: KeyUse;
-  /** What those turns wait for. */
+  /** What the last call follows, and the calls that run beside it. */
   after: Turn | undefined;
-  /** False for the first of several commits with equal checks, which goes alone. */
+  /** False for the first of several commits with equal checks, which goes first. */
   isOpen: boolean;
-  /** A blob is being uploaded from a stream. */
   isStreaming: boolean;
   backlogs: number;
   backlogTick: number;
 };
 
-type RangeDelete = Extract<Mutation, { kind: 'deleteRange' }>;
-
 export class KeyLines {
   readonly #lines = new Map<number, Line>();
-  readonly #rangeDeletes = new Map<Turn, readonly RangeDelete[]>();
+  readonly #spans = { read: new SpanIndex(), write: new SpanIndex(), upload: new SpanIndex() };
+  readonly #deletions = new SpanIndex();
   /** When each busy key stops being busy. A line may end between two bursts. */
   readonly #busyUntil = new Map<number, number>();
   readonly #now: () => number;
-  #turnCount = 0;
+  readonly #keepsOrder: () => boolean;
+  #deletionCount = 0;
   #tick = 0;
   #isTickEnding = false;
 
-  constructor(now: () => number) {
+  constructor(now: () => number, keepsOrder: () => boolean) {
     this.#now = now;
+    this.#keepsOrder = keepsOrder;
   }
 
   /** For tests. */
   get size(): number {
-    return this.#lines.size + this.#rangeDeletes.size;
-  }
-
-  newTurn(): Turn {
-    return new Turn(this.#turnCount++);
+    return this.#lines.size;
   }
 
   addRead(turn: Turn, key: Uint8Array): void {
-    this.#add(turn, { kind: 'set', key }, reading);
+    this.#add(turn, { kind: 'set', key }, reading, 'get');
   }
 
-  /** Later writes do not wait for a range, whose read may take long. */
-  addRangeRead(turn: Turn, span: Span): void {
-    for (const { target, lastWrite } of this.#lines.values())
-      if (lastWrite && (!target || touches(target, span))) turn.follow(lastWrite);
-    this.#followRangeDeletes(turn, (range) => touches(range, span));
-  }
-
-  /** A view may be asked for any key. A transaction reads no blobs, so the view does not wait for uploads. */
-  addViewRead(turn: Turn): void {
-    for (const { lastWrite } of this.#lines.values())
-      if (lastWrite?.isOnlyUpload === false) turn.follow(lastWrite);
-    this.#followRangeDeletes(turn, () => true);
+  /** Later writes do not wait for a range, whose read may take long. Without a span, this is a view: it reads no blobs. */
+  addRangeRead(turn: Turn, span?: Span): void {
+    const { write, upload } = this.#spans;
+    for (const index of [write, this.#deletions, ...(span ? [upload] : [])])
+      follow(turn, index, span ?? allKeys);
   }
 
   addCommit(turn: Turn, write: AtomicWrite, readCount: number): void {
-    const ranges = write.mutations.filter((mutation) => mutation.kind === 'deleteRange');
-    for (const range of ranges) {
-      const span = spanOf(range);
-      for (const { target, last } of this.#lines.values())
-        if (!target || touches(target, span)) turn.follow(last);
-      this.#followRangeDeletes(turn, (earlier) => touches(earlier, span));
-    }
-    for (const [target, use] of usesOf(write, readCount)) this.#add(turn, target, use, true);
-    if (ranges.length > 0) this.#rangeDeletes.set(turn, ranges);
+    // Range deletions need no order among themselves.
+    const ranges = write.mutations.filter(({ kind }) => kind === 'deleteRange');
+    for (const range of ranges)
+      for (const index of Object.values(this.#spans)) follow(turn, index, spanOfChange(range));
+    for (const [target, use] of usesOf(write, readCount)) this.#add(turn, target, use, 'write');
+    for (const range of ranges) this.#deletions.add(range, turn);
+    this.#deletionCount += ranges.length;
   }
 
-  /** With `letsReadsPass`, only later writes wait for this one. */
-  addWrite(turn: Turn, key: Uint8Array, letsReadsPass = false): void {
-    const lastWrite = letsReadsPass ? this.#lines.get(fingerprintOf(key))?.lastWrite : undefined;
-    const line = this.#add(turn, { kind: 'set', key }, exclusive);
-    if (letsReadsPass) Object.assign(line, { lastWrite, isStreaming: true });
+  addWrite(turn: Turn, key: Uint8Array, holder: Holder): void {
+    this.#add(turn, { kind: 'set', key }, exclusive, holder);
   }
 
-  /** Returns the youngest turn that a write of this key would follow. */
+  /** Returns the last call on the key, or a range deletion that may have come later. */
   lastOn(key: Uint8Array): Turn | undefined {
-    let last = this.#lines.get(fingerprintOf(key))?.last;
-    if (this.#rangeDeletes.size === 0) return last;
-    for (const [turn, ranges] of this.#rangeDeletes) {
-      const isYounger = turn.number > (last?.number ?? -1);
-      if (isYounger && ranges.some((range) => touches(range, spanOfKey(key)))) last = turn;
-    }
-    return last;
+    const line = this.#lines.get(fingerprintOf(key));
+    if (this.#deletions.isEmpty || line?.deletionCount === this.#deletionCount) return line?.call;
+    return this.#deletions.find(spanOfChange({ kind: 'set', key }))[0] ?? line?.call;
   }
 
-  end(turn: Turn): void {
-    // The calls after a range deletion also follow the earlier calls on their own keys, so it holds up nothing once it has ended.
-    if (this.#rangeDeletes.size > 0) this.#rangeDeletes.delete(turn);
-    for (const over of turn.end()) {
-      for (const fingerprint of over.fingerprints)
-        if (this.#lines.get(fingerprint)?.last === over) this.#lines.delete(fingerprint);
-    }
+  onOver(turn: Turn): void {
+    for (const fingerprint of turn.fingerprints)
+      if (this.#lines.get(fingerprint)?.last === turn) this.#lines.delete(fingerprint);
   }
 
-  #add(turn: Turn, target: Target, use: KeyUse, isCommit = false): Line {
-    if (this.#rangeDeletes.size > 0)
-      this.#followRangeDeletes(turn, (range) => touches(target, spanOf(range)));
+  #add(turn: Turn, target: Target, use: KeyUse, by: Holder | 'get'): void {
+    if (!this.#deletions.isEmpty) follow(turn, this.#deletions, spanOfChange(target));
     const fingerprint = fingerprintOfTarget(target);
-    const lastWrite = isWrite(use) ? turn : undefined;
-    const isOpen = use.checks === undefined;
     const line = this.#lines.get(fingerprint);
-    if (line === undefined) {
-      const after = undefined;
-      const first = {
-        target,
-        last: turn,
-        lastWrite,
-        use,
-        after,
-        isOpen,
-        isStreaming: false,
-        backlogs: 0,
-        backlogTick: -1,
-      };
-      this.#lines.set(fingerprint, first);
-      turn.fingerprints.push(fingerprint);
-      return first;
-    }
-    if (line.target && compareBytes(line.target.key, target.key) !== 0) line.target = undefined;
-    if (line.last === turn) return line;
-    if (
-      !lastWrite &&
-      !isCommit &&
-      (line.isStreaming || (line.lastWrite && this.#staysBusy(line, fingerprint)))
-    ) {
-      turn.follow(line.lastWrite);
-      return line;
-    }
-    const isAlike = line.use === use ? use === reading : needNoOrder(line.use, use);
-    if (isAlike && line.isOpen) {
-      turn.follow(line.after);
-      turn.follow(line.last, false);
-    } else {
-      if (lastWrite && !isWrite(line.use) && line.last.isWaiting) this.#countBacklog(line);
-      turn.follow(line.last);
-      line.after = line.last;
-      line.isOpen = isOpen || isAlike;
-    }
-    line.use = use;
-    line.last = turn;
-    line.lastWrite = lastWrite ?? line.lastWrite;
-    turn.fingerprints.push(fingerprint);
-    return line;
+    if (by === 'get' && line && (line.isStreaming || this.#staysBusy(line, fingerprint)))
+      return turn.follow(line.lastWrite);
+    const isSeen = isWrite(use) && by !== 'stream';
+    this.#spans[isSeen ? (by === 'upload' ? by : 'write') : 'read'].add(target, turn);
+    if (line?.call === turn) return;
+    const isAlike = line && (line.use === use ? use === reading : needNoOrder(line.use, use));
+    // A commit that has a predecessor anyway joins the chain, so that the next commit needs to name only one.
+    const isChained = isSeen && line?.after && line.after.state !== 'over' && this.#keepsOrder();
+    const isBeside = isAlike && line.isOpen && !isChained;
+    const after = isBeside ? line.after : line?.last;
+    turn.follow(after, target.kind === 'setVersionstampedKey');
+    const last = line ? Turn.join([line.last, turn], isBeside ? undefined : turn) : turn;
+    last.fingerprints.push(fingerprint);
+    const isBacklog = isSeen && line && !isWrite(line.use) && line.call.pendingCount > 0;
+    this.#lines.set(fingerprint, {
+      call: turn,
+      use,
+      deletionCount: this.#deletionCount,
+      last,
+      lastWrite: isSeen ? last : line?.lastWrite,
+      after,
+      isOpen: isAlike === true || use.checks === undefined,
+      isStreaming: by === 'stream' || line?.isStreaming === true,
+      // Calls without an `await` between them count once, however many they are.
+      backlogs: (line?.backlogs ?? 0) + (isBacklog && line.backlogTick !== this.#tick ? 1 : 0),
+      backlogTick: isBacklog ? this.#currentTick() : (line?.backlogTick ?? -1),
+    });
   }
 
-  #followRangeDeletes(turn: Turn, overlaps: (range: RangeDelete) => boolean): void {
-    for (const [earlier, ranges] of this.#rangeDeletes)
-      if (ranges.some(overlaps)) turn.follow(earlier);
-  }
-
-  /** Call this for a read that follows a write. */
   #staysBusy(line: Line, fingerprint: number): boolean {
     const until = this.#busyUntil.get(fingerprint);
-    const hasBacklog = line.backlogs >= backlogsMax && line.backlogTick !== this.#tick;
-    if (until === undefined && !hasBacklog) return false;
+    const hasBacklog = line.backlogs - Number(line.backlogTick === this.#tick) >= backlogsMax;
+    if (!line.lastWrite || (until === undefined && !hasBacklog)) return false;
     const now = this.#now();
     this.#busyUntil.delete(fingerprint);
     if (!hasBacklog && now > (until ?? 0)) return false;
@@ -195,20 +152,18 @@ export class KeyLines {
     return true;
   }
 
-  /** Calls without an `await` between them count once, however many they are. */
-  #countBacklog(line: Line): void {
-    if (line.backlogTick === this.#tick) return;
-    line.backlogTick = this.#tick;
-    line.backlogs += 1;
-    if (this.#isTickEnding) return;
+  #currentTick(): number {
+    if (!this.#isTickEnding) {
+      microtask(() => {
+        this.#tick += 1;
+        this.#isTickEnding = false;
+      });
+    }
     this.#isTickEnding = true;
-    microtask(() => {
-      this.#tick += 1;
-      this.#isTickEnding = false;
-    });
+    return this.#tick;
   }
 }
 
-function spanOf({ key, end }: RangeDelete): Span {
-  return { start: key, end };
+function follow(turn: Turn, index: SpanIndex, span: Span): void {
+  if (!index.isEmpty) for (const earlier of index.find(span)) turn.follow(earlier);
 }

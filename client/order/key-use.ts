@@ -100,7 +100,7 @@ export function needNoOrder(a: KeyUse, b: KeyUse): boolean {
 function commutes(a: Mutation, b: Mutation): boolean {
   // Only the first increment of a key sets its expiry.
   if (a.kind === 'increment') return b.kind === a.kind && isEqual(a.expiry, b.expiry);
-  return a.kind === b.kind && ['sum', 'min', 'max', 'setVersionstampedKey'].includes(a.kind);
+  return a.kind === b.kind && ['sum', 'min', 'max'].includes(a.kind);
 }
 
 /** Compares plain data. */

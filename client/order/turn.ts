@@ -1,72 +1,108 @@
+import type { Predecessor } from '../../api/model/index.ts';
+import type { Deadline } from '../internal/deadline.ts';
+
 /** Makes sure that a write of unknown outcome cannot take effect any more. Rejects if it could not. */
 export type Fence = () => Promise<unknown>;
 
 /**
- * The place of one call among the earlier calls that it follows. A turn is over only once those are over too, so a call
- * that gives up early does not let its successors overtake. A turn follows only older turns, so there is no cycle.
+ * One call among the earlier calls that it follows; or a join, which stands for several turns. A turn follows only older
+ * turns, so there is no cycle. No walk is recursive, because a line may be very long.
  */
 export class Turn {
-  /** Older turns have lower numbers. */
-  readonly number: number;
-  /** The fingerprints of the keys on which this turn has a place. */
+  /** `sent`: a later commit can name the commit of this turn, or the commits of this join. */
+  state: 'unsent' | 'sent' | 'over' = 'unsent';
+  /** How many of the earlier turns are not over, and how many of these are not sent. */
+  pendingCount = 0;
+  unsentCount = 0;
+  earlier: Turn[] | undefined;
+  later: Turn[] | undefined;
+  /** The lines that end with this turn, unless a later turn has joined them. */
   readonly fingerprints: number[] = [];
-  /** Set while the call waits. */
-  onReady: (() => void) | undefined = undefined;
-  /** When the call began to wait. */
-  calledAt = 0;
-  /** Set if a write of the call has an unknown outcome. */
-  fence: Fence | undefined = undefined;
-  /** The call uploads a blob, which may take long. */
-  isUpload = false;
-  /** The earlier turns that must be over before the call starts. */
-  #blockers = 0;
-  /** The call itself, and the earlier turns that are not over. */
-  #holds = 1;
-  #hasEnded = false;
-  #isBehindUpload = false;
-  #followers: (readonly [turn: Turn, waits: boolean])[] | undefined;
 
-  constructor(number: number) {
-    this.number = number;
+  isJoin = false;
+  /** Of a join: a part that follows the other parts, and so has named them if it is sent. */
+  lead: Turn | undefined;
+
+  hasEnded = false;
+  /** A request of the call has failed, so its end is no progress. */
+  hasFailed = false;
+  /** The commit may be sent while its predecessors are in flight. */
+  mayFollow = false;
+  /** Later commits may be sent while this commit is in flight. */
+  mayLead = false;
+  /** The call follows only appends, which an older cluster gets without an order. */
+  isLoose = true;
+  isInFlight = false;
+  name: Predecessor | undefined;
+  /** The commits that this commit names, and the length of the longest chain of such names. */
+  named: readonly Turn[] | undefined;
+  depth = 0;
+  /** Set once the call has had to follow another. */
+  deadline: Deadline | undefined;
+  progressAt = -Infinity;
+  /** For the writes of the call whose outcome is unknown. */
+  fences: readonly Fence[] | undefined;
+
+  static join(parts: readonly Turn[], lead?: Turn): Turn {
+    const join = new Turn();
+    join.isJoin = true;
+    join.lead = lead;
+    for (const part of parts) join.follow(part);
+    join.state = join.#dueState();
+    return join;
   }
 
-  get isWaiting(): boolean {
-    return this.#blockers > 0;
+  follow(earlier: Turn | undefined, isLoose = false): void {
+    if (!earlier || earlier === this || earlier.state === 'over') return;
+    this.isLoose &&= isLoose;
+    if (earlier.later?.at(-1) === this) return;
+    (earlier.later ??= []).push(this);
+    (this.earlier ??= []).push(earlier);
+    this.pendingCount += 1;
+    if (earlier.state === 'unsent') this.unsentCount += 1;
   }
 
-  /** True for an upload, and for a call that has given up waiting for one. */
-  get isOnlyUpload(): boolean {
-    return this.isUpload || (this.#hasEnded && this.#isBehindUpload);
-  }
-
-  get hasFollowers(): boolean {
-    return this.#followers !== undefined;
-  }
-
-  /** Without `waits`, the two calls run side by side. */
-  follow(earlier: Turn | undefined, waits = true): void {
-    if (earlier === undefined || earlier === this || earlier.#holds <= 0) return;
-    this.#isBehindUpload ||= waits && (earlier.isUpload || earlier.#isBehindUpload);
-    (earlier.#followers ??= []).push([this, waits]);
-    this.#holds += 1;
-    if (waits) this.#blockers += 1;
-  }
-
-  /** Ends the call. Returns the turns that are over now. Idempotent. */
-  end(): readonly Turn[] {
-    if (this.#hasEnded) return [];
-    this.#hasEnded = true;
-    // Without a place in any line, it has no predecessors to pass on.
-    if (this.fingerprints.length === 0) this.#holds = 1;
-    // Not recursive, because a line may be very long.
-    const over: Turn[] = --this.#holds === 0 ? [this] : [];
-    for (const turn of over) {
-      for (const [follower, waits] of turn.#followers ?? []) {
-        if (waits && --follower.#blockers === 0) follower.onReady?.();
-        if (--follower.#holds === 0) over.push(follower);
+  /** Call this after changing `hasEnded` or `isInFlight`. Returns this turn, and the later turns that the change concerns. */
+  update(): readonly Turn[] {
+    const turns: Turn[] = [this];
+    for (const turn of turns) {
+      // If a predecessor must be sent again, the cluster will refuse this commit too. No other commit should name it.
+      if (turn.unsentCount > 0) turn.isInFlight = false;
+      const [before, state] = [turn.state, turn.#dueState()];
+      if (state === before) continue;
+      turn.state = state;
+      for (const later of turn.later ?? []) {
+        if (state === 'over') later.pendingCount -= 1;
+        later.unsentCount += Number(state === 'unsent') - Number(before === 'unsent');
+        turns.push(later);
       }
-      turn.#followers = undefined;
+      if (state === 'over') turn.earlier = turn.later = turn.named = turn.lead = undefined;
     }
-    return over;
+    return turns;
+  }
+
+  /** Returns the commits in flight that this turn follows, or undefined if it takes more than `stepsMax` to find them. */
+  findSent(stepsMax: number): Turn[] | undefined {
+    const found = new Set<Turn>();
+    const visit = (turn: Turn): void => {
+      if (turn.state === 'sent') found.add(turn.lead?.state === 'sent' ? turn.lead : turn);
+    };
+    this.earlier?.forEach(visit);
+    for (const turn of found) {
+      if (found.size > stepsMax) return undefined;
+      if (turn.isJoin) turn.earlier?.forEach(visit);
+    }
+    return [...found].filter(({ isJoin }) => !isJoin);
+  }
+
+  /** Visits the later turns. The walk goes on past a turn only if `visit` returns true. */
+  walk(visit: (turn: Turn) => boolean): void {
+    const turns = new Set(this.later);
+    for (const turn of turns) if (visit(turn)) turn.later?.forEach((later) => turns.add(later));
+  }
+
+  #dueState(): Turn['state'] {
+    if (this.isJoin ? this.pendingCount === 0 : this.hasEnded) return 'over';
+    return (this.isJoin ? this.unsentCount === 0 : this.isInFlight) ? 'sent' : 'unsent';
   }
 }

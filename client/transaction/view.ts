@@ -3,7 +3,7 @@ import { viewIdleMsMax } from '../../api/limits.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { ClientView } from '../core/codec/kv-codec.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import { lacksViewsOrCounts } from '../core/older-nodes.ts';
+import { lacksViewsOrCounts, olderNodesMs } from '../core/older-nodes.ts';
 import { inView, type Calls, type ViewedOptions } from '../internal/calls.ts';
 import { unordered } from '../order/held-keys.ts';
 import type { KvCallOptions, KvReadOptions } from '../types.ts';
@@ -11,8 +11,6 @@ import type { KvCallOptions, KvReadOptions } from '../types.ts';
 const keepAliveMs = viewIdleMsMax / 5;
 /** A load balancer may send each try to any node, and only one node has the view. */
 const triesMax = 20;
-/** An upgrade may have ended after this long. */
-const olderNodesMs = 60_000;
 
 export function suitsOlderNodes(calls: Calls): boolean {
   return calls.clock.monotonic() < calls.suitsOlderNodesUntil;
@@ -66,6 +64,10 @@ export class View {
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
+    this.#opening?.then(
+      () => this.#handle.release?.(),
+      () => undefined,
+    );
   }
 
   async #open(): Promise<void> {

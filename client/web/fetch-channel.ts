@@ -1,8 +1,8 @@
 /**
  * gRPC-Web calls to one URL, each a single `fetch`. Calls share no I/O object, so each may belong to another request of a
- * worker. Only in a browser, which has few connections, long-lived streams share a `fetch`.
+ * worker. Elsewhere, commits that follow another share a `fetch`, and so do a browser's long-lived streams.
  */
-import { multiplexedPaths, queueMethods } from '../../api/methods.ts';
+import { kvMethods, multiplexedPaths, queueMethods } from '../../api/methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
@@ -12,8 +12,9 @@ import { afterSilence, LinkPace, queuedMsMax } from '../core/link-pace.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
 import { cacheOptions, mayBeCached, requestId, type CacheMode } from './fetch-cache.ts';
 import { diagnose } from './fetch-failure.ts';
+import { FollowingCommits } from './following-commits.ts';
 import { frameOf, readFrames } from './frames.ts';
-import { isBrowser } from './runtime.ts';
+import { isBrowser, isolatesRequests } from './runtime.ts';
 import { Multiplexer } from '../core/multiplex/multiplexer.ts';
 import type { Messages, StreamCall } from '../core/multiplex/shared-stream.ts';
 
@@ -193,6 +194,10 @@ export function fetchChannel(
     return multiplexer.stream(shared, (signal) => alone(resume(), signal));
   };
 
+  const commits = isolatesRequests
+    ? undefined
+    : new FollowingCommits({ endpoint, clock, pace, unary, call });
+
   return {
     endpoint,
     pace,
@@ -203,6 +208,7 @@ export function fetchChannel(
     hidesConnections: true,
     connect: () => Promise.resolve(true),
     unary(path, request, timing) {
+      if (commits && path === kvMethods.AtomicOnce.path) return commits.send(request, timing);
       if (!mayBeCached(path, request, options.cache)) return unary(path, request, timing);
       return unary(path, request, timing, true).catch((error: unknown) => {
         if (isControlFlow(error)) throw error;

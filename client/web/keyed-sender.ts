@@ -12,15 +12,14 @@ export function keyedSender(calls: Calls, newKey: () => Uint8Array = randomKey):
   return {
     // A batch would belong to one request of workerd.
     writes: calls.isolatesRequests ? undefined : new WriteBatcher(calls),
-    commit(write, { timeoutMs, excludesQueueTime, signal }, onSent) {
+    commit(write, deadline, send) {
       const key = newKey();
       // Once another commit has the key, this one is refused.
-      onSent(() => client.atomicOnce({ checks: [], mutations: [] }, key, {}));
-      return client.atomicOnce(write, key, {
-        timeoutMs,
-        signal,
-        excludesTransferTime: excludesQueueTime,
-      });
+      const fence = (): Promise<unknown> =>
+        client.atomicOnce({ checks: [], mutations: [] }, key, {});
+      return send({ idempotencyKey: key }, fence, () =>
+        client.atomicOnce(write, key, deadline.limits),
+      );
     },
   };
 }

@@ -88,3 +88,31 @@ test('an error matches the class of another copy of the client, and no other cla
     [copy.KvorumCallError, copy.OutcomeUnknownError, Narrower].map((type) => error instanceof type),
   ).toEqual([true, false, false]);
 });
+
+test('a denied call fails no other call of its tick', async () => {
+  const ada = await (await open()).asUser(rights);
+  const keys = [
+    [...own, 1],
+    ['users', 'bob'],
+    [...own, 1],
+    ['users', 'bob'],
+    [...own, 2],
+  ];
+  const ends = async (call) =>
+    (await Promise.allSettled(keys.map(call))).map(({ reason }) => reason?.code ?? 'ok');
+  const expected = ['ok', denied.code, 'ok', denied.code, 'ok'];
+  expect(await ends((key, at) => ada.set(key, at))).toEqual(expected);
+  expect((await ada.get([...own, 1])).value).toBe(2);
+  expect(await ends((key) => ada.get(key))).toEqual(expected);
+  expect(
+    await ends((key, at) =>
+      ada
+        .atomic()
+        .set([...own, 'last'], at)
+        .set(key, at)
+        .commit(),
+    ),
+  ).toEqual(expected);
+  expect((await ada.get([...own, 'last'])).value).toBe(4);
+  expect(await ends((key) => ada.delete(key))).toEqual(expected);
+});

@@ -4,6 +4,7 @@ import { conflictOf, encodeMutation, encodingOf, refusalCodes } from '../../../a
 import type {
   AtomicResult,
   Mutation,
+  Predecessor,
   RefusedCommit,
   SessionRequest,
   Value,
@@ -37,6 +38,8 @@ export type ClientView = {
   usedAt?: number;
   /** No load balancer explains the last miss: the view has expired, or its keeper has failed. */
   isLost?: boolean;
+  /** Lets the keeper end the view. Call it once. */
+  release?: () => void;
 };
 
 /** The bounds apply only to eventual reads; see GetRequest. */
@@ -131,6 +134,8 @@ export type AtomicWrite = {
   /** See `imported_index` in protos/kv.proto. */
   readonly importedIndex?: number;
   readonly turn?: kvWire.Turn | undefined;
+  /** Returns the commits that must be executed first (A-20). Called when the request is encoded. */
+  readonly after?: () => readonly Predecessor[];
 };
 
 /** See Enqueue in protos/kv.proto. */
@@ -233,12 +238,13 @@ export function encodeAtomicRequest(
     isPartial,
     importedIndex,
     turn,
+    after,
   }: AtomicWrite,
   session?: SessionRequest,
   once?: Idempotency,
 ): Uint8Array {
   return kvWire.AtomicRequest.encode({
-    checks,
+    checks: after ? [...checks, ...after().map((name) => ({ after: name }))] : checks,
     mutations: mutations.map(encodeMutation),
     session,
     idempotencyKey: once?.key,

@@ -162,7 +162,7 @@ export class SharedRequest {
 }
 
 /** True for a node of an older release, and for a proxy that passes only certain paths or small bodies. */
-function isUnserved(error: unknown): boolean {
+export function isUnserved(error: unknown): boolean {
   const httpStatus = error instanceof KvorumCallError ? error.httpStatus : undefined;
   return isUnknownMethod(error) || [403, 404, 413].includes(httpStatus ?? 0);
 }

@@ -1,10 +1,10 @@
 /** The writes of a session, on a cluster that is slow or overloaded. */
 import { expect, test } from 'vitest';
 import { pause } from '../../../base/clock.ts';
-import { Writer } from '../../../client/internal/writer.ts';
 import { AtomicResponse, OpenSessionResponse } from '../../../protos/gen/kv.ts';
 import { stamp } from '../../rpc/grpc/fake-gateway.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { openWriter } from '../order/fake-store.ts';
 import { failure } from './scripted-channel.ts';
 import type { ClientChannel } from '../../../client/core/transport.ts';
 import { KvorumClient } from '../../../client/transport/client.ts';
@@ -29,7 +29,7 @@ async function setUp({ hasSession = true } = {}) {
     close: () => undefined,
   });
   const options = { endpoints: ['n1', 'n2', 'n3'], timeoutMs: 10_000 };
-  const writer = new Writer(new KvorumClient(options, { clock, openChannel }), { clock });
+  const writer = openWriter(new KvorumClient(options, { clock, openChannel }), clock);
   /** Returns when each attempt began. Rejects if the write fails. */
   const write = async (commitMs: number): Promise<number[]> => {
     const startedAt = clock.monotonic();

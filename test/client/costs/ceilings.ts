@@ -1,22 +1,39 @@
-/** What each idiom may cost. The numbers are the lower counts of 0.4.0 and 0.5.0. */
+/** What each idiom may cost. releases.slow.test.ts checks these numbers against the releases. */
 import type { ClientName, Costs } from '../../support/costs/count.ts';
 import type { IdiomName } from './idioms.ts';
 
 type Ceiling = Record<ClientName, readonly [roundTrips: number, entries: number]> & {
-  /** Why the order of calls needs more round trips than 0.4.0, which kept no order. */
+  /** Why the order of calls needs more than 0.4.0, which kept no order. */
   readonly orderNeeds?: string;
 };
 
 /** How much the client's work may grow with ten times the calls. */
 const growthMax = 13;
 
-const ceilings: Record<IdiomName, Ceiling> = {
+export const ceilings: Record<IdiomName, Ceiling> = {
+  'a chat, all at once': { main: [3, 202], web: [1, 200] },
+  'a chat at a steady rate': { main: [21, 102], web: [21, 100] },
+  'a chat with a reader that polls last_message': {
+    main: [22, 103],
+    web: [22, 100],
+    orderNeeds: 'commits that have waited for a get leave together, and need another session',
+  },
+  'a chat with readers of last_message at a steady rate': {
+    main: [22, 102],
+    web: [22, 100],
+    orderNeeds: 'the last commits wait for a get, and the last get waits for those commits',
+  },
   'a counter, all at once': { main: [3, 202], web: [1, 200] },
   'a counter at a steady rate': { main: [21, 102], web: [21, 100] },
   'an index kept by hand': { main: [2, 101], web: [1, 100] },
   'compare-and-set': { main: [40, 20], web: [40, 20] },
   'a burst of sets': { main: [1, 1], web: [1, 200] },
   'a burst of gets': { main: [1, 0], web: [1, 0] },
+  'a burst of sets of one key': {
+    main: [1, 1],
+    web: [2, 2],
+    orderNeeds: 'the later sets wait for the first, so that they share one log entry',
+  },
   'sets and gets of one key in turn, without await': {
     main: [100, 50],
     web: [100, 50],
@@ -24,6 +41,8 @@ const ceilings: Record<IdiomName, Ceiling> = {
   },
   'appends, all at once': { main: [3, 202], web: [1, 200] },
   'appends at a steady rate': { main: [21, 102], web: [21, 100] },
+  'range deletions, all at once': { main: [3, 302], web: [1, 300] },
+  'sets and counts, all at once': { main: [2, 2], web: [1, 300] },
   paging: { main: [20, 0], web: [20, 0] },
   'a queue': { main: [102, 101], web: [101, 100] },
   'sessions that are read and renewed': { main: [3, 101], web: [2, 100] },

@@ -32,6 +32,10 @@ async function fill(kv: Kv, size: number): Promise<void> {
   await commit.commit();
 }
 
+function post(kv: Kv, id: number): Promise<unknown> {
+  return kv.atomic().set(['messages', id], 'hello').set(['last_message'], id).commit();
+}
+
 function append(kv: Kv, n: number): Promise<unknown> {
   return kv.set(['events', kv.commitVersionstamp()], n);
 }
@@ -55,6 +59,27 @@ async function readTwo(tx: KvTransaction): Promise<unknown> {
 }
 
 export const idioms = {
+  'a chat, all at once': { size: 200, run: (kv, size) => atOnce(size, (n) => post(kv, n)) },
+  'a chat at a steady rate': {
+    size: 100,
+    run: (kv, size, wait) => steadily(size, wait, (n) => post(kv, n)),
+  },
+  'a chat with a reader that polls last_message': {
+    size: 100,
+    async run(kv, size, wait) {
+      const chat = { isOver: false };
+      const poll = async (): Promise<void> => {
+        while (!chat.isOver) await kv.get(['last_message']);
+      };
+      const posts = steadily(size, wait, (n) => post(kv, n)).finally(() => (chat.isOver = true));
+      await Promise.all([posts, poll()]);
+    },
+  },
+  'a chat with readers of last_message at a steady rate': {
+    size: 100,
+    run: (kv, size, wait) =>
+      steadily(size, wait, (n) => Promise.all([post(kv, n), kv.get(['last_message'])])),
+  },
   'a counter, all at once': {
     size: 200,
     run: (kv, size) => atOnce(size, () => kv.atomic().sum(['visits'], 1n).commit()),
@@ -82,6 +107,10 @@ export const idioms = {
     prepare: fill,
     run: (kv, size) => atOnce(size, (n) => kv.get(['items', n])),
   },
+  'a burst of sets of one key': {
+    size: 200,
+    run: (kv, size) => atOnce(size, (n) => kv.set(['draft'], n)),
+  },
   'sets and gets of one key in turn, without await': {
     size: 50,
     run: (kv, size) => atOnce(size, (n) => Promise.all([kv.set(['draft'], n), kv.get(['draft'])])),
@@ -90,6 +119,17 @@ export const idioms = {
   'appends at a steady rate': {
     size: 100,
     run: (kv, size, wait) => steadily(size, wait, (n) => append(kv, n)),
+  },
+  'range deletions, all at once': {
+    size: 300,
+    run: (kv, size) => atOnce(size, (n) => kv.deleteRange({ prefix: ['carts', n] })),
+  },
+  'sets and counts, all at once': {
+    size: 300,
+    run: (kv, size) =>
+      atOnce(size, (n) =>
+        Promise.all([kv.set(['users', n, 'seen'], true), kv.count({ prefix: ['orders', n] })]),
+      ),
   },
   paging: {
     size: 20,

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { pause } from '../../../base/clock.ts';
 import { Pacer } from '../../../client/internal/pacer.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { deadlineIn } from '../order/fake-store.ts';
 
 const mib = 1024 * 1024;
 
@@ -11,15 +12,14 @@ function open(bytesPerMs: number) {
   const pacer = new Pacer(clock);
   const seen = { started: [] as number[], inFlight: 0, inFlightMax: 0 };
   let freeAt = 0;
-  const run = async (id: number, bytes: number, options = {}) =>
-    await pacer
-      .run({
-        bytes: () => bytes,
-        timeoutMs: 3000,
-        excludesQueueTime: true,
-        signal: undefined,
-        ...options,
-        start: async (timeoutMs) => {
+  const run = async (id: number, bytes: number, { timeoutMs: limitMs = 3000, ...options } = {}) => {
+    const deadline = deadlineIn(clock, limitMs, { isDefault: true, ...options });
+    return await pacer
+      .run(
+        deadline,
+        () => bytes,
+        async () => {
+          const timeoutMs = deadline.leftMs;
           seen.started.push(id);
           seen.inFlight += bytes;
           seen.inFlightMax = Math.max(seen.inFlightMax, seen.inFlight);
@@ -30,8 +30,9 @@ function open(bytesPerMs: number) {
           if (neededMs > timeoutMs) throw new Error('late');
           return 'done';
         },
-      })
+      )
       .catch((error: Error & { outcome?: string }) => error.outcome ?? error.message);
+  };
   return { clock, pacer, seen, run };
 }
 
@@ -61,14 +62,14 @@ test('a call is not started after its own time limit, an abort or a close', asyn
   const abort = new AbortController();
   const ends = Promise.all([
     run(0, 2 * mib),
-    run(1, 1, { timeoutMs: 100, excludesQueueTime: false }),
+    run(1, 1, { timeoutMs: 100, isDefault: false }),
     run(2, 1, { signal: abort.signal }),
     run(3, 2 * mib),
     run(4, 1),
   ]);
   abort.abort();
   await clock.advance(2500);
-  pacer.failWaiting(new Error('closed'));
+  pacer.waiting.failAll(new Error('closed'));
   await clock.advance(2500);
   expect(await ends).toEqual(['done', 'not-applied', 'not-applied', 'done', 'closed']);
   expect(seen.started).toEqual([0, 3]);

@@ -18,6 +18,7 @@ const forLong = { timeoutMs: 60_000 };
 function open({ sessions = 1 } = {}) {
   const clock = new ManualClock();
   const requests = [];
+  let openCount = 0;
   const request = (result, limits) =>
     new Promise((resolve, reject) => {
       requests.push(() => resolve(result));
@@ -32,9 +33,9 @@ function open({ sessions = 1 } = {}) {
         limits,
       ),
     async openSession(ttlMs, limits) {
-      if (sessions-- > 0) {
+      if (openCount++ < sessions) {
         const calls = {
-          open: async () => await 1,
+          open: () => Promise.resolve(1),
           atomic: (_, __, own) => request(committed, own),
         };
         return await ClientSession.open(ttlMs, calls, {});

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { deadlineError } from '../../../client/core/call-failures.ts';
 import { notApplied } from '../../../client/core/errors.ts';
-import { caught, openFake, times } from '../order/fake-store.ts';
+import { caught, openFake, refusal, times } from '../order/fake-store.ts';
 
 const bytes = (count) => new Uint8Array(count);
 
@@ -39,11 +39,11 @@ test.each([
     (kv) => times(2, () => kv.set([1, kv.commitVersionstamp()], 0)),
     [[1, 1]],
   ],
-  ['512 KiB, if it waits', (kv) => times(10, () => kv.set([1], bytes(65_536))), [[1], [7], [2]]],
+  ['512 KiB, if it waits', (kv) => times(10, () => kv.set([1], bytes(65_536))), [[1, 7], [2]]],
   [
     '64 KiB of keys, if it waits',
     (kv) => times(70, () => kv.set([bytes(1000)], 0)),
-    [[32], [32], [6]],
+    [[32, 32], [6]],
   ],
 ])('a batch ends at %s', async (_, call, rounds) => {
   const { kv, drain } = openFake();
@@ -100,4 +100,64 @@ test('an older cluster gets the writes of a key one after another, and is asked 
   times(2, () => kv.set([1], 0));
   await flush();
   expect(commits.at(-1).mutations).toHaveLength(2);
+});
+
+test('a batch that waits goes as soon as another commit follows it', async () => {
+  const { kv, commits, drain } = openFake();
+  let count = 0;
+  const put = () =>
+    kv
+      .atomic()
+      .set([1], count)
+      .set([2], (count += 1))
+      .commit();
+  void [put(), kv.set([1], 0), kv.set([1], 1), put()];
+  expect(await drain()).toEqual([[2, 2, 2]]);
+  expect(commits.map(({ after }) => after)).toEqual([[], [0], [1, 0]]);
+});
+
+test('no commit names a part of a batch', async () => {
+  const { kv, commits, flush } = openFake();
+  void [1, 2].map((key) => kv.set([key], 0));
+  await flush();
+  commits[0].respond({ refusals: [{ position: 1, code: 'OVERLOADED', message: 'later' }] });
+  await flush();
+  void kv.atomic().delete([2]).commit();
+  expect(commits).toHaveLength(2);
+  commits[1].respond();
+  await flush();
+  expect(commits[2]).toMatchObject({ after: [] });
+});
+
+test('after a denial, each key gets one request, and only the denied writes fail', async () => {
+  const { kv, commits, flush } = openFake();
+  const sets = [1, 2, 1, 2, 3].map((key) => caught(kv.set([key], 0)));
+  await flush();
+  commits[0].fail(refusal('PERMISSION_DENIED'));
+  await flush();
+  expect(commits.map(({ mutations }) => mutations.length)).toEqual([5, 2, 2, 1]);
+  commits[1].respond();
+  commits[2].fail(refusal('PERMISSION_DENIED'));
+  commits[3].respond();
+  const denied = { code: 'PERMISSION_DENIED' };
+  expect(await Promise.all(sets)).toMatchObject([
+    { ok: true },
+    denied,
+    { ok: true },
+    denied,
+    { ok: true },
+  ]);
+  expect(commits).toHaveLength(4);
+});
+
+test('each part of a denied batch whose outcome is unknown gets its fence', async () => {
+  const { kv, commits, fence, flush } = openFake();
+  void [1, 2].map((key) => caught(kv.set([key], 0)));
+  await flush();
+  commits[0].fail(refusal('PERMISSION_DENIED'));
+  await flush();
+  for (const part of commits.slice(1)) part.fail(deadlineError('', true));
+  await flush();
+  void kv.get([1]);
+  expect(fence).toHaveBeenCalledTimes(2);
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test, vi } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
-import { Writer } from '../../../client/internal/writer.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { ClientSession } from '../../../client/core/session.ts';
 import type { AtomicOutcome } from '../../../client/core/codec/kv-codec.ts';
 import type { CallOptions } from '../../../client/core/router.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { openWriter } from '../order/fake-store.ts';
 
 const write = { checks: [], mutations: [] };
 const committed: AtomicOutcome = { kind: 'committed', versionstamp: new Uint8Array(10) };
@@ -21,7 +21,7 @@ function writerOn(
   /** How long it takes to open a session. */
   openMs = 0,
 ): {
-  readonly writer: Writer;
+  readonly writer: ReturnType<typeof openWriter>;
   readonly clock: ManualClock;
   readonly sessions: () => number;
 } {
@@ -51,7 +51,7 @@ function writerOn(
       },
       {},
     );
-  return { writer: new Writer({ openSession }, { clock }), clock, sessions: () => sessions };
+  return { writer: openWriter({ openSession }, clock), clock, sessions: () => sessions };
 }
 
 const options = { timeoutMs: 1000 };
@@ -133,7 +133,7 @@ describe('commits', () => {
     const commit = writer.commit(write, { ...options, signal }, () => {
       isSent = true;
     });
-    await expect(commit).rejects.toThrow('cancelled');
+    await expect(commit).rejects.toMatchObject({ outcome: 'not-applied' });
     expect(isSent).toBe(false);
   });
 
@@ -149,8 +149,8 @@ describe('commits', () => {
     const ends = Promise.all([end(100), end(200), end(10_000)]);
     await clock.advance(2000);
     expect(await ends).toEqual([
-      ['DEADLINE_EXCEEDED', 100],
-      ['DEADLINE_EXCEEDED', 200],
+      ['DEADLINE_EXCEEDED', 50],
+      ['DEADLINE_EXCEEDED', 150],
       'committed',
     ]);
   });
@@ -174,7 +174,7 @@ describe('commits', () => {
         endpoint: 'a:1',
       });
     };
-    const writer = new Writer({ openSession }, { clock });
+    const writer = openWriter({ openSession }, clock);
     const codes = new Set<unknown>();
     for (let at = 0; at < 100; at += 1) {
       void writer.commit(write, { timeoutMs: 5000 }, noop).catch((error: KvorumCallError) => {
@@ -197,7 +197,7 @@ describe('commits', () => {
     );
     let count = 0;
     const all = Array.from({ length: 4096 + 50 }, async () => {
-      await writer.commit(write, { ...options, excludesQueueTime: true }, noop);
+      await writer.commit(write, { ...options, isDefault: true }, noop);
       count += 1;
     });
     const withOwnTimeout = writer.commit(write, options, noop).catch((error: unknown) => error);
@@ -219,10 +219,10 @@ describe('commits', () => {
     const ends: unknown[] = [];
     for (let at = 0; at < 4097; at += 1) {
       void writer
-        .commit(write, { ...options, excludesQueueTime: true }, noop)
+        .commit(write, { ...options, isDefault: true }, noop)
         .catch((error: unknown) => ends.push(error));
     }
-    await clock.advance(999);
+    await clock.advance(949);
     expect(ends).toEqual([]);
     await clock.advance(1);
     expect(ends).toMatchObject([{ code: 'OVERLOADED', outcome: 'not-applied' }]);
@@ -245,8 +245,8 @@ describe('commits', () => {
         {},
       );
     };
-    const writer = new Writer({ openSession }, { clock });
-    const commit = writer.commit(write, { ...options, excludesQueueTime: true }, noop);
+    const writer = openWriter({ openSession }, clock);
+    const commit = writer.commit(write, { ...options, isDefault: true }, noop);
     clock.jump(5000);
     await clock.advance(1);
     respond?.();
@@ -258,7 +258,7 @@ describe('commits', () => {
     // This many timers would take the manual clock a minute.
     clock.after = () => ({ cancel: noop });
     const client = { openSession: async () => await new Promise<never>(() => undefined) };
-    const writer = new Writer(client, { clock });
+    const writer = openWriter(client, clock);
     for (let at = 0; at < 65_536; at += 1) void writer.commit(write, options, noop);
     await expect(writer.commit(write, options, noop)).rejects.toMatchObject({ code: 'OVERLOADED' });
   });

@@ -1,12 +1,12 @@
-/** Which calls wait for which, by the requests that a client has in flight. */
+/** Which calls wait for which, by the requests that a client has in flight. The cluster is too old to keep the order. */
 import { describe, expect, test } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
 import { notApplied } from '../../../client/core/errors.ts';
-import { inTurn } from '../../../client/order/held-keys.ts';
-import { KeyLines } from '../../../client/order/key-lines.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { caught, openFake, times } from './fake-store.ts';
+import { caught, openFake as openNewer, times } from './fake-store.ts';
+
+const openFake = (options) => openNewer({ isOlder: true, ...options });
 
 const [a, b] = [
   ['k', 'a'],
@@ -53,7 +53,8 @@ test.each([
     [[1, 1], [1], [1]],
   ],
   ['sets with options', (kv) => [kv.set(a, 1, {}), kv.set(b, 1), kv.set(b, 2, {})], [[1, 1], [1]]],
-  ['ranges apart', (kv) => [1, 2, 1].map((n) => kv.deleteRange({ prefix: [n] })), [[1, 1], [1]]],
+  ['range deletions', (kv) => [1, 2, 1].map((n) => kv.deleteRange({ prefix: [n] })), [[1, 1, 1]]],
+  ['appends', (kv) => times(3, (n) => kv.set(['log', kv.commitVersionstamp()], n)), [[1, 1, 1]]],
   [
     'ordered messages',
     (kv) => ['x', 'y', 'x', undefined].map((key) => send(kv, key)),
@@ -73,6 +74,15 @@ test.each([
   call(kv);
   expect(await drain()).toEqual(rounds);
   expect(calls.order.lines.size).toBe(0);
+});
+
+test('a write and then a read of a busy key do not fall behind', async () => {
+  const { kv, flush, drain } = openFake();
+  for (let request = 0; request < 200; request += 1) {
+    void Promise.all([add(kv, 1), kv.get(a)]);
+    await flush();
+  }
+  expect((await drain()).length).toBeLessThan(15);
 });
 
 test('reads and writes that alternate on a busy key do not fall behind', async () => {
@@ -115,10 +125,7 @@ test('a set that waits times out, although further sets join it', async () => {
 
 test('calls that gave up behind an upload hold up neither other keys nor a view', async () => {
   const { kv, calls, clock, gets, flush } = openFake();
-  void calls.holdKeys([encodeKey(a)], {}, (options) => {
-    options[inTurn].isUpload = true;
-    return new Promise(() => undefined);
-  });
+  calls.placeWrites([encodeKey(a)], 'upload');
   void [kv.delete(a), kv.deleteRange({ prefix: ['k'] }), kv.set(b, 1)].map(caught);
   await clock.advance(1000);
   void [kv.get(b), calls.touchView({})].map(caught);
@@ -186,11 +193,38 @@ test('closing fails the calls that wait, as not sent', async () => {
 });
 
 test('a line of any length ends at once', () => {
-  const lines = new KeyLines(() => 0);
-  const turns = times(100_000, () => lines.newTurn());
-  for (const turn of turns) lines.addWrite(turn, Uint8Array.of(1));
-  for (const turn of turns.toReversed()) lines.end(turn);
-  expect(lines.size).toBe(0);
+  const { calls } = openFake();
+  const turns = times(100_000, () => calls.placeWrites([Uint8Array.of(1)], 'write'));
+  for (const turn of turns.toReversed()) calls.order.end(turn);
+  expect(calls.order.lines.size).toBe(0);
+});
+
+test('a commit that gives up holds up none of its other keys', async () => {
+  const { kv, calls, clock, gets } = openFake();
+  calls.placeWrites([encodeKey(a)], 'upload');
+  void caught(kv.atomic().set(a, 1).set(b, 1).commit({ timeoutMs: 200 }));
+  void kv.get(b);
+  await clock.advance(200);
+  expect(gets).toHaveLength(1);
+});
+
+test('only the progress of its own predecessors renews a call', async () => {
+  const { kv, calls, clock, commits } = openFake();
+  calls.placeWrites([encodeKey(['stuck'])], 'upload');
+  const stuck = caught(kv.get(['stuck']));
+  times(6, (value) => put(kv, a, value));
+  // This get follows a commit that itself only waits.
+  void kv.atomic().set(a, 9).set(b, 9).commit();
+  let failure;
+  kv.get(b).catch((error) => (failure = error));
+  for (let at = 0; at < 6; at += 1) {
+    await clock.advance(700);
+    commits[at].respond();
+  }
+  expect(await Promise.race([stuck, Promise.resolve('waiting')])).toMatchObject({
+    code: 'DEADLINE_EXCEEDED',
+  });
+  expect(failure).toBeUndefined();
 });
 
 async function lose() {

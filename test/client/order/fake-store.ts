@@ -2,13 +2,21 @@
 import { vi } from 'vitest';
 import { versionstampAt } from '../../../api/model/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
+import { KvorumCallError, notApplied } from '../../../client/core/errors.ts';
 import { Calls } from '../../../client/internal/calls.ts';
+import { Deadline } from '../../../client/internal/deadline.ts';
+import { Writer } from '../../../client/internal/writer.ts';
 import { WriteBatcher } from '../../../client/internal/write-batcher.ts';
 import { Kv } from '../../../client/kv.ts';
 import { nativeRuntime } from '../../../client/native/runtime.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-export function openFake({ isolatesRequests = false, clock = new ManualClock() } = {}) {
+/** With `isOlder`, the client has learned that the cluster keeps no order. A commit's name is its position in `commits`. */
+export function openFake({
+  isolatesRequests = false,
+  isOlder = false,
+  clock = new ManualClock(),
+} = {}) {
   const [commits, gets] = [[], []];
   const fence = vi.fn<() => Promise<void>>(() => Promise.resolve());
   const client = {
@@ -21,20 +29,26 @@ export function openFake({ isolatesRequests = false, clock = new ManualClock() }
   };
   const sender = (calls) => ({
     writes: isolatesRequests ? undefined : new WriteBatcher(calls, (task) => clock.soon(task)),
-    commit: (write, limits, onSent) =>
-      new Promise((resolve, fail) => {
-        onSent(fence);
-        const versionstamp = versionstampAt(asLogIndex(0x11 + commits.length));
-        const { areSeparate } = write;
-        const respond = (more) =>
-          resolve({ kind: 'committed', versionstamp, areSeparate, ...more });
-        commits.push({ ...write, limits, respond, fail });
-      }),
+    commit: (write, { limits }, send) =>
+      send(
+        { session: 1, seq: commits.length },
+        fence,
+        () =>
+          new Promise((resolve, fail) => {
+            const versionstamp = versionstampAt(asLogIndex(0x11 + commits.length));
+            const { areSeparate } = write;
+            const respond = (more) =>
+              resolve({ kind: 'committed', versionstamp, areSeparate, ...more });
+            const after = write.after?.().map(({ seq }) => seq) ?? [];
+            commits.push({ ...write, after, limits, respond, fail });
+          }),
+      ),
   });
   const calls = new Calls(
     { timeoutMs: 1000 },
     { ...nativeRuntime, client, clock, sender, isolatesRequests },
   );
+  if (isOlder) calls.order.mustRepeat(notApplied('UPGRADE_REQUIRED', 'older'));
   const flush = () => clock.advance(0);
   /** Answers each request until none is left, and returns the lengths of the commits of each round trip. */
   const drain = async () => {
@@ -53,3 +67,29 @@ export function openFake({ isolatesRequests = false, clock = new ManualClock() }
 
 export const caught = (promise) => promise.catch((error) => error);
 export const times = (count, make) => Array.from({ length: count }, (_, at) => make(at));
+
+/** Without `isDefault`, the timeout is the call's own. */
+export function deadlineIn(clock, timeoutMs, { isDefault = false, signal } = {}) {
+  const options = isDefault ? { signal } : { timeoutMs, signal };
+  return new Deadline({ clock, client: { movedAt: -Infinity } }, timeoutMs, options);
+}
+
+/** Returns a `Writer` whose commits take the options of `deadlineIn`. */
+export function openWriter(client, clock) {
+  const writer = new Writer(client, clock);
+  const commit = (write, options, onSent) =>
+    writer.commit(write, deadlineIn(clock, options.timeoutMs, options), (_, __, request) => {
+      onSent?.();
+      return request();
+    });
+  return { commit, close: () => writer.close() };
+}
+
+export const refusal = (code) =>
+  new KvorumCallError(code, {
+    code,
+    outcome: 'not-applied',
+    retryable: false,
+    grpcCode: 9,
+    endpoint: '',
+  });

@@ -115,3 +115,11 @@ test.each([1, 2])('the writes of the adapters, with large items and seed %d', as
   });
   expect(actual).toEqual(expected);
 });
+
+test('a count takes any limit', async () => {
+  await Promise.all([1, 2, 3, 4, 5, 6].map((n) => kv.set(['counted', n], n)));
+  const counts = [5, 2 ** 32, 2 ** 32 + 5].map((limit) =>
+    kv.count({ prefix: ['counted'] }, { limit }),
+  );
+  expect(await Promise.all(counts)).toEqual([5, 6, 6]);
+});

@@ -38,10 +38,7 @@ function setUp(latencyMs = 1) {
   });
   const client = { get, close: () => undefined } as unknown as CoreClient;
   const sender = (): Sender => ({
-    commit(write, _, onSent) {
-      onSent(never);
-      return commit(write);
-    },
+    commit: (write, _, send) => send({ session: 1, seq: 1 }, never, () => commit(write)),
   });
   const deps = { ...nativeRuntime, client, clock, sender, random: seededRandom(1) };
   const settle = async (work: Promise<unknown>, ms = 10_000) => {

@@ -1,6 +1,7 @@
 /** A link between a client and a node in one thread, on which messages travel only when the test says so. */
 import { frameOf } from '../../../client/web/frames.ts';
 import type { CallHandler, ClientConnection } from '../../../net/index.ts';
+import { Web } from '../../../protos/gen/web.ts';
 import type { ManualClock } from '../manual-clock.ts';
 
 export const roundTripMs = 10;
@@ -62,7 +63,9 @@ export function fetchThrough(connection: ClientConnection) {
   const headers = new Headers({ 'content-type': 'application/grpc-web' });
   return (url: string, init: RequestInit) => {
     const start = (body: ReadableStreamDefaultController<Uint8Array>): void => {
-      const call = connection.stream(url.slice(url.indexOf('/v2/') + 3), {
+      const path = url.slice(url.indexOf('/v2/') + 3);
+      const request = (init.body as Uint8Array).subarray(5);
+      const handler: CallHandler = {
         onMessage: (message) => body.enqueue(frameOf(message)),
         onEnd: (end) => {
           if (end.kind !== 'responded') return body.error(new Error(end.message));
@@ -74,10 +77,29 @@ export function fetchThrough(connection: ClientConnection) {
           body.enqueue(frameOf(Buffer.from(status.join('\r\n'))).fill(0x80, 0, 1));
           body.close();
         },
-      });
+      };
+      if (path === Web.Multiplex.path) return multiplex(connection, request, handler);
+      const call = connection.stream(path, handler);
       init.signal?.addEventListener('abort', () => call.cancel('aborted'));
-      call.end((init.body as Uint8Array).subarray(5));
+      call.end(request);
     };
     return Promise.resolve({ status: 200, headers, body: new ReadableStream({ start }) });
   };
+}
+
+/** Only the HTTP port serves `Web.Multiplex`, and this node has no port. */
+function multiplex(connection: ClientConnection, bytes: Uint8Array, outer: CallHandler): void {
+  const { calls } = Web.Multiplex.request.decode(bytes);
+  const send = (message: object) =>
+    outer.onMessage(Web.Multiplex.response.encode(message).finish());
+  let left = calls.length;
+  for (const [call, { path, request }] of calls.entries()) {
+    const onEnd: CallHandler['onEnd'] = (end) => {
+      send({ call, status: end });
+      if (--left === 0) outer.onEnd({ ...end, code: 0 });
+    };
+    connection
+      .stream(path, { onMessage: (response) => send({ call, response }), onEnd })
+      .end(request);
+  }
 }
