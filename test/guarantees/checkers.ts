@@ -77,6 +77,16 @@ export const checkers: Record<Guarantee, (history: History) => Iterable<Breach>>
       yield { kind: 'is out of order', detail: 'saves: the get has not the last set' };
   },
 
+  /** Commits that are in flight together take effect once, and in their order. */
+  *chain(history) {
+    yield* keepsGoing(history, 'posts');
+    if (select(history, 'posts').some(({ value }) => value === false))
+      yield {
+        kind: 'is out of order',
+        detail: 'posts: the log has not the commits as they were made',
+      };
+  },
+
   /** A transaction is serializable, takes effect once, and does not fail. */
   *transaction(history) {
     yield* keepsGoing(history, 'ticket');

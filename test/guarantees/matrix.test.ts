@@ -21,11 +21,13 @@ test('the rounds cover every pair of guarantee, client, route and event, except 
         .map((other) => [one, other]),
     ),
   );
-  expect(pairs).toHaveLength(288);
+  expect(pairs).toHaveLength(302);
   const missing = pairs.filter((pair) => !runs.some((run) => pair.every((it) => run.includes(it))));
   expect(missing).toEqual([
     ['sequence', 'JSON'],
     ['sequence', 'Deno'],
+    ['chain', 'JSON'],
+    ['chain', 'Deno'],
     ['transaction', 'Deno'],
     ...['report', 'turn', 'mistake', 'late start'].flatMap((each) => [
       [each, 'JSON'],

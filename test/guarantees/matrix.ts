@@ -5,6 +5,7 @@ export const guarantees = [
   'duplicate',
   'read',
   'sequence',
+  'chain',
   'transaction',
   'report',
   'turn',

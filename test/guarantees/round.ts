@@ -55,6 +55,7 @@ export async function runRound(cluster: MatrixCluster, round: Round): Promise<re
           'write',
           'read',
           'sequence',
+          'chain',
           'transaction',
           'report',
           'stream',

@@ -38,6 +38,19 @@ export function kvorumDriver(kv: Kv): Driver {
       const calls = [...values.map((value) => kv.set(key, value)), kv.get(key)];
       return (await Promise.all(calls)).map(({ versionstamp }) => versionstamp);
     },
+    async postEach(prefix, values) {
+      const post = (value) =>
+        kv
+          .atomic()
+          .set([...prefix, kv.commitVersionstamp()], value)
+          .set(prefix, value)
+          .commit();
+      await Promise.all(values.map(post));
+      const log = [];
+      for await (const { value } of kv.list({ prefix }, { reverse: true, limit: values.length }))
+        log.unshift(value);
+      return log;
+    },
     async drawTicket(prefix, call) {
       return await kv.transaction(async (tx) => {
         let number = 1;

@@ -29,6 +29,7 @@ export const operationsOf = {
   duplicate: ['duplicate'],
   read: ['get'],
   sequence: ['saves'],
+  chain: ['posts'],
   transaction: ['ticket'],
   report: ['report'],
   turn: ['turn'],

@@ -35,6 +35,8 @@ export type Driver = {
   setMany(keys: readonly Key[], values: readonly string[]): Promise<void>;
   /** Sets `key` to each value and then gets it, all without waiting. Returns the versionstamps, that of the get last. */
   saveEach?(key: Key, values: readonly number[]): Promise<unknown[]>;
+  /** Appends each value under `prefix` and sets the key `prefix`, all without waiting. Returns the last values of that log. */
+  postEach?(prefix: Key, values: readonly number[]): Promise<unknown[]>;
   /** Reads the field `index` of an error. */
   indexOf?(error: unknown): unknown;
   watch(keys: readonly Key[]): AsyncIterable<unknown[]>;
@@ -159,6 +161,17 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
       },
       2 * restMs,
     );
+  }
+
+  async chain(): Promise<void> {
+    let count = 0;
+    const post = async (): Promise<boolean> => {
+      const values = [1, 2, 3].map(() => (count += 1));
+      return (
+        String(await this.#driver.postEach?.([this.#cell.name, 'posts'], values)) === String(values)
+      );
+    };
+    await this.#repeat('posts', post, 2 * restMs);
   }
 
   /** Each call writes a key of its own, so only a range check keeps two calls from drawing the same number. */

@@ -67,6 +67,8 @@ type WriteRecord = {
   response: OperationResult | undefined;
 };
 
+const outOfOrder = 'rejected with OUT_OF_ORDER';
+
 export class ClientOracle {
   readonly model = new KvModel();
   readonly sessions = new SessionModel();
@@ -252,6 +254,17 @@ export class ClientOracle {
     }
     const executed =
       verdict.kind === 'executed' && command?.kind === 'atomic' ? command : undefined;
+    if (executed !== undefined && logged?.kind === 'atomic' && !this.#isInOrder(logged)) {
+      this.model.apply(entry.index, undefined);
+      this.#findings.require(
+        result.startsWith(outOfOrder),
+        'A-20',
+        () =>
+          `entry ${entry.index} returns ${result} on ${where}, but a predecessor was not executed`,
+      );
+      this.sessions.cacheResult(executed, result);
+      return;
+    }
     if (executed !== undefined && !this.catalog.isSlotLive(executed.database)) {
       this.model.apply(entry.index, undefined);
       this.#findings.require(
@@ -284,6 +297,18 @@ export class ClientOracle {
     );
     this.sessions.cacheResult(executed, result);
     this.#noteExecution(entry.index, executed, outcome);
+  }
+
+  #isInOrder({ after = [], database }: AtomicCommand): boolean {
+    return after.every((name) => {
+      const result =
+        name.idempotencyKey === undefined
+          ? this.sessions.resultOf(name.session, name.seq)
+          : this.model.idempotency.resultOf(database, name.idempotencyKey);
+      return (
+        result !== undefined && !result.startsWith(outOfOrder) && !result.includes('but OVERLOADED')
+      );
+    });
   }
 
   /** Checks that the leader's command removes exactly the entries that are due by log time (N-3, X-7). */

@@ -35,6 +35,8 @@ export class VersionGate {
     }
     if (command.kind === 'atomic' && this.version < 4 && command.checks.some(({ range }) => range))
       this.#findings.report('N-6', `entry ${index} has a range check before cluster version 4`);
+    if (command.kind === 'atomic' && this.version < 6 && command.after !== undefined)
+      this.#findings.report('N-6', `entry ${index} has a predecessor before cluster version 6`);
     if (command.kind.endsWith('SigningKey') && this.version < 4)
       this.#findings.report('N-6', `entry ${index} has a signing key before cluster version 4`);
     if (command.kind === 'changeIssuer' && this.version < 5)

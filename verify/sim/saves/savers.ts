@@ -1,6 +1,6 @@
 /** Programs that save and read their own keys without waiting for a response, as an editor does at each keystroke. */
 import type { Random } from '../../../base/random.ts';
-import type { Kv, KvKey } from '../../../client/index.ts';
+import type { Kv, KvCallOptions, KvKey, KvSetOptions } from '../../../client/index.ts';
 import type { World } from '../groups/world.ts';
 import { chance, exponential, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 import { bytesOf, type User } from '../workload/client.ts';
@@ -85,13 +85,21 @@ export class Savers implements User {
   async #save(note: Note): Promise<void> {
     const number = (this.#count += 1);
     // A short timeout leaves many outcomes unknown.
-    const options = pick(this.#random, [
+    const options = pick<KvSetOptions & KvCallOptions>(this.#random, [
       {},
       {},
       note.mayExpire ? { expireIn: 500 } : {},
       { timeoutMs: 120 },
     ]);
-    const set = note.kv.set(note.key, bytesOf(textOfSave(number)), options);
+    const value = bytesOf(textOfSave(number));
+    // Sets are batched. Other commits name their predecessors, also those of the writer's other note.
+    const other = this.#notes.find((each) => each.kv === note.kv && each !== note) ?? note;
+    const commit = note.kv.atomic().set(note.key, value);
+    const kind = pick(this.#random, ['set', 'set', 'commit', 'both'] as const);
+    if (kind === 'both') commit.set(other.key, bytesOf(textOfSave((this.#count += 1))));
+    const { timeoutMs } = options;
+    const set =
+      kind === 'set' ? note.kv.set(note.key, value, options) : commit.commit({ timeoutMs });
     const before = note.saved;
     note.saved = set.then(
       () => number,

@@ -99,6 +99,10 @@ export class IdempotencyModel {
     return { kind: 'executed' };
   }
 
+  resultOf(database: number, key: Uint8Array): string | undefined {
+    return this.#first.get(nameOf(this.#dataOf(database), key))?.result;
+  }
+
   onReplaced({ target, copy, kept }: Swap, index: number, version: number): void {
     const [old, next] = [this.#dataOf(target), this.#dataOf(copy)];
     if (version < 5) {

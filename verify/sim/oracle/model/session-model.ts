@@ -105,6 +105,10 @@ export class SessionModel {
     this.#sessions.get(session.id)?.results.set(session.seq, { request, result });
   }
 
+  resultOf(id: number, seq: number): string | undefined {
+    return this.#sessions.get(id)?.results.get(seq)?.result;
+  }
+
   #request(command: AtomicCommand): SessionVerdict {
     const { id = 0, seq = 0, ackedUpTo: newAckedUpTo = 0 } = command.session ?? {};
     const session = this.#sessions.get(id);
