@@ -12,7 +12,7 @@ import { afterSilence, LinkPace, queuedMsMax } from '../core/link-pace.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
 import { cacheOptions, mayBeCached, requestId, type CacheMode } from './fetch-cache.ts';
 import { diagnose } from './fetch-failure.ts';
-import { FollowingCommits } from './following-commits.ts';
+import { FollowingCommits } from '../core/multiplex/following-commits.ts';
 import { frameOf, readFrames } from './frames.ts';
 import { isBrowser, isolatesRequests } from './runtime.ts';
 import { Multiplexer } from '../core/multiplex/multiplexer.ts';

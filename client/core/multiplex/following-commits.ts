@@ -5,18 +5,18 @@
  * A commit goes with the predecessors that were made in the same tick. Otherwise it is held until a commit gets a response,
  * at the latest its own predecessor. So it does not overtake that predecessor either.
  */
-import { multiplexedCallsMax } from '../../api/limits.ts';
-import { kvMethods } from '../../api/methods.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
-import { grpcCodes } from '../../base/error-codes.ts';
-import { microtask } from '../../base/real-time.ts';
-import { MultiplexRequest, MultiplexResponse, Web } from '../../protos/gen/web.ts';
-import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
-import { KvorumCallError, notApplied } from '../core/errors.ts';
-import { afterSilence, type LinkPace } from '../core/link-pace.ts';
-import { isUnserved } from '../core/multiplex/shared-request.ts';
-import type { Messages } from '../core/multiplex/shared-stream.ts';
-import type { CallTiming } from '../core/transport.ts';
+import { multiplexedCallsMax } from '../../../api/limits.ts';
+import { kvMethods } from '../../../api/methods.ts';
+import type { Clock, Timer } from '../../../base/clock.ts';
+import { grpcCodes } from '../../../base/error-codes.ts';
+import { microtask } from '../../../base/real-time.ts';
+import { MultiplexRequest, MultiplexResponse, Web } from '../../../protos/gen/web.ts';
+import { cancelledError, deadlineError, statusError } from '../call-failures.ts';
+import { KvorumCallError, notApplied } from '../errors.ts';
+import { afterSilence, type LinkPace } from '../link-pace.ts';
+import { isUnserved } from './shared-request.ts';
+import type { Messages } from './shared-stream.ts';
+import type { CallTiming } from '../transport.ts';
 
 /** A request takes no further commit beyond this size, which is half of what nginx allows by default. */
 const requestBytesMax = 512 * 1024;
