@@ -23,7 +23,7 @@ import {
   type ListSelector,
   type WatchState,
 } from './codec/kv-codec.ts';
-import { KvorumCallError, notApplied } from './errors.ts';
+import { isThrottled, KvorumCallError, notApplied } from './errors.ts';
 import { deadlineError } from './call-failures.ts';
 import { isControlFlow } from './control-flow.ts';
 import { explainingOrdering, explainUnknownMethod } from './older-nodes.ts';
@@ -67,10 +67,10 @@ export type CoreOptions = {
 };
 
 type Resending = {
-  readonly attempts: SessionAttempts;
   readonly hasPredecessors: boolean;
+  readonly attempts?: SessionAttempts;
   /** Returns the request of an attempt with this token. */
-  readonly requestFor: (token: string | undefined) => Uint8Array;
+  readonly requestFor?: (token: string | undefined) => Uint8Array;
 };
 
 /** What a `Kv` needs of its client. */
@@ -300,7 +300,13 @@ export class CoreClient {
         const request = this.#encodeWrite(write, session);
         return explainingOrdering(
           write.enqueues,
-          this.#callIdempotent(kvMethods.Atomic.path, request, limits, this.#decodeOutcome),
+          this.#callIdempotent(
+            kvMethods.Atomic.path,
+            request,
+            limits,
+            this.#decodeOutcome,
+            write.after && { hasPredecessors: true },
+          ),
         );
       },
     };
@@ -332,7 +338,10 @@ export class CoreClient {
       attemptMs = this.#writeTimeout.onFailure(error, tookMs(), attemptMs);
       mayBeSlow ||= error.outcome === 'unknown' && tookMs() >= idempotentAttemptMs;
       sentAt = undefined;
-      return attempts.mayRetry(error);
+      // Retries of a whole chain would be admitted out of order. So the commit returns to its place among the calls.
+      const isPutBack =
+        resending?.hasPredecessors === true && !attempts.mayBeApplied && isThrottled(error);
+      return !isPutBack && attempts.mayRetry(error);
     };
     const onResponse = (response: Uint8Array): Result => {
       this.#writeTimeout.onSuccess(tookMs());
@@ -343,7 +352,7 @@ export class CoreClient {
         const dueAt = clock.wall() + attemptMs + transferMs;
         transferMs *= 2;
         sentAt = clock.monotonic();
-        const bytes = resending?.requestFor(timing.token) ?? request;
+        const bytes = resending?.requestFor?.(timing.token) ?? request;
         const own = attemptTiming(timing, dueAt, mayBeSlow);
         return channel.unary(
           path,

@@ -75,6 +75,15 @@ export function isUnavailable(error: unknown): boolean {
   return error.retryable || error.code === 'DEADLINE_EXCEEDED';
 }
 
+/** Returns true if a node has refused the call for its load, or for a limit on rate. */
+export function isThrottled({ code, outcome, endpoint }: KvorumCallError): boolean {
+  return (
+    (code === 'RATE_LIMITED' || code === 'OVERLOADED') &&
+    outcome === 'not-applied' &&
+    endpoint !== ''
+  );
+}
+
 /** The failures that the client finds by itself: the gRPC status, and whether a retry may succeed. */
 const localFailures = {
   UNREACHABLE: [grpcCodes.UNAVAILABLE, true],

@@ -9,7 +9,7 @@
 import { predecessorsMax } from '../../api/limits.ts';
 import type { Predecessor } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
-import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
+import { isThrottled, isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
 import { lacksPredecessors, olderNodesMs } from '../core/older-nodes.ts';
 import type { Deadline } from '../internal/deadline.ts';
 import { WaitingCalls } from '../internal/waiting-calls.ts';
@@ -91,13 +91,13 @@ export class CallOrder {
     this.setInFlight(turn, false);
   }
 
-  /** Returns true if the cluster has refused a commit for its predecessors. */
+  /** Returns true if the cluster has refused a commit that named predecessors, and the commit should wait for them. */
   mustRepeat(error: unknown): boolean {
     if (!(error instanceof KvorumCallError) || error.outcome !== 'not-applied') return false;
-    const isOlder = lacksPredecessors(error);
-    if (isOlder) this.#isOlderUntil = this.#clock.monotonic() + olderNodesMs;
-    else if (error.code === 'OUT_OF_ORDER') this.#depthMax = 0;
-    return isOlder || error.code === 'OUT_OF_ORDER';
+    const isEarly = error.code === 'OUT_OF_ORDER' || isThrottled(error);
+    if (isEarly) this.#depthMax = 0;
+    else if (lacksPredecessors(error)) this.#isOlderUntil = this.#clock.monotonic() + olderNodesMs;
+    return isEarly || lacksPredecessors(error);
   }
 
   repeat<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {

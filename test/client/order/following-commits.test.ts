@@ -1,7 +1,15 @@
 /** Which commits a client sends while their predecessors are in flight, and which they name (A-20). */
 import { expect, test } from 'vitest';
+import { pause } from '../../../base/clock.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
+import { CoreClient } from '../../../client/core/client.ts';
 import { notApplied } from '../../../client/core/errors.ts';
+import { Calls } from '../../../client/internal/calls.ts';
+import { Kv } from '../../../client/kv.ts';
+import { nativeRuntime } from '../../../client/native/runtime.ts';
+import { AtomicRequest, AtomicResponse, OpenSessionResponse } from '../../../protos/gen/kv.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { failure } from '../core/scripted-channel.ts';
 import { caught, openFake, refusal, times } from './fake-store.ts';
 
 const put = (kv, keys, value, options) =>
@@ -143,4 +151,31 @@ test('after an older cluster has refused a name, commits wait for a minute', asy
   commits.length = 0;
   void chain(kv, 2);
   expect(await drain()).toEqual([[1, 1]]);
+});
+
+test('under a limit on rate, a line that takes longer than the timeout does not fail', async () => {
+  const clock = new ManualClock();
+  const executed = new Set();
+  let [sessions, freeAt] = [0, 0];
+  // The node admits one commit in 20 ms.
+  const unary = async (path, bytes) => {
+    await pause(clock, 1);
+    if (path.endsWith('OpenSession'))
+      return OpenSessionResponse.encode({ session: (sessions += 1) }).finish();
+    if (clock.monotonic() < freeAt) throw failure('RATE_LIMITED');
+    freeAt = clock.monotonic() + 20;
+    const { session, checks } = AtomicRequest.decode(bytes);
+    if (!checks.every(({ after }) => executed.has(`${after.session} ${after.seq}`)))
+      throw refusal('OUT_OF_ORDER');
+    executed.add(`${session.id} ${session.seq}`);
+    return AtomicResponse.encode({ committed: { versionstamp: new Uint8Array(10) } }).finish();
+  };
+  const openChannel = (endpoint) => ({ endpoint, isConnected: true, unary });
+  const client = new CoreClient({ endpoints: ['a'], timeoutMs: 1000 }, { clock, openChannel });
+  const results = chain(
+    new Kv(new Calls({ timeoutMs: 1000 }, { ...nativeRuntime, client, clock })),
+    100,
+  );
+  await clock.advance(10_000);
+  expect(await Promise.all(results)).toMatchObject(times(100, () => ({ ok: true })));
 });
