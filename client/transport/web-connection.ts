@@ -32,6 +32,8 @@ export class WebConnection implements PooledConnection {
   #isSilent = false;
   /** As of that PING. Flow-control credit for a slow request shows only here. */
   #readBytes = 0;
+  /** In Deno, the session itself closes only a turn later. */
+  #hasGoaway = false;
   readonly #deps: WebConnectionDeps;
 
   /** `path` is the data path, and `fields` go with every call. */
@@ -46,6 +48,7 @@ export class WebConnection implements PooledConnection {
     this.#path = path;
     this.#headers = { ':method': 'POST', 'content-type': contentType };
     for (const [name, value] of fields) this.#headers[name] = value;
+    session.once('goaway', () => (this.#hasGoaway = true));
     this.closed = new Promise((resolve) => {
       session.once('close', resolve);
     });
@@ -53,7 +56,7 @@ export class WebConnection implements PooledConnection {
 
   /** False after a GOAWAY too. */
   get isOpen(): boolean {
-    return !this.#session.closed && !this.#session.destroyed;
+    return !this.#hasGoaway && !this.#session.closed && !this.#session.destroyed;
   }
 
   get hasFreeStream(): boolean {

@@ -3,6 +3,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
 import { isError } from '../../base/realms.ts';
+import { SystemClock } from '../../base/system.ts';
 import {
   ConnectError,
   connectTls,
@@ -45,6 +46,7 @@ export async function openSession(
   socket.unref().once('connect', () => socket.unref());
   const settings = { enablePush: false, initialWindowSize: streamWindowBytes };
   const session = connectHttp2(url.origin, { createConnection: () => socket, settings });
+  if ('deno' in process.versions) deferEndAtGoaway(session);
   const abort = (): void => session.destroy(new Error('it did not respond in time'));
   signal.addEventListener('abort', abort);
   try {
@@ -62,6 +64,21 @@ export async function openSession(
   } finally {
     signal.removeEventListener('abort', abort);
   }
+}
+
+/**
+ * `node:http2` ends a session while nghttp2 is still reading the GOAWAY frame, which corrupts the heap of Deno 2.9
+ * (denoland/deno#36788). So the session ends one turn later.
+ */
+function deferEndAtGoaway(session: ClientHttp2Session): void {
+  const clock = new SystemClock();
+  const close = session.close.bind(session);
+  const destroy = session.destroy.bind(session);
+  session.on('goaway', () => {
+    clock.soon(() => void Object.assign(session, { close, destroy }));
+    session.close = (...args) => clock.soon(() => close(...args));
+    session.destroy = (...args) => clock.soon(() => destroy(...args));
+  });
 }
 
 function explain({ origin, protocol }: URL, error: Error): ConnectError {
