@@ -55,7 +55,7 @@ export async function uploadBlob<Result>(
   try {
     const { signal } = end;
     const uploading = calls.client.blobs.upload(
-      watchSource(calls, pieces, turn, end),
+      watchSource(calls, pieces, turn, end, timeoutMs),
       commitUploaded,
       { timeoutMs, signal },
     );
@@ -77,9 +77,10 @@ async function* watchSource(
   pieces: BlobPieces,
   turn: Turn,
   end: AbortController,
+  timeoutMs: number,
 ): AsyncGenerator<Uint8Array> {
   const { clock, order } = calls;
-  const silentMsMax = silentShare * calls.timeoutOf({});
+  const silentMsMax = silentShare * Math.max(timeoutMs, calls.timeoutOf({}));
   let timer: Timer | undefined;
   const giveWay = (): void => {
     if (!order.isAwaited(turn)) {

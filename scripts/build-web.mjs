@@ -26,7 +26,11 @@ const { outputFiles } = await build({
   write: false,
 });
 mkdirSync(folder, { recursive: true });
-for (const { path, contents } of outputFiles) writeFileSync(join(folder, basename(path)), contents);
+for (const { path, text } of outputFiles)
+  writeFileSync(
+    join(folder, basename(path)),
+    path.endsWith('.map') ? withoutGenerated(text) : text,
+  );
 
 // token.js includes jose, so that kvorum-web needs no other package.
 const { metafile } = await build({
@@ -43,3 +47,12 @@ const { metafile } = await build({
   metafile: true,
 });
 writeLicenses(metafile, { workingDirectory: root, outdir: folder });
+
+/** The generated codecs are a fifth of the sources, and tell a reader nothing. */
+function withoutGenerated(text) {
+  const map = JSON.parse(text);
+  const sourcesContent = map.sources.map((path, at) =>
+    path.startsWith('protos/gen/') ? null : map.sourcesContent[at],
+  );
+  return JSON.stringify({ ...map, sourcesContent });
+}

@@ -27,7 +27,7 @@ import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './tran
 /** How often the timeout of a call starts anew because an attempt failed after a slow transfer. */
 const restartsMax = 3;
 /** The longest timer delay, 24 days, stands in for an infinite timeout. */
-const timeoutMsMax = 2 ** 31 - 1;
+export const timeoutMsMax = 2 ** 31 - 1;
 /** How often a queue consumer starts the probes that are due. */
 const membersRefreshMs = 2000;
 const downCodes: ReadonlySet<string> = new Set([

@@ -30,7 +30,7 @@ import type {
   ClientView,
   ListPage,
 } from '../core/codec/kv-codec.ts';
-import type { CallOptions } from '../core/router.ts';
+import { timeoutMsMax, type CallOptions } from '../core/router.ts';
 import type { KvClient } from '../core/client.ts';
 import { Connection } from '../core/connection.ts';
 import type { ReadOptions } from '../core/reads.ts';
@@ -56,8 +56,6 @@ export type CallsDeps = {
 
 /** The server's limit. */
 const keysPerReadMax = 1000;
-/** The longest timer delay, 24 days, stands in for an infinite timeout. */
-const timeoutMsMax = 2 ** 31 - 1;
 /** An interrupted list is not retried with less time left than this. */
 const retryMsMin = 1000;
 /** How long `close` waits for queue consumers, whose handlers may run indefinitely. */

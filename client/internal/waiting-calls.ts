@@ -6,6 +6,8 @@ import type { Deadline } from './deadline.ts';
 
 /** A waiting call takes about 7 KiB besides its data. Further calls fail with OVERLOADED. */
 const waitingMax = 65_536;
+/** Making very many calls in one tick can take longer than their timeout. So the end of a long tick counts as progress. */
+const longTickMs = 20;
 
 type Waiting = {
   readonly start: () => void;
@@ -31,8 +33,10 @@ export class WaitingCalls {
   /** The owner's start calls `start` synchronously, which must not throw. `poll` returns the pause until its next call. */
   wait<T>(deadline: Deadline, start: () => Promise<T>, poll = (): number => Infinity): Promise<T> {
     if (this.#calls.size >= waitingMax) return Promise.reject(tooMany());
-    // Making very many calls in one tick can take longer than their timeout.
-    if (this.#calls.size === 0) microtask(() => this.onProgress());
+    if (this.#calls.size === 0) {
+      const beganAt = this.#clock.monotonic();
+      microtask(() => this.#clock.monotonic() - beganAt > longTickMs && this.onProgress());
+    }
     return new Promise((resolve, fail) => {
       const waiting: Waiting = { start: () => resolve(start()), fail };
       const check = (): void => {

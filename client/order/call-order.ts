@@ -40,6 +40,7 @@ export class CallOrder {
   #depthMax = Infinity;
   #isOlderUntil = -Infinity;
   #fencedAt = -Infinity;
+  #waitCount = 0;
 
   constructor(clock: Clock, timeoutMs: number, isolatesRequests: boolean) {
     this.#clock = clock;
@@ -161,11 +162,16 @@ export class CallOrder {
 
   #wait<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {
     const beganAt = this.#clock.monotonic();
+    const place = (this.#waitCount += 1);
     return this.#waiting.wait(deadline, start, () => {
       this.#heartbeats?.endAbandoned();
       this.#sendFences();
       this.#startIfDue(turn);
-      return (this.#heartbeats ? pollMs : checkMs) + (this.#clock.monotonic() - beganAt) / 8;
+      const slackMs = (this.#clock.monotonic() - beganAt) / 8;
+      if (!this.#heartbeats) return checkMs + slackMs;
+      // Each call's pause delays its whole line, so the first calls look often.
+      const aheadCount = place - (this.#waitCount - this.#waiting.calls.size);
+      return pollMs + Math.min(slackMs, Math.max(0, aheadCount) / 2);
     });
   }
 

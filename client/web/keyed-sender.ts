@@ -1,4 +1,6 @@
+import { bytesOfWrite } from '../internal/call-sizes.ts';
 import type { Calls } from '../internal/calls.ts';
+import { Pacer } from '../internal/pacer.ts';
 import type { Sender } from '../internal/sender.ts';
 import { WriteBatcher } from '../internal/write-batcher.ts';
 
@@ -9,17 +11,22 @@ function randomKey(): Uint8Array {
 /** Gives each commit a random idempotency key, so that it needs no session. */
 export function keyedSender(calls: Calls, newKey: () => Uint8Array = randomKey): Sender {
   const { client } = calls;
+  const commit: Sender['commit'] = (write, deadline, send) => {
+    const key = newKey();
+    // Once another commit has the key, this one is refused.
+    const fence = (): Promise<unknown> => client.atomicOnce({ checks: [], mutations: [] }, key, {});
+    return send({ idempotencyKey: key }, fence, () =>
+      client.atomicOnce(write, key, deadline.limits),
+    );
+  };
+  // A batch or a queue would belong to one request of workerd.
+  if (calls.isolatesRequests) return { commit };
+  const pacer = new Pacer(calls.clock);
   return {
-    // A batch would belong to one request of workerd.
-    writes: calls.isolatesRequests ? undefined : new WriteBatcher(calls),
+    writes: new WriteBatcher(calls),
     commit(write, deadline, send) {
-      const key = newKey();
-      // Once another commit has the key, this one is refused.
-      const fence = (): Promise<unknown> =>
-        client.atomicOnce({ checks: [], mutations: [] }, key, {});
-      return send({ idempotencyKey: key }, fence, () =>
-        client.atomicOnce(write, key, deadline.limits),
-      );
+      const start = (): ReturnType<typeof commit> => commit(write, deadline, send);
+      return write.after ? pacer.run(deadline, () => bytesOfWrite(write), start) : start();
     },
   };
 }

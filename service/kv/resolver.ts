@@ -15,6 +15,7 @@ import type { ProposalOutcome, RaftNode } from '../../raft/index.ts';
 import { encodeCommand, hasRangeChecks, isCountCheck } from '../../storage/index.ts';
 import type { Applied, AtomicCommand, ClientCommand, TrackedRange } from '../../storage/index.ts';
 import type { KvReads, Rivalry } from '../ports/gateway.ts';
+import { EarlyCommits } from './early-commits.ts';
 import { TransactionTurns, type TurnEvents } from './transaction-turns.ts';
 import { databaseOf } from './write-costs.ts';
 
@@ -69,13 +70,15 @@ export class Resolver {
   /** By database. */
   readonly #rounds = new Map<number, Round>();
   readonly #turns: TransactionTurns;
+  readonly #early: EarlyCommits;
 
   constructor(deps: ResolverDeps) {
     this.#deps = deps;
     this.#turns = new TransactionTurns(deps);
+    this.#early = new EarlyCommits(deps.clock);
   }
 
-  /** Like `RaftNode.propose`. A database's commands keep their order, but may overtake a commit with checks. */
+  /** Like `RaftNode.propose`. A database's commands keep their order, but may overtake a commit with checks or predecessors. */
   propose(
     command: ClientCommand,
     settle: Settle,
@@ -83,16 +86,19 @@ export class Resolver {
     user?: string,
     rivalry?: Rivalry,
   ): void {
-    const leads = rivalry !== undefined && this.#deps.node().leadership().role === 'leader';
-    if (!leads || command.kind !== 'atomic') return this.#propose(command, settle, forwarded, user);
-    this.#turns.enter(command, user, rivalry, (events) => {
+    if (command.kind !== 'atomic' || this.#deps.node().leadership().role !== 'leader')
+      return this.#propose(command, settle, forwarded, user);
+    const proposeInTurn = (events?: TurnEvents): void => {
       const report: Settle = (outcome) => {
         settle(outcome);
         const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
         events?.onSettled?.(result?.kind === 'conflict' && result.failedChecks.length > 0);
       };
       this.#propose(command, events?.onSettled ? report : settle, forwarded, user, events);
-    });
+    };
+    this.#early.enter(command, () =>
+      rivalry ? this.#turns.enter(command, user, rivalry, proposeInTurn) : proposeInTurn(),
+    );
   }
 
   #propose(
@@ -131,6 +137,7 @@ export class Resolver {
 
   /** Leaves nothing waiting: proposes the held commands, and refuses the undecided commits, which are then sent again. */
   flush(): void {
+    this.#early.flush();
     this.#turns.flush();
     const held = [...this.#rounds.values()].flatMap((round) => round.held ?? []);
     this.#rounds.clear();

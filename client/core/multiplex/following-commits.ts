@@ -127,10 +127,9 @@ export class FollowingCommits {
     const take = (position: number): Commit | undefined => {
       const commit = unanswered.get(position);
       // The node has started all calls by its first result, so the next request cannot overtake them.
-      if (unanswered.delete(position) && unanswered.size === commits.length - 1) {
+      if (unanswered.delete(position) && unanswered.size === commits.length - 1)
         this.#isSending = false;
-        this.#flush();
-      }
+      this.#flush();
       return commit;
     };
     let failure: unknown = deadlineError(endpoint, true);

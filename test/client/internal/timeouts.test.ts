@@ -132,3 +132,10 @@ test.each([
   const failure = await runUntilFailure(world, put(world.kv, 'k', 0, options), once);
   expect(failure).toMatchObject({ outcome: 'unknown', atMs });
 });
+
+test('a call that has waited for its key gets no new timeout in the next queue', async () => {
+  const world = open({ sessions: 0 });
+  void world.kv.get(['k'], { timeoutMs: 600 }).catch(() => undefined);
+  const failure = await runUntilFailure(world, put(world.kv, 'k', 0));
+  expect(failure.atMs).toBeLessThanOrEqual(1000);
+});

@@ -179,3 +179,15 @@ test('under a limit on rate, a line that takes longer than the timeout does not 
   await clock.advance(10_000);
   expect(await Promise.all(results)).toMatchObject(times(100, () => ({ ok: true })));
 });
+
+test('where requests are isolated, a line that has waited for long moves at full speed', async () => {
+  const { kv, clock, commits, gets } = openFake({ isolatesRequests: true });
+  void kv.get(['k', 'a'], { timeoutMs: 60_000 });
+  for (let value = 0; value < 300; value += 1) {
+    void put(kv, ['a'], value, { timeoutMs: 60_000 });
+    await clock.advance(10);
+  }
+  gets[0].respond();
+  await clock.advance(1000);
+  expect(commits).toHaveLength(300);
+});

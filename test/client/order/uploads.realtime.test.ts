@@ -63,3 +63,14 @@ test('a stalled upload gives way to the calls that wait for its key, and to no o
   expect(await kept).toMatchObject({ ok: true });
   expect((await kv.get(key)).value).toBeNull();
 });
+
+test('an upload with a longer timeout of its own gives way only after that time', async () => {
+  const kv = await open(100);
+  const [source, limit] = [new PassThrough(), { timeoutMs: 60_000 }];
+  const upload = kv.setBlob(key, source, limit);
+  expect(await caught(kv.delete(key, { timeoutMs: 400 }))).toMatchObject({
+    outcome: 'not-applied',
+  });
+  source.end('late');
+  expect(await upload).toMatchObject({ ok: true });
+});
