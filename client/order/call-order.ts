@@ -119,7 +119,7 @@ export class CallOrder {
     if (turn.later === undefined) return;
     const now = this.#clock.monotonic();
     turn.walk((later) => {
-      if (now < later.progressAt + this.#renewalMs) return false;
+      if (now < (later.progressAt ?? -Infinity) + this.#renewalMs) return false;
       later.progressAt = now;
       later.deadline?.onProgress(now);
       return true;
@@ -182,8 +182,11 @@ export class CallOrder {
   }
 
   #finish(turn: Turn): void {
-    this.#doubts.delete(turn);
+    if (turn.fences) this.#doubts.delete(turn);
     turn.hasEnded = true;
+    // Most calls meet no other call.
+    if (!turn.earlier && !turn.later) turn.state = 'over';
+    if (turn.state === 'over') return this.lines.onOver(turn);
     this.#update(turn);
   }
 

@@ -103,7 +103,7 @@ export class KeyLines {
   }
 
   onOver(turn: Turn): void {
-    for (const fingerprint of turn.fingerprints)
+    for (const fingerprint of turn.fingerprints ?? [])
       if (this.#lines.get(fingerprint)?.last === turn) this.#lines.delete(fingerprint);
   }
 
@@ -123,7 +123,7 @@ export class KeyLines {
     const after = isBeside ? line.after : line?.last;
     turn.follow(after, target.kind === 'setVersionstampedKey');
     const last = line ? Turn.join([line.last, turn], isBeside ? undefined : turn) : turn;
-    last.fingerprints.push(fingerprint);
+    if (last.fingerprints?.push(fingerprint) === undefined) last.fingerprints = [fingerprint];
     const isBacklog = isSeen && line && !isWrite(line.use) && line.call.pendingCount > 0;
     this.#lines.set(fingerprint, {
       call: turn,

@@ -17,7 +17,7 @@ export class Turn {
   earlier: Turn[] | undefined;
   later: Turn[] | undefined;
   /** The lines that end with this turn, unless a later turn has joined them. */
-  readonly fingerprints: number[] = [];
+  fingerprints: number[] | undefined;
 
   isJoin = false;
   /** Of a join: a part that follows the other parts, and so has named them if it is sent. */
@@ -39,7 +39,7 @@ export class Turn {
   depth = 0;
   /** Set once the call has had to follow another. */
   deadline: Deadline | undefined;
-  progressAt = -Infinity;
+  progressAt: number | undefined;
   /** For the writes of the call whose outcome is unknown. */
   fences: readonly Fence[] | undefined;
 
