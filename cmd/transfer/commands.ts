@@ -4,13 +4,17 @@ import type { Clock } from '../../base/clock.ts';
 import { choiceOption } from '../common/choice-option.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { withHostDefaults } from '../common/host-defaults.ts';
-import { conflictChoices, formats, type RawExport, type RawImport } from './options.ts';
+import {
+  addSourceOptions,
+  addTargetOptions,
+  sourceFilesHelp,
+  targetFilesHelp,
+} from './file-options.ts';
+import { conflictChoices, type RawExport, type RawImport } from './options.ts';
 
 const importHelp = `
 SOURCE is one of these; a file may be compressed with gzip:
-  a SQLite file    of Deno's local KV or denokv, even while it is open
-  an NDJSON file   from kvorum export, kv list, @deno/kv-utils or kv-toolbox
-  -                either of them on standard input
+${sourceFilesHelp}
   a URL            of any KV Connect server
 
 A file is checked before anything is written. To resume an import that was
@@ -23,9 +27,7 @@ Examples:
 
 const exportHelp = `
 The name of TARGET chooses the format; add .gz to compress it:
-  .sqlite3 .sqlite .db .kv   a file that Deno.openKv and denokv open
-  .ndjson .jsonl             as @deno/kv-utils and kv-toolbox read it
-  -                          NDJSON on standard output
+${targetFilesHelp}
 
 Examples:
   kvorum export app.sqlite3
@@ -35,12 +37,9 @@ export function transferCommands(deps: {
   readonly io: CommandIo;
   readonly clock: Clock;
 }): readonly Command[] {
-  const importCommand = new Command('import')
+  const importCommand = addSourceOptions(new Command('import'))
     .description('copy entries and messages from a file or another server')
     .argument('<source>', 'file, KV Connect URL, or - for standard input')
-    .addOption(
-      choiceOption('--format <format>', 'format of a file (default: by its content)', formats),
-    )
     .option('--prefix <key>', 'only the entries under this prefix, and no messages')
     .addOption(
       choiceOption(
@@ -64,12 +63,9 @@ export function transferCommands(deps: {
         deps,
       );
     });
-  const exportCommand = new Command('export')
+  const exportCommand = addTargetOptions(new Command('export'))
     .description('copy entries and messages to a file that Deno can read')
     .argument('<target>', 'file, or - for standard output')
-    .addOption(
-      choiceOption('--format <format>', 'format of the file (default: by its name)', formats),
-    )
     .option('--prefix <key>', 'only the entries under this prefix, and no messages')
     .option('--indexes', 'also write the indexes, as ordinary keys that Deno can read')
     .option('--yes', 'replace an existing file without asking')

@@ -24,7 +24,7 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
     );
   }
   const path = given === '-' ? undefined : expandHome(given);
-  const format = run.format ?? (path === undefined ? 'ndjson' : formatOfName(path));
+  const format = run.file.format ?? (path === undefined ? 'ndjson' : formatOfName(path));
   if (format === undefined) {
     throw new UsageError(
       `${given}: the name shows no format; end it with .sqlite3 or .ndjson, or pass --format`,
@@ -33,6 +33,7 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
   if (path === undefined && format === 'sqlite' && io.stdoutIsTerminal) {
     throw new UsageError('a SQLite file is binary; redirect standard output, or name a file');
   }
+  const options = { ...run.file, format, notes };
   await run.connect(given, async (database) => {
     const exists = path !== undefined && (await isReplaceable(path));
     if (exists && isDryRun) notes.add(`${given} exists, and would be replaced`);
@@ -52,11 +53,10 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
         yield page;
       }
     };
-    if (isDryRun)
-      await writeStream(async () => await Promise.resolve(), pages(), { format, notes });
+    if (isDryRun) await writeStream(async () => await Promise.resolve(), pages(), options);
     else if (path === undefined)
-      await writeStream(async (bytes) => await io.writeOut(bytes), pages(), { format, notes });
-    else await writeFile(path, pages(), { format, notes, mayReplace: exists || raw.yes === true });
+      await writeStream(async (bytes) => await io.writeOut(bytes), pages(), options);
+    else await writeFile(path, pages(), { ...options, mayReplace: exists || raw.yes === true });
     const text = `${isDryRun ? 'would export' : 'exported'} ${describeCounts(counts)}`;
     await run.report(text, path === undefined && !isDryRun ? undefined : counts);
   });

@@ -7,6 +7,7 @@ import { valueOf } from '../input/parsed.ts';
 import { expandHome } from '../input/path.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { CommandError, describeFailure, UsageError } from '../common/errors.ts';
+import { requireNoFileOptions } from './file-options.ts';
 import { conflictChoices, type RawImport } from './options.ts';
 import { describeCounts, TransferRun, type TransferDeps } from './run.ts';
 
@@ -69,7 +70,7 @@ async function chooseSource(
   const {
     prefix,
     notes,
-    format,
+    file,
     options: { timeoutMs },
   } = run;
   if (/^https?:\/\//i.test(given)) {
@@ -77,8 +78,7 @@ async function chooseSource(
     if (url === undefined || url.username !== '' || url.password !== '') {
       throw new UsageError('the source must be a valid URL, without a user or password');
     }
-    if (format !== undefined)
-      throw new UsageError('--format applies to files; a URL is read with KV Connect');
+    requireNoFileOptions(file);
     const token = await findSourceToken(raw.sourceTokenFile, io);
     const open = async (): Promise<Source> =>
       await openUrl(url, { token, prefix, notes, timeoutMs, clock });
@@ -88,7 +88,7 @@ async function chooseSource(
     throw new UsageError(`${given}: a backup in S3 is read by kvorum backup restore`);
   if (raw.sourceTokenFile !== undefined)
     throw new UsageError('--source-token-file applies only to a URL');
-  const options = { prefix, notes, format };
+  const options = { ...file, prefix, notes };
   if (given !== '-')
     return { name: given, open: async () => await openFile(expandHome(given), options) };
   return {

@@ -1,14 +1,14 @@
 /** The unparsed options of `import` and `export`. */
 import type { RawGlobalOptions } from '../common/global-options.ts';
+import type { RawFileOptions } from './file-options.ts';
 
-export const formats = ['sqlite', 'ndjson'] as const;
 export const conflictChoices = ['fail', 'skip', 'overwrite'] as const;
 
-export type RawTransfer = RawGlobalOptions & {
-  readonly format?: string;
-  readonly prefix?: string;
-  readonly dryRun?: boolean;
-};
+export type RawTransfer = RawGlobalOptions &
+  RawFileOptions & {
+    readonly prefix?: string;
+    readonly dryRun?: boolean;
+  };
 
 export type RawImport = RawTransfer & {
   readonly ifExists?: string;

@@ -2,18 +2,17 @@
 import type { Clock } from '../../base/clock.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { openDatabase, TransferError } from '../../tools/transfer/index.ts';
-import type { Database, Format } from '../../tools/transfer/index.ts';
+import type { Database } from '../../tools/transfer/index.ts';
 import { requireTlsForCa } from '../common/unused-options.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { parseChoice } from '../input/choice.ts';
-import { valueOf } from '../input/parsed.ts';
 import { findClientToken } from '../common/client-token.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { CommandError, InterruptedError } from '../common/errors.ts';
 import { readGlobalOptions, type GlobalOptions } from '../common/global-options.ts';
 import { parsePrefix } from '../kv/key-syntax.ts';
-import { formats, type RawTransfer } from './options.ts';
+import { readFileOptions, type FileOptions } from './file-options.ts';
+import type { RawTransfer } from './options.ts';
 
 const progressMs = { terminal: 250, plain: 10_000 };
 const clearLine = '\r\u001B[K';
@@ -33,7 +32,7 @@ export type TransferDeps = { readonly io: CommandIo; readonly clock: Clock };
 
 export class TransferRun {
   readonly options: GlobalOptions;
-  readonly format: Format | undefined;
+  readonly file: FileOptions;
   readonly prefix: Uint8Array;
   readonly isDryRun: boolean;
   readonly notes = new Set<string>();
@@ -43,8 +42,7 @@ export class TransferRun {
 
   constructor(raw: RawTransfer, deps: TransferDeps) {
     this.options = readGlobalOptions(raw, deps.io);
-    this.format =
-      raw.format === undefined ? undefined : valueOf('--format', parseChoice(raw.format, formats));
+    this.file = readFileOptions(raw);
     this.prefix = encodeKey(parsePrefix(raw.prefix ?? ''));
     this.isDryRun = raw.dryRun === true;
     this.#deps = deps;

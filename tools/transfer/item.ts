@@ -2,8 +2,6 @@
 import { decodeKey, type Value } from '../../api/model/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 
-export type Format = 'sqlite' | 'ndjson';
-
 export type Entry = {
   readonly kind: 'entry';
   readonly key: Uint8Array;
@@ -36,6 +34,15 @@ export type Item = Entry | Message;
 
 /** Items travel in pages of bounded size, because an `await` for each would cost more than the item. */
 export type Pages<T = Item> = AsyncIterable<readonly T[]>;
+
+export type Source = {
+  /** The same whenever this source is opened, so that an import finds its progress. */
+  readonly name: string;
+  /** `read` may be called twice. */
+  readonly isRepeatable: boolean;
+  read(): Pages;
+  close(): void;
+};
 
 /** What the user should know about a transfer that succeeds, such as what was left out. */
 export type Notes = Set<string>;

@@ -1,4 +1,4 @@
-/** Opens what an import reads, and tells its format from its content. */
+/** Opens a file or stream, and tells its format from its content. */
 import { createReadStream, createWriteStream } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -6,33 +6,21 @@ import { pipeline as connect, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { briefReasonOf } from '../../base/errors.ts';
-import { findRoute, KvorumCallError } from '../../client/core/index.ts';
-import { openDatabase } from './database.ts';
-import { readIntact } from './salvage.ts';
 import { invalidSource, TransferError } from './errors.ts';
 import {
   isUnder,
   messagesLeftOut,
-  type Format,
   type Item,
   type Notes,
   type Pages,
+  type Source,
 } from './item.ts';
-import { readKvConnect, type ConnectOptions } from './kv-connect.ts';
+import type { Format } from './format.ts';
 import { readNdjson } from './ndjson/reader.ts';
 import { Scratch } from './scratch.ts';
 
 const headBytes = 64;
 const backupAdvice = 'a Kvorum backup is read by kvorum backup restore';
-
-export type Source = {
-  /** The same whenever this source is opened, so that an import finds its progress. */
-  readonly name: string;
-  /** `read` may be called twice. */
-  readonly isRepeatable: boolean;
-  read(): Pages;
-  close(): void;
-};
 
 export type SourceOptions = {
   readonly format?: Format | undefined;
@@ -73,38 +61,6 @@ export async function openStream(
     return await openSqliteCopy(name, content, options);
   const read = (): Pages => select(readNdjson(content.head, content.bytes, options.notes), options);
   return { name, isRepeatable: false, read, close: () => undefined };
-}
-
-/** A Kvorum is read through its own calls at the URL, which have what KV Connect lacks. */
-export async function openUrl(url: URL, options: ConnectOptions): Promise<Source> {
-  const { token, timeoutMs, clock, prefix, notes } = options;
-  const source = { name: url.origin + url.pathname, isRepeatable: false };
-  const route = await findRoute({ urls: [url], named: [], token, timeoutMs }, clock);
-  if (route.kind === 'route') {
-    const { endpoints, pin } = route;
-    const database = openDatabase(
-      { endpoints, database: route.database, token, timeoutMs },
-      { clock, pin },
-    );
-    const read = async function* (): Pages {
-      try {
-        yield* readIntact(database, prefix, notes);
-      } catch (error) {
-        // Otherwise it would be taken for a failure of the target.
-        throw error instanceof KvorumCallError
-          ? new TransferError('SOURCE_UNREACHABLE', error.message)
-          : error;
-      }
-    };
-    // A proxy may pass only the paths of KV Connect.
-    const isPassed = await database.kv.read([]).then(
-      () => true,
-      (error: unknown) => !(error instanceof KvorumCallError && error.code === 'GRPC'),
-    );
-    if (isPassed) return { ...source, read, close: () => database.close() };
-    database.close();
-  }
-  return { ...source, read: () => readKvConnect(url, options), close: () => undefined };
 }
 
 async function openSqlite(name: string, path: string, options: SourceOptions): Promise<Source> {

@@ -7,7 +7,8 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { briefReasonOf } from '../../base/errors.ts';
 import { TransferError } from './errors.ts';
-import type { Format, Notes, Pages } from './item.ts';
+import type { Format } from './format.ts';
+import type { Notes, Pages } from './item.ts';
 import { writeNdjson } from './ndjson/writer.ts';
 import { Scratch } from './scratch.ts';
 

@@ -16,7 +16,7 @@ import {
   openStream,
   readDatabase,
 } from '../../../tools/transfer/index.ts';
-import type { Entry, Format } from '../../../tools/transfer/item.ts';
+import type { Entry } from '../../../tools/transfer/item.ts';
 import { temporaryDirectory } from '../../storage/backup/samples.ts';
 import { bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { collect } from './fixtures.ts';
@@ -55,7 +55,7 @@ async function start(keepsVersion = false) {
   const notes = new Set<string>();
   const report = vi.fn<() => Promise<void>>();
   /** Returns the database's versionstamp afterwards. */
-  const load = async (entries: readonly Entry[], format: Format = 'ndjson') => {
+  const load = async (entries: readonly Entry[], format = 'ndjson') => {
     const file = Readable.from(encodeItems(Readable.from([entries]), { format, notes }));
     const source = await openStream('-', file, { prefix, notes });
     onTestFinished(() => source.close());
