@@ -204,7 +204,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   node: [],
   'node/metrics': ['prom-client'],
   'api/tagged-json': ['jsonc-parser'],
-  'tools/transfer': ['libsql'],
+  'tools/transfer': ['csv-parse', 'libsql'],
   'tools/console/server': ['@hono/node-server', 'hono', 'valibot'],
   'tools/console/ui': [
     '@tanstack/react-query',

@@ -6,6 +6,8 @@ import { pipeline as connect, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { briefReasonOf } from '../../base/errors.ts';
+import { chooseReader, type Reader } from './documents/reader.ts';
+import { requireNoRepeats } from './documents/repeats.ts';
 import { invalidSource, TransferError } from './errors.ts';
 import {
   isUnder,
@@ -15,14 +17,15 @@ import {
   type Pages,
   type Source,
 } from './item.ts';
-import type { Format } from './format.ts';
+import type { Format, TextOptions } from './format.ts';
 import { readNdjson } from './ndjson/reader.ts';
 import { Scratch } from './scratch.ts';
 
-const headBytes = 64;
+/** Enough for the title and the header of a table. */
+const headBytes = 64 * 1024;
 const backupAdvice = 'a Kvorum backup is read by kvorum backup restore';
 
-export type SourceOptions = {
+export type SourceOptions = TextOptions & {
   readonly format?: Format | undefined;
   /** Empty selects all entries, and the messages. */
   readonly prefix: Uint8Array;
@@ -39,11 +42,12 @@ export async function openFile(given: string, options: SourceOptions): Promise<S
   if (!stats.isFile()) return await openStream(given, createReadStream(given), options);
   const path = await realpath(given);
   const content = await unpack(createReadStream(path));
-  const format = detectFormat(content.head, options);
-  if (format === 'sqlite' && content.isCompressed)
-    return await openSqliteCopy(path, content, options);
+  const reader = await findReader(content, options);
+  if (reader === 'sqlite' && content.isCompressed)
+    return await openCopy(content, async (copy) => await openSqlite(path, copy, options));
   await content.end();
-  if (format === 'sqlite') return await openSqlite(path, path, options);
+  if (reader === 'sqlite') return await openSqlite(path, path, options);
+  if (reader !== 'ndjson') return openText(path, path, reader, options);
   const read = async function* (): Pages {
     const { head, bytes } = await unpack(createReadStream(path));
     yield* select(readNdjson(head, bytes, options.notes), options);
@@ -57,10 +61,29 @@ export async function openStream(
   options: SourceOptions,
 ): Promise<Source> {
   const content = await unpack(stream);
-  if (detectFormat(content.head, options) === 'sqlite')
-    return await openSqliteCopy(name, content, options);
+  const reader = await findReader(content, options);
+  if (reader !== 'ndjson') {
+    return await openCopy(content, async (copy) =>
+      reader === 'sqlite'
+        ? await openSqlite(name, copy, options)
+        : openText(name, copy, reader, options),
+    );
+  }
   const read = (): Pages => select(readNdjson(content.head, content.bytes, options.notes), options);
   return { name, isRepeatable: false, read, close: () => undefined };
+}
+
+/** JSON or CSV. Yields nothing before the whole file is known to be well formed, and to repeat no key. */
+function openText(name: string, path: string, reader: Reader, options: SourceOptions): Source {
+  const readOnce = async function* (): Pages {
+    yield* select(reader((await unpack(createReadStream(path))).bytes), options);
+  };
+  let check: Promise<void> | undefined;
+  const read = async function* (): Pages {
+    await (check ??= requireNoRepeats(readOnce));
+    yield* readOnce();
+  };
+  return { name, isRepeatable: true, read, close: () => undefined };
 }
 
 async function openSqlite(name: string, path: string, options: SourceOptions): Promise<Source> {
@@ -70,16 +93,15 @@ async function openSqlite(name: string, path: string, options: SourceOptions): P
   return { name, isRepeatable: true, read, close: () => reader.close() };
 }
 
-/** SQLite needs a file. */
-async function openSqliteCopy(
-  name: string,
+/** SQLite needs a file, and so does a reader that checks everything first. */
+async function openCopy(
   { bytes }: Content,
-  options: SourceOptions,
+  open: (path: string) => Promise<Source>,
 ): Promise<Source> {
   const scratch = new Scratch(tmpdir());
   try {
     await pipeline(bytes, createWriteStream(scratch.path));
-    const source = await openSqlite(name, scratch.path, options);
+    const source = await open(scratch.path);
     const close = (): void => {
       source.close();
       scratch.remove();
@@ -99,20 +121,43 @@ async function* select(pages: Pages, { prefix, notes }: SourceOptions): Pages {
   for await (const page of pages) yield prefix.length === 0 ? page : page.filter(isSelected);
 }
 
-function detectFormat(head: Buffer, { format }: SourceOptions): Format {
+async function findReader(
+  { head, end }: Content,
+  options: SourceOptions,
+): Promise<Reader | 'sqlite' | 'ndjson'> {
+  try {
+    if (!isSqlite(head, options)) return (await chooseReader(head, options)) ?? 'ndjson';
+    const { key, type, encoding, separator, decimal } = options;
+    if ((key ?? type ?? encoding ?? separator ?? decimal) === undefined) return 'sqlite';
+    throw invalidSource(
+      'it is a SQLite file, but --key, --type, --encoding, --separator and --decimal apply only to JSON and CSV',
+    );
+  } catch (error) {
+    await end();
+    throw error;
+  }
+}
+
+/** Throws if the content is neither that nor text. */
+function isSqlite(head: Buffer, { format }: SourceOptions): boolean {
   const text = head.toString('latin1');
   if (/^(?:kvorum-backup\n|age-encryption\.org\/)/.test(text)) {
     throw invalidSource(`it is a backup or encrypted; ${backupAdvice}`);
   }
-  if (format !== undefined) return format;
-  if (text.startsWith('SQLite format 3\0')) return 'sqlite';
+  if (format !== undefined) return format === 'sqlite';
+  if (text.startsWith('SQLite format 3\0')) return true;
   const start = head.toString('hex', 0, 4);
   if (/^377f068[23]/.test(start))
     throw invalidSource('it is the log of a SQLite file; name that file, without -wal');
+  if (
+    start === 'd0cf11e0' ||
+    (start === '504b0304' && /\[Content_Types\]|xl\/|opendocument/.test(text))
+  )
+    throw invalidSource('it is a workbook or another office document; save the sheet as CSV');
   if (/^(?:504b0304|28b52ffd|fd377a58|425a68)/.test(start)) {
     throw invalidSource('it is compressed, but not with gzip; unpack it first');
   }
-  return 'ndjson';
+  return false;
 }
 
 /** `bytes` includes `head`. `end` releases the stream, if `bytes` is not read. */
@@ -145,12 +190,14 @@ async function peek(stream: AsyncIterable<Uint8Array>): Promise<Content> {
         : invalidSource(`it is damaged or can't be read: ${briefReasonOf(error)}`);
     }
   })();
-  let start: Buffer = Buffer.alloc(0);
-  while (start.length < headBytes) {
+  const chunks: Uint8Array[] = [];
+  for (let length = 0; length < headBytes;) {
     const { done, value } = await pieces.next();
     if (done === true) break;
-    start = Buffer.concat([start, value]);
+    chunks.push(value);
+    length += value.length;
   }
+  const start = Buffer.concat(chunks);
   const end = async (): Promise<unknown> => await pieces.return();
   const bytes = async function* (): AsyncGenerator<Uint8Array> {
     try {

@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { briefReasonOf } from '../../base/errors.ts';
+import { writeCsv } from './csv/writer.ts';
 import { TransferError } from './errors.ts';
 import type { Format } from './format.ts';
 import type { Notes, Pages } from './item.ts';
@@ -16,6 +17,7 @@ export type TargetOptions = { readonly format: Format; readonly notes: Notes };
 
 export function formatOfName(name: string): Format | undefined {
   if (/\.(?:sqlite3?|db|kv)(?:\.gz)?$/i.test(name)) return 'sqlite';
+  if (/\.csv(?:\.gz)?$/i.test(name)) return 'csv';
   return /\.(?:ndjson|jsonl)(?:\.gz)?$/i.test(name) ? 'ndjson' : undefined;
 }
 
@@ -89,10 +91,12 @@ export async function* encodeItems(
   pages: Pages,
   options: TargetOptions,
 ): AsyncGenerator<Uint8Array> {
-  if (options.format === 'ndjson') {
-    yield* writeNdjson(pages, options.notes);
+  if (options.format === 'ndjson' || options.format === 'csv') {
+    yield* (options.format === 'csv' ? writeCsv : writeNdjson)(pages, options.notes);
     return;
   }
+  if (options.format === 'json')
+    throw invalidTarget('an export does not write a JSON array; choose ndjson, csv or sqlite');
   const scratch = new Scratch(tmpdir());
   try {
     await writeSqlite(scratch.path, pages, options);

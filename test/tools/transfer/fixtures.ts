@@ -1,4 +1,41 @@
-import type { Pages } from '../../../tools/transfer/item.ts';
+import { Readable } from 'node:stream';
+import { decodeKey } from '../../../api/model/index.ts';
+import { deserialize } from '../../../api/values/index.ts';
+import type { Entry, Pages } from '../../../tools/transfer/item.ts';
+import { openStream, type SourceOptions } from '../../../tools/transfer/source.ts';
+
+export function chunksOf(bytes: Buffer, chunkBytes: number) {
+  const chunks = [];
+  for (let at = 0; at < bytes.length; at += chunkBytes)
+    chunks.push(bytes.subarray(at, at + chunkBytes));
+  return Readable.from(chunks);
+}
+
+/** Reads `content` as from standard input. */
+export async function readEntries(
+  content: string | Uint8Array,
+  options: Partial<SourceOptions> = {},
+) {
+  const stream = chunksOf(Buffer.from(content), 65_536);
+  const source = await openStream('-', stream, {
+    prefix: new Uint8Array(),
+    notes: new Set(),
+    ...options,
+  });
+  try {
+    return (await collect(source.read())) as Entry[];
+  } finally {
+    source.close();
+  }
+}
+
+/** Returns the decoded key and value of each entry. */
+export async function readPairs(...args: Parameters<typeof readEntries>) {
+  return (await readEntries(...args)).map(({ key, value }) => [
+    Reflect.get(decodeKey(key), 'parts'),
+    deserialize(value.bytes)?.value,
+  ]);
+}
 
 export async function collect<T>(pages: Pages<T>): Promise<T[]> {
   const items: T[] = [];

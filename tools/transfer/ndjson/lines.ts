@@ -44,7 +44,7 @@ function split(bytes: Buffer, firstNumber: number): readonly string[] {
 }
 
 /** JSON starts with an ASCII character, which shows the encoding even without a byte order mark. */
-function detectEncoding(head: Buffer): string {
+export function detectEncoding(head: Buffer): string {
   const start = head.toString('hex', 0, 4);
   if (/^(?:fffe0000|0000feff|..000000|000000(?!00))/.test(start)) {
     throw invalidSource('it is encoded as UTF-32; save it as UTF-8');

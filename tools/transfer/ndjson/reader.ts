@@ -54,12 +54,16 @@ function readLine(text: string, line: number, dialect: Dialect): Item {
   }
 }
 
-function toItem(text: string, line: number, dialect: Dialect): Item {
+/** Throws `JsonError` or `RangeError`. */
+export function toItem(text: string, line: number, dialect: Dialect): Item {
   const json = parse(text);
   if (!isFields(json) || !Array.isArray(json['key'])) {
+    const advice = isFields(json)
+      ? '; for documents without keys, name a key such as users/{id} in --key'
+      : '';
     throw wrong(
       json,
-      'an entry: each line must be an object with a "key", which is an array, and a "value"',
+      `an entry: an object with a "key", which is an array, and a "value"${advice}`,
     );
   }
   if (json['value'] === undefined) throw new RangeError('the entry has no "value"');
@@ -162,7 +166,7 @@ function toMessage(json: unknown, value: Value, line: number): Message {
   };
 }
 
-function toMs(time: unknown): number {
+export function toMs(time: unknown): number {
   if (typeof time !== 'number') return readTime(time);
   if (!isCount(time) || time < unixMsMin) throw wrong(time, 'a Unix time in milliseconds');
   return time;
