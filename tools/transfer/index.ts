@@ -3,6 +3,7 @@
  *
  *   item                  entries and messages, which every format reads and writes in pages
  *   ndjson/, sqlite/      the file formats; `source` and `target` open files, streams and URLs
+ *   json/, csv/           more file formats; documents/ has what they share, such as keys that the user names
  *   kv-connect, database  live servers: any that Deno can open, and Kvorum
  *   blobs                 blobs as entries, and back
  *   indexes               index keys as entries
@@ -14,7 +15,7 @@ export type { Database } from './database.ts';
 export { TransferError } from './errors.ts';
 export { importItems } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
-export type { Format } from './format.ts';
+export type { Format, TextOptions } from './format.ts';
 export { encodings, messagesLeftOut, type Item, type Source } from './item.ts';
 export { parseMetadata, type ConnectRequest } from './kv-connect.ts';
 export { readIntact } from './salvage.ts';
