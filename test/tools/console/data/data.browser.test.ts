@@ -134,6 +134,36 @@ test('exports a prefix, deletes it after seeing the count, and imports it again'
   expect(await store.get(['logs', 2, 29])).toEqual(v8(1));
 });
 
+test('imports a spreadsheet with the fields that its errors name, and exports it as CSV', async () => {
+  const { store, page, button, dialog } = await open('/data', async () => {});
+  await button('Import').click();
+  const buffer = Buffer.from('Staff\r\n\r\nid;name;pay\r\n007;Zoë;12,5\r\n8;=1+1;3\r\n', 'latin1');
+  await dialog
+    .getByLabel('File', { exact: true })
+    .setInputFiles({ name: 'staff.csv', mimeType: 'text/csv', buffer });
+  await button('Import').click();
+  await dialog.getByText(/in “Key”; its columns are id, name, pay; nothing was imported/).waitFor();
+  await dialog.getByLabel('Key', { exact: true }).fill('staff/{id}');
+  await button('Import').click();
+  await dialog.getByText(/Line 4 is not UTF-8; .* in “Encoding”/).waitFor();
+  await dialog.getByText('Types, encoding and separators').click();
+  await dialog.getByLabel('Encoding').fill('windows-1252');
+  await dialog.getByLabel('Type').fill('pay=number');
+  await button('Import').click();
+  await dialog.getByText('Imported 2 entries').waitFor();
+  await expectAccessible(page);
+  expect(await store.get(['staff', '007'])).toEqual(v8({ id: '007', name: 'Zoë', pay: 12.5 }));
+  await button('Close').click();
+
+  await button('Export').click();
+  await dialog.getByLabel('CSV').check();
+  const [download] = await Promise.all([page.waitForEvent('download'), button('Download').click()]);
+  expect(download.suggestedFilename()).toMatch(/\.csv$/);
+  expect(await readFile(await download.path(), 'utf8')).toBe(
+    "\uFEFF$key,id,name,pay:number\r\nstaff/007,007,Zoë,12.5\r\nstaff/8,8,'=1+1,3\r\n",
+  );
+});
+
 test('a read-only token is offered no change', async () => {
   const { page, button } = await open('/data?key=a', async (store) => {
     await store.set(['a'], v8(1));

@@ -39,7 +39,7 @@ function lines(count: number) {
   );
 }
 
-test.each(['ndjson', 'sqlite'])(
+test.each(['ndjson', 'sqlite', 'csv'])(
   'a prefix exported as %s imports into another database',
   async (format) => {
     const [source, target] = [await openData(), await openData()];

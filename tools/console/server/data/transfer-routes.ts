@@ -16,18 +16,25 @@ import { Transfer } from './transfer.ts';
 export const transfersMax = 8;
 /** A transfer that is not running is forgotten, with its upload, after this long without a request. */
 const idleMs = 120_000;
+const optionCharactersMax = 16_384;
 
 const exportQuery = v.object({
   prefix: v.optional(v.string(), ''),
-  format: v.picklist(['ndjson', 'sqlite']),
+  format: v.picklist(['ndjson', 'sqlite', 'csv']),
 });
 const uploadBody = v.object({
   offset: v.number(),
   base64: v.pipe(v.string(), v.regex(/^[a-z0-9+/]*={0,2}$/i, 'is not base64')),
 });
+const textOption = v.optional(v.pipe(v.string(), v.maxLength(optionCharactersMax)));
 const importBody = v.object({
   ifExists: v.picklist(['fail', 'skip', 'overwrite']),
   resumes: v.optional(v.boolean(), false),
+  key: textOption,
+  type: textOption,
+  encoding: textOption,
+  separator: textOption,
+  decimal: textOption,
 });
 
 export function transferRoutes(backend: Backend): Hono {
@@ -57,8 +64,9 @@ export function transferRoutes(backend: Backend): Hono {
       return c.json({});
     })
     .post('/:id/import', async (c) => {
-      const { ifExists, resumes } = await readBody(c, importBody);
+      const { ifExists, resumes, ...text } = await readBody(c, importBody);
       transferOf(c).startImport(databaseOf(c), {
+        text,
         ifExists,
         restarts: !resumes,
         clock: backend.clock,

@@ -13,7 +13,7 @@ import {
   Scratch,
   TransferError,
 } from '../../../transfer/index.ts';
-import type { Database, Format, ImportCounts, Item } from '../../../transfer/index.ts';
+import type { Database, Format, ImportCounts, Item, TextOptions } from '../../../transfer/index.ts';
 import { ApiError, describeFailure, invalidRequest } from '../errors.ts';
 import type { IfExists, TransferStatus } from './types.ts';
 
@@ -23,6 +23,7 @@ const uploadBytesMax = 2 * 1024 ** 3;
 const noCounts: ImportCounts = { entries: 0, messages: 0, skipped: 0, expired: 0 };
 
 type ImportChoices = {
+  readonly text: TextOptions;
   readonly ifExists: IfExists;
   readonly restarts: boolean;
   readonly clock: Clock;
@@ -64,7 +65,7 @@ export class Transfer {
     this.#begin('exporting');
     let end: Partial<TransferStatus> = { state: 'failed', problem: 'the download was cancelled' };
     try {
-      const pages = this.#counted(readIntact(database, prefix, this.#notes));
+      const pages = this.#counted(readIntact(database, prefix, this.#notes), format);
       yield* encodeItems(pages, { format, notes: this.#notes });
       end = { state: 'done' };
     } catch (error) {
@@ -113,9 +114,13 @@ export class Transfer {
     );
   }
 
-  async #import(path: string, database: Database, options: ImportChoices): Promise<void> {
+  async #import(
+    path: string,
+    database: Database,
+    { text, ...options }: ImportChoices,
+  ): Promise<void> {
     const prefix = new Uint8Array();
-    const source = await openFile(path, { prefix, notes: this.#notes });
+    const source = await openFile(path, { ...text, prefix, notes: this.#notes });
     // The content names the source, so that another upload of it finds the progress of this one.
     const name = `console:${this.#hash.digest('hex')}`;
     try {
@@ -146,12 +151,15 @@ export class Transfer {
     this.#progress = { ...this.#progress, state, entries, messages, skipped, expired, ...total };
   }
 
-  async *#counted(pages: AsyncIterable<readonly Item[]>): AsyncGenerator<readonly Item[]> {
+  async *#counted(
+    pages: AsyncIterable<readonly Item[]>,
+    format: Format,
+  ): AsyncGenerator<readonly Item[]> {
     for await (const page of pages) {
       this.#requireNotStopped();
       let { entries, messages } = this.#progress;
       for (const item of page) {
-        if (item.kind === 'message') messages += 1;
+        if (item.kind === 'message') messages += format === 'csv' ? 0 : 1;
         else if (!isBlobPart(item.key)) entries += 1;
       }
       this.#progress = { ...this.#progress, entries, messages };
@@ -180,13 +188,16 @@ export class Transfer {
 }
 
 function explain(error: unknown): string {
-  if (error instanceof TransferError) return error.problem;
+  if (error instanceof TransferError) return withoutFlags(error.problem);
   return describeFailure(error, { isWrite: false }).body.error.message;
 }
 
-/** tools/transfer/ words its notes for the command line. */
-function withoutFlags(note: string): string {
-  return note === messagesLeftOut
-    ? 'queued messages were left out, because they have no key under a prefix'
-    : note;
+/** tools/transfer/ words its notes and errors for the command line. The dialog's fields are named after the flags. */
+function withoutFlags(text: string): string {
+  if (text === messagesLeftOut)
+    return 'queued messages were left out, because they have no key under a prefix';
+  return text.replaceAll(
+    /(?<!\S)--(key|type|encoding|separator|decimal)\b/g,
+    (_, name: string) => `“${name.charAt(0).toUpperCase()}${name.slice(1)}”`,
+  );
 }

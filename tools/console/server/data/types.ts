@@ -21,7 +21,8 @@
  *   POST   /transfers                          -> { id }, for one export or import
  *   GET    /transfers/ID/export?prefix&format  the file
  *   POST   /transfers/ID/upload                { offset, base64 }: the next chunk of the file to import
- *   POST   /transfers/ID/import                { ifExists, resumes }: starts the import
+ *   POST   /transfers/ID/import                { ifExists, resumes, key?, type?, encoding?, separator?, decimal? }:
+ *                                              starts the import
  *   GET    /transfers/ID                       -> TransferStatus
  *   DELETE /transfers/ID                       stops it
  */

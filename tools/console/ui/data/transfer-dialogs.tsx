@@ -15,6 +15,7 @@ import {
   plural,
   toast,
 } from '../components/index.ts';
+import { ImportFields, type TextFields } from './import-fields.tsx';
 import { Scope } from './text.tsx';
 import { pathOf } from './view.ts';
 import type { Db } from './view.ts';
@@ -27,6 +28,7 @@ const phases = { exporting: 'Exporting', checking: 'Checking', importing: 'Impor
 const formats = {
   ndjson: ['NDJSON', 'One entry on each line. @deno/kv-utils and kv-toolbox read it.'],
   sqlite: ['SQLite', 'A file that Deno.openKv opens. The download starts once it is complete.'],
+  csv: ['CSV', 'A table for spreadsheets, with a column for each field.'],
 } as const;
 const choices = {
   fail: ['Import nothing', 'The first such key is reported.'],
@@ -67,7 +69,7 @@ export function ExportDialog(props: {
     >
       <p>
         Downloads the entries <Scope db={db} parts={parts} />
-        {parts.length === 0 && ', and its queued messages'}.
+        {parts.length === 0 && format !== 'csv' && ', and its queued messages'}.
       </p>
       <Choice legend="Format" options={formats} value={format} onChange={setFormat} />
       {start.error && <Notice tone="danger">{start.error.message}</Notice>}
@@ -79,6 +81,7 @@ export function ExportDialog(props: {
 export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): ReactNode {
   const [file, setFile] = useState<File>();
   const [ifExists, setIfExists] = useState<IfExists>('fail');
+  const [text, setText] = useState<TextFields>({});
   const [resumes, setResumes] = useState(false);
   const [sentBytes, setSentBytes] = useState(0);
   const transfer = useRef<Promise<string>>(undefined);
@@ -92,7 +95,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         const base64 = await toBase64(chosen.slice(offset, offset + chunkBytes));
         await api.post(`${path}/upload`, { offset, base64 });
       }
-      await api.post(withQuery(`${path}/import`, { db }), { ifExists, resumes });
+      await api.post(withQuery(`${path}/import`, { db }), { ifExists, resumes, ...text });
       return path;
     },
   });
@@ -124,7 +127,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
     >
       <Field
         label="File"
-        hint="NDJSON or Deno's SQLite file, gzipped or not. All of it is checked before anything is written."
+        hint="JSON, NDJSON, CSV or Deno's SQLite file, gzipped or not. All of it is checked before anything is written."
       >
         {(control) => (
           <input
@@ -135,6 +138,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
           />
         )}
       </Field>
+      <ImportFields fields={text} onChange={setText} />
       <Choice
         legend="If a key already exists"
         options={choices}
