@@ -250,6 +250,7 @@ const packages: Readonly<Record<string, Allowed>> = {
     'express-rate-limit',
     'express-session',
     'fast-check',
+    'csv-parse',
     '@auth/core',
     '@auth/unstorage-adapter',
     '@keyv/test-suite',

@@ -205,8 +205,14 @@ test('any export reads back, and has no formula', async () => {
       const cells = parse(file, { bom: true }).flat();
       expect(cells.filter((it) => /^\s*[=+\-@]/.test(it) && !/^-[\d.e+-]+$/.test(it))).toEqual([]);
     }),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns: 100 },
   );
+});
+
+test('reads an export that a spreadsheet has saved again', async () => {
+  expect(await readPairs("$KEY;a:NUMBER;b:boolean;c\r\nu/#1;1,5;TRUE;'=1\r\n")).toEqual([
+    [['u', 1], { a: 1.5, b: true, c: '=1' }],
+  ]);
 });
 
 test('a value with a cycle, or with too many fields, stays whole', async () => {

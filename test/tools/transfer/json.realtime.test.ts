@@ -153,6 +153,7 @@ test.each([
     'line 2, column 1: the key is missing, because the document has no field "id"; it has name',
   ],
   ['{"id":null}', {}, 'line 2, column 1: the key is missing'],
+  ['{"id":2,"n":NaN}', {}, 'line 2, column 1: JSON has no NaN or Infinity; write null'],
   ['{"id":[1]}', {}, 'as a key needs'],
   ['{"id":1.0}', {}, 'line 2: the key ["u",1] is repeated'],
   ['{"id":2,"id":3}', {}, 'is a duplicate field'],

@@ -15,11 +15,14 @@ export function formatColumn({ name, type }: Column): string {
   return type === 'text' && parseColumn(name).name === name ? name : `${name}:${type}`;
 }
 
+/** The types, and the names with `$`, may be in any letter case. */
 export function parseColumn(heading: string): Column {
-  const type = fieldTypes.find((each) => heading.endsWith(`:${each}`));
-  return type === undefined
-    ? { name: heading, type: 'text' }
-    : { name: heading.slice(0, -type.length - 1), type };
+  const type = fieldTypes.find((each) => heading.toLowerCase().endsWith(`:${each}`));
+  const name = type === undefined ? heading : heading.slice(0, -type.length - 1);
+  const special = [keyColumn, valueColumn, expiryColumn].find(
+    (each) => each.toLowerCase() === name.toLowerCase(),
+  );
+  return { name: special ?? name, type: type ?? 'text' };
 }
 
 /** Marks text that a spreadsheet would run as a formula, or that would not read back without the mark. */

@@ -69,7 +69,7 @@ export function tableReader(
       }
       yield page;
     }
-    if (/^(?:grand )?(?:totals?|sum)\b/i.test(last?.cells.find((cell) => !isBlank(cell)) ?? ''))
+    if (/^(?:grand )?(?:totals?|sum):?$/i.test(last?.cells.find((cell) => !isBlank(cell)) ?? ''))
       notes.add(`line ${last?.line} looks like a row of totals, but was read as an entry`);
   };
 }

@@ -1,6 +1,6 @@
 /** Reads JSON objects that have no keys. They are plain JSON: a field such as `$date` is an ordinary one. */
 import { serialize } from '../../../api/values/index.ts';
-import { outlineOf, parseJson, parsePlain } from '../../../api/tagged-json/index.ts';
+import { JsonError, outlineOf, parseJson, parsePlain } from '../../../api/tagged-json/index.ts';
 import type { JsonNode } from '../../../api/tagged-json/index.ts';
 import type { KeyTemplate } from '../documents/key-template.ts';
 import { convert, readTagged, type Types } from '../documents/types.ts';
@@ -46,6 +46,20 @@ function fieldAt(document: unknown, names: readonly string[]): unknown {
   );
 }
 
+function parseDocument(text: string): JsonNode {
+  try {
+    return parseJson(text);
+  } catch (error) {
+    // Python writes these. The parser would advise a tag, which a document does not have.
+    if (!(error instanceof JsonError) || !/[:,[]\s*-?(?:NaN|Infinity)\s*[,}\]]/.test(text))
+      throw error;
+    throw new RangeError(
+      'JSON has no NaN or Infinity; write null, or put the word in quotes and give its field the type number in --type',
+      { cause: error },
+    );
+  }
+}
+
 class DocumentReader {
   readonly unusedTypes: Set<string>;
   readonly #types: Types;
@@ -58,7 +72,7 @@ class DocumentReader {
   read(text: string): Fields {
     const plain = this.#types.size === 0 ? parsePlain(text, outlineOf(text).fields) : undefined;
     if (isFields(plain)) return plain;
-    const root = parseJson(text);
+    const root = parseDocument(text);
     return root.descend(() => this.#fields(root, ''));
   }
 
