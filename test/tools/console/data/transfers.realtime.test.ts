@@ -62,6 +62,19 @@ test.each(['ndjson', 'sqlite', 'csv'])(
   },
 );
 
+test('an array with a value that is too large writes nothing', async () => {
+  const data = await openData();
+  const entries = range(3000).map((at) => ({
+    key: [at],
+    value: 'x'.repeat(at === 2999 ? 70_000 : 1),
+  }));
+  const file = Buffer.from(`[${entries.map((entry) => JSON.stringify(entry)).join(',\n')}]`);
+  expect((await runImport(data, file)).problem).toMatch(
+    /^line 3000: the key \[2999\] cannot be imported: the value has .*; nothing was imported$/,
+  );
+  expect(await data.get('/count')).toMatchObject({ count: 0 });
+});
+
 test('an export that fails midway breaks the download, and one that is abandoned ends', async () => {
   const data = await openData();
   await data.store.setAll(range(1200).map((at) => [at]));

@@ -10,7 +10,7 @@ const descriptions = {
   ],
   encoding: ['Encoding', 'Such as windows-1252, if the file is not UTF-8 or UTF-16.'],
   separator: ['Separator', 'One character, or tab. By default, the header shows it.'],
-  decimal: ['Decimal', 'point or comma. By default, the numbers show it.'],
+  decimal: ['Decimal', 'The word point or comma. By default, the numbers show it.'],
 } as const;
 
 type Name = keyof typeof descriptions;

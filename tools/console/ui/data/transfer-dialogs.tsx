@@ -159,9 +159,18 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         </Meter>
       )}
       {start.error && <Notice tone="danger">{start.error.message}</Notice>}
-      <Progress status={status} verb="Imported" />
+      {start.isSuccess && (
+        <div key={status.data?.state} ref={reveal}>
+          <Progress status={status} verb="Imported" />
+        </div>
+      )}
     </Dialog>
   );
+}
+
+/** The fields may push the outcome below the edge of the dialog. */
+function reveal(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' });
 }
 
 /** Returns the path of the new transfer. */
