@@ -71,6 +71,8 @@ export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
   WriteBlob: { access: 'write', retry: 'idempotent', metric: 'blob_write' },
   AbortBlob: { access: 'write', retry: 'idempotent', metric: 'blob_write' },
   ReadBlob: { access: 'read', retry: 'read', metric: 'blob_read' },
+  GetImportRecord: { access: 'read', retry: 'read', metric: 'admin', isRechecked: true },
+  SetImportRecord: { access: 'write', retry: 'idempotent', metric: 'admin' },
 });
 
 /** The streams that `Web.Multiplex` carries. */

@@ -78,6 +78,7 @@ export { serveClients } from './threads/thread/ports.ts';
 export { RequestMeter } from './request-meter.ts';
 export type { OperationMeter, SlowRequest } from './request-meter.ts';
 export { IndexService } from './grpc/index-service.ts';
+export { ImportRecordService } from './grpc/import-record-service.ts';
 export { ScheduleService } from './grpc/schedule-service.ts';
 export { GroupCaller } from './peer/group-calls.ts';
 export { PulledCall } from './relay/pulled-call.ts';

@@ -186,6 +186,7 @@ export {
   versionOfChange,
 } from './kv/validation/command-checks.ts';
 export { findScheduleProblem, findZoneProblem, parseTiming } from './kv/schedule/cron.ts';
+export { findImportRecordProblem, readImportRecord } from './kv/import-records.ts';
 export { hasDenoForms } from './kv/schedule/deno-forms.ts';
 export {
   encodeSchedule,

@@ -104,4 +104,6 @@ export const featureVersions = {
 
   /** A commit may name the commits that must be executed first. */
   predecessors: 6,
+  /** A database has records of the imports that filled it. */
+  importRecords: 6,
 } as const;

@@ -15,6 +15,7 @@ import type { CatalogService } from './admin/catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
 import { ContinuousBackupService } from './admin/continuous-backup-service.ts';
 import type { MethodHandler } from '../../net/index.ts';
+import { ImportRecordService } from './import-record-service.ts';
 import { IndexService } from './index-service.ts';
 import { jsonRoutesOf } from './json/routes.ts';
 import { KvService } from './kv-service.ts';
@@ -69,6 +70,7 @@ export class ClientServices {
       deps.queues,
       new ScheduleService(deps),
       new IndexService(deps),
+      new ImportRecordService(deps),
       new AdminService(deps),
       deps.catalog,
       deps.catalog?.signingKeys,

@@ -83,6 +83,8 @@ export const narrowedRules: {
   WriteBlob: { request: openUpload },
   AbortBlob: { request: openUpload },
   ReadBlob: 'allowed',
+  GetImportRecord: 'denied',
+  SetImportRecord: 'denied',
 
   // Messages and schedules have no keys.
   Listen: 'denied',

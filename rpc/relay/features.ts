@@ -86,6 +86,11 @@ const signingKey: FindFeature = () => ({
 
 const issuer: FindFeature = () => ({ name: 'an issuer', version: featureVersions.issuers });
 
+const importRecord: FindFeature = () => ({
+  name: 'an import record',
+  version: featureVersions.importRecords,
+});
+
 /** By the path of the method's binary form. */
 const finders = new Map<string, FindFeature>([
   [Atomic.path, inCommit],
@@ -95,6 +100,8 @@ const finders = new Map<string, FindFeature>([
   [Get.path, inGet],
   [List.path, inList],
   [Validate.path, inValidation],
+  [kvMethods.GetImportRecord.path, importRecord],
+  [kvMethods.SetImportRecord.path, importRecord],
   [WatchList.path, () => ({ name: 'a live list', version: 4 })],
   ...Object.entries(signingKeyMethods).map(
     ([name, { path }]) => [path, name.includes('Issuer') ? issuer : signingKey] as const,

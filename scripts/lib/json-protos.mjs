@@ -11,8 +11,8 @@ const forms = {
   versionstamp: /versionstamp$|^since$|^released_views$/,
   text: /^(?:idempotency|deduplication)_key$/,
 };
-/** The `bytes` fields that stay bytes: cursors, ids of messages and deliveries, and the chunks of blobs. */
-const opaque = /^(?:cursor|ids?|delivery|deliveries|acknowledge|reject|held|after|data)$/;
+/** The `bytes` fields that stay bytes: cursors, ids of messages and deliveries, the chunks of blobs, and import records. */
+const opaque = /^(?:cursor|ids?|delivery|deliveries|acknowledge|reject|held|after|data|record)$/;
 const notes = { key: 'path', prefix: 'path', bound: 'path', versionstamp: 'hex', text: 'any text' };
 
 /** Returns the schema, and the form of each converted field by its name in JavaScript. Throws for an unclassified field. */

@@ -214,6 +214,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   if (deadLettersChanged) return { kind: 'deadLettersChanged', ...deadLettersChanged };
   if (queueTimersEnded) return { kind: 'queueTimersEnded', ...queueTimersEnded };
   if (result.backupSet) return { kind: 'backupSet' };
+  if (result.importRecordSet) return { kind: 'importRecordSet' };
   if (result.scheduleChanged) return { kind: 'scheduleChanged', ...result.scheduleChanged };
   if (result.indexChanged) return { kind: 'indexChanged', ...result.indexChanged };
   if (result.blob) return decodeBlobResult(result.blob);

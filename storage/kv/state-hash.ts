@@ -49,6 +49,7 @@ const resultNumbers = {
   keyReused: 200,
   outOfWindow: 201,
   notOwner: 280,
+  importRecordSet: 320,
 } as const satisfies Record<CommandResult['kind'], number>;
 
 /** As of log index 0. */

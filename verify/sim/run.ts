@@ -60,6 +60,8 @@ export type RunOptions = RunChoice & {
   readonly bookings?: boolean;
   /** Overrides whether programs save keys without waiting. */
   readonly savers?: boolean;
+  /** Adds calls for import records to a run of one group. No seed draws them. */
+  readonly importRecords?: boolean;
   /** Overrides whether the run has live lists. */
   readonly liveLists?: boolean;
   /** Overrides whether signing keys are added and removed. */
@@ -118,6 +120,7 @@ class Run implements NodeProbe {
         indexes,
         bookings,
         savers: options.savers ?? hasSavers(seed, bookings),
+        importRecords: options.importRecords === true,
         ordering,
         liveLists: options.liveLists ?? hasLiveLists(seed),
         signingKeys: options.signingKeys ?? hasSigningKeys(seed),

@@ -12,6 +12,7 @@ import { backupCommands } from './backup.ts';
 import { blobCommands } from './blobs.ts';
 import { catalogCommands } from './catalog.ts';
 import type { Behavior, CommandKind, Cost, Costed, Definitions } from './definition.ts';
+import { importRecordCommands } from './import-records.ts';
 import { indexCommands } from './indexes.ts';
 import { maintenanceCommands } from './maintenance.ts';
 import { commitStoresMore, deletesWhatItExpires, mutationOf } from './mutations.ts';
@@ -27,6 +28,7 @@ const commands: Definitions = {
   ...queueCommands,
   ...scheduleCommands,
   ...indexCommands,
+  ...importRecordCommands,
   ...blobCommands,
   ...sessionCommands,
   ...maintenanceCommands,
@@ -95,6 +97,7 @@ export function clusterVersionOf(command: ClientCommand): number {
 
 /** Returns true if the command stores more than the record of its own execution. */
 export function storesMore(command: ClientCommand): boolean {
+  if (command.kind === 'setImportRecord' && command.record.length === 0) return false;
   if (command.kind !== 'atomic') return commands[command.kind].storesMore;
   return commitStoresMore(command, deletesWhatItExpires(command));
 }

@@ -28,6 +28,7 @@ const derive: Readonly<Record<MovedKind['name'], Derive>> = {
   blobOwner: () => noWrites,
   entry: (key, record, state) => state.expiries.adopt(key, record),
   idempotency: (key, record, state) => state.expiries.adopt(key, record),
+  importRecord: () => noWrites,
   index: (key, record, state) => state.indexes.adopt(key, state.find(key), record),
   pointer: () => noWrites,
   queue: (key, record, state) => moveTimer(key, state.findUncached(key), record),

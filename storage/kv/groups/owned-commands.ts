@@ -48,6 +48,7 @@ export function ownedPartOf(
     case 'changeDeadLetters':
     case 'setSchedule':
     case 'deleteSchedule':
+    case 'setImportRecord':
     case 'createIndex':
     case 'dropIndex':
     case 'beginBlob':

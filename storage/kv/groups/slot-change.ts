@@ -34,6 +34,7 @@ const rewrite: Readonly<Record<MovedKind['name'], Rewrite>> = {
   blobOwner: unchanged,
   entry: unchanged,
   idempotency: unchanged,
+  importRecord: unchanged,
   index(record, key, change) {
     const index = decodeIndex(key, record);
     return encodeIndex({ ...index, next: keyInSlot(index.next, change) });

@@ -50,6 +50,7 @@ const movedVersionOf: Readonly<
   blobOwner: () => 1,
   entry: () => 1,
   idempotency: (_, record) => (isPlainResult(record) ? 1 : featureVersions.resultSpaces),
+  importRecord: () => featureVersions.importRecords,
   // Unlike a load, a move does not build an index anew.
   index: (key, record) => versionToMaintain(decodeIndex(key, record)),
   pointer: () => 1,

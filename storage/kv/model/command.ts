@@ -80,6 +80,15 @@ export type Idempotency = {
   readonly caller?: string;
 };
 
+/** An empty `record` deletes. */
+export type SetImportRecordCommand = {
+  readonly kind: 'setImportRecord';
+  readonly database: number;
+  readonly id: string;
+  readonly record: Uint8Array;
+  readonly origin?: Origin;
+};
+
 export type ClientCommand =
   | AtomicCommand
   | {
@@ -97,6 +106,7 @@ export type ClientCommand =
       readonly origin?: Origin;
     }
   | SetBackupCommand
+  | SetImportRecordCommand
   | QueueCommand
   | ScheduleCommand
   | IndexCommand
@@ -153,6 +163,7 @@ export type CommandResult =
   | { readonly kind: 'sessionOpened'; readonly session: number }
   | { readonly kind: 'sessionClosed' }
   | { readonly kind: 'backupSet' }
+  | { readonly kind: 'importRecordSet' }
   | { readonly kind: 'sessionRefused'; readonly reason: SessionRefusal }
   | { readonly kind: 'keyReused' }
   /** Not executed: another group owns what it changes (Z-1). */

@@ -98,6 +98,9 @@ export const recordKinds = [
     restore: 'keep', load: 'derive', drop: 'apply', size: 'free', salvage: 'skip', export: 'omit' },
   { name: 'blobTimer', prefix: 'bt', scope: 'group', owner: 'content', move: 'derive', backupOfOne: 'omit',
     restore: 'keep', load: 'omit', drop: 'sweep', size: 'free', salvage: 'skip', export: 'omit' },
+  // It sorts before the other counted kinds, because a stored `SizeScan` numbers its parts from the end.
+  { name: 'importRecord', prefix: 'c', scope: 'group', owner: 'slot', move: 'copy', backupOfOne: 'own',
+    restore: 'keep', load: 'omit', drop: 'scan', size: 'record', salvage: 'skip', export: 'omit' },
   { name: 'entry', prefix: 'd', scope: 'group', owner: 'slot', move: 'copy', backupOfOne: 'custom',
     restore: 'keep', load: 'records', drop: 'scan', size: 'value', salvage: 'skip', export: 'note' },
   { name: 'expiry', prefix: 'e', scope: 'group', owner: 'content', move: 'derive', backupOfOne: 'own',

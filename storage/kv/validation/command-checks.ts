@@ -5,6 +5,7 @@ import { isUuid } from '../catalog/catalog-codec.ts';
 import { isMoved } from '../groups/database-records.ts';
 import { groupNumbersMax } from '../groups/group-ids.ts';
 import { fromStoredRecords, isDirectoryKey } from '../groups/group-records.ts';
+import { findImportRecordProblem } from '../import-records.ts';
 import { findLoadProblem } from '../load/load-checks.ts';
 import { versionToMove } from '../load/load-version.ts';
 import type { AtomicCommand, ClientCommand } from '../model/command.ts';
@@ -37,6 +38,7 @@ export function findCommandProblem(command: ClientCommand): string | undefined {
   if (command.kind === 'loadDatabase') return findLoadProblem(command.action);
   if (command.kind === 'createIndex') return validateIndex(command);
   if (command.kind === 'setSchedule') return findScheduleProblem(command, 0);
+  if (command.kind === 'setImportRecord') return findImportRecordProblem(command.id, command.record);
   if (command.kind === 'createDatabase') return findDatabaseProblem(command);
   if (command.kind !== 'replaceDatabase') return undefined;
   return findDatabaseProblem({ id: command.keptId, name: command.keptName });

@@ -14,6 +14,7 @@ import { decodeCounter, decodeDatabase, decodeToken } from '../catalog/catalog-r
 import { decodeKeyRing } from '../catalog/key-ring.ts';
 import { isMoved, type MovedKind } from '../groups/database-records.ts';
 import { decodeMessage } from '../groups/group-records.ts';
+import { isImportRecord } from '../import-records.ts';
 import { decodeIndex } from '../indexes/index-record.ts';
 import {
   bytesOfText,
@@ -49,6 +50,7 @@ const checks: Readonly<Record<(MovedKind | KindWith<'scope', 'cluster'>)['name']
   blobOwner: { isValid: (_, record) => isCount(decodeCounter(record)) },
   entry: { isValid: isEntry },
   idempotency: { isValid: isStoredResult },
+  importRecord: { isValid: isImportRecord },
   index: { keyBytes: 8, isValid: isIndex },
   pointer: { isValid: isPointer },
   queue: { isValid: isQueueRecord },

@@ -46,6 +46,7 @@ import {
 } from './result-text.ts';
 import { BookingModel } from '../bookings/booking-model.ts';
 import { SaveModel } from '../saves/save-model.ts';
+import { ImportRecordModel } from '../imports/import-record-model.ts';
 import { IndexHistory } from '../indexes/index-history.ts';
 import { ScheduleChecker } from '../schedules/schedule-checker.ts';
 import { UsageChecker } from '../usage/usage-checker.ts';
@@ -74,6 +75,7 @@ export class ClientOracle {
   readonly sessions = new SessionModel();
   readonly catalog = new CatalogModel();
   readonly access = new AccessModel();
+  readonly imports = new ImportRecordModel(this.catalog);
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
@@ -113,15 +115,17 @@ export class ClientOracle {
 
   /** Returns the lowest valid position for `operation` if it is invoked now. */
   floorOf(operation: Operation): number {
-    if (operation.kind === 'atomic' || operation.consistency === 'strong') {
-      return Math.max(this.#floor, this.#committedIndex());
-    }
+    if (operation.kind === 'atomic' || operation.consistency === 'strong') return this.strongFloor;
     const { maxStalenessMs = Infinity, atLeast = 0 } = operation.bounds ?? {};
     // A node measures staleness in whole milliseconds on its own clock, which may run slow.
     const ageMs = maxStalenessMs / (1 - defaultCoreConfig.clockDriftMax) + clockGrainMs;
     const bound = this.#now() - ageMs;
     const known = this.#floors.findLast(({ at }) => at < bound);
     return Math.max(known?.floor ?? 0, atLeast);
+  }
+
+  get strongFloor(): number {
+    return Math.max(this.#floor, this.#committedIndex());
   }
 
   #raiseFloor(position: number): void {
@@ -225,6 +229,12 @@ export class ClientOracle {
       blob === undefined || result === `blob ${blob}`,
       'blobs',
       () => `entry ${entry.index} returns ${result} on ${where}, but blob ${blob} in the model`,
+    );
+    const ofImport = this.imports.apply(command, entry.index);
+    this.#findings.require(
+      ofImport === undefined || result.startsWith(ofImport),
+      'I-5',
+      () => `entry ${entry.index} returns ${result} on ${where}, but ${ofImport} in the model`,
     );
     const cleared = this.catalog.apply(command, entry.term);
     if (cleared !== undefined) this.model.clear(entry.index, clearedKeys(cleared));

@@ -28,6 +28,7 @@ export function formatResult({ result }: Applied): string {
     case 'keyReused':
     case 'sessionClosed':
     case 'backupSet':
+    case 'importRecordSet':
     case 'deadLettersChanged':
     case 'queueTimersEnded':
       return result.kind;

@@ -28,6 +28,7 @@ import type { OperationResult } from './operation.ts';
 import { QueueUsers } from './queue-users.ts';
 import { drawRangeUsers } from './range-users.ts';
 import type { RangeUsers } from './range-users.ts';
+import { Importer } from '../imports/importer.ts';
 import { ScheduleUser } from '../schedules/schedule-user.ts';
 import { QuotaUser, usesQuotas } from '../usage/quota-user.ts';
 import { SessionWriter } from './session-writer.ts';
@@ -81,6 +82,7 @@ export class Users {
       readonly ordering: boolean;
       readonly bookings: boolean;
       readonly savers: boolean;
+      readonly importRecords: boolean;
       readonly liveLists: boolean;
     },
     deps: UsersDeps,
@@ -110,6 +112,7 @@ export class Users {
       ...(isFull && usesQuotas(seed) ? [new QuotaUser(seed, deps)] : []),
       ...(plan.bookings ? [this.#bookingUsers()] : []),
       ...(plan.savers ? [new Savers(0, oracle.saves, this.#world)] : []),
+      ...(plan.importRecords ? [new Importer(seed, deps)] : []),
       ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),
     ];
     this.watchers = [
