@@ -38,7 +38,8 @@ export function findCommandProblem(command: ClientCommand): string | undefined {
   if (command.kind === 'loadDatabase') return findLoadProblem(command.action);
   if (command.kind === 'createIndex') return validateIndex(command);
   if (command.kind === 'setSchedule') return findScheduleProblem(command, 0);
-  if (command.kind === 'setImportRecord') return findImportRecordProblem(command.id, command.record);
+  if (command.kind === 'setImportRecord')
+    return findImportRecordProblem(command.id, command.record);
   if (command.kind === 'createDatabase') return findDatabaseProblem(command);
   if (command.kind !== 'replaceDatabase') return undefined;
   return findDatabaseProblem({ id: command.keptId, name: command.keptName });

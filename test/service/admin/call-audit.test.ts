@@ -145,6 +145,7 @@ test.each([
   'BeginBlob',
   'WriteBlob',
   'AbortBlob',
+  'SetImportRecord',
   'Listen',
   'Poll',
   'Receive',

@@ -86,9 +86,9 @@ export async function openGroups(): Promise<Groups> {
   change(owner, { step: { database: 1, epoch: 1, stay: true } });
   // A group counts its ids only until its first jump.
   owner.apply({ kind: 'openSession', database: neighbour.database, ttlMs: 10_000 });
-  first.apply({ kind: 'raiseClusterVersion', term, version: 5 });
+  first.apply({ kind: 'raiseClusterVersion', term, version: 6 });
   const reading = { clockMs: owner.now, random: 1 };
-  owner.apply({ kind: 'raiseClusterVersion', term, version: 5, reading });
+  owner.apply({ kind: 'raiseClusterVersion', term, version: 6, reading });
   await fill(owner, neighbour.database);
   return { first, owner };
 }
@@ -145,6 +145,7 @@ export async function fill(driven: DrivenMachine, database: number): Promise<voi
   driven.apply({ kind: 'settleMessages', database, acknowledge: [], reject });
   const timing = { cron: '0 0 * * *', timeZone: 'UTC', skipIfQueued: false };
   driven.apply({ kind: 'setSchedule', database, name: 'daily', ...timing, ...content });
+  driven.apply({ kind: 'setImportRecord', database, id: 'all', record: Buffer.from('source') });
 }
 
 function upload(driven: DrivenMachine, database: number): number {

@@ -221,7 +221,7 @@ async function checkLoad(): Promise<void> {
   }
   const after = await scan(target);
   const loaded = where(after, (key) => after.get(key) !== before.get(key));
-  const visible = where(except(portable(own), 'r'), (key) => !key.includes('hidden'));
+  const visible = where(except(portable(own), 'c r'), (key) => !key.includes('hidden'));
   const derived = [
     'mblobs',
     'mcatalog',
@@ -306,7 +306,7 @@ async function checkExport(): Promise<void> {
       note.startsWith(`lost to damage in database slot ${neighbour.slot}: `),
     );
   });
-  expect(noted).toEqual(except(store, 'b e i j l m p s t u w'));
+  expect(noted).toEqual(except(store, 'b c e i j l m p s t u w'));
 }
 
 /** One for each column. */
