@@ -31,7 +31,7 @@ test('a record is set and read on every route, stays out of the keys, and moves'
   });
   const { token } = await cluster.createDatabase('shop', 'g1');
   const relay = cluster.node('g2');
-  const routes = cluster.nodes.flatMap(({ endpoint, httpUrl }) => [endpoint, `${httpUrl}/`]);
+  const routes = cluster.nodes.flatMap(({ endpoint, httpUrl }) => [endpoint, `${httpUrl}/v2`]);
   const clients = routes.map((route) => connect(route, token));
   const [client] = clients;
   expect(await client.get('all')).toBe('');
