@@ -19,6 +19,10 @@ await runScenario('bench', {
     "the main thread's CPU time for a call, with and without client threads",
     () => import('./bench/scenarios/threads.ts'),
   ],
+  sync: [
+    'time and memory of a repeated import from a distant source',
+    () => import('./bench/scenarios/sync.ts'),
+  ],
   scale: ['cost of ten times the keys', () => import('./bench/scenarios/scale.ts')],
   size: [
     'an interrupted join, backup and restore, at 1 GB and at 10 GB',

@@ -23,7 +23,9 @@ stopped, run the same command again.
 Examples:
   kvorum import app.sqlite3 --dry-run
   kvorum import users.ndjson.gz --db shop --if-exists skip
-  kvorum import https://kv.example --source-token-file old.token`;
+  kvorum import https://kv.example --source-token-file old.token
+  kvorum import app.sqlite3 --sync --delete
+  kvorum import app.sqlite3 --verify`;
 
 const exportHelp = `
 The name of TARGET chooses the format; add .gz to compress it:
@@ -31,7 +33,8 @@ ${targetFilesHelp}
 
 Examples:
   kvorum export app.sqlite3
-  kvorum export users.ndjson.gz --db shop --prefix users/`;
+  kvorum export users.ndjson.gz --db shop --prefix users/
+  kvorum export old.sqlite3 --from https://kv.example --source-token-file old.token`;
 
 export function transferCommands(deps: {
   readonly io: CommandIo;
@@ -48,11 +51,21 @@ export function transferCommands(deps: {
         conflictChoices,
       ),
     )
-    .option(
-      '--source-token-file <file>',
-      'file with the access token of the URL (env: the token itself in KVORUM_SOURCE_TOKEN)',
-    )
     .option('--restart', 'start over instead of resuming an unfinished import')
+    .option('--sync', 'write only what differs, so that the import can be repeated')
+    .option('--delete', 'with --sync: also delete what the source lacks')
+    .option('--discard-changes', 'with --sync: go on although others have written to the database')
+    .option('--verify', 'compare the source with the database, and exit with 4 if they differ')
+    .option(
+      '--expire <prefix=time>',
+      'expiry for the entries under a prefix that have none, as in sessions/=7d; can be repeated',
+      collect,
+    )
+    .option(
+      '--map-versionstamps <prefix>',
+      "keep the order of keys that hold Deno Deploy's versionstamps; can be repeated",
+      collect,
+    )
     .option('--dry-run', 'check the source and count, but write nothing')
     .addHelpText('after', importHelp)
     .action(async (source: string, _: unknown, command: Command) => {
@@ -67,6 +80,7 @@ export function transferCommands(deps: {
     .description('copy entries and messages to a file that Deno can read')
     .argument('<target>', 'file, or - for standard output')
     .option('--prefix <key>', 'only the entries under this prefix, and no messages')
+    .option('--from <url>', 'read this KV Connect server instead of a cluster')
     .option('--indexes', 'also write the indexes, as ordinary keys that Deno can read')
     .option('--yes', 'replace an existing file without asking')
     .option('--dry-run', 'read and count, but write nothing')
@@ -79,5 +93,16 @@ export function transferCommands(deps: {
         deps,
       );
     });
-  return [importCommand, exportCommand];
+  return [importCommand, exportCommand].map((command) =>
+    command
+      .option(
+        '--source-token-file <file>',
+        'file with the access token of the URL (env: the token itself in KVORUM_SOURCE_TOKEN)',
+      )
+      .option('--source-wait <time>', 'how long to wait for a URL that fails (default: no limit)'),
+  );
+}
+
+function collect(value: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, value];
 }

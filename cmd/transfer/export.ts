@@ -7,12 +7,13 @@ import {
   writeFile,
   writeStream,
 } from '../../tools/transfer/index.ts';
-import type { Item } from '../../tools/transfer/index.ts';
+import type { Item, Source } from '../../tools/transfer/index.ts';
 import { expandHome } from '../input/path.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import { UsageError } from '../common/errors.ts';
 import type { RawExport } from './options.ts';
 import { describeCounts, TransferRun, type TransferDeps } from './run.ts';
+import { chooseUrl, reportCost, requireNoUrlOptions } from './source-options.ts';
 
 export async function runExport(given: string, raw: RawExport, deps: TransferDeps): Promise<void> {
   const { io } = deps;
@@ -27,25 +28,25 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
   const format = run.file.format ?? (path === undefined ? 'ndjson' : formatOfName(path));
   if (format === undefined) {
     throw new UsageError(
-      `${given}: the name shows no format; end it with .sqlite3 or .ndjson, or pass --format`,
+      `${given}: the name shows no format; end it with .sqlite3, .ndjson or .csv, or pass --format`,
     );
   }
   if (path === undefined && format === 'sqlite' && io.stdoutIsTerminal) {
     throw new UsageError('a SQLite file is binary; redirect standard output, or name a file');
   }
   const options = { ...run.file, format, notes };
-  await run.connect(given, async (database) => {
+  const write = async (items: AsyncIterable<readonly Item[]>, source?: Source): Promise<void> => {
     const exists = path !== undefined && (await isReplaceable(path));
     if (exists && isDryRun) notes.add(`${given} exists, and would be replaced`);
     else if (exists && raw.yes !== true) {
       await requireConfirmation(io, { preview: `replace ${given}`, effect: `replaces ${given}` });
     }
-    const source = { ...database, withIndexes: raw.indexes === true };
     const counts = { entries: 0, messages: 0 };
     const pages = async function* (): AsyncGenerator<readonly Item[]> {
-      for await (const page of readIntact(source, prefix, notes)) {
+      for await (const page of items) {
         for (const item of page) {
-          if (item.kind === 'message') counts.messages += 1;
+          // A table has no messages.
+          if (item.kind === 'message') counts.messages += format === 'csv' ? 0 : 1;
           else if (!isBlobPart(item.key)) counts.entries += 1;
         }
         // Progress would mix with the data.
@@ -58,6 +59,24 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
       await writeStream(async (bytes) => await io.writeOut(bytes), pages(), options);
     else await writeFile(path, pages(), { ...options, mayReplace: exists || raw.yes === true });
     const text = `${isDryRun ? 'would export' : 'exported'} ${describeCounts(counts)}`;
-    await run.report(text, path === undefined && !isDryRun ? undefined : counts);
+    const json = { ...counts, ...(source && reportCost(source, run)) };
+    await run.report(text, path === undefined && !isDryRun ? undefined : json);
+  };
+  if (raw.from === undefined) {
+    requireNoUrlOptions(raw);
+    const withIndexes = raw.indexes === true;
+    return await run.connect(given, (database) =>
+      write(readIntact({ ...database, withIndexes }, prefix, notes)),
+    );
+  }
+  if (raw.indexes === true) throw new UsageError('--indexes does not apply to --from');
+  const { name, open } = await chooseUrl(raw.from, raw, { ...deps, run });
+  await run.run(`${name} to ${given}`, async () => {
+    const source = await open();
+    try {
+      await write(source.read(), source);
+    } finally {
+      source.close();
+    }
   });
 }

@@ -1,19 +1,24 @@
 /** The action of `kvorum import`. */
-import { importItems, openFile, openStream, openUrl } from '../../tools/transfer/index.ts';
-import type { ImportCounts, Source } from '../../tools/transfer/index.ts';
-import { readTokenFile } from '../access-token.ts';
+import { encodeKey } from '../../api/model/index.ts';
+import { importItems, openFile, openStream } from '../../tools/transfer/index.ts';
+import type { ImportCounts, Rewrites, Source } from '../../tools/transfer/index.ts';
 import { parseChoice } from '../input/choice.ts';
+import { parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { expandHome } from '../input/path.ts';
-import type { CommandIo } from '../common/command-io.ts';
+import { parsePrefix } from '../kv/key-syntax.ts';
 import { CommandError, describeFailure, UsageError } from '../common/errors.ts';
 import { requireNoFileOptions } from './file-options.ts';
 import { conflictChoices, type RawImport } from './options.ts';
 import { describeCounts, TransferRun, type TransferDeps } from './run.ts';
+import { chooseUrl, reportCost, requireNoUrlOptions, type ChosenSource } from './source-options.ts';
+import { isComparing, runSync } from './sync.ts';
 
 export async function runImport(given: string, raw: RawImport, deps: TransferDeps): Promise<void> {
   const run = new TransferRun(raw, deps);
   const ifExists = valueOf('--if-exists', parseChoice(raw.ifExists ?? 'fail', conflictChoices));
+  const compares = isComparing(given, raw);
+  const rewrites = readRewrites(raw);
   const { name, open } = await chooseSource(given, raw, { ...deps, run });
   const { prefix, isDryRun } = run;
   const state = { hasBegun: false, isDone: false };
@@ -22,7 +27,8 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
     if (phase === 'resuming') run.note(`resuming after ${describeCounts(counts)}`);
     else run.showProgress(phase, counts);
   };
-  const report = async ({ entries, messages, skipped, expired }: ImportCounts): Promise<void> => {
+  const report = async (counts: ImportCounts, source: Source): Promise<void> => {
+    const { entries, messages, skipped, expired } = counts;
     state.isDone = true;
     const text = [
       `${isDryRun ? 'would import' : 'imported'} ${describeCounts({ entries, messages })}`,
@@ -31,22 +37,31 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
     ];
     // A closed pipe must not keep the marker from being removed.
     await run
-      .report(text.join('; '), { entries, messages, skipped, expired })
+      .report(text.join('; '), { entries, messages, skipped, expired, ...reportCost(source, run) })
       .catch(() => undefined);
   };
   try {
     await run.connect(name, async (database) => {
       const source = await open();
       try {
+        const onBegun = (): void => void (state.hasBegun = true);
+        const { clock } = deps;
+        if (compares)
+          return await runSync(source, database, { raw, run, rewrites, clock, onBegun });
         const options = {
+          ...rewrites,
           prefix,
           notes: run.notes,
           ifExists,
           isDryRun,
           restarts: raw.restart === true,
-          clock: deps.clock,
+          clock,
         };
-        await importItems(source, database, { ...options, onProgress, report });
+        await importItems(source, database, {
+          ...options,
+          onProgress,
+          report: (counts) => report(counts, source),
+        });
       } finally {
         source.close();
       }
@@ -57,37 +72,36 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
     const { exitCode } = describeFailure(error, { writes: true });
     const advice = state.isDone
       ? 'everything was imported, but the progress marker under kvorum.import/ may remain'
-      : 'what was imported so far stays, and running the import again resumes it';
+      : `what was imported so far stays${compares ? '' : ', and running the import again resumes it'}`;
     throw new CommandError(`${message}; ${advice}`, { code, exitCode });
   }
+}
+
+function readRewrites({ expire = [], mapVersionstamps = [] }: RawImport): Rewrites {
+  const expiries = expire.map((text) => {
+    const at = text.lastIndexOf('=');
+    if (at === -1)
+      throw new UsageError(`--expire: "${text}" needs a prefix and a time, as in sessions/=7d`);
+    const ms = valueOf('--expire', parseDuration(text.slice(at + 1), { min: 1 }));
+    return { prefix: encodeKey(parsePrefix(text.slice(0, at).trim())), ms };
+  });
+  return { expiries, mappedPrefixes: mapVersionstamps.map((text) => encodeKey(parsePrefix(text))) };
 }
 
 async function chooseSource(
   given: string,
   raw: RawImport,
-  { io, clock, run }: TransferDeps & { readonly run: TransferRun },
-): Promise<{ readonly name: string; readonly open: () => Promise<Source> }> {
-  const {
-    prefix,
-    notes,
-    file,
-    options: { timeoutMs },
-  } = run;
+  deps: TransferDeps & { readonly run: TransferRun },
+): Promise<ChosenSource> {
+  const { io, run } = deps;
+  const { prefix, notes, file } = run;
   if (/^https?:\/\//i.test(given)) {
-    const url = URL.canParse(given) ? new URL(given) : undefined;
-    if (url === undefined || url.username !== '' || url.password !== '') {
-      throw new UsageError('the source must be a valid URL, without a user or password');
-    }
     requireNoFileOptions(file);
-    const token = await findSourceToken(raw.sourceTokenFile, io);
-    const open = async (): Promise<Source> =>
-      await openUrl(url, { token, prefix, notes, timeoutMs, clock });
-    return { name: url.origin + url.pathname, open };
+    return await chooseUrl(given, raw, deps);
   }
   if (/^s3:\/\//i.test(given))
     throw new UsageError(`${given}: a backup in S3 is read by kvorum backup restore`);
-  if (raw.sourceTokenFile !== undefined)
-    throw new UsageError('--source-token-file applies only to a URL');
+  requireNoUrlOptions(raw);
   const options = { ...file, prefix, notes };
   if (given !== '-')
     return { name: given, open: async () => await openFile(expandHome(given), options) };
@@ -95,18 +109,4 @@ async function chooseSource(
     name: 'standard input',
     open: async () => await openStream('-', io.streamStdin(), options),
   };
-}
-
-/** Never the cluster's token, which another server must not see. */
-async function findSourceToken(file: string | undefined, io: CommandIo): Promise<string> {
-  const token =
-    file === undefined
-      ? io.environment['KVORUM_SOURCE_TOKEN']?.trim()
-      : await readTokenFile(file, io);
-  if (token !== undefined && /^[!-~]+$/.test(token)) return token;
-  throw new UsageError(
-    token === undefined
-      ? 'a URL needs its own access token: pass --source-token-file, or set KVORUM_SOURCE_TOKEN'
-      : `${file ?? 'KVORUM_SOURCE_TOKEN'} does not contain a valid token`,
-  );
 }

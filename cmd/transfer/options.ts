@@ -8,12 +8,23 @@ export type RawTransfer = RawGlobalOptions &
   RawFileOptions & {
     readonly prefix?: string;
     readonly dryRun?: boolean;
+    readonly sourceTokenFile?: string;
+    readonly sourceWait?: string;
   };
 
 export type RawImport = RawTransfer & {
   readonly ifExists?: string;
-  readonly sourceTokenFile?: string;
   readonly restart?: boolean;
+  readonly sync?: boolean;
+  readonly delete?: boolean;
+  readonly discardChanges?: boolean;
+  readonly verify?: boolean;
+  readonly expire?: readonly string[];
+  readonly mapVersionstamps?: readonly string[];
 };
 
-export type RawExport = RawTransfer & { readonly yes?: boolean; readonly indexes?: boolean };
+export type RawExport = RawTransfer & {
+  readonly from?: string;
+  readonly yes?: boolean;
+  readonly indexes?: boolean;
+};

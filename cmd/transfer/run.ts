@@ -18,6 +18,7 @@ const progressMs = { terminal: 250, plain: 10_000 };
 const clearLine = '\r\u001B[K';
 
 const exitCodeOf: Readonly<Record<TransferError['code'], ExitCode>> = {
+  DIFFERENT: exitCodes.checkFailed,
   ENTRY_REFUSED: exitCodes.checkFailed,
   INVALID_SOURCE: exitCodes.usage,
   INVALID_TARGET: exitCodes.otherError,
@@ -26,6 +27,7 @@ const exitCodeOf: Readonly<Record<TransferError['code'], ExitCode>> = {
   SOURCE_REFUSED: exitCodes.notAllowed,
   SOURCE_UNREACHABLE: exitCodes.unavailable,
   SUPERSEDED: exitCodes.checkFailed,
+  TARGET_CHANGED: exitCodes.checkFailed,
 };
 
 export type TransferDeps = { readonly io: CommandIo; readonly clock: Clock };
@@ -37,6 +39,7 @@ export class TransferRun {
   readonly isDryRun: boolean;
   readonly notes = new Set<string>();
   readonly #deps: TransferDeps;
+  readonly #beganAt: number;
   #shownAt: number;
   #hasOpenLine = false;
 
@@ -46,10 +49,14 @@ export class TransferRun {
     this.prefix = encodeKey(parsePrefix(raw.prefix ?? ''));
     this.isDryRun = raw.dryRun === true;
     this.#deps = deps;
-    this.#shownAt = deps.clock.monotonic();
+    this.#beganAt = this.#shownAt = deps.clock.monotonic();
   }
 
-  /** Runs `action` until it ends or is interrupted. `name` is that of the source or target. */
+  get elapsedMs(): number {
+    return this.#deps.clock.monotonic() - this.#beganAt;
+  }
+
+  /** Like `run`, with the cluster's database. */
   async connect(name: string, action: (database: Database) => Promise<void>): Promise<void> {
     const { io, clock } = this.#deps;
     const { endpoints, timeoutMs, database: db, tokenFile, caFile } = this.options;
@@ -57,19 +64,28 @@ export class TransferRun {
     const tls = await readTlsTrust(caFile, io);
     requireTlsForCa(this.options, token, io);
     const database = openDatabase({ endpoints, timeoutMs, database: db, token, tls }, { clock });
+    try {
+      await this.run(name, async () => await action(database));
+    } finally {
+      database.close();
+    }
+  }
+
+  /** Runs `action` until it ends or is interrupted. `name` is that of the source or target. */
+  async run(name: string, action: () => Promise<void>): Promise<void> {
+    const { io } = this.#deps;
     let endInterrupts: (() => void) | undefined;
     const interrupted = new Promise<never>((_, reject) => {
       endInterrupts = io.onInterrupt(() => reject(new InterruptedError()));
     });
     try {
-      await Promise.race([action(database), interrupted]);
+      await Promise.race([action(), interrupted]);
     } catch (error) {
       if (!(error instanceof TransferError)) throw error;
       const { code, message } = error;
       throw new CommandError(`${name}: ${message}`, { code, exitCode: exitCodeOf[code] });
     } finally {
       endInterrupts?.();
-      database.close();
       this.#endLine();
     }
   }

@@ -2,18 +2,15 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command } from 'commander';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { SystemClock } from '../../base/system.ts';
 import { openKv } from '../../client/index.ts';
-import { describeFailure } from '../../cmd/common/errors.ts';
-import { transferCommands } from '../../cmd/transfer/commands.ts';
 import { AdminClient, CatalogClient } from '../../client/core/index.ts';
-import { readKvConnect } from '../../tools/transfer/kv-connect.ts';
+import { openKvConnect } from '../../tools/transfer/url-source.ts';
 import { SqliteReader } from '../../tools/transfer/sqlite/reader.ts';
-import { FakeIo } from '../cmd/fake-io.ts';
 import { TestProcess, waitFor, type TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { runTransfer } from '../support/transfer/run-command.ts';
 import { collect, messageLine, typedLine } from '../tools/transfer/fixtures.ts';
 import { runDeno } from './client-process.ts';
 
@@ -37,23 +34,8 @@ async function createDatabase(name: string) {
   return await openKv({ endpoints: [endpoint], database: name });
 }
 
-async function kvorum(db: string, args: string[], given: Partial<FakeIo> = {}) {
-  const io = Object.assign(new FakeIo(), given);
-  const program = new Command()
-    .option('--db <name>')
-    .option('--endpoint <address>')
-    .option('--timeout <time>');
-  for (const command of transferCommands({ io, clock })) program.addCommand(command);
-  try {
-    await program.parseAsync([...args, '--db', db, '--endpoint', endpoint, '--timeout', '30s'], {
-      from: 'user',
-    });
-    return `${io.stderr}${io.stdout}`;
-  } catch (error) {
-    const { exitCode, message } = describeFailure(error, { writes: false });
-    return `exit ${exitCode}: ${message}`;
-  }
-}
+const kvorum = (db: string, args: string[], given = {}) =>
+  runTransfer([...args, '--db', db, '--endpoint', endpoint], given);
 
 async function deno(step: string, file: string) {
   const { stdout, stderr } = await runDeno('test/clients/transfer/deno-main.ts', [step, at(file)], {
@@ -139,11 +121,11 @@ test('blobs and named queues survive both formats and a URL', async () => {
     clock,
     notes: new Set<string>(),
   };
-  await expect(collect(readKvConnect(new URL(url), options))).rejects.toThrow(
+  await expect(collect(openKvConnect(new URL(url), options).read())).rejects.toThrow(
     'content is not in the source',
   );
   for (const name of ['large', 'empty']) await kv.deleteBlob([name]);
-  expect(await collect(readKvConnect(new URL(url), options))).toHaveLength(15);
+  expect(await collect(openKvConnect(new URL(url), options).read())).toHaveLength(15);
   expect(
     await kvorum('copy0', ['import', url], {
       environment: { KVORUM_SOURCE_TOKEN: 'a-wrong-token' },

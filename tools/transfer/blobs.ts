@@ -35,7 +35,10 @@ export type Chunk = Omit<Entry, 'kind'> & {
 };
 
 /** What an import cannot divide. An entry with `parts` is an inline blob. */
-export type Unit = (Entry & { readonly parts?: readonly Entry[] }) | Chunk | Message;
+export type Unit =
+  | (Entry & { readonly parts?: readonly Entry[]; readonly isAmidBlob?: true })
+  | Chunk
+  | Message;
 
 export function readHeader({ encoding, bytes }: Value): Header | undefined {
   if (encoding !== 'v8' || bytes.length > headerBytesMax) return undefined;
@@ -126,7 +129,7 @@ class Joiner {
     }
     const header = item.kind === 'entry' ? readHeader(item.value) : undefined;
     if (item.kind === 'message' || header === undefined || header.layout === 'uploaded') {
-      this.units.push(item);
+      this.units.push(item.kind === 'entry' && this.#open.length > 0 ? amidBlob(item) : item);
       return;
     }
     const blob = { header: item, layout: header.layout, bytes: header.bytes, parts: [], count: 0 };
@@ -154,8 +157,13 @@ class Joiner {
   #abandon(blob: OpenBlob): void {
     if (blob.layout === 'exported') throw missingPart(blob);
     this.#open.pop();
-    this.units.push(blob.header, ...blob.parts);
+    this.units.push(...[blob.header, ...blob.parts].map(amidBlob));
   }
+}
+
+/** Marks an entry whose unit is not in the source's order. */
+function amidBlob(entry: Entry): Unit {
+  return { ...entry, isAmidBlob: true };
 }
 
 function isNextPart({ header, layout, bytes, count }: OpenBlob, { key, value }: Entry): boolean {

@@ -1,5 +1,6 @@
 /** A Kvorum database, and how to read all of it. */
 import type { ScrubStatus } from '../../api/index.ts';
+import { encodeCursor } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isUnknownMethod, ClusterClient, KvorumCallError } from '../../client/core/index.ts';
@@ -23,7 +24,9 @@ const statusTimeoutMs = 3000;
 
 export type Database = {
   readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs' | 'call'>;
-  readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules'>;
+  readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules' | 'cancel'>;
+  /** Leaves out the entries up to this key. */
+  readonly startsAfter?: Uint8Array | undefined;
   /** Default: strong reads. */
   readonly reads?: { readonly consistency: 'eventual' };
   /** Adds the keys of the ready indexes as entries. */
@@ -113,13 +116,20 @@ async function* readItems(
   await checkMessages();
 }
 
+/** Yields the entries as they are stored, so an uploaded blob is only its header. */
+export async function* listEntries(database: Database, prefix: Uint8Array): Pages<Entry> {
+  for await (const { entries } of list(database, prefix))
+    yield entries.filter(({ key }) => !isMarkerKey(key)).map(toEntry);
+}
+
 function stampOf({ readAt }: Pick<ListPage, 'readAt'>): string {
   return Buffer.from(readAt.versionstamp ?? []).toString('hex');
 }
 
 /** A node ends a list that takes too long, and may fail. This goes on as long as each attempt makes progress. */
-async function* list({ kv, reads }: Database, prefix: Uint8Array): AsyncGenerator<ListPage> {
-  for (let cursor = ''; ;) {
+async function* list(database: Database, prefix: Uint8Array): AsyncGenerator<ListPage> {
+  const { kv, reads, startsAfter } = database;
+  for (let cursor = startsAfter ? encodeCursor(startsAfter, prefix) : ''; ;) {
     const from = cursor;
     try {
       for await (const page of kv.list(

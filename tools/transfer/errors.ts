@@ -1,4 +1,5 @@
 export type TransferProblem =
+  | 'DIFFERENT'
   | 'ENTRY_REFUSED'
   | 'INVALID_SOURCE'
   | 'INVALID_TARGET'
@@ -6,7 +7,8 @@ export type TransferProblem =
   | 'SOURCE_CHANGED'
   | 'SOURCE_REFUSED'
   | 'SOURCE_UNREACHABLE'
-  | 'SUPERSEDED';
+  | 'SUPERSEDED'
+  | 'TARGET_CHANGED';
 
 /** A failure that is not the cluster's. The message leaves out the name of the source or target. */
 export class TransferError extends Error {

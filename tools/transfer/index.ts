@@ -4,22 +4,24 @@
  *   item                  entries and messages, which every format reads and writes in pages
  *   ndjson/, sqlite/      the file formats; `source` and `target` open files, streams and URLs
  *   json/, csv/           more file formats; documents/ has what they share, such as keys that the user names
- *   kv-connect, database  live servers: any that Deno can open, and Kvorum
+ *   connect/, database    live servers: any that Deno can open, and Kvorum
  *   blobs                 blobs as entries, and back
  *   indexes               index keys as entries
  *   import/               validates, batches and commits, and resumes where it was stopped
+ *   sync/                 repeats an import, and writes only the differences
  */
 export { isBlobPart, readHeader } from './blobs.ts';
 export { openDatabase, readDatabase, salvageOf } from './database.ts';
 export type { Database } from './database.ts';
 export { TransferError } from './errors.ts';
-export { importItems } from './import/import.ts';
+export { importItems, type Rewrites } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
 export type { Format, TextOptions } from './format.ts';
 export { encodings, messagesLeftOut, type Item, type Source } from './item.ts';
-export { parseMetadata, type ConnectRequest } from './kv-connect.ts';
+export { parseMetadata, type ConnectRequest } from './connect/metadata.ts';
 export { readIntact } from './salvage.ts';
 export { Scratch } from './scratch.ts';
 export { openFile, openStream } from './source.ts';
+export { syncItems, type Differences } from './sync/pass.ts';
 export { encodeItems, formatOfName, isReplaceable, writeFile, writeStream } from './target.ts';
 export { openUrl } from './url-source.ts';

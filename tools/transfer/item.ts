@@ -12,6 +12,8 @@ export type Entry = {
   readonly versionstamp?: Uint8Array | undefined;
   /** Where it is in a text file. */
   readonly line?: number;
+  /** In a sync: the database's entry of this key. */
+  readonly held?: Entry | undefined;
 };
 
 export type Message = {
@@ -40,9 +42,24 @@ export type Source = {
   readonly name: string;
   /** `read` may be called twice. */
   readonly isRepeatable: boolean;
-  read(): Pages;
-  close(): void;
+  /** The source cannot tell expiries and queued messages. */
+  readonly hasOnlyValues?: boolean;
+  /** What the reads have cost so far, if the source may have a quota. */
+  readonly cost?: ReadCost;
+  /** Names the data behind a URL, which may have several names, or lead to several databases. */
+  readonly identify?: () => Promise<string>;
+  readonly read: () => Pages;
+  /** Goes on after an entry that `read` has yielded, even if the source has changed. */
+  readonly readAfter?: (key: Uint8Array) => Pages;
+  /** Yields the entries in key order, and then the messages. */
+  readonly readSorted?: (cuts: readonly Cut[]) => Pages;
+  readonly close: () => void;
 };
+
+export type ReadCost = { entries: number; bytes: number; readUnits: number };
+
+/** A hint: a part of the source probably ends with this key, and has `count` entries that fit one page. */
+export type Cut = { readonly lastKey: Uint8Array; readonly count: number };
 
 /** What the user should know about a transfer that succeeds, such as what was left out. */
 export type Notes = Set<string>;
@@ -65,6 +82,11 @@ export function isUnder(prefix: Uint8Array, key: Uint8Array): boolean {
 /** Returns the bounds of the keys under `prefix`; the end is exclusive. */
 export function rangeOf(prefix: Uint8Array): readonly [start: Buffer, end: Buffer] {
   return [Buffer.concat([prefix, Buffer.of(0)]), Buffer.concat([prefix, Buffer.of(0xff)])];
+}
+
+/** Returns the lowest bound above `key`. */
+export function keyAfter(key: Uint8Array): Buffer {
+  return Buffer.concat([key, Buffer.of(0)]);
 }
 
 export function asBuffer(bytes: Uint8Array): Buffer {

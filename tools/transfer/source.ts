@@ -90,7 +90,7 @@ async function openSqlite(name: string, path: string, options: SourceOptions): P
   const { SqliteReader } = await import('./sqlite/reader.ts');
   const reader = new SqliteReader(path, options.notes);
   const read = (): Pages => select(reader.read(options.prefix), options);
-  return { name, isRepeatable: true, read, close: () => reader.close() };
+  return { name, isRepeatable: true, read, readSorted: read, close: () => reader.close() };
 }
 
 /** SQLite needs a file, and so does a reader that checks everything first. */

@@ -9,13 +9,14 @@ import type { Position, Progress } from './marker.ts';
 import { validate } from './validate.ts';
 
 /** Leaves room for the marker. Only an inline blob is larger, which fits a commit of its own. */
-const batchBytesMax = 512 * 1024;
+export const batchBytesMax = 512 * 1024;
 
 /** A chunk of a blob is alone in its batch. `start` and `end` are the positions before and after the batch. */
 export type Batch = {
   readonly units: readonly Unit[];
   readonly start: Position;
   readonly end: Position;
+  readonly hasAnchors: boolean;
 };
 
 type BatchOptions = {
@@ -24,55 +25,73 @@ type BatchOptions = {
   readonly hasChecks: boolean;
   /** Otherwise the positions are never stored, and their checksums stay that of `from`. */
   readonly isWritten: boolean;
+  /** The source can go on after a key. `pages` then begin after the anchor of `from`. */
+  readonly hasAnchors: boolean;
   readonly nowMs: number;
 };
 
 export async function* batchesOf(
   pages: Pages,
-  { from, hasChecks, isWritten, nowMs }: BatchOptions,
+  { from, hasChecks, isWritten, hasAnchors, nowMs }: BatchOptions,
 ): AsyncGenerator<Batch> {
   const slotsMax = (hasChecks ? limits.checksMax : limits.mutationsMax) - 1;
-  let [count, checksum] = [0, 0];
+  const skipped = { count: from.anchor?.units ?? 0, checksum: 0 };
   let start: Position = from;
   let units: Unit[] = [];
   let [slots, bytes] = [0, 0];
+  const cut = (): Batch => {
+    const end = isWritten
+      ? positionAfter(start, units, hasAnchors)
+      : { units: start.units + units.length, checksum: from.checksum };
+    const batch = { units, start, end, hasAnchors };
+    [units, start, slots, bytes] = [[], end, 0, 0];
+    return batch;
+  };
   for await (const page of joinBlobs(pages)) {
     for (const unit of page) {
-      if (count >= from.units) {
-        validate(unit, nowMs);
-        const unitSlots = unit.kind === 'chunk' ? slotsMax : slotsOf(unit);
-        const unitBytes = bytesOf(unit);
-        if (
-          units.length > 0 &&
-          (slots + unitSlots > slotsMax || bytes + unitBytes > batchBytesMax)
-        ) {
-          const end = { units: count, checksum };
-          yield { units, start, end };
-          [units, start, slots, bytes] = [[], end, 0, 0];
-        }
-        units.push(unit);
-        slots += unitSlots;
-        bytes += unitBytes;
+      if (skipped.count < from.units) {
+        skipped.count += 1;
+        skipped.checksum = addToChecksum(skipped.checksum, unit);
+        if (skipped.count === from.units && skipped.checksum !== from.checksum) throw changed(from);
+        continue;
       }
-      count += 1;
-      if (isWritten || count <= from.units) checksum = addToChecksum(checksum, unit);
-      if (count === from.units && checksum !== from.checksum) throw changed(from);
+      validate(unit, nowMs);
+      const unitSlots = unit.kind === 'chunk' ? slotsMax : slotsOf(unit);
+      const unitBytes = bytesOf(unit);
+      if (units.length > 0 && (slots + unitSlots > slotsMax || bytes + unitBytes > batchBytesMax))
+        yield cut();
+      units.push(unit);
+      slots += unitSlots;
+      bytes += unitBytes;
     }
   }
-  if (count < from.units) throw changed(from);
-  if (units.length > 0) yield { units, start, end: { units: count, checksum } };
+  if (skipped.count < from.units) throw changed(from);
+  if (units.length > 0) yield cut();
 }
 
-export function halvesOf({ units, start, end }: Batch): readonly Batch[] {
+export function halvesOf({ units, start, end, hasAnchors }: Batch): readonly Batch[] {
   const first = units.slice(0, units.length >> 1);
-  const middle = {
-    units: start.units + first.length,
-    checksum: first.reduce(addToChecksum, start.checksum),
-  };
+  const middle = positionAfter(start, first, hasAnchors);
   return [
-    { units: first, start, end: middle },
-    { units: units.slice(first.length), start: middle, end },
+    { units: first, start, end: middle, hasAnchors },
+    { units: units.slice(first.length), start: middle, end, hasAnchors },
   ];
+}
+
+function positionAfter(start: Position, units: readonly Unit[], hasAnchors: boolean): Position {
+  const at = hasAnchors ? units.findLastIndex(isAnchor) : -1;
+  const last = units[at];
+  const isNew = last?.kind === 'entry';
+  return {
+    units: start.units + units.length,
+    checksum: units.slice(at + 1).reduce(addToChecksum, isNew ? 0 : start.checksum),
+    anchor: isNew ? { key: Uint8Array.from(last.key), units: start.units + at + 1 } : start.anchor,
+  };
+}
+
+/** A source that went on amid the entries of a blob would yield parts without their header. */
+function isAnchor(unit: Unit): boolean {
+  return unit.kind === 'entry' && unit.parts === undefined && unit.isAmidBlob !== true;
 }
 
 function slotsOf(unit: Unit): number {
@@ -80,7 +99,7 @@ function slotsOf(unit: Unit): number {
 }
 
 /** At least what the unit adds to a commit, its check included. */
-function bytesOf(unit: Unit): number {
+export function bytesOf(unit: Unit): number {
   if (unit.kind === 'message') {
     return unit.keysIfUndelivered.reduce(
       (sum, key) => sum + key.length,

@@ -2,10 +2,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { keyBytesMax } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { KvorumCallError } from '../../../client/core/index.ts';
-import type { AtomicWrite, EnqueueRequest } from '../../../client/core/index.ts';
+import type { AtomicWrite } from '../../../client/core/index.ts';
 import { encodeKey, inlineChunkKeys, type Mutation } from '../../../api/model/index.ts';
-import type { Chunk, Unit } from '../blobs.ts';
+import type { Chunk } from '../blobs.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { isAtOrUnder, listIndexes } from '../indexes.ts';
@@ -14,8 +13,18 @@ import { batchesOf, halvesOf, type Batch } from './batches.ts';
 import { findExisting, findRepeated, hasNoKey, lookAhead, type Vacancy } from './existing.ts';
 import { Marker, noProgress, type ImportCounts, type Progress } from './marker.ts';
 import { SourceStamps } from './source-stamps.ts';
+import { StampedKeys } from './stamped-keys.ts';
+import { isRefusedByIndex, mutationsOf, refused, toEnqueue } from './writes.ts';
+import type { ExpiryRule, Keyed } from './writes.ts';
 
-export type ImportOptions = {
+/** How an import changes what it copies. */
+export type Rewrites = {
+  readonly expiries: readonly ExpiryRule[];
+  /** See `StampedKeys`. */
+  readonly mappedPrefixes: readonly Uint8Array[];
+};
+
+export type ImportOptions = Partial<Rewrites> & {
   readonly prefix: Uint8Array;
   readonly ifExists: 'fail' | 'skip' | 'overwrite';
   readonly isDryRun: boolean;
@@ -28,10 +37,6 @@ export type ImportOptions = {
   /** Called before the marker is removed, so that a run that is killed has either reported or can be resumed. */
   readonly report: (counts: ImportCounts) => Promise<void>;
 };
-
-const refusalCodes = new Set(['UNIQUE_VIOLATION', 'MUTATION_REJECTED']);
-
-type Keyed = Exclude<Unit, Message>;
 
 /** What a batch commits. */
 type Plan = {
@@ -52,7 +57,8 @@ class Import {
   readonly #source: Source;
   readonly #database: Database;
   readonly #options: ImportOptions;
-  readonly #marker: Marker;
+  readonly #marker: Marker<Progress>;
+  readonly #keys: StampedKeys;
   readonly #stamps: SourceStamps;
   #progress = noProgress;
   /** The id of the current blob's upload. */
@@ -66,7 +72,9 @@ class Import {
     this.#database = database;
     this.#options = options;
     this.#stamps = new SourceStamps(options.notes);
-    this.#marker = new Marker(database.kv, { name: source.name, prefix: options.prefix });
+    this.#keys = new StampedKeys(options.mappedPrefixes ?? []);
+    const name = source.name + this.#keys.setting;
+    this.#marker = new Marker(database.kv, { name, prefix: options.prefix }, noProgress);
   }
 
   async run(): Promise<void> {
@@ -97,11 +105,14 @@ class Import {
 
   /** Reads the next batch while the one before waits for the cluster. */
   async #pass(from: Progress, { isWritten }: { readonly isWritten: boolean }): Promise<void> {
-    const { ifExists, clock } = this.#options;
+    const { ifExists, notes, clock } = this.#options;
+    const { read, readAfter } = this.#source;
+    const pages = from.anchor && readAfter ? readAfter(this.#keys.unmap(from.anchor.key)) : read();
     const options = {
       from,
       hasChecks: ifExists === 'skip' && isWritten,
       isWritten,
+      hasAnchors: readAfter !== undefined,
       nowMs: clock.wall(),
     };
     const checkEarly =
@@ -109,7 +120,10 @@ class Import {
     this.#progress = from;
     let handling = Promise.resolve();
     try {
-      for await (const batch of batchesOf(this.#stamps.watch(this.#source.read()), options)) {
+      for await (const batch of batchesOf(
+        this.#stamps.watch(this.#keys.map(pages, notes)),
+        options,
+      )) {
         const isVacant = checkEarly?.(batch.units);
         await handling;
         handling = isWritten ? this.#write(batch, isVacant) : this.#check(batch);
@@ -138,13 +152,9 @@ class Import {
     try {
       await this.#commit(batch, isVacant);
     } catch (error) {
-      const isRefused =
-        error instanceof KvorumCallError &&
-        error.outcome === 'not-applied' &&
-        refusalCodes.has(error.code);
       const [first, second] = batch.units;
-      if (!isRefused || first === undefined) throw error;
-      if (second === undefined) throw refused(first, error.message.replace(/\.$/, ''));
+      if (!isRefusedByIndex(error) || first === undefined) throw error;
+      if (second === undefined) throw refused(first, error.message);
       for (const half of halvesOf(batch)) await this.#write(half);
     }
   }
@@ -209,6 +219,7 @@ class Import {
     return {
       units: end.units,
       checksum: end.checksum,
+      anchor: end.anchor,
       entries: before.entries + plan.entries.length - skipped,
       messages: before.messages + plan.messages.length,
       skipped: before.skipped + skipped,
@@ -232,35 +243,23 @@ class Import {
   #toWrite(entries: readonly Keyed[], messages: readonly Message[]): AtomicWrite {
     const checked = this.#options.ifExists === 'skip' ? entries : [];
     const mutations: Mutation[] = [];
+    const { expiries: rules = [], clock } = this.#options;
+    const context = { upload: this.#upload, rules, nowMs: clock.wall() };
     for (const entry of entries) {
-      mutations.push(this.#toMutation(entry));
+      mutations.push(...mutationsOf(entry, context));
       const parts = entry.kind === 'chunk' ? [] : entry.parts;
       if (parts === undefined) continue;
       // As `setBlob` does, it removes the parts of a longer inline blob.
       const unused = inlineChunkKeys(entry.key)
         .slice(parts.length)
         .filter((key) => key.length <= keyBytesMax);
-      mutations.push(
-        ...parts.map((part) => this.#toMutation(part)),
-        ...unused.map((key) => ({ kind: 'delete', key }) as const),
-      );
+      mutations.push(...unused.map((key) => ({ kind: 'delete', key }) as const));
     }
     return {
       checks: checked.map(({ key }) => ({ key, versionstamp: undefined })),
       mutations,
       enqueues: messages.map(toEnqueue),
     };
-  }
-
-  #toMutation(unit: Keyed): Mutation {
-    const { key, value, expireAtMs } = unit;
-    const mutation =
-      unit.kind === 'chunk'
-        ? ({ kind: 'setBlob', key, blob: this.#upload, bytes: unit.blobBytes } as const)
-        : ({ kind: 'set', key, value } as const);
-    return expireAtMs === undefined
-      ? mutation
-      : Object.assign(mutation, { expiry: { kind: 'at', ms: expireAtMs } as const });
   }
 }
 
@@ -271,12 +270,4 @@ function requireNone([existing]: ReadonlySet<Keyed>): void {
     `${describe(existing)} exists in the database, or earlier in the source`,
     'choose --if-exists skip or overwrite',
   );
-}
-
-function refused(unit: Unit, reason: string): TransferError {
-  return new TransferError('ENTRY_REFUSED', `${describe(unit)} cannot be imported: ${reason}`);
-}
-
-function toEnqueue(message: Message): EnqueueRequest {
-  return { delayMs: 0, deadlineMs: message.dueMs, deduplicationKey: new Uint8Array(), ...message };
 }

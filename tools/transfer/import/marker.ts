@@ -24,8 +24,13 @@ export type ImportCounts = {
   readonly expired: number;
 };
 
-/** How many units of the source are done, and their checksum. */
-export type Position = { readonly units: number; readonly checksum: number };
+/** How many units of the source are done, and their checksum. With `anchor`, the checksum covers the units after that. */
+export type Position = {
+  readonly units: number;
+  readonly checksum: number;
+  /** The key after which the source can go on, and the number of units up to that key. */
+  readonly anchor?: { readonly key: Uint8Array; readonly units: number } | undefined;
+};
 export type Progress = ImportCounts & Position;
 
 export const noProgress: Progress = {
@@ -43,24 +48,29 @@ export function isMarkerKey(key: Uint8Array): boolean {
   return isUnder(markerPrefix, key);
 }
 
-export class Marker {
+export class Marker<Stored extends { readonly units: number }> {
+  readonly id: string;
+  /** What the marker stores, or will store with its next commit. */
+  progress: Stored;
+  readonly #initial: Stored;
   readonly #client: Client;
   readonly #key: Uint8Array;
   #versionstamp: Uint8Array | undefined;
-  #progress = noProgress;
 
   constructor(
     client: Client,
     { name, prefix }: { readonly name: string; readonly prefix: Uint8Array },
+    initial: Stored,
   ) {
-    const id = createHash('sha256')
+    this.progress = this.#initial = initial;
+    this.id = createHash('sha256')
       .update(name)
       .update('\0')
       .update(prefix)
       .digest('hex')
       .slice(0, 16);
     this.#client = client;
-    this.#key = Buffer.concat([markerPrefix, encodeKey([id])]);
+    this.#key = Buffer.concat([markerPrefix, encodeKey([this.id])]);
   }
 
   get exists(): boolean {
@@ -72,32 +82,28 @@ export class Marker {
     return (this.#versionstamp && logIndexOfVersionstamp(this.#versionstamp)) ?? 0;
   }
 
-  get progress(): Progress {
-    return this.#progress;
-  }
-
   async load(): Promise<void> {
     const [entry] = (await this.#client.read([this.#key])).entries;
     const stored = toObject(entry?.value && deserialize(entry.value.bytes)?.value);
     this.#versionstamp = entry?.versionstamp;
-    this.#progress = Object.assign({ ...noProgress }, stored);
+    this.progress = Object.assign({ ...this.#initial }, stored);
   }
 
   /** Rewrites the marker, so that a commit that an earlier run still has in flight cannot succeed. */
   async claim(jump: Pick<AtomicWrite, 'importedIndex'> = {}): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
-      const { units } = this.#progress;
+      const { units } = this.progress;
       const existed = this.exists;
-      if ((await this.#send({ checks: [], mutations: [], ...jump }, this.#progress)) !== undefined)
+      if ((await this.#send({ checks: [], mutations: [], ...jump }, this.progress)) !== undefined)
         return;
       await this.load();
-      if (attempt === attemptsMax || (!existed && this.#progress.units !== units))
+      if (attempt === attemptsMax || (!existed && this.progress.units !== units))
         throw superseded();
     }
   }
 
   /** Commits `write` together with `progress`. Returns the positions of the checks that failed. */
-  async commit(write: AtomicWrite, progress: Progress): Promise<readonly number[]> {
+  async commit(write: AtomicWrite, progress: Stored): Promise<readonly number[]> {
     const failedChecks = await this.#send(write, progress);
     if (failedChecks === undefined) throw superseded();
     return failedChecks;
@@ -113,7 +119,7 @@ export class Marker {
   }
 
   /** Returns undefined if another run has changed the marker. */
-  async #send(write: AtomicWrite, progress: Progress): Promise<readonly number[] | undefined> {
+  async #send(write: AtomicWrite, progress: Stored): Promise<readonly number[] | undefined> {
     const key = this.#key;
     const bytes = serialize(progress);
     const { outcome, wasResent } = await this.#atomic({
@@ -131,7 +137,7 @@ export class Marker {
         return undefined;
       this.#versionstamp = entry.versionstamp;
     }
-    this.#progress = progress;
+    this.progress = progress;
     return [];
   }
 

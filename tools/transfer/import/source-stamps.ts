@@ -19,8 +19,6 @@ const digits = 20;
  */
 const inKey = /(?<![\da-f])0[01][\da-f]{14}0000(?![\da-f])/g;
 
-const unreachableNote =
-  'some keys end in versionstamps above all that Kvorum gives out, as those of Deno Deploy do; new keys from commitVersionstamp() never overwrite these keys, but sort before them';
 const needsVersion = `before cluster version ${featureVersions.versionstampJumps}, versionstamps cannot jump above the source's`;
 
 export class SourceStamps {
@@ -43,7 +41,7 @@ export class SourceStamps {
   }
 
   /** Creates the marker, and takes the target above all that was seen. Rejects with `TransferError` if a key is at risk. */
-  async pass(marker: Marker): Promise<void> {
+  async pass<Stored extends { readonly units: number }>(marker: Marker<Stored>): Promise<void> {
     // The source is read on while this waits.
     const [importedIndex, appended] = [this.#highest, this.#appended];
     if (this.#jumps === 'notYet' || (this.#jumps === 'done' && marker.index <= importedIndex)) {
@@ -76,8 +74,8 @@ export class SourceStamps {
       const index = Number.parseInt(found.slice(0, 16), 16);
       this.#raise(index);
       if (!text.endsWith(`\x02${found}\0`)) continue;
-      if (index > importedIndexMax) this.#notes?.add(unreachableNote);
-      else if (index > (this.#appended?.index ?? 0)) this.#appended = { index, entry };
+      if (index <= importedIndexMax && index > (this.#appended?.index ?? 0))
+        this.#appended = { index, entry };
     }
   }
 

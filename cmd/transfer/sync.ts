@@ -1,0 +1,91 @@
+/** `kvorum import` with `--sync` or `--verify`. */
+import type { Clock } from '../../base/clock.ts';
+import { syncItems, TransferError } from '../../tools/transfer/index.ts';
+import type { Database, Differences, Rewrites, Source } from '../../tools/transfer/index.ts';
+import { UsageError } from '../common/errors.ts';
+import type { RawImport } from './options.ts';
+import { describeCounts, type TransferRun } from './run.ts';
+import { reportCost } from './source-options.ts';
+
+/** Returns true if the import compares the source with the database. Throws `UsageError`. */
+export function isComparing(given: string, raw: RawImport): boolean {
+  const [syncs, verifies] = [raw.sync === true, raw.verify === true];
+  if (!syncs && (raw.delete === true || raw.discardChanges === true))
+    throw new UsageError(`${raw.delete === true ? '--delete' : '--discard-changes'} needs --sync`);
+  if ((syncs || verifies) && (raw.ifExists !== undefined || raw.restart === true))
+    throw new UsageError(
+      '--sync and --verify compare every key, and take no --if-exists or --restart',
+    );
+  if (syncs && !verifies && given === '-')
+    throw new UsageError('--sync must recognize its source again; name a file or URL');
+  return syncs || verifies;
+}
+
+type Pass = {
+  readonly raw: RawImport;
+  readonly run: TransferRun;
+  readonly rewrites: Rewrites;
+  readonly clock: Clock;
+  readonly onBegun: () => void;
+};
+
+export async function runSync(
+  source: Source,
+  database: Database,
+  { raw, run, rewrites, clock, onBegun }: Pass,
+): Promise<void> {
+  const { prefix, notes, isDryRun } = run;
+  const mode = raw.verify === true ? 'verify' : isDryRun ? 'dryRun' : 'write';
+  const deletes = raw.delete === true && mode !== 'verify';
+  const found = await syncItems(source, database, {
+    ...rewrites,
+    prefix,
+    notes,
+    clock,
+    mode,
+    deletes,
+    discardsChanges: raw.discardChanges === true,
+    onProgress: (counts) => {
+      if (mode === 'write' && counts.entries > 0) onBegun();
+      run.showProgress(mode === 'write' ? 'syncing' : 'comparing', counts);
+    },
+  });
+  const { entries, messages, missing, changed, extra, missingMessages, extraMessages } = found;
+  const read = reportCost(source, run);
+  if (mode === 'verify') {
+    requireEqual(found);
+    const text = `the database equals the source: ${describeCounts(found)}`;
+    return await run.report(text, { entries, messages, ...read });
+  }
+  if (!deletes && extra.count + extraMessages > 0) {
+    const counts = describeCounts({ entries: extra.count, messages: extraMessages });
+    notes.add(`the database has ${counts} that the source lacks, which --delete would remove`);
+  }
+  const done = {
+    added: missing.count,
+    changed: changed.count,
+    deleted: deletes ? extra.count : 0,
+    enqueued: missingMessages,
+    cancelled: deletes ? extraMessages : 0,
+  };
+  const queues =
+    done.enqueued + done.cancelled > 0
+      ? `; messages: ${done.enqueued} enqueued, ${done.cancelled} cancelled`
+      : '';
+  await run.report(
+    `${isDryRun ? 'would sync' : 'synced'} ${describeCounts(found)}: ${done.added} added, ${done.changed} changed, ${done.deleted} deleted${queues}`,
+    { entries, messages, ...done, ...read },
+  );
+}
+
+function requireEqual({ missing, changed, extra, ...queues }: Differences): void {
+  const { missingMessages, extraMessages } = queues;
+  const problems = [
+    missing.count > 0 && `the database lacks ${String(missing)}`,
+    changed.count > 0 && `the value or expiry differs for ${String(changed)}`,
+    extra.count > 0 && `the source lacks ${String(extra)}`,
+    missingMessages > 0 && `the database lacks queued messages: ${missingMessages}`,
+    extraMessages > 0 && `the source lacks queued messages: ${extraMessages}`,
+  ].filter((problem) => problem !== false);
+  if (problems.length > 0) throw new TransferError('DIFFERENT', problems.join('; '));
+}

@@ -1,0 +1,57 @@
+/** What an import commits for its entries and messages. */
+import type { Mutation } from '../../../api/model/index.ts';
+import { KvorumCallError, type EnqueueRequest } from '../../../client/core/index.ts';
+import type { Unit } from '../blobs.ts';
+import { TransferError } from '../errors.ts';
+import { describe, type Entry, type Message } from '../item.ts';
+import { isAtOrUnder } from '../indexes.ts';
+
+export type Keyed = Exclude<Unit, Message>;
+
+/** The entries at or under `prefix` that have no expiry of their own expire this long after they are written. */
+export type ExpiryRule = { readonly prefix: Uint8Array; readonly ms: number };
+
+/** The longest prefix decides. */
+export function findRule(rules: readonly ExpiryRule[], key: Uint8Array): ExpiryRule | undefined {
+  let found: ExpiryRule | undefined;
+  for (const rule of rules)
+    if (rule.prefix.length >= (found?.prefix.length ?? 0) && isAtOrUnder(rule.prefix, key))
+      found = rule;
+  return found;
+}
+
+/** Returns a mutation for the entry, and for each part of an inline blob. `upload` is the id of an uploaded blob. */
+export function mutationsOf(
+  unit: Keyed,
+  { upload, rules, nowMs }: { upload: number; rules: readonly ExpiryRule[]; nowMs: number },
+): Mutation[] {
+  const rule = findRule(rules, unit.key);
+  const expiring = (mutation: Mutation, { expireAtMs }: Pick<Entry, 'expireAtMs'>): Mutation => {
+    const ms = expireAtMs ?? (rule && nowMs + rule.ms);
+    return ms === undefined ? mutation : Object.assign(mutation, { expiry: { kind: 'at', ms } });
+  };
+  const setOf = (entry: Entry): Mutation =>
+    expiring({ kind: 'set', key: entry.key, value: entry.value }, entry);
+  if (unit.kind === 'entry') return [setOf(unit), ...(unit.parts ?? []).map(setOf)];
+  return [expiring({ kind: 'setBlob', key: unit.key, blob: upload, bytes: unit.blobBytes }, unit)];
+}
+
+export function toEnqueue(message: Message): EnqueueRequest {
+  return { delayMs: 0, deadlineMs: message.dueMs, deduplicationKey: new Uint8Array(), ...message };
+}
+
+/** True if an index has refused the commit: for a value, or for too many index entries. */
+export function isRefusedByIndex(error: unknown): error is KvorumCallError {
+  return (
+    error instanceof KvorumCallError &&
+    error.outcome === 'not-applied' &&
+    ['UNIQUE_VIOLATION', 'MUTATION_REJECTED'].includes(error.code)
+  );
+}
+
+export function refused(unit: Parameters<typeof describe>[0], reason: string): TransferError {
+  return new TransferError(
+    'ENTRY_REFUSED',
+    `${describe(unit)} cannot be imported: ${reason.replace(/\.$/, '')}`,
+  );
+}

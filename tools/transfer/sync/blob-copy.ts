@@ -1,0 +1,59 @@
+/** Compares an uploaded blob with the database's, chunk by chunk, and uploads the blob only if it differs. */
+import { joinBlobs, readHeader, splitBlob, type Chunk } from '../blobs.ts';
+import type { Database } from '../database.ts';
+import { asBuffer } from '../item.ts';
+
+export class BlobCopy {
+  /** The id of the upload, once a difference was found. */
+  upload: number | undefined;
+  isDifferent = false;
+  readonly #blobs: Database['kv']['blobs'];
+  readonly #isWritten: boolean;
+  readonly #held: AsyncGenerator<Uint8Array, void> | undefined;
+
+  /** With `mayBeEqual`, the database's blob has the right expiry. */
+  constructor(
+    { kv }: Database,
+    first: Chunk,
+    { mayBeEqual, isWritten }: { readonly mayBeEqual: boolean; readonly isWritten: boolean },
+  ) {
+    const header = first.held && readHeader(first.held.value);
+    this.#blobs = kv.blobs;
+    this.#isWritten = isWritten;
+    if (mayBeEqual && header?.layout === 'uploaded' && header.bytes === first.blobBytes)
+      this.#held = this.#read(first);
+  }
+
+  async add(chunk: Chunk): Promise<void> {
+    if (!this.isDifferent) {
+      const held = (await this.#held?.next())?.value;
+      this.isDifferent = held === undefined || !asBuffer(held).equals(chunk.data);
+      if (this.isDifferent || chunk.isLast) await this.#held?.return();
+    }
+    if (!this.isDifferent || !this.#isWritten) return;
+    const blob = this.upload ?? (await this.#begin(chunk));
+    await this.#blobs.write({ blob, chunk: chunk.number, data: chunk.data });
+  }
+
+  /** The source's earlier chunks are gone, but they were equal to the database's. */
+  async #begin(chunk: Chunk): Promise<number> {
+    const blob = (this.upload = await this.#blobs.begin());
+    let number = 0;
+    for await (const data of chunk.number > 0 ? this.#read(chunk) : []) {
+      await this.#blobs.write({ blob, chunk: number, data });
+      if ((number += 1) === chunk.number) break;
+    }
+    return blob;
+  }
+
+  /** Yields the database's blob in chunks of the source's size. */
+  async *#read({ key, blobBytes }: Chunk): AsyncGenerator<Uint8Array, void> {
+    const parts = this.#blobs.read(key);
+    const content = async function* (): AsyncGenerator<Uint8Array> {
+      for await (const { data } of parts) yield data;
+    };
+    const header = { kind: 'entry', key, expireAtMs: undefined } as const;
+    for await (const units of joinBlobs(splitBlob(header, blobBytes, content())))
+      for (const unit of units) if (unit.kind === 'chunk') yield unit.data;
+  }
+}

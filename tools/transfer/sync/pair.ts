@@ -1,0 +1,66 @@
+/** Walks through the source and the database together, in key order (M-3). */
+import { compareBytes } from '../../../base/byte-arrays.ts';
+import { invalidSource } from '../errors.ts';
+import { describe, type Entry, type Item, type Pages } from '../item.ts';
+
+/**
+ * Yields the source's items, and gives each entry the database's entry of that key as `held`. Calls `onExtra` with the
+ * entries that only the database has, once the source has been read past them.
+ */
+export async function* pair(
+  source: Pages,
+  target: Pages<Entry>,
+  onExtra: (entries: readonly Entry[]) => Promise<void>,
+): Pages {
+  const targetPages = target[Symbol.asyncIterator]();
+  let held: readonly Entry[] = [];
+  let [at, hasMore] = [0, true];
+  let extra: Entry[] = [];
+  const load = async (): Promise<void> => {
+    if (extra.length > 0) await onExtra(extra);
+    const next = await targetPages.next();
+    [held, at, extra] = [next.done === true ? [] : next.value, 0, []];
+    hasMore = next.done !== true;
+  };
+  let previous: Entry | undefined;
+  try {
+    for await (const page of source) {
+      const paired: Item[] = [];
+      for (const item of page) {
+        if (item.kind === 'message') {
+          paired.push(item);
+          continue;
+        }
+        if (previous && compareBytes(previous.key, item.key) >= 0) throw outOfOrder(previous, item);
+        previous = item;
+        let match: Entry | undefined;
+        while (match === undefined && hasMore) {
+          const entry = held[at];
+          if (entry === undefined) {
+            await load();
+            continue;
+          }
+          const order = compareBytes(entry.key, item.key);
+          if (order > 0) break;
+          at += 1;
+          if (order === 0) match = entry;
+          else extra.push(entry);
+        }
+        paired.push(Object.assign(item, { held: match }));
+      }
+      yield paired;
+    }
+    while (hasMore) {
+      extra = extra.concat(held.slice(at));
+      await load();
+    }
+  } finally {
+    await targetPages.return?.();
+  }
+}
+
+function outOfOrder(first: Entry, second: Entry): Error {
+  return invalidSource(
+    `${describe(second)} comes after ${describe(first)}, which is out of order; with --map-versionstamps, other strings beside the versionstamps can cause that`,
+  );
+}
