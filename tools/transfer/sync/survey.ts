@@ -71,7 +71,9 @@ export function requireUntouched(found: Survey, now: Account, last: Account | un
 function findProblem(found: Survey, now: Account, last: Account | undefined): string | undefined {
   if (last === undefined) {
     if (!found.isEmpty) return `no --sync of this prefix wrote ${String(found.newer)}`;
-    return (now.messages ?? noMessages) === noMessages ? undefined : 'the database has queued messages';
+    return (now.messages ?? noMessages) === noMessages
+      ? undefined
+      : 'the database has queued messages';
   }
   if (found.newer.count > 0) return `since the last pass, others wrote ${String(found.newer)}`;
   if (found.count < last.count)
