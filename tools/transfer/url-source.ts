@@ -41,8 +41,9 @@ export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
     database.close();
     return connected;
   }
+  const tell = (): void => options.onWait?.('waiting for the source: it does not respond');
+
   const read = async function* (startsAfter?: Uint8Array): Pages {
-    const tell = (): void => options.onWait?.('waiting for the source: it does not respond');
     let timer = clock.after(timeoutMs, tell);
     try {
       for await (const page of readIntact({ ...database, startsAfter }, prefix, notes)) {

@@ -22,7 +22,6 @@ const ratiosMax = { time: 0.2, memory: 1.2 };
 
 async function runImport(args: readonly string[], { endpoints }: BenchCluster): Promise<Run> {
   const env = {
-    ...process.env,
     KVORUM_SOURCE_TOKEN: sourceToken,
     KVORUM_ENDPOINT: endpoints.join(),
   };

@@ -7,21 +7,22 @@ const start = shareMoving();
 const draw = (random, min, max) => min + Math.floor(random.next() * (max - min + 1));
 const count = 200_000;
 
+const keyOf = (id) =>
+  [['users', id], [`order ${id}`], ['n', BigInt(id), true], [Uint8Array.of(0), id]][id % 4];
+const valueOf = (id, version) =>
+  id % 2000 === 0
+    ? new Uint8Array(64_000).fill(version)
+    : [
+        { id, version, at: new Date(id) },
+        `ő ${version}`,
+        BigInt(version),
+        Uint8Array.of(version),
+        null,
+      ][id % 5];
+
 test('200,000 entries arrive byte for byte, and the switch is final', async () => {
   const random = seededRandom(1);
   const { hosted, kv, sync, verify, stored, wanted } = await start();
-  const keyOf = (id) =>
-    [['users', id], [`order ${id}`], ['n', BigInt(id), true], [Uint8Array.of(0), id]][id % 4];
-  const valueOf = (id, version) =>
-    id % 2000 === 0
-      ? new Uint8Array(64_000).fill(version)
-      : [
-          { id, version, at: new Date(id) },
-          `ő ${version}`,
-          BigInt(version),
-          Uint8Array.of(version),
-          null,
-        ][id % 5];
   // In key order, for the most part, which the source stores fastest.
   for (const kind of [3, 2, 1, 0])
     for (let id = kind; id < count; id += 4) hosted.set(keyOf(id), valueOf(id, 0));
@@ -32,7 +33,7 @@ test('200,000 entries arrive byte for byte, and the switch is final', async () =
       ? Boolean(response.writeHead(503).end())
       : { token: String(generation), expiresAt: new Date(Date.now() + 2000) };
   hosted.onRead = ({ token, page, response }) => {
-    for (let write = 0; isWritten && write < 20; write += 1) {
+    for (let left = isWritten ? 20 : 0; left > 0; left -= 1) {
       const id = draw(random, 0, count + 1000);
       if (chance(random, 0.3)) hosted.delete(keyOf(id));
       else hosted.set(keyOf(id), valueOf(id, draw(random, 1, 255)));
@@ -44,7 +45,7 @@ test('200,000 entries arrive byte for byte, and the switch is final', async () =
         limit: () => (response.setHeader('retry-after', '0.3'), 429),
         expiry: () => ((generation += 1), 401),
         stale: () => page({ isStrong: false }, []),
-        cut: () => Boolean(response.write(page().subarray(0, 5), () => response.destroy()) || true),
+        cut: () => (response.write(page().subarray(0, 5), () => response.destroy()), true),
       })[draw(random, 0, 99)] ?? [];
     if (name) faults.set(name, (faults.get(name) ?? 0) + 1);
     return fault?.();

@@ -11,7 +11,7 @@ function newClock() {
     now: 0,
     monotonic: () => clock.now,
     wall: () => origin + clock.now,
-    soon: (task) => setImmediate(task),
+    soon: (task) => setImmediate(() => task()),
     after(ms, task) {
       if (ms > 1000) long.add(task);
       else setImmediate((dueAt) => task((clock.now = Math.max(clock.now, dueAt))), clock.now + ms);
@@ -117,12 +117,13 @@ test('a refusal that lasts, and an address without a server, end the read', asyn
   await expect(read()).rejects.toMatchObject({ code: 'SOURCE_UNREACHABLE' });
 });
 
+const redirect = (location) => (request, response) =>
+  request.url.startsWith('/v2')
+    ? Boolean(response.writeHead(307, { location }).end())
+    : endpointsAt('./data');
+
 test('a redirect is followed, but the token goes to no other origin', async () => {
   const [{ hosted, read }, other] = [await start(), await start(0)];
-  const redirect = (location) => (request, response) =>
-    request.url.startsWith('/v2')
-      ? Boolean(response.writeHead(307, { location }).end())
-      : endpointsAt('./data');
   hosted.onMetadata = redirect('/region/connect');
   hosted.onRead = ({ path }) => (path === '/region/data/snapshot_read' ? undefined : 404);
   expect(await read()).toBe(3000);

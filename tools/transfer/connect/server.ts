@@ -140,8 +140,9 @@ function isTemporary({ status }: Response): boolean {
 }
 
 function refusalOf({ status, reason }: Response, advice?: string): TransferError {
-  const code = status === 401 || status === 403 ? 'SOURCE_REFUSED' : 'INVALID_SOURCE';
-  return new TransferError(code, reason, advice);
+  return status === 401 || status === 403
+    ? new TransferError('SOURCE_REFUSED', reason, advice)
+    : new TransferError('INVALID_SOURCE', reason, advice);
 }
 
 /** Returns the entries, or why the read must be repeated with new metadata. */

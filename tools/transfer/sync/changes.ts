@@ -32,7 +32,7 @@ export class Changes {
   #batch: Change[] = [];
   #size = { slots: 0, bytes: 0 };
   #committing = Promise.resolve();
-  #deferred: { readonly change: Change; readonly error: TransferError }[] = [];
+  readonly #deferred: { readonly change: Change; readonly error: TransferError }[] = [];
   #deferredBytes = 0;
 
   constructor(options: Options) {

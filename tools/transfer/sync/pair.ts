@@ -14,14 +14,16 @@ export async function* pair(
 ): Pages {
   const targetPages = target[Symbol.asyncIterator]();
   let held: readonly Entry[] = [];
-  let [at, hasMore] = [0, true];
+  let at = 0;
   let extra: Entry[] = [];
-  const load = async (): Promise<void> => {
+  /** Returns false at the end of the database. */
+  const load = async (): Promise<boolean> => {
     if (extra.length > 0) await onExtra(extra);
     const next = await targetPages.next();
     [held, at, extra] = [next.done === true ? [] : next.value, 0, []];
-    hasMore = next.done !== true;
+    return next.done !== true;
   };
+  let hasMore = true;
   let previous: Entry | undefined;
   try {
     for await (const page of source) {
@@ -37,7 +39,7 @@ export async function* pair(
         while (match === undefined && hasMore) {
           const entry = held[at];
           if (entry === undefined) {
-            await load();
+            hasMore = await load();
             continue;
           }
           const order = compareBytes(entry.key, item.key);
@@ -52,7 +54,7 @@ export async function* pair(
     }
     while (hasMore) {
       extra = extra.concat(held.slice(at));
-      await load();
+      hasMore = await load();
     }
   } finally {
     await targetPages.return?.();

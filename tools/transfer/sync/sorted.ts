@@ -6,8 +6,11 @@ import { validate } from '../import/validate.ts';
 import type { Cut, Pages, Source } from '../item.ts';
 import { Scratch } from '../scratch.ts';
 
-export async function* readSorted(source: Source, cuts: readonly Cut[], nowMs: number): Pages {
-  if (source.readSorted) return yield* source.readSorted(cuts);
+export function readSorted(source: Source, cuts: readonly Cut[], nowMs: number): Pages {
+  return source.readSorted?.(cuts) ?? sort(source, nowMs);
+}
+
+async function* sort(source: Source, nowMs: number): Pages {
   const { writeSqlite } = await import('../sqlite/writer.ts');
   const { SqliteReader } = await import('../sqlite/reader.ts');
   // Here, an error can still name the line.
