@@ -45,10 +45,8 @@ export async function runSync(
     mode,
     deletes,
     discardsChanges: raw.discardChanges === true,
-    onProgress: (counts) => {
-      if (mode === 'write' && counts.entries > 0) onBegun();
-      run.showProgress(mode === 'write' ? 'syncing' : 'comparing', counts);
-    },
+    onProgress: (phase, counts) => run.showProgress(phase, counts),
+    onWrite: onBegun,
   });
   const { entries, messages, missing, changed, extra, missingMessages, extraMessages } = found;
   const read = reportCost(source, run);
@@ -66,7 +64,7 @@ export async function runSync(
     changed: changed.count,
     deleted: deletes ? extra.count : 0,
     enqueued: missingMessages,
-    cancelled: deletes ? extraMessages : 0,
+    cancelled: found.movedMessages + (deletes ? extraMessages : 0),
   };
   const queues =
     done.enqueued + done.cancelled > 0
@@ -84,7 +82,8 @@ function requireEqual({ missing, changed, extra, ...queues }: Differences): void
     missing.count > 0 && `the database lacks ${String(missing)}`,
     changed.count > 0 && `the value or expiry differs for ${String(changed)}`,
     extra.count > 0 && `the source lacks ${String(extra)}`,
-    missingMessages > 0 && `the database lacks queued messages: ${missingMessages}`,
+    missingMessages > 0 &&
+      `the database lacks queued messages, or has them at another time: ${missingMessages}`,
     extraMessages > 0 && `the source lacks queued messages: ${extraMessages}`,
   ].filter((problem) => problem !== false);
   if (problems.length > 0) throw new TransferError('DIFFERENT', problems.join('; '));

@@ -42,8 +42,9 @@ export type Source = {
   readonly name: string;
   /** `read` may be called twice. */
   readonly isRepeatable: boolean;
-  /** The source cannot tell expiries and queued messages. */
-  readonly hasOnlyValues?: boolean;
+  /** The source cannot tell whether an entry expires, or which messages are queued. */
+  readonly hasNoExpiries?: boolean;
+  readonly hasNoQueues?: boolean;
   /** What the reads have cost so far, if the source may have a quota. */
   readonly cost?: ReadCost;
   /** Names the data behind a URL, which may have several names, or lead to several databases. */
@@ -62,7 +63,10 @@ export type ReadCost = { entries: number; bytes: number; readUnits: number };
 export type Cut = { readonly lastKey: Uint8Array; readonly count: number };
 
 /** What the user should know about a transfer that succeeds, such as what was left out. */
-export type Notes = Set<string>;
+export type Notes = Set<string> & {
+  /** A note says that the source lacks entries of its database. */
+  isPartial?: true;
+};
 
 export const messagesLeftOut =
   'queued messages were left out, because they have no key for --prefix to match';

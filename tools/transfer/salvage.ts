@@ -49,6 +49,7 @@ export async function* readIntact(database: Database, prefix: Uint8Array, notes:
   yield* (isOn === true ? readPastDamage : readDatabase)(database, prefix, notes);
   // A node that was slow or still starting may have served the reads.
   if (salvage === undefined || (isOn ?? (await salvage.isOn())) !== true) return;
+  notes.isPartial = true;
   notes.add('the node is being salvaged, so the export may lack the last writes');
   try {
     noteLosses(await salvage.report(), salvage.database, notes);

@@ -83,7 +83,7 @@ function openText(name: string, path: string, reader: Reader, options: SourceOpt
     await (check ??= requireNoRepeats(readOnce));
     yield* readOnce();
   };
-  return { name, isRepeatable: true, read, close: () => undefined };
+  return { name, isRepeatable: true, hasNoQueues: true, read, close: () => undefined };
 }
 
 async function openSqlite(name: string, path: string, options: SourceOptions): Promise<Source> {

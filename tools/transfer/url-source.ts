@@ -91,7 +91,8 @@ export function openKvConnect(url: URL, options: UrlOptions): Required<Source> {
   return {
     name,
     isRepeatable: false,
-    hasOnlyValues: true,
+    hasNoExpiries: true,
+    hasNoQueues: true,
     cost: server.cost,
     identify: async () => {
       const id = await server.findDatabaseId();

@@ -36,6 +36,9 @@ test.each(['saved.sqlite3', 'saved.ndjson.gz'])('%s needs no cluster', async (na
   });
   expect(await run('import', path(name))).toContain('imported 3 entries');
   expect(await stored()).toEqual(wanted());
+  // Deno writes a later version of V8's format than a text file gets back.
+  hosted.entries.find(({ encoding }) => encoding === 1).value[1] ^= 15 ^ 16;
+  expect(await run('import', hosted.url, '--verify')).toContain('equals');
 });
 
 test('a plain import gives expiries by prefix', async () => {
@@ -81,8 +84,14 @@ test('mapped keys keep their order, in repeats too, and new keys come after them
   const flags = ['--map-versionstamps', 'chat/'];
   expect(await sync(...flags)).toContain('mapped from 0100… to 0001…: 2000');
   post(2000);
-  expect(await sync('--delete')).toContain('the last pass had other --map-versionstamps');
+  expect(await sync('--delete')).toContain(
+    'the last pass had other --expire or --map-versionstamps',
+  );
   expect(await sync(...flags, '--delete')).toContain('1 added, 1 changed, 0 deleted');
+  hosted.set(['chat', 'lobby', '007'], 'between the two forms');
+  expect(await sync(...flags, '--delete')).toContain('1 added, 0 changed, 0 deleted');
+  hosted.delete(['chat', 'lobby', '007']);
+  expect(await sync(...flags, '--delete')).toContain('1 deleted');
   expect(await verify(...flags)).toContain('equals');
   await kv.set(['chat', 'lobby', kv.commitVersionstamp()], 2001);
   expect(await log()).toEqual(Array.from({ length: 2002 }, (_, id) => id));

@@ -99,18 +99,71 @@ test.each([
   expect(await sync('--delete')).toContain('0 added, 0 changed, 0 deleted');
 });
 
-test('a write during a pass is kept, and refuses the next pass', async () => {
-  for (const id of [1, 2]) {
-    const { hosted, kv, sync } = await startSynced();
-    hosted.set(['users', 2], 'late');
+test.each([
+  ['a key that the pass changes', ['users', 2], {}],
+  ['a key that the pass adds', ['users', 20], {}],
+  ['another key', ['users', 1], {}],
+  ['a session that the pass changes', ['sessions', 1], { expireIn: 1e6 }],
+  ['a new session', ['sessions', 2], { expireIn: 1e6 }],
+])('a write of %s during a pass is kept, and refuses the next pass', async (_, key, options) => {
+  const { hosted, kv, sync } = await start();
+  const flags = ['--delete', '--expire', 'sessions/=1h'];
+  for (const each of [
+    ['sessions', 1],
+    ['users', 1],
+    ['users', 2],
+  ])
+    hosted.set(each, 'first');
+  await sync(...flags);
+  for (const each of [
+    ['sessions', 1],
+    ['users', 2],
+    ['users', 20],
+  ])
+    hosted.set(each, 'late');
+  // After the pass has listed the database, and before it has read these keys.
+  hosted.set(['a'], 0);
+  hosted.onRead = async ({ page }) => {
     hosted.onRead = async () => {
       hosted.onRead = () => undefined;
-      await kv.set(['users', id], { id });
+      await kv.set(key, 'application', options);
     };
-    expect(await sync()).toMatch(id === 2 ? /^exit 4: .*another client wrote/ : /1 changed/);
-    expect((await kv.get(['users', id])).value).toEqual({ id });
-    expect(await sync()).toMatch(/^exit 4: .*others wrote/);
+    return page({}, hosted.entries.slice(0, 1));
+  };
+  for (let pass = 0; pass < 2; pass += 1) {
+    expect(await sync(...flags)).toMatch(/^exit 4: .*(?:others|another client) wrote/);
+    expect((await kv.get(key)).value).toBe('application');
   }
+});
+
+test('the first pass overwrites no key that others write meanwhile', async () => {
+  const { hosted, kv, sync } = await start();
+  hosted.set(['a'], 'source');
+  hosted.onRead = async () => void (await kv.set(['a'], 'application'));
+  expect(await sync()).toMatch(/^exit 4/);
+  expect((await kv.get(['a'])).value).toBe('application');
+});
+
+test('a pass with --discard-changes that fails leaves the database protected', async () => {
+  const { hosted, kv, sync } = await start();
+  hosted.set(['a'], 1);
+  await kv.set(['production'], 1);
+  hosted.onRead = () => 503;
+  expect(await sync('--discard-changes', '--source-wait', '0')).toMatch(/^exit 6/);
+  hosted.onRead = () => undefined;
+  expect(await sync('--delete')).toContain('--discard-changes did not finish');
+});
+
+test('a partial list deletes nothing', async () => {
+  const { run, path, kv } = await start();
+  const sync = (keys, cursor) => {
+    const entries = keys.map((key) => ({ key: [key], value: 1 }));
+    writeFileSync(path('list.json'), JSON.stringify({ entries, cursor }));
+    return run('import', path('list.json'), '--sync', '--delete');
+  };
+  expect(await sync(['a', 'b'], '')).toContain('2 added');
+  expect(await sync(['a'], 'AmEA')).toMatch(/^exit 4: .*only a part/);
+  expect(await kv.count({ prefix: [] })).toBe(2);
 });
 
 test('another source, an empty source, and a database with other data are refused', async () => {
@@ -161,7 +214,19 @@ test('the longest prefix gives the expiry, and a repeat does not extend it', asy
   expect(await sync(...flags)).toContain('1 added, 0 changed');
   expect(await expiries()).toEqual(before);
   expect(await verify()).toContain('equals');
-  expect(await sync(...flags, '--expire', 'other=1h')).toContain('0 added, 1 changed');
+  expect(await sync()).toContain('the last pass had other --expire');
+  const corrected = await sync(
+    '--expire',
+    '["users",2]=7d',
+    '--expire',
+    'typo=1h',
+    '--discard-changes',
+  );
+  expect(corrected).toContain('no effect for the key ["typo"]');
+  expect((await expiries()).map((at) => at && Math.round((at - Date.now()) / 86_400_000))).toEqual([
+    7,
+    null,
+  ]);
   expect(await sync('--expire', '1h')).toMatch(/^exit 2: .*needs a prefix and a time/);
 });
 
@@ -190,6 +255,13 @@ test('a repeat doubles no message, and cancels those that the source has handled
   expect(await sync(second, '--delete')).toContain('messages: 1 enqueued, 1 cancelled');
   expect(await lengths()).toEqual([1, 2]);
   expect(await sync(second, '--verify')).toContain('equals');
+  const dueAt = new Date(Date.now() + 86_400_000);
+  second[1] = messageLine(1).replace('2020-01-01T00:00:00Z', dueAt.toISOString());
+  expect(await sync(second, '--verify')).toMatch(/^exit 4: .*at another time: 1/);
+  expect(await sync(second)).toContain('messages: 1 enqueued, 1 cancelled');
+  expect(await database.queues.peek('', 9)).toMatchObject([{ dueMs: dueAt.getTime() }]);
+  expect(await sync(second)).not.toContain('enqueued');
+  expect(await sync([], '--delete')).toContain('the source is empty');
   await database.queues.purge('mail');
   expect(await sync(second)).toContain('others enqueued or handled messages');
 });

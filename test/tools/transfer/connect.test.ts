@@ -113,6 +113,8 @@ test('a refusal that lasts, and an address without a server, end the read', asyn
   await expect(read({ token: 'wrong' })).rejects.toMatchObject({ code: 'SOURCE_REFUSED' });
   hosted.onRead = () => 402;
   await expect(read()).rejects.toThrow('status 402');
+  hosted.onMetadata = () => ({ expiresAt: new Date(0) });
+  await expect(read()).rejects.toThrow('status 402');
   hosted[Symbol.dispose]();
   await expect(read()).rejects.toMatchObject({ code: 'SOURCE_UNREACHABLE' });
 });

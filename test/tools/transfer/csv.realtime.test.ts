@@ -34,6 +34,12 @@ test.each([
   expect(await readPairs(content, { key })).toEqual(pairs);
 });
 
+test('a row of data is not taken for the header', async () => {
+  const languages = await readPairs('ID,Language\nde,German\nid,Indonesian\nit,Italian\n', { key });
+  expect(languages.map(([[, id]]) => id)).toEqual(['de', 'id', 'it']);
+  await expect(readPairs('id,n\n1,a\n3,id,n,x\n', { key })).rejects.toThrow('line 3');
+});
+
 test('notes what it leaves out, and what may be a mistake', async () => {
   const notes = new Set<string>();
   expect(await readPairs('Report\n\n,ID\n0,a \n,Total\n', { key, notes })).toEqual([

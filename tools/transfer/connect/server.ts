@@ -62,7 +62,11 @@ export class ConnectServer {
         return { entries: result, limit };
       }
       const isRefusal = response.status !== 200 && !isTemporary(response);
-      if (isRefusal && this.#options.clock.wall() < session.expiresAtMs) refusals += 1;
+      // By a clock that is ahead, all metadata has expired when it arrives.
+      const hasExpired =
+        session.renewsAtMs < session.expiresAtMs &&
+        session.expiresAtMs <= this.#options.clock.wall();
+      if (isRefusal && !hasExpired) refusals += 1;
       if (refusals === refusalsMax) throw refusalOf(response);
       if (response.status !== 429) {
         // The database may have moved to another endpoint.

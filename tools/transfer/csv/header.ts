@@ -31,11 +31,9 @@ export function chooseHeader(
   candidates: readonly Header[],
   required: readonly string[],
 ): Header | undefined {
-  const exact = candidates.filter(({ names }) => required.every((name) => names.includes(name)));
-  const fitting =
-    exact.length > 0
-      ? exact
-      : candidates.filter(({ names }) => required.every((name) => findColumn(names, name) >= 0));
+  const fitting = candidates.filter(({ names }) =>
+    required.every((name) => findColumn(names, name) >= 0),
+  );
   // The earliest row shows the separator, because a cell further down may hold a list such as en|id|fr.
   const [first, ...others] = fitting
     .filter((each) => widthOf(each) > 1)
@@ -44,8 +42,18 @@ export function chooseHeader(
   const rival = others.find(
     (each) => each.position === first.position && widthOf(each) === widthOf(first),
   );
-  // A row of the title may have such a name too, but is narrower.
-  if (rival === undefined) return fitting.find(({ separator }) => separator === first.separator);
+  // A row of the title may have such a name too, but is narrower, and begins no run of rows that leads to the header.
+  const isBelowTitle = ({ separator, position }: Header): boolean =>
+    position <= first.position + 1 ||
+    candidates.some(
+      (row) =>
+        row.separator === separator &&
+        row.position > first.position &&
+        row.position < position &&
+        widthOf(row) <= 1,
+    );
+  if (rival === undefined)
+    return fitting.find((each) => each.separator === first.separator && isBelowTitle(each));
   const both = [first, rival].map(({ separator }) => JSON.stringify(separator)).join(' or ');
   throw invalidSource(`its separator may be ${both}; name one in --separator`);
 }

@@ -14,7 +14,7 @@ import { findExisting, findRepeated, hasNoKey, lookAhead, type Vacancy } from '.
 import { Marker, noProgress, type ImportCounts, type Progress } from './marker.ts';
 import { SourceStamps } from './source-stamps.ts';
 import { StampedKeys } from './stamped-keys.ts';
-import { isRefusedByIndex, mutationsOf, refused, toEnqueue } from './writes.ts';
+import { isRefusedByIndex, mutationsOf, noteUnusedRules, refused, toEnqueue } from './writes.ts';
 import type { ExpiryRule, Keyed } from './writes.ts';
 
 /** How an import changes what it copies. */
@@ -105,9 +105,12 @@ class Import {
 
   /** Reads the next batch while the one before waits for the cluster. */
   async #pass(from: Progress, { isWritten }: { readonly isWritten: boolean }): Promise<void> {
-    const { ifExists, notes, clock } = this.#options;
+    const { ifExists, expiries = [], notes, clock } = this.#options;
     const { read, readAfter } = this.#source;
-    const pages = from.anchor && readAfter ? readAfter(this.#keys.unmap(from.anchor.key)) : read();
+    const pages =
+      from.anchor && readAfter
+        ? readAfter(this.#keys.unmap(from.anchor.key))
+        : noteUnusedRules(read(), expiries, notes);
     const options = {
       from,
       hasChecks: ifExists === 'skip' && isWritten,

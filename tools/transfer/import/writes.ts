@@ -3,7 +3,7 @@ import type { Mutation } from '../../../api/model/index.ts';
 import { KvorumCallError, type EnqueueRequest } from '../../../client/core/index.ts';
 import type { Unit } from '../blobs.ts';
 import { TransferError } from '../errors.ts';
-import { describe, type Entry, type Message } from '../item.ts';
+import { describe, type Entry, type Message, type Notes, type Pages } from '../item.ts';
 import { isAtOrUnder } from '../indexes.ts';
 
 export type Keyed = Exclude<Unit, Message>;
@@ -18,6 +18,23 @@ export function findRule(rules: readonly ExpiryRule[], key: Uint8Array): ExpiryR
     if (rule.prefix.length >= (found?.prefix.length ?? 0) && isAtOrUnder(rule.prefix, key))
       found = rule;
   return found;
+}
+
+/** A rule that no key is under probably has a typing error. */
+export async function* noteUnusedRules(
+  pages: Pages,
+  rules: readonly ExpiryRule[],
+  notes: Notes | undefined,
+): Pages {
+  let unused = rules;
+  for await (const page of pages) {
+    unused = unused.filter(
+      ({ prefix }) => !page.some((item) => item.kind === 'entry' && isAtOrUnder(prefix, item.key)),
+    );
+    yield page;
+  }
+  for (const { prefix } of unused)
+    notes?.add(`--expire had no effect for ${describe({ key: prefix })}: no entry is under it`);
 }
 
 /** Returns a mutation for the entry, and for each part of an inline blob. `upload` is the id of an uploaded blob. */

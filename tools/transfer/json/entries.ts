@@ -32,9 +32,11 @@ function checkListing(text: string, notes: Notes): readonly Item[] {
   if (fields.get('entries')?.source !== '[]')
     throw new RangeError('this object has no array "entries", unlike the one before');
   const cursor = fields.get('cursor');
-  if (cursor?.type === 'string' && cursor.text !== '')
+  if (cursor?.type === 'string' && cursor.text !== '') {
+    notes.isPartial = true;
     notes.add(
       'the list has a cursor, so it is partial: the entries after that cursor are not in it',
     );
+  }
   return [];
 }

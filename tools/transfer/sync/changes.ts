@@ -7,7 +7,10 @@ import type { SourceStamps } from '../import/source-stamps.ts';
 import { isRefusedByIndex, refused, toEnqueue } from '../import/writes.ts';
 import { describe, type Entry, type Message } from '../item.ts';
 import { indexOf, type Ledger } from './ledger.ts';
+import { hashOf } from './messages.ts';
 
+/** Each mutation has a check, and so has the marker. */
+const slotsMax = limits.checksMax - 1;
 /** The changes that an index has refused wait in memory, up to this size. */
 const deferredBytesMax = 64 * 1024 * 1024;
 
@@ -22,13 +25,13 @@ export type Change = {
 type Options = {
   readonly ledger: Ledger;
   readonly stamps: SourceStamps;
-  /** The newest entry that the survey found. 0 for an empty database, whose changes are ten times cheaper without checks. */
+  /** The newest entry that the survey found. */
   readonly surveyedIndex: number;
+  readonly onWrite: () => void;
 };
 
 export class Changes {
   readonly #options: Options;
-  readonly #slotsMax: number;
   #batch: Change[] = [];
   #size = { slots: 0, bytes: 0 };
   #committing = Promise.resolve();
@@ -37,7 +40,6 @@ export class Changes {
 
   constructor(options: Options) {
     this.#options = options;
-    this.#slotsMax = (options.surveyedIndex > 0 ? limits.checksMax : limits.mutationsMax) - 1;
   }
 
   /** Waits only if the batch before is still being committed. */
@@ -45,7 +47,7 @@ export class Changes {
     for (const entry of change.held)
       if (entry && indexOf(entry) > this.#options.surveyedIndex) throw writtenMeanwhile(entry);
     const [slots, bytes] = [Math.max(1, change.mutations.length), bytesOfChange(change)];
-    if (this.#size.slots + slots > this.#slotsMax || this.#size.bytes + bytes > batchBytesMax)
+    if (this.#size.slots + slots > slotsMax || this.#size.bytes + bytes > batchBytesMax)
       await this.#send();
     this.#batch.push(change);
     this.#size.slots += slots;
@@ -85,18 +87,28 @@ export class Changes {
   }
 
   async #commit(batch: readonly Change[]): Promise<void> {
-    const { ledger, stamps, surveyedIndex } = this.#options;
+    const { ledger, stamps, onWrite } = this.#options;
     const mutations = batch.flatMap((change) => change.mutations);
     const held = batch.flatMap((change) => change.held);
-    // An entry that expires meanwhile would fail its check.
-    const checks = (surveyedIndex > 0 ? mutations : []).flatMap(({ key }, at) =>
-      held[at]?.expireAtMs === undefined ? { key, versionstamp: held[at]?.versionstamp } : [],
-    );
-    const enqueues = batch.flatMap(({ message }) => (message ? toEnqueue(message) : []));
+    const messages = batch.flatMap(({ message }) => message ?? []);
+    const enqueuedDigest = messages.reduce((sum, message) => sum + hashOf(message), 0n);
+    onWrite();
     try {
-      const replaced = held.filter((entry) => entry !== undefined);
-      const [failed] = await ledger.commit({ checks, mutations, enqueues }, replaced, stamps);
-      if (failed !== undefined) throw writtenMeanwhile(checks[failed] ?? {});
+      for (let isDone = false; !isDone;) {
+        const checks = mutations.map(({ key }, at) => ({
+          key,
+          versionstamp: held[at]?.versionstamp,
+        }));
+        const write = { checks, mutations, enqueues: messages.map(toEnqueue) };
+        const replaced = held.filter((entry) => entry !== undefined);
+        const failed = await ledger.commit(write, { replaced, enqueuedDigest }, stamps);
+        isDone = failed.length === 0;
+        for (const at of failed) {
+          if (held[at]?.expireAtMs === undefined) throw writtenMeanwhile(checks[at] ?? {});
+          // The entry may have expired. If another client has written the key, the next check fails too.
+          held[at] = undefined;
+        }
+      }
     } catch (error) {
       const [change, second] = batch;
       if (!isRefusedByIndex(error) || change === undefined) throw error;
@@ -107,7 +119,10 @@ export class Changes {
   }
 
   #defer(change: Change, reason: string): void {
-    const error = refused(change.mutations[0] ?? {}, reason);
+    const error = refused(
+      change.mutations[0] ?? {},
+      `${reason.replace(/\.$/, '')}; correct the source, or drop the index until the import is done`,
+    );
     this.#deferredBytes += bytesOfChange(change) + 4096;
     if (this.#deferredBytes > deferredBytesMax) throw error;
     this.#deferred.push({ change, error });

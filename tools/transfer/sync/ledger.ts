@@ -16,12 +16,14 @@ import type { Entry } from '../item.ts';
 export type Tally = { readonly count: number; readonly sum: bigint };
 
 export type Account = Tally & {
-  /** Identifies the source, and how its keys are mapped. */
+  /** Identifies the source, and the flags that rewrite its entries. */
   readonly source: string;
-  readonly mapping: string;
+  readonly flags: string;
+  /** Why the next pass must not trust this account. */
+  readonly doubt?: string | undefined;
   /** No entry that a pass has seen or written is newer than this. */
   readonly index: number;
-  /** A digest of the queued messages. Absent if the source has no queues, and while a pass changes the messages. */
+  /** See `HeldMessages.digest`. Absent if the source has no queues, and while a pass cancels messages. */
   readonly messages?: string | undefined;
 };
 
@@ -38,6 +40,8 @@ export function indexOf({ versionstamp }: Entry): number {
 export class Ledger {
   /** Undefined before the first pass. */
   account: Account | undefined;
+  /** The log indexes of this pass's commits. */
+  readonly commits = new Set<number>();
   readonly #kv: Database['kv'];
   readonly #marker: Marker<Running>;
 
@@ -66,7 +70,10 @@ export class Ledger {
   /** Commits `write`, which replaces or deletes the entries `replaced`. Returns the positions of the checks that failed. */
   async commit(
     write: AtomicWrite,
-    replaced: readonly Entry[],
+    {
+      replaced,
+      enqueuedDigest,
+    }: { readonly replaced: readonly Entry[]; readonly enqueuedDigest: bigint },
     stamps: SourceStamps,
   ): Promise<readonly number[]> {
     await stamps.pass(this.#marker);
@@ -76,16 +83,18 @@ export class Ledger {
     const fresh = write.mutations.filter((each) => each.kind !== 'delete' && !('expiry' in each));
     const next = {
       ...account,
+      messages: account.messages && String(BigInt(account.messages) + enqueuedDigest),
       count: account.count - lasting.length,
       sum: lasting.reduce((sum, entry) => sum - BigInt(indexOf(entry)), account.sum),
     };
     const running = { account: next, fresh: fresh.length, units: units + 1 };
     const failed = await this.#marker.commit(write, running);
+    this.commits.add(this.#marker.index);
     this.#settle();
     return failed;
   }
 
-  /** Comes before a pass changes the queues, which takes several requests that the marker cannot count. */
+  /** Comes before a pass cancels messages, with requests that the marker cannot count. */
   async forgetMessages(): Promise<void> {
     const { account, units } = this.#marker.progress;
     if (account?.messages === undefined) return;
@@ -94,8 +103,8 @@ export class Ledger {
     this.#settle();
   }
 
-  async finish(messages: string | undefined): Promise<void> {
-    this.account &&= { ...this.account, messages };
+  async finish(last: Pick<Account, 'messages' | 'doubt'>): Promise<void> {
+    this.account &&= { ...this.account, ...last };
     await this.#store();
     await this.#marker.remove();
   }

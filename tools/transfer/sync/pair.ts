@@ -62,7 +62,5 @@ export async function* pair(
 }
 
 function outOfOrder(first: Entry, second: Entry): Error {
-  return invalidSource(
-    `${describe(second)} comes after ${describe(first)}, which is out of order; with --map-versionstamps, other strings beside the versionstamps can cause that`,
-  );
+  return invalidSource(`${describe(second)} comes after ${describe(first)}, which is out of order`);
 }

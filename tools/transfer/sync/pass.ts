@@ -1,36 +1,28 @@
 /** One pass of an import that can be repeated: it compares the whole source with the database, and writes the differences. */
-import { encodeKey } from '../../../api/model/index.ts';
 import { compareBytes } from '../../../base/byte-arrays.ts';
-import type { Clock } from '../../../base/clock.ts';
 import { joinBlobs, type Chunk, type Unit } from '../blobs.ts';
 import { listEntries, type Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { SourceStamps } from '../import/source-stamps.ts';
-import { StampedKeys } from '../import/stamped-keys.ts';
 import { validate } from '../import/validate.ts';
-import { findRule, mutationsOf, type ExpiryRule, type Keyed } from '../import/writes.ts';
-import { isAtOrUnder, listIndexes } from '../indexes.ts';
-import type { Entry, Item, Message, Notes, Pages, Source } from '../item.ts';
+import { findRule, mutationsOf, type Keyed } from '../import/writes.ts';
+import type { Entry, Message, Pages, Source } from '../item.ts';
 import { BlobCopy } from './blob-copy.ts';
 import { Changes } from './changes.ts';
-import { Ledger } from './ledger.ts';
+import { Ledger, type Account } from './ledger.ts';
 import { HeldMessages } from './messages.ts';
+import type { SyncOptions } from './options.ts';
 import { pair } from './pair.ts';
-import { readSorted } from './sorted.ts';
-import { Examples, requireUntouched, survey } from './survey.ts';
-
-export type SyncOptions = {
-  readonly prefix: Uint8Array;
-  /** A dry run is refused like a pass that writes. A verification is never refused. */
-  readonly mode: 'write' | 'dryRun' | 'verify';
-  readonly deletes: boolean;
-  readonly discardsChanges: boolean;
-  readonly expiries: readonly ExpiryRule[];
-  readonly mappedPrefixes: readonly Uint8Array[];
-  readonly notes: Notes;
-  readonly clock: Clock;
-  readonly onProgress: (counts: { readonly entries: number; readonly messages: number }) => void;
-};
+import { Selection } from './selection.ts';
+import {
+  Examples,
+  findProblem,
+  findWrittenMeanwhile,
+  flagsOf,
+  survey,
+  writtenDuringPass,
+  type Survey,
+} from './survey.ts';
 
 /** How the database differed from the source. A blob counts as one entry. */
 export type Differences = {
@@ -42,6 +34,8 @@ export type Differences = {
   readonly extra: Examples;
   missingMessages: number;
   extraMessages: number;
+  /** Those of the missing messages that the database had with another due time. */
+  movedMessages: number;
 };
 
 /** Rejects with `TransferError`, or with an error of the cluster. */
@@ -50,13 +44,14 @@ export async function syncItems(
   database: Database,
   options: SyncOptions,
 ): Promise<Differences> {
-  return await new Pass(source, database, options).run();
+  return await new Pass(source, database, await Selection.open(database, options), options).run();
 }
 
 class Pass {
   readonly #source: Source;
   readonly #database: Database;
   readonly #options: SyncOptions;
+  readonly #selection: Selection;
   readonly #ledger: Ledger;
   readonly #found: Differences = {
     entries: 0,
@@ -66,15 +61,18 @@ class Pass {
     extra: new Examples(),
     missingMessages: 0,
     extraMessages: 0,
+    movedMessages: 0,
   };
   /** Undefined if the pass does not write. */
   #changes: Changes | undefined;
   /** Undefined if the pass leaves the queues alone. */
   #messages: HeldMessages | undefined;
   #blob: BlobCopy | undefined;
-  #hasEntries = false;
+  /** The expiries that the database has may come from other rules, or from other clients. */
+  #redoesExpiries = false;
 
-  constructor(source: Source, database: Database, options: SyncOptions) {
+  constructor(source: Source, database: Database, selection: Selection, options: SyncOptions) {
+    this.#selection = selection;
     this.#source = source;
     this.#database = database;
     this.#options = options;
@@ -83,65 +81,72 @@ class Pass {
 
   async run(): Promise<Differences> {
     const [source, database, ledger] = [this.#source, this.#database, this.#ledger];
-    const { prefix, mode, discardsChanges, mappedPrefixes, notes, clock } = this.#options;
-    const select = await this.#newSelector();
-    const [keys, stamps] = [new StampedKeys(mappedPrefixes), new SourceStamps(notes)];
+    const { prefix, mode, notes, onWrite } = this.#options;
+    const stamps = new SourceStamps(notes);
     if (mode !== 'verify') await ledger.load();
-    if (prefix.length === 0 && source.hasOnlyValues !== true)
-      this.#messages = await HeldMessages.load(database);
+    if (prefix.length === 0) await this.#loadMessages();
     const surveyed = await survey(listEntries(database, prefix), ledger.account);
     if (mode !== 'verify') {
-      const { count, sum, index } = surveyed;
-      const name = ((await source.identify?.()) ?? source.name).slice(-200);
-      const messages = this.#messages?.digest;
-      const account = { source: name, mapping: keys.setting, count, sum, index, messages };
-      if (!discardsChanges) requireUntouched(surveyed, account, ledger.account);
+      const account = await this.#admit(surveyed);
       if (mode === 'write') {
         await ledger.begin(account);
-        this.#changes = new Changes({ ledger, stamps, surveyedIndex: index });
+        this.#changes = new Changes({ ledger, stamps, surveyedIndex: surveyed.index, onWrite });
       }
     }
-    const cuts = surveyed.cuts.map(({ lastKey, count }) => ({
-      lastKey: keys.unmap(lastKey),
-      count,
-    }));
-    const pages = stamps.watch(keys.map(select(readSorted(source, cuts, clock.wall())), notes));
-    // A later list could show what this pass has written.
-    const held = surveyed.isEmpty ? noEntries() : listEntries(database, prefix);
+    const pages = stamps.watch(this.#selection.read(source, surveyed.cuts));
+    const held = listEntries(database, prefix);
     try {
       await this.#compare(joinBlobs(pair(pages, held, (extra) => this.#onExtra(extra))));
       await this.#changes?.finish();
-    } finally {
+    } catch (error) {
       await this.#changes?.stop();
+      if (error instanceof TransferError && error.code === 'TARGET_CHANGED')
+        await ledger.finish({ doubt: writtenDuringPass });
+      throw error;
     }
     await this.#removeMessages();
-    if (mode === 'write') await ledger.finish(this.#messages?.digest);
+    if (mode === 'write') await this.#finish(surveyed.index);
     return this.#found;
   }
 
-  /** Returns a filter that leaves out what has expired, and the keys that an index maintains. */
-  async #newSelector(): Promise<(pages: Pages) => Pages> {
-    const { prefix, notes, clock } = this.#options;
-    const indexes = (await listIndexes(this.#database.kv)).map(({ name }) => ({
-      name,
-      key: encodeKey([name]),
-    }));
-    const outer = indexes.find(({ key }) => isAtOrUnder(key, prefix));
-    if (outer !== undefined)
-      throw new TransferError('ENTRY_REFUSED', `the index ${outer.name} maintains that prefix`);
-    const isSelected = (item: Item, nowMs: number): boolean => {
-      if (item.kind === 'message') return true;
-      this.#hasEntries = true;
-      const index = indexes.find(({ key }) => isAtOrUnder(key, item.key));
-      if (index) notes.add(`the keys under ${index.name} were left out: an index maintains them`);
-      return index === undefined && (item.expireAtMs ?? Infinity) > nowMs;
-    };
-    return async function* (pages) {
-      for await (const page of pages) {
-        const nowMs = clock.wall();
-        yield page.filter((item) => isSelected(item, nowMs));
-      }
-    };
+  async #loadMessages(): Promise<void> {
+    const { notes, clock } = this.#options;
+    if (this.#source.hasNoQueues !== true)
+      this.#messages = await HeldMessages.load(this.#database, clock.wall());
+    else if ((await this.#database.queues.stats()).some(({ messages }) => messages > 0))
+      notes.add(
+        'the source has no queues, so queued messages stay; kvorum queue purge removes them',
+      );
+  }
+
+  /** Returns the account with which the pass begins. Throws if the pass could destroy what others have written (M-5). */
+  async #admit(surveyed: Survey): Promise<Account> {
+    const { count, sum, index } = surveyed;
+    const source = ((await this.#source.identify?.()) ?? this.#source.name).slice(-200);
+    const messages = this.#messages?.digest.toString();
+    const account = { source, flags: flagsOf(this.#options), count, sum, index, messages };
+    const problem = findProblem(surveyed, account, this.#ledger.account);
+    if (problem === undefined) return account;
+    this.#redoesExpiries = true;
+    if (this.#options.discardsChanges)
+      return { ...account, doubt: 'the last pass with --discard-changes did not finish' };
+    throw new TransferError(
+      'TARGET_CHANGED',
+      `nothing was imported, because ${problem}`,
+      'if the database is not in use, as after a rehearsal, add --discard-changes',
+    );
+  }
+
+  /** The tally misses an entry with an expiry that another client has written before the pass's last commit. */
+  async #finish(surveyedIndex: number): Promise<void> {
+    const ledger = this.#ledger;
+    const entries =
+      ledger.commits.size > 0 ? listEntries(this.#database, this.#options.prefix) : [];
+    const others = await findWrittenMeanwhile(entries, surveyedIndex, ledger.commits);
+    const doubt = others.count > 0 ? writtenDuringPass : undefined;
+    await ledger.finish({ messages: this.#messages?.digest.toString(), doubt });
+    if (doubt !== undefined)
+      throw new TransferError('TARGET_CHANGED', `during the pass, others wrote ${String(others)}`);
   }
 
   async #compare(pages: Pages<Unit>): Promise<void> {
@@ -159,23 +164,28 @@ class Pass {
         else if (unit.kind === 'chunk') await this.#onChunk(unit);
         else await this.#write(unit);
       }
-      onProgress(this.#found);
+      onProgress('comparing', this.#found);
     }
   }
 
   #isEqual(entry: Entry & { readonly parts?: readonly Entry[] }): boolean {
     const { held, value, parts } = entry;
     if (held === undefined || held.value.encoding !== value.encoding) return false;
-    if (compareBytes(held.value.bytes, value.bytes) !== 0 || !this.#hasRightExpiry(entry))
-      return false;
+    // A text format has no version of V8's serialization, so a value that went through a text file may have another.
+    const ignoresVersion = this.#options.mode === 'verify' && value.encoding === 'v8';
+    const isSame =
+      compareBytes(held.value.bytes, value.bytes) === 0 ||
+      (ignoresVersion && differsInVersion(held.value.bytes, value.bytes));
+    if (!isSame || !this.#hasRightExpiry(entry)) return false;
     return parts === undefined || parts.every((part) => this.#isEqual(part));
   }
 
   /** An expiry that a rule has given stays as it is (M-6). */
   #hasRightExpiry({ key, expireAtMs, held }: Keyed): boolean {
     if (expireAtMs === undefined && findRule(this.#options.expiries, key))
-      return held?.expireAtMs !== undefined;
-    return this.#source.hasOnlyValues === true || held?.expireAtMs === expireAtMs;
+      return held?.expireAtMs !== undefined && !this.#redoesExpiries;
+    const isUnknown = this.#source.hasNoExpiries === true && !this.#redoesExpiries;
+    return isUnknown || held?.expireAtMs === expireAtMs;
   }
 
   async #write(unit: Keyed, upload = 0): Promise<void> {
@@ -205,14 +215,8 @@ class Pass {
   }
 
   async #onExtra(entries: readonly Entry[]): Promise<void> {
-    const { deletes, discardsChanges, clock } = this.#options;
-    if (deletes && !this.#hasEntries && !discardsChanges) {
-      throw new TransferError(
-        'SOURCE_CHANGED',
-        'nothing was deleted, because the source is empty',
-        'to empty the database too, add --discard-changes',
-      );
-    }
+    const { deletes, clock } = this.#options;
+    if (deletes) this.#requireWholeSource();
     for (const entry of entries) {
       if ((entry.expireAtMs ?? Infinity) <= clock.wall()) continue;
       this.#found.extra.add(entry);
@@ -227,22 +231,44 @@ class Pass {
   async #onMessage(message: Message): Promise<void> {
     this.#found.messages += 1;
     if (this.#messages?.match(message) !== false) return;
-    if ((this.#found.missingMessages += 1) === 1) await this.#beforeMessages();
+    this.#found.missingMessages += 1;
     await this.#changes?.add({ mutations: [], held: [], message });
   }
 
   async #removeMessages(): Promise<void> {
-    this.#found.extraMessages = this.#messages?.unmatchedCount ?? 0;
-    if (!this.#options.deletes || !this.#changes || this.#found.extraMessages === 0) return;
-    await this.#beforeMessages();
-    await this.#messages?.removeUnmatched(this.#database);
+    const [messages, { deletes, onWrite }] = [this.#messages, this.#options];
+    for (const { topic, id, hash, isMoved } of messages?.findExtra() ?? []) {
+      this.#found[isMoved ? 'movedMessages' : 'extraMessages'] += 1;
+      if (deletes && !isMoved) this.#requireWholeSource();
+      if (!messages || !this.#changes || !(deletes || isMoved)) continue;
+      onWrite();
+      await this.#ledger.forgetMessages();
+      await this.#database.queues.cancel(topic, id);
+      messages.digest -= hash;
+    }
   }
 
-  async #beforeMessages(): Promise<void> {
-    if (this.#changes === undefined) return;
-    await this.#changes.flush();
-    await this.#ledger.forgetMessages();
+  /** Comes before each deletion. A source that can be partial is sorted first, so that is known by then. */
+  #requireWholeSource(): void {
+    const { notes, discardsChanges } = this.#options;
+    if (notes.isPartial === true)
+      throw new TransferError(
+        'SOURCE_CHANGED',
+        'nothing was deleted, because the source is only a part of its database',
+      );
+    if (!this.#selection.isSourceEmpty || discardsChanges) return;
+    throw new TransferError(
+      'SOURCE_CHANGED',
+      'nothing was deleted, because the source is empty',
+      'to empty the database too, add --discard-changes',
+    );
   }
 }
 
-async function* noEntries(): Pages<Entry> {}
+/** Node.js writes version 15, and Deno 16. */
+function differsInVersion(a: Uint8Array, b: Uint8Array): boolean {
+  const isKnown = [a, b].every(
+    ([tag, version]) => tag === 0xff && (version === 15 || version === 16),
+  );
+  return isKnown && compareBytes(a.subarray(2), b.subarray(2)) === 0;
+}

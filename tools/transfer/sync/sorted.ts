@@ -1,22 +1,20 @@
-/** Reads any source in key order. A source that has another order is first copied to a temporary SQLite file. */
+/** Sorts items by way of a temporary SQLite file. Yields the entries in key order, and then the messages. */
 import { tmpdir } from 'node:os';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { TransferError } from '../errors.ts';
 import { validate } from '../import/validate.ts';
-import type { Cut, Pages, Source } from '../item.ts';
+import type { Pages } from '../item.ts';
 import { Scratch } from '../scratch.ts';
 
-export function readSorted(source: Source, cuts: readonly Cut[], nowMs: number): Pages {
-  return source.readSorted?.(cuts) ?? sort(source, nowMs);
-}
-
-async function* sort(source: Source, nowMs: number): Pages {
+export async function* sort(pages: Pages, nowMs: number, onRead: (count: number) => void): Pages {
   const { writeSqlite } = await import('../sqlite/writer.ts');
   const { SqliteReader } = await import('../sqlite/reader.ts');
   // Here, an error can still name the line.
   const validated = async function* (): Pages {
-    for await (const page of source.read()) {
+    let count = 0;
+    for await (const page of pages) {
       for (const item of page) validate(item, nowMs);
+      onRead((count += page.length));
       yield page;
     }
   };

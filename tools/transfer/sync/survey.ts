@@ -1,12 +1,15 @@
 /** Looks at the database before a pass reads the source, so that a refusal changes nothing and costs the source no read. */
-import { TransferError } from '../errors.ts';
+import { createHash } from 'node:crypto';
+import { hexOf } from '../../../base/byte-arrays.ts';
+import type { Rewrites } from '../import/import.ts';
 import { describe, type Cut, type Entry, type Pages } from '../item.ts';
 import { indexOf, type Account, type Tally } from './ledger.ts';
-import { noMessages } from './messages.ts';
 
 /** A part leaves room in one page for new entries. A cut takes about 200 bytes of memory. */
 const part = { entriesMax: 950, bytesMax: 2 * 1024 * 1024 };
 const namedMax = 5;
+
+export const writtenDuringPass = 'others wrote keys during the last pass';
 
 export type Survey = Tally & {
   readonly index: number;
@@ -57,33 +60,49 @@ export async function survey(entries: Pages<Entry>, account: Account | undefined
   return { count, sum, index, isEmpty: index === 0, cuts, newer };
 }
 
-/** Throws `TransferError` unless the database has only what passes from this source have written. */
-export function requireUntouched(found: Survey, now: Account, last: Account | undefined): void {
-  const problem = findProblem(found, now, last);
-  if (problem === undefined) return;
-  throw new TransferError(
-    'TARGET_CHANGED',
-    `nothing was imported, because ${problem}`,
-    'if the database is not in use, as after a rehearsal, add --discard-changes',
-  );
+/** Finds the entries that are newer than the survey, and that none of the pass's `commits` wrote. */
+export async function findWrittenMeanwhile(
+  entries: Pages<Entry> | readonly never[],
+  surveyedIndex: number,
+  commits: ReadonlySet<number>,
+): Promise<Examples> {
+  const others = new Examples();
+  for await (const page of entries)
+    for (const entry of page)
+      if (indexOf(entry) > surveyedIndex && !commits.has(indexOf(entry))) others.add(entry);
+  return others;
 }
 
-function findProblem(found: Survey, now: Account, last: Account | undefined): string | undefined {
+/** Equal for rewrites with the same effect. */
+export function flagsOf({ expiries, mappedPrefixes }: Rewrites): string {
+  const flags = [
+    ...expiries.map(({ prefix, ms }) => `${hexOf(prefix)}=${ms}`),
+    ...mappedPrefixes.map((prefix) => `/${hexOf(prefix)}`),
+  ];
+  return createHash('sha256')
+    .update([...new Set(flags)].toSorted().join())
+    .digest('hex');
+}
+
+/** Returns undefined if the database has only what passes from this source have written. */
+export function findProblem(
+  found: Survey,
+  now: Account,
+  last: Account | undefined,
+): string | undefined {
   if (last === undefined) {
     if (!found.isEmpty) return `no --sync of this prefix wrote ${String(found.newer)}`;
-    return (now.messages ?? noMessages) === noMessages
-      ? undefined
-      : 'the database has queued messages';
+    return (now.messages ?? '0') === '0' ? undefined : 'the database has queued messages';
   }
   if (found.newer.count > 0) return `since the last pass, others wrote ${String(found.newer)}`;
+  if (last.doubt !== undefined) return last.doubt;
   if (found.count < last.count)
     return `since the last pass, others deleted keys: ${last.count - found.count}`;
-  if (found.count !== last.count || found.sum !== last.sum)
-    return 'others wrote keys during the last pass';
+  if (found.count !== last.count || found.sum !== last.sum) return writtenDuringPass;
   if (last.messages !== undefined && (now.messages ?? last.messages) !== last.messages)
     return 'since the last pass, others enqueued or handled messages';
-  if (found.isEmpty) return undefined;
+  if (found.isEmpty && (now.messages ?? '0') === '0') return undefined;
   if (last.source !== now.source) return `the last pass read another source: ${last.source}`;
-  if (last.mapping !== now.mapping) return 'the last pass had other --map-versionstamps';
+  if (last.flags !== now.flags) return 'the last pass had other --expire or --map-versionstamps';
   return undefined;
 }
