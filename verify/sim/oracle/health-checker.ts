@@ -62,7 +62,7 @@ export class HealthChecker {
     if (now - node.reportedAt > pauseMs) node.awakeSince = now;
     node.reportedAt = now;
     if (!host.isDiskHung) node.diskWorkedAt = now;
-    node.hungMs = now - Math.max(node.diskWorkedAt, node.awakeSince);
+    node.hungMs = now - Math.max(node.diskWorkedAt, host.diskResumedAt, node.awakeSince);
     node.lacking.push({ at: now, index: this.#facts.appliedIndex() });
     node.lacking = node.lacking.filter(({ index }) => index > status.lastApplied);
     const error =

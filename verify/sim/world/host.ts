@@ -93,6 +93,8 @@ export class Host {
   #lastTurnAt = 0;
   /** Factor on the disk's latency. At infinity, operations never complete. */
   diskSlowness = 1;
+  /** On the host's clock. */
+  diskResumedAt = -Infinity;
   /** Added to the latency of each sync. */
   syncMs = 0;
   /** When a sync last completed, on the monotonic clock. */
@@ -228,6 +230,7 @@ export class Host {
   resumeDisk(): void {
     for (const task of this.#hung ?? []) this.#scheduler.plan(this.#scheduler.now, task);
     this.#hung = undefined;
+    this.diskResumedAt = this.localMs;
   }
 
   endSlowness(): void {

@@ -27,7 +27,7 @@ const stalled: NodeHealth = {
 };
 const tolerant: NodeHealth = { ...ready, quorum: { impaired: [], toleratedFailures: 1 } };
 
-type Truth = { appliedIndex?: number; heardCount?: number; hung?: 'own' | 'peer' };
+type Truth = { appliedIndex?: number; heardCount?: number; hung?: 'own' | 'peer'; resumes?: true };
 
 /** Returns what is found if the first voter reports `health` for 20 s. */
 async function findingOf(health: NodeHealth, truth: Truth): Promise<string | undefined> {
@@ -47,6 +47,7 @@ async function findingOf(health: NodeHealth, truth: Truth): Promise<string | und
   if (hung !== undefined) hosts[hung].hangDisk();
   for (let at = 0; at <= 20_000; at += healthPollMs) {
     scheduler.at(at, () => {
+      if (truth.resumes && at % 4000 === 0) void [hosts.own.resumeDisk(), hosts.own.hangDisk()];
       for (const voter of voters.slice(1, 1 + heardCount)) checker.onReceived(hosts.own, voter);
       checker.check(hosts.peer, stalled, status);
       checker.check(hosts.own, health, status);
@@ -71,4 +72,8 @@ test.each<[string, NodeHealth, Truth]>([
   expect(await findingOf(health, truth)).toContain(message);
   expect(await findingOf(health, {})).toBeUndefined();
   expect(await findingOf(stalled, truth)).toBeUndefined();
+});
+
+test('a disk that works between two reports has not hung all the time', async () => {
+  expect(await findingOf(ready, { hung: 'own', resumes: true })).toBeUndefined();
 });
