@@ -140,13 +140,15 @@ export class Writer {
     this.#openFailure = undefined;
     let timeoutMs =
       this.#waiting.calls.size > 0 ? Math.min(this.#waitingMs(), firstOpenMsMax) : openMsMax;
-    while (!(await this.#tryOpen(timeoutMs))) {
+    let isOpen;
+    while (!(isOpen = await this.#tryOpen(timeoutMs))) {
       await pause(this.#clock, openPauseMs);
       timeoutMs = Math.min(this.#waitingMs(), openMsMax);
       if (timeoutMs < openMsMin) break;
     }
     this.#isOpening = false;
-    this.#waiting.startWhile(this.#hasRoom);
+    // The new session may not be enough, or may be too old already if the machine was suspended.
+    if (isOpen) this.#dispatch();
   }
 
   async #tryOpen(timeoutMs: number): Promise<boolean> {

@@ -91,6 +91,14 @@ describe('commits', () => {
     expect(sessions()).toBe(1);
   });
 
+  test('get another session if the machine was suspended while theirs was opened', async () => {
+    const { writer, clock, sessions } = writerOn(() => Promise.resolve(committed), 10);
+    const outcome = writer.commit(write, { timeoutMs: 1000 }).catch((error) => error);
+    clock.wallOffsetMs += 3_600_000;
+    await clock.advance(1000);
+    expect([await outcome, sessions()]).toEqual([committed, 2]);
+  });
+
   test('do not reuse a session that was idle for over a minute', async () => {
     const { writer, clock, sessions } = writerOn(async () => await Promise.resolve(committed));
     await writer.commit(write, options, noop);
