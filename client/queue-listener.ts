@@ -50,6 +50,8 @@ export type BeginCommit = (
 
 /** A symbol, because the option is for the preloads and not for programs. */
 export const graceMsOption = Symbol.for('kvorum.graceMs');
+/** For `cron`. */
+export const handlerNameOption = Symbol.for('kvorum.handlerName');
 
 export type ListenerOptions = KvListenOptions & {
   /**
@@ -57,6 +59,8 @@ export type ListenerOptions = KvListenOptions & {
    * when the process exits, because its handler still runs. Default: no limit.
    */
   readonly [graceMsOption]?: number;
+  /** What a printed exception calls the handler. Default: `queue handler`. */
+  readonly [handlerNameOption]?: string;
 };
 
 export function concurrencyOf({ concurrency = concurrencyDefault }: KvListenOptions): number {
@@ -87,6 +91,7 @@ export async function listenToQueue<T>(
   const { client, clock, codec, time } = calls;
   const { handler, options, signal } = params;
   const { topic = '', [graceMsOption]: graceMs } = options;
+  const { [handlerNameOption]: name = 'queue handler' } = options;
   const running = new Map<(outcome: MessageOutcome) => void, QueueMessage>();
   let timer: Timer | undefined;
   let isGraceOver = false;
@@ -113,7 +118,7 @@ export async function listenToQueue<T>(
         new Promise((settle) => {
           running.set(settle, message);
           const handled = calls.runHandler(() =>
-            runHandler(codec, handler, message, (on) => begin(delivery, on)),
+            runHandler(codec, { name, handler }, message, (on) => begin(delivery, on)),
           );
           time?.onDelivery(handled);
           void handled.then((outcome) => {
@@ -135,7 +140,7 @@ export async function listenToQueue<T>(
 /** Never rejects. */
 async function runHandler<T>(
   codec: ValueCodec,
-  handler: KvQueueHandler<T>,
+  { name, handler }: { readonly name: string; readonly handler: KvQueueHandler<T> },
   { id, attempt, payload, tickMs, orderingKey }: QueueMessage,
   begin: (on: Parameters<BeginCommit>[1]) => AtomicOperation,
 ): Promise<MessageOutcome> {
@@ -162,7 +167,7 @@ async function runHandler<T>(
       ...(orderingKey !== undefined && { orderingKey }),
     });
   } catch (error) {
-    report(error);
+    report(name, error);
     return progress.isSettled ? 'acknowledged' : failedWith(error);
   }
   if (progress.isSettled) return 'acknowledged';
@@ -170,16 +175,16 @@ async function runHandler<T>(
   return progress.commitCount > 0 ? { error: "the handler's commit failed" } : 'done';
 }
 
-function report(error: unknown): void {
+function report(name: string, error: unknown): void {
   try {
-    print(error);
+    print(name, error);
   } catch {
     // Printing runs the error's getters.
-    print(errorText(error));
+    print(name, errorText(error));
   }
 }
 
-function print(error: unknown): void {
+function print(name: string, error: unknown): void {
   // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
-  console.error('Exception in queue handler', error);
+  console.error(`Exception in ${name}`.replaceAll('%', '%%'), error);
 }
