@@ -2,7 +2,6 @@
  * An open database does not keep the process alive: its timers and sockets are unreferenced, and `ProcessHold` keeps
  * the process running only while a call is pending.
  */
-import { claimMsMax, claimMsMin } from '../api/queue-limits.ts';
 import { withWall, type TestTime } from '../base/clock.ts';
 import { grpcCodes } from '../base/error-codes.ts';
 import { isError } from '../base/realms.ts';
@@ -11,6 +10,8 @@ import { report } from './internal/arguments.ts';
 import { Calls } from './internal/calls.ts';
 import type { Kv } from './kv.ts';
 import { headerValue } from './core/header-value.ts';
+import { settingsOf } from './deno-kv/variables.ts';
+import type { ValueCodec } from './internal/values.ts';
 import { splitEndpoints } from './internal/settings.ts';
 import { memoryPath, parseEndpoint, resolveCluster, resolveTarget, urlsOf } from './target.ts';
 import type {
@@ -49,6 +50,8 @@ type ConnectDeps = {
   readonly hold: ProcessHold;
   readonly connection: Connection;
   readonly tokens?: TokenSource | undefined;
+  /** Default: the runtime's. */
+  readonly codec?: ValueCodec;
   /** Default: a new pin. */
   readonly pin?: ClusterPin;
   /** The time limit for reaching a node. Default: that of a call. */
@@ -111,13 +114,32 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   if (typeof timeoutMs === 'number' && !(timeoutMs >= 0))
     throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
   const deps = newDeps('path' in options ? undefined : options);
-  if ('path' in options) return await deps.hold.until(openDirectory(options, args[0], deps));
+  if ('path' in options)
+    return await deps.hold.until(openDirectory(options, args[0] === memoryPath, deps));
   try {
     return toKv(await deps.hold.until(openCluster(options, deps)), deps);
   } catch (error) {
     let lazy: Kv | undefined;
     const value = (): Kv => (lazy ??= openLazily(options));
     throw isUnavailable(error) ? Object.defineProperty(error, opensLazily, { value }) : error;
+  }
+}
+
+/** Opens a database as Deno does: a program starts during an outage too, and its calls wait. */
+export async function openPatiently(
+  target: ClusterTarget | OpenPathOptions,
+  codec: ValueCodec,
+): Promise<Kv> {
+  requireSupportedRuntime();
+  const deps = { ...newDeps('path' in target ? undefined : target), codec };
+  if ('path' in target)
+    return await deps.hold.until(openDirectory(target, target.path === memoryPath, deps));
+  try {
+    const opening = openCluster(target, { ...deps, openMs: timeoutMsDefault });
+    return toKv(await deps.hold.until(opening), deps);
+  } catch (error) {
+    if (isUnavailable(error)) return openLazily(target, deps);
+    throw error;
   }
 }
 
@@ -129,9 +151,8 @@ function newDeps(cluster?: OpenKvOptions): Pick<ConnectDeps, 'hold' | 'connectio
   return { hold: new ProcessHold(), connection };
 }
 
-function openLazily(options: ClusterTarget): Kv {
+function openLazily(options: ClusterTarget, deps: ConnectDeps = newDeps(options)): Kv {
   requireSockets();
-  const deps = newDeps(options);
   const { endpoints, database, timeoutMs = timeoutMsDefault } = options;
   // Waiting calls repeat the opening. An endless one would outlast them, and `close`.
   const openMs = isUnlimited(timeoutMs) ? timeoutMsDefault : timeoutMs;
@@ -186,11 +207,9 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     if (mayLeaveToDeno) return undefined;
     throw noRouteError(route, url);
   }
-  const monotonic = !/^\s*(?:false|0)\s*$/i.test(env('KVORUM_MONOTONIC') ?? '');
   const claims = {
     timeoutMs,
-    monotonic,
-    ...leaseFrom(env),
+    ...settingsOf(env),
     ...given,
     ...(token !== undefined && { token }),
   };
@@ -210,20 +229,9 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   }
 }
 
-function leaseFrom(env: OpenUrlOptions['env']): { readonly leaseMs?: number } {
-  const text = env('KVORUM_QUEUE_LEASE_MS')?.trim() ?? '';
-  if (text === '') return {};
-  const leaseMs = Number(text.replaceAll('_', ''));
-  if (Number.isInteger(leaseMs) && leaseMs >= claimMsMin && leaseMs <= claimMsMax)
-    return { leaseMs };
-  throw new TypeError(
-    `KVORUM_QUEUE_LEASE_MS must be a number of milliseconds, ${claimMsMin} to ${claimMsMax}: received ${JSON.stringify(text)}`,
-  );
-}
-
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */
 async function openCluster(
-  { urls, named, ...options }: ClusterTarget,
+  { urls, named, allowsAnyPath = false, ...options }: ClusterTarget,
   given: ConnectDeps,
 ): Promise<Opened> {
   requireSockets();
@@ -236,6 +244,7 @@ async function openCluster(
   const wanted = {
     urls,
     named,
+    allowsAnyPath,
     tls,
     timeoutMs: given.openMs ?? timeoutMs,
     onSilence: onSilenceOf(deps),
@@ -328,7 +337,7 @@ function noRouteError(found: NoRoute, endpoint: string): Error {
 
 async function openDirectory(
   { path, log, ...options }: OpenPathOptions,
-  given: unknown,
+  isMemory: boolean,
   connectDeps: ConnectDeps,
 ): Promise<Kv> {
   // Imported lazily, so that a client of a cluster loads no server code.
@@ -336,7 +345,7 @@ async function openDirectory(
   const clock = new ClientClock();
   const deps = { clock: withWall(clock, clock.date), random: new SystemRandom(), log };
   // In version 0.1.0, `{ path: ':memory:' }` created a directory, whose data must stay reachable.
-  const inMemory = given === memoryPath || (path === memoryPath && !isDataDirectory(path));
+  const inMemory = isMemory || (path === memoryPath && !isDataDirectory(path));
   const node = await (inMemory ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
   const { time } = node;
   const open = async (token: string | undefined, own: ConnectDeps): Promise<Kv> => {

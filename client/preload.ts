@@ -1,26 +1,33 @@
 /**
- * `deno run --preload ./node_modules/kvorum/dist/client/preload.js app.ts` opens the URLs of a Kvorum cluster through
- * this client, behind exactly Deno's API. That gives an unmodified program queues, failover and exactly-once writes.
+ * Gives an unmodified program exactly Deno's API, with queues, failover and exactly-once writes.
+ * In Deno, `--preload ./node_modules/kvorum/dist/client/preload.js` opens the URLs of a Kvorum cluster through this client.
+ * `node --import kvorum/preload` and `bun --preload kvorum/preload` define `kvorum/deno-kv` on a global `Deno`.
  */
+import { asDenoKv as asOwnKv, defineGlobal } from './deno-kv/global.ts';
+import { Kv as StrictKv } from './deno-kv/kv.ts';
+import { deno } from './internal/deno-runtime.ts';
 import type { Kv } from './kv.ts';
 import { install, requireDenoKv } from './preload/install.ts';
 import { standInsFor } from './preload/stand-ins.ts';
-import { StrictKv } from './preload/strict-kv.ts';
-
-const deno = requireDenoKv('kvorum/preload');
-const toDenoKv = standInsFor(deno.Kv);
-const standIns = {
-  atomic: standInsFor(deno.AtomicOperation),
-  list: standInsFor(deno.KvListIterator),
-};
 
 /** `Deno.Kv`, in a program that has Deno's types. */
 type DenoKv = typeof globalThis extends { Deno: { openKv: () => Promise<infer T> } } ? T : object;
 
-/** Returns a `Deno.Kv` that is backed by `kv` and closes it, for example to give a library an embedded database. */
-export function asDenoKv(kv: Kv): DenoKv {
-  return toDenoKv(new StrictKv(kv, standIns)) as DenoKv;
+let adapt = asOwnKv;
+if (deno === undefined) defineGlobal();
+else {
+  const runtime = requireDenoKv('kvorum/preload');
+  const toDenoKv = standInsFor(runtime.Kv);
+  const standIns = {
+    atomic: standInsFor(runtime.AtomicOperation),
+    list: standInsFor(runtime.KvListIterator),
+  };
+  adapt = (kv) => toDenoKv(new StrictKv(kv, standIns));
+  // Deno's own client waits out an outage, and its API has no way to set a time limit.
+  install(runtime, { entry: import.meta.url, adapt, timeoutMs: Infinity });
 }
 
-// Deno's own client waits out an outage, and its API has no way to set a time limit.
-install(deno, { entry: import.meta.url, adapt: asDenoKv, timeoutMs: Infinity });
+/** Returns a `Deno.Kv` that is backed by `kv` and closes it, for example to give a library an embedded database. */
+export function asDenoKv(kv: Kv): DenoKv {
+  return adapt(kv);
+}

@@ -60,6 +60,7 @@ export type ClusterTarget = OpenKvOptions & {
   readonly urls?: readonly URL[];
   /** See `RouteOptions`. */
   readonly named?: readonly string[];
+  readonly allowsAnyPath?: boolean;
 };
 
 /** Everything that `openKv` can open. This is wider than `KvTarget`, which cannot grow because programs narrow it. */

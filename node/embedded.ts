@@ -1,5 +1,5 @@
 /** Embedded nodes in data directories. A process runs one node per directory, which all its opens share. */
-import { existsSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
@@ -45,6 +45,11 @@ const inProcess = (registry[registryName] ??= new Map<string, SharedNode>());
 export async function openEmbeddedNode(path: string, deps: EmbeddedDeps): Promise<EmbeddedNode> {
   const { clock, random, log, disk = new NodeDisk(), keepsVersion = false } = deps;
   const absolute = resolve(path);
+  if (isSqliteFile(absolute)) {
+    throw new TypeError(
+      `${path} is a SQLite file, which Kvorum does not open. Copy its data into a cluster with "kvorum import", and open that cluster: see docs/guide/migrate.md`,
+    );
+  }
   await disk.makeDirectory(absolute);
   const directory = await realPathOf(absolute);
   for (let old = inProcess.get(directory); old !== undefined; old = inProcess.get(directory)) {
@@ -67,6 +72,24 @@ export async function openEmbeddedNode(path: string, deps: EmbeddedDeps): Promis
 
 export function isDataDirectory(path: string): boolean {
   return existsSync(`${path}/identity`);
+}
+
+/** A program that comes from Deno may still name the file of its former database. */
+function isSqliteFile(path: string): boolean {
+  const head = Buffer.alloc(16);
+  try {
+    if (!statSync(path).isFile()) return false;
+    const descriptor = openSync(path, 'r');
+    try {
+      readSync(descriptor, head);
+    } finally {
+      closeSync(descriptor);
+    }
+  } catch {
+    // The path is missing, or opening the directory reports the failure.
+    return false;
+  }
+  return head.toString('latin1') === 'SQLite format 3\0';
 }
 
 class SharedNode {

@@ -3,20 +3,20 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
-import { entryPoints } from './lib/entry-points.mjs';
+import { entryPoints, mainCommonJs, sharedCommonJs } from './lib/entry-points.mjs';
 
 const dist = join(import.meta.dirname, '../dist');
-const needsDeno = new Set(['./deno', './preload']);
 
 for (const { name, esm, esmTypes, cjs, cjsTypes } of entryPoints) {
   const isWeb = name === './web';
-  if (needsDeno.has(name)) {
-    const message = `kvorum${name.slice(1)} needs Deno with --unstable-kv; in Node.js, import kvorum instead`;
-    writeFileSync(join(dist, cjs), `throw new Error('${message}');\n`);
+  if (name in sharedCommonJs) {
+    writeFileSync(join(dist, cjs), `${sharedCommonJs[name]}\n`);
   } else {
     await build({
       absWorkingDir: dist,
-      entryPoints: [esm],
+      ...(name === '.'
+        ? { stdin: { contents: mainCommonJs, resolveDir: dist } }
+        : { entryPoints: [esm] }),
       outfile: cjs,
       bundle: true,
       packages: 'external',

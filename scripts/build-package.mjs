@@ -57,8 +57,8 @@ await build({
 // dist/web is also a package of its own.
 const webTypes = withImports(webEntryPoints.map(({ esmTypes }) => esmTypes));
 // A class with private fields, or with methods under our own symbols, is compatible only with itself. Without them, one type
-// serves the `Kv` of all packages.
-for (const path of webTypes)
+// serves the `Kv` of all packages, and `Deno.Kv` fits the `Kv` of `kvorum/deno-kv`.
+for (const path of new Set([...webTypes, ...withImports(['client/deno-kv.d.ts'])]))
   writeFileSync(
     join(dist, path),
     readFileSync(join(dist, path), 'utf8').replaceAll(/^ *(?:#private|\[\w+\][<(].*);\n/gm, ''),

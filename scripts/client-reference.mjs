@@ -7,7 +7,10 @@ import { readModules, typedoc } from './typedoc/read.mjs';
 
 const { ReflectionKind: Kind } = typedoc;
 const manifest = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
-const entries = Object.entries(manifest.exports).filter(([, { types }]) => types !== undefined);
+// Deno's own reference describes `kvorum/deno-kv`.
+const entries = Object.entries(manifest.exports).filter(
+  ([name, { types }]) => types !== undefined && name !== './deno-kv',
+);
 const { modules, exported } = await readModules(
   entries.map(([, { types }]) => types.replace('./dist/', '').replace('.d.ts', '.ts')),
 );

@@ -1,4 +1,5 @@
 /** The parts of the `Deno` global that the client uses. Deno's own types conflict with Node's. */
+import { realDeno } from '../../base/runtime.ts';
 
 type Class = { readonly prototype: object };
 
@@ -34,14 +35,13 @@ export type DenoRuntime = Partial<DenoKvApi> & {
   readonly [internal: symbol]: { readonly core?: Partial<DenoSerializer> } | undefined;
 };
 
-declare const Deno: DenoRuntime | undefined;
-
 /** The method by which Deno's own classes format themselves. */
 export const denoInspect = Symbol.for('Deno.privateCustomInspect');
 export type Inspect = (value: unknown, options: object) => string;
 
-/** Undefined in Node.js. */
-export const deno = typeof Deno === 'undefined' ? undefined : Deno;
+/** Undefined in any other runtime, even if that has a global `Deno`. */
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the real runtime has these members
+export const deno = realDeno as DenoRuntime | undefined;
 
 /** Undefined in Node.js, and in a Deno that hides it: it is not a public API. */
 export const denoSerializer = /* @__PURE__ */ findSerializer();

@@ -13,17 +13,24 @@ export function checkContents(value: unknown): {
   readonly hasBuffers: boolean;
   readonly hasCauses: boolean;
 } {
-  const reached = new Set([value]);
   let hasBuffers = false;
   let hasCauses = false;
-  // The iteration includes objects that are added during it.
-  for (const item of reached) {
-    if (typeof item !== 'object' || item === null) continue;
+  for (const item of objectsIn(value)) {
     hasBuffers ||= Buffer.isBuffer(item);
     hasCauses ||= isError(item) && Object.hasOwn(item, 'cause');
-    for (const child of childrenOf(item)) if (typeof child === 'object') reached.add(child);
   }
   return { hasBuffers, hasCauses };
+}
+
+/** Returns the objects that V8 serializes of `value`. Throws as `checkContents` does. */
+export function objectsIn(value: unknown): Set<object> {
+  const reached = new Set<object>();
+  const add = (item: unknown): unknown =>
+    typeof item === 'object' && item !== null && reached.add(item);
+  add(value);
+  // The iteration includes objects that are added during it.
+  for (const item of reached) for (const child of childrenOf(item)) add(child);
+  return reached;
 }
 
 const valuesOf: (object: object) => unknown[] = Object.values;

@@ -25,7 +25,7 @@ export function serializeV8(value: unknown): Uint8Array {
   return toCommonVersion(bytes);
 }
 
-function includes(bytes: Uint8Array, part: Buffer): boolean {
+export function includes(bytes: Uint8Array, part: Buffer): boolean {
   const buffer = Buffer.isBuffer(bytes)
     ? bytes
     : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -1,5 +1,7 @@
-/** What both preloads do: replace `Deno.openKv`, here and in every Worker. */
+/** What both preloads do: replace `Deno.openKv`, and on request `Deno.cron`, here and in every Worker. */
 import { isError } from '../../base/realms.ts';
+import { cron } from '../deno-kv/members.ts';
+import { processVariable } from '../deno-kv/variables.ts';
 import { deno } from '../internal/deno-runtime.ts';
 import type { DenoKvApi, DenoRuntime } from '../internal/deno-runtime.ts';
 import { denoUrlOf } from '../internal/environment.ts';
@@ -21,7 +23,7 @@ type Preload = {
 export function requireDenoKv(name: string): DenoRuntime & DenoKvApi {
   if (deno !== undefined && hasKv(deno)) return deno;
   throw new Error(
-    `${name} needs Deno with --unstable-kv; in Node.js, import kvorum (or kvorum-client) instead`,
+    `${name} needs Deno with --unstable-kv; in Node.js and Bun, use kvorum/preload, or import kvorum (or kvorum-client) instead`,
   );
 }
 
@@ -47,11 +49,7 @@ export function install(
 ): void {
   const openWithDeno = runtime.openKv;
 
-  /** Never prompts: Deno asks for no permission to read its own settings. */
-  const env = (variable: string): string | undefined =>
-    runtime.permissions.querySync({ name: 'env', variable }).state === 'granted'
-      ? runtime.env.get(variable)
-      : undefined;
+  const env = processVariable;
 
   async function openKv(path?: unknown, ...more: unknown[]): Promise<object> {
     const url = denoUrlOf(path, env);
@@ -68,5 +66,13 @@ export function install(
 
   // `Deno.openKv` is a getter without a setter.
   Object.defineProperty(runtime, 'openKv', { value: openKv, configurable: true });
+  if (runsCronOnce()) Object.defineProperty(runtime, 'cron', { value: cron, configurable: true });
   preloadInWorkers(runtime, entry);
+}
+
+/** A misspelt value would otherwise run each job in every instance. */
+function runsCronOnce(): boolean {
+  const text = processVariable('KVORUM_CRON_ONCE') ?? 'false';
+  if (/^(?:true|1|false|0)$/i.test(text)) return /^[t1]/i.test(text);
+  throw new TypeError(`KVORUM_CRON_ONCE must be true or false: received ${JSON.stringify(text)}`);
 }

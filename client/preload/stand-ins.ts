@@ -4,7 +4,7 @@
  */
 
 /** Returns a stand-in for `target`. A member that `target` lacks stays Deno's. */
-export type ToStandIn = (target: object) => object;
+type ToStandIn = <T extends object>(target: T) => T;
 
 /** Changes the members of Deno's class so that they forward the calls on a stand-in. Other calls stay Deno's. */
 export function standInsFor({ prototype }: { readonly prototype: object }): ToStandIn {
@@ -27,8 +27,9 @@ export function standInsFor({ prototype }: { readonly prototype: object }): ToSt
     Object.defineProperty(prototype, name, { [kind]: forwarding });
   }
 
-  return (target) => {
-    const standIn = { __proto__: prototype };
+  return <T extends object>(target: T): T => {
+    // oxlint-disable-next-line typescript/no-unsafe-assignment -- the prototype forwards to `target`
+    const standIn: T = Object.create(prototype);
     targets.set(standIn, target);
     return standIn;
   };

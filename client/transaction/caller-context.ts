@@ -1,6 +1,7 @@
 /** Tells which callback a call comes from, across `await`, where the runtime has `AsyncLocalStorage`. */
 import { builtIn } from '../../base/real-time.ts';
 import { toObject } from '../../base/realms.ts';
+import { realDeno } from '../../base/runtime.ts';
 
 export type CallerContext = {
   /** Each call needs one `release`. */
@@ -12,7 +13,8 @@ export type CallerContext = {
 /** Node.js before 24 slows every promise of the process while a storage is enabled. */
 function usesPromiseHooks(): boolean {
   const { process }: { process?: { versions?: { node?: string } } } = toObject(globalThis);
-  const isImitation = ['Bun', 'Deno', 'WebSocketPair'].some((name) => name in globalThis);
+  const isImitation =
+    realDeno !== undefined || 'Bun' in globalThis || 'WebSocketPair' in globalThis;
   return !isImitation && Number.parseInt(process?.versions?.node ?? '', 10) < 24;
 }
 

@@ -2,6 +2,7 @@
 import { connect as connectHttp2 } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
+import { realDeno } from '../../base/runtime.ts';
 import { isError } from '../../base/realms.ts';
 import { SystemClock } from '../../base/system.ts';
 import {
@@ -46,7 +47,7 @@ export async function openSession(
   socket.unref().once('connect', () => socket.unref());
   const settings = { enablePush: false, initialWindowSize: streamWindowBytes };
   const session = connectHttp2(url.origin, { createConnection: () => socket, settings });
-  if ('deno' in process.versions) deferEndAtGoaway(session);
+  if (realDeno !== undefined) deferEndAtGoaway(session);
   const abort = (): void => session.destroy(new Error('it did not respond in time'));
   signal.addEventListener('abort', abort);
   try {

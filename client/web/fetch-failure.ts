@@ -1,3 +1,4 @@
+import { realDeno } from '../../base/runtime.ts';
 import { isError, toObject } from '../../base/realms.ts';
 import { isBrowser, isolatesRequests } from './runtime.ts';
 
@@ -62,7 +63,7 @@ function certificateAdvice(problem: string): string {
 }
 
 function trustAdvice(): string {
-  if ('Deno' in globalThis) return 'start Deno with DENO_CERT=ca.pem';
+  if (realDeno !== undefined) return 'start Deno with DENO_CERT=ca.pem';
   if (isolatesRequests)
     return "add ca.pem to workerd's tlsOptions.trustedCertificates, or use a public certificate";
   if (isBrowser()) return 'import ca.pem into the browser, or use a public certificate';

@@ -4,7 +4,7 @@ import { cp } from 'node:fs/promises';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { entryPoints, manifest } from './entry-points.mjs';
+import { entryPoints, mainCommonJs, manifest } from './entry-points.mjs';
 import { dist, withImports } from './imports.mjs';
 import { writeLicenses } from './licenses.mjs';
 
@@ -94,7 +94,7 @@ export async function buildClientPackage() {
     build({
       ...client,
       ...commonJs,
-      entryPoints: ['./client/index.js'],
+      stdin: { contents: mainCommonJs, resolveDir: dist },
       outfile: join(folder, 'dist/client/index.cjs'),
       // Jest has no import() by default.
       supported: { 'dynamic-import': false },

@@ -20,5 +20,21 @@ export const entryPoints = Object.entries(manifest.exports)
     cjsTypes: inDist(require.types),
   }));
 
+/**
+ * The source of index.cjs, relative to dist/. The CommonJS files of `sharedCommonJs` take their modules from it, so that a
+ * package holds one such copy of the client.
+ */
+export const mainCommonJs = `module.exports = require('./client/index.js');
+const modules = { denoKv: () => require('./client/deno-kv.js'), global: () => require('./client/deno-kv/global.js') };
+Object.defineProperty(module.exports, Symbol.for('kvorum.modules'), { value: modules });`;
+
+const modules = "require('./index.cjs')[Symbol.for('kvorum.modules')]";
+export const sharedCommonJs = {
+  './deno':
+    "throw new Error('kvorum/deno needs Deno with --unstable-kv; in Node.js, import kvorum instead');",
+  './deno-kv': `module.exports = ${modules}.denoKv();`,
+  './preload': `const { asDenoKv, defineGlobal } = ${modules}.global();\ndefineGlobal();\nexports.asDenoKv = asDenoKv;`,
+};
+
 /** These are in `kvorum-web` too. */
 export const webEntryPoints = entryPoints.filter(({ esm }) => esm.startsWith('web/'));

@@ -3,6 +3,7 @@
  * it always rises on a busy node: compactions and the scrub read, and so does the file system during writes.
  */
 import { readFileSync } from 'node:fs';
+import { realDeno } from '../../base/runtime.ts';
 
 type Sources = {
   readonly countOfProcess: () => number;
@@ -13,7 +14,7 @@ type Sources = {
 const system: Sources = {
   countOfProcess: () => {
     // Other runtimes may lack the call, or ask for a permission.
-    if ('Deno' in globalThis || !('resourceUsage' in process)) return 0;
+    if (realDeno !== undefined || !('resourceUsage' in process)) return 0;
     const { majorPageFault, fsRead } = process.resourceUsage();
     return majorPageFault + fsRead;
   },

@@ -3,7 +3,7 @@
  * preferred transfer size, 256 times larger on the virtiofs of a container VM.
  */
 import { execFile } from 'node:child_process';
-import { isPermitted } from './permission.ts';
+import { isPermitted } from '../../base/runtime.ts';
 
 /** File systems whose two sizes differ report a large `bsize`. */
 const usualBytes = 4096;
@@ -17,7 +17,7 @@ export async function findFragmentBytes(
 ): Promise<number> {
   const { bsize, frsize = 0 } = stats;
   if (frsize > 0) return frsize;
-  if (platform !== 'linux' || bsize <= usualBytes || !isPermitted('run')) return bsize;
+  if (platform !== 'linux' || bsize <= usualBytes || !isPermitted({ name: 'run' })) return bsize;
   const printed = await new Promise<string>((resolve) => {
     execFile('stat', ['-f', '-c', '%S', path], { timeout: statTimeoutMs }, (_, output) => {
       resolve(output);

@@ -7,14 +7,14 @@ import { closeSync, fstatSync, openSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { codeOf } from '../../base/errors.ts';
 import { LockedError } from '../errors.ts';
-import { isPermitted } from './permission.ts';
+import { isPermitted } from '../../base/runtime.ts';
 
 /** The size of `sun_path`. Runtimes differ in whether they pad a shorter name with zeros. */
 const nameLength = 108;
 
 /** Returns the unlock function, or undefined if abstract sockets are unavailable. Rejects with `LockedError`. */
 export async function lockBySocket(directory: string): Promise<(() => Promise<void>) | undefined> {
-  if (process.platform !== 'linux' || !isPermitted('net')) return undefined;
+  if (process.platform !== 'linux' || !isPermitted({ name: 'net' })) return undefined;
   // The open descriptor keeps the inode number from being reused.
   const descriptor = openSync(directory, 'r');
   const server = createServer((socket) => socket.destroy());

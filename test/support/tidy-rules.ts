@@ -301,7 +301,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'tools/console/server': anything,
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
-  client: ['buffer', 'fs', 'v8', 'worker_threads'],
+  client: ['buffer', 'fs', 'tls', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path', 'v8'],
   deploy: ['http', 'https'],
   examples: [],

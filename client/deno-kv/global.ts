@@ -1,0 +1,49 @@
+/** Defines Deno's API for KV and cron on a global `Deno`, in other runtimes. It has no `version`, because it is not Deno. */
+import { toObject } from '../../base/realms.ts';
+import type { Kv as ClientKv } from '../kv.ts';
+import { Kv } from './kv.ts';
+import { cron, KvU64, openKv } from './members.ts';
+
+// oxlint-disable-next-line node/no-process-env -- this is the program's own access
+const variables = (): NodeJS.ProcessEnv => process.env;
+
+const env = {
+  has: (name: string): boolean => Object.hasOwn(variables(), name),
+  get: (name: string): string | undefined => (env.has(name) ? variables()[name] : undefined),
+  set: (name: string, value: string): void => void (variables()[name] = value),
+  delete: (name: string): void => void Reflect.deleteProperty(variables(), name),
+  toObject: (): NodeJS.ProcessEnv => ({ ...variables() }),
+};
+
+export function defineGlobal(): void {
+  const members = { openKv, Kv, KvU64, cron };
+  // Libraries that find a global `Deno` rely on these two.
+  const defaults = { env, args: process.argv.slice(2) };
+  let current: unknown = extend(toObject(Reflect.get(globalThis, 'Deno')), defaults, members);
+  // A preload runs first, so a shim that the program assigns comes later.
+  Object.defineProperty(globalThis, 'Deno', {
+    get: () => current,
+    set(shim: unknown) {
+      current = toObject(shim) === shim ? extend(shim, { ...members, ...defaults }) : shim;
+    },
+    configurable: true,
+  });
+}
+
+/** Returns `target`, or an heir if `target` is frozen or a module's namespace. `defaults` replace no member. */
+function extend(target: object, defaults: object, members: object = {}): object {
+  const missing = Object.entries(defaults).filter(([name]) => !Reflect.get(target, name));
+  const properties = Object.getOwnPropertyDescriptors({
+    ...Object.fromEntries(missing),
+    ...members,
+  });
+  const isDefined = Object.entries(properties).every(([name, property]) =>
+    Reflect.defineProperty(target, name, property),
+  );
+  return isDefined ? target : Object.defineProperties({ __proto__: target }, properties);
+}
+
+/** `asDenoKv` for these runtimes. */
+export function asDenoKv(kv: ClientKv): Kv {
+  return new Kv(kv);
+}

@@ -1,0 +1,31 @@
+/** Deno's API takes no options, so variables configure the client behind it. */
+import { claimMsMax, claimMsMin } from '../../api/queue-limits.ts';
+import { isPermitted } from '../../base/runtime.ts';
+import { variablesOf } from '../internal/environment.ts';
+import type { ReadVariable } from '../internal/environment.ts';
+
+/** Reads a variable of this process. Never prompts: Deno asks for no permission to read its own settings. */
+export function processVariable(name: string): string | undefined {
+  // oxlint-disable-next-line node/no-process-env -- the only place that reads them
+  return isPermitted({ name: 'env', variable: name }) ? variablesOf(process.env)(name) : undefined;
+}
+
+/** The options of `openKv` that a program with Deno's API sets by variables. */
+export function settingsOf(env: ReadVariable): {
+  readonly monotonic: boolean;
+  readonly leaseMs?: number;
+} {
+  const monotonic = !/^\s*(?:false|0)\s*$/i.test(env('KVORUM_MONOTONIC') ?? '');
+  return { monotonic, ...leaseFrom(env) };
+}
+
+function leaseFrom(env: ReadVariable): { readonly leaseMs?: number } {
+  const text = env('KVORUM_QUEUE_LEASE_MS')?.trim() ?? '';
+  if (text === '') return {};
+  const leaseMs = Number(text.replaceAll('_', ''));
+  if (Number.isInteger(leaseMs) && leaseMs >= claimMsMin && leaseMs <= claimMsMax)
+    return { leaseMs };
+  throw new TypeError(
+    `KVORUM_QUEUE_LEASE_MS must be a number of milliseconds, ${claimMsMin} to ${claimMsMax}: received ${JSON.stringify(text)}`,
+  );
+}
