@@ -2,7 +2,7 @@
 import { QueueCalls } from './core/queue/queue-calls.ts';
 import type { Calls } from './internal/calls.ts';
 import { cronOf, type KvCronSchedule } from './internal/cron-object.ts';
-import { planEnqueue } from './internal/enqueue.ts';
+import { checkOrderingKey, planEnqueue } from './internal/enqueue.ts';
 import { checkStrings } from './internal/keys.ts';
 import type { KvCallOptions } from './types.ts';
 
@@ -16,12 +16,16 @@ export type KvScheduleOptions = {
   readonly backoffSchedule?: number[] | undefined;
   /** Skips a tick while an earlier message of the schedule is waiting or being handled. */
   readonly skipIfQueued?: boolean | undefined;
+  /** The ordering key of each message, as in `enqueue`. Two ticks then never run at once, even through a change of leader. */
+  readonly orderingKey?: string | undefined;
 };
 
 /** A schedule as `schedules` lists it, with the value of each of its options. */
 export type KvSchedule = {
-  [Name in keyof KvScheduleOptions]-?: NonNullable<KvScheduleOptions[Name]>;
+  [Name in Exclude<keyof KvScheduleOptions, 'orderingKey'>]-?: NonNullable<KvScheduleOptions[Name]>;
 } & {
+  /** The ordering key of its messages, if they have one. */
+  readonly orderingKey?: string;
   /** The schedule's name. */
   readonly name: string;
   /** The cron expression. */
@@ -43,9 +47,20 @@ export async function setSchedule(
   checkStrings('name, cron, timeZone and topic', name, cron, timeZone, topic);
   // Other cron libraries spell it so, and the schedule would silently run in UTC.
   if ('timezone' in options || 'tz' in options) throw new TypeError('The option is timeZone');
+  const { orderingKey } = options;
+  checkOrderingKey(orderingKey);
   const { payload } = planEnqueue(calls.codec, value, options);
   const backoffSchedule = intervalsMs && { intervalsMs };
-  const schedule = { name, cron, timeZone, topic, skipIfQueued, payload, backoffSchedule };
+  const schedule = {
+    name,
+    cron,
+    timeZone,
+    topic,
+    skipIfQueued,
+    orderingKey,
+    payload,
+    backoffSchedule,
+  };
   return {
     nextTick: new Date(await run(calls, options, (queues) => queues.setSchedule(schedule))),
   };
@@ -70,6 +85,7 @@ export async function listSchedules(calls: Calls, options: KvCallOptions): Promi
     topic: each.topic,
     backoffSchedule: [...(each.backoffSchedule?.intervalsMs ?? [])],
     skipIfQueued: each.skipIfQueued,
+    ...(each.orderingKey !== '' && { orderingKey: each.orderingKey }),
     nextTick: new Date(each.nextTickMs),
   }));
 }

@@ -106,4 +106,6 @@ export const featureVersions = {
   predecessors: 6,
   /** A database has records of the imports that filled it. */
   importRecords: 6,
+  /** A schedule may give its messages an ordering key (N-8). */
+  orderedSchedules: 6,
 } as const;

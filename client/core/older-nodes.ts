@@ -88,14 +88,15 @@ export function lacksPredecessors(error: KvorumCallError): boolean {
   return error.code === 'UPGRADE_REQUIRED' || lacksFeature(error, 'transactionChecks');
 }
 
-/** Explains an older node's refusal of a commit with these messages. */
+/** Explains an older node's refusal of a commit or a schedule with these messages. */
 export function explainingOrdering<Result>(
   enqueues: readonly Pick<EnqueueRequest, 'topic' | 'orderingKey'>[] | undefined,
   commit: Promise<Result>,
+  what = 'order messages by a key',
 ): Promise<Result> {
   if (enqueues?.some(({ orderingKey }) => orderingKey !== undefined) !== true) return commit;
   return commit.catch((error: unknown) => {
-    throw explainUnknownOrdering(error, enqueues);
+    throw explainUnknownOrdering(error, enqueues, what);
   });
 }
 
@@ -103,11 +104,12 @@ export function explainingOrdering<Result>(
 function explainUnknownOrdering(
   error: unknown,
   enqueues: readonly { readonly topic: string }[],
+  what: string,
 ): unknown {
   if (!(error instanceof KvorumCallError) || error.code !== 'INVALID_REQUEST') return error;
   const isUnknown =
     lacksFeature(error, 'ordering') && enqueues.every(({ topic }) => isTopic(topic));
-  return isUnknown ? explainOlderNode(error, 'order messages by a key') : error;
+  return isUnknown ? explainOlderNode(error, what) : error;
 }
 
 /** Throws if the node ignored `withExpiry`: its entries would seem never to expire. */

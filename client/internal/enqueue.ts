@@ -80,8 +80,7 @@ export function encodeEnqueue(
   if (typeof (topic as unknown) !== 'string') {
     throw badArgument('topic must be a string', topic);
   }
-  if (orderingKey !== undefined && !isOrderingKey(orderingKey))
-    throw badArgument(`orderingKey must be ${orderingKeyRule}`, orderingKey);
+  checkOrderingKey(orderingKey);
   return {
     payload,
     delayMs: Math.trunc(delay ?? 0),
@@ -91,6 +90,11 @@ export function encodeEnqueue(
     deduplicationKey: encodeDeduplicationKey(deduplicationKey),
     orderingKey,
   };
+}
+
+export function checkOrderingKey(orderingKey: unknown): void {
+  if (orderingKey !== undefined && !isOrderingKey(orderingKey))
+    throw badArgument(`orderingKey must be ${orderingKeyRule}`, orderingKey);
 }
 
 /** Refuses what would lose information, since equal bytes drop a message. Untyped programs also pass bytes and numbers. */

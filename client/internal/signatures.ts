@@ -82,6 +82,7 @@ const schedule: ShapeOf<KvScheduleOptions> = {
   topic: 'parsed',
   backoffSchedule: 'array',
   skipIfQueued: 'boolean',
+  orderingKey: 'string',
 };
 const index: ShapeOf<KvIndexOptions> = {
   on: 'parsed',

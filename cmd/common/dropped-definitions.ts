@@ -6,6 +6,7 @@ import type { Context } from './context.ts';
 type Schedule = Readonly<Record<'name' | 'cron' | 'timeZone' | 'topic', string>> & {
   readonly payload: Uint8Array;
   readonly skipIfQueued: boolean;
+  readonly orderingKey?: string | undefined;
 };
 
 export type Definitions = {
@@ -34,6 +35,7 @@ export async function warnOfDropped(
     each.topic,
     [...each.payload],
     each.skipIfQueued,
+    each.orderingKey ?? '',
   ]);
   for (const [kind, names] of Object.entries({ indexes, schedules })) {
     if (names.length === 0) continue;

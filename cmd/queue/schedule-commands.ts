@@ -1,9 +1,10 @@
 /** The `queue schedule` commands. */
 import { Command } from 'commander';
+import { isOrderingKey, orderingKeyRule } from '../../api/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 import { choiceOption } from '../common/choice-option.ts';
 import type { Context, Run } from '../common/context.ts';
-import { CommandError } from '../common/errors.ts';
+import { CommandError, UsageError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { parseChoice } from '../input/choice.ts';
@@ -22,6 +23,7 @@ Examples:
 
 type SetOptions = Readonly<Record<'type' | 'topic' | 'timeZone', string>> & {
   readonly skipIfQueued?: boolean;
+  readonly orderingKey?: string;
 };
 
 export function scheduleCommand(run: Run): Command {
@@ -52,9 +54,15 @@ function setCommand(run: Run): Command {
     .option('--topic <name>', 'queue name; omit it for the Deno KV queue', '')
     .option('--time-zone <name>', 'IANA time zone, such as Europe/Berlin', 'UTC')
     .option('--skip-if-queued', 'skip a tick while an earlier message is waiting or in flight')
+    .option(
+      '--ordering-key <key>',
+      'ordering key of the messages, so that two ticks never run at once',
+    )
     .addHelpText('after', help);
   return command.action(async (name: string, cron: string, value: string, raw: SetOptions) => {
     const type = valueOf('--type', parseChoice(raw.type, messageTypes));
+    if (raw.orderingKey !== undefined && !isOrderingKey(raw.orderingKey))
+      throw new UsageError(`--ordering-key must be ${orderingKeyRule}`);
     await run(command, async ({ client, output, io, onSending }) => {
       const payload = await readMessage(value, type, io);
       onSending('schedules');
@@ -83,6 +91,7 @@ async function listSchedules({ client, output, options }: Context): Promise<Exit
       timeZone,
       topic,
       skipIfQueued,
+      ...(message.orderingKey !== '' && { orderingKey: message.orderingKey }),
       nextTickMs,
       backoffSchedule: message.backoffSchedule?.intervalsMs ?? [],
       value: valueToJson({ encoding: 'v8', bytes: message.payload }),

@@ -15,7 +15,7 @@ import { requireKey, requireValueSize } from './mutation-codec.ts';
 /** `now` bounds the deadline. Throws `InvalidRequestError`. */
 export function decodeEnqueue(wire: kvWire.Enqueue, now: WallMs): Enqueue {
   const { payload, keysIfUndelivered, orderingKey } = wire;
-  const topic = requireTopic(orderingKey === '' ? wire.topic : topicOfOrdered(wire));
+  const topic = decodeTopic(wire);
   requireAtMost(
     keysIfUndelivered.length,
     queueLimits.undeliveredKeysMax,
@@ -35,10 +35,15 @@ export function decodeEnqueue(wire: kvWire.Enqueue, now: WallMs): Enqueue {
   };
 }
 
-function topicOfOrdered({ topic, orderingKey }: kvWire.Enqueue): string {
+/** Returns the queue name of a message or a schedule, and checks its ordering key. Throws `InvalidRequestError`. */
+export function decodeTopic({
+  topic,
+  orderingKey,
+}: Pick<kvWire.Enqueue, 'topic' | 'orderingKey'>): string {
+  if (orderingKey === '') return requireTopic(topic);
   const bytes = Buffer.byteLength(orderingKey);
   requireAtMost(bytes, queueLimits.orderingKeyBytesMax, 'bytes of an ordering key');
-  if (topic.endsWith(orderedSuffix)) return topic.slice(0, -orderedSuffix.length);
+  if (topic.endsWith(orderedSuffix)) return requireTopic(topic.slice(0, -orderedSuffix.length));
   throw new InvalidRequestError(
     `With an ordering_key, append "${orderedSuffix}" to the topic, so that a node of an older release cannot ignore the key.`,
   );

@@ -19,7 +19,7 @@ import type {
   ScheduleResult,
   StoredSchedule,
 } from '../../storage/index.ts';
-import { decodeBackoff, requireTopic } from '../codec/enqueue-codec.ts';
+import { decodeBackoff, decodeTopic } from '../codec/enqueue-codec.ts';
 import { toRefusalError } from '../codec/refusals.ts';
 import type { QueueService } from './queue-service.ts';
 
@@ -120,9 +120,10 @@ function toSchedule(given: wire.Schedule | undefined, now: number): Schedule {
     cron: given.cron.trim().replaceAll(/\s+/g, ' '),
     timeZone: given.timeZone.trim() || 'UTC',
     payload: given.payload,
-    topic: requireTopic(given.topic),
+    topic: decodeTopic(given),
     backoffMs: decodeBackoff(given.backoffSchedule),
     skipIfQueued: given.skipIfQueued,
+    ...(given.orderingKey !== '' && { orderingKey: given.orderingKey }),
   };
   const problem = findScheduleProblem(schedule, now);
   if (problem !== undefined) throw new InvalidRequestError(problem);

@@ -72,7 +72,9 @@ const inSchedule: FindFeature = (request, isJson) => {
   const { schedule } = isJson
     ? decodeRequest({ ...SetSchedule, request: Queue.SetSchedule.request }, request)
     : decodeRequest(SetSchedule, request);
-  const { cron = '' } = schedule ?? {};
+  const { cron = '', orderingKey = '' } = schedule ?? {};
+  if (orderingKey !== '')
+    return { name: 'a schedule with an ordering key', version: featureVersions.orderedSchedules };
   const isValid = typeof parseTiming({ cron, timeZone: 'UTC' }) !== 'string';
   return isValid && hasDenoForms(cron)
     ? { name: 'this cron expression', version: featureVersions.denoCronForms }

@@ -40,6 +40,21 @@ test('a received message has the time of its tick, and so have its dead letter a
   expect((await queue.peek()).map(({ tick }) => tick)).toContainEqual(nextTick);
 }, 30_000);
 
+test('the ticks of a schedule with an ordering key are delivered one at a time', async () => {
+  await using kv = await openKv(':memory:');
+  await expect(kv.schedule('a', '@daily', 1, { orderingKey: '' })).rejects.toThrow('orderingKey');
+  const { nextTick } = await kv.schedule('a', '@daily', 1, { topic: 'mail', orderingKey: 'run' });
+  expect(await kv.schedules()).toMatchObject([{ topic: 'mail', orderingKey: 'run' }]);
+  await kv.advanceTime(3 * 86_400_000);
+  const queue = kv.queue('mail');
+  expect(await queue.length()).toBeGreaterThan(2);
+  expect(await queue.receiveMany({ limit: 3 })).toMatchObject([
+    { tick: nextTick, orderingKey: 'run' },
+  ]);
+  await kv.schedule('a', '@daily', 1, { topic: 'mail' });
+  expect((await kv.schedules())[0]).not.toHaveProperty('orderingKey');
+});
+
 test.each([
   [{}, '* * * * *'],
   [{ hour: { every: 6 } }, '0 */6 * * *'],

@@ -379,6 +379,9 @@ test('messages are counted, cancelled, purged and scheduled', async () => {
   expect(await bodyOf('POST receive/later?waitMs=20000')).toMatchObject({
     messages: [{ value: [3] }],
   });
+  const ordered = { ...schedule, orderingKey: 'run' };
+  await call('PUT schedules/each%20second', ordered);
+  expect(await bodyOf('GET schedules')).toMatchObject({ schedules: [ordered] });
   expect(await bodyOf('DELETE schedules?name=each+second')).toEqual({ existed: true });
 });
 

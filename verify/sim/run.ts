@@ -62,6 +62,8 @@ export type RunOptions = RunChoice & {
   readonly savers?: boolean;
   /** Adds calls for import records to a run of one group. No seed draws them. */
   readonly importRecords?: boolean;
+  /** Adds a cron job, with an ordered schedule, to a run of one group. No seed draws it. */
+  readonly cronJob?: boolean;
   /** Overrides whether the run has live lists. */
   readonly liveLists?: boolean;
   /** Overrides whether signing keys are added and removed. */
@@ -121,6 +123,7 @@ class Run implements NodeProbe {
         bookings,
         savers: options.savers ?? hasSavers(seed, bookings),
         importRecords: options.importRecords === true,
+        cronJob: options.cronJob === true,
         ordering,
         liveLists: options.liveLists ?? hasLiveLists(seed),
         signingKeys: options.signingKeys ?? hasSigningKeys(seed),

@@ -150,7 +150,11 @@ export class QueueCalls {
 
   /** Returns the time of its next tick. */
   async setSchedule(schedule: wire.ISchedule): Promise<number> {
-    return (await this.#client.call(queueMethods.SetSchedule, { schedule })).nextTickMs;
+    const { topic = '', orderingKey } = schedule;
+    const request = { schedule: { ...schedule, topic: wireTopicOf(topic, orderingKey) } };
+    const call = this.#client.call(queueMethods.SetSchedule, request);
+    const what = 'give a schedule an ordering key';
+    return (await explainingOrdering([{ topic, orderingKey }], call, what)).nextTickMs;
   }
 
   /** Returns false if there is no such schedule. */

@@ -4,7 +4,7 @@ import type { Schedule } from '../../../protos/gen/queue.ts';
 import * as input from '../inputs.ts';
 import * as output from '../outputs.ts';
 import { route } from '../route.ts';
-import { backoffSchedule, topic } from './writes.ts';
+import { backoffSchedule, checkedTopicOf, topic } from './writes.ts';
 
 const schedule = output.mapped(
   output.object({
@@ -15,11 +15,13 @@ const schedule = output.mapped(
     topic: output.text,
     backoffSchedule: output.optional(output.list(output.integer)),
     skipIfQueued: output.flag,
+    orderingKey: output.optional(output.text),
     nextTickMs: output.time,
   }),
   (found: Schedule) => ({
     ...found,
     value: found.payload,
+    orderingKey: found.orderingKey === '' ? undefined : found.orderingKey,
     backoffSchedule: found.backoffSchedule?.intervalsMs,
   }),
 );
@@ -50,6 +52,7 @@ export const scheduleRoutes = {
       topic,
       backoffSchedule,
       skipIfQueued: input.optional(input.flag),
+      orderingKey: input.optional(input.text),
     }),
     request: ({ name }, { value, backoffSchedule: intervalsMs, ...others }) => ({
       schedule: {
@@ -57,6 +60,7 @@ export const scheduleRoutes = {
         payload: value,
         backoffSchedule: intervalsMs && { intervalsMs },
         ...others,
+        topic: checkedTopicOf(others),
       },
     }),
     output: output.object({ nextTickMs: output.time }),

@@ -207,21 +207,30 @@ function unlessNull(value: typeof nullValue | undefined): typeof nullValue | und
 }
 
 function toEnqueue(options: input.Read<typeof enqueueOptions>, payload: Uint8Array): wire.IEnqueue {
-  const { deduplicationKey = '', orderingKey } = options;
+  const { deduplicationKey = '' } = options;
   requireValid(isWellFormed(deduplicationKey), 'deduplicationKey has half of a surrogate pair.');
-  requireValid(
-    orderingKey === undefined || isOrderingKey(orderingKey),
-    `orderingKey must be ${orderingKeyRule}.`,
-  );
   return {
     payload,
-    topic: wireTopicOf(options.topic ?? '', orderingKey),
-    orderingKey,
+    topic: checkedTopicOf(options),
+    orderingKey: options.orderingKey,
     delayMs: options.delay,
     backoffSchedule: options.backoffSchedule && { intervalsMs: options.backoffSchedule },
     keysIfUndelivered: options.keysIfUndelivered,
     deduplicationKey: Buffer.from(deduplicationKey),
   };
+}
+
+/** Checks the ordering key of a message or a schedule, and returns the topic for the request. */
+export function checkedTopicOf(options: {
+  readonly topic?: string | undefined;
+  readonly orderingKey?: string | undefined;
+}): string {
+  const { orderingKey } = options;
+  requireValid(
+    orderingKey === undefined || isOrderingKey(orderingKey),
+    `orderingKey must be ${orderingKeyRule}.`,
+  );
+  return wireTopicOf(options.topic ?? '', orderingKey);
 }
 
 function committedOf({ committed }: wire.AtomicResponse): wire.Committed {

@@ -4,7 +4,7 @@ import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { versionToLoad } from '../load/load-version.ts';
 import { bytesOfCheck, isCountCheck } from '../range-checks/checked-range.ts';
-import { hasDenoForms } from '../schedule/deno-forms.ts';
+import { versionOfSchedule } from '../schedule/schedule-record.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import { versionOfSeparate } from '../separate-commits.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
@@ -77,8 +77,7 @@ export function clusterVersionOf(command: ClientCommand): number {
   if (command.kind === 'loadDatabase')
     return Math.max(commands.loadDatabase.since, versionToLoad(command.action));
   if (command.kind === 'createIndex') return versionOfIndex(command);
-  if (command.kind === 'setSchedule' && hasDenoForms(command.cron))
-    return featureVersions.denoCronForms;
+  if (command.kind === 'setSchedule') return versionOfSchedule(command);
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
   for (const { range } of command.checks) {

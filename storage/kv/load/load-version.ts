@@ -15,8 +15,12 @@ import { decodeDeadLetter, decodeQueueSummary } from '../queue/queue-records.ts'
 import { decodeQueuedMessage, type QueuedMessage } from '../queue/queued-message.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
 import { isPlainResult } from '../results/result-record.ts';
-import { hasDenoForms } from '../schedule/deno-forms.ts';
-import { decodeSchedule, isScheduleKey, withoutPause } from '../schedule/schedule-record.ts';
+import {
+  decodeSchedule,
+  isScheduleKey,
+  versionOfSchedule,
+  withoutPause,
+} from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
 
 const versionOf: ByKind<'load', 'first' | 'records', (key: KeyText, record: RecordText) => number> =
@@ -71,8 +75,7 @@ function versionOfQueueRecord(key: KeyText, record: RecordText): number {
   if (isSummaryKey(key))
     return decodeQueueSummary(record).held === undefined ? 1 : featureVersions.orderingKeys;
   if (withoutPause(key, record) !== record) return featureVersions.pausedSchedules;
-  if (isScheduleKey(key))
-    return hasDenoForms(decodeSchedule(key, record).cron) ? featureVersions.denoCronForms : 3;
+  if (isScheduleKey(key)) return versionOfSchedule(decodeSchedule(key, record));
   if (findTimerTarget(key)?.kind !== 'deadLetter') return 1;
   const { error, message } = decodeDeadLetter(record);
   return Math.max(error === undefined ? 1 : 3, versionOfMessage(message));

@@ -10,6 +10,7 @@ export type Schedule = Timing & {
   readonly topic: string;
   readonly backoffMs: readonly number[];
   readonly skipIfQueued: boolean;
+  readonly orderingKey?: string | undefined;
 };
 
 export type ScheduleCommand = { readonly database: number; readonly origin?: Origin } & (

@@ -5,14 +5,17 @@
  *     16 name   fromMs skipIfQueued cron timeZone topic message
  *     17        the number of schedules, and from cluster version 5 maybe "paused"; absent if 0
  *
- * The name is UTF-8. The three texts are base64url, and the message is as in queued-message.ts.
+ * The name is UTF-8. The three texts are base64url, and the message is as in queued-message.ts. From cluster
+ * version 6, the message may have an ordering key.
  */
+import { featureVersions } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { Schedule } from '../model/schedule.ts';
 import { decodeNumber, decodeQueuedMessage, encodeQueuedMessage } from '../queue/queued-message.ts';
 import type { ReadView } from '../read/reader.ts';
+import { hasDenoForms } from './deno-forms.ts';
 
 /** Per database. Changing it changes the log format (N-6). */
 export const schedulesMax = 100;
@@ -60,9 +63,15 @@ export function slotOfSchedule(key: KeyText): number {
 }
 
 export function encodeSchedule(schedule: Schedule, fromMs: number): RecordText {
-  const { skipIfQueued, cron, timeZone, topic, payload, backoffMs } = schedule;
+  const { skipIfQueued, cron, timeZone, topic, payload, backoffMs, orderingKey } = schedule;
   const texts = [cron, timeZone, topic].map((text) => Buffer.from(text).toString('base64url'));
-  const message = encodeQueuedMessage({ payload, backoffMs, keysIfUndelivered: [], attempts: 0 });
+  const message = encodeQueuedMessage({
+    payload,
+    backoffMs,
+    orderingKey,
+    keysIfUndelivered: [],
+    attempts: 0,
+  });
   return [fromMs, Number(skipIfQueued), ...texts, message].join(' ');
 }
 
@@ -72,10 +81,26 @@ export function decodeSchedule(key: KeyText, record: RecordText): StoredSchedule
   const [cron = '', timeZone = '', topic = ''] = rest
     .slice(0, 3)
     .map((text) => Buffer.from(text, 'base64url').toString());
-  const { payload, backoffMs } = decodeQueuedMessage(rest.slice(3).join(' '));
+  const { payload, backoffMs, orderingKey } = decodeQueuedMessage(rest.slice(3).join(' '));
   const name = Buffer.from(key.slice(queuesPrefixBytes + 1), 'latin1').toString();
   const fromMs = decodeNumber(from);
-  return { name, cron, timeZone, topic, payload, backoffMs, skipIfQueued: skips === '1', fromMs };
+  return {
+    name,
+    cron,
+    timeZone,
+    topic,
+    payload,
+    backoffMs,
+    skipIfQueued: skips === '1',
+    fromMs,
+    ...(orderingKey !== undefined && { orderingKey }),
+  };
+}
+
+/** Returns the cluster version that a schedule needs. */
+export function versionOfSchedule({ cron, orderingKey }: Schedule): number {
+  if (orderingKey !== undefined) return featureVersions.orderedSchedules;
+  return hasDenoForms(cron) ? featureVersions.denoCronForms : featureVersions.schedules;
 }
 
 /** Reads all schedules of a database by name, or only the one with `name`. */

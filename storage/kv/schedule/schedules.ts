@@ -104,12 +104,16 @@ export function enqueueTicks(
   const { index } = state.stamped(at, database);
   const versionstamp = versionstampAt(index);
   const commit = new QueueCommit({ versionstamp, now }, find, writes);
-  const { name, payload, topic, backoffMs, skipIfQueued } = old;
+  const { name, payload, topic, backoffMs, skipIfQueued, orderingKey } = old;
   // No text starts with this byte, so the key is not one of the client's.
   const deduplication = { key: Uint8Array.of(0xff, ...Buffer.from(name)), windowMs: 0 };
   const message = { payload, topic, backoffMs, keysIfUndelivered: [], deadlineMs: 0, delayMs: 0 };
   for (const [position, tickMs] of command.ticksMs.entries())
-    commit.enqueue(slot, { tickMs, ...message, ...(skipIfQueued && { deduplication }) }, position);
+    commit.enqueue(
+      slot,
+      { tickMs, orderingKey, ...message, ...(skipIfQueued && { deduplication }) },
+      position,
+    );
   usage.countWrites(database, 0, countEnqueued(writes, versionstamp));
   return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
 }

@@ -192,6 +192,8 @@ export class ClientOracle {
     const stamp = this.model.stamps.stampAt(entry.index);
     const at = { index: entry.index, term: entry.term, now: this.model.now, stamp };
     this.schedules.onApplied(command, at, this.#gate.version);
+    const ticks = this.schedules.orderedTicksOf(command, applied.result);
+    if (ticks !== undefined) this.queues.model.commit(ticks, at);
     this.usage.onApplied(logged, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     const ofSession = this.sessions.apply(entry, command, stamp);

@@ -39,6 +39,8 @@ export class VersionGate {
       this.#findings.report('N-6', `entry ${index} has a predecessor before cluster version 6`);
     if (command.kind === 'setImportRecord' && this.version < 6)
       this.#findings.report('N-6', `entry ${index} has an import record before cluster version 6`);
+    if (command.kind === 'setSchedule' && command.orderingKey !== undefined && this.version < 6)
+      this.#findings.report('N-6', `entry ${index} orders a schedule before cluster version 6`);
     if (command.kind.endsWith('SigningKey') && this.version < 4)
       this.#findings.report('N-6', `entry ${index} has a signing key before cluster version 4`);
     if (command.kind === 'changeIssuer' && this.version < 5)

@@ -2,7 +2,7 @@
  * Checks that each tick of a schedule has exactly one message (N-8). It knows the clients' commands and the messages in
  * the queue, but not the leader's commands. Every expression ticks each few seconds, so ticks follow from arithmetic.
  */
-import type { Command } from '../../../storage/index.ts';
+import type { Applied, AtomicCommand, Command, Schedule } from '../../../storage/index.ts';
 import type { Findings } from '../world/findings.ts';
 import { textOf } from '../oracle/model/model-key.ts';
 import type { At } from '../oracle/model/queue-model.ts';
@@ -27,6 +27,8 @@ export type TickMessage = {
 export class ScheduleChecker {
   readonly #findings: Findings;
   readonly #declarations = new Map<string, Declaration[]>();
+  /** A run has at most one schedule with an ordering key. */
+  #ordered: Schedule | undefined;
 
   constructor(findings: Findings) {
     this.#findings = findings;
@@ -40,8 +42,37 @@ export class ScheduleChecker {
     const isSet = command.kind === 'setSchedule';
     const periodMs = isSet ? 1000 * Number(/\d+/.exec(command.cron)?.[0]) : Infinity;
     const sinceMs = last?.periodMs === periodMs ? last.sinceMs : now;
+    if (isSet && command.orderingKey !== undefined) this.#ordered = command;
+    else if (command.name === this.#ordered?.name) this.#ordered = undefined;
     const payload = isSet ? textOf(command.payload) : undefined;
     this.#declarations.set(command.name, [...earlier, { index, periodMs, sinceMs, payload }]);
+  }
+
+  get hasOrdered(): boolean {
+    return this.#ordered !== undefined;
+  }
+
+  /** Returns the ticks that an entry has added to the ordered schedule, as a commit for the model of the queues. */
+  orderedTicksOf(
+    command: Command | undefined,
+    result: Applied['result'],
+  ): AtomicCommand | undefined {
+    if (command?.kind !== 'enqueueTicks' || this.#ordered === undefined) return undefined;
+    const { name, topic, payload, backoffMs, orderingKey, skipIfQueued } = this.#ordered;
+    const isApplied = result?.kind === 'queueTimersEnded' && result.count > 0;
+    if (!isApplied || !textOf(command.timer).endsWith(name)) return undefined;
+    const message = {
+      topic,
+      payload,
+      backoffMs,
+      orderingKey,
+      keysIfUndelivered: [],
+      deadlineMs: 0,
+    };
+    const merged = skipIfQueued && { deduplication: { key: Buffer.from(name), windowMs: 0 } };
+    const enqueue = { ...message, ...merged };
+    const enqueues = command.ticksMs.map(() => enqueue);
+    return { kind: 'atomic', database: 0, checks: [], mutations: [], enqueues };
   }
 
   /** Checks all messages of a schedule, in log order. Returns the first tick that it still owes. */

@@ -29,6 +29,7 @@ import { QueueUsers } from './queue-users.ts';
 import { drawRangeUsers } from './range-users.ts';
 import type { RangeUsers } from './range-users.ts';
 import { Importer } from '../imports/importer.ts';
+import { JobRunner } from '../schedules/job-runner.ts';
 import { ScheduleUser } from '../schedules/schedule-user.ts';
 import { QuotaUser, usesQuotas } from '../usage/quota-user.ts';
 import { SessionWriter } from './session-writer.ts';
@@ -83,6 +84,7 @@ export class Users {
       readonly bookings: boolean;
       readonly savers: boolean;
       readonly importRecords: boolean;
+      readonly cronJob: boolean;
       readonly liveLists: boolean;
     },
     deps: UsersDeps,
@@ -113,6 +115,7 @@ export class Users {
       ...(plan.bookings ? [this.#bookingUsers()] : []),
       ...(plan.savers ? [new Savers(0, oracle.saves, this.#world)] : []),
       ...(plan.importRecords ? [new Importer(seed, deps)] : []),
+      ...(plan.cronJob ? [new JobRunner(seed, deps)] : []),
       ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),
     ];
     this.watchers = [

@@ -11,6 +11,7 @@ import {
   readMessages,
 } from '../../../../storage/index.ts';
 import type { Schedule } from '../../../../storage/index.ts';
+import { decodeCommand, encodeCommand } from '../../../../storage/kv/command-codec.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 
 const minute = 60_000;
@@ -179,6 +180,44 @@ test.each([
   ['0 0 L-3 * *', 4],
 ])('%s needs version %i', (cron, version) => {
   expect(clusterVersionOf({ kind: 'setSchedule', database: 0, ...schedule, cron })).toBe(version);
+});
+
+test('an ordered schedule needs version 6, also in a load, and its stored forms stay as they are', async () => {
+  const { driven, ticksAt } = await open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
+  const command = { kind: 'setSchedule', database: 0, ...schedule, orderingKey: 'run' } as const;
+  const entry = Buffer.from(encodeCommand(command));
+  expect(entry.toString('hex')).toMatchInlineSnapshot(
+    `"e20d2308001202c3a91a092a202a202a202a202a22035554432a026869320040004a0372756e"`,
+  );
+  expect(clusterVersionOf(command)).toBe(6);
+  driven.apply(decodeCommand(entry));
+  const versions = [];
+  for await (const { action } of readForLoad(driven.machine, 0)) {
+    expect(findLoadProblem(action)).toBeUndefined();
+    versions.push(clusterVersionOf({ kind: 'loadDatabase', id: idOf(1), step: 1, action }));
+  }
+  expect(Math.max(...versions)).toBe(6);
+
+  await ticksAt(102);
+  const view = driven.machine.openView();
+  const scan = view.scanStored({ start: 'q', end: 'r' });
+  const records = await scan.next({ countMax: 10, bytesMax: Infinity });
+  await scan.close();
+  view.close();
+  expect(
+    records.map(({ key, record }) => `${Buffer.from(key, 'latin1').toString('hex')} ${record}`),
+  ).toMatchInlineSnapshot(`
+    [
+      "710000000000000000005d6240000000000000000600000000 0 - - aGk - 6060000 cnVu",
+      "710000000002 2 0 0 0 1",
+      "7100000000050000000000005d6240000000000000000600000001 0 - - aGk - 6120000 cnVu 6120000",
+      "710000000006000372756e AAAAAABdYkAAAAAAAAAABgAAAAE AAAAAABdYkAAAAAAAAAABgAAAAE",
+      "710000000006000372756e00000000005d6240000000000000000600000001 - -",
+      "710000000010c3a9 6180000 0 KiAqICogKiAq VVRD  0 - - aGk - - cnVu",
+      "710000000011 1",
+    ]
+  `);
 });
 
 test('a database has at most 100 schedules, and a deleted one leaves nothing', async () => {

@@ -1,0 +1,102 @@
+/**
+ * A program with a cron job: it declares an ordered schedule again and again, and several instances compete for the
+ * ticks. `QueueChecker` then sees a tick that reaches a second consumer while the first one's lease runs (A-17).
+ */
+import { queueMethods, wireTopicOf, type Method } from '../../../api/index.ts';
+import type { Random } from '../../../base/random.ts';
+import type { Cluster } from '../cluster.ts';
+import type { ClientOracle } from '../oracle/client-oracle.ts';
+import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
+import type { User } from '../workload/client.ts';
+import { holdLeases, listenThroughBreaks } from '../workload/lease-holder.ts';
+import { callMethod, ignoreCallError } from '../workload/single-call.ts';
+
+const name = 'job';
+const orderingKey = 'run';
+/** The mean time between calls. */
+const restMs = 200;
+
+type Deps = { readonly cluster: Cluster; readonly oracle: ClientOracle };
+
+export class JobRunner implements User {
+  isIdle = true;
+  readonly #seed: number;
+  readonly #deps: Deps;
+  #isStopped = false;
+
+  constructor(seed: number, deps: Deps) {
+    this.#seed = seed;
+    this.#deps = deps;
+  }
+
+  start(): void {
+    this.isIdle = false;
+    const instances = [holdLeases, holdLeases, listenThroughBreaks].map((takeTurn, number) =>
+      this.#consume(takeTurn, streamOf(this.#seed, `job instance ${number}`)),
+    );
+    void Promise.all([this.#declare(), ...instances])
+      .then(() => this.#cleanUp())
+      .then(() => (this.isIdle = true));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #declare(): Promise<void> {
+    const random = streamOf(this.#seed, 'job declarations');
+    const schedule = {
+      name,
+      orderingKey,
+      topic: wireTopicOf(name, orderingKey),
+      cron: '*/1 * * * * *',
+      // V8's null.
+      payload: Uint8Array.of(0xff, 0x0f, 0x30),
+      // Without it, ticks are held behind the one that runs.
+      skipIfQueued: chance(random, 0.7),
+      backoffSchedule: { intervalsMs: pick(random, [[], [50]]) },
+    };
+    while (!this.#isStopped) {
+      await this.#call(random, queueMethods.SetSchedule, { schedule }).catch(ignoreCallError);
+      await this.#rest(random);
+    }
+  }
+
+  async #consume(takeTurn: typeof holdLeases, random: Random): Promise<void> {
+    const { cluster, oracle } = this.#deps;
+    while (!this.#isStopped) {
+      await takeTurn(name, random, { cluster, checker: oracle.queues }).catch(ignoreCallError);
+      await this.#rest(random);
+    }
+  }
+
+  /** Recovery waits for empty queues. */
+  async #cleanUp(): Promise<void> {
+    const random = streamOf(this.#seed, 'job removal');
+    const { schedules, queues } = this.#deps.oracle;
+    while (schedules.hasOrdered || queues.model.payloadsIn(name).length > 0) {
+      await this.#call(random, queueMethods.DeleteSchedule, { name })
+        .then(() => this.#call(random, queueMethods.Purge, { topic: name }))
+        .catch(ignoreCallError);
+      await this.#rest(random);
+    }
+  }
+
+  async #rest(random: Random): Promise<void> {
+    await this.#deps.cluster.scheduler.sleep(exponential(random, restMs));
+  }
+
+  async #call<Request, Response>(
+    random: Random,
+    method: Method<Request, Response>,
+    request: NoInfer<Request>,
+  ): Promise<Response> {
+    const { cluster } = this.#deps;
+    const { hosts, healthyMembers } = cluster;
+    const host = pick(
+      random,
+      this.#isStopped && healthyMembers.length > 0 ? healthyMembers : hosts,
+    );
+    return await callMethod({ host, cluster }, method, request);
+  }
+}
