@@ -7,6 +7,7 @@ import { encodeKey } from '../../api/model/index.ts';
 import type { Context, Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
+import { findIdleSchedules } from './idle-schedules.ts';
 import { requireResponse } from './require-response.ts';
 import type { GlobalOptions } from '../common/global-options.ts';
 
@@ -14,8 +15,8 @@ const runbook = 'docs/operations/runbook.md';
 const colors = { critical: 31, warning: 33, note: 36 } as const;
 
 const help = `
-Checks the quorum, regions, lag, disks, clocks, versions, ports, backups and certificates. It changes nothing, and needs
-no leader. Once the cluster has an admin token, any other token can only check that a strong read succeeds.
+Checks the quorum, regions, lag, disks, clocks, versions, ports, backups, certificates and schedules. It changes nothing,
+and needs no leader. Once the cluster has an admin token, any other token can only check that a strong read succeeds.
 
 Exits with 0 if there are only notes or nothing, 11 for a warning, and 12 for a critical finding;
 with 5 if the token is no admin token, and 6 if no node responds or all are still starting.
@@ -32,7 +33,8 @@ export function doctorCommand(run: Run): Command {
     .action((_: unknown, command: Command) => run(command, runDoctor));
 }
 
-async function runDoctor({ client, output, options }: Context): Promise<ExitCode> {
+async function runDoctor(context: Context): Promise<ExitCode> {
+  const { client, output, options } = context;
   const { view, groups } = await viewGroups(
     { status: async (endpoint) => await client.status(endpoint, { details: true }) },
     options.endpoints,
@@ -40,9 +42,16 @@ async function runDoctor({ client, output, options }: Context): Promise<ExitCode
   const lacksRight = view.members.length === 0 && view.refusal?.code === 'PERMISSION_DENIED';
   if (!lacksRight) requireResponse(view, options);
   const servesReads = lacksRight ? await tryStrongRead(client) : undefined;
-  const { diagnosis } = lacksRight
+  const { diagnosis: ofNodes } = lacksRight
     ? { diagnosis: diagnose(view, servesReads) }
     : await examine({ view, groups }, async (group) => await client.listGroupsAt(group));
+  // Without a leader, each read would wait for its timeout.
+  const hasLeaders = [view, ...groups.map((group) => group.view)].every(({ leader }) => leader);
+  const idle = hasLeaders ? await findIdleSchedules(context) : { findings: [], unexamined: [] };
+  const diagnosis = {
+    findings: [...ofNodes.findings, ...idle.findings],
+    unexamined: [...ofNodes.unexamined, ...idle.unexamined],
+  };
   const summary = servesReads === true ? 'a strong read succeeds' : summarize(diagnosis);
   await output.printResult(formatDiagnosis(diagnosis, summary, options), diagnosis);
   const worst = diagnosis.findings[0]?.severity;

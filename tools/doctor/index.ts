@@ -20,6 +20,7 @@ export {
 } from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
 export { checkGroups } from './checks/groups.ts';
+export { checkSchedules } from './checks/schedules.ts';
 export { diagnoseGroups } from './diagnose-groups.ts';
 export { diagnose } from './diagnose.ts';
 export {

@@ -79,6 +79,38 @@ test('an invalid token and a silent cluster are errors, as JSON with --json', as
   expect(await run(cluster)).toMatchObject({ code: 5, stdout: '' });
 });
 
+test('a schedule whose message nobody takes is a note', async () => {
+  const cluster = new SampleCluster();
+  const now = immediateClock.wall();
+  const queues = [
+    { topic: 'gone', firstDueMs: now - 7_200_000, hasConsumer: false },
+    { topic: 'restarting', firstDueMs: now - 5000, hasConsumer: false },
+    { topic: 'running', firstDueMs: now - 7_200_000, hasConsumer: true },
+    { topic: 'unknown', firstDueMs: now - 7_200_000 },
+    { topic: 'empty', hasConsumer: false },
+  ];
+  const schedules = [...queues, { topic: 'new' }].map(({ topic }) => ({
+    name: `${topic} job`,
+    topic,
+  }));
+  const statsPage = ({ topic }) => Promise.resolve(queues.filter((each) => each.topic === topic));
+  cluster.client.forDatabase = () => ({
+    queues: { schedules: () => Promise.resolve(schedules), statsPage },
+  });
+  expect(await run(cluster, '--db', 'shop')).toMatchObject({
+    code: 0,
+    stdout:
+      'NOTE      the schedule "gone job" of the database shop has no consumer, and a message in its queue has waited for 2 hours\n' +
+      '          Start the program that handles it. If the job is gone for good, delete the schedule:\n' +
+      "          $ kvorum queue schedule delete 'gone job' --db shop\n" +
+      '          see docs/operations/runbook.md#a-schedule-has-no-consumer\n\n' +
+      '1 note\n',
+  });
+
+  cluster.client.failure = new NoLeaderError();
+  expect((await run(cluster)).stdout).toContain('not examined: some schedules');
+});
+
 test('the shell completes the command and its flag', async () => {
   const cluster = new SampleCluster();
   expect((await run(cluster, completionRequest, 'doc')).stdout).toContain('doctor');

@@ -1,0 +1,43 @@
+/** Finds, for `doctor`, the schedules whose messages nobody takes. No node's status has them, so it asks each database. */
+import { KvorumError } from '../../base/errors.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { checkSchedules, type Diagnosis, type Finding } from '../../tools/doctor/index.ts';
+import type { Context } from '../common/context.ts';
+
+/** Each database takes a connection and a few reads. */
+const databasesMax = 100;
+const atOnceMax = 8;
+
+export async function findIdleSchedules(context: Context): Promise<Diagnosis> {
+  const { client, options } = context;
+  const findings: Finding[] = [];
+  const unexamined: Diagnosis['unexamined'][number][] = [];
+  try {
+    const names =
+      options.database === undefined
+        ? (await client.catalog.databases({ limit: databasesMax + 1 })).map(({ name }) => name)
+        : [options.database];
+    if (names.length > databasesMax) {
+      const what = `the schedules of the databases after the first ${databasesMax}`;
+      unexamined.push({ what, reason: 'name one with --db' });
+    }
+    await mapConcurrently(names.slice(0, databasesMax), atOnceMax, async (name) => {
+      findings.push(...(await examineDatabase(context, name)));
+    });
+  } catch (error) {
+    if (!(error instanceof KvorumError)) throw error;
+    unexamined.push({ what: 'some schedules', reason: error.message });
+  }
+  return { findings: findings.toSorted((a, b) => a.problem.localeCompare(b.problem)), unexamined };
+}
+
+async function examineDatabase(
+  { client, clock }: Context,
+  database: string,
+): Promise<readonly Finding[]> {
+  const { queues } = client.forDatabase(database);
+  const schedules = await queues.schedules();
+  const topics = [...new Set(schedules.map(({ topic }) => topic))];
+  const pages = await mapConcurrently(topics, atOnceMax, (topic) => queues.statsPage({ topic }));
+  return checkSchedules({ database, schedules, queues: pages.flat() }, clock.wall());
+}
