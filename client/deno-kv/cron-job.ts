@@ -2,8 +2,8 @@
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ErrorCode } from '../../base/error-codes.ts';
+import { KvorumError } from '../../base/errors.ts';
 import { isError } from '../../base/realms.ts';
-import { KvorumCallError } from '../core/errors.ts';
 import type { Kv } from '../kv.ts';
 import { handlerNameOption, type ListenerOptions } from '../queue-listener.ts';
 
@@ -57,8 +57,12 @@ export async function runJob(job: Job, { client, clock }: JobDeps): Promise<void
         return await step(await client());
       } catch (error) {
         if (job.signal.aborted) return undefined;
-        if (!hasStarted && isMistake(error)) throw error;
         const reason = isError(error) ? error.message : String(error);
+        if (!hasStarted && isMistake(error)) {
+          // The error does not name the job, and a program may ignore rejections.
+          print(job, `cannot start: ${reason}`);
+          throw error;
+        }
         print(job, `cannot ${what}, and tries again in ${backoff.ms / 1000} s: ${reason}`);
         await sleep(clock, backoff.next(), signal);
       }
@@ -69,6 +73,8 @@ export async function runJob(job: Job, { client, clock }: JobDeps): Promise<void
     kv.schedule(id, expression, name, {
       topic: id,
       skipIfQueued: true,
+      // Only an ordered message has its lease in the log, so that a new leader does not deliver it again.
+      orderingKey: 'run',
       backoffSchedule,
       signal,
       timeoutMs: declareMsMax,
@@ -98,7 +104,7 @@ export async function runJob(job: Job, { client, clock }: JobDeps): Promise<void
 }
 
 function isMistake(error: unknown): boolean {
-  return !(error instanceof KvorumCallError) || mistakes.has(error.code);
+  return !(error instanceof KvorumError) || mistakes.has(error.code);
 }
 
 function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
