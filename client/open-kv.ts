@@ -56,6 +56,8 @@ type ConnectDeps = {
   readonly pin?: ClusterPin;
   /** The time limit for reaching a node. Default: that of a call. */
   readonly openMs?: number;
+  /** May throw an error of its own if waiting for the URL will not help, as with an untrusted certificate. */
+  readonly onHopeless?: (reason: string) => void;
   /** The others are for an embedded node. */
   readonly openAsUser?: Kv['asUser'] | undefined;
   readonly time?: TestTime | undefined;
@@ -134,8 +136,14 @@ export async function openPatiently(
   const deps = { ...newDeps('path' in target ? undefined : target), codec };
   if ('path' in target)
     return await deps.hold.until(openDirectory(target, target.path === memoryPath, deps));
+  const onHopeless = (reason: string): never => {
+    const advice = target.endpoints[0]?.startsWith('https:')
+      ? '; here, DENO_CERT names the PEM file of a private CA'
+      : '';
+    throw new TypeError(`${reason}${advice}`);
+  };
   try {
-    const opening = openCluster(target, { ...deps, openMs: timeoutMsDefault });
+    const opening = openCluster(target, { ...deps, openMs: timeoutMsDefault, onHopeless });
     return toKv(await deps.hold.until(opening), deps);
   } catch (error) {
     if (isUnavailable(error)) return openLazily(target, deps);
@@ -231,7 +239,7 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
 
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */
 async function openCluster(
-  { urls, named, allowsAnyPath = false, ...options }: ClusterTarget,
+  { urls, named, isDenoUrl = false, ...options }: ClusterTarget,
   given: ConnectDeps,
 ): Promise<Opened> {
   requireSockets();
@@ -244,7 +252,7 @@ async function openCluster(
   const wanted = {
     urls,
     named,
-    allowsAnyPath,
+    allowsAnyPath: isDenoUrl,
     tls,
     timeoutMs: given.openMs ?? timeoutMs,
     onSilence: onSilenceOf(deps),
@@ -268,7 +276,7 @@ async function openCluster(
       throw notApplied('UNREACHABLE', reason, endpoint, error);
     }
   }
-  if (!options.endpoints.some(isWebEndpoint)) {
+  if (!isDenoUrl && !options.endpoints.some(isWebEndpoint)) {
     try {
       return await connect(options, deps);
     } catch (error) {
@@ -276,6 +284,7 @@ async function openCluster(
     }
   }
   const route = await find({});
+  if (route.kind === 'silent' && route.isFinal) given.onHopeless?.(route.reason);
   if (route.kind !== 'route') throw noRouteError(route, endpoint);
   return await followRoute(route, options, deps);
 }

@@ -60,7 +60,8 @@ export type ClusterTarget = OpenKvOptions & {
   readonly urls?: readonly URL[];
   /** See `RouteOptions`. */
   readonly named?: readonly string[];
-  readonly allowsAnyPath?: boolean;
+  /** The URLs were written for Deno, so they are HTTP ports, and may have any path. */
+  readonly isDenoUrl?: boolean;
 };
 
 /** Everything that `openKv` can open. This is wider than `KvTarget`, which cannot grow because programs narrow it. */

@@ -73,7 +73,7 @@ function clusterAt(url: string | undefined, options: OpenOptions, isGiven = fals
   const target = resolveCluster([{ env, accessToken, ...settingsOf(processVariable) }]);
   const isSecure = target.endpoints.some((endpoint) => endpoint.startsWith('https:'));
   const ca = isSecure && target.tls === undefined ? withExtraCa() : undefined;
-  return { ...target, allowsAnyPath: true, ...(ca && { tls: { ca } }) };
+  return { ...target, isDenoUrl: true, ...(ca && { tls: { ca } }) };
 }
 
 /** Returns the runtime's CAs and one more, as `DENO_CERT` means in Deno, which reads that variable itself. */

@@ -17,7 +17,7 @@ const entryPoints = ['.', 'dist/kvorum-client', 'dist/web'].flatMap((folder) => 
     .filter((path) => exports[path].types)
     .map((path) => join(name, path));
 });
-const needsDeno = entryPoints.filter((name) => /\/(?:deno|preload)$/.test(name));
+const needsDeno = entryPoints.filter((name) => name.endsWith('/deno'));
 const mainClients = ['kvorum', 'kvorum-client'];
 const portable = JSON.stringify(entryPoints.filter((name) => !needsDeno.includes(name)));
 
@@ -123,7 +123,7 @@ describe('types', () => {
 describe('require', () => {
   test.each([
     ['Node.js', 'node', []],
-    ['Deno', denoPath, ['run', '-A']],
+    ['Deno', denoPath, ['run', '-A', '--unstable-kv']],
     ['Bun', join(modules, '.bin/bun'), ['--no-install']],
   ])('gives the same classes as import in %s', async (_, command, flags) => {
     project.write({
@@ -148,6 +148,7 @@ describe('require', () => {
       (async () => {
         for (const name of ${portable}) assert.deepEqual(namesIn(require(name)), namesIn(await import(name)));
         for (const name of ${JSON.stringify(needsDeno)}) assert.throws(() => require(name), /needs Deno/);
+        assert.equal(Deno.openKv, require('kvorum-client/deno-kv').openKv);
         for (const name of ${JSON.stringify(mainClients)}) for (const path of [':memory:', './data']) {
           const kv = await require(name).openKv(path);
           console.log((await kv.increment(['a'])).value);
