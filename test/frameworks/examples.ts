@@ -12,7 +12,14 @@ declare const kv: import('kvorum').Kv, mail: import('kvorum').KvQueue;
 declare const { openKv, KvU64, OutcomeUnknownError }: typeof import('kvorum');
 declare const key: string, token: string, show: string, user: string;
 declare const cleanUp: () => void, render: () => void;
-declare const Deno: { openKv: typeof openKv; test(name: string, options: object, run: () => unknown): void };
+declare const Deno: {
+  openKv: typeof openKv;
+  env: { get(name: string): string | undefined; set(name: string, value: string): void };
+  test(name: string, options: object, run: () => unknown): void;
+};
+declare module '@deno/shim-deno' {
+  export const Deno: object;
+}
 declare const { test, expect, vi: jest }: typeof import('vitest');
 declare module '*/board.js' {
   export const Board: (props: { kv: import('kvorum-web').Kv; board: string }) => import('react').ReactNode;

@@ -179,6 +179,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'examples/client': [],
   'examples/game': [],
   'examples/grpc': [],
+  'examples/guestbook': [],
   scripts: anything,
   test: anything,
   '.': [],
@@ -222,6 +223,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   'examples/client': ['kvorum'],
   'examples/game': ['kvorum'],
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
+  'examples/guestbook': ['@hono/node-server', 'hono'],
   scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'pg', 'protobufjs', 'tar', 'valibot'],
   test: [
     'vitest',
@@ -308,6 +310,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'examples/client': ['fs'],
   'examples/game': ['crypto', 'events', 'fs', 'http', 'stream', 'util'],
   'examples/grpc': ['url', 'util'],
+  'examples/guestbook': [],
   scripts: anything,
   test: anything,
   '.': ['fs'],

@@ -80,6 +80,7 @@ const definition = fromJSON(
 
 type Method = {
   readonly requestSerialize: (value: object) => Buffer;
+  readonly responseSerialize: (value: object) => Buffer;
   readonly responseDeserialize: (bytes: Buffer) => object;
 };
 
@@ -126,6 +127,10 @@ export function encodeRead(read: object): Buffer {
 
 export function encodeWatch(watch: object): Buffer {
   return method('watch').requestSerialize(watch);
+}
+
+export function encodeWatchOutput(output: object): Buffer {
+  return method('watch').responseSerialize(output);
 }
 
 export function decodeWriteOutput(bytes: Uint8Array): WriteOutput {
