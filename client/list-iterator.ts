@@ -1,4 +1,5 @@
 import { encodeCursor, resolveSelector } from '../api/model/index.ts';
+import { compareBytes, concatBytes } from '../base/byte-arrays.ts';
 import { toObject } from '../base/realms.ts';
 import type { Calls, RangeRead } from './internal/calls.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
@@ -131,8 +132,9 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   #nextRange(): RangeRead {
     const reverse = this.#options.reverse === true;
     const cursor = this.#findCursor() ?? '';
-    const { start, end, commonPrefix } = resolveRange(this.#selector, { cursor, reverse });
-    this.#commonPrefix = commonPrefix;
+    const range = resolveRange(this.#selector, { cursor, reverse });
+    const { start, end } = restOf(range, this.#lastKey, reverse);
+    this.#commonPrefix = range.commonPrefix;
     if (this.#batchSize > batchSizeMax) {
       throw new TypeError(`Too many entries (max ${batchSizeMax})`);
     }
@@ -144,6 +146,19 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     const key = this.#lastKey;
     return key === undefined ? this.#cursor : encodeCursor(key, this.#commonPrefix);
   }
+}
+
+/** Returns what follows `lastKey`. Its cursor cannot say that: the cursor is empty if the key is the common prefix. */
+function restOf(
+  range: ResolvedRange,
+  lastKey: Uint8Array | undefined,
+  reverse: boolean,
+): Pick<RangeRead, 'start' | 'end'> {
+  const start = lastKey && !reverse ? concatBytes([lastKey, Uint8Array.of(0)]) : range.start;
+  const end = lastKey && reverse ? lastKey : range.end;
+  if (compareBytes(start, end) <= 0) return { start, end };
+  // A cursor may lie past the range, and a node refuses a start that is greater than the end.
+  return reverse ? { start, end: start } : { start: end, end };
 }
 
 const done = { done: true, value: undefined } as const;
