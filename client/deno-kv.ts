@@ -10,6 +10,7 @@ export { KvListIterator } from './deno-kv/list-iterator.ts';
 export type { CronSchedule } from './deno-kv/cron.ts';
 export type {
   AtomicCheck,
+  CronScheduleExpression,
   KvCommitError,
   KvCommitResult,
   KvConsistencyLevel,

@@ -1,5 +1,6 @@
 /** Deno's types: the client's, without the extensions. */
 import type { KvConsistencyLevel, KvKey } from '../types.ts';
+import type { CronSchedule } from './cron.ts';
 
 export type { KvConsistencyLevel, KvKey, KvKeyPart, KvListSelector } from '../types.ts';
 
@@ -8,6 +9,8 @@ export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionsta
 export type AtomicCheck = { key: KvKey; versionstamp: string | null };
 export type KvCommitResult = { ok: true; versionstamp: string };
 export type KvCommitError = { ok: false };
+
+export type CronScheduleExpression = NonNullable<CronSchedule['minute']>;
 
 export type KvMutation = { key: KvKey } & (
   | { type: 'set'; value: unknown; expireIn?: number }

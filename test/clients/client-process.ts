@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { Client } from './case.ts';
 import type { CaseResult, Step } from './case-runner.ts';
+import { bunEnv, findBun } from '../support/runtimes.ts';
 import { share } from '../support/share.ts';
 
 export const root = findRoot(import.meta.dirname);
@@ -64,6 +65,28 @@ export async function runDeno(
     environment: options.environment ?? {},
     msMax: options.msMax ?? clientMsMax,
   });
+}
+
+export const runtimes = ['Node.js', 'Bun', 'Deno'] as const;
+export type Runtime = (typeof runtimes)[number];
+
+/** Runs a program for Deno, given by its path from the root, with `kvorum/deno-kv` in the place of Deno's API. */
+export async function runThroughModule(
+  runtime: Runtime,
+  program: string,
+  args: readonly string[],
+  token: string,
+): Promise<Output> {
+  const preload = join(root, 'dist/test/clients/deno-kv/global-main.js');
+  const compiled = join('dist', program.replace(/ts$/, 'js'));
+  const options = { environment: { ...bunEnv, DENO_KV_ACCESS_TOKEN: token }, msMax: 150_000 };
+  if (runtime === 'Deno') {
+    const flags = ['--preload', preload, '--node-modules-dir=manual'];
+    return await runDeno(compiled, args, { ...options, flags });
+  }
+  return runtime === 'Bun'
+    ? await run(findBun(), ['--no-install', '--preload', preload, compiled, ...args], options)
+    : await run(process.execPath, ['--import', preload, compiled, ...args], options);
 }
 
 function denoArgs(program: string, args: readonly string[]): readonly string[] {

@@ -40,7 +40,7 @@ async function run(step: string, { path = url, preload = '' } = {}) {
 test('kvorum/deno has the classes, errors, values and Workers of Deno', async () => {
   const { result, stderr } = await run('common', { preload: 'deno.js' });
   expect(local).toMatchObject(result);
-  expect(result).toHaveProperty('a Worker', '"from a Worker"');
+  expect(result).toHaveProperty('a Worker', "'from a Worker'");
   expect(stderr).toBe('');
 });
 

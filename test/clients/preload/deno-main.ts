@@ -1,14 +1,15 @@
-/** `deno-main.ts STEP PATH` runs one step of preload.test.ts, and prints its result as JSON. */
+/** `deno-main.ts STEP PATH [OMITTED…]` runs one step of preload.test.ts, and prints its result as JSON. */
 import process from 'node:process';
 import type { Kv } from '../../../client/index.ts';
 import { common, outcomeOf, strict } from './observations.ts';
 import { findUnreadable, writeValues } from './values.ts';
 
-const [step = '', path = ''] = Deno.args;
+const [step = '', path = '', ...omitted] = Deno.args;
 
 async function observe(observations: typeof common): Promise<Record<string, string>> {
   const seen: Record<string, string> = {};
   for (const [name, observation] of Object.entries(observations)) {
+    if (omitted.includes(name)) continue;
     const kv = await Deno.openKv(path);
     seen[name] = await outcomeOf(() => observation(kv as unknown as Kv, path));
     kv[Symbol.dispose]();

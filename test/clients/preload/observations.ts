@@ -1,5 +1,6 @@
 /** Ways in which a Deno program could tell one KV from another. Each gets a newly opened database. */
 import { Buffer } from 'node:buffer';
+import { inspect } from 'node:util';
 import type { Kv, KvKey } from '../../../client/index.ts';
 
 type Class = new () => object;
@@ -7,8 +8,9 @@ type Class = new () => object;
 /** More of Deno's API than deno.d.ts declares. A database is typed as Kvorum's, which has the options to try. */
 const deno = Deno as unknown as Record<'AtomicOperation' | 'KvListIterator', Class> & {
   readonly Kv: typeof Kv;
-  readonly errors: { readonly BadResource: Class };
-  readonly inspect: (value: unknown, options: object) => string;
+  /** Only Deno itself has these two. */
+  readonly errors?: { readonly BadResource: Class };
+  readonly inspect?: (value: unknown, options: object) => string;
 };
 
 declare const Worker: new (
@@ -18,7 +20,7 @@ declare const Worker: new (
 
 export async function outcomeOf(call: () => unknown): Promise<string> {
   try {
-    return deno.inspect(await call(), { depth: 9 });
+    return inspect(await call(), { depth: 9, breakLength: Infinity });
   } catch (error) {
     return `${(error as Error).constructor.name}: ${(error as Error).message}`;
   }
@@ -38,20 +40,24 @@ export const common: Record<string, Observation> = {
     kv.atomic() instanceof deno.AtomicOperation,
     kv.list({ prefix: [] }) instanceof deno.KvListIterator,
   ],
-  inspection: (kv) => [
-    kv,
-    kv.list({ prefix: [] }),
-    kv.atomic(),
-    kv
-      .atomic()
-      .check({ key: ['a'], versionstamp: null }, { key: [1n], versionstamp: 'ab' })
-      .set(['a'], { b: [new Date(0)] }, { expireIn: 5 })
-      .set(['b'], Uint8Array.of(1))
-      .max(['c'], 2n)
-      .delete(['d'])
-      .enqueue('plain', { delay: 0 })
-      .enqueue('later', { delay: 1, keysIfUndelivered: [['e']], backoffSchedule: [] }),
-  ],
+  inspection: (kv) =>
+    (deno.inspect ?? inspect)(
+      [
+        kv,
+        kv.list({ prefix: [] }),
+        kv.atomic(),
+        kv
+          .atomic()
+          .check({ key: ['a'], versionstamp: null }, { key: [1n], versionstamp: 'ab' })
+          .set(['a'], { b: [new Date(0)] }, { expireIn: 5 })
+          .set(['b'], Uint8Array.of(1))
+          .max(['c'], 2n)
+          .delete(['d'])
+          .enqueue('plain', { delay: 0 })
+          .enqueue('later', { delay: 1, keysIfUndelivered: [['e']], backoffSchedule: [] }),
+      ],
+      { depth: 9 },
+    ),
   'a closed database': async (kv) => {
     kv.close();
     const error = await kv.get(['a']).catch((thrown: unknown) => thrown);
@@ -61,7 +67,8 @@ export const common: Record<string, Observation> = {
       () => kv.listenQueue(() => undefined),
       () => kv.delete(['a']),
     ];
-    return [error instanceof deno.errors.BadResource, await Promise.all(calls.map(outcomeOf))];
+    const isOfClass = error instanceof (deno.errors?.BadResource ?? Error);
+    return [isOfClass, await Promise.all(calls.map(outcomeOf))];
   },
   'a function in a value': async (kv) => await roundTrip(kv, { method: Math.abs }),
   'a stream in a value': async (kv) => await roundTrip(kv, [new ReadableStream()]),
