@@ -33,7 +33,7 @@ describe.each([
   });
 
   test('the stored form does not change', () => {
-    const hex = 'ff0f6f2201614210686900' + '6b766f72756d3a427566666572' + '56420002007b01';
+    const hex = `ff0f6f2201614210686900${Buffer.from('kvorum:Buffer').toString('hex')}56420002007b01`;
     expect(Buffer.from(codec.serialize({ a: Buffer.from('hi') })).toString('hex')).toBe(hex);
     expect(codec.deserialize(Buffer.from(hex, 'hex'))).toStrictEqual({ a: Buffer.from('hi') });
   });

@@ -68,12 +68,13 @@ test.each([
   },
 );
 
+const open = async (options) => (await openKv(':memory:', options)).close();
+const asJson = (value) => Buffer.from(JSON.stringify(value));
+const objectsAsJson = (value) => (typeof value === 'object' ? asJson(value) : serialize(value));
+
 test("encodeV8 and decodeV8 must use V8's format", async () => {
-  const open = async (options) => (await openKv(':memory:', options)).close();
   await open({ encodeV8: serialize, decodeV8: deserialize });
   await open(makeLimitedV8Serializer());
-  const asJson = (value) => Buffer.from(JSON.stringify(value));
-  const objectsAsJson = (value) => (typeof value === 'object' ? asJson(value) : serialize(value));
   for (const encodeV8 of [asJson, objectsAsJson, (value) => serialize([value]), 'v8'])
     await expect(open({ encodeV8, decodeV8: deserialize })).rejects.toThrow(
       'encodeV8 does not use',

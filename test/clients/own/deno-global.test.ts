@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import {
   certificateFile,
@@ -109,7 +109,7 @@ test.each([
   ['Deno', deno],
 ])('in %s, the module trusts DENO_CERT, and takes either kind of token', async (_, runtime) => {
   const secure = await startTlsNode();
-  await using _cluster = secure.cluster;
+  onTestFinished(() => secure.cluster.close());
   const program = `import { openKv } from 'kvorum/deno-kv';
     const outcome = (...args) => openKv(...args).then((kv) => kv.set(['a'], 1)).then(({ ok }) => ok, ({ code, message }) => /not signed.*DENO_CERT/.test(message) ? 'untrusted' : code);
     const url = process.env.URL;
@@ -152,7 +152,7 @@ test('a program starts while the cluster is down, says so once, and its calls wa
   let output = '';
   running.child.stdout?.on('data', (text) => (output += text));
   await waitFor('the program to start', () => output || undefined);
-  await only.start();
+  only.start();
   const { stdout, stderr } = await running;
   expect(stdout).toBe('started\ntrue\n');
   expect(stderr).toMatch(/^kvorum: waiting for the cluster[^\n]*\n$/);
