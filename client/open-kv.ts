@@ -4,6 +4,7 @@
  */
 import { withWall, type TestTime } from '../base/clock.ts';
 import { grpcCodes } from '../base/error-codes.ts';
+import { codeOf } from '../base/errors.ts';
 import { isError } from '../base/realms.ts';
 import { ClientClock, ProcessHold, SystemRandom } from '../base/system.ts';
 import { report } from './internal/arguments.ts';
@@ -136,9 +137,10 @@ export async function openPatiently(
   const deps = { ...newDeps('path' in target ? undefined : target), codec };
   if ('path' in target)
     return await deps.hold.until(openDirectory(target, target.path === memoryPath, deps));
+  // The client's own messages name options that Deno's API lacks.
   const onHopeless = (reason: string): never => {
     const advice = target.endpoints[0]?.startsWith('https:')
-      ? '; here, DENO_CERT names the PEM file of a private CA'
+      ? '; here, DENO_CERT names the PEM file of a private CA, and a URL without TLS begins with http://'
       : '';
     throw new TypeError(`${reason}${advice}`);
   };
@@ -147,6 +149,10 @@ export async function openPatiently(
     return toKv(await deps.hold.until(opening), deps);
   } catch (error) {
     if (isUnavailable(error)) return openLazily(target, deps);
+    if (isError(error) && codeOf(error) === 'UNAUTHENTICATED' && target.token === undefined) {
+      const message = `${error.message}; here, set DENO_KV_ACCESS_TOKEN`;
+      Object.assign(error, { stack: error.stack?.replace(error.message, () => message), message });
+    }
     throw error;
   }
 }
@@ -341,7 +347,8 @@ function noRouteError(found: NoRoute, endpoint: string): Error {
   if (found.kind === 'silent') return notApplied('UNREACHABLE', found.reason, endpoint);
   if (found.status === 401) return notApplied('UNAUTHENTICATED', found.reason, endpoint);
   if (found.status === 404) return notApplied('DATABASE_NOT_FOUND', found.reason, endpoint);
-  return new TypeError(found.reason);
+  const advice = found.status === 415 ? '(as a gRPC port does); the URL needs the HTTP port' : '';
+  return new TypeError(`${found.reason}${advice}`);
 }
 
 async function openDirectory(

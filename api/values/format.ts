@@ -128,3 +128,6 @@ export function regExpCost(source: string, flags: string): number {
   const sets = count(flags.includes('i') ? /\\[pdsw]|\[|--|&&/gi : /\\p/gi);
   return sets + emojiPropertyCost * count(/\\p\{(?:RGI|Basic)_/g);
 }
+
+/** Ends the bits that `kvorum/deno-kv` appends to a value with Buffers. See client/deno-kv/buffers.ts. */
+export const buffersMark = '\0Buffers';

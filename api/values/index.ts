@@ -3,6 +3,7 @@ export { Budget } from './budget.ts';
 export { deserialize, deserializeOrThrow } from './deserialize.ts';
 export {
   arrayIndexMax,
+  buffersMark,
   errorsByTag,
   errorTypes,
   indexGapMax,

@@ -7,6 +7,7 @@ import { Budget } from './budget.ts';
 import { depthMax, deserializeOrThrow } from './deserialize.ts';
 import {
   arrayIndexMax,
+  buffersMark,
   commonVersion,
   errorsByTag,
   regExpCost,
@@ -115,8 +116,20 @@ class Checker extends ScalarReader {
       "it has an unknown version of V8's format",
     );
     this.#value(0);
-    check(this.position === this.#bytes.length, 'it has bytes after its end');
+    check(
+      this.position === this.#bytes.length || this.#hasBufferBits(),
+      'it has bytes after its end',
+    );
     return this.#form;
+  }
+
+  #hasBufferBits(): boolean {
+    const bitBytes = this.#bytes.length - buffersMark.length - this.position;
+    return (
+      bitBytes > 0 &&
+      bitBytes <= Math.ceil(this.#objects.length / 8) &&
+      String.fromCharCode(...this.#bytes.subarray(-buffersMark.length)) === buffersMark
+    );
   }
 
   /** Unlike `accept`, skips no padding, which V8 does not allow everywhere. */

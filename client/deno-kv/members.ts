@@ -6,7 +6,7 @@ import type { Cron } from './cron.ts';
 import { Kv } from './kv.ts';
 import { openClient } from './open.ts';
 import type { OpenOptions, U64 } from './types.ts';
-import { processVariable } from './variables.ts';
+import { hasDefaultDatabase, requireVariable } from './variables.ts';
 
 /**
  * Opens a node's URL, `:memory:`, or the directory of an embedded database. Without a path, it opens
@@ -24,4 +24,13 @@ export type KvU64 = U64;
 export const KvU64: new (value: bigint) => KvU64 = deno?.KvU64 ?? OwnKvU64;
 
 /** Runs a job on a schedule, once across all instances that use the database of `openKv()`. */
-export const cron: Cron = cronWith({ open: openClient, env: processVariable });
+export const cron: Cron = cronWith({ open: openForCron, env: requireVariable });
+
+async function openForCron(): ReturnType<typeof openClient> {
+  if (hasDefaultDatabase()) return await openClient();
+  const advice =
+    deno === undefined ? '' : '. With a preload and no cluster, unset KVORUM_CRON_ONCE';
+  throw new TypeError(
+    `cron needs a database: set DENO_KV_DEFAULT_PATH to a node's URL, or for tests to :memory:${advice}`,
+  );
+}

@@ -36,7 +36,7 @@ export async function openClient(path?: unknown, given?: unknown): Promise<Kv> {
 
 function targetOf(given: unknown, options: OpenOptions): ClusterTarget | OpenPathOptions {
   if (options.implementation === 'in-memory' || given === memoryPath) return { path: memoryPath };
-  if (options.inMemory === true) {
+  if (options.inMemory === true || (options.implementation === 'sqlite' && !given)) {
     if (urlsOf([String(given)])) throw new TypeError('openKv: pass either a URL or inMemory');
     return { path: memoryPath };
   }
@@ -54,7 +54,10 @@ function targetOf(given: unknown, options: OpenOptions): ClusterTarget | OpenPat
   if (path.startsWith(':'))
     throw new TypeError("Filename cannot start with ':' unless prefixed with './'");
   // Each instance of the program would get a database of its own, in a directory of that name.
-  if (options.implementation === 'remote' || /^\w{2,}:\/|^[\w.[\]:-]+:\d+(?:$|[/,])/.test(path))
+  const isAddress = /\w{2,}:\/|^["']?[\w.[\]:-]+:\d+(?:$|[/,"'])/.test(path);
+  const hasToken = given !== name && processVariable('DENO_KV_ACCESS_TOKEN') !== undefined;
+  const isHost = hasToken && /^[\w-]+(?:\.[\w-]+)*\.(?!db|sqlite|kv$)[a-z]+(?:$|\/)/i.test(path);
+  if (options.implementation === 'remote' || isAddress || isHost)
     throw new TypeError(`openKv: ${JSON.stringify(path)} is no URL like http://127.0.0.1:4512`);
   return { path };
 }

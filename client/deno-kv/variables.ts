@@ -10,6 +10,18 @@ export function processVariable(name: string): string | undefined {
   return isPermitted({ name: 'env', variable: name }) ? variablesOf(process.env)(name) : undefined;
 }
 
+/** For a variable that must not be taken for unset, only because Deno denies the access. */
+export function requireVariable(name: string): string | undefined {
+  if (isPermitted({ name: 'env', variable: name })) return processVariable(name);
+  throw new TypeError(`cron must know whether ${name} is set: add that name to --allow-env`);
+}
+
+export function hasDefaultDatabase(): boolean {
+  return (
+    (processVariable('DENO_KV_DEFAULT_PATH') ?? processVariable('KVORUM_ENDPOINT')) !== undefined
+  );
+}
+
 /** The options of `openKv` that a program with Deno's API sets by variables. */
 export function settingsOf(env: ReadVariable): {
   readonly monotonic: boolean;

@@ -6,22 +6,18 @@
 import { isA } from '../../base/realms.ts';
 import { hostObjectBrand } from './lost-contents.ts';
 
-type CopyBuffer = (buffer: Buffer) => Uint8Array;
-type Copies = { readonly known: Map<object, unknown>; readonly copyBuffer: CopyBuffer };
+type Copies = Map<object, unknown>;
 
 /** Returns a deep copy without Buffers. Shared references and cycles are preserved. */
-export function withoutPools(
-  value: unknown,
-  copyBuffer: CopyBuffer = (buffer) => new Uint8Array(buffer),
-): unknown {
-  return copy(value, { known: new Map(), copyBuffer });
+export function withoutPools(value: unknown): unknown {
+  return copy(value, new Map());
 }
 
 function copy(value: unknown, copies: Copies): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  const known = copies.known.get(value);
+  const known = copies.get(value);
   if (known !== undefined) return known;
-  if (Buffer.isBuffer(value)) return remember(copies, value, copies.copyBuffer(value));
+  if (Buffer.isBuffer(value)) return remember(copies, value, new Uint8Array(value));
   if (Array.isArray(value)) {
     const target: unknown[] = remember(copies, value, []);
     // Keeps holes.
@@ -45,7 +41,7 @@ function copy(value: unknown, copies: Copies): unknown {
 }
 
 function remember<T>(copies: Copies, original: object, target: T): T {
-  copies.known.set(original, target);
+  copies.set(original, target);
   return target;
 }
 

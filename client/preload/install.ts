@@ -66,7 +66,11 @@ export function install(
 
   // `Deno.openKv` is a getter without a setter.
   Object.defineProperty(runtime, 'openKv', { value: openKv, configurable: true });
-  if (runsCronOnce()) Object.defineProperty(runtime, 'cron', { value: cron, configurable: true });
+  // Only Deno opens a local database, which has only one instance anyway.
+  const isLocal =
+    env('DENO_KV_DEFAULT_PATH') !== undefined && denoUrlOf(undefined, env) === undefined;
+  if (runsCronOnce() && !isLocal)
+    Object.defineProperty(runtime, 'cron', { value: cron, configurable: true });
   preloadInWorkers(runtime, entry);
 }
 

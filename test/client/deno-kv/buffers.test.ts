@@ -17,10 +17,12 @@ describe.each([
     const value = {
       list: [Buffer.alloc(0), Uint8Array.of(1), new Uint8Array(20).subarray(0, 6)],
       map: new Map([[shared, new Set([shared])]]),
-      text: 'VB \0kvorum:Buffer',
+      many: Array.from({ length: 20 }, (__, at) => (at % 3 ? Buffer.of(at) : Uint8Array.of(at))),
+      text: 'VB \0Buffers',
     };
     const twice = copy(copy(value));
     expect(twice).toStrictEqual(value);
+    expect(copy(value.text)).toBe(value.text);
     const [[key, set]] = twice.map;
     expect(key.toString()).toBe('shared');
     expect(set.has(key)).toBe(true);
@@ -29,11 +31,15 @@ describe.each([
   test('every other client reads the bytes of the Buffer', () => {
     const stored = codec.serialize({ a: Buffer.from('hi') });
     expect(new PortableValues().require(stored)).toBe(stored);
+    const longer = Buffer.concat([stored, stored]);
+    expect(() => new PortableValues().require(longer)).toThrow('bytes after its end');
     expect(readWithNode(stored)).toStrictEqual({ a: Uint8Array.of(104, 105) });
+    for (const read of [readWithNode, codec.deserialize])
+      expect(read(stored).a.buffer.byteLength).toBe(2);
   });
 
   test('the stored form does not change', () => {
-    const hex = `ff0f6f2201614210686900${Buffer.from('kvorum:Buffer').toString('hex')}56420002007b01`;
+    const hex = `ff0f6f2201614202686956420002007b0101${Buffer.from('\0Buffers').toString('hex')}`;
     expect(Buffer.from(codec.serialize({ a: Buffer.from('hi') })).toString('hex')).toBe(hex);
     expect(codec.deserialize(Buffer.from(hex, 'hex'))).toStrictEqual({ a: Buffer.from('hi') });
   });

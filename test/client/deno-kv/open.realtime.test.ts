@@ -35,6 +35,16 @@ test.each([
   expect(existsSync(join(directory, 'kv.db'))).toBe(false);
 });
 
+test("a host's name beside a token is not taken for a directory", async () => {
+  vi.stubEnv('DENO_KV_PATH_PREFIX', '');
+  vi.stubEnv('DENO_KV_ACCESS_TOKEN', 'a-token');
+  vi.stubEnv('DENO_KV_DEFAULT_PATH', 'kv.example');
+  await expect(openKv()).rejects.toThrow('is no URL');
+  // As in `@deno/kv`, this is a private database.
+  using kv = await openKv(undefined, { implementation: 'sqlite' });
+  expect((await kv.set(['a'], 1)).ok).toBe(true);
+});
+
 test('a bare name is a directory', async () => {
   const kv = await openKv('data');
   await kv.set(['a'], 1);
@@ -55,6 +65,9 @@ test.each([
   ['127.0.0.1:4513', {}, 'is no URL'],
   ['kv1:4513,kv2:4513', {}, 'is no URL'],
   ['htp://127.0.0.1:4512', {}, 'is no URL'],
+  ['"http://127.0.0.1:4512"', {}, 'is no URL'],
+  ["'kv1:4512'", {}, 'is no URL'],
+  ['/prefix/http://127.0.0.1:4512', {}, 'is no URL'],
   ['data', { implementation: 'remote' }, 'is no URL'],
   [':mem:', {}, "cannot start with ':'"],
   ['http://127.0.0.1:1', { inMemory: true }, 'either a URL or inMemory'],

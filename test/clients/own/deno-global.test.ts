@@ -11,6 +11,7 @@ import {
   startKvCluster,
   startTlsNode,
 } from '../../support/cluster/kv-cluster.ts';
+import { runKvorum } from '../../support/cluster/command.ts';
 import { bunEnv, findBun } from '../../support/runtimes.ts';
 import { denoPath, root } from '../client-process.ts';
 
@@ -136,10 +137,39 @@ test("in Deno's preloads, cron is Deno's own unless the program opts in", async 
     const [runtime, source] = [[...deno, ...flags], `import 'kvorum/${name}'; ${program}`];
     expect(await run(runtime, source)).toBe('false');
     expect(await run(runtime, source, { KVORUM_CRON_ONCE: 'TRUE ' })).toBe('true');
+    const local = { KVORUM_CRON_ONCE: 'true', DENO_KV_DEFAULT_PATH: 'local.sqlite3' };
+    expect(await run(runtime, source, local)).toBe('false');
     await expect(run(runtime, source, { KVORUM_CRON_ONCE: 'once' })).rejects.toThrow(
       'true or false',
     );
   }
+});
+
+test('cron names a missing database, and a prefix that it may not read', async () => {
+  const program = `import { cron } from 'kvorum/deno-kv'; await cron('job', '* * * * *', () => {});`;
+  await expect(run(deno, program, { DENO_KV_DEFAULT_PATH: '' })).rejects.toThrow(
+    'unset KVORUM_CRON_ONCE',
+  );
+  await expect(run([...deno, '--deny-env=KVORUM_CRON_PREFIX'], program)).rejects.toThrow(
+    'add that name to --allow-env',
+  );
+});
+
+test('the errors of openKv give advice that suits the module', async () => {
+  const program = `import { openKv } from 'kvorum/deno-kv'; await openKv();`;
+  await using closed = await startKvCluster({ count: 1 });
+  const { endpoint, httpUrl } = closed.node('n1');
+  await runKvorum(['token', 'create', '--admin', '--endpoint', endpoint]);
+  const failureOf = (env) => run(node, program, env).catch(({ stderr }) => stderr);
+  expect(await failureOf({ DENO_KV_DEFAULT_PATH: httpUrl, DENO_KV_ACCESS_TOKEN: '' })).toContain(
+    'set DENO_KV_ACCESS_TOKEN',
+  );
+  expect(await failureOf({ DENO_KV_DEFAULT_PATH: `http://${endpoint}` })).toContain(
+    'needs the HTTP port',
+  );
+  expect(await failureOf({ DENO_KV_DEFAULT_PATH: httpUrl.replace(':', 's:') })).toContain(
+    'begins with http://',
+  );
 });
 
 test('a program starts while the cluster is down, says so once, and its calls wait', async () => {

@@ -40,7 +40,8 @@ export class GuideReader {
     fs.symlinkSync(root, join(this.directory, 'node_modules/kvorum'));
     for (const name of ['hono', '@hono'])
       fs.symlinkSync(join(root, 'node_modules', name), join(this.directory, 'node_modules', name));
-    const commands = { npx: '', kvorum: `node '${program}'`, deno: denoPath, bun: findBun() };
+    const commands = { kvorum: `node '${program}'`, deno: denoPath, bun: findBun() };
+    this.write('bin/npm', `#!/bin/sh\necho '${this.directory}/node_modules'\n`, 0o700);
     for (const [name, start] of Object.entries(commands))
       this.write(`bin/${name}`, `#!/bin/sh\nexec ${start} "$@"\n`, 0o700);
   }
@@ -92,7 +93,7 @@ export class GuideReader {
   async startApp(lines: readonly string[], variables: Variables = {}): Promise<Instance> {
     const [port] = await freePorts(1);
     const own = lines.map((line) =>
-      line.replace(/app\.ts$/, line.startsWith('deno ') ? 'deno.mjs' : 'node.mjs'),
+      line.replace(/app\.ts$/, line.includes('deno run') ? 'deno.mjs' : 'node.mjs'),
     );
     const started = await this.start(own, /Listening on/, { ...variables, PORT: String(port) });
     return Object.assign(started, { url: `http://127.0.0.1:${port}` });
