@@ -145,10 +145,12 @@ describe('require', () => {
     project.write({
       'old.cjs': `const assert = require('node:assert');
       const namesIn = (exports) => Object.entries(exports).map(([key, { name }]) => [key, name]).sort();
+      // Each later preload replaces the members of the global.
+      require('kvorum-client/preload');
+      assert.equal(Deno.openKv, require('kvorum-client/deno-kv').openKv);
       (async () => {
         for (const name of ${portable}) assert.deepEqual(namesIn(require(name)), namesIn(await import(name)));
         for (const name of ${JSON.stringify(needsDeno)}) assert.throws(() => require(name), /needs Deno/);
-        assert.equal(Deno.openKv, require('kvorum-client/deno-kv').openKv);
         for (const name of ${JSON.stringify(mainClients)}) for (const path of [':memory:', './data']) {
           const kv = await require(name).openKv(path);
           console.log((await kv.increment(['a'])).value);
