@@ -15,6 +15,9 @@ const usersPartMax = 0.9;
 /** Whose shares a call uses: those of one user of a database, or without `user` those of its backend. */
 export type Party = { readonly database: number; readonly user?: string | undefined };
 
+/** The party of administration and monitoring, so that no database can lock the operator out. */
+export const administration: Party = { database: -1 };
+
 export function partyKeyOf(owner: number, user: string | undefined): number | string {
   return user === undefined ? owner : `${owner} ${user}`;
 }

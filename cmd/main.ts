@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 /** Entry point of the `kvorum` command: runs the CLI with its real dependencies and exits with its exit code. */
 import { randomBytes } from 'node:crypto';
-import { totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { OpenClient } from './common/context.ts';
 import type { NodeConfig } from './config/config.ts';
@@ -45,7 +44,9 @@ const exitCode = await runProgram(process.argv.slice(2), {
   serve: serveUntilStopped,
   up: async (options) => {
     const { up } = await import('./up/up.ts');
+    const { readHostMemory } = await import('./serve/choose-budget.ts');
     return await up(options, {
+      memory: readHostMemory(),
       clock,
       io,
       openClient,
@@ -88,6 +89,7 @@ async function sizeReadThreads(): Promise<void> {
 
 async function serveUntilStopped(config: NodeConfig): Promise<number> {
   const stopping = new AbortController();
+  io.ignoreReloads();
   io.onInterrupt(() => stopping.abort());
   // A supervisor starts this process with an IPC channel, which closes when the supervisor exits.
   process.once('disconnect', () => stopping.abort());
@@ -99,26 +101,20 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   const { createLogger } = await import('./serve/logging.ts');
   const { optimizeUnderLoad, pinGlobals, tuneV8 } = await import('./serve/v8-tuning.ts');
   const { startWatchdog } = await import('./serve/watchdog.ts');
-  const { chooseBudget } = await import('./serve/choose-budget.ts');
+  const { chooseBudget, readHostMemory } = await import('./serve/choose-budget.ts');
   const { sizeHeap } = await import('./serve/heap-sizing.ts');
   pinGlobals(globalThis);
   await sizeReadThreads();
-  const logger = createLogger({ level: config.logLevel });
-  const memoryBudgetBytes = chooseBudget(
-    {
-      settingBytes: config.memoryBudgetBytes,
-      limitBytes: process.constrainedMemory(),
-      machineBytes: totalmem(),
-    },
-    logger.child({ node: config.name }),
-  );
+  const logger = createLogger({ level: config.logLevel, isJournal: io.stderrIsJournal });
+  const budget = chooseBudget(config, readHostMemory(), logger.child({ node: config.name }));
+  const { memoryBudgetBytes } = budget;
   tuneV8(process.versions.v8, memoryBudgetBytes);
   optimizeUnderLoad(process.versions.v8, {
     clock: new SystemClock({ isBackground: true }),
     activeMs,
   });
   if (memoryBudgetBytes !== undefined) sizeHeap(memoryBudgetBytes, nodeOptions);
-  const sized = Object.freeze({ ...config, memoryBudgetBytes });
+  const sized = Object.freeze({ ...config, ...budget });
   const liveness = { isLive: (): boolean => true };
   startWatchdog(config, { clock, logger, isLive: () => liveness.isLive() });
   return await serve(sized, {

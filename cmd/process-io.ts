@@ -4,11 +4,13 @@ import { once } from 'node:events';
 import { open, stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { isatty } from 'node:tty';
 import { briefReasonOf, codeOf } from '../base/errors.ts';
 import { askLine } from './ask-line.ts';
 import { BrokenPipeError, CommandError, UsageError } from './common/errors.ts';
 import type { CommandIo } from './common/command-io.ts';
 import { exitCodes } from './exit-codes.ts';
+import { isJournal, withPriority } from './journal.ts';
 import type { Address } from './input/address.ts';
 import { expandHome } from './input/path.ts';
 import type { FileInput } from './input/text.ts';
@@ -21,13 +23,17 @@ export class ProcessIo implements CommandIo {
   readonly environment = process.env;
   readonly stdoutIsTerminal = process.stdout.isTTY;
   readonly stdinIsTerminal = process.stdin.isTTY;
+  readonly stderrIsJournal = isJournal(this.environment);
   /** Process ids of the running shells. Each leads its own process group, except on Windows. */
   readonly #shells = new Set<number>();
+  #interrupts: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'];
 
   constructor() {
     // The write callback reports a failure. Without a listener, the event would crash the process.
     process.stdout.on('error', () => undefined);
     process.stderr.on('error', () => undefined);
+    // Without a listener, this signal opens Node.js's debugger, which asks for no credential.
+    if (!isWindows) process.on('SIGUSR1', () => undefined);
     // The S3 client would warn on stderr that its future releases need a newer Node.js. Ours is pinned.
     this.environment['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   }
@@ -42,7 +48,7 @@ export class ProcessIo implements CommandIo {
   }
 
   writeError(text: string): void {
-    process.stderr.write(text);
+    process.stderr.write(this.stderrIsJournal ? withPriority(text) : text);
   }
 
   async ask(question: string): Promise<string> {
@@ -102,8 +108,16 @@ export class ProcessIo implements CommandIo {
     }
   };
 
+  /** For a server: from now on, the signals with which tools ask for a reload do nothing, except the hangup of a terminal. */
+  ignoreReloads(): void {
+    if (isWindows) return;
+    const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
+    if (!hasTerminal) this.#interrupts = this.#interrupts.filter((signal) => signal !== 'SIGHUP');
+    for (const signal of ['SIGHUP', 'SIGUSR2']) process.on(signal, () => undefined);
+  }
+
   onInterrupt(listener: () => void): () => void {
-    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const;
+    const signals = this.#interrupts;
     for (const signal of signals) process.on(signal, listener);
     return () => {
       for (const signal of signals) process.off(signal, listener);

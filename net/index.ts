@@ -29,7 +29,7 @@ export { PlainProtocol } from './http2/plain-stream.ts';
 export type { CallFailure } from './http2/response.ts';
 export { Http2Server } from './http2/server.ts';
 export { anonymousBounds, narrowQuota } from './socket/anonymous-limits.ts';
-export { ConnectionGate } from './socket/connection-gate.ts';
+export { ConnectionGate, type ConnectionCounts } from './socket/connection-gate.ts';
 export { locateMember, parseEndpoint } from './socket/endpoint.ts';
 export type { Endpoint } from './socket/endpoint.ts';
 export { ConnectError, HandshakeError, PeerProtocolError } from './socket/errors.ts';

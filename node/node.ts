@@ -77,6 +77,8 @@ export type NodeParts = CoreParts & {
   /** The requests that this node has refused for a limit on rate. */
   readonly refusedCount: (database: number) => number;
   readonly refusedDatabases: () => readonly number[];
+  /** True while the rest of the disk is kept for the other databases. */
+  readonly refusesLargestDatabase: () => boolean;
   readonly isSalvaged: boolean;
   readonly health: () => NodeHealth;
   /** Delivers Raft messages that arrived by a transport other than the peer service. */
@@ -184,7 +186,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       forward: async (leader, command, database) =>
         await forwardClient.send(leader, command, database),
       holdsWrites: (database): boolean => groups.holdsWrites(database),
-      crowdsDisk: (database): boolean => diskCare.isCrowded() && usage.isLargestOfSeveral(database),
+      crowdsDisk: (database): boolean =>
+        diskCare.isCrowded() && usage.largestOfSeveral() === database,
       state: readsOf(stateMachine, (view, user) => scanScheduler.wrap(view, user)),
       status,
       grpcAddressOf: (id) => roster.latest.members.get(id)?.grpcAddress,
@@ -390,6 +393,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     unreportedReads: (database) => gateway.reads.unreported.get(database) ?? 0,
     refusedCount: (database) => gateway.refusedCount(database),
     refusedDatabases: () => gateway.refusedDatabases,
+    refusesLargestDatabase: () => diskCare.isCrowded() && usage.largestOfSeveral() !== undefined,
     health: () => health.sample(),
     receive,
     status,

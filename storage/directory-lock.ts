@@ -3,13 +3,15 @@
  * the lock. Node.js has no `flock`, and a pid file would survive a crash and mean nothing in another container. The
  * state's own LevelDB lock is taken later; it excludes older builds that know no other lock.
  */
+import { requireOwner } from './disk/directory-owner.ts';
 import type { Disk } from './disk/disk.ts';
 import { realPathOf } from './disk/node-disk.ts';
 import { lockBySocket } from './disk/socket-lock.ts';
 import { lockByLevel } from './engine/level-lock.ts';
 
-/** Locks an existing directory and returns the unlock function. Rejects with `LockedError`. */
+/** Locks an existing directory and returns the unlock function. Rejects with `LockedError` or `WrongOwnerError`. */
 export async function lockDirectory(directory: string, disk: Disk): Promise<() => Promise<void>> {
+  await requireOwner(directory);
   // LevelDB's lock is portable, but the process loses it by copying the directory. The socket depends on no file.
   const unlockSocket = await lockBySocket(directory);
   try {

@@ -12,7 +12,7 @@ const intervalMs = 1000;
 /** Near the reserve. In one second, a fast writer could pass every threshold down to the alarm. */
 const nearIntervalMs = 100;
 const nearFactor = 2;
-/** Hysteresis: the alarm clears only at this multiple of the reserve. */
+/** Hysteresis: the alarm and the crowding end only at this multiple of the reserve. */
 const clearFactor = 1.25;
 /** The budget is tight below the first multiple of the reserve, until the second is free again. */
 const tightFactors = [1.4, 1.8] as const;
@@ -51,7 +51,7 @@ export class DiskMonitor {
   #isClosed = false;
   #isNear = false;
   #isTight = false;
-  /** Lasts for as long as the budget is tight. A hold does not raise it. */
+  /** A hold does not raise it. */
   #isCrowdedByData = false;
   #isCrowded = false;
   #heldUntil = -Infinity;
@@ -133,7 +133,7 @@ export class DiskMonitor {
   #updateCrowding(freeReserves: number): void {
     const now = this.#deps.clock.monotonic();
     if (this.#deps.isHeld?.() === true) this.#heldUntil = now + releaseMs;
-    if (!this.#isTight) this.#isCrowdedByData = false;
+    if (freeReserves >= clearFactor) this.#isCrowdedByData = false;
     else if (now >= this.#heldUntil && freeReserves < crowdedFactor) this.#isCrowdedByData = true;
     this.#isCrowded = this.#isCrowdedByData || freeReserves < heldFactor;
   }

@@ -77,6 +77,8 @@ export type NodeConfig = {
   readonly compactAfterEntries: number;
   /** The setting, until `chooseBudget` has also looked at the container's limit. */
   readonly memoryBudgetBytes?: number | undefined;
+  /** With the part of the client threads. Set once the node has chosen its budget. */
+  readonly wholeBudgetBytes?: number | undefined;
   /** Size and age limits of the change log. 0 in either disables it. */
   readonly changeLogBytesMax: number;
   readonly isChangeLogSizeFixed?: true | undefined;

@@ -52,7 +52,11 @@ async function readTexts(
   return problems.length > 0 ? { problems } : { value: texts };
 }
 
+/** The credentials whose files are unusable now, each as the names of its settings. */
+export type UnusableCredentials = Set<string>;
+
 export type RenewalDeps<T> = {
+  readonly unusable?: UnusableCredentials | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly input: FileInput;
@@ -66,8 +70,9 @@ export type RenewalDeps<T> = {
 export function watchCredential<T>(
   files: CredentialFiles<T>,
   current: T,
-  { clock, logger, input, onRenewed }: RenewalDeps<T>,
+  { clock, logger, input, unusable, onRenewed }: RenewalDeps<T>,
 ): () => void {
+  const settings = Object.keys(files.paths).join(', ');
   let inUse = current;
   let lastSeen: Texts | undefined;
   let stablePolls = 0;
@@ -89,14 +94,16 @@ export function watchCredential<T>(
     const loaded = parse(files, texts);
     if ('problems' in loaded) {
       if (stablePolls !== gracePolls) return;
+      unusable?.add(settings);
       logger.error(loaded, 'credential files are unusable; the previous credentials stay in use');
       return;
     }
     isUsable = true;
+    unusable?.delete(settings);
     if (isDeepStrictEqual(loaded.value, inUse)) return;
     inUse = loaded.value;
     onRenewed(inUse);
-    logger.info({ settings: Object.keys(files.paths).join(', ') }, 'credentials were renewed');
+    logger.info({ settings }, 'credentials were renewed');
   };
   const pollLater = (): void => {
     timer = clock.after(pollMs, () => void poll());

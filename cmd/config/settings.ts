@@ -198,7 +198,7 @@ export const nodeSettings: readonly {
     name: 'memory-budget',
     argument: '<size>',
     description:
-      "memory that sizes the heap, caches and buffers; at least 256MiB (default: the container's limit, if any)",
+      "memory that sizes the heap, caches and buffers; at least 256MiB (default: from the container's limit, or the memory of a small machine)",
   },
   {
     name: 'change-log-size',

@@ -50,6 +50,11 @@ import type { NodeAccess } from './node-access.ts';
 import { renewClientCertificate, startPeerSecurity } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
 import { refuseSecondCluster, SecondClusterWatch } from './second-cluster.ts';
+import { ConnectionWatch, makeGate } from './client-connections.ts';
+import { findExpired, logWarnings } from './node-warnings.ts';
+import type { UnusableCredentials } from '../config/credential-files.ts';
+import type { ConnectionGate } from '../../net/index.ts';
+import type { ClientThreads } from '../../rpc/index.ts';
 import { startClientThreads } from './client-threads.ts';
 import { readCpuTimes, ThreadWatch } from './thread-watch.ts';
 import { readVersion } from '../version.ts';
@@ -138,7 +143,9 @@ async function compose(
     certificates = findExpiries(credentials);
     deps.onRenewed?.(renewed);
   };
-  const security = startPeerSecurity(config, { clock, logger, opened, onRenewed });
+  opened.add(logWarnings(() => findExpired(certificates, clock.wall()), deps));
+  const unusable: UnusableCredentials = new Set();
+  const security = startPeerSecurity(config, { clock, logger, opened, unusable, onRenewed });
   const dialer = networkDialer(security, { clock, logger });
   const trustsCallers = !config.peerAcceptsClearText;
   const recovery = await NodeRecovery.open({ ...deps, dataDir, trustsCallers, dialer, opened });
@@ -204,8 +211,11 @@ async function compose(
     logger.info({ clusterId }, 'this node is already a member; ignoring the join option');
   }
   await storeBootstrapMarker(config, { disk: dataDir.plainDisk, logger });
-  const otherClusters = [secondCluster, recovery];
-  const nodeAccess = startAccess(config, { ...deps, parts, opened, otherClusters });
+  const gate = makeGate(clock, logger);
+  const threads = startClientThreads(config, { ...deps, gate, opened, requests: parts.requests });
+  const connections = new ConnectionWatch(threads?.gate ?? gate, clock);
+  const watches = [secondCluster, recovery, connections];
+  const nodeAccess = startAccess(config, { ...deps, parts, opened, unusable, watches });
   recovery.start(parts, nodeAccess.catalog);
   await deps.releasePorts?.();
   let finishAt = 0;
@@ -214,6 +224,10 @@ async function compose(
     ...nodeAccess,
     parts,
     opened,
+    gate,
+    threads,
+    connections,
+    unusable,
     onRenewed,
     certificates: () => certificates,
     finishAt: () => finishAt,
@@ -237,9 +251,15 @@ async function compose(
 /** Opens the gRPC and the HTTP port. Returns the gRPC server. */
 async function openClientPorts(
   config: NodeConfig,
-  deps: MonitoringDeps & NodeAccess & { readonly finishAt: () => number },
+  deps: MonitoringDeps &
+    NodeAccess & {
+      readonly gate: ConnectionGate;
+      readonly threads: ClientThreads | undefined;
+      readonly finishAt: () => number;
+    },
 ): Promise<KvorumServer> {
-  const { parts, access, catalog, warnings, audit, gate, onBodyDropped, clock, opened } = deps;
+  const { parts, access, catalog, warnings, audit, gate, threads, onBodyDropped, clock, opened } =
+    deps;
   const { clusterId, gateway, requests, streams, admin, relay } = parts;
   const { watches, lists, changes, queues } = streams;
   const load = new OverloadWatch({
@@ -256,7 +276,6 @@ async function openClientPorts(
   };
   const metrics = startMonitoring(config, deps);
   const bounds = { requestBytesMax: memorySizes(config.memoryBudgetBytes).requestBytes };
-  const threads = startClientThreads(config, { ...deps, requests });
   const server = await KvorumServer.open(
     {
       address: formatAddress(config.grpc),

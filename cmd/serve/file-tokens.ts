@@ -3,6 +3,7 @@
  * programs and other nodes' files may still hold the old token, and a revocation is permanent.
  */
 import { loadCredential, watchCredential } from '../config/credential-files.ts';
+import type { UnusableCredentials } from '../config/credential-files.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { tokenFiles } from '../config/token-files.ts';
 import type { FileInput } from '../input/text.ts';
@@ -13,6 +14,7 @@ type Kind = FileToken['tokenKind'];
 type Config = Pick<NodeConfig, 'tokenFile' | 'tokenHash' | 'adminTokenFile' | 'adminTokenHash'>;
 type Deps = TokenKeeperDeps & {
   readonly input: FileInput;
+  readonly unusable: UnusableCredentials;
   /** Returns the id of the valid token with this hash. */
   readonly findId: (hash: string) => string | undefined;
 };

@@ -5,6 +5,7 @@ import { codeOf } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { SystemClock } from '../../base/system.ts';
 import type { LogLevel } from '../config/config.ts';
+import { withPriority } from '../journal.ts';
 import { LogBuffer } from './log-buffer.ts';
 
 let standardError: LogBuffer | undefined;
@@ -18,7 +19,13 @@ export function droppedLogLines(): number {
 export function createLogger(options: {
   readonly level: LogLevel;
   readonly write?: (line: string) => void;
+  readonly isJournal?: boolean;
 }): Logger {
+  const format = options.isJournal === true ? withPriority : (line: string): string => line;
+  const output =
+    options.write === undefined
+      ? (standardError ??= openStandardError(format))
+      : { write: options.write };
   return pino(
     {
       level: options.level,
@@ -30,13 +37,11 @@ export function createLogger(options: {
       // The default serializer appends the cause's message, which our errors already include.
       serializers: { err: pino.stdSerializers.errWithCause },
     },
-    options.write === undefined
-      ? (standardError ??= openStandardError())
-      : { write: options.write },
+    { write: (line) => output.write(format(line)) },
   );
 }
 
-function openStandardError(): LogBuffer {
+function openStandardError(format: (line: string) => string): LogBuffer {
   const descriptor = openNonBlocking();
   const buffer = new LogBuffer({
     clock: new SystemClock({ isBackground: true }),
@@ -47,7 +52,7 @@ function openStandardError(): LogBuffer {
         return codeOf(error) === 'EAGAIN' ? 0 : 'failed';
       }
     },
-    describeGap,
+    describeGap: (count) => format(describeGap(count)),
   });
   process.on('exit', () => buffer.flushBeforeExit(sleep));
   return buffer;

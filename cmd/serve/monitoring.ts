@@ -11,6 +11,8 @@ import type { CatalogAccess } from '../../service/index.ts';
 import { defaultDatabaseName } from '../../storage/index.ts';
 import { hashToken } from '../access-token.ts';
 import type { NodeConfig } from '../config/config.ts';
+import type { UnusableCredentials } from '../config/credential-files.ts';
+import type { ConnectionWatch } from './client-connections.ts';
 import { droppedLogLines } from './logging.ts';
 import { watchMetricsToken } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
@@ -21,6 +23,8 @@ export type MonitoringDeps = {
   readonly access: CatalogAccess;
   readonly warnings: () => readonly NodeWarning[];
   readonly certificates: () => readonly CertificateExpiry[];
+  readonly connections: ConnectionWatch;
+  readonly unusable: UnusableCredentials;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly opened: OpenResources;
@@ -81,10 +85,11 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         backupSavedAtMs: parts.audit.backupSavedAtMs,
         warnings: deps.warnings(),
         certificates: deps.certificates(),
+        connections: { ...deps.connections.counts, limit: deps.connections.limit },
         eventLoopDelay: eventLoop.delay,
         startedAtMs: performance.timeOrigin,
         heapBytes: process.memoryUsage().heapUsed,
-        memoryBudgetBytes: config.memoryBudgetBytes,
+        memoryBudgetBytes: config.wholeBudgetBytes,
         droppedLogLines: droppedLogLines(),
       });
       return await format(metrics);

@@ -6,21 +6,21 @@ import { memorySizes } from '../../base/memory-budget.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
 import { CatalogAccess, IssuerKeys } from '../../service/index.ts';
 import { CallAudit, CatalogService, fetchKeySet, makeDroppedBodyHandler } from '../../rpc/index.ts';
-import { ConnectionGate } from '../../net/index.ts';
-import { connectionsMax } from '../../api/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
 import type { CatalogReads } from '../../storage/index.ts';
 import { findOutdatedAddresses } from './address-warning.ts';
 import type { NodeConfig } from '../config/config.ts';
-import { clientConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
 import {
+  findCrowding,
   findDamage,
   findFailedIndexes,
   findLogTimeAhead,
   findOpenPorts,
   findStaleKeys,
+  findUnusable,
   logWarnings,
 } from './node-warnings.ts';
+import type { UnusableCredentials } from '../config/credential-files.ts';
 import { FileTokens } from './file-tokens.ts';
 import { reloadInput } from '../process-io.ts';
 import { asClusterId } from '../../base/brand.ts';
@@ -35,8 +35,9 @@ export type NodeAccessDeps = {
   readonly logger: Logger;
   readonly opened: OpenResources;
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Each warns while it meets nodes of another cluster. */
-  readonly otherClusters: readonly { readonly warning: NodeWarning | undefined }[];
+  readonly unusable: UnusableCredentials;
+  /** Further sources of warnings. */
+  readonly watches: readonly { readonly warning: NodeWarning | undefined }[];
 };
 
 export type NodeAccess = {
@@ -44,14 +45,12 @@ export type NodeAccess = {
   readonly catalog: CatalogService;
   readonly warnings: () => readonly NodeWarning[];
   readonly audit: CallAudit;
-  /** For both client ports. */
-  readonly gate: ConnectionGate;
   readonly onBodyDropped: ReturnType<typeof makeDroppedBodyHandler>;
 };
 
 export function startAccess(
   config: NodeConfig,
-  { parts, clock, random, logger, opened, otherClusters, environment }: NodeAccessDeps,
+  { parts, clock, random, logger, opened, unusable, watches, environment }: NodeAccessDeps,
 ): NodeAccess {
   const { clusterId, gateway } = parts;
   const reads = (): CatalogReads => parts.stores.stateMachine.catalog;
@@ -80,6 +79,7 @@ export function startAccess(
     clock,
     logger,
     input: reloadInput,
+    unusable,
     findId: (hash) => reads().findToken(hash)?.id,
     ensure: async (request, deadline) => {
       const { tokenKind: kind, label, hash } = request;
@@ -132,9 +132,11 @@ export function startAccess(
     });
     const listed = parts.node.status().membership.members.get(nodeId);
     return [
-      ...otherClusters.flatMap(({ warning }) => warning ?? []),
+      ...watches.flatMap(({ warning }) => warning ?? []),
       ...open,
+      ...findUnusable(unusable),
       ...findDamage(parts),
+      ...findCrowding(parts.refusesLargestDatabase()),
       ...findFailedIndexes(parts.stores.stateMachine.indexes.failedCount),
       ...findStaleKeys(issuerKeys.failures),
       ...findLogTimeAhead(gateway.state.now - parts.tokenTime()),
@@ -147,19 +149,6 @@ export function startAccess(
     catalog,
     warnings,
     audit: new CallAudit({ log: parts.audit, access, catalog: reads }),
-    gate: makeGate(clock, logger),
     onBodyDropped: makeDroppedBodyHandler(access),
   };
-}
-
-function makeGate(clock: Clock, logger: Logger): ConnectionGate {
-  const descriptorLimit = readDescriptorLimit();
-  const clientConnectionsMax = clientConnectionsWithin(descriptorLimit);
-  if (clientConnectionsMax < connectionsMax) {
-    logger.warn(
-      { descriptorLimit, clientConnectionsMax },
-      'the limit on open files bounds the number of client connections; raise it with ulimit -n or LimitNOFILE',
-    );
-  }
-  return new ConnectionGate(clientConnectionsMax, clock);
 }

@@ -9,6 +9,7 @@ import type { TlsIdentity } from '../../net/index.ts';
 import { readTokenFiles } from '../access-token.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { watchCredential } from '../config/credential-files.ts';
+import type { UnusableCredentials } from '../config/credential-files.ts';
 import { tokenFiles } from '../config/token-files.ts';
 import { peerCredentialFiles } from '../config/peer-credential-files.ts';
 import { reloadInput as input } from '../process-io.ts';
@@ -23,13 +24,15 @@ type Deps = {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly opened: OpenResources;
+  /** Absent while the node does not serve yet. */
+  readonly unusable?: UnusableCredentials;
   readonly onRenewed: ((renewed: RenewedCredentials) => void) | undefined;
 };
 
 /** Sets up TLS for incoming and outgoing peer connections, and watches its credential files. */
 export function startPeerSecurity(
   config: NodeConfig,
-  { clock, logger, opened, onRenewed }: Deps,
+  { clock, logger, opened, unusable, onRenewed }: Deps,
 ): PeerSecurity {
   const { peerCredentials: credentials, peerCredentialPaths: paths } = config;
   if (paths === undefined) return { kind: 'clear-text' };
@@ -47,6 +50,7 @@ export function startPeerSecurity(
       clock,
       logger,
       input,
+      unusable,
       onRenewed: (renewed) => {
         keyring.renew(renewed);
         onRenewed?.({ peerCredentials: renewed });
@@ -61,7 +65,7 @@ export function startPeerSecurity(
 export function renewClientCertificate(
   { tls, tlsFiles }: NodeConfig,
   servers: readonly { renewTls(identity: TlsIdentity): void }[],
-  { clock, logger, opened, onRenewed }: Deps,
+  { clock, logger, opened, unusable, onRenewed }: Deps,
 ): void {
   if (tls === undefined || tlsFiles === undefined) return;
   const renew = (identity: TlsIdentity): void => {
@@ -69,14 +73,20 @@ export function renewClientCertificate(
     onRenewed?.({ tls: identity });
   };
   opened.add(
-    watchCredential(tlsIdentityFiles(tlsFiles), tls, { clock, logger, input, onRenewed: renew }),
+    watchCredential(tlsIdentityFiles(tlsFiles), tls, {
+      clock,
+      logger,
+      input,
+      unusable,
+      onRenewed: renew,
+    }),
   );
 }
 
 /** Watches the metrics token's file, and returns a function that gives the hash of the token in use. */
 export function watchMetricsToken(
   { metricsTokenFile, metricsTokenHash }: NodeConfig,
-  { clock, logger, opened, onRenewed }: Deps,
+  { clock, logger, opened, unusable, onRenewed }: Deps,
 ): () => string | undefined {
   if (metricsTokenFile === undefined || metricsTokenHash === undefined) return () => undefined;
   let hash = metricsTokenHash;
@@ -85,7 +95,7 @@ export function watchMetricsToken(
     onRenewed?.({ metricsTokenHash: renewed });
   };
   const files = tokenFiles('metrics-token-file', metricsTokenFile);
-  opened.add(watchCredential(files, hash, { clock, logger, input, onRenewed: renew }));
+  opened.add(watchCredential(files, hash, { clock, logger, input, unusable, onRenewed: renew }));
   return () => hash;
 }
 

@@ -3,7 +3,8 @@ import type { IssuerKeys } from '../../service/index.ts';
 import { BlockList, isIP } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { NodeWarning } from '../../api/index.ts';
+import type { CertificateExpiry, NodeWarning } from '../../api/index.ts';
+import type { UnusableCredentials } from '../config/credential-files.ts';
 import { formatAddress } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 
@@ -69,6 +70,30 @@ export function findDamage(node: {
   const { pendingCount } = node.scrub;
   const message = `damaged records wait for an intact copy: ${pendingCount}. Start the voters that are down`;
   return pendingCount === 0 ? [] : [{ code: 'RECORDS_DAMAGED', message }];
+}
+
+/** Names no paths, because the token of any database can read the status. */
+export function findUnusable(credentials: UnusableCredentials): NodeWarning[] {
+  const message = `the files of ${[...credentials].join(', ')} are unusable, so the next start will fail. Correct the files: the node's log says what is wrong`;
+  return credentials.size === 0 ? [] : [{ code: 'CREDENTIALS_UNUSABLE', message }];
+}
+
+export function findCrowding(refusesLargestDatabase: boolean): NodeWarning[] {
+  const message =
+    'the disk is getting full, so the node refuses writes to its largest database. Free some space, or grow the volume';
+  return refusesLargestDatabase ? [{ code: 'LARGEST_DATABASE_REFUSED', message }] : [];
+}
+
+/** Only for the log: `doctor` and the metrics have the time of each expiry. */
+export function findExpired(
+  certificates: readonly CertificateExpiry[],
+  nowMs: number,
+): NodeWarning[] {
+  const settings = certificates
+    .filter(({ expiresAtMs }) => expiresAtMs < nowMs)
+    .map(({ setting }) => setting);
+  const message = `a certificate of ${settings.join(', ')} has expired, so connections fail. Replace the file`;
+  return settings.length === 0 ? [] : [{ code: 'CERTIFICATE_EXPIRES', message }];
 }
 
 /** Names none, because the token of any database can read the status. */

@@ -8,6 +8,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import { parseOrigins } from '../input/origin.ts';
 import { valueOf } from '../input/parsed.ts';
 import { findGitWarning } from '../common/git-ignore.ts';
+import { divideMemory, type HostMemory } from '../serve/choose-budget.ts';
 import { ClusterDirectory, explainDirectoryError } from './cluster-directory.ts';
 import { LocalCluster } from './local-cluster.ts';
 import type { CommonOptions, RunDeps } from './local-cluster.ts';
@@ -29,7 +30,10 @@ export type UpOptions = ShapeFlags &
     readonly corsOrigins?: string | undefined;
   };
 
-type UpDeps = Omit<RunDeps, 'directory'> & { readonly randomBytes: RandomBytes };
+type UpDeps = Omit<RunDeps, 'directory'> & {
+  readonly randomBytes: RandomBytes;
+  readonly memory?: HostMemory;
+};
 
 /** Runs until a key or a signal stops it. Starts nothing if the directory or a port is in use. */
 export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
@@ -66,6 +70,7 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
     const origins = valueOf('--cors-origins', parseOrigins(options.corsOrigins));
     flags.push(`--cors-origins=${origins.join(',')}`);
   }
+  flags.push(...budgetFlags(directory.planNodes(decided.shape, []).length, deps));
   const plans = directory.planNodes(decided.shape, flags);
   const obstacles = await directory.findProblems(plans);
   if (obstacles.length > 0) {
@@ -91,4 +96,12 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
   } finally {
     directory.release();
   }
+}
+
+/** By itself, each node would take the memory of the whole host for its own. */
+function budgetFlags(nodes: number, { memory, io }: UpDeps): readonly string[] {
+  if (memory === undefined || io.environment['KVORUM_MEMORY_BUDGET']) return [];
+  const threads = Number(io.environment['KVORUM_CLIENT_THREADS']) || 0;
+  const bytes = divideMemory(memory, { nodes, threads });
+  return bytes === undefined ? [] : [`--memory-budget=${Math.floor(bytes / 1024)}KiB`];
 }

@@ -369,6 +369,20 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvorumPortOpen"}', value: 1 }
 
+  - name: a node refuses connections
+    interval: 1m
+    input_series:
+      - series: kvorum_warning{job="kvorum", instance="n1", code="CONNECTIONS_REFUSED"}
+        values: 1x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="KvorumNodeWarns"}', value: 1 }
+
   - name: a certificate has 90 days left, then 20, then 2
     interval: 1m
     input_series:

@@ -255,6 +255,15 @@ groups:
           summary: '{{ $labels.instance }} warns of {{ $labels.code }}.'
           runbook: docs/operations/runbook.md#a-port-is-open
 
+      - alert: KvorumNodeWarns
+        expr: kvorum_warning{code=~"CONNECTIONS_REFUSED|CREDENTIALS_UNUSABLE|LARGEST_DATABASE_REFUSED"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} warns of {{ $labels.code }}.'
+          runbook: docs/operations/runbook.md#findings
+
       - alert: KvorumCertificateExpiresSoon
         expr: kvorum_certificate_expiry_timestamp_seconds - time() < 30 * 86400 >= 7 * 86400
         for: 15m

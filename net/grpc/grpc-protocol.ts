@@ -30,7 +30,7 @@ type AuthPolicy = {
   /** Runs for every call, and repeatedly for long-lived ones, so it must be cheap. */
   readonly isAuthenticated: (head: CallHead) => boolean;
   /** Whose share an authenticated call counts against; by default the same for all. It must be cheap too. */
-  readonly ownerOf?: (head: CallHead) => Party;
+  readonly ownerOf?: (head: CallHead, path?: string) => Party;
   /** For a call over quota: returns the failure that it would get anyway, such as an invalid token. */
   readonly findRefusal?: (head: CallHead) => CallFailure | undefined;
   /** Like `findRefusal`, but may wait in order to decide. Never rejects. */
@@ -49,8 +49,14 @@ export type GrpcProtocolDeps = {
 };
 
 /** Returns undefined for an unauthenticated call. */
-export function ownerOfCall(auth: AuthPolicy | undefined, head: CallHead): Party | undefined {
-  return auth?.isAuthenticated(head) === false ? undefined : (auth?.ownerOf?.(head) ?? soleOwner);
+export function ownerOfCall(
+  auth: AuthPolicy | undefined,
+  head: CallHead,
+  path?: string,
+): Party | undefined {
+  return auth?.isAuthenticated(head) === false
+    ? undefined
+    : (auth?.ownerOf?.(head, path) ?? soleOwner);
 }
 
 function isGrpc(contentType: string): boolean {
@@ -97,7 +103,7 @@ export class GrpcProtocol implements Protocol {
       return encodeTrailersOnly({ code: grpcCodes.INVALID_ARGUMENT, message });
     }
     const probes = this.#probeQuotaFor(handler, deps);
-    const owner = ownerOfCall(auth, head);
+    const owner = ownerOfCall(auth, head, head.path);
     const isAuthenticated = owner !== undefined;
     if (isAuthenticated && this.#quotas?.claim(deps.socket, owner) === false) {
       return encodeTrailersOnly(refusal('too many connections are open on this node', true));
@@ -131,7 +137,8 @@ export class GrpcProtocol implements Protocol {
         isCallerAuthenticated: auth?.isAuthenticated,
         pendingAuth: isUnauthenticated
           ? {
-              authenticatedQuota: () => this.#quotas?.of(auth.ownerOf?.(head) ?? soleOwner) ?? deps,
+              authenticatedQuota: () =>
+                this.#quotas?.of(auth.ownerOf?.(head, head.path) ?? soleOwner) ?? deps,
               awaitRefusal: auth.awaitRefusal,
             }
           : undefined,

@@ -4,7 +4,13 @@
  */
 import type { Server, Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
-import { limitWithin, type FairShare, type Party } from '../../base/fair-share.ts';
+import {
+  administration,
+  capacityOf,
+  limitWithin,
+  type FairShare,
+  type Party,
+} from '../../base/fair-share.ts';
 import { anonymousBounds } from './anonymous-limits.ts';
 import { localLedger } from './ledger.ts';
 import type { ServerLoad } from './server-limits.ts';
@@ -18,6 +24,15 @@ type Anonymous = {
   isAuthenticated: () => boolean;
 };
 
+/** However many databases use up their shares, they leave a sixteenth of the limit to administration, and at most this. */
+const reservedMax = 64;
+
+export type ConnectionCounts = {
+  readonly open: number;
+  /** Connections that were closed, and requests that were refused, at a limit on connections. */
+  readonly refusals: number;
+};
+
 export class ConnectionGate {
   /** All connections so far, including those that were closed at once. */
   acceptedCount = 0;
@@ -26,6 +41,7 @@ export class ConnectionGate {
   readonly #sockets = new Set<Socket>();
   /** Counts each socket as a call. */
   readonly #open: ServerLoad;
+  readonly #refused: ServerLoad;
   /** Connections not yet seen to be authenticated, by `keyOf`, oldest first. */
   readonly #anonymous = new Map<string, Anonymous>();
   readonly #shares: FairShare;
@@ -34,8 +50,14 @@ export class ConnectionGate {
   constructor(connectionsMax: number, clock: Clock, ledger = localLedger) {
     this.connectionsMax = connectionsMax;
     this.#open = ledger.load('all');
+    this.#refused = ledger.load('refused');
     this.#shares = ledger.share(limitWithin(connectionsMax));
     this.#time = new SweepTime(clock);
+  }
+
+  /** Includes the gates of other threads that have the same ledger. */
+  get counts(): ConnectionCounts {
+    return { open: this.#open.calls, refusals: this.#refused.calls >>> 0 };
   }
 
   /** Tracks `server`. At the limit, closes the oldest anonymous connection, or else the new one. */
@@ -44,6 +66,7 @@ export class ConnectionGate {
     server.prependListener('connection', (socket) => {
       this.acceptedCount += 1;
       if (this.#open.calls >= this.connectionsMax && !this.#closeOldest(Infinity)) {
+        this.#refused.calls += 1;
         // Let the other listeners run first: TLS cannot wrap a closed socket.
         process.nextTick(() => socket.destroy());
         return;
@@ -73,10 +96,14 @@ export class ConnectionGate {
    * Counts a connection, until it closes, for the first owner that has room for it here and in its port. After false,
    * refuse the request: the connection then stays anonymous, so it is closed soon, or to make room.
    */
-  claim(socket: Socket, { database, user }: Party, port: FairShare): boolean {
+  claim(socket: Socket, owner: Party, port: FairShare): boolean {
     if (this.#owners.has(socket) || socket.destroyed) return true;
     const shares = [this.#shares, port];
-    if (!shares.every((share) => share.hasRoom(database, 1, user))) return false;
+    if (!shares.every((share) => hasRoom(share, owner))) {
+      this.#refused.calls += 1;
+      return false;
+    }
+    const { database, user } = owner;
     this.#owners.set(socket, { database, user });
     for (const share of shares) share.add(database, 1, user);
     socket.once('close', () => {
@@ -112,6 +139,12 @@ export class ConnectionGate {
     }
     return false;
   }
+}
+
+function hasRoom(share: FairShare, { database, user }: Party): boolean {
+  if (!share.hasRoom(database, 1, user)) return false;
+  const reserved = Math.min(reservedMax, Math.floor(share.limit / 16));
+  return database === administration.database || share.total + reserved < capacityOf(share.limit);
 }
 
 /** Includes the local port, since a client may use one source port for both ports of the node. */

@@ -2,7 +2,7 @@
 import { FairShare, type Party } from '../../base/fair-share.ts';
 import type { ServerLoad } from './server-limits.ts';
 
-export type Account = 'all' | 'unauthenticated' | Party | { readonly usersOf: number };
+export type Account = 'all' | 'unauthenticated' | 'refused' | Party | { readonly usersOf: number };
 
 export interface Ledger {
   /** What is counted in the result also counts in `parent`. */

@@ -16,7 +16,8 @@ const fields = { calls: 0, requestBytes: 1, responseBytes: 2, share: 3 } as cons
 const fieldCount = 4;
 /** The memory begins with a secret, so that nobody can choose a user who has the account of another. */
 const saltBytes = 16;
-const rowLength = (2 + 3 * buckets) * fieldCount;
+const named: readonly Account[] = ['all', 'unauthenticated', 'refused'];
+const rowLength = (named.length + 3 * buckets) * fieldCount;
 
 export class SharedLedger implements Ledger {
   readonly #salt: Uint8Array;
@@ -63,7 +64,7 @@ export class SharedLedger implements Ledger {
   }
 
   columnOf(account: Account): number {
-    if (typeof account === 'string') return account === 'all' ? 0 : fieldCount;
+    if (typeof account === 'string') return named.indexOf(account) * fieldCount;
     if ('usersOf' in account) return columnIn(0, account.usersOf);
     const { database, user } = account;
     if (user === undefined) return columnIn(1, database);
@@ -73,7 +74,7 @@ export class SharedLedger implements Ledger {
 }
 
 function columnIn(table: number, number: number): number {
-  return (2 + table * buckets + (number & (buckets - 1))) * fieldCount;
+  return (named.length + table * buckets + (number & (buckets - 1))) * fieldCount;
 }
 
 /** Supports only `+=` and `-=`. An assignment adds its difference from the last read, which other threads cannot change. */

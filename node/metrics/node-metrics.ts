@@ -177,6 +177,21 @@ const healthMetrics: readonly Definition[] = [
     ({ certificates }) =>
       certificates.map(({ setting, expiresAtMs }) => [{ setting }, seconds(expiresAtMs)]),
   ),
+  gauge(
+    'kvorum_connections',
+    'Open connections of both client ports.',
+    ({ connections }) => connections.open,
+  ),
+  gauge(
+    'kvorum_connections_limit',
+    'The most connections that one database can have on a client port.',
+    ({ connections }) => connections.limit,
+  ),
+  counter(
+    'kvorum_connection_refusals_total',
+    'Connections and requests that were refused at a limit on connections.',
+    ({ connections }) => connections.refusals,
+  ),
   gauge('kvorum_warning', '1 for each warning that applies to this node.', ({ warnings }) =>
     [...new Set(warnings.map(({ code }) => code))].map((code) => [{ code }, 1]),
   ),

@@ -46,6 +46,7 @@ export type NodeSample = {
   readonly backupSavedAtMs: number | undefined;
   readonly warnings: readonly NodeWarning[];
   readonly certificates: readonly CertificateExpiry[];
+  readonly connections: Readonly<Record<'open' | 'limit' | 'refusals', number>>;
   readonly eventLoopDelay: Histogram;
   /** Of the process, in Unix ms. */
   readonly startedAtMs: number;

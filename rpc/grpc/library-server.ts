@@ -174,7 +174,7 @@ export class LibraryServer {
   #admit(call: LibraryCall, handler: MethodHandler, head: CallHead): void {
     const { auth } = this.#deps;
     const client = this.#clients.get(call.getPeer());
-    const owner = ownerOfCall(auth, head);
+    const owner = ownerOfCall(auth, head, call.getPath());
     const isClaimed =
       client !== undefined && owner !== undefined && this.#quotas.claim(client.socket, owner);
     if (isClaimed) client.anonymous = undefined;

@@ -5,7 +5,8 @@
 import { ClientServices, type ClientServicesDeps } from './client-services.ts';
 import { limits, kvMethods } from '../../api/index.ts';
 import type { NodeHealth } from '../../api/index.ts';
-import { capacityOf } from '../../base/fair-share.ts';
+import { administration, capacityOf } from '../../base/fair-share.ts';
+import { isAdministration } from './administration.ts';
 import { HealthService } from './health-service.ts';
 import {
   GrpcServer,
@@ -112,7 +113,10 @@ export class KvorumServer {
           },
           prepare: (head) => deps.guard.prepare?.(head),
           isAuthenticated: (head) => deps.guard.isAuthenticated(head),
-          ownerOf: (head) => deps.guard.partyOf?.(head) ?? { database: 0 },
+          ownerOf: (head, path) =>
+            isAdministration(path) && deps.guard.mayAdminister?.(head) === true
+              ? administration
+              : (deps.guard.partyOf?.(head) ?? { database: 0 }),
           findRefusal: (head) => server.services.calls.findRefusal(head),
           awaitRefusal: async (head) => await server.services.calls.awaitRefusal(head),
         },

@@ -47,9 +47,6 @@ export type BufferedResponse = HttpResponse & { readonly body: Uint8Array };
  */
 export type HttpAdmission = BufferedResponse | Party | 'authenticated' | 'unauthenticated';
 
-/** The owner of `authenticated` requests. */
-export const noDatabase: Party = { database: -1 };
-
 export function isResponse(admission: HttpAdmission): admission is BufferedResponse {
   return typeof admission === 'object' && 'status' in admission;
 }

@@ -11,6 +11,7 @@
  * Every GOAWAY ends the long-lived streams of its connection; see `HttpResponse.onDraining`.
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import { administration } from '../../base/fair-share.ts';
 import type { Clock } from '../../base/clock.ts';
 import {
   addressOf,
@@ -34,7 +35,6 @@ import { httpBounds, httpUnauthenticatedBounds, type HttpBounds } from './limits
 import { withHealth, type ProbedHealth } from './health.ts';
 import {
   isResponse,
-  noDatabase,
   textResponse,
   type HttpHandler,
   type HttpHead,
@@ -132,7 +132,7 @@ export class HttpServer {
     const admit: Admit = (head, socket) => {
       const admission = decide(headOf(head));
       if (isResponse(admission) || admission === 'unauthenticated') return admission;
-      const owner = admission === 'authenticated' ? noDatabase : admission;
+      const owner = admission === 'authenticated' ? administration : admission;
       if (!quotas.claim(socket, owner))
         return explain?.(headOf(head), tooManyConnections, false) ?? tooManyConnections;
       if (!this.#authenticated.has(socket)) {

@@ -9,7 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isError } from '../../base/realms.ts';
-import { ReadScheduler, SharedLedger } from '../../net/index.ts';
+import { ConnectionGate, ReadScheduler, SharedLedger } from '../../net/index.ts';
 import type {
   CallHead,
   GrpcServerDeps,
@@ -69,6 +69,8 @@ type Thread = {
 const ticketKeysBytes = 48;
 
 export class ClientThreads {
+  /** Only for reading the counts of all threads. */
+  readonly gate: Pick<ConnectionGate, 'counts' | 'connectionsMax'>;
   readonly #deps: Deps;
   readonly #threads: Thread[];
   readonly #ledgers: ThreadSetup['ledgers'];
@@ -87,6 +89,7 @@ export class ClientThreads {
     const connectionsMax = Math.min(options.connectionsMax, ofPorts);
     this.#deps = deps;
     this.#ledgers = ledgers;
+    this.gate = new ConnectionGate(connectionsMax, deps.clock, new SharedLedger(ledgers.gate, 0));
     this.#scheduler = new ReadScheduler(deps.clock);
     this.#threads = Array.from({ length: count }, (_, thread) =>
       this.#start({ thread, connectionsMax, ledgers }),

@@ -95,6 +95,8 @@ export type ToThread =
 export type CallAdmission = {
   /** Undefined: the call is unauthenticated. */
   readonly owner: Party | undefined;
+  /** The owner of the caller's administration calls. */
+  readonly adminOwner?: Party | undefined;
   readonly refusal?: CallFailure | undefined;
 };
 

@@ -1,5 +1,5 @@
 /** The main thread's part of each client port: it decides whose a call is, and runs the handler. */
-import type { Party } from '../../base/fair-share.ts';
+import { administration, type Party } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
@@ -13,8 +13,9 @@ import type {
   ServerBounds,
 } from '../../net/index.ts';
 import type { AccessControl } from '../../service/index.ts';
+import { administrationPath } from '../grpc/administration.ts';
 import type { ClientServices } from '../grpc/client-services.ts';
-import { isResponse, noDatabase, type HttpAdmission, type HttpHead } from '../http/http-port.ts';
+import { isResponse, type HttpAdmission, type HttpHead } from '../http/http-port.ts';
 import { headOf, serveExchange } from '../http/serve-exchange.ts';
 import type { HttpServerDeps } from '../http/server.ts';
 import { requestCredentialsOf } from '../json/json-api.ts';
@@ -76,7 +77,8 @@ export function servedGrpcPort({ handlers, auth }: GrpcServerDeps, takeTurn: Tak
         await auth?.prepare?.(head);
         const owner = ownerOf(head);
         const refusal = owner === undefined ? auth?.findRefusal?.(head) : undefined;
-        return { owner, refusal: refusal && cloneable(refusal) };
+        const adminOwner = ownerOfCall(auth, head, administrationPath);
+        return { owner, adminOwner, refusal: refusal && cloneable(refusal) };
       },
       awaitRefusal: async (head) => await auth?.awaitRefusal?.(head),
     },
@@ -148,7 +150,7 @@ function run(handler: MethodHandler | undefined, call: ThreadCall, bytes: Buffer
 
 /** Only the fields of a party, because an admission can be a whole grant. */
 function ownerIn(admission: HttpAdmission): Party | undefined {
-  if (admission === 'authenticated') return noDatabase;
+  if (admission === 'authenticated') return administration;
   if (admission === 'unauthenticated' || isResponse(admission)) return undefined;
   return { database: admission.database, user: admission.user };
 }

@@ -66,6 +66,7 @@ export interface CallGuard {
   isAuthenticated(credentials: Credentials): boolean;
   /** Returns whose share of the node an authenticated call counts against. This authorizes nothing. */
   partyOf?(credentials: Credentials): Party;
+  mayAdminister?(credentials: Credentials): boolean;
 }
 
 /** What the HTTP port needs. */

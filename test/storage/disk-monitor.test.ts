@@ -66,12 +66,13 @@ test('raises the alarm immediately if the disk is low at startup', async () => {
 // Each step is [free MiB, held, seconds, crowded]. The reserve is 100 MiB.
 test.each([
   [
-    'the largest database is refused until much space is free',
+    'the largest database is refused until a little more space is free',
     [
       [120, false, 1, false],
       [119, false, 1, true],
-      [179, true, 1, true],
-      [180, false, 1, false],
+      [124, true, 1, true],
+      [125, false, 1, false],
+      [121, false, 1, false],
     ],
   ],
   [

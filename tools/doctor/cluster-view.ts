@@ -200,7 +200,7 @@ function isAuthError(error: unknown): error is KvorumError {
 /** True if the node is not simply down: the TLS handshake failed, the server is not Kvorum, or its group waits to join. */
 function isConnectionError(error: unknown): error is KvorumError {
   if (!(error instanceof KvorumError)) return false;
-  if (hasReason(error, 'GROUP_NOT_JOINED')) return true;
+  if (hasReason(error, 'GROUP_NOT_JOINED') || error.code === 'OVERLOADED') return true;
   return error.code === 'HANDSHAKE_FAILED' || (error.code === 'GRPC' && !error.retryable);
 }
 

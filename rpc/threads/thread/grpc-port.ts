@@ -3,6 +3,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Party } from '../../../base/fair-share.ts';
 import { GrpcServer } from '../../../net/index.ts';
 import type { CallHead, ConnectionGate, Ledger } from '../../../net/index.ts';
+import { isAdministration } from '../../grpc/administration.ts';
 import { overloadError } from '../../grpc/overload.ts';
 import { PortQuotas } from '../port-quotas.ts';
 import type { CallAdmission, LinkToMain, PortSetup } from '../protocol.ts';
@@ -29,7 +30,7 @@ export async function openGrpcPort(
     link.ask('admitCall', onlyHead(head));
   const ownerOf = (head: CallHead): Party | undefined => admissions.of(head, asking(head))?.owner;
   const setOwner = (head: CallHead, owner: Party): void =>
-    admissions.set(head, keyOf(head), { owner });
+    admissions.set(head, keyOf(head), { adminOwner: admissions.of(head)?.adminOwner, owner });
   return await GrpcServer.open(
     { address, tls, bounds },
     {
@@ -46,7 +47,9 @@ export async function openGrpcPort(
         unauthenticated: quotas.unauthenticated,
         prepare: (head) => admissions.prepare(head, keyOf(head), asking(head)),
         isAuthenticated: (head) => ownerOf(head) !== undefined,
-        ownerOf: (head) => ownerOf(head) ?? { database: 0 },
+        ownerOf: (head, path) =>
+          (isAdministration(path) ? admissions.of(head)?.adminOwner : undefined) ??
+          ownerOf(head) ?? { database: 0 },
         findRefusal: (head) => admissions.of(head)?.refusal,
         awaitRefusal: async (head) => await link.ask('awaitRefusal', onlyHead(head)),
       },

@@ -106,6 +106,7 @@ export class PassedCalls {
       if (isAccepted) return;
       // Only the JSON API refuses what the main thread has accepted, and only for a read.
       call.fail(failureOf(droppedResponseError(false)));
+      this.#link.send({ kind: 'rejected', code: 'OVERLOADED' });
       this.#link.send({ kind: 'cancel', id });
     } else if (event.kind === 'fail') call.fail(event.failure);
     else if (event.kind === 'end') call.end();

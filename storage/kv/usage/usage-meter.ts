@@ -129,12 +129,12 @@ export class UsageMeter {
     });
   }
 
-  /** Returns true if the database is the largest of several that hold data, as far as is known. Cheap. */
-  isLargestOfSeveral(database: number): boolean {
+  /** The largest database, if several hold data, as far as is known. Cheap. */
+  largestOfSeveral(): number | undefined {
     const now = this.#deps.clock.monotonic();
     if (this.#largest === undefined || now >= this.#largest.until)
       this.#largest = { database: this.#findLargest(), until: now + 1000 };
-    return this.#largest.database === database;
+    return this.#largest.database;
   }
 
   readonly stop = async (): Promise<void> => {

@@ -12,6 +12,7 @@ function watch() {
   io.files.set('path', 'first');
   const renewed: string[] = [];
   const errors: unknown[] = [];
+  const unusable = new Set<string>();
   const stop = watchCredential(
     {
       paths: { setting: 'path' },
@@ -26,6 +27,7 @@ function watch() {
       clock,
       logger: { ...silentLogger, error: (fields) => void errors.push(fields) },
       input: io,
+      unusable,
       onRenewed: (value) => renewed.push(value),
     },
   );
@@ -34,7 +36,7 @@ function watch() {
     else io.files.set('path', text);
     for (let second = 0; second < seconds; second++) await clock.advance(1000);
   };
-  return { hold, renewed, errors, stop };
+  return { hold, renewed, errors, stop, unusable };
 }
 
 test('a change is applied once, and not while the file is being written', async () => {
@@ -60,6 +62,17 @@ test('unusable or missing files change nothing, and are logged once if they pers
     { problems: [expect.stringMatching(/^setting: path/)] },
   ]);
   expect(renewed).toEqual([]);
+});
+
+test('a credential counts as unusable until its files are corrected', async () => {
+  const { hold, unusable } = watch();
+  await hold('bad', 3);
+  expect([...unusable]).toEqual([]);
+  await hold('bad', 5);
+  await hold(undefined, 2);
+  expect([...unusable]).toEqual(['setting']);
+  await hold('first', 2);
+  expect([...unusable]).toEqual([]);
 });
 
 test('files that become valid later are applied then', async () => {

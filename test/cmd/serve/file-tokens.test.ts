@@ -27,6 +27,7 @@ async function start() {
     clock,
     logger,
     input,
+    unusable: new Set(),
     findId: (hash) => ids.get(hash),
     ensure: async ({ id, hash, tokenKind }) => {
       if (!cluster.hasLeader) throw new NoLeaderError();

@@ -5,7 +5,7 @@ import {
   readDescriptorLimit,
 } from '../../../cmd/serve/descriptor-limit.ts';
 import { createLogger } from '../../../cmd/serve/logging.ts';
-import { findOpenPorts, logWarnings } from '../../../cmd/serve/node-warnings.ts';
+import { findExpired, findOpenPorts, logWarnings } from '../../../cmd/serve/node-warnings.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const allOpen = { peerClearText: true, grpcOpen: true, clientClearText: true };
@@ -91,3 +91,11 @@ test.each([1024, 2048, 4096])(
     expect(left).toBeGreaterThanOrEqual(128 + limit / 5);
   },
 );
+
+test('an expired certificate is named by its setting', () => {
+  const certificates = [{ setting: 'tls-cert', expiresAtMs: 1000 }];
+  expect(findExpired(certificates, 1000)).toEqual([]);
+  expect(findExpired(certificates, 1001)).toMatchObject([
+    { message: expect.stringContaining('tls-cert') },
+  ]);
+});

@@ -56,6 +56,7 @@ export function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
     backupSavedAtMs: undefined,
     warnings: [{ code: 'GRPC_PORT_OPEN', message: '' }],
     certificates: [{ setting: 'tls-cert', expiresAtMs: 2000 }],
+    connections: { open: 1, limit: 10, refusals: 0 },
     eventLoopDelay: new Histogram(),
     startedAtMs: 0,
     heapBytes: 1,

@@ -41,6 +41,8 @@ type ProcessOptions = {
   readonly cwd?: string;
   /** Options of Node.js itself. */
   readonly nodeArgs?: readonly string[];
+  /** A program and its arguments, which runs the command that follows them. */
+  readonly wrapper?: readonly string[];
   /** File size limit in KiB. A write beyond it fails, as on a full disk. */
   readonly fileKibMax?: number;
   /**
@@ -72,7 +74,7 @@ export class TestProcess {
     const mounted =
       mib === undefined ? limited : ['unshare', '-rm', 'bash', '-c', mount, directory, ...limited];
     const onOutput = (text: string): void => this.#keep(text);
-    this.#child = new LocalProcess(mounted, {
+    this.#child = new LocalProcess([...(options.wrapper ?? []), ...mounted], {
       kind: 'captured',
       cwd: options.cwd ?? root,
       // With this variable, Node.js parses all its CAs at start-up, which takes 0.1 s.
@@ -105,7 +107,7 @@ export class TestProcess {
     return this.#lines.join('');
   }
 
-  signal(name: 'SIGKILL' | 'SIGTERM' | 'SIGINT' | 'SIGSTOP' | 'SIGCONT' | 'SIGUSR2'): void {
+  signal(name: NodeJS.Signals): void {
     this.#child.signal(name);
   }
 
@@ -149,7 +151,7 @@ export class TestNode {
   /** Spawns the process without waiting for it to serve. `nodeArgs` are options of Node.js itself. */
   start(
     nodeArgs: readonly string[] = [],
-    limits: Pick<ProcessOptions, 'fileKibMax' | 'disk' | 'program' | 'runtime'> = {},
+    limits: Pick<ProcessOptions, 'fileKibMax' | 'disk' | 'wrapper' | 'program' | 'runtime'> = {},
   ): TestProcess {
     this.#process = new TestProcess(this.args, { ...limits, nodeArgs });
     return this.#process;

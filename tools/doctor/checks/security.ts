@@ -51,6 +51,18 @@ const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
     'ISSUER_UNREACHABLE',
     { severity: 'warning', command: null, runbook: 'an-issuer-is-unreachable' },
   ],
+  [
+    'CONNECTIONS_REFUSED',
+    { severity: 'warning', command: null, runbook: 'connections-are-refused' },
+  ],
+  [
+    'CREDENTIALS_UNUSABLE',
+    { severity: 'warning', command: null, runbook: 'credential-files-are-unusable' },
+  ],
+  [
+    'LARGEST_DATABASE_REFUSED',
+    { severity: 'warning', command: 'kvorum db list', runbook: 'the-disk-is-full' },
+  ],
   ['LOG_TIME_AHEAD', { severity: 'warning', command: null, runbook: 'clocks' }],
   ['ADDRESS_OUTDATED', { severity: 'warning', command: null, runbook: 'move-a-node' }],
 ]);

@@ -35,11 +35,11 @@ test('after a restart, only a database that has changed is scanned', async () =>
 
 test('an idle meter visits no database', async () => {
   const { clock, driven, meter } = await openMeasured();
-  meter.isLargestOfSeveral(0);
+  meter.largestOfSeveral();
   await clock.advance(10_000);
   const visits = vi.spyOn(driven.machine.sizes, 'of');
   await clock.advance(60_000);
-  meter.isLargestOfSeveral(0);
+  meter.largestOfSeveral();
   expect(visits).not.toHaveBeenCalled();
 });
 

@@ -81,9 +81,9 @@ test.each([
 test('the largest database is singled out only if another has data', async () => {
   const { clock, meter, write } = await open();
   const findLargest = async () => {
-    meter.isLargestOfSeveral(0);
+    meter.largestOfSeveral();
     await clock.advance(1000);
-    const largest = [0, 1].filter((database) => meter.isLargestOfSeveral(database));
+    const largest = [0, 1].filter((database) => meter.largestOfSeveral() === database);
     await clock.advance(1000);
     return largest;
   };
