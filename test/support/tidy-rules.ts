@@ -578,6 +578,7 @@ const foreignMatches: Readonly<Record<string, readonly [count: number, source: s
   'cmd/bench/workload.ts': [1, 'the bytes of a request'],
   'cmd/common/usage-errors.ts': [2, 'commander'],
   'storage/backup/format/encryption.ts': [1, 'age'],
+  'storage/backup/stores/s3-store.ts': [1, 'Backblaze'],
   'storage/disk/no-space.ts': [1, 'Node.js and LevelDB'],
   'storage/engine/level-errors.ts': [2, 'LevelDB'],
   'storage/kv/validation/record-checks.ts': [1, 'the character set of a stored text'],

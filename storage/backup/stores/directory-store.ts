@@ -1,36 +1,28 @@
 /** A store in a local directory. An object is written under a temporary name, synced, and renamed. */
 import { randomBytes } from 'node:crypto';
-import { constants, createReadStream } from 'node:fs';
-import { lchown, mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { briefReasonOf } from '../../../base/errors.ts';
-import { isError } from '../../../base/realms.ts';
-import { BackupError } from '../errors.ts';
 import type { Bytes } from '../format/byte-reader.ts';
+import { explain, ignoreMissing, inheritOwner, makeDirectory, syncDirectory } from './files.ts';
+import type { OpenFile } from './files.ts';
+import { PartialFile } from './partial-file.ts';
 import { piecesFolder } from './store.ts';
-import type {
-  CallOptions,
-  ListOptions,
-  ReadRange,
-  Store,
-  StoredObject,
-  UploadName,
-} from './store.ts';
+import type { ListOptions, ReadRange, Store, StoredObject, UploadName } from './store.ts';
 
 /** Such a file is an unfinished upload, or was left by a killed process. */
 const partialSuffix = '.partial';
 const readBytes = 256 * 1024;
-/** An upload reports progress after this much. */
-const writeBytes = 1024 * 1024;
 /** A repository's objects lie two folders deep. Deeper ones are somebody else's. */
 const depthMax = 2;
 
 export class DirectoryStore implements Store {
   readonly #root: string;
+  readonly #openFile: OpenFile;
 
-  constructor(root: string) {
+  constructor(root: string, openFile: OpenFile = open) {
     this.#root = root;
+    this.#openFile = openFile;
   }
 
   locate(name: string): string {
@@ -42,11 +34,11 @@ export class DirectoryStore implements Store {
     const partial = `${path}.${randomBytes(4).toString('hex')}${partialSuffix}`;
     try {
       await makeDirectory(resolve(dirname(path)));
-      const file = await open(partial, 'wx', 0o600);
+      const file = await this.#openFile(partial, 'wx', 0o600);
       try {
         // A single file outside a repository stays the caller's.
         if (name.includes('/')) await inheritOwner(file, dirname(path));
-        await writeFile(file, content, { signal });
+        for await (const chunk of content) await file.writeFile(chunk, { signal });
         await file.sync();
       } finally {
         await file.close();
@@ -63,23 +55,13 @@ export class DirectoryStore implements Store {
 
   readonly partials: NonNullable<Store['partials']> = {
     open: async (upload, options) => {
-      const { pieceBytes } = options;
-      // The last piece may not have been synced.
-      const count = Math.max(0, Math.ceil((await this.partials.measure(upload)) / pieceBytes) - 1);
-      const write =
-        (isLast: boolean) =>
-        async (piece: Buffer, offset: number): Promise<void> =>
-          await this.#writePiece(upload, { piece, offset, isLast }, options).catch(
-            (error: unknown) => {
-              throw explain(error, `cannot write ${this.locate(upload.name)}`);
-            },
-          );
-      return {
-        pieceBytes,
-        storedBytes: count * pieceBytes,
-        write: write(false),
-        finish: write(true),
+      const place = {
+        path: this.locate(partialOf(upload)),
+        destination: this.locate(upload.name),
+        isShared: upload.name.includes('/'),
+        openFile: this.#openFile,
       };
+      return await PartialFile.open(place, await this.partials.measure(upload), options);
     },
     measure: async (upload) => {
       const path = this.locate(partialOf(upload));
@@ -91,38 +73,6 @@ export class DirectoryStore implements Store {
     },
     remove: async (upload) => await this.delete(partialOf(upload)),
   };
-
-  async #writePiece(
-    upload: UploadName,
-    {
-      piece,
-      offset,
-      isLast,
-    }: { readonly piece: Buffer; readonly offset: number; readonly isLast: boolean },
-    { signal, onProgress }: CallOptions,
-  ): Promise<void> {
-    const partial = this.locate(partialOf(upload));
-    const folder = resolve(dirname(partial));
-    const isFirst = offset === 0;
-    if (isFirst) await makeDirectory(folder);
-    const { O_WRONLY, O_NOFOLLOW, O_CREAT } = constants;
-    const file = await open(partial, O_WRONLY | O_NOFOLLOW | (isFirst ? O_CREAT : 0), 0o600);
-    try {
-      if (isFirst && upload.name.includes('/')) await inheritOwner(file, folder);
-      if ((await file.stat()).size < offset)
-        throw new BackupError('NOT_FOUND', `${partial} was truncated during its upload`);
-      for (let at = 0; at < piece.length; onProgress?.()) {
-        signal.throwIfAborted();
-        const length = Math.min(writeBytes, piece.length - at);
-        at += (await file.write(piece, at, length, offset + at)).bytesWritten;
-      }
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    if (isLast) await rename(partial, this.locate(upload.name));
-    if (isFirst || isLast) await syncDirectory(folder);
-  }
 
   async *get(name: string, signal?: AbortSignal, { offset = 0, onSize }: ReadRange = {}): Bytes {
     const path = this.locate(name);
@@ -181,59 +131,4 @@ function partialOf({ name, id }: UploadName): string {
 function mayHoldObjects(folder: string): boolean {
   const parts = folder.split('/');
   return parts.length <= depthMax || parts.slice(-2).includes(piecesFolder);
-}
-
-/** Creates the directory and its parents durably. `path` is absolute. */
-async function makeDirectory(path: string): Promise<void> {
-  const first = await mkdir(path, { recursive: true, mode: 0o700 });
-  if (first === undefined) return;
-  for (let made = path; made.length >= first.length; made = dirname(made)) {
-    await inheritOwner({ chown: async (uid, gid) => await lchown(made, uid, gid) }, dirname(first));
-    await syncDirectory(dirname(made));
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  // Windows cannot open a directory.
-  if (process.platform === 'win32') return;
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
-}
-
-function systemCodeOf(error: unknown): unknown {
-  return isError(error) && 'syscall' in error && 'code' in error ? error.code : undefined;
-}
-
-export function ignoreMissing(error: unknown): undefined {
-  if (systemCodeOf(error) !== 'ENOENT') throw error;
-  return undefined;
-}
-
-/** Converts an error of the file system. Returns any other as it is. */
-export function explain(error: unknown, what: string): unknown {
-  const code = systemCodeOf(error);
-  if (code === undefined) return error;
-  const isSync =
-    isError(error) && 'syscall' in error && /^f(?:data)?sync$/.test(String(error.syscall));
-  const cannotSync = isSync && (code === 'EINVAL' || code === 'ENOTSUP' || code === 'ENOSYS');
-  const advice = cannotSync ? '; choose a file system that can sync files and directories' : '';
-  const message = `${what}: ${briefReasonOf(error)}${advice}`;
-  if (code === 'ENOENT') return new BackupError('NOT_FOUND', message, error);
-  const isFull = code === 'ENOSPC' || code === 'EDQUOT';
-  return new BackupError(isFull ? 'DISK_FULL' : 'IO', message, error);
-}
-
-/**
- * If the process runs as root, gives what it has just created to the owner of `directory`. Backups are private to their
- * owner, so the nodes would otherwise be locked out.
- */
-async function inheritOwner(created: Pick<FileHandle, 'chown'>, directory: string): Promise<void> {
-  if (process.geteuid?.() !== 0) return;
-  const { uid, gid } = await stat(directory);
-  // A network file system may refuse, and the backup is still good.
-  if (uid !== 0) await created.chown(uid, gid).catch(() => undefined);
 }

@@ -5,7 +5,8 @@ import { BackupError } from '../errors.ts';
 import { ByteReader } from '../format/byte-reader.ts';
 import { ageMagic } from '../format/encryption.ts';
 import { magic } from '../format/frames.ts';
-import { DirectoryStore, explain, ignoreMissing } from './directory-store.ts';
+import { DirectoryStore } from './directory-store.ts';
+import { explain, ignoreMissing } from './files.ts';
 import type { Environment } from './s3-config.ts';
 import type { Store } from './store.ts';
 

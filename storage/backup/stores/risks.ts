@@ -2,14 +2,25 @@
 import { randomBytes } from 'node:crypto';
 import { realpath, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { reasonOf } from '../../../base/errors.ts';
+import { BackupError } from '../errors.ts';
+import { only, type Bytes } from '../format/byte-reader.ts';
+import { readStored } from '../uploads/pieces.ts';
+import { completeUpload, openUpload, removeUpload } from '../uploads/upload.ts';
 import { isUrl } from './location.ts';
 import type { Store } from './store.ts';
 
 /** A store that lists in random order passes once in 90 times. */
 const sample = { count: 6, pageSize: 2 };
+const pieceBytes = 4096;
+const risks = {
+  listing:
+    'the store does not list new objects completely and in order, which continuous backup needs; use another store, or backup save',
+  bytes: 'the store returns other bytes than it was given',
+  versions:
+    'the bucket has versions, so retention frees space only if a lifecycle rule deletes noncurrent versions',
+};
 const writableByOthers = 0o022;
 
 /** `target` need not exist. A URL has none of these risks. */
@@ -37,39 +48,102 @@ async function findDataDirectory(given: string): Promise<string | undefined> {
   return dirname(path) === path ? undefined : await findDataDirectory(dirname(path));
 }
 
-/** Tries what continuous backup needs of S3, with a few objects in `folder`. Throws if it cannot write or list them. */
+/**
+ * Tries what small and large backups will do, with a few small objects in `folder`, and removes these. Throws if it cannot
+ * write or list. Calls run side by side, because a distant store must pass within one timeout.
+ */
 export async function findStoreRisks(
   store: Store,
   folder: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const start = `${folder}sample-${randomBytes(8).toString('hex')}-`;
+  const id = randomBytes(8).toString('hex');
+  const start = `${folder}sample-${id}-`;
   const names = Array.from({ length: sample.count }, (_, at) => `${start}${at}`);
-  const content = Buffer.from(start);
-  const risks: string[] = [];
-  try {
+  const [upload, joined] = [{ name: `${folder}pieces-${id}`, id }, `${folder}parts-${id}`];
+  const content = randomBytes(1.5 * pieceBytes);
+  const putSamples = async (): Promise<void> => {
     // In order, as the log is written: a store that lists by age is good enough.
-    for (const name of names) await store.put(name, Readable.from([content]), signal);
-    const listed: string[] = [];
-    for await (const { name } of store.list(folder, {
-      startAfter: start,
-      pageSize: sample.pageSize,
-      signal,
-    })) {
-      if (name.startsWith(start) && listed.push(name) > sample.count) break;
-    }
-    if (listed.join() !== names.join()) {
-      risks.push(
-        'the store does not list new objects completely and in order, which continuous backup needs; use another store, or backup save',
+    for (const name of names) await store.put(name, only(Buffer.from(start)), signal);
+  };
+  const putPieces = async (): Promise<void> => {
+    await completeUpload(await openUpload(store, upload, { signal, pieceBytes }), only(content));
+  };
+  const found: (string | undefined)[] = [];
+  try {
+    const [samples, pieces, parts] = await Promise.allSettled([
+      putSamples(),
+      putPieces(),
+      putParts(store, joined, content, signal),
+    ]);
+    if (samples.status === 'rejected') throw samples.reason;
+    const [isListed, misread] = await Promise.all([
+      listsInOrder(store, { folder, start, names }, signal),
+      pieces.status === 'fulfilled'
+        ? findMisread(readStored(store, upload.name, signal), content)
+        : undefined,
+    ]);
+    // A late listing fails an upload too, and has a warning of its own.
+    if (isListed && pieces.status === 'rejected') throw largeBackupFails(pieces.reason);
+    found.push(isListed ? undefined : risks.listing, misread);
+    if (parts.status === 'rejected')
+      found.push(
+        `a multipart upload, which some full backups need, fails: ${reasonOf(parts.reason)}`,
       );
-    }
-    await buffer(store.get(`${start}0`, signal)).then(
-      (read) =>
-        read.equals(content) || risks.push('the store returns other bytes than it was given'),
-      (error: unknown) => risks.push(`an object cannot be read back: ${reasonOf(error)}`),
-    );
-    return risks;
   } finally {
-    await Promise.allSettled(names.map(async (name) => await store.delete(name, signal)));
+    await Promise.allSettled([
+      ...[...names, upload.name, joined].map(async (name) => await store.delete(name, signal)),
+      removeUpload(store, upload, { signal }),
+    ]);
   }
+  if (store.keepsVersions === true) found.push(risks.versions);
+  return found.filter((risk) => risk !== undefined);
+}
+
+async function putParts(
+  { multipart }: Store,
+  name: string,
+  content: Buffer,
+  signal: AbortSignal,
+): Promise<void> {
+  if (multipart === undefined) return;
+  const begun = await multipart.begin(name, signal);
+  try {
+    await multipart.complete(name, await multipart.add(name, begun, content, signal), signal);
+  } catch (error) {
+    await multipart.abort(name, begun);
+    throw error;
+  }
+}
+
+/** Every name begins with `start`. */
+type Samples = {
+  readonly folder: string;
+  readonly start: string;
+  readonly names: readonly string[];
+};
+
+async function listsInOrder(
+  store: Store,
+  { folder, start, names }: Samples,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const listed: string[] = [];
+  const options = { startAfter: start, pageSize: sample.pageSize, signal };
+  for await (const { name } of store.list(folder, options))
+    if (name.startsWith(start) && listed.push(name) > names.length) break;
+  return listed.join() === names.join();
+}
+
+async function findMisread(stored: Bytes, content: Buffer): Promise<string | undefined> {
+  return await buffer(stored).then(
+    (read) => (read.equals(content) ? undefined : risks.bytes),
+    (error: unknown) => `an object cannot be read back: ${reasonOf(error)}`,
+  );
+}
+
+function largeBackupFails(error: unknown): unknown {
+  if (!(error instanceof BackupError)) return error;
+  const message = `a large backup, which is stored in pieces, would fail: ${error.message}`;
+  return new BackupError(error.code, message, error);
 }

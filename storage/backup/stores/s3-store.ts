@@ -22,6 +22,10 @@ const s3Defaults = {
 const partsMax = 10_000;
 /** How long the abort of a failed upload may take. */
 const abortMs = 5000;
+/** The codes of MinIO for a quota and for full drives, and the code that other stores use for a quota. */
+const fullCodes = new Set(['XMinioAdminBucketQuotaExceeded', 'XMinioStorageFull', 'QuotaExceeded']);
+/** Backblaze's code for its cap is `AccessDenied`, so only the message differs from that of wrong credentials. */
+const fullText = /storage[ _]?cap[ _]?exceeded/i;
 
 type Limits = typeof s3Defaults;
 type Place = { readonly bucket: string; readonly prefix: string };
@@ -35,6 +39,7 @@ export class S3Store implements Store {
   readonly #client: S3;
   readonly #place: Place;
   readonly #limits: Limits;
+  keepsVersions = false;
 
   /** `prefix` is empty or ends with a slash. Sends nothing. */
   static async open(
@@ -48,6 +53,7 @@ export class S3Store implements Store {
     const hasRegion = await client.config.region().then(Boolean, () => false);
     // Other stores than AWS seldom need a region, and AWS redirects to the right one.
     const usable = hasRegion ? client : new S3({ ...config, region: 'us-east-1' });
+    waitWhenThrottled(usable);
     return new S3Store(usable, place, limits);
   }
 
@@ -179,7 +185,11 @@ export class S3Store implements Store {
   }
 
   async delete(name: string, signal?: AbortSignal): Promise<void> {
-    await this.#sender('delete', name, signal)((s3, how) => s3.deleteObject(this.#idOf(name), how));
+    const send = this.#sender('delete', name, signal);
+    const response = await send((s3, how) =>
+      s3.deleteObject(this.#idOf(name), how).catch(ignoreMissingObject),
+    );
+    this.keepsVersions ||= response?.DeleteMarker === true;
   }
 
   close(): void {
@@ -200,6 +210,31 @@ export class S3Store implements Store {
       }
     };
   }
+}
+
+/**
+ * R2 and Google Cloud Storage take one write a second to a name, and respond with 429 to more. The client's own pauses
+ * are random, and could spend all attempts within that second.
+ */
+function waitWhenThrottled(client: S3): void {
+  client.middlewareStack.add(
+    (next) => async (request) => {
+      const result = await next(request);
+      const response = toObject(result.response);
+      const headers = toObject(Reflect.get(response, 'headers'));
+      if (Reflect.get(response, 'statusCode') === 429 && !('retry-after' in headers))
+        Reflect.set(headers, 'retry-after', '1');
+      return result;
+    },
+    { step: 'deserialize', priority: 'low' },
+  );
+}
+
+/** S3 responds with 204 to the delete of a missing object, and Google Cloud Storage with 404. */
+function ignoreMissingObject(error: unknown): undefined {
+  const isMissing = error instanceof S3ServiceException && error.$metadata.httpStatusCode === 404;
+  if (!isMissing || error.name === 'NoSuchBucket') throw error;
+  return undefined;
 }
 
 function bodyOf(Body: Buffer): { readonly Body: Buffer; readonly ContentMD5: string } {
@@ -225,6 +260,14 @@ function explain(error: unknown, what: string): BackupError {
   const status = error.$metadata.httpStatusCode ?? 500;
   const message = `${what}: ${error.name}: ${error.message.replace(/\.$/, '')}`;
   if (status === 404) return new BackupError('NOT_FOUND', message, error);
+  if (
+    status === 507 ||
+    fullCodes.has(error.name) ||
+    fullText.test(`${error.name} ${error.message}`)
+  )
+    return new BackupError('DISK_FULL', `${message}; free space, or raise the quota`, error);
+  if (status === 413 || error.name === 'EntityTooLarge')
+    return new BackupError('TOO_LARGE', message, error);
   if (status === 401 || status === 403)
     return new BackupError('PERMISSION_DENIED', `${message}; ${advice}`, error);
   return new BackupError(status >= 500 || status === 429 ? 'UNAVAILABLE' : 'IO', message, error);

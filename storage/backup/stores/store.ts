@@ -35,6 +35,8 @@ export type Upload = {
   readonly write: (piece: Buffer, offset: number) => Promise<void>;
   /** `rest` is shorter than a piece, and may be empty. */
   readonly finish: (rest: Buffer, offset: number) => Promise<void>;
+  /** Ends the attempt, and leaves what is stored. Never rejects. */
+  readonly close?: () => Promise<void>;
 };
 
 /** What continues a multipart upload: its id, and the tags of its parts. */
@@ -43,8 +45,13 @@ export type StoredParts = { readonly uploadId: string; readonly tags: readonly s
 /**
  * Named objects in a directory or under an S3 prefix. Names have slashes. Failures are `BackupError`s; a call whose
  * signal is aborted throws the signal's reason.
+ *
+ * A store that has no space for a write throws `DISK_FULL`, and still reads, lists and deletes. Every call may be
+ * repeated, also at once. contract.realtime.test.ts holds each kind of store to these rules.
  */
 export interface Store {
+  /** True once a delete has shown that the store only hides a deleted object. */
+  readonly keepsVersions?: boolean;
   /** Present if an object can grow under a temporary name. */
   readonly partials?: {
     open(

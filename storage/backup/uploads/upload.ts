@@ -30,7 +30,7 @@ export async function measureUpload(
   return await (store.partials?.measure(upload) ?? measurePieces(store, upload, sized));
 }
 
-/** `rest` is the archive from `upload.storedBytes` on. Returns the archive's size. After a failure, the caller ends `rest`. */
+/** `rest` is the archive from `upload.storedBytes` on. Returns the archive's size, and closes `upload`. After a failure, the caller ends `rest`. */
 export async function completeUpload(
   upload: Upload,
   rest: Bytes,
@@ -39,18 +39,22 @@ export async function completeUpload(
   const { pieceBytes } = upload;
   const input = new ByteReader(rest);
   let offset = upload.storedBytes;
-  let piece = await input.read(pieceBytes);
-  while (piece.length === pieceBytes) {
-    const next = input.read(pieceBytes);
-    // Its failure is thrown below, once no write is in flight.
-    next.catch(() => undefined);
-    await upload.write(piece, offset);
-    offset += pieceBytes;
-    onStored?.(offset);
-    piece = await next;
+  try {
+    let piece = await input.read(pieceBytes);
+    while (piece.length === pieceBytes) {
+      const next = input.read(pieceBytes);
+      // Its failure is thrown below, once no write is in flight.
+      next.catch(() => undefined);
+      await upload.write(piece, offset);
+      offset += pieceBytes;
+      onStored?.(offset);
+      piece = await next;
+    }
+    await upload.finish(piece, offset);
+    return offset + piece.length;
+  } finally {
+    await upload.close?.();
   }
-  await upload.finish(piece, offset);
-  return offset + piece.length;
 }
 
 /** The archive must not be complete. */

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
 import { openLocation, requireReplaceable } from '../../../storage/backup/stores/location.ts';
-import { findStoreRisks } from '../../../storage/backup/stores/risks.ts';
 import { S3Store } from '../../../storage/backup/stores/s3-store.ts';
 import type { Store } from '../../../storage/backup/stores/store.ts';
 import { freePorts } from '../../support/free-ports.ts';
@@ -37,63 +36,6 @@ async function openS3(
   onTestFinished(() => store.close());
   return store;
 }
-
-describe.each([
-  [
-    'a directory',
-    false,
-    async () => await Promise.resolve(new DirectoryStore(join(temporaryDirectory(), 'new'))),
-  ],
-  ['S3', lacksS3, async () => await openS3()],
-])('%s', (_, isSkipped, open: () => Promise<Store>) => {
-  test.skipIf(isSkipped)('returns objects of any size, and deletes them', async () => {
-    const store = await open();
-    for (const length of [0, 1, partBytes, 2 * partBytes, large.length]) {
-      await store.put('a/b/c', streamOf(large.subarray(0, length), 9999));
-      expect((await bytesOf(store.get('a/b/c'))).equals(large.subarray(0, length))).toBe(true);
-      expect(await all(store.list(''))).toEqual([{ name: 'a/b/c', bytes: length }]);
-    }
-    await store.delete('a/b/c');
-    await store.delete('a/b/c');
-    await expect(bytesOf(store.get('a/b/c'))).rejects.toMatchObject({ code: 'NOT_FOUND' });
-  });
-
-  test.skipIf(isSkipped)('passes the probe, which leaves nothing behind', async () => {
-    const store = await open();
-    expect(await findStoreRisks(store, 'a/', new AbortController().signal)).toEqual([]);
-    expect(await namesIn(store, '')).toEqual([]);
-  });
-
-  test.skipIf(isSkipped)('lists a folder in order, over several pages', async () => {
-    const store = await open();
-    expect(await namesIn(store, '')).toEqual([]);
-    const names = ['a/full/1', 'a/log/1', 'a/log/2', 'a/log/3', 'a/log/4', 'ab/log/1'];
-    // Out of order, but only within a page.
-    for (const name of ['a/log/1', 'a/full/1', ...names.slice(2)])
-      await store.put(name, text(name));
-    expect(await namesIn(store, '')).toEqual(names);
-    expect(await namesIn(store, 'a/')).toEqual(names.slice(0, -1));
-    for (const startAfter of ['a/log/2', 'a/log/2-absent'])
-      expect(await namesIn(store, 'a/', { startAfter })).toEqual(names.slice(3, -1));
-  });
-
-  test.skipIf(isSkipped).each(['fails', 'is aborted'])(
-    'keeps the old object if a put %s',
-    async (how) => {
-      const store = await open();
-      await store.put('x', text('old'));
-      const [failure, abort] = [new Error('stopped'), new AbortController()];
-      const content = async function* () {
-        yield* streamOf(large);
-        expect(await all(store.list(''))).toEqual([{ name: 'x', bytes: 3 }]);
-        if (how === 'fails') throw failure;
-        abort.abort(failure);
-      };
-      await expect(store.put('x', content(), abort.signal)).rejects.toBe(failure);
-      expect(String(await bytesOf(store.get('x')))).toBe('old');
-    },
-  );
-});
 
 test('files are private, and a failed put leaves none behind', async () => {
   const root = temporaryDirectory();
