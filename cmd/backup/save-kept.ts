@@ -2,7 +2,13 @@
 import { formatBytes } from '../../base/format.ts';
 import { invariant } from '../../base/invariant.ts';
 import { completeUpload, hasCode, openUpload } from '../../storage/backup/index.ts';
-import type { ArchiveHeader, Location, StoredParts, Upload } from '../../storage/backup/index.ts';
+import type {
+  ArchiveHeader,
+  Location,
+  Store,
+  StoredParts,
+  Upload,
+} from '../../storage/backup/index.ts';
 import type { BackupContext } from './context.ts';
 import type { Progress } from './progress.ts';
 import { putNote, removeNote, removeSave, type SaveNote } from './save-note.ts';
@@ -15,6 +21,8 @@ const partCount = 800;
 const partBytesMin = 8 * mib;
 /** Two parts are in memory. With 10,000 parts, an object has at most 1.9 TiB. */
 const partBytesMax = 200 * mib;
+/** Some stores take one write a second to a name. An interruption costs the parts of this time. */
+const noteIntervalMs = 2000;
 
 export type Saved = {
   readonly header: ArchiveHeader;
@@ -59,23 +67,32 @@ export async function saveKept(
     async (...piece) =>
       await new StoreOutage(context, progress.warn).repeat(async () => await call(...piece));
   const upload = async (): Promise<void> => {
-    if (begun !== undefined) await putNote(target, given, signal);
-    const opened = openParts(target, saved, signal) ?? (await openUpload(store, given, { signal }));
+    const parts = openParts(outer, target, saved);
+    if (begun !== undefined && parts === undefined) await putNote(target, given, signal);
+    const opened = parts ?? (await openUpload(store, given, { signal }));
     saved.resumedBytes = saved.storedBytes = opened.storedBytes;
     await completeUpload(
       { ...opened, write: patient(opened.write), finish: patient(opened.finish) },
       stream.read(opened.storedBytes, begun),
-      (bytes) => (saved.storedBytes = bytes),
+      (bytes) => (saved.storedBytes = parts === undefined ? bytes : notedBytesOf(saved.note)),
     );
   };
   try {
     await (job.canRestart ? upload() : store.put(given.name, stream.read(0, begun), signal));
   } catch (error) {
     const loss = error instanceof SaveLostError ? error.loss : undefined;
-    if (loss === 'gone' || (begun !== undefined && saved.storedBytes === 0)) {
+    // A Ctrl-C has aborted the command's own signal.
+    const cleanUp = ended.signal;
+    const isOwn = begun !== undefined || stream.header !== undefined;
+    const isHopeless = loss === 'gone' || hasCode(error, 'DISK_FULL', 'TOO_LARGE');
+    if (isOwn && !isHopeless && saved.storedBytes > 0)
+      saved.storedBytes = (await findContinuation(store, given, cleanUp)) ?? saved.storedBytes;
+    if (isHopeless || (isOwn && loss !== 'busy' && saved.storedBytes === 0)) {
       await stream.discard();
-      // A Ctrl-C has aborted the command's own signal.
-      if (job.canRestart) await removeSave(target, saved.note, ended.signal).catch(() => undefined);
+      const isRemoved =
+        !job.canRestart || (await removeSave(target, saved.note, cleanUp).catch(() => false));
+      if (!isRemoved && saved.storedBytes > 0)
+        progress.warn(`could not remove the unfinished backup ${store.locate(given.name)}`);
     } else if (loss !== 'busy')
       progress.warn(
         `the target keeps the first ${formatBytes(saved.storedBytes)}; repeat the command with --resume within an hour to continue`,
@@ -100,35 +117,52 @@ export async function saveKept(
   };
 }
 
-/** Keeps the list of parts in the note, because listing them needs another permission. */
+/** Returns where a later command would continue a file. A write-once mount continues nothing. */
+async function findContinuation(
+  store: Store,
+  note: SaveNote,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  if (store.partials === undefined) return undefined;
+  return (await openUpload(store, note, { signal }).catch(() => undefined))?.storedBytes;
+}
+
+/** Keeps the list of parts in the note, because listing them needs another permission. The first part writes the note. */
 function openParts(
+  { clock, signal }: BackupContext,
   target: Location,
   saved: { note: SaveNote },
-  signal: AbortSignal,
 ): Upload | undefined {
   const { multipart } = target.store;
   const { name, partBytes } = saved.note;
   if (multipart === undefined || partBytes === 0) return undefined;
-  const remember = async (parts: StoredParts): Promise<StoredParts> => {
-    saved.note = { ...saved.note, parts };
-    await putNote(target, saved.note, signal);
-    return parts;
-  };
+  let { parts } = saved.note;
+  let notedAt = -Infinity;
   const add = async (part: Buffer, offset: number): Promise<StoredParts> => {
-    const { uploadId, tags } =
-      saved.note.parts ?? (await remember(await multipart.begin(name, signal)));
-    const before = { uploadId, tags: tags.slice(0, offset / partBytes) };
-    return part.length === 0
-      ? before
-      : await multipart.add(name, before, part, signal).catch(asLoss);
+    if (parts === undefined) {
+      parts = await multipart.begin(name, signal);
+      saved.note = { ...saved.note, parts };
+    }
+    parts = { ...parts, tags: parts.tags.slice(0, offset / partBytes) };
+    if (part.length > 0) parts = await multipart.add(name, parts, part, signal).catch(asLoss);
+    return parts;
   };
   return {
     pieceBytes: partBytes,
-    storedBytes: (saved.note.parts?.tags.length ?? 0) * partBytes,
-    write: async (part, offset) => void (await remember(await add(part, offset))),
+    storedBytes: notedBytesOf(saved.note),
+    async write(part, offset) {
+      const note = { ...saved.note, parts: await add(part, offset) };
+      if (clock.monotonic() - notedAt < noteIntervalMs) return;
+      await putNote(target, note, signal);
+      [saved.note, notedAt] = [note, clock.monotonic()];
+    },
     finish: async (rest, offset) =>
       await multipart.complete(name, await add(rest, offset), signal).catch(asLoss),
   };
+}
+
+function notedBytesOf({ parts, partBytes }: SaveNote): number {
+  return (parts?.tags.length ?? 0) * partBytes;
 }
 
 function asLoss(error: unknown): never {

@@ -85,17 +85,23 @@ export async function removeNote(
   await store.delete(marker, signal).catch(ignoreRefusal);
 }
 
-/** Removes what a save has stored, unless another command has completed that save. */
+/** Removes what a save has stored, unless another command has completed that save. Returns false if the store refuses. */
 export async function removeSave(
   target: Location,
   note: SaveNote,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   const { store } = target;
-  if (note.parts !== undefined) await store.multipart?.abort(note.name, note.parts);
-  else if (!(await isComplete(target, note, signal)))
-    await removeUpload(store, note, { signal }).catch(ignoreRefusal);
+  try {
+    if (note.parts !== undefined) await store.multipart?.abort(note.name, note.parts);
+    else if (!(await isComplete(target, note, signal))) await removeUpload(store, note, { signal });
+  } catch (error) {
+    // The note stays, so that a later save tries again.
+    ignoreRefusal(error);
+    return false;
+  }
   await removeNote(target, note, signal);
+  return true;
 }
 
 /** Under a name that the user chose there may be an earlier backup, and there are no pieces to protect. */
