@@ -1,22 +1,24 @@
 /** Puts one database of a restored state into the running cluster, for `--as` and `--replace`. */
 import { randomUUID } from 'node:crypto';
 import type { NodeStatus } from '../../api/index.ts';
-import { featureVersions, type Quota } from '../../api/model/index.ts';
+import type { Quota } from '../../api/model/index.ts';
 import { ignoreFailure } from '../../base/errors.ts';
-import { BackupError } from '../../storage/backup/index.ts';
 import {
+  canContinue,
+  chooseQuota,
+  chooseSource,
+  findDatabase,
+  hasLimit,
+  isStandIn,
   loadDatabase,
   LoadLostError,
-  type RestoredState,
+  versionstampOf,
 } from '../../storage/backup/restore/index.ts';
+import type { LoadSource, RestoredState } from '../../storage/backup/restore/index.ts';
 import {
   countOverdue,
   defaultDatabaseName,
-  hasAllResults,
-  jump,
   measureDatabase,
-  noJumps,
-  readClock,
   readForLoad,
   readSchedules,
 } from '../../storage/index.ts';
@@ -26,9 +28,8 @@ import type { BackupContext } from './context.ts';
 import { counted } from './describe.ts';
 import { Progress } from './progress.ts';
 import { abortLoad, moveCopy, planLoad, requireLoadable, type LoadPlan } from './restore-groups.ts';
-import { isStandIn } from './restore-history.ts';
 import type { DatabaseTarget } from './restore-target.ts';
-import type { RestoreJournal, StoredLoad } from './restore-journal.ts';
+import type { RestoreJournal } from './restore-journal.ts';
 
 export type Outcome = {
   readonly state: Omit<RestoredState, 'machine'>;
@@ -48,9 +49,6 @@ type Job = DatabaseTarget & {
 type Copy = { readonly id: string; readonly name: string };
 type Replaced = NonNullable<DatabaseTarget['replaces']>;
 
-/** More entries than another log can have had after the restored point. */
-const laterEntriesMax = 2 ** 32;
-
 export async function intoDatabase(
   context: BackupContext,
   built: RestoredState,
@@ -63,27 +61,21 @@ export async function intoDatabase(
   const begun = job.journal?.content.load;
   const bytes = begun?.bytes ?? (await measureDatabase(machine, database));
   const plan = await planFor(context, built, { from, database, bytes }, job);
-  const isInFirst = !plan.isDirect || plan.group === 'g1';
-  const { state, floor } = inVersionstampsOf(database, built, job.status, {
-    isInFirstGroup: isInFirst,
-    jumped: jumpedSince(built, context),
-  });
+  const source = chooseSource(built, database, { plan, cluster: job.status, clock: context.clock });
+  const state = { ...built, versionstamp: versionstampOf(built, database) };
   if (plan.clusterVersion < machine.clusterVersion)
-    await requireLoadable(readForLoad(machine, database, floor), plan, context.signal);
+    await requireLoadable(readForLoad(machine, database, source.floor), plan, context.signal);
   const served = plan.isLost ? undefined : replaces;
   const dropped =
     served && (await warnOfDropped(context, served.name, await definitionsOf(built, database)));
-  const quota = await chooseQuota(context, machine.usage.quotaOf(database), served, plan);
+  const quota = await findQuota(context, machine.usage.quotaOf(database), served, plan);
   const keepsOld =
     replaces !== undefined && (!plan.isLost || (await mayNeedOld(context, replaces, plan)));
   const overdue = await countOverdue(machine, context.clock.wall(), database);
-  const withResults =
-    plan.clusterVersion >= featureVersions.resultSpaces &&
-    hasAllResults(machine, header.database !== undefined);
   const keptId = randomUUID();
   const { entries, ...copy } = isDryRun
     ? { id: '', name, entries: undefined }
-    : await load(context, { machine, database, floor, withResults, bytes }, job, plan);
+    : await load(context, { ...source, bytes }, job, plan);
   if (!isDryRun) {
     if (replaces === undefined) await moveCopy(copy, plan, plan.group, context);
     else await replaceWith(copy, { ...replaces, keptId }, plan, context);
@@ -172,15 +164,18 @@ async function planFor(
 
 async function load(
   context: BackupContext,
-  source: Parameters<typeof loadDatabase>[0] & { readonly bytes: number },
+  source: LoadSource & { readonly bytes: number },
   job: Job,
   plan: LoadPlan,
 ): Promise<Copy & { readonly entries: number }> {
   const { isDirect, group, region } = plan;
   const { name, journal } = job;
   const stored = journal?.content.load;
-  const isSame = journal?.isStored === true && stored?.name === name && stored.group === group;
-  const mark = isSame && hasValidFloor(stored, source) ? stored : undefined;
+  const continues =
+    journal?.isStored === true &&
+    stored !== undefined &&
+    canContinue(stored, source, { name, group });
+  const mark = continues ? stored : undefined;
   if (stored !== undefined && mark === undefined) await abortLoad(context, stored);
   const own = mark ?? { id: randomUUID(), name, group, floor: source.floor, bytes: source.bytes };
   const { client, clock, signal, onSending } = context;
@@ -222,37 +217,23 @@ async function load(
   }
 }
 
-/** The state may have advanced since the load began. The load itself compares the data that it has sent. */
-function hasValidFloor(
-  stored: StoredLoad,
-  { machine, database, floor }: Parameters<typeof loadDatabase>[0],
-): boolean {
-  if (stored.floor === undefined) return floor === undefined;
-  const stamp = machine.lastApplied + machine.catalog.slots.offsetOf(database);
-  return stored.floor >= (floor ?? Infinity) || stored.floor >= stamp + laterEntriesMax / 2;
-}
-
-/** Returns the quota to set. A database that has a quota keeps it, like its tokens. */
-async function chooseQuota(
+/** Returns the quota to set. */
+async function findQuota(
   { client, io }: BackupContext,
   saved: Quota,
   served: Replaced | undefined,
-  { clusterVersion }: LoadPlan,
+  plan: LoadPlan,
 ): Promise<Quota | undefined> {
   if (!hasLimit(saved)) return undefined;
-  if (served === undefined && clusterVersion >= featureVersions.usage) return saved;
   const databases =
     served && (await client.catalog.databasesFrom(served.name, { withUsage: true }));
-  const present = databases?.find(({ id }) => id === served?.id)?.quota;
-  if (present !== undefined) return hasLimit(present) ? undefined : saved;
-  io.writeError(
-    `warning: the cluster reports no quotas, so this quota is not restored: ${JSON.stringify(saved)}\n`,
-  );
-  return undefined;
-}
-
-function hasLimit(quota: Quota): boolean {
-  return Object.values(quota).some((limit) => limit > 0);
+  const present = served && { quota: databases?.find(({ id }) => id === served.id)?.quota };
+  const choice = chooseQuota(saved, present, plan);
+  if (choice === 'unsupported')
+    io.writeError(
+      `warning: the cluster reports no quotas, so this quota is not restored: ${JSON.stringify(saved)}\n`,
+    );
+  return choice === 'set' ? saved : undefined;
 }
 
 async function setQuota(
@@ -308,10 +289,6 @@ async function replaceWith(
   }
 }
 
-export function hasOffsets(status: NodeStatus | undefined): boolean {
-  return (status?.clusterVersion ?? 1) >= featureVersions.versionstampOffsets;
-}
-
 async function definitionsOf({ machine }: RestoredState, database: number): Promise<Definitions> {
   const slot = machine.catalog.slots.of(database);
   const view = machine.openView();
@@ -320,56 +297,4 @@ async function definitionsOf({ machine }: RestoredState, database: number): Prom
   } finally {
     view.close();
   }
-}
-
-/** Returns how far the source's elections until now can have moved its stamps (N-10). */
-function jumpedSince({ machine, time }: RestoredState, { clock }: BackupContext): number {
-  if (machine.clusterVersion < featureVersions.versionstampJumps) return 0;
-  const { jumps = noJumps(machine.lastApplied, time), groupOffset } = machine.catalog.slots;
-  const { steps } = jump(jumps, machine.lastApplied, readClock(clock, undefined));
-  return (steps.at(-1)?.offset ?? groupOffset) - groupOffset;
-}
-
-/** Adds the database's offset to the state's versionstamp. The copy needs a `floor` unless it stays in one log (Z-6). */
-function inVersionstampsOf(
-  database: number,
-  state: RestoredState,
-  into: NodeStatus | undefined,
-  { isInFirstGroup, jumped }: { readonly isInFirstGroup: boolean; readonly jumped: number },
-): { readonly state: RestoredState; readonly floor: number | undefined } {
-  const { machine, header, versionstamp } = state;
-  const { slots, directory } = machine.catalog;
-  const offset = slots.offsetOf(database);
-  const isWithinMove = !directory.serves(database);
-  const index = isWithinMove
-    ? directory.ownershipOf(database).sealedIndex - 1
-    : Number.parseInt(versionstamp.slice(0, 16), 16) + offset;
-  const isSameLog =
-    isInFirstGroup &&
-    header.clusterId === into?.clusterId &&
-    // A cluster that was put back from copies may not have reached the backup's index again.
-    machine.lastApplied <= into.commitIndex &&
-    slots.ownOffsetOf(database) === 0 &&
-    (header.group?.number ?? directory.ownNumber) === 0;
-  return {
-    state: {
-      ...state,
-      versionstamp: index.toString(16).padStart(16, '0') + versionstamp.slice(16),
-    },
-    floor: isSameLog || !hasOffsets(into) ? undefined : index + jumped + laterEntriesMax,
-  };
-}
-
-function findDatabase({ machine, header }: RestoredState, name: string): number {
-  const held =
-    header.database === undefined
-      ? [{ name: defaultDatabaseName, number: 0 }, ...machine.catalog.databasesAfter('', Infinity)]
-      : [header.database];
-  const found = held.find((database) => database.name === name);
-  if (found !== undefined) return found.number;
-  const names = held.map((database) => database.name);
-  throw new BackupError(
-    'NOT_FOUND',
-    `at that point the backup has no database "${name}", only ${names.slice(0, 20).join(', ')}${names.length > 20 ? ', …' : ''}`,
-  );
 }

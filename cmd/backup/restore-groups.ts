@@ -2,6 +2,7 @@
 import { UpgradeRequiredError, type NodeStatus } from '../../api/index.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import type { ClusterClient } from '../../client/core/index.ts';
+import { loadingGroupOf } from '../../storage/backup/restore/index.ts';
 import { findLoadShortage, versionToLoad, type LoadPart } from '../../storage/index.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -163,7 +164,7 @@ export async function moveCopy(
   context: BackupContext,
 ): Promise<void> {
   const { client, output } = context;
-  const from = plan.isDirect ? plan.group : 'g1';
+  const from = loadingGroupOf(plan);
   if (from === group) return;
   output.note(`moving the copy to group ${group}`);
   await client.groups.move(copy.id, group);

@@ -1,17 +1,17 @@
 /** Finds a database that the end of the backup lacks, or has only as a stand-in (Z-20). */
 import { BackupError } from '../../storage/backup/index.ts';
-import { numberOfDatabase, sourceOfPlan, stepwise } from '../../storage/backup/restore/index.ts';
-import type { RestoredState } from '../../storage/backup/restore/index.ts';
+import {
+  findSpans,
+  isStandIn,
+  numberOfDatabase,
+  sourceOfPlan,
+  stepwise,
+} from '../../storage/backup/restore/index.ts';
+import type { RestoredState, Span } from '../../storage/backup/restore/index.ts';
 import { acquiredIn, isServed, measureDatabase, type KvStateMachine } from '../../storage/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
-import {
-  buildOwnerState,
-  findFolders,
-  findSpans,
-  type OwnerSearch,
-  type Span,
-} from './restore-owner.ts';
+import { buildOwnerState, findFolders, type OwnerSearch } from './restore-owner.ts';
 import { findInRepository } from './restore-source.ts';
 
 type HistorySearch = OwnerSearch & {
@@ -55,12 +55,6 @@ export async function buildDatabaseState(search: HistorySearch): Promise<Restore
   throw new UsageError(
     `the backup has two histories of "${name}", because the database began again empty. For the data from before, pass --at ${formatTime(earlier.untilMs)}. For only what was written since, pass --at ${formatTime(time)}`,
   );
-}
-
-/** Returns true if the data began empty after a move by force, in any release. Only such data is in the spare slot. */
-export function isStandIn({ catalog }: KvStateMachine, database: number): boolean {
-  const { forcedEpoch, spareSlot } = catalog.directory.locationOf(database);
-  return forcedEpoch > 0 && catalog.slots.of(database) === spareSlot;
 }
 
 async function buildNewest(search: HistorySearch): Promise<RestoredState> {

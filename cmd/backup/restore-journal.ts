@@ -2,7 +2,11 @@
 import type { Clock } from '../../base/clock.ts';
 import { decodeHeader, decodePosition, encodeHeader, Fields } from '../../storage/backup/index.ts';
 import type { ArchivePosition } from '../../storage/backup/index.ts';
-import type { LoadMark, ReplayJournal, RestoredState } from '../../storage/backup/restore/index.ts';
+import type {
+  BegunLoad,
+  ReplayJournal,
+  RestoredState,
+} from '../../storage/backup/restore/index.ts';
 import { decodeSealedText, encodeSealedText, NodeDisk, replaceFile } from '../../storage/index.ts';
 
 /** An object, so that tests can lower the limits. */
@@ -25,13 +29,7 @@ type Built = Omit<RestoredState, 'machine'> & {
   readonly listing: string;
 };
 
-export type StoredLoad = LoadMark & {
-  readonly id: string;
-  readonly name: string;
-  readonly group: string;
-  readonly floor: number | undefined;
-  readonly bytes: number;
-};
+export type StoredLoad = BegunLoad & { readonly id: string; readonly bytes: number };
 
 type Content = {
   /** See `identifyCommand`. */

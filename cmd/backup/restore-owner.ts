@@ -4,30 +4,28 @@ import {
   byCluster,
   findHistories,
   findIntervals,
-  latestTimeOf,
 } from '../../storage/backup/index.ts';
-import type {
-  GroupLabel,
-  Interval,
-  Repository,
-  RepositoryObject,
-  RestorePlan,
-} from '../../storage/backup/index.ts';
+import type { Repository, RepositoryObject } from '../../storage/backup/index.ts';
 import {
   chooseOwner,
+  covers,
+  findDoubt,
+  findSpans,
   findStamp,
   hasOneLog,
+  isBeyondLog,
   numberOfDatabase,
+  oneForEachGroup,
+  sight,
   sourceOfPlan,
   withNewestDirectory,
 } from '../../storage/backup/restore/index.ts';
 import type {
+  Folder,
   Goal,
   RestoredState,
-  Sighting,
   SourceOptions,
 } from '../../storage/backup/restore/index.ts';
-import { neverHeld } from '../../storage/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { chooseCluster, chooseHistory, findInRepository } from './restore-source.ts';
 import type { Choice, FoundSource } from './restore-source.ts';
@@ -44,20 +42,7 @@ export type OwnerSearch = {
 
 type StampSearch = Omit<OwnerSearch, 'choice' | 'live'> & { readonly choice: Choice };
 
-/** A group has a folder for each cluster id that it has had. */
-type Folder = Omit<GroupLabel, 'rootId'> & {
-  readonly clusterId: string;
-  readonly objects: readonly RepositoryObject[];
-  readonly intervals: readonly Interval[];
-};
-
-/** From a full backup up to the next. `segments` are those of the whole interval. */
-export type Span = RestorePlan & { readonly end: Interval['last'] };
-
-type Seen = Sighting & { readonly folder: Folder; readonly ownerName: string };
-
-/** A jump, or a load with an offset, puts versionstamps at least this far ahead of the log. */
-const offsetMin = 2 ** 31;
+type Seen = ReturnType<typeof sight> & { readonly folder: Folder };
 
 export async function buildOwnerState(search: OwnerSearch): Promise<RestoredState> {
   const { repository, choice, reading, build } = search;
@@ -67,7 +52,8 @@ export async function buildOwnerState(search: OwnerSearch): Promise<RestoredStat
     const hasOffset = (folder: Folder): boolean =>
       repository.groups.has(folder.clusterId) || isBeyondLog(goal, folder);
     if (folders.some(hasOffset)) return await findVersionstamp(folders, goal, search);
-  } else if (folders.length > 1) return await findMoment(oneForEachGroup(folders, search), search);
+  } else if (folders.length > 1)
+    return await findMoment(oneForEachGroup(folders, choice, search.live.all), search);
   const state = await build(await findInRepository(repository, choice, reading), goal);
   const { machine } = state;
   const number = numberOfDatabase(machine, database);
@@ -89,13 +75,6 @@ export async function buildGroupState(search: StampSearch): Promise<RestoredStat
   return await build(await findInRepository(repository, choice, reading), goal);
 }
 
-function isBeyondLog(
-  { index }: { readonly index: number },
-  { intervals }: Pick<Folder, 'intervals'>,
-): boolean {
-  return index > (intervals.at(-1)?.last.index ?? Infinity) + offsetMin;
-}
-
 /** For a state that was not chosen among all groups. Closes it if it is refused. */
 export async function requireOwner(
   state: RestoredState,
@@ -103,19 +82,13 @@ export async function requireOwner(
 ): Promise<RestoredState> {
   const { machine } = state;
   const { directory } = machine.catalog;
-  const database = numberOfDatabase(machine, name);
-  if (database === undefined) return state;
-  const isServed = directory.serves(database);
-  const isAtGoal =
-    goal.kind !== 'versionstamp' ||
-    hasOneLog(machine, database) ||
-    findStamp(machine, goal.index, name) === machine.lastApplied;
-  if (isServed && isAtGoal) return state;
+  const doubt = findDoubt(machine, name, goal);
+  if (doubt === undefined) return state;
   const group = directory.groups.get(directory.ownNumber)?.name ?? 'g1';
   await machine.close();
   throw new BackupError(
     'NOT_FOUND',
-    isServed
+    doubt === 'another point'
       ? `the backup does not cover that versionstamp of "${name}"; omit --at`
       : `group ${group} did not own the database "${name}" at that point; restore from a repository with all groups, without --group`,
   );
@@ -148,30 +121,6 @@ export function findFolders({ repository, choice, reading }: OwnerSearch): reado
   });
 }
 
-function covers({ intervals }: Folder, goal: Goal): boolean {
-  return intervals.some(
-    ({ first, last }) =>
-      goal.kind !== 'time' || (first.time <= goal.time && goal.time <= last.time),
-  );
-}
-
-/** Prefers the folder that covers the moment, then the chosen one, the running one, and the newest. */
-function oneForEachGroup(
-  folders: readonly Folder[],
-  { choice: { goal, cluster }, live }: OwnerSearch,
-): readonly Folder[] {
-  const rank = (folder: Folder): number =>
-    4 * Number(covers(folder, goal)) +
-    2 * Number(cluster !== undefined && folder.clusterId.startsWith(cluster.toLowerCase())) +
-    Number(live.all.includes(folder.clusterId));
-  const ascending = folders
-    .filter(({ intervals }) =>
-      intervals.some(({ first }) => goal.kind !== 'time' || first.time <= goal.time),
-    )
-    .toSorted((a, b) => rank(a) - rank(b) || latestTimeOf(a.objects) - latestTimeOf(b.objects));
-  return [...new Map(ascending.map((folder) => [folder.number, folder])).values()];
-}
-
 /** Begins with the present owner, and follows the directory. Reads all groups only if none is the owner beyond doubt. */
 async function findMoment(folders: readonly Folder[], search: OwnerSearch): Promise<RestoredState> {
   const {
@@ -193,7 +142,10 @@ async function findMoment(folders: readonly Folder[], search: OwnerSearch): Prom
     const state = await noting(failures, buildMoment(folder, search));
     if (state === undefined) continue;
     const isCurrent = goal.kind === 'time' ? covers(folder, goal) : folder.clusterId === live.owner;
-    const sighting = sight(state, folder, search);
+    const sighting = {
+      ...sight(state, database, { group: folder.number, isCovered: covers(folder, goal) }),
+      folder,
+    };
     if (isCurrent && chooseOwner([sighting]) !== undefined) return state;
     seen.push(sighting);
     await state.machine.close();
@@ -219,26 +171,6 @@ async function buildMoment(
     await findInRepository(repository, { ...choice, goal, cluster: folder.clusterId }, reading),
     goal,
   );
-}
-
-function sight(
-  { machine, header, time }: RestoredState,
-  folder: Folder,
-  { choice }: OwnerSearch,
-): Seen {
-  const { directory } = machine.catalog;
-  const database = numberOfDatabase(machine, choice.database);
-  const location = database === undefined ? undefined : directory.locationOf(database);
-  return {
-    folder,
-    group: folder.number,
-    isCovered: covers(folder, choice.goal),
-    time: header.database === undefined ? time : Math.max(time, header.savedAt),
-    version: header.database === undefined ? directory.version : undefined,
-    location,
-    held: database === undefined ? neverHeld : directory.ownershipOf(database),
-    ownerName: directory.groups.get(location?.group ?? 0)?.name ?? 'g1',
-  };
 }
 
 function explainMissing(seen: readonly Seen[], name: string): string {
@@ -300,18 +232,6 @@ async function findVersionstamp(
     failures[0] ??
     new BackupError('NOT_FOUND', `the backup does not cover that versionstamp${advice}`)
   );
-}
-
-/** Newest first. */
-export function findSpans(folders: readonly Pick<Folder, 'intervals'>[]): readonly Span[] {
-  return folders
-    .flatMap(({ intervals }) => intervals)
-    .flatMap(({ fulls: all, segments, last }) => {
-      // A saved backup may be encrypted to another key than the log.
-      const fulls = all.filter(({ isContinuous }, at) => isContinuous || at === 0);
-      return fulls.map((full, at) => ({ full, segments, end: fulls[at + 1]?.last ?? last }));
-    })
-    .toSorted((a, b) => b.end.time - a.end.time);
 }
 
 /** Damage in one group's backup must not hide another's. */

@@ -1,6 +1,6 @@
 /** The action of `backup restore`. */
 import { readRepository, type BackupError, type Repository } from '../../storage/backup/index.ts';
-import type { Goal, RestoredState } from '../../storage/backup/restore/index.ts';
+import { hasOffsets, type Goal, type RestoredState } from '../../storage/backup/restore/index.ts';
 import { detachedGroupOf, seedDataDirectory } from '../../node/index.ts';
 import { countOverdue, defaultDatabaseName, NodeDisk, stampOfPoint } from '../../storage/index.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -11,7 +11,7 @@ import type { BackupContext } from './context.ts';
 import { counted } from './describe.ts';
 import { openSource, readIdentities } from './inputs.ts';
 import { Progress } from './progress.ts';
-import { hasOffsets, intoDatabase, type Outcome } from './restore-database.ts';
+import { intoDatabase, type Outcome } from './restore-database.ts';
 import { inDataDirectory, inTemporaryDirectory, isUnfinished } from './restore-directories.ts';
 import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
 import { parseGoal } from './restore-goal.ts';

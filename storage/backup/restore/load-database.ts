@@ -18,6 +18,13 @@ export type LoadMark = { readonly step: number; readonly crc: number };
 /** The interrupted load cannot continue. */
 export class LoadLostError extends Error {}
 
+export type LoadSource = {
+  readonly machine: KvStateMachine;
+  readonly database: number;
+  readonly floor?: number | undefined;
+  readonly withResults?: boolean;
+};
+
 export type LoadDeps = {
   readonly client: {
     loadDatabase(step: Omit<LoadCommand, 'kind'>): Promise<void>;
@@ -37,12 +44,7 @@ export type LoadDeps = {
 
 /** Returns the number of entries. `target.id` is a new UUID. */
 export async function loadDatabase(
-  source: {
-    readonly machine: KvStateMachine;
-    readonly database: number;
-    readonly floor?: number | undefined;
-    readonly withResults?: boolean;
-  },
+  source: LoadSource,
   target: { readonly id: string; readonly name: string },
   deps: LoadDeps,
 ): Promise<number> {

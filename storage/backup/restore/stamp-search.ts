@@ -1,6 +1,7 @@
 /** Finds the log entry that has a versionstamp, by what a restored state remembers of its offsets (N-10, Z-6). */
 import type { KvStateMachine } from '../../index.ts';
 import { numberOfDatabase } from './owner.ts';
+import type { Goal } from './plan.ts';
 
 /**
  * Returns the log index that has `stamp`, in the database or else in the group. It is beyond the applied index if the
@@ -47,4 +48,20 @@ function findOnlyOffset({ catalog }: KvStateMachine): number | undefined {
   const all = [0, ...catalog.databasesAfter('', Infinity).map(({ number }) => number)];
   const ahead = all.filter((database) => slots.ownOffsetOf(database) > 0);
   return new Set(ahead.map((each) => slots.ownOffsetOf(each))).size === 1 ? ahead[0] : undefined;
+}
+
+/** Returns why a state that was not chosen among all groups may not be the database as it was at `goal`. */
+export function findDoubt(
+  machine: KvStateMachine,
+  name: string,
+  goal: Goal,
+): 'another owner' | 'another point' | undefined {
+  const database = numberOfDatabase(machine, name);
+  if (database === undefined) return undefined;
+  if (!machine.catalog.directory.serves(database)) return 'another owner';
+  const isAtGoal =
+    goal.kind !== 'versionstamp' ||
+    hasOneLog(machine, database) ||
+    findStamp(machine, goal.index, name) === machine.lastApplied;
+  return isAtGoal ? undefined : 'another point';
 }

@@ -194,6 +194,22 @@ export const groupMutants: readonly SimMutant[] = [
     foundAs: 'Z-19',
   },
   {
+    rule: 'N-10: a database that is restored into another log gets no floor',
+    file: 'storage/backup/restore/floor',
+    find: `|| staysInLog(state, database, into)`,
+    replace: `|| true`,
+    ...inRecoveries,
+    foundAs: 'floor',
+  },
+  {
+    rule: 'N-10: the floor of a restored database leaves out its offset',
+    file: 'storage/backup/restore/floor',
+    find: `16) + slots.offsetOf(database)`,
+    replace: `16)`,
+    ...inRecoveries,
+    foundAs: 'floor',
+  },
+  {
     rule: 'Z-20: a forced move serves an empty database unasked',
     file: 'service/groups/database-admin',
     find: `startsEmpty ? 'empty' : 'restore'`,

@@ -27,6 +27,7 @@ const totals = [
   'databases dropped',
   'databases replaced',
   'databases loaded',
+  'loads continued',
   'lost databases restored',
   'copies put back',
   'groups restored',

@@ -3,7 +3,11 @@ import { asLogIndex, asTerm, asWallMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { silentLogger as logger } from '../../../base/logger.ts';
-import { replay, type RestoreSource } from '../../../storage/backup/restore/index.ts';
+import {
+  replay,
+  type RestoredState,
+  type RestoreSource,
+} from '../../../storage/backup/restore/index.ts';
 import {
   Generations,
   stateDirectory,
@@ -34,8 +38,16 @@ export async function replayBackup(
   objects: readonly SimObject[],
   index: number,
   clock: Clock,
-  disk = new SimDisk(0),
 ): Promise<KvStateMachine> {
+  return (await restoreState(objects, index, clock, new SimDisk(0))).machine;
+}
+
+export async function restoreState(
+  objects: readonly SimObject[],
+  index: number,
+  clock: Clock,
+  disk: SimDisk,
+): Promise<RestoredState> {
   const sorted = objects.toSorted((a, b) => a.first - b.first);
   const segments = sorted.filter(({ kind, first }) => kind === 'log' && first <= index);
   const { state } =
@@ -69,7 +81,7 @@ export async function replayBackup(
     clock,
     signal: new AbortController().signal,
   };
-  return (await replay(source, { kind: 'versionstamp', index, order: 0 }, deps)).machine;
+  return await replay(source, { kind: 'versionstamp', index, order: 0 }, deps);
 }
 
 async function* once<Batch>(batch: Batch): AsyncGenerator<Batch> {

@@ -24,7 +24,7 @@ const moveFlags = {
   '--take-copy': { force: true, takesCopy: true },
 };
 
-type RestorePlan = ReturnType<typeof planRestore>;
+export type RestorePlan = ReturnType<typeof planRestore>;
 type Send = (catalog: ClusterCatalog, deadline: MonotonicMs) => Promise<CommandResult | undefined>;
 
 /** Each command resolves to true if it is acknowledged. */

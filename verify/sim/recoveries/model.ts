@@ -56,6 +56,8 @@ export type Write = {
   isExcused: boolean;
   /** A site that may be stale has committed it. */
   isStray: boolean;
+  /** The index in its versionstamp. The lowest, if several histories have committed it. */
+  stamp?: number;
 };
 
 export const writesPrefix = keyOf('writes');
@@ -254,6 +256,13 @@ export class LossModel {
         'Z-19',
         `${nameOfSite(site)} serves the restored ${name} without ${missing.id}`,
       );
+    const present = state.lastApplied + slots.offsetOf(number);
+    const ahead = loaded?.find(({ stamp = 0 }) => stamp > present);
+    if (ahead !== undefined)
+      findings.report(
+        'floor',
+        `${nameOfSite(site)} serves the restored ${name} at stamp ${present}, but ${ahead.id} had ${ahead.stamp}`,
+      );
   }
 
   #onCommitted(site: Site, key: string, versionstamp: Uint8Array): void {
@@ -261,6 +270,7 @@ export class LossModel {
     if (write === undefined) return;
     this.#world.count('commits');
     const stamp = formatVersionstamp(versionstamp);
+    write.stamp = Math.min(write.stamp ?? Infinity, Number.parseInt(stamp.slice(0, 16), 16));
     this.#trace(site, `commits ${write.id} at ${stamp}`);
     this.repeats.onGiven(write.database.name, 'versionstamp', stamp, write.id);
     this.#world.findings.require(

@@ -1,9 +1,10 @@
 /** The machines of the groups, and what an operator does with their disks. */
 import { invariant } from '../../../base/invariant.ts';
 import type { Random } from '../../../base/random.ts';
+import type { RestoredState } from '../../../storage/backup/restore/index.ts';
 import type { KvStateMachine } from '../../../storage/index.ts';
 import { SimDisk, type DiskImage } from '../disk/sim-disk.ts';
-import { replayBackup } from '../groups/replay.ts';
+import { restoreState } from '../groups/replay.ts';
 import type { GroupSimulation } from '../groups/simulation.ts';
 import { nameOfGroup } from '../groups/world.ts';
 import type { NodeProcess } from '../node/node-process.ts';
@@ -87,7 +88,10 @@ export class Sites {
   }
 
   /** Replays the newest history up to its end or a random entry. Returns undefined if that gives no usable state. */
-  async replay(site: Site, random: Random): Promise<Copy | undefined> {
+  async replay(
+    site: Site,
+    random: Random,
+  ): Promise<(Copy & { readonly restored: RestoredState }) | undefined> {
     const { cluster, findings, count } = this.#world;
     const objects = [...cluster.backupStore.folderOf(site.clusterId ?? '').objects.values()];
     const indexes = [...restorableFrom(objects)];
@@ -95,7 +99,8 @@ export class Sites {
     if (indexes.length === 0 || host === undefined) return undefined;
     const index = pick(random, [Math.max(...indexes), pick(random, indexes)]);
     const disk = new SimDisk(0);
-    const state = await replayBackup(objects, index, clientClock(cluster.scheduler), disk);
+    const restored = await restoreState(objects, index, clientClock(cluster.scheduler), disk);
+    const state = restored.machine;
     const at = site.states.get(state.hashAt(state.lastApplied));
     findings.require(
       at !== undefined,
@@ -110,6 +115,7 @@ export class Sites {
       at: Math.min(at ?? 0, site.rewoundTo),
       latest: { host, state, index },
       images: new Map([[host, disk.image()]]),
+      restored,
     };
   }
 
