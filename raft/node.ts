@@ -101,6 +101,10 @@ export class RaftNode<Result> {
         isShortOfSpace: () => stateMachine.isShortOfSpace === true,
         isReplicating: (peer) =>
           this.status().peers.some((it) => it.peer === peer && it.state === 'replicate'),
+        isEveryPeerReplicating: () => {
+          const { role, peers } = this.status();
+          return role === 'leader' && peers.every(({ state }) => state === 'replicate');
+        },
       },
       stateMachine.keptSnapshots,
     );

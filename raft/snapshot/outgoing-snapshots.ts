@@ -36,6 +36,8 @@ type Deps = {
   readonly isShortOfSpace: () => boolean;
   /** True if the peer follows this leader's log, and so will hardly resume. */
   readonly isReplicating: (peer: NodeId) => boolean;
+  /** True if this node leads, and every other member follows its log. */
+  readonly isEveryPeerReplicating: () => boolean;
 };
 
 /** One peer's claim on a snapshot. Without users, the claim ends at `endsAt`. */
@@ -71,7 +73,8 @@ export class OutgoingSnapshots {
   constructor(deps: Deps, kept: readonly SnapshotSource[] = []) {
     this.#deps = deps;
     for (const source of kept) this.#hold(source, 'unknown').endsAt += snapshotPauseMsMax;
-    this.#sweep();
+    // A sweep asks the node, which is still being built.
+    this.#scheduleSweep();
   }
 
   /** Returns the snapshots that include `minIndex` and may help `peer`: first those that it holds, and the newest first. */
@@ -175,12 +178,15 @@ export class OutgoingSnapshots {
   }
 
   #sweep(): void {
-    const { clock, isShortOfSpace, isReplicating } = this.#deps;
+    const { clock, isShortOfSpace, isReplicating, isEveryPeerReplicating } = this.#deps;
     const now = clock.monotonic();
     for (const { holds } of this.#open.values()) {
       for (const [peer, hold] of holds) {
         if (hold.endsAt <= now + shortPauseMs) continue;
-        if (isShortOfSpace() || (peer !== 'unknown' && isReplicating(peer)))
+        if (
+          isShortOfSpace() ||
+          (peer === 'unknown' ? isEveryPeerReplicating() : isReplicating(peer))
+        )
           hold.endsAt = now + shortPauseMs;
       }
     }
@@ -188,8 +194,12 @@ export class OutgoingSnapshots {
     this.#dropHolds(
       (_, hold, source) => source.hasEnded || (hold.users === 0 && now >= hold.endsAt),
     );
+    this.#scheduleSweep();
+  }
+
+  #scheduleSweep(): void {
     this.#timer?.cancel();
-    if (this.#open.size > 0) this.#timer = clock.after(sweepMs, () => this.#sweep());
+    if (this.#open.size > 0) this.#timer = this.#deps.clock.after(sweepMs, () => this.#sweep());
   }
 
   #evictForSpace(now: number): void {

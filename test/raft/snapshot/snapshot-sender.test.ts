@@ -244,6 +244,24 @@ it.each(['isShortOfSpace', 'isReplicating'] as const)('%s shortens that time', a
   expect(closed).toEqual(['s-1']);
 });
 
+it('a snapshot from before a restart stays only while some peer may resume it', async () => {
+  const clock = new ManualClock();
+  const facts = { isEveryPeerReplicating: false, isClosed: false };
+  const deps = {
+    clock,
+    isDiskLow: () => false,
+    isShortOfSpace: () => false,
+    isEveryPeerReplicating: () => facts.isEveryPeerReplicating,
+  };
+  const outgoing = new OutgoingSnapshots(deps, [{ close: () => (facts.isClosed = true) }]);
+  await clock.advance(600_000);
+  expect(facts.isClosed).toBe(false);
+  facts.isEveryPeerReplicating = true;
+  await clock.advance(31_000);
+  expect(facts.isClosed).toBe(true);
+  outgoing.stop();
+});
+
 it("the receiver's verification counts as progress", async () => {
   const { clock, running, closed, sending } = await breakTransfer();
   sending.request(a, term);
