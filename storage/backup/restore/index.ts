@@ -28,9 +28,9 @@ export {
   chooseOwner,
   isStandIn,
   numberOfDatabase,
-  sight,
   stampedIndexOf,
   withNewestDirectory,
 } from './owner.ts';
 export type { Sighting } from './owner.ts';
 export { findDoubt, findStamp, hasOneLog } from './stamp-search.ts';
+export { sight } from './sighting.ts';

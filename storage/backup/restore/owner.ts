@@ -1,7 +1,6 @@
 /** Decides which group's backup has a database as it was at one moment (Z-11). */
-import { defaultDatabaseName, isServed, neverHeld } from '../../index.ts';
+import { defaultDatabaseName, isServed } from '../../index.ts';
 import type { groupWire as wire, Ownership, KvStateMachine } from '../../index.ts';
-import type { RestoredState } from './replay.ts';
 
 /** What one group's restored state says about a database's name. */
 export type Sighting = {
@@ -33,24 +32,6 @@ export function stampedIndexOf(machine: KvStateMachine, name: string): number | 
 export function isStandIn({ catalog }: KvStateMachine, database: number): boolean {
   const { forcedEpoch, spareSlot } = catalog.directory.locationOf(database);
   return forcedEpoch > 0 && catalog.slots.of(database) === spareSlot;
-}
-
-export function sight(
-  { machine, header, time }: RestoredState,
-  name: string,
-  backup: Pick<Sighting, 'group' | 'isCovered'>,
-): Sighting & { readonly ownerName: string } {
-  const { directory } = machine.catalog;
-  const database = numberOfDatabase(machine, name);
-  const location = database === undefined ? undefined : directory.locationOf(database);
-  return {
-    ...backup,
-    time: header.database === undefined ? time : Math.max(time, header.savedAt),
-    version: header.database === undefined ? directory.version : undefined,
-    location,
-    held: database === undefined ? neverHeld : directory.ownershipOf(database),
-    ownerName: directory.groups.get(location?.group ?? 0)?.name ?? 'g1',
-  };
 }
 
 export function withNewestDirectory<Seen extends Sighting>(all: readonly Seen[]): Seen | undefined {
