@@ -25,7 +25,7 @@ const abortMs = 5000;
 /** The codes of MinIO for a quota and for full drives, and the code that other stores use for a quota. */
 const fullCodes = new Set(['XMinioAdminBucketQuotaExceeded', 'XMinioStorageFull', 'QuotaExceeded']);
 /** Backblaze's code for its cap is `AccessDenied`, so only the message differs from that of wrong credentials. */
-const fullText = /storage[ _]?cap[ _]?exceeded/i;
+const fullText = /storage cap exceeded/i;
 
 type Limits = typeof s3Defaults;
 type Place = { readonly bucket: string; readonly prefix: string };
@@ -260,11 +260,7 @@ function explain(error: unknown, what: string): BackupError {
   const status = error.$metadata.httpStatusCode ?? 500;
   const message = `${what}: ${error.name}: ${error.message.replace(/\.$/, '')}`;
   if (status === 404) return new BackupError('NOT_FOUND', message, error);
-  if (
-    status === 507 ||
-    fullCodes.has(error.name) ||
-    fullText.test(`${error.name} ${error.message}`)
-  )
+  if (status === 507 || fullCodes.has(error.name) || fullText.test(error.message))
     return new BackupError('DISK_FULL', `${message}; free space, or raise the quota`, error);
   if (status === 413 || error.name === 'EntityTooLarge')
     return new BackupError('TOO_LARGE', message, error);
