@@ -126,7 +126,11 @@ async function canRewrite(place: Place, offset: number): Promise<boolean> {
     await using reader = await openExisting(place, constants.O_RDONLY);
     if ((await reader.read(byte, 0, 1, offset)).bytesRead === 0) return false;
     const writer = await openExisting(place);
-    await writer.write(byte, 0, 1, offset).finally(async () => await writer.close());
+    try {
+      await writer.write(byte, 0, 1, offset);
+    } finally {
+      await writer.close();
+    }
     return true;
   } catch (error) {
     if (refusals.has(systemCodeOf(error))) return false;

@@ -27,13 +27,13 @@ const [id, endpoint] = ['abc', 'n1'];
 /** A node that keeps one backup, and a command that saves it. `nowMs` is the command's monotonic time. */
 function setUp(target: Location) {
   const [io, clock, interrupt] = [new FakeIo(), new SystemClock(), new AbortController()];
-  const seen = { isDiscarded: false, nowMs: 0, onOffset: (_: number) => {} };
+  const seen = { isDiscarded: false, nowMs: 0, onOffset: (_at: number) => {} };
   clock.monotonic = () => seen.nowMs as ReturnType<typeof clock.monotonic>;
   const streamBackup = async function* (_: string, request: BackupRequest) {
     seen.isDiscarded ||= request.discard === true;
     for (let at = request.offset ?? 0; at < archive.length && !seen.isDiscarded; at += mib) {
       seen.onOffset(at);
-      request.signal?.throwIfAborted();
+      request.signal.throwIfAborted();
       const data = archive.subarray(at, at + mib);
       const [header, crc] = [encodeHeader(fullHeader()), crcAt(at, data)];
       request.onMessage?.({
@@ -44,7 +44,7 @@ function setUp(target: Location) {
         crc,
         doneBytes: at,
         totalBytes: archive.length,
-      } as never);
+      });
       yield await Promise.resolve(data);
     }
   };
@@ -86,11 +86,11 @@ function setUp(target: Location) {
     io,
     seen,
     begin,
-    async beginAndInterrupt(offset: number) {
+    beginAndInterrupt: async (offset: number) => {
       seen.onOffset = (at) => at === offset && interrupt.abort(new Error('interrupted'));
       await expect(begin()).rejects.toThrow('interrupted');
     },
-    async resume() {
+    resume: async () => {
       const { signal } = new AbortController();
       const [found] = await findNotes(target, clusterId, signal);
       return await saveKept(contextWith(signal), job, found ?? expect.unreachable());

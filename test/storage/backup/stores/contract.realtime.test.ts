@@ -73,9 +73,9 @@ describe.each<[string, () => Promise<{ store: Store; openCount?: number }>]>([
     async () => await openBucket({ nameIntervalMs: 1000 }),
   ],
 ])('%s', (kind, open) => {
-  const check = test.skipIf(kind.startsWith('rclone') && lacksS3);
+  const isSkipped = kind.startsWith('rclone') && lacksS3;
 
-  check('returns objects of any size, also from an offset', async () => {
+  test.skipIf(isSkipped)('returns objects of any size, also from an offset', async () => {
     const { store } = await open();
     for (const length of [0, 1, partBytes, 2 * partBytes, large.length]) {
       const [name, content] = [`a/${length}/c`, large.subarray(0, length)];
@@ -88,7 +88,7 @@ describe.each<[string, () => Promise<{ store: Store; openCount?: number }>]>([
     }
   });
 
-  check('replaces an object, and repeats a delete', async () => {
+  test.skipIf(isSkipped)('replaces an object, and repeats a delete', async () => {
     const { store } = await open();
     for (const content of ['older', 'new']) await store.put('a/x', text(content));
     expect(String(await bytesOf(store.get('a/x')))).toBe('new');
@@ -96,7 +96,7 @@ describe.each<[string, () => Promise<{ store: Store; openCount?: number }>]>([
     await expect(bytesOf(store.get('a/x'))).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  check('lists a folder in order, over several pages', async () => {
+  test.skipIf(isSkipped)('lists a folder in order, over several pages', async () => {
     const { store } = await open();
     expect(await namesIn(store, '')).toEqual([]);
     const names = ['a/full/1', 'a/log/1', 'a/log/2', 'a/log/3', 'a/log/4', 'ab/log/1'];
@@ -109,31 +109,37 @@ describe.each<[string, () => Promise<{ store: Store; openCount?: number }>]>([
       expect(await namesIn(store, 'a/', { startAfter })).toEqual(names.slice(3, -1));
   });
 
-  check.each(['fails', 'is aborted'])('keeps the old object if a put %s', async (how) => {
-    const { store } = await open();
-    await store.put('x', text('old'));
-    const [failure, abort] = [new Error('stopped'), new AbortController()];
-    const content = async function* () {
-      yield* streamOf(large);
-      expect(await all(store.list(''))).toEqual([{ name: 'x', bytes: 3 }]);
-      if (how === 'fails') throw failure;
-      abort.abort(failure);
-    };
-    await expect(store.put('x', content(), abort.signal)).rejects.toBe(failure);
-    expect(String(await bytesOf(store.get('x')))).toBe('old');
-  });
+  test.skipIf(isSkipped).each(['fails', 'is aborted'])(
+    'keeps the old object if a put %s',
+    async (how) => {
+      const { store } = await open();
+      await store.put('x', text('old'));
+      const [failure, abort] = [new Error('stopped'), new AbortController()];
+      const content = async function* () {
+        yield* streamOf(large);
+        expect(await all(store.list(''))).toEqual([{ name: 'x', bytes: 3 }]);
+        if (how === 'fails') throw failure;
+        abort.abort(failure);
+      };
+      await expect(store.put('x', content(), abort.signal)).rejects.toBe(failure);
+      expect(String(await bytesOf(store.get('x')))).toBe('old');
+    },
+  );
 
-  check.each([0.5, 1, 3.5])('completes an upload that stopped after %d pieces', async (count) => {
-    const place = await open();
-    const { store } = place;
-    await expect(send(store, count * pieceBytes)).rejects.toThrow('interrupted');
-    await expect(isStored(store)).rejects.toMatchObject({ code: 'NOT_FOUND' });
-    const continuedAt = await send(store);
-    expect(continuedAt > 0).toBe(open !== writeOnce && count >= (open === directory ? 2 : 1));
-    expect([await isStored(store), place.openCount ?? 0]).toEqual([true, 0]);
-  });
+  test.skipIf(isSkipped).each([0.5, 1, 3.5])(
+    'completes an upload that stopped after %d pieces',
+    async (count) => {
+      const place = await open();
+      const { store } = place;
+      await expect(send(store, count * pieceBytes)).rejects.toThrow('interrupted');
+      await expect(isStored(store)).rejects.toMatchObject({ code: 'NOT_FOUND' });
+      const continuedAt = await send(store);
+      expect(continuedAt > 0).toBe(open !== writeOnce && count >= (open === directory ? 2 : 1));
+      expect([await isStored(store), place.openCount ?? 0]).toEqual([true, 0]);
+    },
+  );
 
-  check('passes the probe, which leaves nothing behind', async () => {
+  test.skipIf(isSkipped)('passes the probe, which leaves nothing behind', async () => {
     const { store } = await open();
     expect(await findStoreRisks(store, 'a/', signal)).toEqual([]);
     expect(await namesIn(store, '')).toEqual([]);

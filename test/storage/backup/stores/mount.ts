@@ -43,7 +43,11 @@ export class Mount {
     let isFinal = isWriteOnce && existsSync(path);
     let end = 0;
     const file = await open(path, flags, mode);
-    const [write, sync, close] = [file.write.bind(file), file.sync.bind(file), file.close];
+    const [write, sync, close] = [
+      file.write.bind(file),
+      file.sync.bind(file),
+      file.close.bind(file),
+    ];
     const admit = (length: number, position = end) => {
       if (this.failsWith !== undefined) throw failure(this.failsWith);
       if (isWriteOnce && position !== end) throw failure('ESPIPE');
