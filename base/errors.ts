@@ -16,6 +16,7 @@ export type ErrorReason =
   | 'PARTLY_DONE'
   | 'OUTSIDE_REGION'
   | 'FOLLOWS_ANOTHER'
+  | 'TARGET_FULL'
   // Of a refused handshake.
   | 'MISDIRECTED'
   | 'REMOVED'

@@ -1,14 +1,20 @@
 /** Describes what a repository holds and can restore, for people and in JSON. */
 import { formatBytes } from '../../base/format.ts';
-import { findIntervals } from '../../storage/backup/index.ts';
-import type { GroupLabel, Histories, History, Interval } from '../../storage/backup/index.ts';
+import { findIntervals, lacksPieces } from '../../storage/backup/index.ts';
+import type { GroupLabel, History, Interval } from '../../storage/backup/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { formatTable } from '../common/output.ts';
 import type { BackupContext } from './context.ts';
 import { counted, groupToText, pointToJson, pointToText } from './describe.ts';
 
 export type Result = { readonly text: string; readonly json: object };
-export type ClusterHistories = Histories & {
+export type ShownHistory = History & {
+  /** The objects whose header was not read, so that a log index stands in for their versionstamp. */
+  readonly indexOnly?: readonly string[];
+};
+export type ClusterHistories = {
+  readonly current: ShownHistory;
+  readonly abandoned: readonly ShownHistory[];
   readonly clusterId: string;
   readonly group: GroupLabel | undefined;
 };
@@ -55,9 +61,11 @@ function describeCluster(
 
 function describeHistory(
   title: string,
-  { number, objects }: History,
+  { number, objects: listed, indexOnly = [] }: ShownHistory,
   { options }: BackupContext,
 ): Result {
+  const objects = listed.filter((object) => !lacksPieces(object));
+  const incomplete = listed.filter(lacksPieces).map(({ name }) => name);
   const fulls = objects
     .filter((object) => object.kind === 'full')
     .map(({ name, bytes, last, savedAt, database, isEncrypted }) => ({
@@ -96,6 +104,8 @@ function describeHistory(
       ),
     ...gaps.map(({ first, last }) => `gap: from ${pointToText(first)} to ${pointToText(last)}`),
     ...describeBreaks(intervals, gaps),
+    ...incomplete.map((name) => `not restorable, because a piece is missing: ${name}`),
+    ...(indexOnly.length > 0 ? [describeIndexOnly(listed, indexOnly)] : []),
   ];
   const toJson = ({ first, last }: (typeof gaps | typeof intervals)[number]): object => ({
     from: pointToJson(first),
@@ -109,8 +119,19 @@ function describeHistory(
       log,
       restorable: intervals.map(toJson),
       gaps: gaps.map(toJson),
+      ...(incomplete.length > 0 && { incomplete }),
+      ...(indexOnly.length > 0 && { indexOnly }),
     },
   };
+}
+
+function describeIndexOnly(objects: History['objects'], names: readonly string[]): string {
+  const unread = new Set(names);
+  const isEncrypted = objects.some(
+    (object) => unread.has(object.name) && object.kind !== 'gap' && object.isEncrypted,
+  );
+  const cause = isEncrypted ? 'without its key (--identity), an encrypted' : 'an old or unreadable';
+  return `note: ${cause} backup shows a log index in place of its versionstamp. --at accepts that index, but the versionstamps of its commits may be higher`;
 }
 
 /** Continuous backup records no gap for the time in which it was off. */

@@ -129,7 +129,7 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
     }
     const { text, json } = describeRepository(
       location,
-      await withStamps(clusters, { store, identities, signal }),
+      await withStamps(clusters, { store: repository.store, identities, signal }),
       context,
     );
     return {
@@ -146,10 +146,10 @@ export const list: Inspect = async (source, { identities }, context) => {
   const { database } = context.options;
   if (source.kind === 'repository') {
     const repository = await readRepository(store);
-    const reading = { store, identities, signal: context.signal };
+    const reading = { store: repository.store, identities, signal: context.signal };
     const clusters = await withStamps(clustersOf(repository, database), reading);
     const { text, json } = describeRepository(store.locate(''), clusters, context);
-    const unfinished = repository.unfinished?.map(({ name }) => name) ?? [];
+    const { unfinished = [] } = repository;
     return {
       text: [text, ...unfinished.map((name) => `unfinished: ${name}`)].join('\n'),
       json: unfinished.length > 0 ? { ...json, unfinished } : json,

@@ -11,7 +11,7 @@ import type { LogStore, RaftNode } from '../../raft/index.ts';
 import type { BackupSetting } from '../../api/model/index.ts';
 import type { DiskStatus } from '../../base/node-state.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
-import { describeBackup, progressOf } from './progress.ts';
+import { describeBackup, progressOf, restorableOf } from './progress.ts';
 import type {
   BackupRepository,
   OpenBackupRepository,
@@ -19,7 +19,8 @@ import type {
 } from '../../storage/backup/continuous/index.ts';
 import { Shipper } from './shipper.ts';
 import type { ShipperDeps, ShipperLimits } from './shipper.ts';
-import { StoreCalls } from './store-calls.ts';
+import { SteadyClock } from './steady-clock.ts';
+import { StoreCalls, TargetFullError } from './store-calls.ts';
 import { FullUploader } from './full-uploader.ts';
 
 export type BackupLimits = ShipperLimits & {
@@ -39,6 +40,8 @@ const defaultLimits: BackupLimits = {
   logCheckMs: 3_600_000,
   stallMsMin: 120_000,
   stallMsMax: 3_600_000,
+  spaceWaitMsMin: 30_000,
+  spaceWaitMsMax: 3_600_000,
   keptBytesMax: 2 * 1024 * 1024 * 1024,
   keptEntriesMax: 10_000_000,
 };
@@ -87,6 +90,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
   /** The setting whose libraries are loaded. */
   #loaded: LogIndex | undefined;
   #leadership: { readonly term: Term; mayHaveStored: boolean } | undefined;
+  #steadyClock: SteadyClock | undefined;
   #isClosed: boolean;
 
   constructor(deps: ContinuousBackupDeps) {
@@ -154,8 +158,11 @@ export class ContinuousBackup implements ContinuousBackupPort {
     const { setting, setAt } = state;
     if (this.#leadership?.term !== term) this.#leadership = { term, mayHaveStored: false };
     const abort = new AbortController();
-    const shipper = new Shipper(setting, progressOf(state, clusterId), {
+    const progress = progressOf(state, clusterId);
+    this.#steadyClock ??= new SteadyClock(this.#deps.clock, restorableOf(progress)?.timeMs ?? 0);
+    const shipper = new Shipper(setting, progress, {
       ...this.#deps,
+      steadyClock: this.#steadyClock,
       term,
       setAt,
       limits: this.#limits,
@@ -207,7 +214,14 @@ export class ContinuousBackup implements ContinuousBackupPort {
   }
 
   async start(setting: BackupSetting, deadline: MonotonicMs, first?: FirstGroup): Promise<void> {
-    await this.#probe(setting, { name: this.#deps.nodeId, removes: true }, deadline);
+    const { nodeId, stateMachine } = this.#deps;
+    await this.#probe(setting, { name: nodeId, removes: true }, deadline).catch(
+      (error: unknown) => {
+        // A shorter retention is the way to free a full target.
+        const isCurrent = setting.target === stateMachine.backup?.setting.target;
+        if (!(error instanceof TargetFullError && isCurrent)) throw error;
+      },
+    );
     await this.#set(setting, deadline, first);
   }
 

@@ -11,7 +11,15 @@ import type {
   KeptBackup,
   KeptBackups,
 } from '../../storage/backup/continuous/index.ts';
-import { fullTimeoutMsOf, pauseUntilAborted, type StoreCalls } from './store-calls.ts';
+import {
+  fullTimeoutMsOf,
+  pauseUntilAborted,
+  TargetFullError,
+  type StoreCalls,
+} from './store-calls.ts';
+
+/** For so long, a node tries to remove an upload that has ended. A leader that uses the target removes it too. */
+const removalMsMax = 86_400_000;
 
 type Deps = {
   readonly target: string;
@@ -69,17 +77,26 @@ export class FullUploader {
       if (closed.aborted) return;
       this.hasEnded = true;
       await kept.discard(this.id);
-      // This also shows another leader that it need not wait. What a failure leaves goes after the next full backup.
-      await this.#call(
-        closed,
-        async (uploads, how) => await uploads.removeAbandoned((id) => id === this.id, how),
-      );
+      await this.#removeUpload(backoff);
     } finally {
       this.#repository?.close();
     }
   }
 
-  /** Returns false if another attempt may get further. */
+  /** This also shows another leader that it need not wait. */
+  async #removeUpload(backoff: Backoff): Promise<void> {
+    const { closed, clock } = this.#deps;
+    for (const until = clock.monotonic() + removalMsMax; clock.monotonic() < until;) {
+      const failure = await this.#call(
+        closed,
+        async (uploads, how) => await uploads.removeAbandoned(({ id }) => id === this.id, how),
+      );
+      if (failure === undefined || closed.aborted) return;
+      await pauseUntilAborted(clock, backoff.next(), closed);
+    }
+  }
+
+  /** Returns false if another attempt may get further. On a full target, the pieces would take the space of the log. */
   async #attempt(signal: AbortSignal, backoff: Backoff): Promise<boolean> {
     const backup = await this.#deps.kept.find(this.id);
     this.#backup = backup;
@@ -95,7 +112,7 @@ export class FullUploader {
       signal,
       async (uploads, how) => await uploads.complete(backup, how, onStored),
     );
-    return this.failure === undefined;
+    return this.failure === undefined || this.failure instanceof TargetFullError;
   }
 
   async #call(

@@ -4,6 +4,7 @@ import type { ListObjects } from '../../storage/backup/continuous/index.ts';
 import type { BackupProgress } from '../../storage/index.ts';
 import type { FullUploader } from './full-uploader.ts';
 import { holdsFull } from './progress.ts';
+import { TargetFullError } from './store-calls.ts';
 
 export type RunningFull = NonNullable<BackupProgress['running']>;
 
@@ -41,8 +42,10 @@ export class FullWatch {
       const uploader = this.#deps.uploader();
       if (uploader?.id !== id) return 'running';
       if (uploader.hasEnded) return (await isComplete()) ? 'complete' : 'lost';
-      if (uploader.failure !== undefined) throw uploader.failure;
-      return 'running';
+      // The uploader is about to end if the target is full.
+      if (uploader.failure === undefined || uploader.failure instanceof TargetFullError)
+        return 'running';
+      throw uploader.failure;
     }
     const seen = this.#seen?.id === id ? this.#seen : undefined;
     // An outage of the store does not count against the other node.

@@ -53,12 +53,13 @@ export class ProgressRecorder {
     this.#record();
   }
 
-  /** Notes how a task's last step ended. The problem in the progress is that of the task that failed first. */
+  /** Notes how a task's last step ended. The problem in the progress is that of the log, or else of the task that failed first. */
   report(task: string, cause: string | undefined): void {
     const { clock, logger } = this.#deps;
     if (cause === undefined) this.#failures.delete(task);
     else this.#failures.set(task, cause);
-    const [message] = this.#failures.values();
+    const [first] = this.#failures.values();
+    const message = this.#failures.get('log') ?? first;
     const { problem } = this.#progress;
     if (withoutNumbers(message) === withoutNumbers(problem?.message)) return;
     if (message === undefined) {

@@ -40,15 +40,16 @@ export function describeBackup(
     ...stampOfPoint(catalog, point.index),
   });
   const { target, everyMs, keepMs, recipients } = state.setting;
-  const { shipped, full, gaps, problem, history } = progressOf(state, clusterId);
-  const logEnd = shipped ?? gaps.at(-1)?.after ?? beginning;
+  const progress = progressOf(state, clusterId);
+  const { full, gaps, problem, history } = progress;
+  const restorable = restorableOf(progress);
   return {
     target,
     everyMs,
     keepMs,
     isEncrypted: recipients.length > 0,
     recipients,
-    restorable: logEnd.index > (full?.index ?? 0) ? stamped(logEnd) : full && stamped(full),
+    restorable: restorable && stamped(restorable),
     lastFull: full && stamped(full),
     problem,
     gaps: gaps.map(({ after, until }) => ({
@@ -59,9 +60,16 @@ export function describeBackup(
   };
 }
 
+/** The newest point that the target can restore. */
+export function restorableOf({ shipped, full, gaps }: BackupProgress): BackupPoint | undefined {
+  const logEnd = shipped ?? gaps.at(-1)?.after ?? beginning;
+  return logEnd.index > (full?.index ?? 0) ? logEnd : full;
+}
+
 /** The log in the target ends at `after`, and cannot be continued. */
 export function withOpenGap(progress: BackupProgress, after: BackupPoint): BackupProgress {
-  const gaps = [...progress.gaps, { after, until: undefined }].slice(-gapsMax);
+  const closed = progress.gaps.filter(({ until }) => until !== undefined);
+  const gaps = [...closed, { after, until: undefined }].slice(-gapsMax);
   return { ...progress, shipped: undefined, gaps };
 }
 

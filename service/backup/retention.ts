@@ -1,36 +1,175 @@
-/** Decides which objects of a repository are no longer needed. */
-import type { BackupPoint } from '../../api/model/index.ts';
+/**
+ * Removes what a repository no longer needs: abandoned uploads, and everything before the newest intact full backup that
+ * is at least `keepMs` old. It only lists, reads and deletes, so it also works on a store that is full.
+ */
+import { BackupTargetError } from '../../api/index.ts';
+import { Backoff } from '../../base/backoff.ts';
+import type { Clock } from '../../base/clock.ts';
+import type {
+  FoundUpload,
+  ListObjects,
+  StoredObject,
+} from '../../storage/backup/continuous/index.ts';
+import type { ProgressRecorder } from './progress-recorder.ts';
 import { holdsFull } from './progress.ts';
-import type { ListObjects, StoredObject } from '../../storage/backup/continuous/index.ts';
+import type { SteadyClock } from './steady-clock.ts';
+import type { CallRepository } from './store-calls.ts';
+import type { StoredFulls } from './stored-fulls.ts';
 
+/** The longest time between two rounds. */
+const roundMsMax = 3_600_000;
+/** A jump of the wall clock counts once it has lasted this long, or for `keepMs`. */
+const jumpMsMax = 86_400_000;
 /** Objects of a kind that are listed at a time. */
 const batchMax = 1000;
+/** After so many failed deletes in a row, the rest of their batch waits for the next round. */
+const failuresMax = 8;
 
-type Retention = {
-  readonly sinceMs: number;
-  /** The newest full backup that the cluster knows to be its own. */
-  readonly full: BackupPoint | undefined;
-  readonly isDamaged: (full: StoredObject) => Promise<boolean>;
+type Dated = Pick<StoredObject, 'last' | 'savedAtMs'>;
+
+type Deps = {
+  readonly keepMs: number;
+  readonly limits: { readonly intervalMs: number };
+  readonly clock: Clock;
+  readonly steadyClock: SteadyClock;
+  readonly recorder: ProgressRecorder;
+  readonly fulls: StoredFulls;
+  readonly call: CallRepository;
+  readonly list: ListObjects;
+  readonly isAbandoned: (id: string, index: number) => boolean;
+  readonly lacksSpace: () => boolean;
+  /** A full backup is gone. */
+  readonly onFreed: () => void;
 };
 
-/**
- * Returns the next objects that no restore to `sinceMs` or later needs: those before the newest intact full backup
- * that is at least so old. Full backups come first, so that none is ever left without its log.
- */
-export async function findExpired(
-  list: ListObjects,
-  { sinceMs, full, isDamaged }: Retention,
-): Promise<readonly StoredObject[]> {
-  const fulls = await list({ kind: 'full', from: 0, countMax: Infinity });
-  if (full === undefined || !holdsFull(fulls, full)) return [];
-  const old = fulls.filter(({ last }) => last.timeMs <= sinceMs && last.index <= full.index);
-  let kept = old.pop();
-  while (kept !== undefined && old.length > 0 && (await isDamaged(kept))) kept = old.pop();
-  if (kept === undefined) return [];
-  const base = kept.last.index;
-  const older = fulls.filter(({ last }) => last.index < base);
-  if (older.length > 0) return older.slice(0, batchMax);
-  const segments = await list({ kind: 'log', from: 0, countMax: batchMax });
-  const gaps = await list({ kind: 'gap', from: 0, countMax: batchMax });
-  return [...segments, ...gaps].filter(({ last }) => last.index <= base);
+export class Retention {
+  readonly #deps: Deps;
+  readonly #restMs: number;
+  readonly #backoff: Backoff;
+  /** The monotonic time of the next round. */
+  #roundAt = 0;
+  /** The first failed delete of the last round. */
+  #failure: BackupTargetError | undefined;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#restMs = Math.min(deps.keepMs, roundMsMax);
+    this.#backoff = new Backoff({ first: deps.limits.intervalMs, max: this.#restMs });
+  }
+
+  /** The next step runs a round. */
+  wake(): void {
+    this.#roundAt = 0;
+  }
+
+  /** Throws `BackupTargetError` until a round has removed all that it should. */
+  async step(): Promise<'again' | 'rest'> {
+    const { clock, steadyClock, keepMs } = this.#deps;
+    const nowMs = steadyClock.read(Math.min(keepMs, jumpMsMax));
+    if (clock.monotonic() >= this.#roundAt) {
+      this.#roundAt = Infinity;
+      const hadFailed = this.#failure !== undefined;
+      this.#failure = undefined;
+      let restMs = 0;
+      try {
+        await this.#round(nowMs, hadFailed);
+        restMs = this.#nextRestMs();
+      } finally {
+        this.#roundAt = Math.min(this.#roundAt, clock.monotonic() + restMs);
+      }
+    }
+    if (this.#failure !== undefined) throw this.#failure;
+    return clock.monotonic() >= this.#roundAt ? 'again' : 'rest';
+  }
+
+  #nextRestMs(): number {
+    if (this.#failure !== undefined) return this.#backoff.next();
+    this.#backoff.reset();
+    return this.#restMs;
+  }
+
+  async #round(nowMs: number, hadFailed: boolean): Promise<void> {
+    const { call, list, recorder, isAbandoned, lacksSpace, keepMs } = this.#deps;
+    const sinceMs = nowMs - keepMs;
+    const { full } = recorder.progress;
+    const fulls = await list({ kind: 'full', from: 0, countMax: Infinity });
+    const isOld = (each: Dated): boolean => takenAtOf(each, nowMs) <= sinceMs;
+    const isWaste = (upload: FoundUpload): boolean =>
+      isAbandoned(upload.id, upload.last.index) &&
+      (upload.isMarked || isOld(upload) || lacksSpace());
+    await this.#try(async () => {
+      await call(
+        async ({ uploads }, signal, onProgress) =>
+          await uploads?.removeAbandoned(isWaste, { signal, onProgress }),
+      );
+    });
+    // Without the cluster's newest backup, this may be another file system at the same path.
+    const own = holdsFull(fulls, full)
+      ? fulls.filter(({ last }) => last.index <= (full?.index ?? 0))
+      : [];
+    const base = await this.#findBase(own.filter(isOld));
+    // Full backups go first, so that only one which the store refuses again is left without its log.
+    const isClear = await this.#removeAll(own.filter(({ last }) => last.index < base));
+    if (lacksSpace()) await this.#removeIncomplete(fulls);
+    if (base > 0 && (isClear || hadFailed))
+      for (const kind of ['log', 'gap'] as const) await this.#removeUpTo(kind, base);
+    const { gaps, hasUnstoredGap } = recorder.progress;
+    const recent = gaps.filter(({ until }) => until === undefined || until.timeMs > sinceMs);
+    if (!hasUnstoredGap && recent.length < gaps.length) recorder.update({ gaps: recent });
+  }
+
+  /** Returns the index of the newest intact backup, or 0. The oldest has nothing to replace, and is not checked. */
+  async #findBase(old: readonly StoredObject[]): Promise<number> {
+    for (const full of old.slice(1).toReversed())
+      if (await this.#deps.fulls.isIntact(full)) return full.last.index;
+    return old[0]?.last.index ?? 0;
+  }
+
+  /** Someone may bring a lost piece back, so the other pieces stay until their space is needed. */
+  async #removeIncomplete(fulls: readonly StoredObject[]): Promise<void> {
+    for (const full of fulls)
+      if (await this.#deps.fulls.isStillIncomplete(full)) await this.#removeAll([full]);
+  }
+
+  async #removeUpTo(kind: 'log' | 'gap', base: number): Promise<void> {
+    for (let from = 0; from <= base;) {
+      const batch = await this.#deps.list({ kind, from, countMax: batchMax });
+      await this.#removeAll(batch.filter(({ last }) => last.index <= base));
+      if (batch.length < batchMax) return;
+      from = Math.max(from + 1, batch.at(-1)?.first ?? 0);
+    }
+  }
+
+  /** Returns false if an object stays. */
+  async #removeAll(objects: readonly StoredObject[]): Promise<boolean> {
+    const { call, fulls, onFreed } = this.#deps;
+    let [isClear, failures] = [true, 0];
+    for (const { name, savedAtMs } of objects) {
+      const isRemoved = await this.#try(async () => {
+        await call(async (repository, ...how) => await repository.remove(name, ...how));
+        fulls.forget(name);
+        if (savedAtMs !== undefined) onFreed();
+      });
+      isClear &&= isRemoved;
+      failures = isRemoved ? 0 : failures + 1;
+      if (failures >= failuresMax) break;
+    }
+    return isClear;
+  }
+
+  async #try(remove: () => Promise<void>): Promise<boolean> {
+    try {
+      await remove();
+      return true;
+    } catch (error) {
+      if (!(error instanceof BackupTargetError)) throw error;
+      this.#failure ??= error;
+      return false;
+    }
+  }
+}
+
+/** Log time never goes back, so it is the safer time. But after a clock was ahead, it stays in the future. */
+function takenAtOf({ last, savedAtMs = last.timeMs }: Dated, nowMs: number): number {
+  return last.timeMs > nowMs ? savedAtMs : last.timeMs;
 }

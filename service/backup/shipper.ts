@@ -23,37 +23,45 @@ import type {
   KeptBackups,
   ListObjects,
   LogSegment,
-  StoredObject,
 } from '../../storage/backup/continuous/index.ts';
-import { findExpired } from './retention.ts';
+import { Retention } from './retention.ts';
+import { SpaceWait, type SpaceLimits } from './space-wait.ts';
+import type { SteadyClock } from './steady-clock.ts';
+import { StoredFulls } from './stored-fulls.ts';
 import {
   asTargetError,
   fullTimeoutMsOf,
   pauseUntilAborted,
+  TargetFullError,
   type StoreCalls,
 } from './store-calls.ts';
 import { findLoss, withLoss } from './target-check.ts';
 import type { FullUploader } from './full-uploader.ts';
 import { FullWatch, type RunningFull, type WatchLimits } from './full-watch.ts';
 
-export type ShipperLimits = WatchLimits & {
-  /** The pause of a task that has caught up, and its first pause after a failure. */
-  readonly intervalMs: number;
-  readonly backoffMsMax: number;
-  readonly segmentBytesMax: number;
-  readonly segmentEntriesMax: number;
-  /** A call to the store fails after this long without progress, and a full backup after a multiple of it. */
-  readonly timeoutMs: number;
-  /** The time between two checks that the target still has the newest full backup. Each renews the watermark. */
-  readonly checkMs: number;
-  /** The time between two of those checks that also follow the log. */
-  readonly logCheckMs: number;
-};
+export type ShipperLimits = WatchLimits &
+  SpaceLimits & {
+    /** The pause of a task that has caught up, and its first pause after a failure. */
+    readonly intervalMs: number;
+    readonly backoffMsMax: number;
+    readonly segmentBytesMax: number;
+    readonly segmentEntriesMax: number;
+    /** A call to the store fails after this long without progress, and a full backup after a multiple of it. */
+    readonly timeoutMs: number;
+    /** The time between two checks that the target still has the newest full backup. Each renews the watermark. */
+    readonly checkMs: number;
+    /** The time between two of those checks that also follow the log. */
+    readonly logCheckMs: number;
+  };
 
 export type ShipperDeps = RecorderDeps & {
   readonly limits: ShipperLimits;
   readonly log: OwnLog['log'];
-  readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'now' | 'hashAt' | 'clusterVersion'>;
+  readonly stateMachine: Pick<
+    KvStateMachine,
+    'lastApplied' | 'lastAppliedTerm' | 'now' | 'hashAt' | 'clusterVersion' | 'backup'
+  >;
+  readonly steadyClock: SteadyClock;
   readonly gateway: Pick<Gateway, 'ageMs'>;
   readonly readPeerLog: ReadPeerLog;
   /** Shared by the shippers of one term. */
@@ -65,8 +73,8 @@ export type ShipperDeps = RecorderDeps & {
   readonly uploader: () => FullUploader | undefined;
 };
 
-/** The longest time between two searches for expired objects. */
-const retentionMsMax = 3_600_000;
+/** Between two counts of a backup's pieces, this many times their duration passes. A terabyte has 131 pages of them. */
+const countRestFactor = 20;
 /** How often a new leader looks whether its first entry is on disk. */
 const logPollMs = 10;
 
@@ -79,13 +87,14 @@ export class Shipper {
   #repository: BackupRepository | undefined;
   readonly #log: LogShipper;
   readonly #watch: FullWatch;
-  /** The names of the full backups in which retention found damage. */
-  readonly #damaged = new Set<string>();
-  #expired: StoredObject[] = [];
-  /** The monotonic time of the next search for expired objects. */
-  #retentionAt = 0;
-  /** The monotonic times of the next check of the target, and of the next one that follows the log. */
+  readonly #fulls: StoredFulls;
+  readonly #retention: Retention;
+  readonly #space: SpaceWait;
+  /** The running backup in the applied progress, at retention's last step. */
+  #runningId: string | undefined;
+  /** The monotonic times of the next check of the target, and of the next that counts pieces or follows the log. */
   #checkAt: number;
+  #countAt = 0;
   #logCheckAt = 0;
 
   constructor(setting: BackupSetting, progress: BackupProgress, deps: ShipperDeps) {
@@ -97,10 +106,28 @@ export class Shipper {
       recorder: this.#recorder,
       put: async (segment) => await this.#putSegment(segment),
     });
+    const shared = { ...deps, list: this.#list, call: this.#call.bind(this) };
+    this.#fulls = new StoredFulls({
+      ...shared,
+      onDamage: ({ last }) => {
+        if (last.index === this.#recorder.progress.full?.index)
+          this.#recorder.update({ fullTakenAtMs: 0 });
+      },
+    });
+    this.#space = new SpaceWait(deps.clock, deps.limits);
+    this.#retention = new Retention({
+      ...shared,
+      keepMs: setting.keepMs,
+      recorder: this.#recorder,
+      fulls: this.#fulls,
+      isAbandoned: (id, index) => this.#isAbandoned(id, index),
+      lacksSpace: () => this.#space.isShort,
+      onFreed: () => this.#space.onFreed(),
+    });
     this.#watch = new FullWatch({
       ...deps,
       isOwn: (id) => deps.kept?.isOwn(id) === true,
-      list: this.#list,
+      list: this.#fulls.listComplete,
       measure: async (id, knownBytes) =>
         await this.#call(
           async ({ uploads }, signal, onProgress) =>
@@ -120,7 +147,7 @@ export class Shipper {
     try {
       await this.#repeat('resume', async () => await this.#resume());
       await Promise.all([
-        this.#repeat('log', async () => await this.#log.step()),
+        this.#repeat('log', async () => await this.#shipLog()),
         this.#repeat('full', async () => await this.#keepUp()),
         this.#repeat('retention', async () => await this.#retain()),
         this.#repeat('check', async () => await this.#checkTarget()),
@@ -152,6 +179,7 @@ export class Shipper {
       });
       if (isOver()) return;
       const hasFailed = next instanceof BackupTargetError;
+      if (next instanceof TargetFullError) this.#retention.wake();
       this.#recorder.report(task, hasFailed ? next.message : undefined);
       if (next === 'done') return;
       if (next !== 'again') await this.#pause(hasFailed ? backoff.ms : limits.intervalMs);
@@ -228,6 +256,17 @@ export class Shipper {
     return undefined;
   }
 
+  async #shipLog(): Promise<'again' | 'rest'> {
+    try {
+      const next = await this.#log.step();
+      this.#space.ofLog = undefined;
+      return next;
+    } catch (error) {
+      this.#space.ofLog = error instanceof TargetFullError ? error : undefined;
+      throw error;
+    }
+  }
+
   async #putSegment(segment: LogSegment): Promise<void> {
     await this.#requireMounted();
     await this.#call(async (repository, signal, onProgress) => {
@@ -268,18 +307,31 @@ export class Shipper {
     const hasChanged = this.#log.changedIndex > (full?.index ?? 0);
     // A clock that was ahead must not put off the next one.
     const isDue = hasChanged && Math.abs(clock.wall() - fullTakenAtMs) >= this.#setting.everyMs;
+    if (running !== undefined) return await this.#awaitFull(running);
     if (hasUnstoredGap) await this.#storeGap();
-    else if (running !== undefined) return await this.#awaitFull(running);
-    else if (shipped === undefined || fullTakenAtMs === 0 || isDue) await this.#takeFull();
-    else return 'rest';
+    else if (shipped !== undefined && fullTakenAtMs !== 0 && !isDue) return this.#onFit();
+    else if (!this.#space.tryBegin()) return 'rest';
+    else await this.#takeFull();
     return 'again';
+  }
+
+  /** The problem stays through later attempts, so that the status shows since when no full backup has fit. */
+  #onNoSpace(refusal: TargetFullError): void {
+    this.#space.onRefused();
+    this.#retention.wake();
+    this.#recorder.report('space', `a full backup does not fit in the target: ${refusal.message}`);
+  }
+
+  #onFit(): 'rest' {
+    if (this.#space.onFit()) this.#recorder.report('space', undefined);
+    return 'rest';
   }
 
   async #takeFull(): Promise<void> {
     const { stateMachine, clock, limits, kept } = this.#deps;
     const takenAtMs = Math.floor(clock.wall());
     const startsLog = this.#recorder.progress.shipped === undefined;
-    const { point, id } = await this.#call(
+    const begun = await this.#call(
       async (repository, signal, onProgress) => {
         const applied = { index: stateMachine.lastApplied, timeMs: stateMachine.now };
         const hash = stateMachine.hashAt(applied.index);
@@ -297,8 +349,11 @@ export class Shipper {
       )
       .catch((error: unknown) => {
         if (startsLog) this.#log.cursor = undefined;
+        if (error instanceof TargetFullError) return error;
         throw error;
       });
+    if (begun instanceof TargetFullError) return this.#onNoSpace(begun);
+    const { point, id } = begun;
     if (id === undefined) return this.#onFull(point, takenAtMs, startsLog);
     const { shipped, segmentStart = 0 } = (startsLog ? this.#log.cursor : undefined) ?? {};
     this.#recorder.update({ running: { id, point, takenAtMs, shipped, segmentStart } });
@@ -318,7 +373,12 @@ export class Shipper {
 
   async #awaitFull(running: RunningFull): Promise<'again' | 'rest'> {
     const state = await this.#watch.check(running);
-    if (state === 'running') return 'rest';
+    const uploader = this.#deps.uploader();
+    // The log comes first, whichever node uploads.
+    const refusal = [this.#space.ofLog, uploader?.id === running.id && uploader.failure].find(
+      (failure) => failure instanceof TargetFullError,
+    );
+    if (state === 'running' && refusal === undefined) return 'rest';
     const startsLog = this.#recorder.progress.running?.shipped !== undefined;
     if (state === 'complete') {
       this.#onFull(running.point, running.takenAtMs, startsLog);
@@ -326,6 +386,10 @@ export class Shipper {
     }
     if (startsLog) this.#log.cursor = undefined;
     this.#recorder.update({ running: undefined });
+    if (refusal !== undefined) {
+      this.#onNoSpace(refusal);
+      return 'rest';
+    }
     throw new BackupTargetError(
       'the node that began the full backup cannot finish it; another begins',
     );
@@ -333,7 +397,8 @@ export class Shipper {
 
   #onFull(full: BackupPoint, fullTakenAtMs: number, startsLog: boolean): void {
     this.#deps.logger.info({ index: full.index }, 'took a full backup');
-    this.#retentionAt = 0;
+    this.#retention.wake();
+    this.#onFit();
     const { progress } = this.#recorder;
     const cursor = startsLog ? this.#log.cursor : undefined;
     const started = cursor && {
@@ -362,7 +427,10 @@ export class Shipper {
     // Another file system may have appeared at the same path.
     if (lacksFull && (await this.#checkHistory()) === undefined) return 'rest';
     const checksLog = now >= this.#logCheckAt;
-    const remains = await findLoss(claimed, { ...limits, list: this.#list, checksLog });
+    const counts = checksLog || now >= this.#countAt;
+    const list = counts ? this.#fulls.listComplete : this.#list;
+    const remains = await findLoss(claimed, { ...limits, list, checksLog });
+    if (counts && !checksLog) this.#countAt = now + countRestFactor * (clock.monotonic() - now);
     if (!lacksFull && remains === undefined) await this.#putWatermark();
     const { progress } = this.#recorder;
     // A full backup or a gap has outdated the listings.
@@ -376,66 +444,33 @@ export class Shipper {
       'the backup target has lost objects; a new full backup follows',
     );
     this.watermarkMs = undefined;
-    if (remains.hasGap) this.#log.cursor = undefined;
+    // During a gap, the cursor belongs to the full backup that will close the gap.
+    if (remains.hasGap && progress.shipped !== undefined) this.#log.cursor = undefined;
     this.#recorder.update(withLoss(progress, remains));
     return 'rest';
   }
 
   async #retain(): Promise<'again' | 'rest'> {
-    if (this.#expired.length > 0) await this.#removeExpired();
-    else if (this.#deps.clock.monotonic() >= this.#retentionAt) await this.#findExpired();
-    else return 'rest';
-    return 'again';
+    const id = this.#deps.stateMachine.backup?.progress?.running?.id;
+    // An upload that has ended may have left pieces.
+    if (this.#runningId !== undefined && this.#runningId !== id) this.#retention.wake();
+    this.#runningId = id;
+    return await this.#retention.step();
   }
 
-  async #findExpired(): Promise<void> {
-    const { clock } = this.#deps;
-    const { keepMs } = this.#setting;
-    const sinceMs = clock.wall() - keepMs;
-    const { full } = this.#recorder.progress;
-    await this.#removeAbandoned();
-    const expired = await findExpired(this.#list, { sinceMs, full, isDamaged: this.#isDamaged });
-    this.#expired = expired.toReversed();
-    if (expired.length > 0 || full !== this.#recorder.progress.full) return;
-    this.#retentionAt = clock.monotonic() + Math.min(keepMs, retentionMsMax);
-    const { gaps, hasUnstoredGap } = this.#recorder.progress;
-    if (hasUnstoredGap) return;
-    const recent = gaps.filter(({ until }) => until === undefined || until.timeMs > sinceMs);
-    if (recent.length < gaps.length) this.#recorder.update({ gaps: recent });
-  }
-
-  /** A later leader's upload is newer than any complete backup that this leader knows. */
-  async #removeAbandoned(): Promise<void> {
-    const { full, running } = this.#recorder.progress;
-    if (full === undefined || this.#repository?.uploads === undefined) return;
-    const isAbandoned = (id: string, index: number): boolean =>
-      index <= full.index && id !== running?.id;
-    await this.#call(
-      async ({ uploads }, signal, onProgress) =>
-        await uploads?.removeAbandoned(isAbandoned, { signal, onProgress }),
+  /**
+   * A later leader's upload begins after every entry of this term. That leader may also wait for the upload that the
+   * applied progress names, although this leader has given the upload up.
+   */
+  #isAbandoned(id: string, index: number): boolean {
+    const { stateMachine, term } = this.#deps;
+    const awaited = [this.#recorder.progress, stateMachine.backup?.progress];
+    return (
+      stateMachine.lastAppliedTerm === term &&
+      index <= stateMachine.lastApplied &&
+      awaited.every((progress) => progress?.running?.id !== id)
     );
   }
-
-  async #removeExpired(): Promise<void> {
-    const name = this.#expired.at(-1)?.name ?? '';
-    await this.#call(async (repository, signal) => await repository.remove(name, signal));
-    this.#expired.pop();
-    this.#damaged.delete(name);
-  }
-
-  readonly #isDamaged = async ({ name, last }: StoredObject): Promise<boolean> => {
-    if (this.#damaged.has(name)) return true;
-    if (!(await this.#call(async (repository, ...how) => await repository.isDamaged(name, ...how))))
-      return false;
-    this.#damaged.add(name);
-    this.#deps.logger.error(
-      { object: name },
-      'a full backup is damaged; retention keeps the one before it',
-    );
-    if (last.index === this.#recorder.progress.full?.index)
-      this.#recorder.update({ fullTakenAtMs: 0 });
-    return true;
-  };
 
   readonly #list: ListObjects = async (listing) =>
     await this.#call(async (repository, ...how) => await repository.list(listing, ...how));

@@ -4,7 +4,7 @@
  */
 import { BackupTargetError } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { reasonOf } from '../../base/errors.ts';
+import { codeOf, reasonOf, type ErrorReason } from '../../base/errors.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { CorruptionError, isUnderRepair } from '../../storage/index.ts';
 import type { BackupRepository } from '../../storage/backup/continuous/index.ts';
@@ -48,6 +48,15 @@ export type CallLimits = {
 /** `onProgress` restarts the time limit. */
 export type StoreCall<Result> = (signal: AbortSignal, onProgress: () => void) => Promise<Result>;
 
+export type CallRepository = <Result>(
+  use: (store: BackupRepository, signal: AbortSignal, onProgress: () => void) => Promise<Result>,
+) => Promise<Result>;
+
+/** The store has refused a write for lack of space. */
+export class TargetFullError extends BackupTargetError {
+  readonly reason: ErrorReason = 'TARGET_FULL';
+}
+
 export class StoreCalls {
   readonly #clock: Clock;
   /** The targets of the calls that have timed out and not ended. */
@@ -89,7 +98,11 @@ export class StoreCalls {
           signal?.removeEventListener('abort', abandon);
           this.#overdue.delete(abort);
         })
-        .then(resolve, (error: unknown) => reject(asTargetError(error)));
+        .then(resolve, (error: unknown) => {
+          const failure = asTargetError(error);
+          const isFull = codeOf(error) === 'DISK_FULL';
+          reject(isFull ? new TargetFullError(failure.message) : failure);
+        });
     });
   }
 }

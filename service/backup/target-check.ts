@@ -1,7 +1,7 @@
 /** Finds out whether the target still holds what the progress claims. Others may remove objects from it at any time. */
 import type { BackupPoint } from '../../api/model/index.ts';
 import type { BackupProgress } from '../../storage/index.ts';
-import { beginning, withOpenGap } from './progress.ts';
+import { beginning, restorableOf, withOpenGap } from './progress.ts';
 import type { ListObjects } from '../../storage/backup/continuous/index.ts';
 
 /** Segments that are listed at a time. */
@@ -23,16 +23,18 @@ export type Remains = {
 
 /** Returns undefined if nothing is lost that a restore to the newest point needs. */
 export async function findLoss(
-  { shipped, full: recorded }: BackupProgress,
+  progress: BackupProgress,
   options: CheckOptions,
 ): Promise<Remains | undefined> {
-  if (shipped === undefined || recorded === undefined) return undefined;
+  const { full: recorded } = progress;
+  if (recorded === undefined) return undefined;
+  const claimed = restorableOf(progress) ?? recorded;
   const full = await newestFull(options.list);
   if (full === undefined) return { full, end: beginning, hasGap: true };
   const hasFull = full.index >= recorded.index;
   if (hasFull && !options.checksLog) return undefined;
-  const end = await followLog(full, shipped, options);
-  const hasGap = end.index < shipped.index;
+  const end = await followLog(full, claimed, options);
+  const hasGap = end.index < claimed.index;
   if (hasFull && !hasGap) return undefined;
   // After a newer full backup, retention may have removed the log that was being listed.
   const latest = await newestFull(options.list);

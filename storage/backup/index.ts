@@ -8,6 +8,7 @@
  *
  * The libraries for S3 and age are loaded on first use.
  */
+export { checkCompleteness } from './completeness.ts';
 export { BackupError, hasCode } from './errors.ts';
 export type { Bytes } from './format/byte-reader.ts';
 export { encrypt, generateKey, isIdentity, isRecipient } from './format/encryption.ts';
@@ -23,6 +24,7 @@ export { findIntervals } from './intervals.ts';
 export type { Interval, RestorePlan } from './intervals.ts';
 export {
   byCluster,
+  lacksPieces,
   listRepository,
   nameOfArchive,
   parseName,

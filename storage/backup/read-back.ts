@@ -6,7 +6,7 @@ import type { Bytes } from './format/byte-reader.ts';
 import { ageMagic } from './format/encryption.ts';
 import { checkFrames } from './format/read-archive.ts';
 import type { CallOptions, Store } from './stores/store.ts';
-import { measurePieces, readIndex, readStored } from './uploads/pieces.ts';
+import { readStored } from './uploads/pieces.ts';
 
 /** Another node's retention may remove a backup, and then nobody calls `forget`. */
 const digestsMax = 10_000;
@@ -42,12 +42,7 @@ export class ReadBack {
         return false;
       }
       const expected = this.#digests.get(name);
-      if (expected === undefined) {
-        const index = await readIndex(store, name, signal);
-        if (index === undefined) return false;
-        const { id, bytes, pieceBytes } = index;
-        return (await measurePieces(store, { name, id }, { ...options, pieceBytes })) !== bytes;
-      }
+      if (expected === undefined) return false;
       const digest = createHash('sha256');
       for await (const chunk of input.rest()) digest.update(chunk);
       return digest.digest('hex') !== expected;

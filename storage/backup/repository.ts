@@ -14,12 +14,17 @@
 import { basename, resolve } from 'node:path';
 import { asLogIndex, asWallMs, isClusterId, isCount } from '../../base/brand.ts';
 import type { ClusterId, WallMs } from '../../base/brand.ts';
+import { checkCompleteness } from './completeness.ts';
+import { damaged } from './errors.ts';
 import type { GroupLabel } from './format/group-header.ts';
 import type { ArchiveHeader, LogPoint } from './format/header.ts';
 import type { ObjectReader, Store, StoredObject } from './stores/store.ts';
 import { only } from './format/byte-reader.ts';
 import { parsePiece } from './uploads/pieces.ts';
-import { parseMarker, type Unfinished } from './uploads/upload.ts';
+import { parseMarker } from './uploads/upload.ts';
+
+/** So many indexes are checked at a time, because a store's latency would set the pace. */
+const checksMax = 8;
 
 /** `history` is absent for the first. */
 type Place = { readonly clusterId: ClusterId; readonly history?: number | undefined };
@@ -43,8 +48,8 @@ export type Repository = {
   readonly starts: readonly HistoryStart[];
   /** By cluster id, for the folders that belong to a cluster of several groups. */
   readonly groups: ReadonlyMap<string, GroupLabel>;
-  /** Full backups that are being stored or removed, or were abandoned. */
-  readonly unfinished?: readonly Unfinished[];
+  /** The names of the full backups that are being stored or removed, or were abandoned. */
+  readonly unfinished?: readonly string[];
 };
 
 type FullName = Described & {
@@ -64,7 +69,11 @@ type LogName = Described & {
 /** An empty object, which records that these entries could not be shipped. */
 type GapName = Described & { readonly kind: 'gap'; readonly first: LogPoint };
 
-export type FullObject = FullName & StoredObject;
+export type FullObject = FullName &
+  StoredObject & {
+    /** It restores nothing. It stays in a listing, so that an older backup cannot pass for the newest. */
+    readonly lacksPieces?: true;
+  };
 export type LogObject = LogName & StoredObject;
 export type RepositoryObject = FullObject | LogObject | (GapName & StoredObject);
 
@@ -142,6 +151,16 @@ export function isContinuousFull(object: FullName | LogName | GapName | undefine
   return object?.kind === 'full' && object.isContinuous;
 }
 
+export function lacksPieces(object: RepositoryObject): boolean {
+  return object.kind === 'full' && object.lacksPieces === true;
+}
+
+/** Throws `CORRUPTION` for a full backup that lacks a piece. */
+export function requirePieces(store: ObjectReader, object: RepositoryObject): void {
+  if (lacksPieces(object))
+    throw damaged(store.locate(object.name), 'a piece is missing or has another size');
+}
+
 export function nameOfGap(gap: Omit<GapName, 'kind'>): string {
   return `${folderOf(gap, 'gap')}${rangeText(gap)}`;
 }
@@ -164,24 +183,26 @@ export async function listRepository(store: Store): Promise<readonly RepositoryO
 }
 
 async function readNames(store: Store, prefix: string): Promise<Repository> {
-  const objects: RepositoryObject[] = [];
+  const listed: RepositoryObject[] = [];
   const starts: HistoryStart[] = [];
   const groups = new Map<string, GroupLabel>();
   const watermarks = new Map<string, WallMs | undefined>();
-  const marked = new Map<string, Unfinished>();
+  const marked = new Set<string>();
   const pieceBytes = new Map<string, number>();
   for await (const stored of store.list('')) {
     const name = prefix + stored.name;
     const [whole, upload] = [parsePiece(name)?.name, parseMarker(name)];
     if (whole !== undefined) pieceBytes.set(whole, (pieceBytes.get(whole) ?? 0) + stored.bytes);
-    if (upload !== undefined) marked.set(upload.name, upload);
+    if (upload !== undefined) marked.add(upload.name);
     const [parsed, start] = [parseName(name), parseStart(name)];
-    if (parsed !== undefined) objects.push(Object.assign(parsed, { name, bytes: stored.bytes }));
+    if (parsed !== undefined) listed.push(Object.assign(parsed, { name, bytes: stored.bytes }));
     if (start !== undefined) starts.push(start);
     for (const label of parseLabels(name)) groups.set(...label);
     const [, stem, time] = /^(\w+\/watermark.*)-(.+Z)$/.exec(name) ?? [];
     if (stem !== undefined) watermarks.set(stem, parseTime(time));
   }
+  const objects = await checkFulls(store, listed, prefix);
+  for (const name of pieceBytes.keys()) if (parseName(name) !== undefined) marked.add(name);
   for (const object of objects) {
     marked.delete(object.name);
     if (pieceBytes.has(object.name)) Object.assign(object, { bytes: pieceBytes.get(object.name) });
@@ -195,8 +216,29 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
     objects: objects.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     starts,
     groups,
-    unfinished: [...marked.values()],
+    unfinished: [...marked].toSorted(),
   };
+}
+
+/** Marks the full backups that lack pieces, and leaves out those that are gone since the listing. */
+async function checkFulls(
+  store: Store,
+  listed: readonly RepositoryObject[],
+  prefix: string,
+): Promise<readonly RepositoryObject[]> {
+  const { signal } = new AbortController();
+  const waiting = listed.filter(({ kind }) => kind === 'full');
+  const gone = new Set<RepositoryObject>();
+  const check = async (): Promise<void> => {
+    for (let full = waiting.pop(); full !== undefined; full = waiting.pop()) {
+      const stored = { name: full.name.slice(prefix.length), bytes: full.bytes };
+      const state = await checkCompleteness(store, stored, { signal });
+      if (state === 'gone') gone.add(full);
+      if (state === 'incomplete') Object.assign(full, { lacksPieces: true });
+    }
+  };
+  await Promise.all(Array.from({ length: checksMax }, check)).finally(() => (waiting.length = 0));
+  return listed.filter((object) => !gone.has(object));
 }
 
 export function byCluster(

@@ -5,7 +5,7 @@ import { watched } from './format/byte-reader.ts';
 import type { ArchiveHeader } from './format/header.ts';
 import { openArchive } from './format/read-archive.ts';
 import { findMissingEntries } from './intervals.ts';
-import { isContinuousFull, isNameOf, nameOfArchive } from './repository.ts';
+import { isContinuousFull, isNameOf, nameOfArchive, requirePieces } from './repository.ts';
 import type { RepositoryObject } from './repository.ts';
 import type { ObjectReader } from './stores/store.ts';
 import { readStored } from './uploads/pieces.ts';
@@ -82,6 +82,7 @@ export async function verifyRepository(
   };
   const verify = async (object: RepositoryObject): Promise<void> => {
     const { name, last } = object;
+    requirePieces(store, object);
     const { header, isEncrypted, lastCrc, shippedIndex } = await verifyArchive(
       store,
       name,

@@ -10,6 +10,7 @@ import type {
   RepositoryPlace,
   StoredObject,
 } from './port.ts';
+import { checkCompleteness, type Completeness } from '../completeness.ts';
 import { BackupError } from '../errors.ts';
 import { joined, only, watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
@@ -85,6 +86,14 @@ class StoreRepository implements BackupRepository {
     await this.#store.put(nameOfStart({ clusterId, history, since }), nothing(), signal);
   }
 
+  async check(
+    { name, bytes = 0 }: StoredObject,
+    signal: AbortSignal,
+    onProgress?: () => void,
+  ): Promise<Completeness> {
+    return await checkCompleteness(this.#store, { name, bytes }, { signal, onProgress });
+  }
+
   async isDamaged(name: string, signal: AbortSignal, onProgress: () => void): Promise<boolean> {
     return await this.#readBack.isDamaged(this.#store, name, { signal, onProgress });
   }
@@ -98,13 +107,17 @@ class StoreRepository implements BackupRepository {
     // Every name begins with its first index, in 16 digits.
     const startAfter = folder + String(from).padStart(16, '0');
     const objects: StoredObject[] = [];
-    for await (const { name } of this.#store.list(folder, { startAfter, signal })) {
+    for await (const { name, bytes } of this.#store.list(folder, { startAfter, signal })) {
       onProgress?.();
       const found = parseName(name);
       if (found === undefined || (found.kind === 'full' && !found.isContinuous)) continue;
       const { index, time: timeMs } = found.last;
-      const first = found.kind === 'full' ? index : found.first.index;
-      if (objects.push({ name, first, last: { index, timeMs } }) >= countMax) break;
+      const last = { index, timeMs };
+      const object =
+        found.kind === 'full'
+          ? { name, first: index, last, savedAtMs: found.savedAt, bytes }
+          : { name, first: found.first.index, last };
+      if (objects.push(object) >= countMax) break;
     }
     return objects;
   }
@@ -171,8 +184,9 @@ class StoreRepository implements BackupRepository {
     for (const name of old) if (name !== own) await this.#store.delete(name, signal);
   }
 
-  async remove(name: string, signal: AbortSignal): Promise<void> {
-    if (parseName(name)?.kind === 'full') await this.uploads.removeFull(name, signal);
+  async remove(name: string, signal: AbortSignal, onProgress?: () => void): Promise<void> {
+    if (parseName(name)?.kind === 'full')
+      await this.uploads.removeFull(name, { signal, onProgress });
     else await this.#store.delete(name, signal);
     this.#readBack.forget(name);
   }

@@ -5,8 +5,10 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Entry } from '../../../raft/index.ts';
 import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
 import type { KvStateMachine } from '../../index.ts';
+import type { Completeness } from '../completeness.ts';
 import type { FullUploads } from './full-uploads.ts';
 
+export type { FoundUpload } from './full-uploads.ts';
 export type { KeptBackup } from '../kept/kept-backup.ts';
 export type { KeptBackups, KeptBackupsDeps } from '../kept/kept-backups.ts';
 
@@ -17,6 +19,9 @@ export type StoredObject = {
   readonly first: number;
   /** A segment's last entry, the state in a full backup, or the state that closed a gap. */
   readonly last: BackupPoint;
+  /** Only of a full backup: the wall time at which it began, and the size of its object. */
+  readonly savedAtMs?: number;
+  readonly bytes?: number;
 };
 
 export type Listing = {
@@ -59,6 +64,8 @@ export interface BackupRepository {
     signal: AbortSignal,
     onProgress?: () => void,
   ): Promise<readonly StoredObject[]>;
+  /** Tells whether a listed full backup has all its pieces. */
+  check(full: StoredObject, signal: AbortSignal, onProgress?: () => void): Promise<Completeness>;
   /** Reads a full backup back. Returns true if it finds damage. */
   isDamaged(name: string, signal: AbortSignal, onProgress: () => void): Promise<boolean>;
   putSegment(segment: LogSegment, signal: AbortSignal, onProgress?: () => void): Promise<void>;
@@ -67,8 +74,8 @@ export interface BackupRepository {
   putGap(gap: ClosedGap, signal: AbortSignal): Promise<void>;
   /** Records that no data changed from this entry until this time, in place of the last record. Absent if simulated. */
   putWatermark?(point: BackupPoint, signal: AbortSignal): Promise<void>;
-  /** Succeeds if the object is already gone. */
-  remove(name: string, signal: AbortSignal): Promise<void>;
+  /** Writes nothing. Succeeds if the object is already gone. */
+  remove(name: string, signal: AbortSignal, onProgress?: () => void): Promise<void>;
   /** Writes the probe `name` and returns the names of all probes. With `removes`, then removes its own. */
   probe(
     probe: { readonly name: string; readonly removes: boolean },

@@ -6,7 +6,7 @@ import type { Bytes } from '../format/byte-reader.ts';
 import { openArchive } from '../format/read-archive.ts';
 import type { Archive } from '../format/read-archive.ts';
 import type { RestorePlan } from '../intervals.ts';
-import { isNameOf } from '../repository.ts';
+import { isNameOf, requirePieces } from '../repository.ts';
 import type { RepositoryObject } from '../repository.ts';
 import type { ObjectReader } from '../stores/store.ts';
 import { readAhead } from './read-ahead.ts';
@@ -64,6 +64,7 @@ export function sourceOfPlan(
   return {
     async openFull() {
       options.onObject?.(full);
+      requirePieces(options.store, full);
       options.onSize?.(sizeOf([full, ...segments]));
       options.onSeek?.(0);
       const archive = await open(full.name, { ...options, onSize: undefined });

@@ -177,9 +177,12 @@ test('a key from keygen encrypts and decrypts a repository', async () => {
         fulls: [{ encrypted: true }],
         restorable: [{ to: { time: '2030-01-31T18:00:07.500Z' } }],
         gaps: [],
+        indexOnly: [containing('.kvbackup.age')],
       },
     ],
   });
+  expect((await backup('list', repository)).out).toContain('shows a log index in place of');
+  expect((await backup('list', repository, '--identity', key)).out).not.toContain('note:');
 });
 
 test('bad keys are refused before anything is saved, and never quoted if private', async () => {

@@ -9,6 +9,7 @@ import type {
   LogSegment,
   StoredObject,
 } from '../../../storage/backup/continuous/index.ts';
+import { BackupError } from '../../../storage/backup/index.ts';
 import {
   encodeCommand,
   entryChecksum,
@@ -38,12 +39,19 @@ export class BackupNode {
   ageMs: number | undefined = 0;
   readonly segments: LogSegment[] = [];
   readonly damaged = new Set<string>();
+  readonly incomplete = new Set<string>();
   bytesPerMs = Infinity;
   medium: 'directory' | 's3' = 's3';
   /** `hanging` ignores the abort signal, as a network file system does. */
   store: 'up' | 'down' | 'hanging' = 'up';
   /** The kind of call that fails, or with `slowFull` never ends, while the store is up. */
   fault: 'full' | 'slowFull' | 'remove' | undefined;
+  /** The kinds of object for which the store has no space. */
+  noSpaceFor: readonly string[] = [];
+  /** The kinds of the writes that were refused for space. */
+  readonly refused: string[] = [];
+  /** The store refuses to delete these names. */
+  readonly locked = new Set<string>();
   callCount = 0;
   readonly hung: (() => void)[] = [];
   firstIndex = 1;
@@ -92,6 +100,13 @@ export class BackupNode {
     const command = encodeCommand(atomic({ mutations: [setOf(['key'], value)] }));
     for (let written = 0; written < count; written += 1) this.#commit('normal', command);
     return this.entries.length;
+  }
+
+  async writeFor(seconds: number): Promise<void> {
+    for (let second = 0; second < seconds; second += 1) {
+      this.write();
+      await this.clock.advance(1000);
+    }
   }
 
   commit(command: Command): void {
@@ -183,9 +198,17 @@ export class BackupNode {
       if (this.store === 'hanging') await new Promise<void>((resolve) => this.hung.push(resolve));
       if (this.store === 'down') throw new Error(`request ${this.callCount} was\nrefused`);
     };
-    const put = async (kind: string, first: number, last: StoredObject['last'], hash?: string) => {
+    const admit = async (kind: string): Promise<void> => {
       await reach();
-      this.objects.push({ kind: folder(kind), name: `${first}-${last.index}`, first, last, hash });
+      if (!this.noSpaceFor.includes(kind)) return;
+      this.refused.push(kind);
+      throw new BackupError('DISK_FULL', 'over quota');
+    };
+    const put = async (kind: string, first: number, last: StoredObject['last'], hash?: string) => {
+      const saved = kind === 'full' && { savedAtMs: this.clock.wall() };
+      await admit(kind);
+      const name = `${first}-${last.index}`;
+      this.objects.push({ kind: folder(kind), name, first, last, hash, ...saved });
     };
     return {
       medium: this.medium,
@@ -194,6 +217,8 @@ export class BackupNode {
         await reach();
         this.newestHistory = history ?? 1;
       },
+      check: async ({ name }) =>
+        await reach().then(() => (this.incomplete.has(name) ? 'incomplete' : 'complete')),
       isDamaged: async (name) => await reach().then(() => this.damaged.has(name)),
       list: async ({ kind, from, countMax }) => {
         await reach();
@@ -228,10 +253,10 @@ export class BackupNode {
       },
       remove: async (name) => {
         await reach();
-        if (this.fault === 'remove') throw new Error('access denied');
+        if (this.fault === 'remove' || this.locked.has(name)) throw new Error('access denied');
         this.objects = this.objects.filter((each) => `${each.kind} ${each.name}` !== name);
       },
-      probe: async ({ name }) => await reach().then(() => [name]),
+      probe: async ({ name }) => await admit('probe').then(() => [name]),
       close: () => undefined,
     };
   }

@@ -286,22 +286,15 @@ test('retention keeps what restores the whole period, and always the newest full
   expect(node.objects).toMatchObject([{ kind: 'full', last: node.backup.status?.restorable }]);
 });
 
-async function writeFor(node: BackupNode, seconds: number) {
-  for (let second = 0; second < seconds; second += 1) {
-    node.write();
-    await node.clock.advance(1000);
-  }
-}
-
 test.each(['full', 'slowFull'] as const)(
   'retention goes on while a full backup is due (%s)',
   async (fault) => {
     const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
-    await writeFor(node, 4);
+    await node.writeFor(4);
     const fulls = node.names('full');
     expect(fulls).toHaveLength(2);
     node.fault = fault;
-    await writeFor(node, 12);
+    await node.writeFor(12);
     expect(node.names('full')).toEqual(fulls.slice(1));
   },
 );
@@ -309,7 +302,7 @@ test.each(['full', 'slowFull'] as const)(
 test('a delete that fails is reported, and does not hold up full backups', async () => {
   const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
   node.fault = 'remove';
-  await writeFor(node, 31);
+  await node.writeFor(31);
   expect(node.names('full').length).toBeGreaterThanOrEqual(10);
   expect(node.backup.status?.problem?.message).toBe('access denied');
 });
@@ -317,10 +310,10 @@ test('a delete that fails is reported, and does not hold up full backups', async
 describe('a steady leader', () => {
   test('notices within a minute that the target was emptied', async () => {
     const node = await BackupNode.start();
-    await writeFor(node, 3);
+    await node.writeFor(3);
     node.objects = [];
     node.fault = 'full';
-    await writeFor(node, 60);
+    await node.writeFor(60);
     expect(node.backup.status).toMatchObject({ restorable: undefined, lastFull: undefined });
     node.fault = undefined;
     await node.clock.advance(15_000);
@@ -332,7 +325,7 @@ describe('a steady leader', () => {
 
   test('notices a hole in the log, and claims only what lies before it', async () => {
     const node = await BackupNode.start({}, { logCheckMs: 120_000 });
-    await writeFor(node, 70);
+    await node.writeFor(70);
     expect(node.backup.status?.gaps).toEqual([]);
     const [lost] = node.objects.splice(5, 1);
     await node.clock.advance(120_000);
@@ -343,7 +336,7 @@ describe('a steady leader', () => {
 
   test('replaces a lost full backup without a gap if an older one and the log remain', async () => {
     const node = await BackupNode.start({ everyMs: 50_000 });
-    await writeFor(node, 55);
+    await node.writeFor(55);
     const lost = node.objects.findLast(({ kind }) => kind === 'full');
     node.objects = node.objects.filter((object) => object !== lost);
     await node.clock.advance(10_000);
@@ -378,7 +371,7 @@ describe('a cluster that was put back', () => {
     node.write(writes);
     if (failsOver) node.failOver();
     node.store = 'up';
-    await writeFor(node, 20);
+    await node.writeFor(20);
     expect(node.backup.status).toMatchObject({ history: 2, problem: undefined, gaps: [] });
     expect(node.objects.filter(({ kind }) => !kind.endsWith('2'))).toEqual(abandoned);
     expect(node.objects).toContainEqual(
@@ -390,10 +383,10 @@ describe('a cluster that was put back', () => {
     const { node } = await putBack();
     node.store = 'up';
     for (const step of [() => node.failOver(), () => node.set(undefined), () => node.set({})]) {
-      await writeFor(node, 3);
+      await node.writeFor(3);
       step();
     }
-    await writeFor(node, 3);
+    await node.writeFor(3);
     expect([node.backup.status?.history, node.newestHistory]).toEqual([2, 2]);
   });
 
@@ -401,14 +394,14 @@ describe('a cluster that was put back', () => {
     const node = await BackupNode.start();
     node.newestHistory = 2;
     node.failOver();
-    await writeFor(node, 2);
+    await node.writeFor(2);
     expect([node.backup.status?.history, node.newestHistory]).toEqual([3, 3]);
   });
 
   test('reports it and changes nothing before cluster version 3', async () => {
     const { node, abandoned } = await putBack({ version: 2, everyMs: 3000 });
     node.store = 'up';
-    await writeFor(node, 40);
+    await node.writeFor(40);
     expect(node.backup.status?.problem?.message).toContain('another history');
     expect(node.objects).toEqual(abandoned);
   });
@@ -416,7 +409,7 @@ describe('a cluster that was put back', () => {
 
 test('each segment names the entry and the state that it continues', async () => {
   const node = await BackupNode.start();
-  await writeFor(node, 2);
+  await node.writeFor(2);
   const [first, second] = node.segments;
   expect(second).toMatchObject({
     previousCrc: first?.entries.at(-1)?.crc,
@@ -436,13 +429,13 @@ test('nothing is written below an empty mount point, and the log goes on once th
   const node = await BackupNode.start();
   node.medium = 'directory';
   node.failOver();
-  await writeFor(node, 2);
+  await node.writeFor(2);
   const share = node.objects.splice(0);
-  await writeFor(node, 5);
+  await node.writeFor(5);
   expect(node.objects).toEqual([]);
   expect(node.backup.status?.problem?.message).toContain('mounted');
   node.objects = share;
-  await writeFor(node, 70);
+  await node.writeFor(70);
   expect(node.backup.status).toMatchObject({ problem: undefined, gaps: [] });
 });
 
@@ -461,7 +454,7 @@ test.each(['up', 'hanging'] as const)(
 
 test('retention keeps the last intact full backup until a damaged one is replaced', async () => {
   const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
-  await writeFor(node, 4);
+  await node.writeFor(4);
   const fulls = node.names('full');
   node.damaged.add(`full ${fulls[1]}`);
   node.fault = 'full';

@@ -1,5 +1,8 @@
 /** The part of mutants.ts for continuous backup, and for the load of a restored database. */
+import { hasStoreFaults } from '../../../verify/sim/workload/backup-operator.ts';
 import type { SimMutant } from './apply-mutant.ts';
+
+const withStoreFaults = { suits: hasStoreFaults, seedsMax: 600 } as const;
 
 export const backupMutants: readonly SimMutant[] = [
   {
@@ -46,6 +49,45 @@ export const backupMutants: readonly SimMutant[] = [
     replace: `0`,
     seedsMax: 600,
     workloads: ['continuous backup'],
+  },
+  {
+    rule: 'backup: the leader takes an index for a whole backup',
+    file: 'service/backup/stored-fulls',
+    find: `state === 'complete'`,
+    replace: `state !== 'gone'`,
+    foundAs: 'backup claim',
+    ...withStoreFaults,
+  },
+  {
+    rule: 'backup: a listing takes an index for a whole backup',
+    file: 'storage/backup/repository',
+    find: `state === 'incomplete'`,
+    replace: `false`,
+    foundAs: 'backup claim',
+    ...withStoreFaults,
+  },
+  {
+    rule: 'backup: an upload keeps its pieces in a full store',
+    file: 'service/backup/store-calls',
+    find: `codeOf(error) === 'DISK_FULL'`,
+    replace: `false`,
+    foundAs: 'backup space',
+    ...withStoreFaults,
+  },
+  {
+    rule: 'backup: retention writes before it deletes',
+    file: 'storage/backup/continuous/full-uploads',
+    find: `await this.#store.delete(name, options.signal);`,
+    replace: `await putMarker(this.#store, unfinishedOf(this.#place.clusterId, { name, id: 'x' }), options.signal); await this.#store.delete(name, options.signal);`,
+    foundAs: 'backup space',
+    ...withStoreFaults,
+  },
+  {
+    rule: 'backup: no full backup begins once the store has space again',
+    file: 'service/backup/space-wait',
+    find: `now < (this.#nextAt ?? 0)`,
+    replace: `this.#nextAt !== undefined`,
+    ...withStoreFaults,
   },
   {
     rule: 'replace: a write goes to the replaced data',

@@ -18,7 +18,7 @@ import { SimDisk } from '../disk/sim-disk.ts';
 import { SimEngine } from '../disk/sim-engine.ts';
 import { nodeDirectory } from '../node/addresses.ts';
 import { restorableFrom } from '../oracle/backup-checker.ts';
-import type { SimObject } from '../world/backup-store.ts';
+import type { SimObject } from '../world/backup-folder.ts';
 
 export const statePath = stateDirectory(nodeDirectory);
 

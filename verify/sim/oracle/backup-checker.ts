@@ -1,15 +1,23 @@
 /**
  * Checks continuous backup against the committed log: segments hold exactly its entries, no status claims more than
- * the store has received, retention keeps what it must, and every gap has a cause and a record.
+ * the store has received, retention keeps what it must, and every gap has a cause and a record. After a loss, neither the
+ * status nor a listing calls the lost backup restorable. In a full store, only what retention must keep holds the log up.
  */
 import type { BackupStatus } from '../../../api/index.ts';
 import type { Entry } from '../../../raft/index.ts';
 import { decodeCommand } from '../../../storage/index.ts';
 import type { BackupProgress, Command } from '../../../storage/index.ts';
+import { lacksPieces, listRepository } from '../../../storage/backup/index.ts';
 import type { NodeProcess } from '../node/node-process.ts';
-import type { BackupFolder, SimObject, StoreWatcher } from '../world/backup-store.ts';
+import {
+  sizeOfEntries,
+  type BackupFolder,
+  type SimObject,
+  type StoreWatcher,
+} from '../world/backup-folder.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
+import { objectStore } from '../world/kept-backups.ts';
 
 export type BackupCheckerOptions = { readonly keepMs: number; readonly keptEntriesMax: number };
 
@@ -96,11 +104,21 @@ export class BackupChecker implements StoreWatcher {
   }
 
   onRemove(object: SimObject, by: Host): void {
-    const before = [...this.#folder.objects.values()];
+    if (!this.#folder.isWhole(object)) return;
+    // A node cannot know of a loss that follows its last look.
+    const before = [...new Set([...this.#folder.objects.values(), ...this.#folder.lost])];
     const after = restorableFrom(before.filter((other) => other !== object));
     const sinceMs = by.latestWallMs - this.#options.keepMs;
+    // Log time may be ahead. The entries in a full backup are at least as old as that backup.
+    const old = before.filter(
+      ({ last, savedAtMs = Infinity }) => savedAtMs <= sinceMs && savedAtMs < last.timeMs,
+    );
+    const oldUpTo = Math.max(0, ...old.map(({ first }) => first));
     const lost = [...restorableFrom(before)].find(
-      (index) => !after.has(index) && (this.#log[index + 1]?.stampedAt ?? Infinity) > sinceMs,
+      (index) =>
+        !after.has(index) &&
+        index >= oldUpTo &&
+        (this.#log[index + 1]?.stampedAt ?? Infinity) > sinceMs,
     );
     this.#require(lost === undefined, () => `without ${object.name}, ${lost} cannot be restored`);
     const hasNewer = before.some(({ kind, first }) => kind === 'full' && first > object.first);
@@ -119,9 +137,54 @@ export class BackupChecker implements StoreWatcher {
     return isSound && running === undefined && newest >= this.#lastChange;
   }
 
+  /** Describes a point or a full backup that the status calls restorable, and that the store cannot restore now. */
+  findFalseClaim(): string | undefined {
+    const { shipped, full, gaps = [] } = this.#progress ?? {};
+    if (full === undefined) return undefined;
+    const whole = this.#folder.whole;
+    const index = Math.max(full.index, (shipped ?? gaps.at(-1)?.after)?.index ?? 0);
+    if (!restorableFrom(whole).has(index))
+      return `the status calls entry ${index} restorable, but the store has lost a part`;
+    return whole.some(({ kind, first }) => kind === 'full' && first >= full.index)
+      ? undefined
+      : `the status names the full backup at ${full.index}, but the store has lost a part`;
+  }
+
+  /** Describes why the log should have been shipped, although the store has a quota. No node's clock is before `wallMs`. */
+  findStall(wallMs: number): string | undefined {
+    const folder = this.#folder;
+    const { shipped, full } = this.#progress ?? {};
+    if ((shipped?.index ?? 0) >= this.#lastChange) return undefined;
+    const stalls = `the log is not shipped beyond ${shipped?.index ?? 'a gap'}`;
+    if (folder.hasUnfinished) return `${stalls}, and an unfinished backup keeps its space`;
+    const old = folder.whole.filter(
+      ({ kind, first, last, savedAtMs = 0 }) =>
+        kind === 'full' &&
+        first <= (full?.index ?? 0) &&
+        Math.max(last.timeMs, savedAtMs) <= wallMs - this.#options.keepMs,
+    );
+    if (new Set(old.map(({ first }) => first)).size > 1)
+      return `${stalls}, and an expired backup keeps its space`;
+    const fits = shipped && sizeOfEntries(this.#log.slice(shipped.index + 1)) < folder.freeBytes;
+    return fits === true ? `${stalls}, although the store has space` : undefined;
+  }
+
+  /** What `backup list` and a restore take for a full backup must have all its pieces, and the reverse. */
+  async checkListing(): Promise<void> {
+    const folder = this.#folder;
+    const whole = new Set(folder.whole.map(({ name }) => name));
+    for (const object of await listRepository(objectStore(new Map(folder.uploaded))))
+      this.#findings.require(
+        lacksPieces(object) !== whole.has(object.name),
+        'backup claim',
+        () =>
+          `a listing calls ${object.name} ${lacksPieces(object) ? 'incomplete' : 'restorable'}, wrongly`,
+      );
+  }
+
   /** Call it once `isCurrent` holds. */
   checkEnd(): void {
-    const now = restorableFrom([...this.#folder.objects.values()]);
+    const now = restorableFrom(this.#folder.whole);
     this.#require(Math.max(...now) >= this.#lastChange, () => 'the last change cannot be restored');
     const ever = restorableFrom(this.#folder.received);
     const gaps = this.#folder.received.filter(({ kind }) => kind === 'gap');
@@ -154,7 +217,8 @@ export class BackupChecker implements StoreWatcher {
     if (shipped !== undefined) this.#firstClaim = Math.min(this.#firstClaim, full?.index ?? 0);
     else if (before !== undefined) {
       const after = command.progress.gaps.at(-1)?.after.index ?? 0;
-      this.#require(after < this.#mayLackUpTo, () => `the gap after ${after} was avoidable`);
+      const hasCause = after < this.#mayLackUpTo || this.#folder.lost.length > 0;
+      this.#require(hasCause, () => `the gap after ${after} was avoidable`);
     }
   }
 

@@ -1,4 +1,4 @@
-/** Turns continuous backup on, changes its setting now and then, and makes the store fail. */
+/** Turns continuous backup on, changes its setting now and then, and makes the store fail, fill up and lose objects. */
 import type { Random } from '../../../base/random.ts';
 import type { BackupLimits } from '../../../service/index.ts';
 import { clusterIdOf } from '../bootstrap.ts';
@@ -6,6 +6,7 @@ import type { Cluster } from '../cluster.ts';
 import { BackupChecker } from '../oracle/backup-checker.ts';
 import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 import { usesQuotas } from '../usage/quota-user.ts';
+import type { BackupFolder } from '../world/backup-folder.ts';
 import type { Findings } from '../world/findings.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 
@@ -29,6 +30,8 @@ export function drawBackupLimits(seed: number): BackupLimits {
     timeoutMs: 500,
     stallMsMin: 1500,
     stallMsMax: 3000,
+    spaceWaitMsMin: 1000,
+    spaceWaitMsMax: 3000,
     checkMs: 1000,
     logCheckMs: 2000,
     segmentBytesMax: draw(1024, 65_536),
@@ -44,12 +47,22 @@ function hasBackups(seed: number): boolean {
   return isWorkloadEnabled(seed, 'continuous backup');
 }
 
+/** In the other runs with backups, every gap must have another cause than a loss. */
+export function hasStoreFaults(seed: number): boolean {
+  return hasBackups(seed) && chance(streamOf(seed, 'backup store faults: present'), 0.5);
+}
+
+type Until = (holds: () => boolean) => Promise<boolean>;
+
 export class BackupOperator {
   /** One for each Raft group; empty in a run without backups. */
   readonly checkers: readonly BackupChecker[];
   readonly #cluster: Cluster;
   readonly #findings: Findings;
   readonly #random: Random;
+  readonly #folders: readonly BackupFolder[];
+  readonly #hasStoreFaults: boolean;
+  readonly #faultRandom: Random;
   #isStopped = false;
   /** True once it has stopped and has no call in flight. */
   isDone = true;
@@ -59,11 +72,13 @@ export class BackupOperator {
     this.#findings = findings;
     this.#random = streamOf(seed, 'backup operator');
     const options = { ...drawBackupLimits(seed), keepMs };
-    this.checkers = Array.from(
+    this.#hasStoreFaults = hasStoreFaults(seed);
+    this.#faultRandom = streamOf(seed, 'backup store faults');
+    this.#folders = Array.from(
       { length: hasBackups(seed) ? Math.max(1, cluster.groups.length) : 0 },
-      (_, group) =>
-        new BackupChecker(options, cluster.backupStore.folderOf(clusterIdOf(group)), findings),
+      (_, group) => cluster.backupStore.folderOf(clusterIdOf(group)),
     );
+    this.checkers = this.#folders.map((folder) => new BackupChecker(options, folder, findings));
   }
 
   /** Of the first group, whose setting the other groups follow (Z-11). */
@@ -73,24 +88,80 @@ export class BackupOperator {
 
   start(): void {
     if (this.checker !== undefined) void this.#run(this.checker);
+    if (this.#hasStoreFaults) void this.#runStoreFaults();
   }
 
   stop(): void {
     this.#isStopped = true;
+    // A move waits for the backups, so only a cluster without groups keeps its quota.
+    if (this.#cluster.groups.length > 0)
+      for (const folder of this.#folders) this.#setQuota(folder, Infinity);
   }
 
-  /** Clients have stopped: the backup must catch up, and then write no more. `until` waits for a limited time. */
-  async checkEnd(until: (holds: () => boolean) => Promise<boolean>, group = 0): Promise<void> {
-    const checker = this.checkers[group];
-    if (checker === undefined || this.checker?.isOn !== true) return;
+  /**
+   * Clients have stopped: the backup must use what space there is, catch up once the quota is gone, and then write no
+   * more. It must also recover from one more loss. `until` waits for a limited time.
+   */
+  async checkEnd(until: Until, group = 0): Promise<void> {
+    const [checker, folder] = [this.checkers[group], this.#folders[group]];
+    if (checker === undefined || folder === undefined || this.checker?.isOn !== true) return;
+    if (folder.quotaBytes < Infinity) {
+      const findStall = (): string | undefined =>
+        checker.findStall(Math.min(...this.#cluster.hosts.map((host) => host.wallMs)));
+      if (!(await until(() => findStall() === undefined)))
+        return this.#findings.report('backup space', findStall() ?? '');
+      this.#setQuota(folder, Infinity);
+    }
+    if (!(await this.#awaitRest(checker, until)) || !this.#hasStoreFaults) return;
+    await this.#lose(group, 'the newest backup');
+    await this.#awaitRest(checker, until);
+  }
+
+  async #awaitRest(checker: BackupChecker, until: Until): Promise<boolean> {
     const { scheduler } = this.#cluster;
     let last = { count: checker.writeCount, at: scheduler.now };
     const isAtRest = await until(() => {
       if (checker.writeCount > last.count) last = { count: checker.writeCount, at: scheduler.now };
-      return checker.isCurrent && scheduler.now >= last.at + quietMs;
+      const isQuiet = checker.isCurrent && scheduler.now >= last.at + quietMs;
+      return isQuiet && checker.findFalseClaim() === undefined;
     });
+    const claim = checker.findFalseClaim();
     if (isAtRest) checker.checkEnd();
+    else if (claim !== undefined) this.#findings.report('backup claim', claim);
     else this.#findings.report('backup', 'the backup of an idle cluster never comes to rest');
+    return isAtRest;
+  }
+
+  async #runStoreFaults(): Promise<void> {
+    const [{ scheduler, backupStore }, random] = [this.#cluster, this.#faultRandom];
+    backupStore.repeatedShare = 0.2;
+    await scheduler.sleep(between(random, 0, 2 * restMsMax));
+    while (!this.#isStopped) {
+      const group = Math.floor(random.next() * this.#folders.length);
+      const folder = this.#folders[group];
+      if (folder === undefined) return;
+      if (chance(random, 0.35)) await this.#lose(group, 'any backup');
+      else if (folder.quotaBytes < Infinity) {
+        if (chance(random, 0.4)) this.#setQuota(folder, Infinity);
+      } else {
+        const freeBytes = pick(random, [0, between(random, 0, 1.5 * folder.fullBytes)]);
+        this.#setQuota(folder, folder.usedBytes + Math.floor(freeBytes));
+      }
+      await scheduler.sleep(between(random, 0, 2 * restMsMax));
+    }
+  }
+
+  #setQuota(folder: BackupFolder, bytes: number): void {
+    if (folder.quotaBytes === bytes) return;
+    folder.quotaBytes = bytes;
+    this.#cluster.trace(undefined, () => `the backup store has ${folder.freeBytes} bytes free`);
+  }
+
+  async #lose(group: number, from: 'any backup' | 'the newest backup'): Promise<void> {
+    const name = this.#folders[group]?.lose(this.#faultRandom, from === 'the newest backup');
+    if (name === undefined) return;
+    this.#cluster.trace(undefined, () => `the backup store loses ${name}`);
+    await this.checkers[group]?.checkListing();
   }
 
   async #run(checker: BackupChecker): Promise<void> {

@@ -1,79 +1,35 @@
 /**
- * A backup repository in memory, which all hosts share. It may be down or hang. A request that was sent takes effect
- * even if its caller has given up or died, and a failed one may have taken effect too.
+ * A backup repository in memory, which all hosts share. It may be down or hang, and may repeat a delete. A request that
+ * was sent takes effect even if its caller has given up or died, and a failed one may have taken effect too.
  */
 import type { Random } from '../../../base/random.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import type {
   BackupRepository,
-  Listing,
-  LogSegment,
   RepositoryPlace,
-  StoredObject,
 } from '../../../storage/backup/continuous/index.ts';
 import {
   FullUploads,
   type KeptBackups,
   type KeptBackupsDeps,
 } from '../../../storage/backup/continuous/index.ts';
-import { parseName } from '../../../storage/backup/index.ts';
+import { BackupError, checkCompleteness, parseName } from '../../../storage/backup/index.ts';
 import type { Engine, SnapshotRecord } from '../../../storage/index.ts';
 import { between, chance } from '../seeded-random.ts';
+import { BackupFolder } from './backup-folder.ts';
 import type { Host } from './host.ts';
 import type { Scheduler } from './scheduler.ts';
-import { KeptStates, objectStore, pieceBytes, readState, type SimState } from './kept-backups.ts';
+import { KeptStates, objectStore, pieceBytes, readState } from './kept-backups.ts';
 
 const latencyMsMax = 30;
 /** A full backup takes up to this much longer, so that faults meet it. */
 const fullMsMax = 500;
-
-export type SimObject = StoredObject & {
-  readonly kind: Listing['kind'];
-  readonly segment?: LogSegment;
-  readonly state?: SimState;
-  /** Its name among the uploaded objects. */
-  readonly uploaded?: string;
-};
-
-export type StoreWatcher = {
-  readonly onPut: (object: SimObject) => void;
-  readonly onFlaw: (uploadId: string | undefined, message: string) => void;
-  /** Called before the object is removed. */
-  readonly onRemove: (object: SimObject, by: Host) => void;
-};
-
-/** The objects of one history of one Raft group. */
-export class BackupFolder {
-  readonly objects = new Map<string, SimObject>();
-  /** Every object that the folder has received, including removed ones. */
-  readonly received: SimObject[] = [];
-  /** The markers, pieces and indexes of resumable full backups. */
-  readonly uploaded = new Map<string, Buffer>();
-  watcher: StoreWatcher | undefined;
-
-  list({ kind, from, countMax }: Listing): readonly SimObject[] {
-    return [...this.objects.values()]
-      .filter((object) => object.kind === kind && object.first >= from)
-      .toSorted((a, b) => a.first - b.first || a.last.index - b.last.index)
-      .slice(0, countMax);
-  }
-
-  put(described: Omit<SimObject, 'name'>): void {
-    const { kind, first, last } = described;
-    const object = { ...described, name: `${kind} ${first}-${last.index}` };
-    this.objects.set(object.name, object);
-    this.received.push(object);
-    this.watcher?.onPut(object);
-  }
-
-  remove(name: string, by: Host): void {
-    const object = this.objects.get(name);
-    if (object !== undefined) this.watcher?.onRemove(object, by);
-    this.objects.delete(name);
-  }
-}
+/** A repeated delete arrives up to this much later. */
+const repeatMsMax = 500;
 
 export class BackupStore {
+  /** The share of deletes that arrive twice. */
+  repeatedShare = 0;
   readonly #folders = new Map<string, BackupFolder>();
   /** By cluster id. */
   readonly #newestHistories = new Map<string, number>();
@@ -123,8 +79,19 @@ export class BackupStore {
     const folder = this.folderOf(clusterId, history);
     const send = async <Result>(act: () => Result, extraMs = 0): Promise<Result> =>
       await this.#send({ host, bootCount, extraMs }, act);
-    const objects = objectStore(folder.uploaded, send, (name) => {
-      if (parseName(name) !== undefined) void this.#onUploaded(name, folder, host);
+    const remove = (name: string): void => {
+      folder.remove(name, host);
+      if (this.repeatedShare > 0 && chance(this.#random, this.repeatedShare))
+        this.#scheduler.after(between(this.#random, 0, repeatMsMax), () =>
+          folder.remove(name, host),
+        );
+    };
+    const objects = objectStore(folder.uploaded, send, {
+      admit: (bytes) => folder.admit(bytes),
+      onPut: (name) => {
+        if (parseName(name) !== undefined) void this.#onUploaded(name, folder, host);
+      },
+      remove,
     });
     const uploads = new FullUploads(objects, {
       clusterId,
@@ -139,6 +106,10 @@ export class BackupStore {
           if (history > this.#newestHistoryOf(clusterId))
             this.#newestHistories.set(clusterId, history);
         }),
+      check: async ({ name }, signal) =>
+        parseName(name) === undefined
+          ? await send(() => (folder.objects.has(name) ? 'complete' : 'gone'))
+          : await checkCompleteness(objects, { name, bytes: 0 }, { signal }),
       isDamaged: async () => await send(() => false),
       list: async (listing) => await send(() => folder.list(listing)),
       putSegment: async (segment) => {
@@ -169,16 +140,22 @@ export class BackupStore {
         }
         const { index, now } = mark;
         const state = { header, records: read };
-        const full = { kind: 'full', first: index, last: { index, timeMs: now }, state } as const;
+        const last = { index, timeMs: now };
+        const full = {
+          kind: 'full',
+          first: index,
+          last,
+          savedAtMs: header.savedAt,
+          state,
+        } as const;
         await send(() => folder.put(full), between(this.#random, 0, fullMsMax));
       },
       putGap: async ({ after, until }) =>
         await send(() => folder.put({ kind: 'gap', first: after.index + 1, last: until })),
-      remove: async (name, signal) => {
-        const { uploaded } = folder.objects.get(name) ?? {};
-        if (uploaded !== undefined) await uploads.removeFull(uploaded, signal);
-        await send(() => folder.remove(name, host));
-      },
+      remove: async (name, signal, onProgress) =>
+        await (parseName(name) === undefined
+          ? send(() => remove(name))
+          : uploads.removeFull(name, { signal, onProgress })),
       probe: async ({ name }) => await send(() => [name]),
       close: () => undefined,
     };
@@ -192,13 +169,13 @@ export class BackupStore {
     const id = /(\w+)~/.exec(marker ?? '')?.[1];
     const state = await readState(folder.uploaded, name);
     if (typeof state === 'string') {
-      folder.watcher?.onFlaw(id, state);
+      if (!folder.hasLostPartOf(name)) folder.watcher?.onFlaw(id, state);
+      folder.putUploaded(name, undefined);
       return;
     }
     if (id !== undefined && this.#keptStates.get(host)?.differs(id, state.records) === true)
       folder.watcher?.onFlaw(id, `${name} is not the state that ${host.name} froze`);
-    const { index, now } = state.header.mark;
-    folder.put({ kind: 'full', first: index, last: { index, timeMs: now }, state, uploaded: name });
+    folder.putUploaded(name, state);
   }
 
   #newestHistoryOf(clusterId: string): number {
@@ -218,11 +195,14 @@ export class BackupStore {
       scheduler.after(delayMs, () => {
         if (bootCount <= (this.#abandonedBoots.get(host) ?? 0)) return;
         const isDown = outage === 'down';
-        const done = !isDown || chance(random, 0.2) ? { result: act() } : undefined;
-        const respond = (): void =>
-          done === undefined || isDown
-            ? reject(new Error('the store is down'))
-            : resolve(done.result);
+        let respond = (): void => reject(new Error('the store is down'));
+        try {
+          const done = !isDown || chance(random, 0.2) ? { result: act() } : undefined;
+          if (done !== undefined && !isDown) respond = () => resolve(done.result);
+        } catch (error) {
+          if (!(error instanceof BackupError)) throw error;
+          respond = () => reject(error);
+        }
         if (host.bootCount === bootCount) host.enter(between(random, 1, latencyMsMax), respond);
       });
     });

@@ -187,6 +187,10 @@ export class Host {
     this.#highestOffsetMs = Math.max(this.#highestOffsetMs, offsetMs);
   }
 
+  get wallMs(): number {
+    return this.#steadyMs() + this.#wallOffsetMs;
+  }
+
   /** An upper bound of every time that the wall clock has shown. */
   get latestWallMs(): number {
     return this.#steadyMs() + this.#highestOffsetMs;

@@ -89,11 +89,20 @@ type Send = <Result>(act: () => Result) => Promise<Result>;
 
 const atOnce: Send = async (act) => await Promise.resolve(act());
 
-/** `send` delays or fails a request. `onPut` is called when an object appears. */
+type Hooks = {
+  /** Throws to refuse a write of this size. */
+  readonly admit?: (bytes: number) => void;
+  /** Called when an object has appeared. */
+  readonly onPut?: (name: string) => void;
+  /** Carries out a delete. */
+  readonly remove?: (name: string) => void;
+};
+
+/** `send` delays or fails a request. */
 export function objectStore(
   objects: Map<string, Buffer>,
-  send: Send,
-  onPut?: (name: string) => void,
+  send = atOnce,
+  { admit, onPut, remove = (name) => objects.delete(name) }: Hooks = {},
 ): Store {
   // Only the first ten pieces meet delays and faults, so that any upload ends within a run.
   const sendFor = (name: string): Send => (/\/\w+-(?!0{8})\d{9}$/.test(name) ? atOnce : send);
@@ -103,6 +112,7 @@ export function objectStore(
       const bytes = await new ByteReader(content).read(Infinity);
       signal?.throwIfAborted();
       await sendFor(name)(() => {
+        admit?.(bytes.length);
         objects.set(name, bytes);
         onPut?.(name);
       });
@@ -123,7 +133,7 @@ export function objectStore(
     },
     async delete(name, signal) {
       signal?.throwIfAborted();
-      await sendFor(name)(() => objects.delete(name));
+      await sendFor(name)(() => remove(name));
     },
     close: () => undefined,
   };
@@ -134,7 +144,7 @@ export async function readState(
   objects: Map<string, Buffer>,
   name: string,
 ): Promise<SimState | string> {
-  const store = objectStore(objects, atOnce);
+  const store = objectStore(objects);
   try {
     const archive = await openArchive(readStored(store, name), { name });
     invariant(archive.kind === 'full', 'only full backups are uploaded');

@@ -38,7 +38,7 @@ test("a listing has only this cluster's objects, without what backup save wrote"
   for (const end of ['.kvbackup', '@shop.kvbackup'])
     writeFileSync(join(target, name.replace(/Z[^Z]*$/, `Z${end}`)), '');
   writeFileSync(join(target, `${name}.txt`), '');
-  expect(await own.list({ kind: 'full', from: 0, countMax: Infinity }, signal)).toEqual([
+  expect(await own.list({ kind: 'full', from: 0, countMax: Infinity }, signal)).toMatchObject([
     { name, first: 1, last: { index: 1, timeMs: 1001 } },
   ]);
   expect(name).toMatch(/^a{32}\/full\//);
