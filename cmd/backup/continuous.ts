@@ -32,8 +32,10 @@ export async function startBackup(
   for (const name of groups.flatMap(({ silent }) => silent))
     output.note(`${name} does not respond, so it could not try the target`);
   const nodes = groups.flatMap((group) => group.nodes);
-  const reports = await tryTarget(context, target, nodes);
   const before = groups.find((group) => group.nodes.length > 0)?.backup;
+  // A shorter retention is the way to free a full target.
+  const mayBeFull = before?.target === target && raw.dryRun !== true;
+  const reports = await tryTarget(context, { target, mayBeFull }, nodes);
   const { setting, missing } = completeSetting(
     given,
     before,
@@ -110,8 +112,8 @@ function readTarget(text: string): string {
 
 /** Each node in turn writes a probe, and must see those of the nodes before it. */
 async function tryTarget(
-  { client, signal }: BackupContext,
-  target: string,
+  { client, io, signal }: BackupContext,
+  { target, mayBeFull }: { readonly target: string; readonly mayBeFull: boolean },
   nodes: readonly ReachedNode[],
 ): Promise<readonly TargetReport[]> {
   const id = randomBytes(8).toString('hex');
@@ -122,10 +124,16 @@ async function tryTarget(
   try {
     for (const node of nodes) {
       signal.throwIfAborted();
-      const { nodeIds: seen, report } = await probe(node, false).catch((error: unknown) => {
+      const result = await probe(node, false).catch((error: unknown) => {
         if (!(error instanceof KvorumError) || error.code !== 'BACKUP_TARGET') throw error;
+        if (mayBeFull && error.reason === 'TARGET_FULL') return undefined;
         throw refusal(`${node.name} cannot use the target: ${error.message}`);
       });
+      if (result === undefined) {
+        io.writeError(`warning: ${target} is full, so ${node.name} could not try it\n`);
+        continue;
+      }
+      const { nodeIds: seen, report } = result;
       const unseen = written.find((other) => !seen.includes(other.id));
       written.push(node);
       if (report !== undefined) reports.push(report);

@@ -79,6 +79,20 @@ test('start names the node that cannot write, and a dry run changes nothing', as
   expect(start).not.toHaveBeenCalled();
 });
 
+test('start changes the options of a full target, but takes no full target anew', async () => {
+  const client = cluster();
+  const { probe, start } = client.continuousBackup;
+  const before = { ...backup, isEncrypted: false, recipients: [] };
+  client.statuses.set(addressOf('n1'), { ...sampleLeader(), backup: before });
+  probe.mockRejectedValue(Object.assign(new BackupTargetError('quota'), { reason: 'TARGET_FULL' }));
+  for (const args of ['s3://b/other', 's3://b/p --dry-run'])
+    expect((await run(`backup start ${args}`, client)).code).toBe(1);
+  expect(start).not.toHaveBeenCalled();
+  const { code, stderr } = await run('backup start s3://b/p --keep 1h', client);
+  expect([code, stderr]).toEqual([0, expect.stringContaining('s3://b/p is full')]);
+  expect(start.mock.calls).toMatchObject([[{ keepMs: 3_600_000 }]]);
+});
+
 test.each([
   ['s3://key:hunter2@bucket/p', 'must be s3://BUCKET/PREFIX'],
   ['s3://bucket/p?secret=hunter2', 'must be s3://BUCKET/PREFIX'],
