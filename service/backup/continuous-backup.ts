@@ -98,6 +98,9 @@ export class ContinuousBackup implements ContinuousBackupPort {
     this.#limits = { ...defaultLimits, ...deps.limits };
     this.#isClosed = deps.isSalvaged === true;
     this.#calls = new StoreCalls(deps.clock);
+    // The state has no entry of this process yet, so its time owes nothing to the present clock.
+    if (deps.stateMachine.now > 0)
+      this.#steadyClock = new SteadyClock(deps.clock, deps.stateMachine.now);
     const { kept } = deps;
     // A follower that restarts in an idle cluster may apply nothing.
     kept?.loading

@@ -45,6 +45,7 @@ type Deps = {
 export class Retention {
   readonly #deps: Deps;
   readonly #restMs: number;
+  readonly #jumpMs: number;
   readonly #backoff: Backoff;
   /** The monotonic time of the next round. */
   #roundAt = 0;
@@ -54,6 +55,7 @@ export class Retention {
   constructor(deps: Deps) {
     this.#deps = deps;
     this.#restMs = Math.min(deps.keepMs, roundMsMax);
+    this.#jumpMs = Math.min(deps.keepMs, jumpMsMax);
     this.#backoff = new Backoff({ first: deps.limits.intervalMs, max: this.#restMs });
   }
 
@@ -64,8 +66,8 @@ export class Retention {
 
   /** Throws `BackupTargetError` until a round has removed all that it should. */
   async step(): Promise<'again' | 'rest'> {
-    const { clock, steadyClock, keepMs } = this.#deps;
-    const nowMs = steadyClock.read(Math.min(keepMs, jumpMsMax));
+    const { clock, steadyClock } = this.#deps;
+    const nowMs = steadyClock.read(this.#jumpMs);
     if (clock.monotonic() >= this.#roundAt) {
       this.#roundAt = Infinity;
       const hadFailed = this.#failure !== undefined;
@@ -93,7 +95,10 @@ export class Retention {
     const sinceMs = nowMs - keepMs;
     const { full } = recorder.progress;
     const fulls = await list({ kind: 'full', from: 0, countMax: Infinity });
-    const isOld = (each: Dated): boolean => takenAtOf(each, nowMs) <= sinceMs;
+    // Log time never goes back, so it is the safer time. But after a clock was far ahead, it stays in the future.
+    const futureMs = this.#deps.clock.wall() + this.#jumpMs;
+    const isOld = ({ last: { timeMs }, savedAtMs = timeMs }: Dated): boolean =>
+      (timeMs > futureMs ? savedAtMs : timeMs) <= sinceMs;
     const isWaste = (upload: FoundUpload): boolean =>
       isAbandoned(upload.id, upload.last.index) &&
       (upload.isMarked || isOld(upload) || lacksSpace());
@@ -167,9 +172,4 @@ export class Retention {
       return false;
     }
   }
-}
-
-/** Log time never goes back, so it is the safer time. But after a clock was ahead, it stays in the future. */
-function takenAtOf({ last, savedAtMs = last.timeMs }: Dated, nowMs: number): number {
-  return last.timeMs > nowMs ? savedAtMs : last.timeMs;
 }

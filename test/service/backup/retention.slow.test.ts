@@ -139,6 +139,17 @@ describe('a wrong clock', () => {
     expect(node.names('full').length).toBeLessThanOrEqual(80 / 3 + 2);
   });
 
+  test('that is behind deletes nothing while the time of a restarted node lags', async () => {
+    const { node, before } = await withFiveBackups();
+    node.clock.jump(15_000);
+    node.failOver();
+    node.clock.wallOffsetMs -= 30 * dayMs;
+    await node.writeFor(2);
+    node.clock.wallOffsetMs += 30 * dayMs;
+    await node.writeFor(5);
+    expect(node.objects).toEqual(expect.arrayContaining(before));
+  });
+
   test('that stays ahead counts in the end', async () => {
     const node = await BackupNode.start(
       { everyMs: 3000, keepMs: 30 * dayMs },
