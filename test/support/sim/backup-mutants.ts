@@ -1,8 +1,21 @@
 /** The part of mutants.ts for continuous backup, and for the load of a restored database. */
+import { clusterIdOf } from '../../../verify/sim/bootstrap.ts';
+import type { Stage } from '../../../verify/sim/stage.ts';
 import { hasStoreFaults } from '../../../verify/sim/workload/backup-operator.ts';
 import type { SimMutant } from './apply-mutant.ts';
 
 const withStoreFaults = { suits: hasStoreFaults, seedsMax: 600 } as const;
+
+/** The quota falls below all that is stored, once there are two full backups in pieces. */
+const overQuota: Stage = {
+  faults: [],
+  script: async ({ backupStore, scheduler }) => {
+    const folder = backupStore.folderOf(clusterIdOf(0));
+    while (folder.whole.filter(({ pieces }) => pieces !== undefined).length < 2)
+      await scheduler.sleep(100);
+    folder.quotaBytes = 0;
+  },
+};
 
 export const backupMutants: readonly SimMutant[] = [
   {
@@ -80,7 +93,10 @@ export const backupMutants: readonly SimMutant[] = [
     find: `await this.#store.delete(name, options.signal);`,
     replace: `await putMarker(this.#store, unfinishedOf(this.#place.clusterId, { name, id: 'x' }), options.signal); await this.#store.delete(name, options.signal);`,
     foundAs: 'backup space',
-    ...withStoreFaults,
+    stage: overQuota,
+    suits: (seed) => !hasStoreFaults(seed),
+    workloads: ['continuous backup'],
+    seedsMax: 100,
   },
   {
     rule: 'backup: no full backup begins once the store has space again',
