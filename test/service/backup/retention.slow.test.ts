@@ -115,13 +115,13 @@ test.each(['full', 'log'])(
   },
 );
 
-describe('a wrong clock', () => {
-  async function withFiveBackups() {
-    const node = await BackupNode.start({ everyMs: 3000, keepMs: 40_000 });
-    await node.writeFor(13);
-    return { node, before: [...node.objects] };
-  }
+async function withFiveBackups() {
+  const node = await BackupNode.start({ everyMs: 3000, keepMs: 40_000 });
+  await node.writeFor(13);
+  return { node, before: [...node.objects] };
+}
 
+describe('a wrong clock', () => {
   test.each([
     ['ahead', 30 * dayMs, false],
     ['ahead from the start of a leader', 30 * dayMs, true],

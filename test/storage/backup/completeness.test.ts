@@ -9,6 +9,10 @@ const piece = (number: number) => `full/0-pieces/a/id-00000000${number}`;
 
 type Objects = Map<string, Buffer>;
 
+function refuse(): never {
+  throw new BackupError('PERMISSION_DENIED', 'no reads');
+}
+
 async function setUp() {
   const objects: Objects = new Map();
   const store = objectStore(objects);
@@ -28,10 +32,7 @@ test.each<[string, (objects: Objects) => unknown, string, string]>([
   const { objects, store, full } = await setUp();
   lose(objects);
   expect(await checkCompleteness(store, full, how)).toBe(expected);
-  const get = () => {
-    throw new BackupError('PERMISSION_DENIED', 'no reads');
-  };
-  expect(await checkCompleteness({ ...store, get }, full, how)).toBe(withoutReads);
+  expect(await checkCompleteness({ ...store, get: refuse }, full, how)).toBe(withoutReads);
 });
 
 test('a backup that retention removes during the check is gone, not incomplete', async () => {

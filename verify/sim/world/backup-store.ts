@@ -195,10 +195,13 @@ export class BackupStore {
       scheduler.after(delayMs, () => {
         if (bootCount <= (this.#abandonedBoots.get(host) ?? 0)) return;
         const isDown = outage === 'down';
-        let respond = (): void => reject(new Error('the store is down'));
+        let respond: () => void;
         try {
           const done = !isDown || chance(random, 0.2) ? { result: act() } : undefined;
-          if (done !== undefined && !isDown) respond = () => resolve(done.result);
+          respond = () =>
+            done === undefined || isDown
+              ? reject(new Error('the store is down'))
+              : resolve(done.result);
         } catch (error) {
           if (!(error instanceof BackupError)) throw error;
           respond = () => reject(error);
