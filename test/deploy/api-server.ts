@@ -1,4 +1,4 @@
-/** A real kube-apiserver with its etcd, on loopback. It has no controllers and no kubelet, so it runs no pod. */
+/** A real kube-apiserver with its etcd, on loopback. It has no kubelet, so it runs no pod. */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -86,6 +86,16 @@ export class ApiServer {
       if (this.#children.some(({ exitCode }) => exitCode !== null)) throw new Error(this.#log);
       await setTimeout(200);
     }
+  }
+
+  /** Runs these controllers of kube-controller-manager. */
+  startControllers(names: readonly string[]): void {
+    this.#spawn('kube-controller-manager', {
+      kubeconfig: this.kubeconfig,
+      controllers: names.join(','),
+      'leader-elect': 'false',
+      'secure-port': 0,
+    });
   }
 
   /** For a program that calls the server with `token`. */

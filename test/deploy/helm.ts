@@ -24,7 +24,7 @@ export async function helm(
   { values = {}, kubeconfig = '/dev/null' } = {},
 ): Promise<string> {
   const home = mkdtempSync(join(tmpdir(), 'kvorum-helm-'));
-  const takesValues = args.includes(chart);
+  const takesValues = args.some((arg) => arg.endsWith('deploy/helm/kvorum'));
   const flags = [
     `--kubeconfig=${kubeconfig}`,
     '--namespace=shop',

@@ -26,8 +26,9 @@ autoHeal:
   # How long a voter is dead before a spare takes its place, such as 10m. Empty: the node's default.
   replaceDeadAfter: ''
 
-# How long a deleted pod waits until the cluster can do without it. The grace period is 30 s longer.
-safeStopSeconds: 120
+# How long a deleted pod waits until the cluster can do without it: your time to bring back a pod that fails during an
+# update. The grace period is 30 s longer.
+safeStopSeconds: 3600
 
 # Where the nodes and read replicas run, such as eu-west and eu-west-1a. Empty: none. For a zone per pod, see the manual.
 region: ''

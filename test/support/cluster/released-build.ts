@@ -7,7 +7,7 @@ import type * as Client from '../../../client/index.ts';
 import type * as Rpc from '../../../client/core/index.ts';
 import { buildRoot } from '../../../tools/launcher/index.ts';
 
-const commits = {
+export const releaseCommits = {
   '0.1.0': '5da8aa4d3054f60a33368d96c61687311c1b774b',
   '0.2.0': '2da3e29e525ad0b8103a3ec3fa243e99cbc490e3',
   '0.3.0': 'cff0040e891fca9a9bac6106107d5f52157f92c6',
@@ -19,15 +19,17 @@ const cache = join(homedir(), '.cache', 'kvorum-tests');
 
 /** The types are today's, which stay compatible with the release. */
 export type ReleasedBuild = {
-  readonly version: keyof typeof commits;
+  readonly version: keyof typeof releaseCommits;
   readonly program: string;
   readonly client: typeof Client;
   readonly rpc: typeof Rpc;
 };
 
 /** The first call builds it; the result is kept in `~/.cache/kvorum-tests`, where it survives `npm ci`. */
-export async function loadReleasedBuild(version: keyof typeof commits): Promise<ReleasedBuild> {
-  const commit = commits[version];
+export async function loadReleasedBuild(
+  version: keyof typeof releaseCommits,
+): Promise<ReleasedBuild> {
+  const commit = releaseCommits[version];
   // Vitest does not transform what is under `node_modules`.
   const folder = join(cache, 'node_modules', commit);
   if (!existsSync(folder)) build(commit, folder);
@@ -42,8 +44,8 @@ export async function loadReleasedBuild(version: keyof typeof commits): Promise<
 /** The clients of all releases by version. */
 export async function loadReleasedClients(): Promise<ReadonlyMap<string, typeof Client>> {
   const clients = new Map<string, typeof Client>();
-  for (const version of Object.keys(commits))
-    clients.set(version, (await loadReleasedBuild(version as keyof typeof commits)).client);
+  for (const version of Object.keys(releaseCommits))
+    clients.set(version, (await loadReleasedBuild(version as keyof typeof releaseCommits)).client);
   return clients;
 }
 

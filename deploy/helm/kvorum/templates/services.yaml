@@ -23,8 +23,8 @@ metadata:
     kvorum/job: {{ include "kvorum.name" . }}-nodes
 spec:
   clusterIP: None
-  # Nodes must find each other to become ready.
-  publishNotReadyAddresses: true
+  # Nodes must find each other to become ready. Under maintenance, deleted pods lose their names, and so do not wait for each other.
+  publishNotReadyAddresses: {{ not .Values.maintenance }}
   selector: {{- include "kvorum.nodeLabels" . | nindent 4 }}
   ports:
     - { name: http, port: 4512, targetPort: http, appProtocol: tls }

@@ -1,131 +1,27 @@
 {{- include "kvorum.refuseShrinking" . -}}
 {{- include "kvorum.refuseFewerGroups" . -}}
 {{- define "kvorum.statefulSet" -}}
-{{- $name := include "kvorum.name" . -}}
-{{- /* With --reuse-values, a release from an older chart lacks the newer values. */ -}}
-{{- $autoHeal := .Values.autoHeal | default dict -}}
-{{- $stopSeconds := hasKey .Values "safeStopSeconds" | ternary .Values.safeStopSeconds 120 | int -}}
+{{- $template := include "kvorum.podTemplate" . -}}
+{{- $hash := fromYaml $template | toJson | sha256sum -}}
+{{- include "kvorum.refuseUnsafeUpdate" (list $hash .) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "kvorum.setName" . }}
   labels: {{- include "kvorum.groupLabels" . | nindent 4 }}
+  annotations:
+    # Shows the next upgrade whether it replaces the pods.
+    kvorum/template-hash: {{ quote $hash }}
 spec:
   replicas: {{ .Values.replicas }}
-  serviceName: {{ $name }}-nodes
+  serviceName: {{ include "kvorum.name" . }}-nodes
   # No pod is ready before a majority runs, so none may wait for another. Updates still go one pod at a time.
   podManagementPolicy: Parallel
   # Time for clients to find a restarted node before the next one stops.
   minReadySeconds: 10
   selector:
     matchLabels: {{- include "kvorum.groupLabels" . | nindent 6 }}
-  template:
-    metadata:
-      labels: {{- merge (include "kvorum.groupLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
-    spec:
-      {{- include "kvorum.pod" . | nindent 6 }}
-      {{- with .Values.serviceAccountName }}
-      serviceAccountName: {{ quote . }}
-      {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ quote . }}
-      {{- end }}
-      terminationGracePeriodSeconds: {{ add $stopSeconds 30 }}
-      affinity:
-        podAntiAffinity:
-          {{- if eq .Values.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {{- include "kvorum.nodeLabels" . | nindent 18 }}
-          {{- end }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: {{ . }}
-                labelSelector:
-                  {{- include "kvorum.groupSelector" $ | nindent 18 }}
-            {{- end }}
-      containers:
-        - name: kvorum
-          {{- include "kvorum.container" . | nindent 10 }}
-          {{- if .Values.maintenance }}
-          command: [sh, -c, "trap 'exit 0' TERM; sleep infinity & wait"]
-          {{- else }}
-          command:
-            - sh
-            - -c
-            - |
-              {{- .Files.Get "start-node.sh" | trim | nindent 14 }}
-            - start-node
-          # A flag, because KVORUM_TOKEN_FILE is taken by the command line.
-          args: [--token-file, /etc/kvorum/auth/token]
-          {{- include "kvorum.liveness" . | nindent 10 }}
-          lifecycle:
-            # The pause serves until the Service has stopped sending connections.
-            preStop:
-              exec:
-                {{- if and $stopSeconds (gt (int .Values.replicas) 1) }}
-                command:
-                  - sh
-                  - -c
-                  - timeout {{ $stopSeconds }} sh -c "$0"; sleep 3
-                  - |
-                    {{- include "kvorum.beforeStop" . | nindent 20 }}
-                {{- else }}
-                command: [sleep, '3']
-                {{- end }}
-          {{- end }}
-          {{- include "kvorum.ports" "/readyz" | nindent 10 }}
-          env:
-            - name: KVORUM_NAME
-              valueFrom:
-                fieldRef: { fieldPath: metadata.name }
-            - name: KVORUM_ADVERTISE
-              value: $(KVORUM_NAME).{{ include "kvorum.podDomain" . }}
-            - name: MEMBERS
-              value: {{ include "kvorum.members" . }}
-            {{- with .group }}
-            - { name: KVORUM_GROUP, value: {{ . }} }
-            - name: KVORUM_FIRST_GROUP
-              value: {{ regexReplaceAll "[^,=]+=" (include "kvorum.members" (omit $ "group")) "" }}
-            {{- end }}
-            - { name: KVORUM_AUTO_HEAL, value: {{ dig "enabled" true $autoHeal | quote }} }
-            {{- with $autoHeal.replaceDeadAfter }}
-            - { name: KVORUM_REPLACE_DEAD_AFTER, value: {{ quote . }} }
-            {{- end }}
-            {{- include "kvorum.nodeEnv" . | nindent 12 }}
-            {{- include "kvorum.cliEnv" . | nindent 12 }}
-            {{- with .Values.env }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-          envFrom:
-            {{- with .Values.backup.credentialsSecret }}
-            - secretRef: { name: {{ quote . }} }
-            {{- end }}
-            - configMapRef: { name: {{ include "kvorum.setName" . }}-bootstrapped, optional: true }
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          # Whole directories, so that changes to a Secret reach the running node.
-          volumeMounts:
-            - { name: data, mountPath: /var/lib/kvorum }
-            - { name: auth, mountPath: /etc/kvorum/auth, readOnly: true }
-            - { name: tls, mountPath: /etc/kvorum/tls, readOnly: true }
-            - { name: tmp, mountPath: /tmp }
-            {{- if .Values.backup.claimName }}
-            - { name: backups, mountPath: /backups }
-            {{- end }}
-      volumes:
-        {{- include "kvorum.secretVolume" (dict "name" "auth" "secret" (include "kvorum.authSecret" .) "keys" (list "cluster-secret" "admin-token" "metrics-token" "token")) | nindent 8 }}
-        {{- include "kvorum.secretVolume" (dict "name" "tls" "secret" (include "kvorum.tlsSecret" .) "keys" (list "tls.crt" "tls.key" "ca.crt")) | nindent 8 }}
-        - { name: tmp, emptyDir: {} }
-        {{- with .Values.backup.claimName }}
-        - name: backups
-          persistentVolumeClaim: { claimName: {{ quote . }} }
-        {{- end }}
+  template: {{- $template | nindent 4 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
