@@ -61,7 +61,7 @@ export function setupCommands(deps: Deps): readonly Command[] {
     .addOption(
       new Option(
         '--refresh',
-        "rewrite install.sh and env.sh in --dir; USER@HOST changes a host's user",
+        "rewrite install.sh, env.sh and an unedited unit in --dir; USER@HOST changes a host's user",
       ).conflicts(['add', 'days']),
     )
     .option(

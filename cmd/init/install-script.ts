@@ -1,11 +1,13 @@
 /**
- * The template of install.sh, which installs and upgrades the nodes over SSH. Its local part may run on macOS, so it
- * uses no flag that only GNU has.
+ * The template of install.sh, which installs, upgrades and restores the nodes over SSH. Its local part may run on macOS,
+ * so it uses no flag that only GNU has.
  */
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports, hostDirectory as config } from '../config/settings.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { hostProgram } from './host-program.ts';
 import type { NodeHost } from './hosts.ts';
+import { restoreFunctions } from './restore-script.ts';
 import { endpointOf } from './templates.ts';
 
 const startSecondsMax = 120;
@@ -13,92 +15,6 @@ const startSecondsMax = 120;
 const upgradeSecondsMax = 600;
 /** Some firewalls refuse a client that opens SSH connections more often. */
 const lookSeconds = 10;
-
-/** Runs on a host, as root. It is sent in single quotes, so it has none. A step's last line of output is its result. */
-const hostProgram = `set -eu
-step=$1 node=$2
-umask 022
-cd /
-sudo_path=$PATH
-PATH=/usr/local/bin:$PATH:/usr/sbin:/sbin
-is_installed() { [ -f ${config}/kvorum.yaml ] && command -v kvorum > /dev/null; }
-activate() {
-  ln -sf $1/bin/kvorum /usr/local/bin/.kvorum
-  mv -f /usr/local/bin/.kvorum /usr/local/bin/kvorum
-}
-# Renamed into place, because a running node watches these files.
-put() { install -m 640 -g kvorum $1 ${config}/.new; mv -f ${config}/.new ${config}/\${1##*/}; }
-case $step in
-  (check)
-    if is_installed; then echo "installed $(uname -m)"; else echo "empty $(uname -m)"; fi ;;
-  (unpack)
-    release=$3
-    mkdir -p /opt /usr/local/bin
-    # A broken connection must leave nothing that looks like a release.
-    new=$(mktemp -d /opt/.kvorum.XXXXXX)
-    trap "rm -rf $new" EXIT
-    tar -xzof - -C $new
-    chmod -R u=rwX,go=rX $new/$release
-    $new/$release/bin/kvorum --version > /dev/null ||
-      { echo "$node: the archive does not run here; if a library is missing, install its package, such as libatomic1" >&2; exit 1; }
-    # Archives of one name may differ, such as in their Node.js, and the files of a running node must not change.
-    (cd $new/$release && find . -type f -exec sha256sum {} +) | LC_ALL=C sort > $new/sums
-    folder=/opt/$release
-    if [ -e $folder ] && ! (cd $folder && sha256sum -c $new/sums) > /dev/null 2>&1; then
-      folder=$folder-$(sha256sum < $new/sums | cut -c 1-8)
-    fi
-    if [ ! -e $folder ]; then mv $new/$release $folder; sync -f /opt; fi
-    is_installed || activate $folder
-    echo $folder ;;
-  (files)
-    mode=$3
-    new=$(mktemp -d)
-    trap "rm -rf $new" EXIT
-    tar -xof - -C $new
-    own=$new/nodes/$node
-    cp $new/ca.pem $own/
-    id kvorum > /dev/null 2>&1 || useradd --system --user-group kvorum
-    if [ ! -f ${config}/kvorum.yaml ]; then
-      install -d -m 750 -g kvorum ${config}
-      install -m 644 $new/kvorum.service /etc/systemd/system/
-      if [ -f $new/environment ]; then install -m 600 $new/environment ${config}/; fi
-      # kvorum.yaml comes last, because it marks the host as installed.
-      mv $own/kvorum.yaml $new/
-      for file in $own/* $new/kvorum.yaml; do put $file; done
-    elif [ $mode = certificates ]; then
-      for file in ca.pem key.pem cert.pem; do put $own/$file; done
-    else
-      [ $mode = upgrade ] || echo "$node: keeping the files in ${config}"
-      [ -f ${config}/ca.pem ] || put $own/ca.pem
-    fi
-    # On Red Hat and its relatives, sudo does not search /usr/local/bin.
-    if [ -x /usr/local/bin/kvorum ] && ! (PATH=$sudo_path; command -v kvorum > /dev/null); then
-      ln -sf /usr/local/bin/kvorum /usr/bin/kvorum || echo "$node: sudo will need the path /usr/local/bin/kvorum"
-    fi
-    [ $mode != install ] || systemctl enable --now kvorum ;;
-  (state)
-    folder=\${3-}
-    pid=$(systemctl show -p MainPID kvorum)
-    pid=\${pid#*=}
-    if [ "$pid" = 0 ]; then echo stopped
-    elif [ /proc/$pid/exe -ef $folder/runtime/bin/node ] && [ /usr/local/bin/kvorum -ef $folder/bin/kvorum ]; then echo current
-    else echo other; fi ;;
-  (restart)
-    folder=$3 version=$4
-    if ! $folder/bin/kvorum start --name $node --max-cluster-version $version --data /var/lib/kvorum --print-config > /dev/null; then
-      echo too-old
-      exit
-    fi
-    if ! $folder/bin/kvorum start --config ${config}/kvorum.yaml --print-config > /dev/null; then
-      echo bad-settings
-      exit
-    fi
-    activate $folder
-    systemctl restart kvorum
-    echo restarted ;;
-  (log)
-    journalctl -u kvorum -o cat -n 10 --no-pager ;;
-esac`;
 
 export function installScript(nodes: readonly NodeHost[]): string {
   const cases = nodes.map((node) => {
@@ -108,16 +24,20 @@ export function installScript(nodes: readonly NodeHost[]): string {
   });
   const groups = new Set(nodes.map(({ group = 'g1' }) => group));
   return `#!/bin/sh
-# Installs or upgrades Kvorum over SSH. You can always run this again. \`kvorum init --add\` and \`--refresh\` rewrite this file.
+# Installs, upgrades or restores Kvorum over SSH. You can always run this again. \`kvorum init --add\` and \`--refresh\` rewrite this file.
 set -eu
 usage="usage: sh $0 ARCHIVE [NODE...]
          installs and starts the given nodes, or all; an installed host keeps its release, data and settings
        sh $0 --upgrade [--force] ARCHIVE [NODE...]
          restarts one node at a time with the archive; --force does so even if other nodes are down
+       sh $0 --restore SOURCE [--at POINT] [--identity FILE] ARCHIVE [NODE...]
+         installs empty hosts with the data of a backup; also takes --cluster, --history and --expiries of kvorum backup restore
        sh $0 --certificates [NODE...]
          copies the nodes' certificates and the CA's"
 fail() { echo "error: $*" >&2; exit 1; }
+has_word() { printf '%s\\n' $1 | grep -Fxq -- "$2"; }
 groups='${[...groups].join(' ')}'
+all_nodes='${nodes.map(({ name }) => name).join(' ')}'
 choose() {
   node=$1
   case $node in
@@ -152,6 +72,7 @@ read_status() { report=$(kvorum status --no-color "$@" 2>&1); }
 # Whether $report shows the chosen node with this role and state. A region may come before them.
 has_row() { printf '%s\\n' "$report" | grep -Eq "^$node +([^ ]+ +)?($1)  +($2)  "; }
 is_caught_up() { has_row 'leader|follower|learner|replica' 'ok|disk slow'; }
+is_voting() { has_row 'leader|follower' 'ok|disk slow'; }
 # Fails if the chosen node's process has ended, with this advice.
 require_running() {
   ask_host state < /dev/null || return 0
@@ -174,7 +95,7 @@ check_host() {
   esac
   case $mode:$result in
     (install:installed* | certificates:installed*) installed="$installed $node "; return ;;
-    (install:* | upgrade:installed*) ;;
+    (install:* | restore:* | upgrade:installed*) ;;
     (*) fail "$node is not installed on $host; nothing was changed. Install it with sh $0 ARCHIVE $node, or name the other nodes" ;;
   esac
   cpu=$(echo "\${result#* }" | sed 's/^x86_64$/x64/; s/^aarch64$/arm64/')
@@ -242,9 +163,23 @@ read_progress() {
   kvorum status --group "$group" --output json 2> /dev/null | sed "s/.*{\\"name\\":\\"$node\\",\\"grpcAddress\\"//; s/\\"problem\\":.*//" |
     grep -Eo '"(appliedIndex|receivedBytes)":[0-9]+'
 }
-choose_for_upgrade() {
+unpack_everywhere() {
+  folders=
+  for each in $nodes; do
+    choose "$each"
+    echo "$node: unpacking $release on $host"
+    ask_host unpack "$release" < "$archive" && send_files && on_host compare-unit "$result" < /dev/null ||
+      fail "no node was restarted; correct the error above on $host, and run this script again"
+    folders="$folders
+$node $result"
+  done
+}
+choose_unpacked() {
   choose "$1"
   folder=$(printf '%s\\n' "$folders" | sed -n "s/^$node //p")
+}
+choose_for_upgrade() {
+  choose_unpacked "$1"
   advice="No further node was restarted. Correct the cause and run this script again, or go back with: sh $0 --upgrade OLD_ARCHIVE $node"
 }
 read_state() { ask_host state "$folder" < /dev/null || fail "cannot ask systemd on $host. $advice"; }
@@ -255,15 +190,16 @@ restart_node() {
   ask_host restart "$folder" "\${version:-1}" < /dev/null || fail "$node did not restart on $host. $advice"
   case $result in
     (restarted) ;;
-    (bad-settings) fail "$node was not restarted: $release refuses ${config}/kvorum.yaml on $host; correct the setting above" ;;
+    (bad-settings) fail "$node was not restarted: $release refuses ${config}/kvorum.yaml on $host, with the user and the environment of the unit; correct the error above" ;;
     (*) fail "$node was not restarted: $release does not support cluster version $version, which never decreases" ;;
   esac
 }
+# Takes the condition, which is is_caught_up by default.
 await_node() {
   echo "$node: waiting for $host to catch up"
   start_waiting ${upgradeSecondsMax}
   progress=
-  until read_status --group "$group" && is_caught_up; do
+  until read_status --group "$group" && \${1-is_caught_up}; do
     if is_time_to_look; then
       require_running "$advice"
       if latest=$(read_progress) && [ "$latest" != "$progress" ]; then
@@ -324,24 +260,20 @@ upgrade_group() {
 upgrade_cluster() {
   # Nodes that are down may come back, but a wrong token stays wrong.
   read_status || [ $? = ${exitCodes.unavailable} ] || fail "kvorum status failed, so nothing was changed: $report"
-  folders=
-  for each in $nodes; do
-    choose "$each"
-    echo "$node: unpacking $release on $host"
-    ask_host unpack "$release" < "$archive" && send_files ||
-      fail "no node was restarted; correct the error above on $host, and run this script again"
-    folders="$folders
-$node $result"
-  done
+  unpack_everywhere
   for next_group in $groups; do upgrade_group "$next_group"; done
   echo "These nodes run $release:" $nodes
 }
 
-mode=install force= archive= nodes= installed= result=
+${restoreFunctions}
+
+mode=install force= archive= nodes= installed= result= source= identities= restore_options=
 while [ $# -gt 0 ]; do
   case $mode:$1 in
     (*:--help | *:-h) echo "$usage"; exit ;;
     (install:--upgrade | install:--certificates) mode=\${1#--} ;;
+    (install:--restore) mode=restore; add_restore_option "$@"; shift ;;
+    (*:--at | *:--identity | *:--cluster | *:--history | *:--expiries) add_restore_option "$@"; shift ;;
     (*:--force) force=yes ;;
     (*:--*) fail "unexpected option $1
 $usage" ;;
@@ -351,6 +283,8 @@ $usage" ;;
   shift
 done
 [ -z "$force" ] || [ $mode = upgrade ] || fail "--force requires --upgrade"
+[ -z "$identities$restore_options" ] || [ $mode = restore ] || fail "these options require --restore
+$usage"
 if [ $mode != certificates ]; then
   [ -n "$archive" ] || fail "$usage"
   [ -f "$archive" ] || fail "there is no file $archive"
@@ -366,8 +300,9 @@ for each in $nodes; do
   [ -f "$here/nodes/$node/kvorum.yaml" ] || fail "$here/nodes/$node/kvorum.yaml is missing"
 done
 [ -f "$here/ca.pem" ] || fail "$here/ca.pem is missing"
+if [ $mode = restore ]; then check_restore; fi
 # If nodes are installed by name, the cluster may still lack others, so there is nothing to wait for.
-if [ $mode = upgrade ] || [ "$mode$named" = install ]; then
+if [ $mode = upgrade ] || [ $mode = restore ] || [ "$mode$named" = install ]; then
   command -v kvorum > /dev/null || fail "kvorum is not in your PATH; add $release/bin"
   . "$here/env.sh"
 fi
@@ -378,6 +313,7 @@ case $mode in
     for each in $nodes; do choose "$each"; install_node; done
     [ -n "$named" ] || await_cluster ;;
   (upgrade) upgrade_cluster ;;
+  (restore) restore_cluster ;;
   (certificates)
     for each in $nodes; do
       choose "$each"

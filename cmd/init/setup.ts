@@ -12,6 +12,7 @@ import type { KeyPair } from './certificates.ts';
 import { inGroup, membersOf, parseExtraNames, parseNodeHosts, withLogins } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 import { installScript } from './install-script.ts';
+import { isReleasedUnit } from './released-units.ts';
 import { inventoryFiles, SetupDirectory } from './setup-directory.ts';
 import type { Files } from './setup-directory.ts';
 import {
@@ -41,6 +42,7 @@ export type SetupRequest = {
 
 /** Included in every certificate, for proxies that verify all upstream servers against one name. */
 const sharedName = 'kvorum.internal';
+const unitFile = 'kvorum.service';
 
 export async function initCluster(request: SetupRequest): Promise<string> {
   const { dir, randomBytes, groups = 1 } = request;
@@ -66,7 +68,7 @@ export async function initCluster(request: SetupRequest): Promise<string> {
     'ca.pem': ca.cert,
     ...secrets,
     ...scripts(dir, nodes),
-    'kvorum.service': systemdUnit,
+    [unitFile]: systemdUnit,
   };
   for (const node of nodes) {
     const own = await nodeFiles(node, { ca, secrets, members: nodes, extraNames }, request);
@@ -141,12 +143,17 @@ export async function refreshScripts(request: SetupRequest): Promise<string> {
   const directory = new SetupDirectory(dir, request.input);
   const { nodes: existing, retired, extraNames } = await readNodes(directory);
   const nodes = withLogins(existing, request.hosts);
+  const isEdited = directory.has(unitFile) && !isReleasedUnit(await directory.read(unitFile));
   directory.replace({
+    ...(!isEdited && { [unitFile]: systemdUnit }),
     ...caCopies(nodes, await directory.read('ca.pem')),
     ...inventoryFiles({ nodes: [...nodes, ...retired], extraNames }),
     ...scripts(dir, nodes),
   });
-  return `Rewrote install.sh and env.sh in ${dir}. To upgrade the nodes, run:
+  const kept = isEdited
+    ? `Kept ${join(dir, unitFile)}, which was edited. New hosts get that unit.\n`
+    : '';
+  return `${kept}Rewrote install.sh and env.sh in ${dir}. To upgrade the nodes, run:
 
   ${installCommand(dir, '--upgrade', archiveName())}
 `;

@@ -1,4 +1,4 @@
-/** Tests `kvorum init` and `kvorum cert` on real files. test/clients/install/deploy.test.ts runs what they write. */
+/** Tests `kvorum init` and `kvorum cert` on real files. test/hosts/ runs what they write. */
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -19,6 +19,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
 import { UsageError } from '../../../cmd/common/errors.ts';
 import { resolveNodeConfig } from '../../../cmd/config/config.ts';
+import { systemdUnit } from '../../../cmd/init/templates.ts';
+import { releaseCommits } from '../../support/cluster/released-build.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { FakeIo } from '../fake-io.ts';
 import { runCommand } from '../run-command.ts';
@@ -269,6 +271,23 @@ test('--refresh rewrites the scripts and the users, and keeps everything else', 
   expect(read('install.sh').match(/(?<=\) user=)\w+/g)).toEqual(['root', 'ubuntu', 'ada', 'admin']);
   writeFileSync(join(dir, 'install.sh'), 'an older script');
   expect((await kvorum('cert', 'renew')).output).toContain('kvorum init --refresh');
+});
+
+test('--refresh replaces the unit of every release, and keeps an edited unit', async () => {
+  await kvorum('init', 'a');
+  // Release 0.1.0 wrote no unit.
+  for (const commit of Object.values(releaseCommits).slice(1)) {
+    const args = ['show', `${commit}:deploy/systemd/kvorum.service`];
+    writeFileSync(
+      join(dir, 'kvorum.service'),
+      execFileSync('git', args, { cwd: import.meta.dirname }),
+    );
+    expect((await kvorum('init', '--refresh')).output).not.toContain('edited');
+    expect(read('kvorum.service')).toBe(systemdUnit);
+  }
+  writeFileSync(join(dir, 'kvorum.service'), `${systemdUnit}# mine\n`);
+  expect((await kvorum('init', '--refresh')).output).toContain('which was edited');
+  expect(read('kvorum.service')).toContain('# mine');
 });
 
 /** Runs install.sh with stubs. Each sleep adds 10 s to the date. The last line of the output is the exit code. */

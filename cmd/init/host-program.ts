@@ -1,0 +1,219 @@
+/**
+ * The part of install.sh that runs on a host, as root. It is sent in single quotes, so it has none. A step's last line
+ * of output is its result.
+ */
+import { hostDirectory as config } from '../config/settings.ts';
+import { releasedUnitHashes } from './released-units.ts';
+
+/** The settings of a unit that decide what its process can read and write. None runs a command or removes a file. */
+const accessSettings = [
+  'User|Group|SupplementaryGroups|UMask|WorkingDirectory|StateDirectory(Mode)?|LimitNOFILE',
+  '(Pass|Unset)?Environment(File)?|(Load|Set|Import)Credential(Encrypted)?',
+  'Protect(System|Home)|PrivateTmp|TemporaryFileSystem|(Bind|BindReadOnly|ReadWrite|ReadOnly|Inaccessible)Paths',
+  'AmbientCapabilities|CapabilityBoundingSet|NoNewPrivileges',
+].join('|');
+
+/** `as_unit` lets systemd run the command, because only systemd knows the whole syntax of units and environment files. */
+const unitFunctions = `unit=/etc/systemd/system/kvorum.service
+read_unit() { systemctl show -p $1 kvorum | cut -d = -f 2-; }
+hash_of() { sha256sum < $1 | cut -d " " -f 1; }
+# Sets $shipped to the unit of the release in $folder, and $next to the unit with which that release will run.
+choose_unit() {
+  shipped=$folder/deploy/systemd/kvorum.service
+  present=$(read_unit FragmentPath)
+  next=\${present:-$unit}
+  is_edited=
+  if [ ! -f $shipped ] || [ $(hash_of $next) = $(hash_of $shipped) ]; then return; fi
+  released="${releasedUnitHashes().join(' ')} $(sha256sum /opt/kvorum-*/deploy/systemd/kvorum.service)"
+  if [ $next = $unit ] && [ ! -L $unit ] && echo "$released" | grep -q $(hash_of $unit); then next=$shipped; else is_edited=yes; fi
+}
+replace_unit() {
+  [ $next = $shipped ] || return 0
+  install -m 644 $shipped $unit.new
+  sync $unit.new
+  mv -f $unit.new $unit
+  systemctl daemon-reload
+  echo "$node: replaced $unit, which was not edited" >&2
+}
+# Makes $work, a folder in memory that the node can read.
+prepare_task() {
+  work=$(mktemp -d /run/kvorum-task-XXXXXX)
+  task=\${work##*/}.service
+  trap "systemctl stop $task 2> /dev/null || true; rm -rf $work /run/systemd/system/$task; systemctl reset-failed $task 2> /dev/null || true" EXIT
+  trap "exit 1" HUP INT PIPE TERM
+  chgrp kvorum $work
+  chmod 751 $work
+  systemctl daemon-reload
+  choose_unit
+}
+# Runs a command with the user, environment and sandbox of the unit $next and its drop-ins. The output goes to $work/out.
+as_unit() {
+  printf "%s\\0" "$@" > $work/command
+  install -m 600 /dev/null $work/out
+  install -m 600 /dev/null $work/errors
+  lines=$(sed "/^\\s*[#;]/d" $next $(read_unit DropInPaths) | sed -e :a -e "/[\\]$/{N;s/[\\]\\n/ /;ba}")
+  (umask 077; cat > /run/systemd/system/$task) << END
+[Unit]
+$(printf "%s\\n" "$lines" | grep -E "^\\s*RequiresMountsFor\\s*=")
+[Service]
+$(printf "%s\\n" "$lines" | grep -E "^\\s*(${accessSettings})\\s*=")
+Type=oneshot
+ExecStart=/usr/bin/env xargs -0 -a $work/command env
+StandardOutput=file:$work/out
+StandardError=file:$work/errors
+END
+  systemctl start $task 2> /dev/null &
+  tail -n +1 -f -s 0.1 --pid $! $work/errors >&2 || exit
+  if wait $!; then return; fi
+  [ -s $work/errors ] || journalctl -u $task -o cat -n 5 --no-pager >&2
+  return 1
+}
+read_settings() { as_unit $folder/bin/kvorum start --config ${config}/kvorum.yaml --print-config; }
+setting() { sed -n "s/^$1  *\\([^ (].*[^ ]\\)  *(.*)$/\\1/p" $work/out; }`;
+
+/** While the file `restoring` names a restore, the data on the host is from that restore, which may be repeated. */
+const restoreSteps = `  (before-restore)
+    folder=$3 id=$4
+    prepare_task
+    read_settings || exit
+    data=$(setting data)
+    content=empty
+    if [ -d "$data" ] && ls -A "$data" | grep -Fxvq -e lost+found -e lock -e seeding; then content=restored; fi
+    if [ "$content $(read_unit MainPID)" != "empty 0" ] && [ "$(cat $restoring 2> /dev/null)" != $id ]; then
+      echo "used $data"
+      exit
+    fi
+    mkdir -p \${restoring%/*}
+    echo $id > $restoring
+    sync $restoring
+    if [ "$(setting replica) $(setting learner)" != "false false" ]; then echo "$content follows"
+    elif [ -n "$(setting join)" ] || [ "$(setting auto-heal)" = true ]; then echo "$content joins"
+    else echo "$content bootstraps"; fi ;;
+  (receive)
+    install -d -m 750 -g kvorum \${received%/*}
+    cat > $received || { rm -f $received; exit 1; } ;;
+  (restore)
+    folder=$3
+    shift 3
+    prepare_task
+    install -m 640 -g kvorum /dev/null $work/identity
+    cat > $work/identity
+    [ ! -s $work/identity ] || set -- --identity $work/identity "$@"
+    read_settings || exit
+    code=0
+    as_unit $folder/bin/kvorum backup restore --data "$(setting data)" "$@" || code=1
+    cat $work/out
+    rm -rf \${received%/*}
+    exit $code ;;
+  (start)
+    folder=$3
+    if grep -q ^replace: ${config}/kvorum.yaml; then
+      sed -i /^replace:/d ${config}/kvorum.yaml
+      echo "$node: removed the setting replace, which named a member of the old cluster"
+    fi
+    choose_unit
+    replace_unit
+    activate $folder
+    systemctl enable --now kvorum ;;
+  (after-restore)
+    rm -f $restoring ;;`;
+
+/** Where a host keeps a backup file from the operator's machine during its restore. */
+export const receivedBackup = '/var/lib/kvorum-restore/backup';
+
+export const hostProgram = `set -eu
+step=$1 node=$2
+umask 022
+cd /
+sudo_path=$PATH
+PATH=/usr/local/bin:$PATH:/usr/sbin:/sbin
+restoring=/var/lib/kvorum-marker/restoring
+received=${receivedBackup}
+${unitFunctions}
+is_installed() { [ -f ${config}/kvorum.yaml ] && command -v kvorum > /dev/null; }
+activate() {
+  ln -sf $1/bin/kvorum /usr/local/bin/.kvorum
+  mv -f /usr/local/bin/.kvorum /usr/local/bin/kvorum
+}
+# Renamed into place, because a running node watches these files.
+put() { install -m 640 -g kvorum $1 ${config}/.new; mv -f ${config}/.new ${config}/\${1##*/}; }
+case $step in
+  (check)
+    if is_installed; then echo "installed $(uname -m)"; else echo "empty $(uname -m)"; fi ;;
+  (unpack)
+    release=$3
+    mkdir -p /opt /usr/local/bin
+    # A broken connection must leave nothing that looks like a release.
+    new=$(mktemp -d /opt/.kvorum.XXXXXX)
+    trap "rm -rf $new" EXIT
+    tar -xzof - -C $new
+    chmod -R u=rwX,go=rX $new/$release
+    $new/$release/bin/kvorum --version > /dev/null ||
+      { echo "$node: the archive does not run here; if a library is missing, install its package, such as libatomic1" >&2; exit 1; }
+    # Archives of one name may differ, such as in their Node.js, and the files of a running node must not change.
+    (cd $new/$release && find . -type f -exec sha256sum {} +) | LC_ALL=C sort > $new/sums
+    folder=/opt/$release
+    if [ -e $folder ] && ! (cd $folder && sha256sum -c $new/sums) > /dev/null 2>&1; then
+      folder=$folder-$(sha256sum < $new/sums | cut -c 1-8)
+    fi
+    if [ ! -e $folder ]; then mv $new/$release $folder; sync -f /opt; fi
+    is_installed || activate $folder
+    echo $folder ;;
+  (files)
+    mode=$3
+    new=$(mktemp -d)
+    trap "rm -rf $new" EXIT
+    tar -xof - -C $new
+    own=$new/nodes/$node
+    cp $new/ca.pem $own/
+    id kvorum > /dev/null 2>&1 || useradd --system --user-group kvorum
+    if [ ! -f ${config}/kvorum.yaml ]; then
+      install -d -m 750 -g kvorum ${config}
+      install -m 644 $new/kvorum.service /etc/systemd/system/
+      if [ -f $new/environment ]; then install -m 600 $new/environment ${config}/; fi
+      # kvorum.yaml comes last, because it marks the host as installed.
+      mv $own/kvorum.yaml $new/
+      for file in $own/* $new/kvorum.yaml; do put $file; done
+    elif [ $mode = certificates ]; then
+      for file in ca.pem key.pem cert.pem; do put $own/$file; done
+    else
+      [ $mode = upgrade ] || echo "$node: keeping the files in ${config}"
+      [ -f ${config}/ca.pem ] || put $own/ca.pem
+    fi
+    # On Red Hat and its relatives, sudo does not search /usr/local/bin.
+    if [ -x /usr/local/bin/kvorum ] && ! (PATH=$sudo_path; command -v kvorum > /dev/null); then
+      ln -sf /usr/local/bin/kvorum /usr/bin/kvorum || echo "$node: sudo will need the path /usr/local/bin/kvorum"
+    fi
+    if [ $mode = install ]; then rm -f $restoring; systemctl enable --now kvorum; fi ;;
+  (compare-unit)
+    folder=$3
+    choose_unit
+    [ -n "$is_edited" ] || exit 0
+    echo "$node: keeping $next, which was edited. It differs from the unit of the archive:"
+    diff -u $next $shipped || true ;;
+  (state)
+    folder=\${3-}
+    pid=$(read_unit MainPID)
+    choose_unit
+    if [ "$pid" = 0 ]; then echo stopped
+    elif [ /proc/$pid/exe -ef $folder/runtime/bin/node ] && [ /usr/local/bin/kvorum -ef $folder/bin/kvorum ] && [ $next != $shipped ]; then echo current
+    else echo other; fi ;;
+  (restart)
+    folder=$3 version=$4
+    if ! $folder/bin/kvorum start --name $node --max-cluster-version $version --data /var/lib/kvorum --print-config > /dev/null; then
+      echo too-old
+      exit
+    fi
+    prepare_task
+    if ! read_settings; then
+      echo bad-settings
+      exit
+    fi
+    replace_unit
+    activate $folder
+    systemctl restart kvorum
+    echo restarted ;;
+${restoreSteps}
+  (log)
+    journalctl -u kvorum -o cat -n 10 --no-pager ;;
+esac`;
