@@ -35,6 +35,7 @@ const otherTiers = suffixed('{slow,alone,long}');
 const smoke = 'test/cluster/smoke.test.ts';
 const image = 'test/image/*.test.ts';
 const platforms = 'test/platforms/*.test.ts';
+const hosts = 'test/hosts/*.test.ts';
 
 /** Most code of a test runs too briefly to repay the optimizing compiler of Node.js 20, and most objects die young. */
 const execArgv = [
@@ -83,7 +84,7 @@ const projects = [
     ...inProcess,
     name: 'unit',
     include: ['test/**/*.test.ts'],
-    exclude: [...processes, otherTiers, image, platforms],
+    exclude: [...processes, otherTiers, image, platforms, hosts],
   },
   { ...withProcesses, name: 'smoke', include: [smoke] },
   { ...lowPriority, name: 'slow', include: [suffixed('slow')] },
@@ -99,6 +100,8 @@ const projects = [
   { ...oneAtATime, name: 'image', include: [image], globalSetup: [] },
   // These need Wine and QEMU, which `.ci/run platforms` prepares.
   { ...oneAtATime, name: 'platforms', include: [platforms], testTimeout: 900_000 },
+  // These need debootstrap, which `.ci/run hosts` installs.
+  { ...oneAtATime, name: 'hosts', include: [hosts], testTimeout: 600_000, hookTimeout: 1_200_000 },
 ];
 
 export default defineConfig({

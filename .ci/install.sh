@@ -1,10 +1,10 @@
 # Installs what the jobs of .ci/run need beside `npm ci`. This takes Debian, root and micromamba.
 
 # Third-party clients, two proxies, two shells, tools for network namespaces, three browsers, Prometheus, systemd-analyze,
-# SSH with sudo, and a C compiler.
-debian_packages=(curl nghttp2-client python3-grpcio python3-protobuf nginx haproxy iproute2 tcpdump zsh fish age
+# and a C compiler.
+debian_packages=(curl nghttp2-client python3-grpcio python3-protobuf nginx haproxy iproute2 zsh fish age
   protobuf-compiler-grpc prometheus systemd python3-jwt python3-cryptography shellcheck
-  chromium chromium-driver firefox-esr webkit2gtk-driver xvfb xauth openssh-server openssh-client sudo gcc libc6-dev)
+  chromium chromium-driver firefox-esr webkit2gtk-driver xvfb xauth gcc libc6-dev)
 
 # What Debian lacks, or has too old: an S3 server, grpcurl, Firefox's driver, and the tools that check deploy/ and the workflow.
 conda_packages=(rclone=1.73.1 kubernetes-helm=4.2.0 kubernetes-server=1.34.3 etcd=3.4.16 docker-compose=5.5.1

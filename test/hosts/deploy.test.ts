@@ -1,20 +1,15 @@
 /**
- * Follows docs/operations/deploy.md: its `sh hosts` blocks run unchanged, from the archive, on machines built from
- * namespaces. SSH and sudo are real, and systemctl is a stub (machines.ts). Needs haproxy, tcpdump, rclone and curl. The tests
- * depend on each other and run in order.
+ * Follows docs/operations/deploy.md: its `sh hosts` blocks run unchanged, from the archive. The tests depend on each
+ * other and run in order.
  */
-// Runs early: it takes minutes, and other files run alongside.
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { waitFor } from '../../support/cluster/cluster-process.ts';
-import { denoPath, root } from '../client-process.ts';
-import { buildArchive } from './archive.ts';
-import { Machines } from './machines.ts';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { denoPath, root } from '../clients/client-process.ts';
+import { waitFor } from '../support/cluster/cluster-process.ts';
+import { Hosts, install, s3Endpoint } from './hosts.ts';
 
-const hosts = [1, 2, 3, 4].map((n) => `node${n}.example`);
 const page = readFileSync(join(root, 'docs/operations/deploy.md'), 'utf8');
 const blocks = page.split(/^## /m).flatMap((section) =>
   [...section.matchAll(/^ *```sh hosts\n(.*?)^ *```$/gms)].map(([, script = '']) => ({
@@ -23,8 +18,6 @@ const blocks = page.split(/^## /m).flatMap((section) =>
   })),
 );
 const followed = new Set<unknown>();
-const stepMs = 600_000;
-vi.setConfig({ testTimeout: stepMs });
 
 const key = 'a-key-that-must-stay-encrypted';
 const value = 'a-value-that-must-stay-encrypted';
@@ -36,47 +29,23 @@ const entries = await Array.fromAsync(kv.list({ prefix: ['${key}'] }));
 console.log(entries.filter((entry) => entry.value === '${value}').length);
 kv.close();
 `;
-/** On the operator's machine. */
-const s3Address = '10.77.0.100:9000';
 let appRuns = 0;
-let machines: Machines;
+const hosts = new Hosts(4);
 
 beforeAll(async () => {
-  machines = new Machines(hosts, {
-    DENO_NO_UPDATE_CHECK: '1',
-    NO_COLOR: '1',
-    AWS_ENDPOINT_URL: `http://${s3Address}`,
-    AWS_EC2_METADATA_DISABLED: 'true',
-  });
-  await machines.start();
-  symlinkSync(denoPath, join(machines.bin, 'deno'));
-  writeFileSync(join(machines.home, 'app.ts'), app);
-  // No machine has a Node.js of its own.
-  for (const name of ['node', 'npm']) symlinkSync('/bin/false', join(machines.bin, name));
-  const rclone = execFileSync('sh', ['-c', 'command -v rclone'], { encoding: 'utf8' }).trim();
-  machines.spawn(`mkdir -p s3/backups
-    exec '${rclone}' serve s3 s3 --addr ${s3Address} --auth-key YOUR-KEY-ID,YOUR-SECRET --config '' 2> s3.log`);
-  await buildArchive(machines.home);
-}, stepMs);
-afterAll(async () => {
-  await machines.run('kill $(cat haproxy.pid)');
-  await machines.close();
+  await hosts.start();
+  await hosts.addProgram('deno', denoPath);
+  await hosts.write('app.ts', app);
+  await hosts.serveS3();
 });
-
-beforeEach(({ onTestFailed }) => {
-  onTestFailed(() => {
-    const journals = hosts.map((host) => join(machines.homeOf(host), 'journal'));
-    for (const journal of journals.filter((path) => existsSync(path))) {
-      process.stderr.write(`${journal}\n${readFileSync(journal, 'utf8').slice(-1500)}`);
-    }
-  });
-});
+afterAll(async () => await hosts.close());
+beforeEach(({ onTestFailed }) => onTestFailed(async () => await hosts.printJournals()));
 
 async function follow(heading: string, position = 0): Promise<string> {
   const block = blocks.filter((each) => each.heading === heading)[position];
   if (block === undefined) throw new Error(`the page has no block ${position} under "${heading}"`);
   followed.add(block);
-  return await machines.must(block.script);
+  return await hosts.must(block.script);
 }
 
 /** Returns the last line of output; Deno logs its retries before it. */
@@ -84,22 +53,9 @@ const lastLine = (output: string): string | undefined => output.split('\n').at(-
 
 /** Runs the app, which must find the writes of all earlier runs. */
 async function runApp(): Promise<void> {
-  expect(lastLine(await machines.must('deno run -A --unstable-kv app.ts'))).toBe(
+  expect(lastLine(await hosts.must('deno run -A --unstable-kv app.ts'))).toBe(
     String(++appRuns * writes),
   );
-}
-
-async function waitForHealth(health: string): Promise<void> {
-  await waitUntil(
-    `a ${health} cluster`,
-    `kvorum status --output json | grep -q '"health":"${health}"'`,
-  );
-}
-
-async function waitUntil(what: string, script: string): Promise<void> {
-  const check = async (): Promise<true | undefined> =>
-    (await machines.run(script)).code === 0 || undefined;
-  await waitFor(what, check, 120_000, 200);
 }
 
 /** Captures the traffic of `port` on the bridge during `action`, and reports whether it shows the key and value. */
@@ -107,8 +63,8 @@ async function capture(
   port: number,
   action: () => Promise<unknown>,
 ): Promise<Record<string, boolean>> {
-  const tcpdump = machines.spawn(
-    `exec tcpdump -i br0 -n -Z root -U --immediate-mode -s 4096 -w - tcp port ${port} or udp port 9`,
+  const tcpdump = hosts.spawn(
+    `tcpdump -i br0 -n -Z root -U --immediate-mode -s 4096 -w - tcp port ${port} or udp port 9 & read -r _ || kill $!`,
   );
   const chunks: Buffer[] = [];
   tcpdump.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -118,14 +74,14 @@ async function capture(
   // Datagrams before and after show that the capture covers all of `action`.
   const mark = async (text: string): Promise<void> => {
     await waitFor(`"${text}" in the capture`, async () => {
-      await machines.must(`bash -c 'echo ${text} > /dev/udp/node2.example/9'`);
+      await hosts.must(`bash -c 'echo ${text} > /dev/udp/node2.example/9'`);
       return has(text) || undefined;
     });
   };
   await mark('the-start');
   await action();
   await mark('the-end');
-  tcpdump.kill();
+  tcpdump.stdin.end();
   await once(tcpdump, 'close');
   const hasTraffic = Buffer.concat(chunks).length > 2 * writes * (key.length + value.length);
   return { hasTraffic, key: has(key), value: has(value) };
@@ -151,61 +107,68 @@ test('three hosts take nine commands, backup included', () => {
 
 test('three hosts form a cluster whose nodes run as their own user and lack the CA key', async () => {
   let output = '';
-  for (const position of firstSteps.keys()) output += await follow('Three hosts', position);
+  for (const position of firstSteps.keys()) {
+    output += await follow('Three hosts', position);
+    if (position === 2) await hosts.must(`echo ${s3Endpoint} >> kvorum-cluster/environment`);
+  }
   expect(output).toContain('The cluster is healthy.');
   const samples = Array.from(page.matchAll(/^```text\n(.*?)^```$/gms), ([, text = '']) => text);
   expect(samples).toHaveLength(2);
   for (const sample of samples) expect(output).toContain(sample);
-  await waitUntil('a backup', 'find s3/backups -name "*.kvbackup" | grep -q .');
-  await waitForHealth('healthy');
+  await hosts.waitUntil('a backup', 'find s3/backups -name "*.kvbackup" | grep -q .');
+  await hosts.waitForHealth('healthy');
   await follow('Health');
   expect(await follow('On a host')).toContain('healthy');
   expect(
-    await machines.must(
+    await hosts.must(
       'ssh node1.example stat -c %a:%U:%G:%n /var/lib/kvorum /etc/kvorum "/etc/kvorum/*"',
     ),
   ).toBe(
     `700:kvorum:kvorum:/var/lib/kvorum\n750:root:kvorum:/etc/kvorum\n${['admin-token', 'ca.pem', 'cert.pem', 'cluster-secret', 'environment', 'key.pem', 'kvorum.yaml', 'metrics-token'].map((name) => `${name === 'environment' ? '600:root:root' : '640:root:kvorum'}:/etc/kvorum/${name}\n`).join('')}`,
   );
-  expect(await machines.must('kvorum status')).not.toMatch(/warning/i);
+  expect(await hosts.must('kvorum status')).not.toMatch(/warning/i);
 });
 
 test('install.sh refuses bad arguments, and keeps the settings of a host when it runs again', async () => {
-  const install = 'sh kvorum-cluster/install.sh';
   for (const [args, message] of [
     ['', 'usage:'],
     ['missing', 'there is no file missing'],
     ['app.ts', 'not an archive of Kvorum'],
     ['--upgrde *.tar.gz', 'unexpected option --upgrde'],
+    ['*.tar.gz --restore', '--restore needs a value'],
+    ['--restore missing *.tar.gz', 'there is no file missing'],
+    ['--restore /backups --identity missing *.tar.gz', 'cannot read the key file missing'],
+    ['--restore /backups *.tar.gz n2', 'name n1 too'],
+    ['--at 14:03 *.tar.gz', 'require --restore'],
     ['--force *.tar.gz', 'requires --upgrade'],
     ['*.tar.gz n1 n9', 'there is no node n9'],
   ]) {
-    const { code, output } = await machines.run(`${install} ${args}`);
-    expect(output).toMatch(new RegExp(`^error: .*${message}`));
+    const { code, output } = await hosts.run(`${install} ${args}`);
+    expect(output).toMatch(new RegExp(`^error: .*${message}`, 'm'));
     expect(code).toBe(1);
   }
-  await machines.must(`ssh node1.example 'echo "# edited" >> /etc/kvorum/kvorum.yaml'
+  await hosts.must(`ssh node1.example 'echo "# edited" >> /etc/kvorum/kvorum.yaml'
     ${install} *.tar.gz n1
     ssh node1.example grep edited /etc/kvorum/kvorum.yaml`);
 });
 
 test('install.sh keeps the release of an installed host', async () => {
   const readLink = 'ssh node1.example readlink /usr/local/bin/kvorum';
-  const before = await machines.must(readLink);
-  const output = await machines.must(`install -D /bin/true kvorum-other/bin/kvorum
+  const before = await hosts.must(readLink);
+  const output = await hosts.must(`install -D /bin/true kvorum-other/bin/kvorum
     tar -czf other-release kvorum-other
     sh kvorum-cluster/install.sh other-release n1`);
-  expect(await machines.must(readLink)).toBe(before);
+  expect(await hosts.must(readLink)).toBe(before);
   expect(output).toContain('n1: keeping the installed release');
 });
 
 test('a client needs a token, TLS and the CA', async () => {
-  expect(await machines.run('KVORUM_TOKEN_FILE= kvorum kv get a')).toMatchObject({ code: 5 });
-  expect(await machines.run('KVORUM_TLS_CA= kvorum kv get a --timeout 1s')).not.toMatchObject({
+  expect(await hosts.run('KVORUM_TOKEN_FILE= kvorum kv get a')).toMatchObject({ code: 5 });
+  expect(await hosts.run('KVORUM_TLS_CA= kvorum kv get a --timeout 1s')).not.toMatchObject({
     code: 3,
   });
-  expect(await machines.run('kvorum kv get a')).toMatchObject({ code: 3 });
-  expect(await machines.run('curl -f http://node1.example:4512/livez')).not.toMatchObject({
+  expect(await hosts.run('kvorum kv get a')).toMatchObject({ code: 3 });
+  expect(await hosts.run('curl -f http://node1.example:4512/livez')).not.toMatchObject({
     code: 0,
   });
 });
@@ -220,7 +183,7 @@ test('an unmodified Deno program uses the cluster, and peer traffic shows no key
 
 test('without a cluster secret, the same capture shows both key and value', async () => {
   const members = [1, 2, 3].map((n) => `n${n}=node${n}.example:5514`).join(',');
-  await machines.must(`
+  await hosts.must(`
     for n in 1 2 3; do
       ssh node$n.example "echo a-token-for-the-control > token
         setsid kvorum start --name n$n --data clear --token-file token --initial-cluster ${members} \\
@@ -228,22 +191,22 @@ test('without a cluster secret, the same capture shows both key and value', asyn
     done`);
   const environment =
     'DENO_KV_ACCESS_TOKEN=a-token-for-the-control DENO_KV_DEFAULT_PATH=http://node1.example:5512';
-  await waitUntil(
+  await hosts.waitUntil(
     'the token',
     `ssh node1.example grep -q "'access to the default database'" clear.log`,
   );
   const captured = await capture(
     5514,
-    async () => await machines.must(`${environment} deno run -A --unstable-kv app.ts`),
+    async () => await hosts.must(`${environment} deno run -A --unstable-kv app.ts`),
   );
-  await machines.must(`for n in 1 2 3; do ssh node$n.example 'kill -9 $(cat clear.pid)'; done`);
+  await hosts.must(`for n in 1 2 3; do ssh node$n.example 'kill -9 $(cat clear.pid)'; done`);
   expect(captured).toEqual({ hasTraffic: true, key: true, value: true });
 });
 
 test("running and new programs survive the loss of the leader's host", async () => {
   // For each line on stdin, the program writes an entry and prints its entry count.
-  writeFileSync(
-    join(machines.home, 'long.ts'),
+  await hosts.write(
+    'long.ts',
     `const kv = await Deno.openKv();
     for await (const _ of Deno.stdin.readable) {
       await kv.set([Deno.pid, crypto.randomUUID()], 1);
@@ -251,7 +214,7 @@ test("running and new programs survive the loss of the leader's host", async () 
     }`,
   );
   const programs = [1, 2, 3].map(() =>
-    machines.spawn('deno run -A --unstable-kv long.ts || echo failed'),
+    hosts.spawn('deno run -A --unstable-kv long.ts || echo failed'),
   );
   const write = async (): Promise<readonly string[]> => {
     const outputs = [];
@@ -263,46 +226,59 @@ test("running and new programs survive the loss of the leader's host", async () 
     return outputs;
   };
   expect(await write()).toEqual(['1\n', '1\n', '1\n']);
-  await machines.must('kvorum cluster transfer-leader n1');
-  await machines.cutPower('node1.example');
+  await hosts.must('kvorum cluster transfer-leader n1');
+  await hosts.power('cut', 'node1');
   expect(await write()).toEqual(['2\n', '2\n', '2\n']);
   for (const program of programs) program.stdin.end();
   await runApp();
-  await waitForHealth('degraded');
-  await machines.plugIn('node1.example');
-  await machines.must('ssh node1.example systemctl enable --now kvorum');
-  await waitForHealth('healthy');
+  await hosts.waitForHealth('degraded');
+  await hosts.power('boot', 'node1');
+  await hosts.waitForHealth('healthy');
 });
 
 test('a fourth host joins', async () => {
   // A broken transfer leaves nothing that a second run would take for an installation.
-  await machines.must(
+  await hosts.must(
     'head -c 1000000 *.tar.gz > broken; sed s/node1/node4/ kvorum-cluster/install.sh > kvorum-cluster/other.sh',
   );
-  expect((await machines.run('sh kvorum-cluster/other.sh broken n1')).output).toContain(
+  expect((await hosts.run('sh kvorum-cluster/other.sh broken n1')).output).toContain(
     'n1 was not started',
   );
   await follow('Add a host');
-  expect(await machines.must('kvorum members')).toMatch(/n4.*voter/);
+  expect(await hosts.must('kvorum members')).toMatch(/n4.*voter/);
 });
 
 test('the CA is replaced while the nodes run', async () => {
-  await machines.must('cp kvorum-cluster/ca.pem old-ca.pem');
+  await hosts.must('cp kvorum-cluster/ca.pem old-ca.pem');
   await follow('Replace the CA', 0);
   await runApp();
   await follow('Renew the certificates');
   await runApp();
-  for (const host of hosts) {
+  for (const host of hosts.names.map((name) => `${name}.example`)) {
     // curl exits with 60 if the certificate is not signed by this CA.
-    await waitUntil(
+    await hosts.waitUntil(
       `the new certificate of ${host}`,
       `set +e; curl --cacert old-ca.pem https://${host}:4512/livez; [ $? = 60 ]`,
     );
   }
   await runApp();
   expect(await follow('Replace the CA', 1)).toContain('healthy');
-  await machines.must('ssh ubuntu@node4.example sudo kvorum status');
+  await hosts.must('ssh ubuntu@node4.example sudo kvorum status');
   await runApp();
+});
+
+test('a node listens on port 443, which the unit alone forbids', async () => {
+  const probe = 'curl -fsS --cacert kvorum-cluster/ca.pem https://node1.example:443/readyz';
+  await follow('Listen on port 443');
+  await hosts.waitUntil('port 443', probe);
+  await hosts.must(
+    'rm -r /etc/systemd/system/kvorum.service.d; systemctl daemon-reload; systemctl restart kvorum',
+    'node1',
+  );
+  await hosts.waitUntil(
+    'a refusal',
+    'ssh node1.example journalctl -u kvorum | grep -E "EACCES|ermission"',
+  );
 });
 
 test('every block of the page was run', () => {
