@@ -72,7 +72,6 @@ read_status() { report=$(kvorum status --no-color "$@" 2>&1); }
 # Whether $report shows the chosen node with this role and state. A region may come before them.
 has_row() { printf '%s\\n' "$report" | grep -Eq "^$node +([^ ]+ +)?($1)  +($2)  "; }
 is_caught_up() { has_row 'leader|follower|learner|replica' 'ok|disk slow'; }
-is_voting() { has_row 'leader|follower' 'ok|disk slow'; }
 # Fails if the chosen node's process has ended, with this advice.
 require_running() {
   ask_host state < /dev/null || return 0

@@ -30,8 +30,24 @@ check_restore() {
   done
   nodes=$ordered
 }
+endpoints_of() (
+  list=
+  for each in $all_nodes; do
+    choose "$each"
+    if [ "$group" = "$1" ] && [ -d "$here/nodes/$node" ]; then list="$list,$endpoint"; fi
+  done
+  echo "\${list#,}"
+)
+# One of several groups stays detached until the operator reconnects it.
+has_joined() {
+  roles='leader|follower'
+  has_word "$voters" $node || roles='learner|replica'
+  has_row "$roles" 'ok|disk slow|detached'
+}
 choose_for_restore() {
   choose_unpacked "$1"
+  # A detached group knows no other group.
+  KVORUM_ENDPOINT=$(endpoints_of $group)
   advice="Correct the cause, and run the same command again"
 }
 # Sets $seeds to the first voter of each group, $empty_seeds to those without the data, and $voters.
@@ -83,7 +99,7 @@ restore_cluster() {
     done
     for each in $batch; do
       choose_for_restore "$each"
-      if has_word "$voters" $node; then await_node is_voting; else await_node; fi
+      await_node has_joined
     done
   done
   addresses=
@@ -97,7 +113,7 @@ restore_cluster() {
   done
   echo "The backup is restored. Next:"
   echo "  . $(quote "$here/env.sh")"
-  [ "$groups" = g1 ] || echo "  kvorum group reconnect$addresses"
+  [ "$groups" = g1 ] || echo "  kvorum group reconnect$addresses --endpoint $(quote "$(endpoints_of g1)")"
   ! has_word "$restored_groups" g1 || echo "  kvorum backup start TARGET  # continuous backup is off"
   echo "Restart all clients, and revoke again any token that you revoked after the restored point."
 }`;
