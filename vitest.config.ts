@@ -101,7 +101,13 @@ const projects = [
   // These need Wine and QEMU, which `.ci/run platforms` prepares.
   { ...oneAtATime, name: 'platforms', include: [platforms], testTimeout: 900_000 },
   // These need debootstrap, which `.ci/run hosts` installs.
-  { ...oneAtATime, name: 'hosts', include: [hosts], testTimeout: 1_200_000, hookTimeout: 1_200_000 },
+  {
+    ...oneAtATime,
+    name: 'hosts',
+    include: [hosts],
+    testTimeout: 1_200_000,
+    hookTimeout: 1_200_000,
+  },
 ];
 
 export default defineConfig({
