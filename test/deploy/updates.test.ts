@@ -27,6 +27,7 @@ async function read<T>(path: string): Promise<T> {
   return JSON.parse((await server.call('GET', path)).body) as T;
 }
 
+/* oxlint-disable vitest/no-standalone-expect -- only tests call these methods */
 /** A release whose pods are all ready at first. */
 class Release {
   static #count = 0;
@@ -117,6 +118,8 @@ class Release {
   }
 }
 
+/* oxlint-enable vitest/no-standalone-expect */
+
 /** Does what a printed `kubectl patch` or `kubectl delete pod` does. */
 async function obey(line = ''): Promise<void> {
   const [, set, patch = ''] =
@@ -203,6 +206,7 @@ describe.skipIf(lacksHelm || lacksApiServer)('under the StatefulSet controller',
     await release.report('-2', false);
     await release.upgrade({ image });
     for (const pod of ['-2', '-1', '-0']) await release.replace(pod);
+    expect(await release.deleted()).toEqual({});
   });
 
   test('a pod may wait an hour for a pod that fails during the update', async () => {

@@ -279,6 +279,7 @@ test('a node listens on port 443, which the unit alone forbids', async () => {
     'a refusal',
     'ssh node1.example journalctl -u kvorum | grep -E "EACCES|ermission"',
   );
+  expect((await hosts.run(probe)).code).not.toBe(0);
 });
 
 test('every block of the page was run', () => {
