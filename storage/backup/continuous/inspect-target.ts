@@ -1,6 +1,5 @@
 /** What `backup start` should know of a target before the cluster uses it. */
 import type { BackupRepository, RepositoryPlace } from './port.ts';
-import { isUrl } from '../stores/location.ts';
 import { findDirectoryRisks, findStoreRisks } from '../stores/risks.ts';
 import type { Store } from '../stores/store.ts';
 
@@ -10,9 +9,10 @@ export async function inspectTarget(
   { target, clusterId }: RepositoryPlace,
   signal: AbortSignal,
 ): ReturnType<Required<BackupRepository>['inspect']> {
-  const warnings = isUrl(target)
-    ? await findStoreRisks(store, `${clusterId}/probe/`, signal)
-    : await findDirectoryRisks(target);
+  const warnings = [
+    ...(await findStoreRisks(store, `${clusterId}/probe/`, signal)),
+    ...(await findDirectoryRisks(target)),
+  ];
   const fulls = await repository.list({ kind: 'full', from: 0, countMax: Infinity }, signal);
   // Retention leaves only one full backup that is older than its period.
   const [second, newest] = [fulls[1], fulls.at(-1)];

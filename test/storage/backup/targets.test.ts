@@ -24,6 +24,7 @@ import { configOf } from '../../../storage/backup/stores/s3-config.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { RepositoryPlace } from '../../../storage/backup/continuous/index.ts';
 import { all, bytesOf, streamOf, temporaryDirectory } from './samples.ts';
+import { Mount } from './stores/mount.ts';
 
 const { signal } = new AbortController();
 
@@ -63,6 +64,14 @@ test('the probe catches a store that lists out of order and changes bytes', asyn
   };
   store.get = () => streamOf(Buffer.of(1));
   expect((await findStoreRisks(store, 'a/', signal)).join()).toMatch(/in order.*other bytes/);
+});
+
+const list = async () => await Promise.resolve([]);
+
+test('a directory that takes no large backup is refused', async () => {
+  const { store, root } = new Mount({ endsAtSync: true });
+  const place = { target: root, clusterId: 'a' } as RepositoryPlace;
+  await expect(inspectTarget({ list }, store, place, signal)).rejects.toThrow('a large backup');
 });
 
 test('the full backups in a target show the earlier retention and encryption', async () => {
