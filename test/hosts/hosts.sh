@@ -83,6 +83,8 @@ cut_power() {
 }
 
 remove_all() {
+  # The shell reports each killed machine, and its reader may be gone.
+  trap '' PIPE
   for name in "${hosts[@]}" operator; do
     [ ! -d "$CGROUPS/$name" ] || cut_power "$name"
     ip netns delete "$id-$name" || true
