@@ -1,5 +1,4 @@
 /** Keeps a data directory usable by the user who runs its node. */
-import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
 import { access, open, rm, stat } from 'node:fs/promises';
 import { codeOf } from '../../base/errors.ts';
@@ -40,7 +39,7 @@ async function isDenied(path: string): Promise<boolean> {
 
 /** Some mounts give every file one owner, such as NFS with `root_squash` and the shared folders of a virtual machine. */
 async function ownerOfNewFiles(directory: string): Promise<number | undefined> {
-  const path = `${directory}/owner-${randomUUID()}.tmp`;
+  const path = `${directory}/owner-${process.pid}.tmp`;
   try {
     await using file = await open(path, 'wx');
     return (await file.stat()).uid;
