@@ -20,6 +20,7 @@ import {
   readRepository,
   readStored,
 } from '../../../storage/backup/index.ts';
+import { checkCompleteness } from '../../../storage/backup/completeness.ts';
 import { ReadBack } from '../../../storage/backup/read-back.ts';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
 import { objectStore } from '../../../verify/sim/world/kept-backups.ts';
@@ -159,12 +160,10 @@ test.each([false, true])(
     expect((await readRepository(store)).objects).toMatchObject([{ name, bytes: bytes.length }]);
     expect(await new ReadBack().isDamaged(store, name, { signal })).toBe(false);
     objects.delete([...objects.keys()][2] ?? '');
-    expect(await new ReadBack().isDamaged(store, name, { signal })).toBe(true);
+    expect(await checkCompleteness(store, { name, bytes: 0 }, { signal })).toBe('incomplete');
     await expect(bytesOf(readStored(store, name))).rejects.toThrow('x-000000002 is missing');
     const uploads = new FullUploads(store, { clusterId });
-    await uploads.removeFull(name, signal);
-    expect(await readRepository(store)).toMatchObject({ objects: [], unfinished: [{ name }] });
-    await uploads.removeAbandoned(() => true, { signal });
+    await uploads.removeFull(name, { signal });
     expect(objects.size).toBe(0);
   },
 );
