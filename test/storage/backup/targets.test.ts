@@ -66,12 +66,14 @@ test('the probe catches a store that lists out of order and changes bytes', asyn
   expect((await findStoreRisks(store, 'a/', signal)).join()).toMatch(/in order.*other bytes/);
 });
 
-const list = async () => await Promise.resolve([]);
+const listNothing = async () => await Promise.resolve([]);
 
 test('a directory that takes no large backup is refused', async () => {
   const { store, root } = new Mount({ endsAtSync: true });
   const place = { target: root, clusterId: 'a' } as RepositoryPlace;
-  await expect(inspectTarget({ list }, store, place, signal)).rejects.toThrow('a large backup');
+  await expect(inspectTarget({ list: listNothing }, store, place, signal)).rejects.toThrow(
+    'a large backup',
+  );
 });
 
 test('the full backups in a target show the earlier retention and encryption', async () => {
