@@ -7,6 +7,10 @@ await runScenario('bench', {
     "gets, lists, counts, writes and YCSB's mixes, compared with PostgreSQL",
     () => import('./bench/scenarios/postgres.ts'),
   ],
+  footprint: [
+    'space on disk and bytes written, compared with PostgreSQL',
+    () => import('./bench/scenarios/footprint.ts'),
+  ],
   ranks: [
     'ranks among a million players, and their cost to writers',
     () => import('./bench/scenarios/ranks.ts'),

@@ -1,6 +1,4 @@
 /** A three-node cluster of Kvorum or etcd on loopback, at default settings, whose nodes can be stopped and restarted one by one. */
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import type { NodeStatus } from '../../api/index.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
@@ -26,7 +24,7 @@ import { fetchEtcdStatus, findEtcdLeader, planEtcdNodes } from './etcd-nodes.ts'
 import { etcdDialect } from './load/etcd-dialect.ts';
 import { clock, loadAt, random, tryAt } from './load/grpc-load.ts';
 import { makeMixedValues, valueBytes } from './load/workloads.ts';
-import { cpuUs, type Processes } from './processes.ts';
+import { settle, type Processes } from './processes.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
 
 const defaultBasePort = 25_790;
@@ -221,11 +219,7 @@ export class BenchCluster {
 
   /** Waits for background work such as compactions, which would take CPU from the next run. */
   async settle(waitMsMax = idle.waitMsMax): Promise<void> {
-    for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += idle.ms) {
-      const before = cpuUs(this.pids);
-      await sleep(idle.ms);
-      if (cpuUs(this.pids) - before < idle.coreShareMax * idle.ms * 1000) return;
-    }
+    await settle(this.pids, { ...idle, waitMsMax });
   }
 
   /** Writes each of `keys` keys once. */

@@ -2,6 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { LocalProcess, poll } from '../../tools/launcher/index.ts';
 import { progress, sum } from '../lib/report.ts';
@@ -75,6 +76,18 @@ export function cpuUs(pids: readonly number[]): number {
   return sum(
     pids.flatMap((pid) => readdirSync(`/proc/${pid}/task`).map((id) => threadCpuUs(pid, id))),
   );
+}
+
+/** Waits until the processes use less than `coreShareMax` of a core for `ms`. */
+export async function settle(
+  pids: readonly number[],
+  { ms, coreShareMax, waitMsMax }: Readonly<Record<'ms' | 'coreShareMax' | 'waitMsMax', number>>,
+): Promise<void> {
+  for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += ms) {
+    const before = cpuUs(pids);
+    await sleep(ms);
+    if (cpuUs(pids) - before < coreShareMax * ms * 1000) return;
+  }
 }
 
 /** The main thread has the id of its process. */
