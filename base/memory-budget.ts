@@ -9,6 +9,9 @@ const mib = 1024 * 1024;
 /** Node.js, the compiled code and the buffers for the largest request leave too little of a smaller budget. */
 export const memoryBudgetBytesMin = 256 * mib;
 
+/** The write buffer of an embedded database, which replays the buffer at each open, and of a small volume. */
+export const smallWriteBufferBytes = 8 * mib;
+
 type Part =
   | 'youngHeapBytes'
   | 'oldHeapBytes'
@@ -44,8 +47,9 @@ export function memorySizes(budgetBytes: number | undefined): Readonly<Record<Pa
     blockCacheBytes: part(64, 32),
     // Only a state of more than 8 GB has the tables to use it.
     openTableBytes: part(16, 256, Infinity),
-    // LevelDB compacts four such tables at once, which must fit into the disk's reserve.
-    writeBufferBytes: part(64, 8, 32),
+    // LevelDB compacts four such tables at once. More data for each compaction means fewer rewrites of the levels below,
+    // but the four tables must fit into the disk's reserve.
+    writeBufferBytes: part(64, 32),
     logWindowBytes: part(64, 16),
     // For each client port. The limit on responses is fixed, because one user's share must hold 20 MiB of JSON.
     requestBytes: part(16, 64),

@@ -152,6 +152,8 @@ export class DataDirectory {
       /** Root may take over the directory of another user. */
       readonly admitsRoot?: boolean;
       readonly memoryBudgetBytes?: number | undefined;
+      /** Instead of the size that the budget gives. */
+      readonly writeBufferBytes?: number;
       /** The open-file limit. An embedded database leaves the descriptors to its program. */
       readonly descriptorLimit?: number;
       /** Interrupts a salvage. */
@@ -161,7 +163,9 @@ export class DataDirectory {
   ): Promise<DataDirectory> {
     const { clock, random, logger, opened } = deps;
     const { directory } = where;
-    const room = new DiskRoom({ directory, hasBallast: true }, deps);
+    const memory = memorySizes(where.memoryBudgetBytes);
+    const writeBufferBytesMax = where.writeBufferBytes ?? memory.writeBufferBytes;
+    const room = new DiskRoom({ directory, hasBallast: true, writeBufferBytesMax }, deps);
     const { disk } = room;
     await disk.makeDirectory(directory);
     opened.add(
@@ -174,13 +178,11 @@ export class DataDirectory {
     const isSalvaged = await isSalvaging(directory, disk);
     await finishDroppingState(directory, disk);
     const openUnchecked = async (path: string): Promise<Engine> => {
-      const memory = memorySizes(where.memoryBudgetBytes);
-      const writeBufferBytes = Math.min(memory.writeBufferBytes, room.budget.writeBufferBytes);
       const options = {
         path,
         isSalvaged,
         cacheBytes: memory.blockCacheBytes,
-        writeBufferBytes,
+        writeBufferBytes: room.writeBufferBytes,
         ...openFilesWithin(where.descriptorLimit ?? 0, memory.openTableBytes),
       };
       // Its writes must fail on a full disk, not wait: the state machine and the snapshot sink decide what follows.

@@ -2,6 +2,7 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Clock } from '../base/clock.ts';
+import { smallWriteBufferBytes } from '../base/memory-budget.ts';
 import type { Random } from '../base/random.ts';
 import { toObject } from '../base/realms.ts';
 import { effectiveUserId } from '../base/runtime.ts';
@@ -183,7 +184,8 @@ class SharedNode {
       if (isOpen) this.#stop(isStateDamage(cause) ? cause : undefined);
     };
     const admitsRoot = await this.#admitsRoot();
-    const dataDir = await DataDirectory.open({ ...this.#where, admitsRoot }, deps);
+    const where = { ...this.#where, admitsRoot, writeBufferBytes: smallWriteBufferBytes };
+    const dataDir = await DataDirectory.open(where, deps);
     const { server, parts, requireRunning, onFatal } = await startServices(this.#overrides, {
       ...deps,
       dataDir,

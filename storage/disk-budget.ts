@@ -1,4 +1,5 @@
 /** How much of the volume each part of a node may take besides the live data. docs/operations/disk-space.md lists it. */
+import { smallWriteBufferBytes } from '../base/memory-budget.ts';
 
 const mib = 1024 * 1024;
 
@@ -16,7 +17,7 @@ export type DiskBudget = {
   readonly reserveBytes: number;
   /** Two checkpoints may be pending, and each is written to the change log, LevelDB's log and a table. */
   readonly checkpointBytes: number;
-  /** The most that a large memory budget may give to LevelDB's write buffer, which is also a log file. */
+  /** The most that the memory budget may give to LevelDB's write buffer, which is also a log file. */
   readonly writeBufferBytes: number;
   /** The size of a log segment or a value file. Space comes back in whole files. */
   readonly fileBytes: number;
@@ -46,7 +47,7 @@ export function diskBudget(totalBytes: number, pressure: DiskPressure = 'none'):
     totalBytes,
     reserveBytes: part(4, 512),
     checkpointBytes: part(40, 16),
-    writeBufferBytes: Math.max(8 * mib, part(128, Infinity)),
+    writeBufferBytes: Math.max(smallWriteBufferBytes, part(128, Infinity)),
     fileBytes,
     logBytes: Math.max(fileBytes, shrunk(part(12, 512))),
     // A member that is only a moment behind must not need a snapshot.

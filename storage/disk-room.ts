@@ -6,6 +6,7 @@
  * start, may take it from the ballast. A start never waits: without ballast it fails.
  */
 import type { Clock } from '../base/clock.ts';
+import { smallWriteBufferBytes } from '../base/memory-budget.ts';
 import { Ballast, ballastFileBytes } from './disk-ballast.ts';
 import type { DiskBudget } from './disk-budget.ts';
 import { diskBudget } from './disk-budget.ts';
@@ -25,10 +26,16 @@ const marginFraction = 1 / 16;
 const runningFilesMax = 3;
 /** That, and the 4 MiB that a start adds to the log. */
 const ballastBytesMin = 12 * mib;
-/** A start also copies the last segment, and turns LevelDB's log into a table of this size. */
+/** A start also copies the last segment, and turns LevelDB's log into a table: a small write buffer and a checkpoint. */
 const startTableBytes = 24 * mib;
 const ballastFraction = 1 / 8;
 
+type Options = {
+  readonly directory: string;
+  readonly hasBallast: boolean;
+  /** What the memory allows for LevelDB's write buffer. */
+  readonly writeBufferBytesMax?: number;
+};
 type Deps = { readonly disk: Disk; readonly clock: Clock };
 
 export class DiskRoom {
@@ -37,6 +44,7 @@ export class DiskRoom {
   /** Set by `measure` at the start, and then by the disk monitor. Read it at every use. */
   budget: DiskBudget = diskBudget(Infinity);
   readonly #directory: string;
+  readonly #writeBufferBytesMax: number;
   readonly #deps: Deps;
   readonly #ballast: Ballast | undefined;
   readonly #listeners = new Set<() => void>();
@@ -48,10 +56,11 @@ export class DiskRoom {
   #takenCount = 0;
   #filling: Promise<void> | undefined;
 
-  constructor(options: { readonly directory: string; readonly hasBallast: boolean }, deps: Deps) {
-    const { directory, hasBallast } = options;
+  constructor(options: Options, deps: Deps) {
+    const { directory, hasBallast, writeBufferBytesMax = smallWriteBufferBytes } = options;
     const state = `${stateDirectory(directory)}/`;
     this.#directory = directory;
+    this.#writeBufferBytesMax = writeBufferBytesMax;
     this.#deps = deps;
     this.#ballast = hasBallast ? new Ballast(directory, deps.disk) : undefined;
     this.disk = retryingDisk(deps.disk, (path, attempt) =>
@@ -62,6 +71,11 @@ export class DiskRoom {
   /** True while a write waits for space. */
   get isWaiting(): boolean {
     return this.#waitingCount > 0;
+  }
+
+  /** The size of LevelDB's write buffer, which the ballast must cover. Valid after `measure`. */
+  get writeBufferBytes(): number {
+    return Math.min(this.#writeBufferBytesMax, this.budget.writeBufferBytes);
   }
 
   /** The listener is called whenever a write finds no space, and repeatedly while one waits. */
@@ -162,7 +176,9 @@ export class DiskRoom {
   }
 
   #ballastBytesFor(logBytes: number): number {
-    return ballastBytesMin + Math.min(2 * logBytes, this.budget.fileBytes + startTableBytes);
+    const startBytes = Math.min(2 * logBytes, this.budget.fileBytes + startTableBytes);
+    const bufferBytes = Math.max(0, this.writeBufferBytes - smallWriteBufferBytes);
+    return ballastBytesMin + startBytes + Math.min(logBytes, bufferBytes);
   }
 
   async #takeBallast(isUrgent: boolean): Promise<boolean> {

@@ -10,7 +10,7 @@ const threadBytes = 128 * mib;
 const machinePart = 3 / 4;
 /** The sizes without a budget fit into this. */
 const roomyBytes = 1024 * mib;
-/** The largest budget that raises no size above its size without a budget. */
+/** A small machine needs its other memory for the page cache. */
 const machineBudgetBytesMax = 512 * mib;
 
 export type HostMemory = {

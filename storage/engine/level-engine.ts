@@ -87,7 +87,7 @@ const asBuffer = { keyEncoding: 'utf8', valueEncoding: 'buffer' };
 
 export class LevelEngine implements Engine {
   readonly readSample: ReadSample;
-  readonly writeSample = new WriteSample();
+  readonly writeSample: WriteSample;
   readonly budget: BlockingBudget;
   #level: Level;
   #tables: TableSet;
@@ -130,6 +130,7 @@ export class LevelEngine implements Engine {
     this.#clock = clock;
     this.#disk = disk;
     this.readSample = new ReadSample(clock);
+    this.writeSample = new WriteSample(options.writeBufferBytes ?? writeBufferBytes);
     this.budget = new BlockingBudget(clock);
   }
 

@@ -10,8 +10,8 @@ const readyMs = 30;
 /** Gives a read a chance even if the clock is too coarse for it. */
 const readMsMin = 0.01;
 const writesPerSample = 32;
-/** Stands for about as many small records as fit in LevelDB's memtable. */
-const keysMax = 4096;
+/** What a small record takes in LevelDB's memtable. */
+const smallRecordBytes = 64;
 /**
  * One in so many sampled keys becomes a hint, and so many hints are kept. It takes about a thousand deletions to make a
  * table worth a rewrite. A put rarely shrinks its value.
@@ -77,16 +77,22 @@ export class WriteSample {
   deleteCount = 0;
   putCount = 0;
   readonly #hints: Record<EngineWrite['kind'], string[]> = { delete: [], put: [] };
+  /** Enough keys to stand for a full memtable. */
+  readonly #keysMax: number;
   #keys: string[] = [];
   #count = 0;
   #gap = 0;
+
+  constructor(writeBufferBytes: number) {
+    this.#keysMax = Math.ceil(writeBufferBytes / smallRecordBytes / writesPerSample);
+  }
 
   add(write: EngineWrite): void {
     if (write.kind === 'put') this.putCount += 1;
     else this.deleteCount += 1;
     if (this.#gap-- > 0) return;
     this.#gap = Math.floor(fractionOf(this.#count) * (2 * writesPerSample - 1));
-    this.#keys[this.#count++ % keysMax] = write.key;
+    this.#keys[this.#count++ % this.#keysMax] = write.key;
     const [hints, { gap, countMax }] = [this.#hints[write.kind], hintRules[write.kind]];
     const draw = gap * fractionOf(this.putCount + this.deleteCount);
     if (draw < 1)

@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { SimDisk } from '../../verify/sim/disk/sim-disk.ts';
+import { ballastFileBytes } from '../../storage/disk-ballast.ts';
+import { diskBudget } from '../../storage/disk-budget.ts';
+import { MemoryDisk } from '../../storage/disk/memory-disk.ts';
 import { DiskRoom } from '../../storage/disk-room.ts';
 import { retryingEngine } from '../../storage/engine/retrying-engine.ts';
 import { IoError } from '../../storage/errors.ts';
@@ -140,3 +143,23 @@ test('LevelDB is reopened after a write without space, and serves reads througho
   await writing;
   expect([engine.get('late'), endings, existsSync(`${path}/standby`)]).toEqual(['3', 2, false]);
 });
+
+test.each([
+  { volumeMib: 100_000, memoryMib: 32, bufferMib: 32, ballastMib: 124 },
+  { volumeMib: 100_000, memoryMib: 8, bufferMib: 8, ballastMib: 100 },
+  { volumeMib: 1024, memoryMib: 32, bufferMib: 8, ballastMib: 44 },
+])(
+  'the ballast covers a write buffer of $bufferMib MiB on a volume of $volumeMib MiB',
+  async ({ volumeMib, memoryMib, bufferMib, ballastMib }) => {
+    const mib = 1024 * 1024;
+    const [disk, clock] = [new MemoryDisk(), new ManualClock()];
+    const options = { directory: '/d', hasBallast: true, writeBufferBytesMax: memoryMib * mib };
+    const room = new DiskRoom(options, { disk, clock });
+    room.budget = diskBudget(volumeMib * mib);
+    room.endStart();
+    room.fillBallast({ logBytes: 200 * mib, totalBytes: volumeMib * mib, spareBytes: Infinity });
+    await room.trimBallast(200 * mib);
+    expect(room.writeBufferBytes).toBe(bufferMib * mib);
+    expect((await disk.list('/d/ballast')).length * ballastFileBytes).toBe(ballastMib * mib);
+  },
+);
