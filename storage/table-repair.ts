@@ -5,10 +5,10 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Disk } from './disk/disk.ts';
-import { findFlippedBit } from './engine/crc32c.ts';
+import { findFlippedBit } from './engine/leveldb/crc32c.ts';
 import { checkLevelFiles } from './engine/level-files.ts';
 import { requireLevelClosed } from './engine/level-lock.ts';
-import { isIntactBlock, recordsIn } from './engine/table-reader.ts';
+import { isIntactBlock, recordsIn } from './engine/leveldb/table-reader.ts';
 import { CorruptionError, DamagedBlockError } from './errors.ts';
 import { stateDirectory } from './identity.ts';
 import { isReplicatedKey } from './kv/model/keyspace.ts';

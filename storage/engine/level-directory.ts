@@ -6,7 +6,7 @@ import type { Clock } from '../../base/clock.ts';
 import { linkFile, listBySuffix, NodeDisk } from '../disk/node-disk.ts';
 import { CorruptionError, IoError } from '../errors.ts';
 import type { LinkedFile } from './engine.ts';
-import { readManifest, readManifestInTurns } from './level-manifest.ts';
+import { readManifest, readManifestInTurns } from './leveldb/level-manifest.ts';
 
 const disk = new NodeDisk();
 const linkAttemptsMax = 5;

@@ -8,9 +8,9 @@ import type { Disk, DiskFile } from '../disk/disk.ts';
 import { measureFiles } from '../disk/file-sizes.ts';
 import { damage } from '../errors.ts';
 import { fileName } from './level-directory.ts';
-import { readLevelLog } from './level-log.ts';
-import type { Manifest } from './level-manifest.ts';
-import { readManifestInTurns } from './level-manifest.ts';
+import { readLevelLog } from './leveldb/level-log.ts';
+import type { Manifest } from './leveldb/level-manifest.ts';
+import { readManifestInTurns } from './leveldb/level-manifest.ts';
 import { checkTable } from './table-check.ts';
 
 /** Table bytes read per event loop turn. */

@@ -5,7 +5,7 @@ import type { Disk, DiskFile } from '../disk/disk.ts';
 import { replaceFile } from '../disk/replace-file.ts';
 import { decodeSealedText, encodeSealedText } from '../sealed-text.ts';
 import { checkLevelFiles } from './level-files.ts';
-import type { ReadableFile } from './table-reader.ts';
+import type { ReadableFile } from './leveldb/table-reader.ts';
 import { readUnlessUnreadable } from '../disk/unreadable.ts';
 
 export const HEADER = 'HEADER';

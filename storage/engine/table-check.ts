@@ -4,7 +4,7 @@
  */
 import type { Disk } from '../disk/disk.ts';
 import type { EngineFile } from './engine.ts';
-import { openIfThere, recordsIn, stepBytes, TableReader } from './table-reader.ts';
+import { openIfThere, recordsIn, stepBytes, TableReader } from './leveldb/table-reader.ts';
 
 type TableDisk = Pick<Disk, 'open' | 'fetch'>;
 

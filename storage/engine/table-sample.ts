@@ -3,8 +3,8 @@ import { crc32 } from 'node:zlib';
 import { invariant } from '../../base/invariant.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import { rawMarker } from './raw-values.ts';
-import { Cursor, openIfThere, recordsIn, stepBytes, TableReader } from './table-reader.ts';
-import type { TableRecord } from './table-reader.ts';
+import { Cursor, openIfThere, recordsIn, stepBytes, TableReader } from './leveldb/table-reader.ts';
+import type { TableRecord } from './leveldb/table-reader.ts';
 
 /** Twice what one read of an iterator returns, so that a count of live records is exact. */
 const countedBytesMax = 512 * 1024;

@@ -9,10 +9,10 @@ import type { DiskFile } from '../disk/disk.ts';
 import { NodeDisk } from '../disk/node-disk.ts';
 import { CorruptionError, IoError } from '../errors.ts';
 import { fileName } from './level-directory.ts';
-import { readLevelLog } from './level-log.ts';
-import { applyEdit } from './level-manifest.ts';
-import type { ManifestTable } from './level-manifest.ts';
-import { openIfThere } from './table-reader.ts';
+import { readLevelLog } from './leveldb/level-log.ts';
+import { applyEdit } from './leveldb/level-manifest.ts';
+import type { ManifestTable } from './leveldb/level-manifest.ts';
+import { openIfThere } from './leveldb/table-reader.ts';
 
 export const levelCount = 7;
 const flushedMax = 16;

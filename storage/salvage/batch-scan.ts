@@ -4,8 +4,8 @@
  *   first sequence number u64 | count u32 | writes                             (little-endian)
  *   write: 1, key length varint, key, value length varint, value; or 0, key length varint, key
  */
-import { readLevelLog, withoutBlockHeaders } from '../engine/level-log.ts';
-import { Cursor } from '../engine/table-reader.ts';
+import { readLevelLog, withoutBlockHeaders } from '../engine/leveldb/level-log.ts';
+import { Cursor } from '../engine/leveldb/table-reader.ts';
 import { keyBytesMax, takeLength, type FoundRecord } from './table-scan.ts';
 
 const BATCH_HEADER_BYTES = 12;

@@ -2,9 +2,9 @@
 import type { Disk } from '../disk/disk.ts';
 import { readPastBadSectors, readUnlessUnreadable } from '../disk/unreadable.ts';
 import { fileName } from '../engine/level-directory.ts';
-import { readLevelLog } from '../engine/level-log.ts';
-import { readManifest } from '../engine/level-manifest.ts';
-import type { Manifest } from '../engine/level-manifest.ts';
+import { readLevelLog } from '../engine/leveldb/level-log.ts';
+import { readManifest } from '../engine/leveldb/level-manifest.ts';
+import type { Manifest } from '../engine/leveldb/level-manifest.ts';
 import type { LostRange } from './losses.ts';
 
 type SurveyedTable = {

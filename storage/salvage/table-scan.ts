@@ -1,10 +1,10 @@
 /**
- * Reads what is left of a LevelDB table (../engine/table-reader.ts has the layout). The scan needs neither the index nor
+ * Reads what is left of a LevelDB table (../engine/leveldb/ has the layout). The scan needs neither the index nor
  * the footer, because a block's entries lead to its checksum. Between two intact blocks, a record is *proven* if the
  * record's own checksum matches.
  */
-import { findFlippedBit } from '../engine/crc32c.ts';
-import { Cursor, isIntactBlock, TableReader, TAG_BYTES } from '../engine/table-reader.ts';
+import { findFlippedBit } from '../engine/leveldb/crc32c.ts';
+import { Cursor, isIntactBlock, TableReader, TAG_BYTES } from '../engine/leveldb/table-reader.ts';
 import { CorruptionError } from '../errors.ts';
 import type { LostRange } from './losses.ts';
 

@@ -12,7 +12,7 @@ import { decodeSealedText, encodeSealedText } from '../../sealed-text.ts';
 import { BlockingBudget } from '../blocking-budget.ts';
 import { fetchesAtOnceMax, type Engine } from '../engine.ts';
 import { fileName } from '../level-directory.ts';
-import { readManifestInTurns } from '../level-manifest.ts';
+import { readManifestInTurns } from '../leveldb/level-manifest.ts';
 import { ReadMode } from '../raw-values.ts';
 import { isPointer, placeOf, type ValuePlace } from '../value-log/value-index.ts';
 import { merge, mergeAll, SortedWrites, tableRun } from './runs.ts';

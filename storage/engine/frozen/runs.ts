@@ -1,8 +1,8 @@
 /** Reads LevelDB's tables and logs as sorted runs of writes, and merges the runs. Every block's checksum is verified. */
 import { partitionIndex } from '../../../base/partition-index.ts';
 import { damage } from '../../errors.ts';
-import { readLevelLog } from '../level-log.ts';
-import { Cursor, entriesEndOf, isIntactBlock, TAG_BYTES } from '../table-reader.ts';
+import { readLevelLog } from '../leveldb/level-log.ts';
+import { Cursor, entriesEndOf, isIntactBlock, TAG_BYTES } from '../leveldb/table-reader.ts';
 
 /** `value` is undefined for a deletion. Of two writes to a key, the higher `sequence` counts. */
 export type Write = {

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
-import { readManifest } from '../../../storage/engine/level-manifest.ts';
+import { readManifest } from '../../../storage/engine/leveldb/level-manifest.ts';
 import { TableSet } from '../../../storage/engine/table-set.ts';
 import { seededRandom } from '../../../verify/sim/seeded-random.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';

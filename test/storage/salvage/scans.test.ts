@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MemoryDisk } from '../../../storage/index.ts';
-import { recordsIn, TableReader } from '../../../storage/engine/table-reader.ts';
+import { recordsIn, TableReader } from '../../../storage/engine/leveldb/table-reader.ts';
 import { BatchScan } from '../../../storage/salvage/batch-scan.ts';
 import { Losses } from '../../../storage/salvage/losses.ts';
 import { scanTable } from '../../../storage/salvage/table-scan.ts';

@@ -5,9 +5,14 @@
  *     batch in a log: sequence number u64 | count u32 | for each write: type u8, key, and for a put the value,
  *                     both after their length as a varint
  */
-import { readLevelLog } from '../../../engine/level-log.ts';
-import { Cursor, entriesEndOf, stepBytes, TableReader } from '../../../engine/table-reader.ts';
-import type { ReadableFile } from '../../../engine/table-reader.ts';
+import { readLevelLog } from '../../../engine/leveldb/level-log.ts';
+import {
+  Cursor,
+  entriesEndOf,
+  stepBytes,
+  TableReader,
+} from '../../../engine/leveldb/table-reader.ts';
+import type { ReadableFile } from '../../../engine/leveldb/table-reader.ts';
 import { CorruptionError } from '../../../errors.ts';
 
 /** The next record overwrites it, and its key. */

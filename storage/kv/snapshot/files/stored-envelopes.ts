@@ -1,6 +1,6 @@
 /** Verifies the envelopes of record-checksum.ts on the bytes that the engine stores, without making strings. */
 import { crc32 } from 'node:zlib';
-import { slicingTables } from '../../../engine/crc32c.ts';
+import { slicingTables } from '../../../engine/leveldb/crc32c.ts';
 import { envelopeLength } from '../../record-checksum.ts';
 import type { StoredRecord } from './level-records.ts';
 

@@ -11,10 +11,10 @@ import type { SnapshotSink, SnapshotSource } from '../../../../raft/index.ts';
 import { prefersSnapshot } from '../../../../raft/snapshot/log-or-snapshot.ts';
 import { DiskRoom } from '../../../../storage/disk-room.ts';
 import { NodeDisk } from '../../../../storage/disk/node-disk.ts';
-import { maskedCrc32c } from '../../../../storage/engine/crc32c.ts';
+import { maskedCrc32c } from '../../../../storage/engine/leveldb/crc32c.ts';
 import { BlockingBudget } from '../../../../storage/engine/blocking-budget.ts';
 import { StagedFiles } from '../../../../storage/engine/staged-files.ts';
-import { TableReader } from '../../../../storage/engine/table-reader.ts';
+import { TableReader } from '../../../../storage/engine/leveldb/table-reader.ts';
 import type { ValueLogEngine } from '../../../../storage/engine/value-log/value-log-engine.ts';
 import {
   CorruptionError,

@@ -1,7 +1,7 @@
 /** Reads LevelDB's MANIFEST. Each record is a version edit: tagged fields, with all numbers as varints. */
-import type { Clock } from '../../base/clock.ts';
-import { TimeSlice } from '../../base/time-slice.ts';
-import type { DiskFile } from '../disk/disk.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { TimeSlice } from '../../../base/time-slice.ts';
+import type { DiskFile } from '../../disk/disk.ts';
 import { readLevelLog } from './level-log.ts';
 import { TAG_BYTES } from './table-reader.ts';
 

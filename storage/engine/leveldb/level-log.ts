@@ -5,7 +5,7 @@
  *
  * A record is one fragment of type FULL, or FIRST, any number of MIDDLE, and LAST.
  */
-import type { DiskFile } from '../disk/disk.ts';
+import type { DiskFile } from '../../disk/disk.ts';
 import { maskedCrc32c } from './crc32c.ts';
 
 const BLOCK_BYTES = 32 * 1024;

@@ -10,8 +10,8 @@
  *   handle, the value of an index entry: position varint, length of the contents varint
  *   footer, 48 bytes: metaindex handle, index handle, zeros | magic u64
  */
-import type { Disk, DiskFile } from '../disk/disk.ts';
-import { CorruptionError, DamagedBlockError, IoError } from '../errors.ts';
+import type { Disk, DiskFile } from '../../disk/disk.ts';
+import { CorruptionError, DamagedBlockError, IoError } from '../../errors.ts';
 import { maskedCrc32c } from './crc32c.ts';
 
 const FOOTER_BYTES = 48;
