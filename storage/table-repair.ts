@@ -5,10 +5,11 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Disk } from './disk/disk.ts';
+import { BlockCursor } from './engine/leveldb/block-cursor.ts';
 import { findFlippedBit } from './engine/leveldb/crc32c.ts';
 import { checkLevelFiles } from './engine/level-files.ts';
 import { requireLevelClosed } from './engine/level-lock.ts';
-import { isIntactBlock, recordsIn } from './engine/leveldb/table-reader.ts';
+import { isIntactBlock } from './engine/leveldb/table-reader.ts';
 import { CorruptionError, DamagedBlockError } from './errors.ts';
 import { stateDirectory } from './identity.ts';
 import { isReplicatedKey } from './kv/model/keyspace.ts';
@@ -70,13 +71,14 @@ async function repairBlock(
 
 async function patchRecords(block: Buffer, { copiesOf }: Deps): Promise<void> {
   let fetches = 0;
-  for (const { key: keyBytes, isDeletion, start, end } of recordsIn(block)) {
-    const [key, stored] = [keyBytes.toString(), block.toString('utf8', start, end)];
-    if (isDeletion || isPointer(stored) || !isReplicatedKey(key) || areIntact([[key, stored]]))
+  for (const cursor = new BlockCursor().open(block); cursor.next();) {
+    const { key, value } = cursor.decode();
+    const stored = value?.toString() ?? '';
+    if (!value || isPointer(stored) || !isReplicatedKey(key) || areIntact([[key, stored]]))
       continue;
     if ((fetches += 1) > fetchesPerBlockMax) return;
-    const copies = (await copiesOf(key)).filter((copy) => Buffer.byteLength(copy) === end - start);
+    const copies = (await copiesOf(key)).filter((copy) => Buffer.byteLength(copy) === value.length);
     const copy = copies.find((each) => matchesChecksum(stored, each)) ?? copies[0];
-    if (copy !== undefined) block.write(copy, start);
+    if (copy !== undefined) value.write(copy);
   }
 }

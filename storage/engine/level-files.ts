@@ -8,6 +8,7 @@ import type { Disk, DiskFile } from '../disk/disk.ts';
 import { measureFiles } from '../disk/file-sizes.ts';
 import { damage } from '../errors.ts';
 import { fileName } from './level-directory.ts';
+import { BATCH_HEADER_BYTES, sequencesOf } from './leveldb/batch-cursor.ts';
 import { readLevelLog } from './leveldb/level-log.ts';
 import type { Manifest } from './leveldb/level-manifest.ts';
 import { readManifestInTurns } from './leveldb/level-manifest.ts';
@@ -15,8 +16,6 @@ import { checkTable } from './table-check.ts';
 
 /** Table bytes read per event loop turn. */
 const chunkBytes = 1024 * 1024;
-/** Each log record is a batch that begins with its first sequence number (u64) and its write count (u32). */
-const BATCH_HEADER_BYTES = 12;
 
 type Deps = {
   readonly disk: Disk;
@@ -92,11 +91,11 @@ async function checkLogs(
         }
         if (broken !== undefined)
           throw damage(`${broken.place}: a write is damaged, and later writes follow it`);
-        const sequence = Number(item.bytes.readBigUInt64LE(0));
-        if (next === undefined ? sequence > lastSequence + 1 : sequence !== next) {
+        const sequences = sequencesOf(item.bytes);
+        if (next === undefined ? sequences.first > lastSequence + 1 : sequences.first !== next) {
           throw damage(`${place}: the writes before this one are missing`);
         }
-        next = sequence + item.bytes.readUInt32LE(8);
+        next = sequences.next;
       }
     });
   }

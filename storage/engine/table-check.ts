@@ -4,7 +4,9 @@
  */
 import type { Disk } from '../disk/disk.ts';
 import type { EngineFile } from './engine.ts';
-import { openIfThere, recordsIn, stepBytes, TableReader } from './leveldb/table-reader.ts';
+import { BlockCursor } from './leveldb/block-cursor.ts';
+import { DELETION } from './leveldb/encoding.ts';
+import { openIfThere, stepBytes, TableReader } from './leveldb/table-reader.ts';
 
 type TableDisk = Pick<Disk, 'open' | 'fetch'>;
 
@@ -92,11 +94,10 @@ export async function* readTableKeys(
   const file = await disk.open(path, { create: false });
   try {
     let isFirst = true;
+    const cursor = new BlockCursor();
     for (const block of new TableReader(file, await file.size(), stepBytes).recordBlocks()) {
-      for (const { key, isDeletion } of recordsIn(block)) {
-        if (isFirst || isDeletion) yield { key: key.toString(), isFirst };
-        isFirst = false;
-      }
+      for (cursor.open(block); cursor.next(); isFirst = false)
+        if (isFirst || cursor.type === DELETION) yield { key: cursor.decode().key, isFirst };
     }
   } finally {
     await file.close();

@@ -1,14 +1,14 @@
 /** Picks records from a LevelDB table, each with a chance in proportion to its size, and counts those in a range. */
 import { crc32 } from 'node:zlib';
-import { invariant } from '../../base/invariant.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
+import { damage } from '../errors.ts';
+import { BlockCursor } from './leveldb/block-cursor.ts';
+import { decodeFooter, FOOTER_BYTES, openIfThere, stepBytes } from './leveldb/table-reader.ts';
+import { TableReader, type Block } from './leveldb/table-reader.ts';
 import { rawMarker } from './raw-values.ts';
-import { Cursor, openIfThere, recordsIn, stepBytes, TableReader } from './leveldb/table-reader.ts';
-import type { TableRecord } from './leveldb/table-reader.ts';
 
 /** Twice what one read of an iterator returns, so that a count of live records is exact. */
 const countedBytesMax = 512 * 1024;
-const footerBytes = 48;
 
 type Deps = { readonly disk: Pick<Disk, 'open' | 'fetch'>; readonly breathe: () => Promise<void> };
 
@@ -63,14 +63,15 @@ export async function countRecords(
   try {
     const table = await fetchTable(file, deps);
     const [start, end] = [Buffer.from(range.start), Buffer.from(range.end)];
-    const blocks = table.index.listBlocksIn(start, end);
+    const blocks = table.index.listRecordBlocks({ start, end });
+    const cursor = new BlockCursor();
     let [count, bytes] = [0, 0];
     for (const [at, block] of blocks.entries()) {
       if (bytes >= countedBytesMax) return (count * blocks.length) / at;
       await deps.breathe();
       const isInside = at > 0 && at < blocks.length - 1;
-      for (const { key } of recordsIn(await table.fetch(block)))
-        if (isInside || (key.compare(start) >= 0 && key.compare(end) < 0)) count += 1;
+      for (cursor.open(await table.fetch(block)); cursor.next();)
+        if (isInside || (cursor.compareKey(start) >= 0 && cursor.compareKey(end) < 0)) count += 1;
       bytes += block.end - block.position;
     }
     return count;
@@ -78,8 +79,6 @@ export async function countRecords(
     await file.close();
   }
 }
-
-type Block = Parameters<TableReader['read']>[0];
 
 /** Reads a table off the main thread. `index` has only the bytes that list the blocks. */
 async function fetchTable(
@@ -98,9 +97,9 @@ async function fetchTable(
       bytes.subarray(at - position, at - position + length);
     return new TableReader({ path, readSync }, size, stepBytes);
   };
-  const footerAt = Math.max(0, size - footerBytes);
+  const footerAt = Math.max(0, size - FOOTER_BYTES);
   // The footer first locates the small metaindex, which the index follows.
-  const { position } = new Cursor(await fetchBytes(footerAt, size)).takeHandle();
+  const { position } = decodeFooter(await fetchBytes(footerAt, size)).metaindex;
   return {
     index: await readerOf({ position: Math.min(position, footerAt), end: size }),
     fetch: async (block) => (await readerOf(block)).read(block),
@@ -109,11 +108,12 @@ async function fetchTable(
 
 /** Returns the record that covers `position` in a verified block, or the last one. */
 function findRecord(block: Uint8Array, position: number): TableSample['records'][number] {
-  let found: TableRecord | undefined;
-  for (found of recordsIn(block)) if (position < found.end) break;
-  invariant(found !== undefined, 'a block of a table has no record');
-  const { key, isDeletion, start, end } = found;
-  const value = Buffer.from(block.buffer, block.byteOffset + start, end - start);
-  const length = value[0] === rawMarker ? value.length - 1 : value.toString().length;
-  return { key: key.toString(), valueLength: isDeletion ? undefined : length };
+  const cursor = new BlockCursor().open(block);
+  if (!cursor.next()) throw damage('a block of a table has no record');
+  while (cursor.valueEnd <= position) if (!cursor.next()) break;
+  const { key, value } = cursor.decode();
+  return {
+    key,
+    valueLength: value?.[0] === rawMarker ? value.length - 1 : value?.toString().length,
+  };
 }

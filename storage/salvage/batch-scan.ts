@@ -1,15 +1,7 @@
-/**
- * Reads what is left of LevelDB's logs. Each record of a log is a batch:
- *
- *   first sequence number u64 | count u32 | writes                             (little-endian)
- *   write: 1, key length varint, key, value length varint, value; or 0, key length varint, key
- */
+/** Reads what is left of LevelDB's logs. */
+import { BATCH_HEADER_BYTES, BatchCursor, sequencesOf } from '../engine/leveldb/batch-cursor.ts';
 import { readLevelLog, withoutBlockHeaders } from '../engine/leveldb/level-log.ts';
-import { Cursor } from '../engine/leveldb/table-reader.ts';
-import { keyBytesMax, takeLength, type FoundRecord } from './table-scan.ts';
-
-const BATCH_HEADER_BYTES = 12;
-const PUT = 1;
+import { keyBytesMax, type FoundRecord } from './table-scan.ts';
 
 /** A `hole` stands for lost writes, and has those puts that their own checksums prove. */
 export type LogPart = { readonly kind: 'batch' | 'hole'; readonly records: Iterable<FoundRecord> };
@@ -34,11 +26,11 @@ export class BatchScan {
         continue;
       }
       const { bytes, position } = item;
-      const sequence = Number(bytes.readBigUInt64LE(0));
-      if (brokenAt !== undefined || sequence > this.#expected)
+      const { first, next } = sequencesOf(bytes);
+      if (brokenAt !== undefined || first > this.#expected)
         yield this.#hole(withoutBlockHeaders(log, brokenAt ?? position, position));
       brokenAt = undefined;
-      this.#expected = sequence + bytes.readUInt32LE(8);
+      this.#expected = next;
       yield { kind: 'batch', records: writesIn(bytes.subarray(BATCH_HEADER_BYTES), () => true) };
     }
     if (brokenAt !== undefined) yield this.#hole(withoutBlockHeaders(log, brokenAt, log.length));
@@ -54,17 +46,12 @@ function* writesIn(
   bytes: Buffer,
   accepts: (record: FoundRecord) => boolean,
 ): Generator<FoundRecord> {
-  const cursor = new Cursor(bytes);
+  const cursor = new BatchCursor(bytes, keyBytesMax);
   for (let at = 0; at < bytes.length; at += 1) {
-    const type = bytes.readUInt8(at);
-    const keyBytes = type > PUT ? 0 : takeLength(cursor, at + 1);
-    if (keyBytes === 0 || keyBytes > keyBytesMax) continue;
-    const key = bytes.toString('utf8', cursor.at, (cursor.at += keyBytes));
-    const end = (type === PUT ? takeLength(cursor) : 0) + cursor.at;
-    const value = type === PUT ? bytes.subarray(cursor.at, end) : undefined;
-    const record = { key, value, sequence: 0 };
-    if (end > bytes.length || !accepts(record)) continue;
+    if (!cursor.next(at) || cursor.keyEnd === cursor.keyStart) continue;
+    const record = cursor.decode();
+    if (!accepts(record)) continue;
     yield record;
-    at = end - 1;
+    at = cursor.valueEnd - 1;
   }
 }

@@ -3,24 +3,19 @@
  * the footer, because a block's entries lead to its checksum. Between two intact blocks, a record is *proven* if the
  * record's own checksum matches.
  */
+import { BlockCursor, ENDING_BYTES } from '../engine/leveldb/block-cursor.ts';
 import { findFlippedBit } from '../engine/leveldb/crc32c.ts';
-import { Cursor, isIntactBlock, TableReader, TAG_BYTES } from '../engine/leveldb/table-reader.ts';
+import { PUT, type Write } from '../engine/leveldb/encoding.ts';
+import { isIntactBlock, TableReader } from '../engine/leveldb/table-reader.ts';
 import { CorruptionError } from '../errors.ts';
 import type { LostRange } from './losses.ts';
 
-const PUT = 1;
-/** The restart count, the compression and the checksum. */
-const ENDING_BYTES = 9;
 /** Above every stored key, in UTF-8. */
 export const keyBytesMax = 16 * 1024;
 /** In a longer run of bytes, other damage could too easily pass for one flipped bit. */
 const correctedBytesMax = 256 * 1024;
 
-export type FoundRecord = {
-  readonly key: string;
-  /** As LevelDB stores the value; undefined for a deletion. */
-  readonly value: Buffer | undefined;
-  readonly sequence: number;
+export type FoundRecord = Write & {
   /** No checksum vouches for the record. Its key is in a lost range. */
   readonly isUnproven?: boolean;
 };
@@ -123,11 +118,11 @@ function* scanDamaged(
 /** Accepts any bytes. */
 class Parser {
   readonly #bytes: Buffer;
-  readonly #cursor: Cursor;
+  readonly #cursor: BlockCursor;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
-    this.#cursor = new Cursor(bytes);
+    this.#cursor = new BlockCursor(keyBytesMax).open(bytes, bytes.length);
   }
 
   /** Returns the next block of records that matches its checksum. */
@@ -149,26 +144,14 @@ class Parser {
   }
 
   entryAt(at: number, previous?: Buffer): Entry | undefined {
-    const [bytes, cursor] = [this.#bytes, this.#cursor];
-    const shared = takeLength(cursor, at);
-    if (shared > (previous?.length ?? 0)) return undefined;
-    const ownBytes = takeLength(cursor);
-    const valueBytes = takeLength(cursor);
-    const [tagAt, valueAt] = [shared + ownBytes - TAG_BYTES, cursor.at + ownBytes];
-    const end = valueAt + valueBytes;
-    if (ownBytes === 0 || tagAt < 1 || tagAt > keyBytesMax || end > bytes.length) return undefined;
-    const tagged = Buffer.allocUnsafe(shared + ownBytes);
-    previous?.copy(tagged, 0, 0, shared);
-    bytes.copy(tagged, shared, cursor.at, valueAt);
-    const type = tagged.readUInt8(tagAt);
+    const cursor = this.#cursor.seek(at, previous);
+    if (!cursor.next() || cursor.keyEnd === 0 || cursor.type > PUT) return undefined;
+    if (cursor.type !== PUT && cursor.valueEnd > cursor.valueStart) return undefined;
+    const tagged = cursor.copyTaggedKey();
     // The last byte rules out the index, whose last key has the highest sequence number.
-    if (type > PUT || (type !== PUT && valueBytes > 0) || tagged.at(-1) !== 0) return undefined;
-    const record = {
-      key: tagged.toString('utf8', 0, tagAt),
-      value: type === PUT ? bytes.subarray(valueAt, end) : undefined,
-      sequence: tagged.readUIntLE(tagAt + 1, 6),
-    };
-    return { record, tagged, end };
+    return tagged.at(-1) === 0
+      ? { record: cursor.decode(), tagged, end: cursor.valueEnd }
+      : undefined;
   }
 
   /** Returns the end of the block whose restarts begin at `start`: ascending offsets from 0, and then their count. */
@@ -182,11 +165,4 @@ class Parser {
       before = word;
     }
   }
-}
-
-/** Like `takeVarint`, but returns Infinity for more than four bytes, so that a search stays linear in a run of 0xff. */
-export function takeLength(cursor: Cursor, at: number = cursor.at): number {
-  cursor.at = at;
-  const isLong = at + 4 <= cursor.view.byteLength && (~cursor.view.getInt32(at) & 0x80808080) === 0;
-  return isLong ? Infinity : cursor.takeVarint();
 }

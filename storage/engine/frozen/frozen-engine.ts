@@ -12,11 +12,12 @@ import { decodeSealedText, encodeSealedText } from '../../sealed-text.ts';
 import { BlockingBudget } from '../blocking-budget.ts';
 import { fetchesAtOnceMax, type Engine } from '../engine.ts';
 import { fileName } from '../level-directory.ts';
+import type { Write } from '../leveldb/encoding.ts';
 import { readManifestInTurns } from '../leveldb/level-manifest.ts';
 import { ReadMode } from '../raw-values.ts';
 import { isPointer, placeOf, type ValuePlace } from '../value-log/value-index.ts';
 import { merge, mergeAll, SortedWrites, tableRun } from './runs.ts';
-import type { FrozenFile, KeySpan, Write } from './runs.ts';
+import type { FrozenFile, KeySpan } from './runs.ts';
 
 type Pair = readonly [key: string, value: string];
 

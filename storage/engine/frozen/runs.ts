@@ -1,15 +1,12 @@
 /** Reads LevelDB's tables and logs as sorted runs of writes, and merges the runs. Every block's checksum is verified. */
 import { partitionIndex } from '../../../base/partition-index.ts';
 import { damage } from '../../errors.ts';
+import { BATCH_HEADER_BYTES, BatchCursor, sequencesOf } from '../leveldb/batch-cursor.ts';
+import { BlockCursor } from '../leveldb/block-cursor.ts';
+import type { Write } from '../leveldb/encoding.ts';
 import { readLevelLog } from '../leveldb/level-log.ts';
-import { Cursor, entriesEndOf, isIntactBlock, TAG_BYTES } from '../leveldb/table-reader.ts';
-
-/** `value` is undefined for a deletion. Of two writes to a key, the higher `sequence` counts. */
-export type Write = {
-  readonly key: string;
-  readonly sequence: number;
-  readonly value: Buffer | undefined;
-};
+import { blocksIn, decodeFooter, FOOTER_BYTES, isIntactBlock } from '../leveldb/table-reader.ts';
+import type { Block } from '../leveldb/table-reader.ts';
 
 /** Ascending by key, and within a key newest first. Pages may be empty. */
 export type Run = AsyncGenerator<readonly Write[], void> | Generator<readonly Write[], void>;
@@ -24,35 +21,26 @@ export type FrozenFile = {
   read(position: number, length: number): Promise<Buffer>;
 };
 
-type Block = ReturnType<Cursor['takeHandle']>;
-
-const FOOTER_BYTES = 48;
-const BATCH_HEADER_BYTES = 12;
 const readBytes = 1024 * 1024;
 /** The writes of a log that are sorted in one step, and that are decoded at a time. */
 const sortedWritesMax = 4096;
 const pageWritesMax = 64;
-/** Above any real key, in UTF-8. */
-const keyScratch = Buffer.alloc(32 * 1024);
 
 export async function* tableRun(
   file: FrozenFile,
   { start, end }: KeySpan,
 ): AsyncGenerator<readonly Write[], void> {
-  const footer = new Cursor(await file.read(file.sizeBytes - FOOTER_BYTES, FOOTER_BYTES));
-  footer.takeHandle();
-  const blocks: Block[] = [];
-  // A key of the index lies between two blocks, and may be cut within a character.
-  const [from = '', to = ''] = [start, end].map((key) => Buffer.from(key).toString('latin1'));
-  for await (const index of readBlocks(file, [footer.takeHandle()])) {
-    for (const { key, value } of writesIn(index, 'index')) {
-      if (key < from || value === undefined) continue;
-      blocks.push(new Cursor(value).takeHandle());
-      if (key >= to) break;
+  const footer = decodeFooter(await file.read(file.sizeBytes - FOOTER_BYTES, FOOTER_BYTES));
+  const range = { start: Buffer.from(start), end: Buffer.from(end) };
+  const cursor = new BlockCursor();
+  for await (const index of readBlocks(file, [footer.index])) {
+    for await (const block of readBlocks(file, blocksIn(index, file.path, range))) {
+      const writes: Write[] = [];
+      for (cursor.open(block); cursor.next();) writes.push(cursor.decode());
+      if (!cursor.isAtEnd) throw damage(`${file.path} has a malformed record`);
+      yield writes.filter(({ key }) => key >= start && key < end);
     }
   }
-  for await (const block of readBlocks(file, blocks))
-    yield writesIn(block, 'records').filter(({ key }) => key >= start && key < end);
 }
 
 /** `blocks` are consecutive. */
@@ -77,26 +65,6 @@ async function* readBlocks(file: FrozenFile, blocks: readonly Block[]): AsyncGen
   }
 }
 
-function writesIn(block: Buffer, kind: 'index' | 'records'): readonly Write[] {
-  const writes: Write[] = [];
-  const cursor = new Cursor(block);
-  for (const end = entriesEndOf(cursor.view); cursor.at < end;) {
-    const shared = cursor.takeVarint();
-    const length = shared + cursor.takeVarint();
-    const valueBytes = cursor.takeVarint();
-    for (let at = shared; at < length; at += 1) keyScratch[at] = block[cursor.at++] ?? 0;
-    const tagAt = length - TAG_BYTES;
-    const hasValue = kind === 'index' || keyScratch[tagAt] !== 0;
-    writes.push({
-      key: keyScratch.toString(kind === 'index' ? 'latin1' : 'utf8', 0, tagAt),
-      sequence: keyScratch.readUIntLE(tagAt + 1, 6),
-      value: hasValue ? block.subarray(cursor.at, cursor.at + valueBytes) : undefined,
-    });
-    cursor.at += valueBytes;
-  }
-  return writes;
-}
-
 /** Some writes of a log in sorted order. They stay encoded, which keeps them off the heap. */
 export class SortedWrites {
   readonly #batches: readonly Buffer[];
@@ -115,14 +83,14 @@ export class SortedWrites {
       return new SortedWrites(batches, new Float64Array(sorted.flatMap(({ place }) => place)));
     };
     for (const item of readLevelLog({ readSync: (at, length) => log.subarray(at, at + length) })) {
-      if (item.kind === 'broken')
+      if (item.kind === 'broken' || item.bytes.length < BATCH_HEADER_BYTES)
         throw damage(`${path} at byte ${item.position}: a write is damaged`);
       const number = batches.push(item.bytes) - 1;
-      let sequence = item.bytes.readUIntLE(0, 6);
-      for (let at = BATCH_HEADER_BYTES; at < item.bytes.length; sequence += 1) {
-        const { key, end } = decodeWrite(item.bytes, at);
-        if (found.push({ key, place: [number, at, sequence] }) === sortedWritesMax) yield take();
-        at = end;
+      const cursor = new BatchCursor(item.bytes);
+      for (let sequence = sequencesOf(item.bytes).first; !cursor.isAtEnd; sequence += 1) {
+        const place = [number, cursor.valueEnd, sequence] as const;
+        if (!cursor.next()) throw damage(`${path} at byte ${item.position}: a write is malformed`);
+        if (found.push({ key: cursor.decode().key, place }) === sortedWritesMax) yield take();
       }
     }
     yield take();
@@ -147,25 +115,10 @@ export class SortedWrites {
 
   #at(number: number): Write {
     const [batch = 0, at = 0, sequence = 0] = this.#places.subarray(3 * number, 3 * number + 3);
-    const { key, value } = decodeWrite(this.#batches[batch] ?? Buffer.of(), at);
-    return { key, sequence, value };
+    const cursor = new BatchCursor(this.#batches[batch] ?? Buffer.of());
+    cursor.next(at);
+    return cursor.decode(sequence);
   }
-}
-
-/** A write has its type, its key and for a put its value. Both follow their length. */
-function decodeWrite(
-  batch: Buffer,
-  at: number,
-): Omit<Write, 'sequence'> & { readonly end: number } {
-  const cursor = new Cursor(batch);
-  cursor.at = at + 1;
-  const take = (): Buffer => {
-    const length = cursor.takeVarint();
-    return batch.subarray(cursor.at, (cursor.at += length));
-  };
-  const key = take().toString();
-  const value = batch[at] === 0 ? undefined : take();
-  return { key, value, end: cursor.at };
 }
 
 /** For runs of similar length. */

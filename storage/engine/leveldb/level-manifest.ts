@@ -2,8 +2,8 @@
 import type { Clock } from '../../../base/clock.ts';
 import { TimeSlice } from '../../../base/time-slice.ts';
 import type { DiskFile } from '../../disk/disk.ts';
+import { TAG_BYTES, Varints } from './encoding.ts';
 import { readLevelLog } from './level-log.ts';
-import { TAG_BYTES } from './table-reader.ts';
 
 export type Manifest = {
   /** The oldest log with writes that are in no table; 0 until the first open completes. */
@@ -80,27 +80,16 @@ export function applyEdit(
     };
   },
 ): boolean {
-  let at = 0;
-  const number = (): number => {
-    let value = 0;
-    for (let factor = 1; ; factor *= 128) {
-      const byte = edit[at] ?? 0;
-      at += 1;
-      value += (byte & 127) * factor;
-      if (byte < 128) return value;
-    }
-  };
-  const skipText = (): void => {
+  const varints = new Varints(edit);
+  const number = (): number => varints.take();
+  /** Returns where the text begins. */
+  const skipText = (): number => {
     const length = number();
-    at += length;
+    return (varints.at += length) - length;
   };
-  const key = (): string => {
-    const length = number();
-    at += length;
-    return edit.toString('utf8', at - length, at - TAG_BYTES);
-  };
+  const key = (): string => edit.toString('utf8', skipText(), varints.at - TAG_BYTES);
   const skipLevel = number;
-  while (at < edit.length) {
+  while (varints.at < edit.length) {
     switch (number()) {
       case tags.comparator:
         skipText();
@@ -133,5 +122,5 @@ export function applyEdit(
         return false;
     }
   }
-  return at === edit.length;
+  return varints.at === edit.length;
 }

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MemoryDisk } from '../../../storage/index.ts';
-import { recordsIn, TableReader } from '../../../storage/engine/leveldb/table-reader.ts';
+import { BlockCursor } from '../../../storage/engine/leveldb/block-cursor.ts';
+import { TableReader } from '../../../storage/engine/leveldb/table-reader.ts';
 import { BatchScan } from '../../../storage/salvage/batch-scan.ts';
 import { Losses } from '../../../storage/salvage/losses.ts';
 import { scanTable } from '../../../storage/salvage/table-scan.ts';
@@ -25,13 +26,10 @@ const damagedCopies = (bytes: Buffer) =>
 test('a damaged table yields each record, or a lost range with its key', () => {
   const table = golden('state-5-migrating/0000000000000001/000005.ldb');
   const file = { path: '', readSync: (at, length) => table.subarray(at, at + length) };
-  const records = [...new TableReader(file, table.length, Infinity).recordBlocks()].flatMap(
-    (block) =>
-      Array.from(recordsIn(block), ({ key, isDeletion, start, end }) => ({
-        key: key.toString(),
-        value: isDeletion ? undefined : block.subarray(start, end),
-      })),
-  );
+  const records = [];
+  for (const block of new TableReader(file, table.length, Infinity).recordBlocks())
+    for (const cursor = new BlockCursor().open(block); cursor.next();)
+      records.push(cursor.decode());
   const texts = new Set(records.map(textOf));
   const isProven = (record) => texts.has(textOf(record));
   fc.assert(

@@ -95,8 +95,8 @@ export class FileCheck {
     const others: (readonly [key: string, value: Buffer])[] = [];
     const visit = (record: StoredRecord): void => {
       if (isIntactUtf8(record)) return;
-      const { key, keyStart, keyEnd, value, valueStart, valueEnd } = record;
-      others.push([slice(key, keyStart, keyEnd).toString(), slice(value, valueStart, valueEnd)]);
+      const { key, value } = record.decode();
+      if (value !== undefined) others.push([key, value]);
     };
     const steps = name.endsWith('.ldb')
       ? visitTable(file, sizeBytes, visit)
@@ -145,8 +145,4 @@ export class FileCheck {
   async #pause(): Promise<void> {
     await new Promise<void>((resolve) => this.#clock.soon(resolve));
   }
-}
-
-function slice({ buffer, byteOffset }: DataView, start: number, end: number): Buffer {
-  return Buffer.from(buffer, byteOffset + start, end - start);
 }

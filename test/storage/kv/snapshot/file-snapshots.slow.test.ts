@@ -533,7 +533,7 @@ test('any bytes under a valid block checksum give records in order, or a Corrupt
       try {
         Array.from(
           visitTable(file, table.length, ({ key, keyEnd }) =>
-            keys.push(Buffer.from(key.buffer).toString('hex', 0, keyEnd)),
+            keys.push(Buffer.from(key.buffer, key.byteOffset, keyEnd).toString('hex')),
           ),
         );
       } catch (error) {
