@@ -95,8 +95,9 @@ export async function* readTableKeys(
   try {
     let isFirst = true;
     const cursor = new BlockCursor();
-    for (const block of new TableReader(file, await file.size(), stepBytes).recordBlocks()) {
-      for (cursor.open(block); cursor.next(); isFirst = false)
+    const table = new TableReader(file, await file.size(), stepBytes);
+    for (const block of table.listRecordBlocks()) {
+      for (cursor.open(table.read(block)); cursor.next(); isFirst = false)
         if (isFirst || cursor.type === DELETION) yield { key: cursor.decode().key, isFirst };
     }
   } finally {

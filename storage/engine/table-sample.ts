@@ -112,8 +112,6 @@ function findRecord(block: Uint8Array, position: number): TableSample['records']
   if (!cursor.next()) throw damage('a block of a table has no record');
   while (cursor.valueEnd <= position) if (!cursor.next()) break;
   const { key, value } = cursor.decode();
-  return {
-    key,
-    valueLength: value?.[0] === rawMarker ? value.length - 1 : value?.toString().length,
-  };
+  const isRaw = value?.[0] === rawMarker;
+  return { key, valueLength: isRaw ? value.length - 1 : value?.toString().length };
 }

@@ -149,9 +149,8 @@ class Parser {
     if (cursor.type !== PUT && cursor.valueEnd > cursor.valueStart) return undefined;
     const tagged = cursor.copyTaggedKey();
     // The last byte rules out the index, whose last key has the highest sequence number.
-    return tagged.at(-1) === 0
-      ? { record: cursor.decode(), tagged, end: cursor.valueEnd }
-      : undefined;
+    if (tagged.at(-1) !== 0) return undefined;
+    return { record: cursor.decode(), tagged, end: cursor.valueEnd };
   }
 
   /** Returns the end of the block whose restarts begin at `start`: ascending offsets from 0, and then their count. */

@@ -2,14 +2,14 @@
  * Steps through the records of a table's block, without allocating for each. Accepts any bytes.
  *
  *   block: records | restarts, u32 each | restart count u32 | compression u8, 0 for none | masked CRC-32C u32
- *   record: three varints: the bytes shared with the previous key, the key's other bytes, the value's bytes | key | value
+ *   record: shared varint | own varint | value length varint | the key's own bytes | value
+ *
+ * A key begins with `shared` bytes of the previous key, and ends with its tag.
  */
 import { DELETION, LENGTH_BYTES, TAG_BYTES, Varints, type Write } from './encoding.ts';
 
 /** The restart count, the compression and the checksum. */
 export const ENDING_BYTES = 9;
-/** Up to here, a loop copies faster than a call. */
-const loopedBytesMax = 64;
 const noBytes = Buffer.alloc(0);
 
 /** The public fields describe the current record. The next record overwrites `key`. */
@@ -43,7 +43,7 @@ export class BlockCursor {
   open(block: Uint8Array, end?: number): this {
     this.#bytes = Buffer.from(block.buffer, block.byteOffset, block.length);
     this.value = new DataView(block.buffer, block.byteOffset, block.length);
-    this.#varints = new Varints(block);
+    this.#varints = new Varints(this.#bytes);
     const countAt = block.length - ENDING_BYTES;
     this.#end = end ?? (countAt < 0 ? -1 : countAt - 4 * this.value.getUint32(countAt, true));
     return this.seek(0);
@@ -66,6 +66,7 @@ export class BlockCursor {
     const valueBytes = varints.take(LENGTH_BYTES);
     const keyEnd = shared + own - TAG_BYTES;
     const valueEnd = varints.at + own + valueBytes;
+    // LevelDB never repeats a key with its tag, so each record has bytes of its own.
     if (shared > this.#sharedBytesMax || own === 0 || valueEnd > this.#end) return false;
     if (keyEnd < 0 || keyEnd > this.#keyBytesMax) return false;
     this.#takeKey(varints.at - shared, shared, keyEnd);
@@ -105,8 +106,9 @@ export class BlockCursor {
     while (at < common && key[at] === bytes[origin + at]) at += 1;
     this.isDescending =
       at < common ? (key[at] ?? 0) > (bytes[origin + at] ?? 0) : keyEnd < this.keyEnd;
-    if (length - at > loopedBytesMax) bytes.copy(key, at, origin + at, origin + length);
-    else for (; at < length; at += 1) key[at] = bytes[origin + at] ?? 0;
+    for (; at + 4 <= length; at += 4)
+      this.key.setInt32(at, this.value.getInt32(origin + at, true), true);
+    for (; at < length; at += 1) key[at] = bytes[origin + at] ?? 0;
     this.type = key[keyEnd] ?? DELETION;
     this.keyEnd = keyEnd;
     this.#sharedBytesMax = length;

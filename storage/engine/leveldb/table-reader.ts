@@ -8,7 +8,7 @@
  *   footer, 48 bytes: metaindex handle, index handle, zeros | magic u64
  */
 import type { Disk, DiskFile } from '../../disk/disk.ts';
-import { CorruptionError, damage, DamagedBlockError, IoError } from '../../errors.ts';
+import { damage, DamagedBlockError, IoError, type CorruptionError } from '../../errors.ts';
 import { BlockCursor } from './block-cursor.ts';
 import { maskedCrc32c } from './crc32c.ts';
 import { Varints } from './encoding.ts';
@@ -54,10 +54,7 @@ export class TableReader {
     this.#chunkBytes = chunkBytes;
   }
 
-  *recordBlocks(): Generator<Uint8Array, void, undefined> {
-    for (const block of this.listRecordBlocks()) yield this.read(block);
-  }
-
+  /** With a `range`, lists only the blocks that may hold its keys. */
   listRecordBlocks(range?: KeyRange): readonly Block[] {
     return blocksIn(this.read(this.#readFooter().index), this.#file.path, range);
   }
@@ -73,11 +70,9 @@ export class TableReader {
   /** Verifies all blocks, and passes those with records to `visit` in order. */
   *run(visit?: (block: Uint8Array) => void): Generator<number, void, undefined> {
     const { index, metaindex } = this.#readFooter();
-    const ofRecords = blocksIn(yield* this.#readBlocks([index]), this.#file.path);
-    const blocks = [
-      ...ofRecords,
-      ...blocksIn(yield* this.#readBlocks([metaindex]), this.#file.path),
-    ];
+    const { path } = this.#file;
+    const ofRecords = blocksIn(yield* this.#readBlocks([index]), path);
+    const blocks = [...ofRecords, ...blocksIn(yield* this.#readBlocks([metaindex]), path)];
     for (let next = 0; next < blocks.length;) {
       const group = this.#groupFrom(blocks, next);
       const bytes = yield* this.#readBlocks(group);
@@ -128,9 +123,8 @@ export class TableReader {
   }
 
   #damage(offset: number): CorruptionError {
-    return new CorruptionError(
-      `the state is damaged: ${this.#file.path} at byte ${offset}: the block is incomplete or fails its checksum.`,
-    );
+    const place = `${this.#file.path} at byte ${offset}`;
+    return damage(`${place}: the block is incomplete or fails its checksum.`);
   }
 }
 
@@ -145,7 +139,7 @@ export function decodeFooter(footer: Uint8Array): Footer {
   return { metaindex: takeHandle(varints), index: takeHandle(varints) };
 }
 
-/** Returns the blocks that a verified index lists, or only those that may hold keys in `range`. */
+/** Returns the blocks that a verified index lists. */
 export function blocksIn(index: Uint8Array, path: string, range?: KeyRange): readonly Block[] {
   const blocks: Block[] = [];
   const cursor = new BlockCursor().open(index);

@@ -27,8 +27,9 @@ test('a damaged table yields each record, or a lost range with its key', () => {
   const table = golden('state-5-migrating/0000000000000001/000005.ldb');
   const file = { path: '', readSync: (at, length) => table.subarray(at, at + length) };
   const records = [];
-  for (const block of new TableReader(file, table.length, Infinity).recordBlocks())
-    for (const cursor = new BlockCursor().open(block); cursor.next();)
+  const reader = new TableReader(file, table.length, Infinity);
+  for (const block of reader.listRecordBlocks())
+    for (const cursor = new BlockCursor().open(reader.read(block)); cursor.next();)
       records.push(cursor.decode());
   const texts = new Set(records.map(textOf));
   const isProven = (record) => texts.has(textOf(record));

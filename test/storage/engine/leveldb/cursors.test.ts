@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BatchCursor, sequencesOf } from '../../../../storage/engine/leveldb/batch-cursor.ts';
 import { BlockCursor } from '../../../../storage/engine/leveldb/block-cursor.ts';
+import { LENGTH_BYTES, Varints } from '../../../../storage/engine/leveldb/encoding.ts';
 import { readLevelLog } from '../../../../storage/engine/leveldb/level-log.ts';
 import { blocksIn, TableReader } from '../../../../storage/engine/leveldb/table-reader.ts';
 
@@ -73,8 +74,9 @@ test('the cursors read back every write from the log and the table that LevelDB 
       expect(logged).toEqual(writes);
 
       const [stored, cursor] = [[], new BlockCursor()];
-      for (const block of new TableReader(table, table.size, Infinity).recordBlocks()) {
-        for (cursor.open(block); cursor.next() && !cursor.isDescending;)
+      const reader = new TableReader(table, table.size, Infinity);
+      for (const block of reader.listRecordBlocks()) {
+        for (cursor.open(reader.read(block)); cursor.next() && !cursor.isDescending;)
           stored.push(asText(cursor.decode()));
         expect(cursor.isAtEnd).toBe(true);
       }
@@ -131,15 +133,10 @@ test('from any place in any bytes, the batch cursor moves forward within the byt
   expect(count).toBeGreaterThan(200);
 });
 
-test('each try in a long run of 0xff reads only a few bytes', () => {
-  let reads = 0;
-  const run = Buffer.alloc(10_000, 0xff).fill(1, 0, 1);
-  const counted = new Proxy(run, { get: (_, name) => ((reads += 1), run[name]) });
-  expect([
-    new BlockCursor().open(counted, run.length).next(),
-    new BatchCursor(counted).next(0),
-  ]).toEqual([false, false]);
-  expect(reads).toBeLessThan(40);
+test('a varint in a long run of 0xff ends after a few bytes, so that a search stays linear', () => {
+  const varints = new Varints(Buffer.alloc(10_000, 0xff));
+  expect([varints.take(LENGTH_BYTES), varints.at]).toEqual([Infinity, 4]);
+  expect([varints.take(), varints.at]).toEqual([Infinity, 14]);
 });
 
 test('a block must not begin with a shared key, and such an index is damage', () => {
