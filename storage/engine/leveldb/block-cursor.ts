@@ -15,7 +15,7 @@ const noBytes = Buffer.alloc(0);
 /** The public fields describe the current record. The next record overwrites `key`. */
 export class BlockCursor {
   type = DELETION;
-  key = new DataView(noBytes.buffer, 0, 0);
+  key: DataView = new DataView(noBytes.buffer, 0, 0);
   readonly keyStart = 0;
   keyEnd = 0;
   value = this.key;

@@ -42,21 +42,15 @@ function visitBlock(cursor: BlockCursor, visit: Visit): boolean {
 export function* visitLog(file: ReadableFile, visit: Visit): Generator<number> {
   for (const item of readLevelLog(file)) {
     if (item.kind === 'broken') throw malformed(file);
-    for (const cursor = new BatchCursor(item.bytes, keyBytesMax); !cursor.isAtEnd;) {
-      const start = cursor.valueEnd;
-      if (!visitWrites(cursor, visit)) throw malformed(file);
+    const cursor = new BatchCursor(item.bytes, keyBytesMax);
+    for (let start = cursor.valueEnd; !cursor.isAtEnd; start = cursor.valueEnd) {
+      for (const end = Math.min(item.bytes.length, start + stepBytes); cursor.valueEnd < end;) {
+        if (!cursor.next()) throw malformed(file);
+        if (cursor.type === PUT) visit(cursor);
+      }
       yield cursor.valueEnd - start;
     }
   }
-}
-
-/** Takes one step through a batch. Returns false if it is malformed. */
-function visitWrites(cursor: BatchCursor, visit: Visit): boolean {
-  for (const end = cursor.valueEnd + stepBytes; cursor.valueEnd < end;) {
-    if (!cursor.next()) return cursor.isAtEnd;
-    if (cursor.type === PUT) visit(cursor);
-  }
-  return true;
 }
 
 function malformed({ path }: ReadableFile): CorruptionError {

@@ -105,7 +105,7 @@ test('from any place in any bytes, the block cursor moves forward within the byt
           previous = cursor.copyTaggedKey().subarray(0, keyEnd);
           descents += Number(cursor.isDescending);
         }
-        if (cursor.valueEnd !== at) expect.fail('the cursor moved past a malformed record');
+        if (cursor.valueEnd !== at) throw new Error('the cursor moved past a malformed record');
       }
     }),
     { seed: 1, numRuns: 200 },
