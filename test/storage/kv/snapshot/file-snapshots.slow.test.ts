@@ -11,10 +11,10 @@ import type { SnapshotSink, SnapshotSource } from '../../../../raft/index.ts';
 import { prefersSnapshot } from '../../../../raft/snapshot/log-or-snapshot.ts';
 import { DiskRoom } from '../../../../storage/disk-room.ts';
 import { NodeDisk } from '../../../../storage/disk/node-disk.ts';
-import { maskedCrc32c } from '../../../../storage/engine/crc32c.ts';
+import { maskedCrc32c } from '../../../../storage/engine/leveldb/crc32c.ts';
 import { BlockingBudget } from '../../../../storage/engine/blocking-budget.ts';
 import { StagedFiles } from '../../../../storage/engine/staged-files.ts';
-import { TableReader } from '../../../../storage/engine/table-reader.ts';
+import { TableReader } from '../../../../storage/engine/leveldb/table-reader.ts';
 import type { ValueLogEngine } from '../../../../storage/engine/value-log/value-log-engine.ts';
 import {
   CorruptionError,
@@ -533,7 +533,7 @@ test('any bytes under a valid block checksum give records in order, or a Corrupt
       try {
         Array.from(
           visitTable(file, table.length, ({ key, keyEnd }) =>
-            keys.push(Buffer.from(key.buffer).toString('hex', 0, keyEnd)),
+            keys.push(Buffer.from(key.buffer, key.byteOffset, keyEnd).toString('hex')),
           ),
         );
       } catch (error) {
