@@ -1,4 +1,6 @@
 /** Compares this build with releases. Each has three nodes and its own client, and they take turns. */
+import { join } from 'node:path';
+
 import { Command, InvalidArgumentError, Option } from 'commander';
 
 import { openKv } from '../../../client/index.ts';
@@ -112,7 +114,9 @@ async function main(options: Options): Promise<void> {
   for (const release of options.release) {
     const { program, client } = await loadReleasedBuild(release);
     const basePort = options.basePort + portOffset * builds.length;
-    builds.push({ program, basePort, open: client.openKv });
+    // As for this build: only the bundle's own entry point sizes the thread pool in time.
+    const bundle = join(program, '..', '..', 'bundle', 'kvorum.js');
+    builds.push({ program: bundle, basePort, open: client.openKv });
   }
   const rows = [];
   const targets = [];
