@@ -80,7 +80,7 @@ export class KeySlots {
   }
 }
 
-function hashOf(key: KeyText): number {
+export function hashOf(key: KeyText): number {
   let hash = seed;
   for (let at = 0; at < key.length; at += 1) {
     hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e_37_79_b1);

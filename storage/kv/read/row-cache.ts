@@ -3,6 +3,7 @@
  *
  * Eviction is FIFO, so a hit needs no bookkeeping. An evicted hot key soon returns.
  */
+import { KeyMap } from '../key-map.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 
@@ -23,7 +24,7 @@ type Row = RecordText | null;
 export class RowCache {
   readonly #read: (key: KeyText) => RecordText | undefined;
   readonly #bytesMax: number;
-  readonly #rows = new Map<KeyText, Row>();
+  readonly #rows = new KeyMap<Row>();
   #bytes = 0;
   #missCount = 0;
 

@@ -14,6 +14,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import type { Slots } from '../catalog/slots.ts';
 import type { FindRecord } from '../effects.ts';
 import { writeEndAt, type EncodedWrites } from '../memtable/encoded-writes.ts';
+import { KeyMap } from '../key-map.ts';
 import type { Command } from '../model/command.ts';
 import { isUserDataKey, localPrefix, textOfWord, wordAt, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -104,7 +105,7 @@ export class KnownSizes {
   onApplied(command: Command, index: number, writes: EncodedWrites, before: Before): void {
     if (command.kind === 'clearDatabase') this.#unstored.add(this.#slots.of(command.database));
     this.#slots = this.#catalog.slots;
-    let drawn: Map<KeyText, Sample> | undefined;
+    let drawn: KeyMap<Sample> | undefined;
     let end = 0;
     for (const key of writes.keys) {
       const start = end;
@@ -123,7 +124,7 @@ export class KnownSizes {
       if (kind.size === 'free' || !(isBlob || this.#draw())) continue;
       const recent = before.findRecent(key);
       const old = recent?.record === undefined ? undefined : { record: recent.record };
-      (drawn ??= new Map()).set(key, {
+      (drawn ??= new KeyMap()).set(key, {
         key,
         slot,
         weight: isBlob ? 1 : writesPerSample,
