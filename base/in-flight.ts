@@ -8,6 +8,8 @@
 
 /** A power of two. */
 const slotsMin = 64;
+/** After a burst, the arrays shrink back to this. */
+const keptSlotsMax = 16_384;
 /** 2^32 divided by the golden ratio, odd: multiplying by it spreads consecutive numbers (Knuth, TAOCP 3, 6.4). */
 const spread = 0x9e_37_79_b1;
 /** Marks an empty slot. */
@@ -67,6 +69,7 @@ export class InFlight<Value> {
     this.#keys[gap] = free;
     this.#values[gap] = undefined;
     this.#size--;
+    if (last >= keptSlotsMax && this.#size * 8 < last) this.#resize(this.#keys.length / 2);
     return true;
   }
 

@@ -3,6 +3,7 @@
  * collision only makes a call wait needlessly.
  */
 import { fingerprintOf } from '../../base/byte-arrays.ts';
+import { InFlight } from '../../base/in-flight.ts';
 import { microtask } from '../../base/real-time.ts';
 import type { AtomicWrite } from '../core/codec/kv-codec.ts';
 import { spanOfChange, type Span } from '../internal/spans.ts';
@@ -49,7 +50,7 @@ type Line = {
 };
 
 export class KeyLines {
-  readonly #lines = new Map<number, Line>();
+  readonly #lines = new InFlight<Line>();
   readonly #spans = { read: new SpanIndex(), write: new SpanIndex(), upload: new SpanIndex() };
   readonly #deletions = new SpanIndex();
   /** When each busy key stops being busy. A line may end between two bursts. */

@@ -20,8 +20,9 @@ export const exclusive: KeyUse = {};
 /** Above every encoded key. */
 const messagePrefix = /* @__PURE__ */ Uint8Array.of(0xff, 0xff);
 
+/** A key's fingerprint has 30 bits. */
 export function fingerprintOfTarget({ kind, key }: Target): number {
-  return kind === 'set' ? fingerprintOf(key) : -1 - fingerprintOf(key);
+  return kind === 'set' ? fingerprintOf(key) : 2 ** 30 + fingerprintOf(key);
 }
 
 /**
