@@ -29,7 +29,7 @@ import {
   DatabaseMovingError,
 } from '../../api/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
-import { featureVersions } from '../../api/model/index.ts';
+import { featureVersions, latestClusterVersion } from '../../api/model/index.ts';
 import type {
   AppliedWait,
   Gateway,
@@ -171,6 +171,9 @@ export class RequestGateway implements Gateway {
     if (!this.#inFlight.hasRoom(database, 1, times.user)) {
       return Promise.reject(new OverloadedError('too many writes are in flight on this node'));
     }
+    // Finding the version that a batch needs takes a look at each of its keys.
+    if (this.state.clusterVersion === latestClusterVersion)
+      return this.#submit(command, database, times);
     const needed = clusterVersionOf(command);
     if (needed <= this.state.clusterVersion) return this.#submit(command, database, times);
     const { clock } = this.#deps;
