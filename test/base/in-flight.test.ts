@@ -30,6 +30,14 @@ describe('InFlight', () => {
     }
   });
 
+  it('keeps the remaining entries while it shrinks after a burst', () => {
+    const table = new InFlight<number>();
+    for (let key = 0; key < 40_000; key++) table.set(key, key);
+    for (let key = 0; key < 40_000; key++) if (key % 100 !== 0) table.delete(key);
+    const kept = Array.from({ length: 400 }, (_, at) => 100 * at);
+    expect([table.size, kept.map((key) => table.get(key))]).toEqual([400, kept]);
+  });
+
   it('distinguishes an undefined value from a missing key', () => {
     const table = new InFlight<number | undefined>().set(7, undefined);
     expect([table.has(7), table.has(8), table.get(7)]).toEqual([true, false, undefined]);

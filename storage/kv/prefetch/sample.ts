@@ -34,7 +34,7 @@ function sampleOfCommit(command: AtomicCommand, state: Executor): Command | unde
   const isLarge =
     checks.length + mutations.length + messages > unsampledItemsMax ||
     (mutations.length > 1 && hasUniqueElements(command.database, state));
-  if (!isLarge) return undefined;
+  if (!isLarge || writesBlindly(command, state)) return undefined;
   return {
     ...command,
     checks: thin(checks),
@@ -42,6 +42,13 @@ function sampleOfCommit(command: AtomicCommand, state: Executor): Command | unde
     ...(enqueues && { enqueues: thin(enqueues) }),
     ...(acknowledgements && { acknowledgements: thin(acknowledgements) }),
   };
+}
+
+/** Separate commits look up their keys only for an index, an expiry, a blob or a limit on size. */
+function writesBlindly({ areSeparate, database }: AtomicCommand, state: Executor): boolean {
+  const { catalog, indexes, expiries, blobs, usage } = state;
+  if (areSeparate !== true || expiries.count + blobs.count > 0 || usage.hasSizeLimits) return false;
+  return indexes.set.of(catalog.slots.of(database)).length === 0;
 }
 
 /** Under such an index, one mutation looks up a pointer for each element of an array. */

@@ -5,6 +5,7 @@ import { encodeKey } from '../../../../api/model/index.ts';
 import type { Entry } from '../../../../raft/index.ts';
 import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
 import { replayEntries } from '../../../../storage/kv/prefetch/replay.ts';
+import { sampleOf } from '../../../../storage/kv/prefetch/sample.ts';
 import { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
@@ -119,6 +120,8 @@ describe('an entry with many keys', () => {
   const count = 200;
   const sets = times(count, (at) => setOf(['docs', at], documentOf(at)));
   const deletes = times(count, (at) => ({ kind: 'delete', key: keyOf(at) }) as const);
+  const separately = (driven: DrivenMachine) => () =>
+    driven.apply({ ...atomic({ mutations: sets }), areSeparate: true });
   /** Each prepares a state, and returns the work that meets the slow disk. */
   const cases: Record<string, (driven: DrivenMachine) => Promise<() => unknown> | (() => unknown)> =
     {
@@ -145,6 +148,19 @@ describe('an entry with many keys', () => {
       'sets under a quota'(driven) {
         driven.apply({ kind: 'setQuota', database: 0, quota: { bytes: 1e6 } });
         return () => driven.commit(...sets);
+      },
+      'separate sets under a quota'(driven) {
+        driven.apply({ kind: 'setQuota', database: 0, quota: { bytes: 1e6 } });
+        return separately(driven);
+      },
+      'separate sets beside a key that expires'(driven) {
+        driven.commit({ ...setOf(['brief'], u64(1n)), expiry: { kind: 'in', ms: 1e6 } });
+        return separately(driven);
+      },
+      'separate sets beside a blob'(driven) {
+        const blob = driven.upload([Buffer.alloc(5)]);
+        driven.commit({ kind: 'setBlob', key: encodeKey(['blob']), blob, bytes: 5 });
+        return separately(driven);
       },
       'a sweep of expired keys'(driven) {
         driven.commit(
@@ -180,6 +196,15 @@ describe('an entry with many keys', () => {
       expect(hashOf(machine)).toBe(hashOf(driven.machine));
     },
   );
+
+  it('looks up nothing for separate sets that nothing depends on, so they need no sample', async () => {
+    const { engine, machine, forget } = await openSlow();
+    await forget();
+    const command = { ...atomic({ mutations: sets }), areSeparate: true };
+    expect(sampleOf(command, machine.state.executor)).toBeUndefined();
+    machine.apply([entryOf(1, command)]);
+    expect([engine.counts.direct, machine.get(0, keyOf(0)) !== undefined]).toEqual([0, true]);
+  });
 });
 
 const sums = (...keys: number[]): Entry[] =>
