@@ -4,6 +4,7 @@
  * writes that add to the backlog are slowed (service/usage/write-gate.ts).
  */
 import type { Clock } from './clock.ts';
+import { repeat, type Loop } from './loop.ts';
 
 /** Every task, and the unit of its backlog. */
 export const taskUnits = {
@@ -52,12 +53,7 @@ export type Task = {
   readonly allowedPerSecond?: (() => number) | undefined;
 };
 
-export type RunningTask = {
-  /** Starts the next step as soon as the current one has ended. */
-  readonly wake: () => void;
-  /** Resolves when the current step has ended. Idempotent. */
-  readonly stop: () => Promise<void>;
-};
+export type RunningTask = Loop;
 
 export type BacklogStatus = Backlog & {
   readonly task: string;
@@ -79,7 +75,7 @@ const hurryRatio = 0.5;
 
 export class Scheduler {
   readonly #deps: SchedulerDeps;
-  readonly #loops: TaskLoop[] = [];
+  readonly #tasks: PacedTask[] = [];
 
   constructor(deps: SchedulerDeps) {
     this.#deps = deps;
@@ -87,44 +83,25 @@ export class Scheduler {
 
   /** Runs `task` until it is stopped. The first step begins after the current turn. */
   start(task: Task): RunningTask {
-    const loop = new TaskLoop(task, this.#deps);
-    this.#loops.push(loop);
-    return loop;
+    const paced = new PacedTask(task, this.#deps);
+    this.#tasks.push(paced);
+    return repeat(this.#deps, () => paced.step());
   }
 
   get backlogs(): readonly BacklogStatus[] {
-    return this.#loops.map((loop) => loop.measure());
+    return this.#tasks.map((paced) => paced.measure());
   }
 }
 
-class TaskLoop implements RunningTask {
+class PacedTask {
   readonly #task: Task;
   readonly #deps: SchedulerDeps;
-  /** Never rejects. */
-  readonly #running: Promise<void>;
-  #endSleep: (() => void) | undefined;
-  #isWoken = false;
-  #isStopped = false;
   #behindSince: number | undefined;
 
   constructor(task: Task, deps: SchedulerDeps) {
     this.#task = task;
     this.#deps = deps;
-    this.#running = this.#run().catch((error: unknown) => {
-      if (!this.#isStopped) deps.onFatal(error);
-    });
   }
-
-  readonly wake = (): void => {
-    this.#isWoken = true;
-    this.#endSleep?.();
-  };
-
-  readonly stop = async (): Promise<void> => {
-    this.#isStopped = true;
-    this.#endSleep?.();
-    await this.#running;
-  };
 
   measure(): BacklogStatus {
     const { amount, ratio } = this.#task.backlog();
@@ -133,18 +110,15 @@ class TaskLoop implements RunningTask {
     return { task: this.#task.name, amount, ratio, behindMs: now - (this.#behindSince ?? now) };
   }
 
-  async #run(): Promise<void> {
+  /** Returns the time until the next step. */
+  async step(): Promise<number> {
     const { clock, onStep } = this.#deps;
-    await this.#sleep(0);
-    while (!this.#isStopped) {
-      this.#isWoken = false;
-      const startedAt = clock.monotonic();
-      const step = await this.#task.step();
-      const { ratio } = this.measure();
-      onStep?.(this.#task.name, ratio < 1 ? Infinity : this.#allowedAfter(step));
-      const tookMs = Math.min(clock.monotonic() - startedAt, restMsMax);
-      await this.#sleep(step.idleMs ?? tookMs * Math.max(0, 1 - ratio / hurryRatio));
-    }
+    const startedAt = clock.monotonic();
+    const step = await this.#task.step();
+    const { ratio } = this.measure();
+    onStep?.(this.#task.name, ratio < 1 ? Infinity : this.#allowedAfter(step));
+    const tookMs = Math.min(clock.monotonic() - startedAt, restMsMax);
+    return step.idleMs ?? tookMs * Math.max(0, 1 - ratio / hurryRatio);
   }
 
   #allowedAfter({ done, idleMs }: Step): number {
@@ -152,16 +126,5 @@ class TaskLoop implements RunningTask {
     // A task that can do nothing must not stop the writes.
     const rate = this.#task.allowedPerSecond?.() ?? Infinity;
     return rate === Infinity ? rate : Math.max(done / 2, (rate * idleMs) / 1000);
-  }
-
-  async #sleep(ms: number): Promise<void> {
-    if (this.#isStopped) return;
-    await new Promise<void>((resolve) => {
-      const timer = this.#deps.clock.after(this.#isWoken ? 0 : ms, resolve);
-      this.#endSleep = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
   }
 }
