@@ -19,8 +19,11 @@ import { stateDirectory } from './identity.ts';
 
 const mib = 1024 * 1024;
 const pollMs = 250;
-/** LevelDB writes only while this much is free, or this fraction of a small disk. */
-const marginBytesMax = 32 * mib;
+/**
+ * LevelDB writes only while it has room to flush a small write buffer and a checkpoint, or this fraction of a small disk.
+ * A larger write buffer adds to that.
+ */
+const smallMarginBytes = 32 * mib;
 const marginFraction = 1 / 16;
 /** What a running node may take: a small log segment, and the file `peers`. The rest is for the next start. */
 const runningFilesMax = 3;
@@ -73,7 +76,7 @@ export class DiskRoom {
     return this.#waitingCount > 0;
   }
 
-  /** The size of LevelDB's write buffer, which the ballast must cover. Valid after `measure`. */
+  /** The size of LevelDB's write buffer, which the ballast and the margin must cover. Valid after `measure`. */
   get writeBufferBytes(): number {
     return Math.min(this.#writeBufferBytesMax, this.budget.writeBufferBytes);
   }
@@ -129,7 +132,8 @@ export class DiskRoom {
   async hasRoom(bytes: number): Promise<boolean> {
     const space = await measureSpace(this.#deps.disk, this.#directory);
     if (space === undefined) return true;
-    return space.freeBytes >= bytes + Math.min(marginBytesMax, marginFraction * space.totalBytes);
+    const marginBytes = smallMarginBytes + this.#extraBufferBytes;
+    return space.freeBytes >= bytes + Math.min(marginBytes, marginFraction * space.totalBytes);
   }
 
   /** Throws the error of a full disk unless LevelDB may write. For an attempt of `retry`. */
@@ -175,10 +179,13 @@ export class DiskRoom {
     await this.#filling;
   }
 
+  get #extraBufferBytes(): number {
+    return Math.max(0, this.writeBufferBytes - smallWriteBufferBytes);
+  }
+
   #ballastBytesFor(logBytes: number): number {
     const startBytes = Math.min(2 * logBytes, this.budget.fileBytes + startTableBytes);
-    const bufferBytes = Math.max(0, this.writeBufferBytes - smallWriteBufferBytes);
-    return ballastBytesMin + startBytes + Math.min(logBytes, bufferBytes);
+    return ballastBytesMin + startBytes + Math.min(logBytes, this.#extraBufferBytes);
   }
 
   async #takeBallast(isUrgent: boolean): Promise<boolean> {

@@ -163,3 +163,21 @@ test.each([
     expect((await disk.list('/d/ballast')).length * ballastFileBytes).toBe(ballastMib * mib);
   },
 );
+
+test.each([
+  { volumeMib: 100_000, memoryMib: 32, marginMib: 56 },
+  { volumeMib: 100_000, memoryMib: 4, marginMib: 32 },
+  { volumeMib: 1024, memoryMib: 32, marginMib: 32 },
+  { volumeMib: 256, memoryMib: 32, marginMib: 16 },
+])(
+  'LevelDB writes only with room to flush: $marginMib MiB of a volume of $volumeMib MiB',
+  async ({ volumeMib, memoryMib, marginMib }) => {
+    const mib = 1024 * 1024;
+    const space = { totalBytes: volumeMib * mib, freeBytes: marginMib * mib };
+    const disk = Object.assign(new MemoryDisk(), { space: () => Promise.resolve(space) });
+    const options = { directory: '/d', hasBallast: false, writeBufferBytesMax: memoryMib * mib };
+    const room = new DiskRoom(options, { disk, clock: new ManualClock() });
+    await room.measure();
+    expect([await room.hasRoom(0), await room.hasRoom(1)]).toEqual([true, false]);
+  },
+);

@@ -4,7 +4,7 @@
  * LevelDB takes batches at full speed until level 0 has twelve tables, and then none until it has compacted them, which
  * takes many seconds in a large state. Its own slowdown, a millisecond for each batch, is nothing to a checkpoint. So
  * the leader spreads the remaining tables over that time: what apply adds to the memtable is a debt, and proposals wait
- * until the debt is paid. Sizes are in full memtables, each of which makes one or two tables.
+ * until the debt is paid. Sizes are in full memtables, each of which makes at most two tables.
  */
 import type { Clock } from '../../../base/clock.ts';
 
