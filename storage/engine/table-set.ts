@@ -4,6 +4,7 @@
  *
  * An edit shows here a moment before LevelDB's readers see it. Its new tables are complete by then.
  */
+import { statSync } from 'node:fs';
 import { lowerBound } from '../../base/lower-bound.ts';
 import type { DiskFile } from '../disk/disk.ts';
 import { NodeDisk } from '../disk/node-disk.ts';
@@ -41,6 +42,7 @@ export class TableSet {
   #sizeBytes = 0;
   #pinnedBytes = 0;
   #newestNumber = 0;
+  #logNumber = 0;
   #position = 0;
 
   constructor(directory: string, manifest: Pick<DiskFile, 'readSync'>) {
@@ -66,6 +68,16 @@ export class TableSet {
 
   get sizeBytes(): number {
     return this.#sizeBytes;
+  }
+
+  /** The size of the log whose writes are the next to become a table. */
+  get logBytes(): number {
+    try {
+      return statSync(`${this.directory}/${fileName(this.#logNumber, 'log')}`).size;
+    } catch {
+      // A flush has just removed the log. LevelDB reports any other error itself.
+      return 0;
+    }
   }
 
   /** Includes the MANIFEST, and the replaced tables as of the last `hasObsoleteFiles`. */
@@ -141,7 +153,9 @@ export class TableSet {
         if (isFlush) this.#flushed = [...this.#flushed, number].slice(-flushedMax);
       },
     };
-    applyEdit(edit, { logNumber: 0, lastSequence: 0, tables });
+    const found = { logNumber: this.#logNumber, lastSequence: 0, tables };
+    applyEdit(edit, found);
+    this.#logNumber = found.logNumber;
   }
 
   #add(table: Table): void {

@@ -16,6 +16,7 @@ import type { Write } from '../leveldb/encoding.ts';
 import { readManifestInTurns } from '../leveldb/level-manifest.ts';
 import { ReadMode } from '../raw-values.ts';
 import { isPointer, placeOf, type ValuePlace } from '../value-log/value-index.ts';
+import { levelOf } from '../value-log/value-log-engine.ts';
 import { merge, mergeAll, SortedWrites, tableRun } from './runs.ts';
 import type { FrozenFile, KeySpan } from './runs.ts';
 
@@ -58,7 +59,7 @@ export function levelFreezer(current: () => Engine, deps: Deps): EngineFreezer {
     measure() {
       const engine = current();
       const valueBytes = (engine.valueBytes ?? 0) - (engine.deadValueBytes ?? 0);
-      return (engine.tableBytes ?? 0) + valueBytes;
+      return (engine.tableBytes ?? 0) + (levelOf(engine)?.tableSet.logBytes ?? 0) + valueBytes;
     },
     async freeze(path) {
       const links = await current().linkFiles?.(path);

@@ -74,6 +74,21 @@ test.each([1, 2, 3])(
   },
 );
 
+test("the size of a state includes what is only in LevelDB's log", async () => {
+  const deps = { disk, clock: new SystemClock() };
+  const engine = await openDiskEngine({ path: temporaryDirectory() }, deps);
+  onTestFinished(async () => await engine.close());
+  const freezer = levelFreezer(() => engine, deps);
+  const value = 'v'.repeat(1000);
+  for (const millions of [1, 2]) {
+    const keys = Array.from({ length: 1000 }, (_, at) => `d${millions} ${at}`);
+    await engine.write(keys.map((key) => ({ kind: 'put', key, value })));
+    expect(freezer.measure() / 1e6).toBeCloseTo(millions, 0);
+    await engine.endTable();
+    expect(freezer.measure() / 1e6).toBeCloseTo(millions, 0);
+  }
+});
+
 async function setUp() {
   const [root, clock] = [temporaryDirectory(), new TurningClock()];
   const driven = await DrivenMachine.open(await openLevelDirectory(root));
