@@ -60,14 +60,14 @@ export function startDiskCare(
   const compactor = new Compactor({
     engine: () => dataDir.generations.engine,
     writeMark: () => stateMachine.durableIndex,
-    onTableBytes: async (bytes) => {
+    onTableBytes: async (bytes, youngBytes) => {
       if (followsData) {
         liveBytes = bytes;
         const { historyBytes } = budgetForData(room.budget, bytes);
         stateMachine.history.shrinkTo(historyBytes, Math.max(clock.wall(), stateMachine.now));
       } else if (
         isChangeLogSizeFixed !== true &&
-        massDeletion.isRecent(bytes) &&
+        massDeletion.isRecent(bytes, youngBytes) &&
         (await room.hasRoom(0))
       )
         stateMachine.history.shrink(bytes, Math.max(clock.wall(), stateMachine.now));

@@ -66,8 +66,8 @@ type CompactorDeps = {
   readonly engine: () => Engine;
   /** Returns a number that changes with every write to the engine. */
   readonly writeMark: () => number;
-  /** Is told the size of the tables and the live values, at every tick. */
-  readonly onTableBytes: (bytes: number) => Promise<void>;
+  /** Is told the size of the tables and the live values, and `TableSet.youngBytes`, at every tick. */
+  readonly onTableBytes: (bytes: number, youngBytes: number) => Promise<void>;
   /** The first step of a requested compaction. */
   readonly cutLogs?: () => Promise<void>;
   readonly measureState: () => Promise<number>;
@@ -405,8 +405,8 @@ export class Compactor {
     const valueBytes =
       engine instanceof ValueLogEngine ? await engine.measureLive(this.#breathe) : 0;
     await this.#breathe();
-    await onTableBytes(this.#tableBytes + valueBytes);
     const { tables } = this.#survey;
+    await onTableBytes(tables.sizeBytes + valueBytes, tables.youngBytes);
     const hasObsolete = await tables.hasObsoleteFiles();
     this.#mayHaveLeftovers = hasObsolete && (isQuiet || this.#mayHaveLeftovers);
     if (!this.#mayHaveLeftovers || clock.monotonic() < this.#nextTidyAt) return;

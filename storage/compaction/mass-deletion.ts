@@ -18,12 +18,15 @@ export class MassDeletion {
     this.#clock = clock;
   }
 
-  /** Records the size of the tables, and returns true if a mass deletion was seen lately. */
-  isRecent(tableBytes: number): boolean {
+  /**
+   * Records the size of the tables, and returns true if a mass deletion was seen lately. `youngBytes` of them may be
+   * nothing but overwritten values, so their loss is no deletion.
+   */
+  isRecent(tableBytes: number, youngBytes: number): boolean {
     const now = this.#clock.monotonic();
     const isSeen = this.#peakBytes - tableBytes >= Math.max(freedBytesMin, tableBytes);
     if (isSeen) this.#seenAt = now;
-    if (isSeen || tableBytes > this.#peakBytes) this.#peakBytes = tableBytes;
+    this.#peakBytes = Math.max(isSeen ? 0 : this.#peakBytes, tableBytes - youngBytes);
     return now - this.#seenAt < aftermathMs;
   }
 }

@@ -70,6 +70,12 @@ export class TableSet {
     return this.#sizeBytes;
   }
 
+  /** The size of levels 0 and 1, where several write buffers pile up until a compaction merges them with older data. */
+  get youngBytes(): number {
+    const tables = this.#levels.slice(0, 2).flatMap((level) => level.tables);
+    return tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  }
+
   /** The size of the log whose writes are the next to become a table. */
   get logBytes(): number {
     try {
