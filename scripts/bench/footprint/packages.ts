@@ -12,9 +12,12 @@ export type Document = Readonly<Record<string, unknown>>;
 const consonants = 'tnsrldcmpbgfhkvwxz';
 const vowels = 'eaiou';
 
+function times(length: number, make: () => string): string[] {
+  return Array.from({ length }, make);
+}
+
 export function makePackages(count: number, random: Random): readonly Document[] {
   const below = (limit: number): number => Math.floor(random.next() * limit);
-  const times = (length: number, make: () => string): string[] => Array.from({ length }, make);
   /** Draws from `size` texts, of which a few are common and most are rare. */
   const vocabulary = (size: number, make: () => string): (() => string) => {
     const [texts, nextRank] = [times(size, make), zipfianRanks(size, random)];

@@ -81,6 +81,10 @@ function rowsOf({ tableBytes, directoryBytes, writtenBytes, causes }: Result): M
   ]);
 }
 
+function shown(value: number, digits: number): string | undefined {
+  return Number.isNaN(value) ? undefined : value.toFixed(digits);
+}
+
 async function main(options: Options): Promise<void> {
   const { callers, basePort, release } = options;
   const postgres = options.postgres ? `PostgreSQL ${postgresVersion()}` : undefined;
@@ -100,8 +104,6 @@ async function main(options: Options): Promise<void> {
   const [ours = new Map<string, number>()] = columns;
   const theirs = postgres === undefined ? undefined : columns.at(-1);
   const ratioOf = (row: string): number => (ours.get(row) ?? 0) / (theirs?.get(row) ?? Number.NaN);
-  const shown = (value: number, digits: number): string | undefined =>
-    Number.isNaN(value) ? undefined : value.toFixed(digits);
   const rows = [];
   for (const row of ours.keys()) {
     const sizes = columns.map((column) => shown((column.get(row) ?? Number.NaN) / mib, 0));
