@@ -6,6 +6,7 @@
  * memory is bounded by the number of watched keys.
  */
 import { invariant } from '../../../base/invariant.ts';
+import { KeyMap } from '../key-map.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix, wordAt } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
@@ -20,7 +21,7 @@ export interface KeyWatch {
 type WatchedKey = { readonly onWritten: Set<() => void>; isWritten: boolean };
 
 export class WatchedKeys {
-  readonly #byKey = new Map<KeyText, WatchedKey>();
+  readonly #byKey = new KeyMap<WatchedKey>();
   readonly #bySlot = new SetMap<number, KeyText>();
   #written: WatchedKey[] = [];
   #onFirst: (() => void) | undefined;
